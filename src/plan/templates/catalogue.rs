@@ -73,7 +73,12 @@ catalogue! {
 
 /// The template with this name.
 pub(in crate::plan) fn find(name: &str) -> Option<&'static Template> {
-    CATALOGUE.binary_search_by(|template| template.name.cmp(name)).ok().map(|n| &CATALOGUE[n])
+    position(name).map(|n| &CATALOGUE[n])
+}
+
+/// Its place in [`CATALOGUE`].
+pub(super) fn position(name: &str) -> Option<usize> {
+    CATALOGUE.binary_search_by(|template| template.name.cmp(name)).ok()
 }
 
 #[cfg(test)]

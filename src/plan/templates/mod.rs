@@ -4,6 +4,7 @@ mod catalogue;
 mod write;
 
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 
 use camino::Utf8Path;
 use minijinja::syntax::SyntaxConfig;
@@ -36,7 +37,8 @@ pub(super) const ENDLESS: &str = "template-endless";
 
 /// All templates, ready to be filled.
 pub struct Templates {
-    environment: Environment<'static>,
+    /// Where the user names a folder: all templates, with a limit for their steps.
+    own: Option<Environment<'static>>,
     /// Base offset and text of each template that the user replaced.
     replaced: BTreeMap<String, Span>,
     /// Text of the replaced templates, for the fingerprint of a build.
@@ -46,19 +48,7 @@ pub struct Templates {
 impl Templates {
     /// hacc's own templates.
     pub fn standard() -> Self {
-        let mut environment = Environment::new();
-        environment.set_undefined_behavior(UndefinedBehavior::Strict);
-        environment.set_auto_escape_callback(|_| minijinja::AutoEscape::None);
-        environment.set_formatter(write::write);
-        // Blocks on their own lines leave no empty lines.
-        let syntax = SyntaxConfig::builder().trim_blocks(true).lstrip_blocks(true).keep_trailing_newline(true).build();
-        // The builder refuses nothing but odd delimiters, and these are the usual ones.
-        environment.set_syntax(syntax.unwrap_or_default());
-        for template in CATALOGUE {
-            // A test checks that all of them parse; a broken one would be missing by name when it is used.
-            let _ = environment.add_template(template.name, template.text);
-        }
-        Self { environment, replaced: BTreeMap::new(), texts: BTreeMap::new() }
+        Self { own: None, replaced: BTreeMap::new(), texts: BTreeMap::new() }
     }
 
     /// hacc's templates with those that a folder of the user replaces: `DIR/rabbitmq/rabbitmq.conf.j2` replaces
@@ -74,7 +64,8 @@ impl Templates {
     ) -> Result<Self, Vec<Diagnostic>> {
         let mut templates = Self::standard();
         let Some(named) = dir else { return Ok(templates) };
-        templates.environment.set_fuel(Some(FUEL));
+        let mut own = environment(CATALOGUE);
+        own.set_fuel(Some(FUEL));
         let dir = base.join(&named.value);
         let at = named.span;
         let unreadable = |path: &Utf8Path, error: &std::io::Error| {
@@ -134,7 +125,7 @@ impl Templates {
                 templates.replaced.insert(name.to_owned(), sources.get(id).span());
             }
             templates.texts.insert(name.to_owned(), text.clone());
-            if let Err(error) = add(&mut templates.environment, name, text) {
+            if let Err(error) = add(&mut own, name, text) {
                 problems.push(templates.report(name, &error, Span::NONE));
             }
         }
@@ -143,6 +134,7 @@ impl Templates {
             let problem = Diagnostic::new("template-unknown", message).label(at, "in this folder");
             problems.push(problem.help("name a folder with only templates"));
         }
+        templates.own = Some(own);
         if problems.is_empty() { Ok(templates) } else { Err(problems) }
     }
 
@@ -153,7 +145,8 @@ impl Templates {
 
     /// Fills a template; `span` is the declaration for which it is filled.
     pub(super) fn render(&self, name: &'static str, context: &Value, span: Span) -> Result<String, Diagnostic> {
-        let template = self.environment.get_template(name).map_err(|error| self.report(name, &error, span))?;
+        let environment = self.own.as_ref().unwrap_or_else(|| standard(name));
+        let template = environment.get_template(name).map_err(|error| self.report(name, &error, span))?;
         let mut text = template.render(context).map_err(|error| self.report(name, &error, span))?;
         // hacc's own templates end like this; one of the user may not.
         if !text.is_empty() && !text.ends_with('\n') {
@@ -200,6 +193,31 @@ impl Templates {
     }
 }
 
+/// The engine with these templates.
+fn environment(templates: &[Template]) -> Environment<'static> {
+    let mut environment = Environment::new();
+    environment.set_undefined_behavior(UndefinedBehavior::Strict);
+    environment.set_auto_escape_callback(|_| minijinja::AutoEscape::None);
+    environment.set_formatter(write::write);
+    // Blocks on their own lines leave no empty lines.
+    let syntax = SyntaxConfig::builder().trim_blocks(true).lstrip_blocks(true).keep_trailing_newline(true).build();
+    // The builder refuses nothing but odd delimiters, and these are the usual ones.
+    environment.set_syntax(syntax.unwrap_or_default());
+    for template in templates {
+        // A test checks that all of them parse; a broken one would be missing by name when it is used.
+        let _ = environment.add_template(template.name, template.text);
+    }
+    environment
+}
+
+/// The engine with one of hacc's own templates, parsed on first use: a topology needs only some of them.
+fn standard(name: &str) -> &'static Environment<'static> {
+    static PARSED: [OnceLock<Environment<'static>>; CATALOGUE.len()] = [const { OnceLock::new() }; CATALOGUE.len()];
+    // For an unknown name, the engine of any other template reports that it is missing.
+    let n = catalogue::position(name).unwrap_or_default();
+    PARSED[n].get_or_init(|| environment(&CATALOGUE[n..=n]))
+}
+
 /// Parses a template with enough stack.
 fn add(environment: &mut Environment<'static>, name: &str, text: String) -> Result<(), minijinja::Error> {
     let stack = (1 << 20) + text.len() * STACK;
@@ -231,9 +249,8 @@ mod tests {
 
     #[test]
     fn every_template_of_the_catalogue_parses() {
-        let environment = Templates::standard().environment;
         for template in CATALOGUE {
-            assert!(environment.get_template(template.name).is_ok(), "{}", template.name);
+            assert!(standard(template.name).get_template(template.name).is_ok(), "{}", template.name);
         }
     }
 }
