@@ -99,7 +99,7 @@ impl<'t> Node<'t, '_> {
 
 /// A text without its quotes.
 pub(super) fn bare(text: &str) -> &str {
-    text.trim_matches(|c: char| "\"#'“”„‘’«»".contains(c)).trim()
+    text.trim_matches(|c| matches!(c, '"' | '#' | '\'' | '“' | '”' | '„' | '‘' | '’' | '«' | '»')).trim()
 }
 
 /// Whether a node lacks a value, which may be what the next line begins with.
@@ -305,7 +305,7 @@ impl<'t> Reader<'t> {
             Type::Enum if shape.word == "secret" => slot.values.iter().any(|choice| choice.text == said),
             Type::Regex => true,
             Type::Text => !may_have_login(said),
-            _ => self.is_known(said) || !(may_have_login(said) || is_mixed(said)),
+            _ => !(may_have_login(said) || is_mixed(said)) || self.is_known(said),
         }
     }
 

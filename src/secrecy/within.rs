@@ -7,12 +7,19 @@ use memchr::memmem;
 use super::harmless::is_path;
 use super::names::may_name_secret;
 
+/// The most signs between a name and its value.
+const BETWEEN: usize = 8;
+
 /// The places of secrets within a text: after their names (`password=…`, `password: …`, `--password …`) and in logins
 /// (`user:…@host`, `-u user:…`). Without quotation marks; some may overlap.
 pub fn secrets_within(text: &str) -> Vec<Range<usize>> {
+    // Most texts are one word.
+    if !text.bytes().any(is_sign) {
+        return Vec::new();
+    }
     let mut found = in_addresses(text);
     found.extend(in_logins(text));
-    found.extend(behind_names(text, false));
+    found.extend(behind_names(text, signs(text, 0..text.len()), false));
     found.retain(|range| !leads_elsewhere(&text[range.clone()]));
     found
 }
@@ -21,7 +28,7 @@ pub fn secrets_within(text: &str) -> Vec<Range<usize>> {
 pub(super) fn secrets_in_commands(text: &str) -> Vec<Range<usize>> {
     let mut found = in_addresses(text);
     found.extend(in_logins(text));
-    found.extend(behind_names(text, true));
+    found.extend(behind_names(text, signs_after_options(text), true));
     found
 }
 
@@ -53,17 +60,19 @@ fn in_addresses(text: &str) -> Vec<Range<usize>> {
 /// The places of passwords after a user, without a scheme: `user:PASSWORD@host`, `curl -u user:PASSWORD`.
 fn in_logins(text: &str) -> Vec<Range<usize>> {
     const OPTIONS: [&str; 3] = ["-u", "--user", "--proxy-user"];
-    let (mut found, mut at, mut follows) = (Vec::new(), 0, false);
-    for piece in text.split_inclusive(|c: char| c.is_whitespace() || "\"'`<>\\".contains(c)) {
-        let start = at;
-        at += piece.len();
-        let word = piece.trim_end_matches(|c: char| c.is_whitespace() || "\"'`<>\\".contains(c));
-        if word.is_empty() {
+    let ends = |c: char| c.is_whitespace() || matches!(c, '"' | '\'' | '`' | '<' | '>' | '\\');
+    let (mut found, mut end) = (Vec::new(), 0);
+    for colon in memchr::memchr_iter(b':', text.as_bytes()) {
+        if colon < end {
             continue;
         }
+        let start = text[..colon].trim_end_matches(|c| !ends(c)).len();
+        end = text[colon..].find(ends).map_or(text.len(), |length| colon + length);
+        let word = &text[start..end];
+        let before = text[..start].trim_end_matches(ends).rsplit(ends).next().unwrap_or_default();
         let option = word.split_once('=').filter(|(option, _)| OPTIONS.contains(option)).map(|(_, login)| login);
         let option = option.or_else(|| word.strip_prefix("-u").filter(|rest| rest.starts_with(char::is_alphanumeric)));
-        let login = if std::mem::replace(&mut follows, OPTIONS.contains(&word)) { Some(word) } else { option };
+        let login = if OPTIONS.contains(&before) { Some(word) } else { option };
         // Numbers are a user and a group of Unix.
         let login = login.filter(|login| !login.bytes().all(|byte| byte.is_ascii_digit() || byte == b':'));
         let login = login.or_else(|| {
@@ -81,10 +90,42 @@ fn in_logins(text: &str) -> Vec<Range<usize>> {
     found
 }
 
-/// The places of values after names of secrets, or only after names of options.
-fn behind_names(text: &str, options: bool) -> Vec<Range<usize>> {
+/// Whether a value can follow this byte.
+const fn is_sign(byte: u8) -> bool {
+    matches!(byte, b'=' | b':' | b' ' | b'\t')
+}
+
+/// Whether a name can have this character.
+fn is_of_name(c: char) -> bool {
+    c.is_alphanumeric() || matches!(c, '-' | '_' | '.')
+}
+
+/// The places of the signs in a part of a text.
+fn signs(text: &str, part: Range<usize>) -> impl Iterator<Item = usize> {
+    part.filter(|at| text.as_bytes().get(*at).is_some_and(|byte| is_sign(*byte)))
+}
+
+/// The places of the signs that are near the end of an option. Most of a large topology has none.
+fn signs_after_options(text: &str) -> impl Iterator<Item = usize> {
+    let begins = |at: &usize| {
+        let mut before = text[..*at].chars().rev();
+        // Also after a line end that is written as `\n`.
+        before.next().is_none_or(|c| !is_of_name(c)) || before.next() == Some('\\')
+    };
+    let mut done = 0;
+    memchr::memchr_iter(b'-', text.as_bytes()).filter(begins).flat_map(move |at| {
+        let end = text[at..].find(|c| !is_of_name(c)).map_or(text.len(), |length| at + length);
+        let part = end.max(done)..end + BETWEEN + 1;
+        done = part.end;
+        signs(text, part)
+    })
+}
+
+/// The places of values after those of the `signs` that follow names of secrets, or only names of options.
+fn behind_names(text: &str, signs: impl Iterator<Item = usize>, options: bool) -> Vec<Range<usize>> {
     let (mut found, mut done) = (Vec::new(), 0);
-    for (at, sign) in text.match_indices(['=', ':', ' ', '\t']) {
+    for at in signs {
+        let sign = &text[at..=at];
         if at < done || !names_value(&text[..at], sign, options) {
             continue;
         }
@@ -112,13 +153,10 @@ fn behind_names(text: &str, options: bool) -> Vec<Range<usize>> {
 fn names_value(before: &str, sign: &str, options: bool) -> bool {
     /// Longer names do not occur.
     const LONGEST: usize = 64;
-    /// The most signs between a name and its value.
-    const BETWEEN: usize = 8;
     let option = !matches!(sign, "=" | ":");
     let between = |c: &char| !option && " \t\"'\\:]".contains(*c);
     let before = &before[..before.len() - before.chars().rev().take(BETWEEN).take_while(between).count()];
-    let is_part = |c: &char| c.is_alphanumeric() || "-_.".contains(*c);
-    let length: usize = before.chars().rev().take(LONGEST).take_while(is_part).map(char::len_utf8).sum();
+    let length: usize = before.chars().rev().take(LONGEST).take_while(|c| is_of_name(*c)).map(char::len_utf8).sum();
     let (rest, name) = before.split_at(before.len() - length);
     // The `n` of a line end that is written as `\n`.
     let name = if rest.ends_with('\\') { name.get(1..).unwrap_or(name) } else { name };
@@ -186,6 +224,21 @@ mod tests {
         ] {
             assert_eq!(found(text), secrets, "{text}");
         }
+    }
+
+    /// Looking only near options finds what looking at every sign finds.
+    #[test]
+    fn no_option_is_passed_over() {
+        const PARTS: [&str; 12] = ["--password", "-token", "a-secret", "é", " ", "=", ":", "\"", r"\n", "\n", "-", "x"];
+        let mut found = 0;
+        for n in 0..PARTS.len().pow(4) {
+            let part = |digit: u32| PARTS[n / PARTS.len().pow(digit) % PARTS.len()];
+            let text = format!("{}{}{}{}tulip", part(0), part(1), part(2), part(3));
+            let all = behind_names(&text, signs(&text, 0..text.len()), true);
+            assert_eq!(behind_names(&text, signs_after_options(&text), true), all, "{text}");
+            found += all.len();
+        }
+        assert!(found > 1000, "{found}");
     }
 
     #[test]

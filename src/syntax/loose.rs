@@ -100,7 +100,8 @@ pub(crate) fn tokens(text: &str) -> Vec<Token> {
                 Kind::Quoted
             }
             _ => {
-                let ends = |c: char| c.is_whitespace() || ";{}=()\"\u{FEFF}".contains(c);
+                let ends =
+                    |c: char| c.is_whitespace() || matches!(c, ';' | '{' | '}' | '=' | '(' | ')' | '"' | '\u{FEFF}');
                 let length = text[at..].find(ends).unwrap_or(rest.len());
                 if length == 0 {
                     // White space of other scripts.
@@ -141,8 +142,10 @@ fn quoted_length(bytes: &[u8]) -> usize {
         behind.iter().find(|byte| !matches!(byte, b' ' | b'\t' | b'\r')).is_none_or(|byte| *byte == b'\n')
     });
     let quotes = if several { 3 } else { 1 };
-    let mut close = vec![b'"'; quotes];
-    close.resize(quotes + hashes, b'#');
+    let closes = |rest: &[u8]| {
+        let (own, behind) = rest.split_at(quotes.min(rest.len()));
+        own == &b"\"\"\""[..quotes] && behind.starts_with(&bytes[..hashes])
+    };
     let start = hashes + quotes;
     // Not beyond the text: a long line may contain thousands of them.
     for at in memchr::memchr2_iter(b'"', b'\n', &bytes[start..]).map(|at| at + start) {
@@ -152,8 +155,8 @@ fn quoted_length(bytes: &[u8]) -> usize {
             if !several && !escaped {
                 return at;
             }
-        } else if !escaped && bytes[at..].starts_with(&close) {
-            return at + close.len();
+        } else if !escaped && closes(&bytes[at..]) {
+            return at + quotes + hashes;
         }
     }
     bytes.len()
