@@ -90,6 +90,8 @@ pub fn callgrind<'a>(
         .arg(command)
         .args(files)
         .current_dir(folder)
+        // callgrind counts inside a function only on the thread that called it.
+        .env("RAYON_NUM_THREADS", "1")
         .stdin(Stdio::null())
         .stdout(Stdio::null())
         .output()

@@ -1,3 +1,4 @@
+use rayon::prelude::*;
 use rustc_hash::FxHashSet;
 
 use crate::derive::Derived;
@@ -55,6 +56,9 @@ const CONCLUDE_FROM_ABSENCE: &[&str] = &[
     "vip-bypassed",
 ];
 
+/// With fewer containers, threads cost more time than they save.
+const WORTH_THREADS: usize = 200;
+
 /// Runs every rule. If the system's coverage is open, those that conclude from missing parts are left out.
 #[must_use]
 pub fn run(system: &System, derived: &Derived) -> Outcome {
@@ -63,14 +67,22 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
     let mut outcome = Outcome { errors: unknown_rules(&system.allows), ..Outcome::default() };
 
     let open = system.coverage != Coverage::Closed;
-    let runs = |rule: &&&Rule| !open || !CONCLUDE_FROM_ABSENCE.contains(&rule.name);
-    for rule in rules::ALL.iter().filter(runs) {
-        let check = match rule.check {
-            Check::Claims(check) | Check::Files(check) | Check::Both(check) if rule.check.is_for(system.form) => check,
-            _ => continue,
-        };
+    let judge = |rule: &&'static Rule| {
         let mut sink = Sink::new(rule, system.form);
-        check(&context, &mut sink);
+        if let Check::Claims(check) | Check::Files(check) | Check::Both(check) = rule.check
+            && rule.check.is_for(system.form)
+            && !(open && CONCLUDE_FROM_ABSENCE.contains(&rule.name))
+        {
+            check(&context, &mut sink);
+        }
+        sink
+    };
+    let sinks: Vec<Sink> = if system.units.len() >= WORTH_THREADS && rayon::current_num_threads() > 1 {
+        rules::ALL.par_iter().with_max_len(1).map(judge).collect()
+    } else {
+        rules::ALL.iter().map(judge).collect()
+    };
+    for sink in sinks {
         outcome.take(sink, &mut accepted);
     }
     let unused = accepted.unused();
@@ -81,7 +93,7 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
             outcome.take(sink, &mut accepted);
         }
     }
-    outcome.findings.sort_by(order);
+    sort(&mut outcome.findings, |finding| finding);
     if system.form == Form::Files {
         // What `defaults` of HAProxy set applies to many ports: one finding at each place is enough.
         let mut seen = FxHashSet::default();
@@ -90,7 +102,7 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
             place.is_none_or(|place| seen.insert((finding.diagnostic.code, place)))
         });
     }
-    outcome.allowed.sort_by(|a, b| order(&a.finding, &b.finding));
+    sort(&mut outcome.allowed, |allowed| &allowed.finding);
     outcome
 }
 
@@ -111,13 +123,18 @@ impl Outcome {
     }
 }
 
-fn order(a: &Finding, b: &Finding) -> std::cmp::Ordering {
-    let place = |finding: &Finding| finding.diagnostic.labels.first().map_or(u32::MAX, |label| label.span.start);
-    place(a)
-        .cmp(&place(b))
-        .then(b.level.cmp(&a.level))
-        .then_with(|| a.diagnostic.code.cmp(b.diagnostic.code))
-        .then_with(|| a.diagnostic.message.cmp(&b.diagnostic.message))
+/// Sorts by the main place, then the worse first, then by rule and message.
+fn sort<T>(list: &mut [T], finding: fn(&T) -> &Finding) {
+    let place = |one: &T| finding(one).diagnostic.labels.first().map_or(u32::MAX, |label| label.span.start);
+    // Findings are large: they are moved once.
+    list.sort_by_cached_key(place);
+    for alike in list.chunk_by_mut(|a, b| place(a) == place(b)) {
+        alike.sort_by(|a, b| {
+            let (a, b) = (finding(a), finding(b));
+            let (rules, messages) = ([a, b].map(|of| of.diagnostic.code), [a, b].map(|of| &of.diagnostic.message));
+            b.level.cmp(&a.level).then_with(|| rules[0].cmp(rules[1])).then_with(|| messages[0].cmp(messages[1]))
+        });
+    }
 }
 
 fn unknown_rules(allows: &[Allow]) -> Vec<Diagnostic> {
