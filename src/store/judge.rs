@@ -8,7 +8,7 @@ use rustc_hash::FxHashSet;
 use super::commit::is_leftover;
 use super::folder::{Folder, Look};
 use super::manifest::{Entry, Manifest};
-use super::print::Print;
+use super::print::{Print, Prints};
 use super::standing::{LOT, Standing};
 use super::walk::{Stop, Walk, split};
 use super::{Change, FileOutcome, Options, Run};
@@ -85,14 +85,14 @@ impl<'a> Judgement<'a> {
         let mut problems = Vec::new();
         let mut verdicts = Vec::new();
         let stale = bench.stale();
-        collect(&stale, &mut verdicts, &mut problems, |walk, path| bench.judge_stale(walk, path), bench.root);
+        collect(&stale, &mut verdicts, &mut problems, |walk, _, path| bench.judge_stale(walk, path), bench.root);
         let removed = verdicts.iter().filter(|v| v.deed == Deed::Remove).map(|v| v.path).collect();
         let bench = Bench { removed, ..*bench };
         collect(
             bench.tree.as_slice(),
             &mut verdicts,
             &mut problems,
-            |walk, artifact| bench.judge_planned(walk, artifact),
+            |walk, prints, artifact| bench.judge_planned(walk, prints, artifact),
             bench.root,
         );
         verdicts.sort_unstable_by(|a, b| a.path.cmp(b.path));
@@ -126,12 +126,12 @@ fn collect<'a, 'l, T: Sync>(
     list: &'l [T],
     verdicts: &mut Vec<Verdict<'a>>,
     problems: &mut Vec<Problem>,
-    judge: impl Fn(Option<&mut Walk<'_>>, &'l T) -> Result<Verdict<'a>, Problem> + Sync,
+    judge: impl Fn(Option<&mut Walk<'_>>, &mut Prints<'a>, &'l T) -> Result<Verdict<'a>, Problem> + Sync,
     root: Option<&Folder>,
 ) {
     let lot = |lot: &'l [T]| {
-        let mut walk = root.map(Walk::new);
-        lot.iter().map(|one| judge(walk.as_mut(), one)).collect::<Vec<_>>()
+        let (mut walk, mut prints) = (root.map(Walk::new), Prints::default());
+        lot.iter().map(|one| judge(walk.as_mut(), &mut prints, one)).collect::<Vec<_>>()
     };
     let judged = if list.len() <= LOT { vec![lot(list)] } else { list.par_chunks(LOT).map(lot).collect() };
     for one in judged.into_iter().flatten() {
@@ -145,6 +145,9 @@ fn collect<'a, 'l, T: Sync>(
 impl<'a> Bench<'a> {
     /// Paths of earlier builds that are not planned, sorted.
     fn stale(&self) -> Vec<&'a str> {
+        if self.standing.past.states().next().is_none() {
+            return Vec::new();
+        }
         let planned: FxHashSet<&str> = self.tree.iter().map(|artifact| artifact.path().as_str()).collect();
         let known = self.standing.past.states().flat_map(|state| &state.entries).map(|entry| entry.path.as_str());
         let mut stale: Vec<&str> = known.filter(|path| !planned.contains(path)).collect();
@@ -180,13 +183,14 @@ impl<'a> Bench<'a> {
         }
     }
 
-    fn judge_planned(&self, walk: Option<&mut Walk<'_>>, artifact: &'a Artifact) -> Result<Verdict<'a>, Problem> {
+    fn judge_planned(
+        &self,
+        walk: Option<&mut Walk<'_>>,
+        prints: &mut Prints<'a>,
+        artifact: &'a Artifact,
+    ) -> Result<Verdict<'a>, Problem> {
         let path = artifact.path().as_str();
-        let print = match (artifact.secret, &self.standing.key) {
-            (false, _) => Some(Print::plain(&artifact.body)),
-            (true, Some(key)) => Some(Print::keyed(&artifact.body, key)),
-            (true, None) => None,
-        };
+        let print = prints.of(artifact, self.standing.key.as_ref());
         let verdict = |change, deed| Verdict {
             path,
             artifact: Some(artifact),

@@ -213,8 +213,12 @@ fn text(lines: &[Cow<'_, str>]) -> String {
 }
 
 fn string(out: &mut String, text: &str) {
-    // A &str always has a JSON form.
-    out.push_str(&serde_json::to_string(text).unwrap_or_default());
+    if text.bytes().any(|byte| byte < b' ' || byte == b'"' || byte == b'\\') {
+        // A &str always has a JSON form.
+        out.push_str(&serde_json::to_string(text).unwrap_or_default());
+    } else {
+        out.extend(["\"", text, "\""]);
+    }
 }
 
 #[cfg(test)]

@@ -1,5 +1,7 @@
+use rustc_hash::FxHashMap;
 use sha2::{Digest, Sha256};
 
+use crate::plan::Artifact;
 use crate::secrets::FingerprintKey;
 
 /// What the manifest knows of a file's bytes.
@@ -28,6 +30,26 @@ impl Print {
             Self::Plain(_) => Some(self == Self::plain(bytes)),
             Self::Keyed(_) => key.map(|key| self == Self::keyed(bytes, key)),
         }
+    }
+}
+
+/// The prints of the last file of each template. Most files are the same on every node, and hashing them is the largest part
+/// of a build on a processor without instructions for it.
+#[derive(Default)]
+pub(super) struct Prints<'a> {
+    last: FxHashMap<(&'static str, bool), (&'a [u8], Print)>,
+}
+
+impl<'a> Prints<'a> {
+    /// The print of a file. `None`: it holds a secret, and there is no key.
+    pub(super) fn of(&mut self, artifact: &'a Artifact, key: Option<&FingerprintKey>) -> Option<Print> {
+        let (kind, body) = ((artifact.template, artifact.secret), &*artifact.body);
+        if let Some((_, print)) = self.last.get(&kind).filter(|(last, _)| *last == body) {
+            return Some(*print);
+        }
+        let print = if artifact.secret { Print::keyed(body, key?) } else { Print::plain(body) };
+        self.last.insert(kind, (body, print));
+        Some(print)
     }
 }
 
