@@ -25,10 +25,11 @@ pub(super) fn run(_: &Arguments) -> Exit {
             output::say(&format!("hacc: {error}\n"));
             Exit::Failed
         }
-        (Ok(()), Err(error)) => {
+        (Ok(_), Err(error)) => {
             output::say(&format!("hacc: {error}\n"));
             Exit::Failed
         }
-        (Ok(()), Ok(())) => Exit::Fine,
+        (Ok(true), Ok(())) => Exit::Fine,
+        (Ok(false), Ok(())) => Exit::Findings,
     }
 }

@@ -3,13 +3,15 @@
 use std::cell::OnceCell;
 
 use camino::{Utf8Path, Utf8PathBuf};
+use rustc_hash::FxHashSet;
 
 use super::targets::Target;
 use crate::check::{Judged, Understood, judge_files, understand};
+use crate::diagnostic::Diagnostic;
 use crate::report::{self, Item};
 use crate::schema::{Mention, Schema, mentions};
 use crate::secrecy::Cover;
-use crate::source::{Kind, Source, SourceMap};
+use crate::source::{Kind, Source, SourceMap, Span};
 use crate::store::LockFile;
 use crate::syntax::{self, Document};
 use crate::system::{Lock, System};
@@ -25,6 +27,8 @@ pub(super) struct Analysis {
     pub lock: Lock,
     /// The texts of a topology, as KDL.
     documents: OnceCell<Vec<Document>>,
+    /// The pieces that `use` brings in, with their values.
+    pieces: OnceCell<Vec<Document>>,
     judged: OnceCell<Judged>,
 }
 
@@ -52,7 +56,15 @@ impl Analysis {
                 judged.get_or_init(|| found);
             }
         }
-        Self { target: target.clone(), sources, understood, lock, documents: OnceCell::new(), judged }
+        Self {
+            target: target.clone(),
+            sources,
+            understood,
+            lock,
+            documents: OnceCell::new(),
+            pieces: OnceCell::new(),
+            judged,
+        }
     }
 
     /// Whether another text at this path could change it.
@@ -105,18 +117,44 @@ impl Analysis {
 
     /// The texts of a topology.
     pub(super) fn documents(&self) -> &[Document] {
-        self.documents.get_or_init(|| {
-            let texts = self.sources.iter().map(|(_, source)| source);
-            texts.filter(|source| source.kind() == Kind::Topology).map(|source| syntax::read(source).0).collect()
-        })
+        self.documents.get_or_init(|| self.read(Kind::Topology))
     }
 
-    /// Every name in a topology, at each of its places.
+    fn read(&self, kind: Kind) -> Vec<Document> {
+        let texts = self.sources.iter().map(|(_, source)| source);
+        texts.filter(|source| source.kind() == kind).map(|source| syntax::read(source).0).collect()
+    }
+
+    /// Every name in a topology, at each of its places. What a piece declares has an empty place at its `use`.
     pub(super) fn mentions(&self) -> Vec<Mention<'_>> {
-        match self.target {
-            Target::Topology(_) => mentions(Schema::builtin(), self.documents().iter().flat_map(Document::nodes)),
-            Target::Folder(_) => Vec::new(),
+        if matches!(self.target, Target::Folder(_)) {
+            return Vec::new();
         }
+        let mut all = mentions(Schema::builtin(), self.documents().iter().flat_map(Document::nodes));
+        let pieces = self.pieces.get_or_init(|| self.read(Kind::Piece));
+        let mut seen = FxHashSet::default();
+        let inside = mentions(Schema::builtin(), pieces.iter().flat_map(Document::nodes)).into_iter();
+        all.extend(inside.filter_map(|of| self.at_use(of)).filter(|of| seen.insert((of.thing, of.span))));
+        all
+    }
+
+    /// A name in a piece, at its place in the `use`. `None`: a reference that the piece itself has written.
+    fn at_use<'d>(&self, mention: Mention<'d>) -> Option<Mention<'d>> {
+        if mention.declared.is_some() {
+            let outer = |at: &Span| Some(self.sources.source_of(*at)?.1.used()).filter(|used| used.is_some());
+            let used = std::iter::successors(Some(mention.span), outer).last()?;
+            let span = Span::new(used.start, used.start);
+            return Some(Mention { span, value: span, declared: Some(span), ..mention });
+        }
+        let value = self.sources.given(mention.value)?;
+        let name = mention.thing.name;
+        let start = value.start + u32::try_from(self.sources.text_of(value)?.find(name)?).ok()?;
+        Some(Mention { span: Span::new(start, start + u32::try_from(name.len()).ok()?), value, ..mention })
+    }
+
+    /// The errors of a topology that were found before its rules ran.
+    pub(super) fn errors(&self) -> &[Diagnostic] {
+        self.understood.as_ref().map_or(&[], |found| &found.errors)
     }
 
     /// The file of a topology.

@@ -9,7 +9,9 @@ use gen_lsp_types::{
 
 use super::analysis::Analysis;
 use super::files::Files;
+use crate::derive::Derived;
 use crate::lint::rules;
+use crate::prove::entries;
 use crate::report::language_hover;
 use crate::schema::{Here, Mention, RefKind, Schema, Shape, Slot, Topic, Type, quoted};
 use crate::source::Span;
@@ -152,6 +154,11 @@ impl Proposals<'_> {
             }
             Type::Ref(kind) => {
                 found.extend(self.names(kind).into_iter().map(|name| (name, CompletionItemKind::Reference, "")));
+            }
+            _ if shape.path == "expect" && slot.name == "entry" => {
+                let entries =
+                    self.analysis.system().into_iter().flat_map(|system| entries(system, &Derived::of(system)));
+                found.extend(entries.map(|entry| (entry.name, CompletionItemKind::Reference, "")));
             }
             _ => {}
         }

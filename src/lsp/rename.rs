@@ -1,16 +1,21 @@
 //! Gives something another name, at all its places.
 
+use std::collections::BTreeSet;
+
 use camino::Utf8Path;
-use gen_lsp_types::{Position, PrepareRenamePlaceholder, PrepareRenameResult, TextEdit};
+use gen_lsp_types::{Position, PrepareRenamePlaceholder, PrepareRenameResult};
 
 use super::analysis::Analysis;
-use super::edits::Changes;
+use super::edits::{Changes, changes};
 use super::files::Files;
 use super::names::mention;
+use crate::lint::Fix;
+use crate::lint::fix::apply;
 use crate::schema::{Mention, RefKind, quoted, shown, value};
+use crate::secrecy::Cover;
 use crate::source::{SourceMap, Span};
 use crate::syntax;
-use crate::world::plain;
+use crate::world::Overlay;
 
 /// The name at a position, if it can be changed: it is declared in the topology.
 pub(super) fn prepare(
@@ -20,7 +25,8 @@ pub(super) fn prepare(
     position: Position,
 ) -> Option<PrepareRenameResult> {
     let mention = mention(files, analysis, path, position)?;
-    let declared = |other: &Mention<'_>| other.thing == mention.thing && other.declared.is_some();
+    let declared =
+        |other: &Mention<'_>| other.thing == mention.thing && other.declared.is_some() && !other.span.is_empty();
     analysis.mentions().iter().find(|other| declared(other))?;
     let range = files.range(analysis.source(path)?, mention.span);
     // Only a declared name is shown: some users write a secret in the place of its name.
@@ -44,6 +50,11 @@ pub(super) fn rename(
     if !same.iter().any(|other| other.declared.is_some()) {
         return Err("this name is not declared in the topology".to_owned());
     }
+    if same.iter().any(|other| other.span.is_empty()) {
+        return Err(
+            "a piece declares this name: change name= of its `use`, and the names that begin with it".to_owned()
+        );
+    }
     check(new)?;
     if new != mention.thing.name
         && all.iter().any(|other| {
@@ -64,12 +75,12 @@ pub(super) fn rename(
     if !analysis.is_kdl() {
         return Err("the topology has errors of syntax: correct them first, so that no place is missed".to_owned());
     }
-    let mut changes = Changes::new();
+    let mut edits: Vec<(Span, String)> = Vec::new();
     for other in same {
         let Some((_, source)) = analysis.sources.source_of(other.span) else { continue };
         // A value without quotes may need them with the new name.
         let bare = analysis.sources.text_of(other.value).is_some_and(|raw| !raw.contains('"'));
-        let (span, text) = if bare {
+        let edit = if bare {
             let part = |from, to| source.text().get((from - source.base()) as usize..(to - source.base()) as usize);
             let before = part(other.value.start, other.span.start).unwrap_or("");
             let after = part(other.span.end, other.value.end).unwrap_or("");
@@ -77,11 +88,27 @@ pub(super) fn rename(
         } else {
             (other.span, new.to_owned())
         };
-        let edit = TextEdit { range: files.range(source, span), new_text: text };
-        changes.entry(plain(source.path())).or_default().push(edit);
-        keep_choices(files, analysis, other, &mut changes);
+        edits.push(edit);
+        edits.extend(kept_choices(analysis, other));
     }
-    Ok(changes)
+    works(files, analysis, &edits)?;
+    Ok(changes(files, &analysis.sources, &edits))
+}
+
+/// Refuses edits after which the topology has more errors: hacc makes some names itself, and a piece can hold others.
+fn works(files: &Files, analysis: &Analysis, edits: &[(Span, String)]) -> Result<(), String> {
+    let fix = Fix { title: String::new(), safe: true, edits: edits.to_vec() };
+    let mut world = Overlay::over(&files.world);
+    for (id, text) in apply(&analysis.sources, &[&fix]).texts {
+        world.put(analysis.sources.get(id).path(), text);
+    }
+    let after = Analysis::of(&world, analysis.target());
+    let before: BTreeSet<&str> = analysis.errors().iter().map(|error| error.message.as_str()).collect();
+    let new = after.errors().iter().find(|error| !before.contains(error.message.as_str()));
+    match new.filter(|_| after.errors().len() > analysis.errors().len()) {
+        Some(error) => Err(format!("with this name, {}", Cover::new(&after.sources, &[]).text(&error.message))),
+        None => Ok(()),
+    }
 }
 
 /// Refuses what is no name.
@@ -97,19 +124,12 @@ fn check(new: &str) -> Result<(), String> {
 }
 
 /// A node that was built keeps its addresses and ports only with `was=`: they are in the lock under its old name.
-fn keep_choices(files: &Files, analysis: &Analysis, mention: &Mention<'_>, changes: &mut Changes) {
-    let Some(node) = mention.declared.filter(|_| mention.thing.kind == RefKind::Node) else { return };
+fn kept_choices(analysis: &Analysis, mention: &Mention<'_>) -> Option<(Span, String)> {
+    let node = mention.declared.filter(|_| mention.thing.kind == RefKind::Node)?;
     let mut nodes = analysis.documents().iter().flat_map(syntax::Document::all_nodes);
     let named = nodes.find(|of| of.span() == node).is_some_and(|of| of.prop("was").is_some());
     let name = mention.thing.name;
     let kept = analysis.lock.addresses.keys().any(|key| key.split_once('/').is_some_and(|(_, node)| node == name))
         || analysis.lock.ports.keys().any(|key| key.split('/').next() == Some(name));
-    if named || !kept {
-        return;
-    }
-    let Some((_, source)) = analysis.sources.source_of(mention.value) else { return };
-    let end = Span::new(mention.value.end, mention.value.end);
-    let new_text = format!(" was={}", quoted(name));
-    let edit = TextEdit { range: files.range(source, end), new_text };
-    changes.entry(plain(source.path())).or_default().push(edit);
+    (kept && !named).then(|| (Span::new(mention.value.end, mention.value.end), format!(" was={}", quoted(name))))
 }

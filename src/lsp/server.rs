@@ -31,11 +31,12 @@ const PAUSE: [Duration; 2] = [Duration::from_millis(5), Duration::from_secs(1)];
 /// Files whose changes on the disk matter.
 const WATCHED: &str = "**/*.{kdl,lock,conf,cfg,yml,yaml,json,hcl,env,sh}";
 
-/// Answers an editor until it sends `exit`.
+/// Answers an editor until it sends `exit`. Returns false if it has not sent `shutdown` before, which the protocol counts as a
+/// failure.
 ///
 /// # Errors
-/// If the editor breaks the protocol, or ends without `shutdown`.
-pub fn serve(world: &'static dyn World, connection: &Connection) -> Result<(), ProtocolError> {
+/// If the editor breaks the protocol.
+pub fn serve(world: &'static dyn World, connection: &Connection) -> Result<bool, ProtocolError> {
     let (id, params) = connection.initialize_start()?;
     let client = Client::of(&params);
     let info = json!({ "name": "hacc", "version": env!("CARGO_PKG_VERSION") });
@@ -133,22 +134,22 @@ impl<'c> Server<'c> {
         }
     }
 
-    fn run(&mut self) -> Result<(), ProtocolError> {
+    fn run(&mut self) -> Result<bool, ProtocolError> {
         loop {
             self.take();
             let Some(message) = self.queue.pop_front() else {
                 if !self.wait() {
-                    return Ok(());
+                    return Ok(true);
                 }
                 continue;
             };
             match message {
-                Message::Request(request) if self.connection.handle_shutdown(&request)? => return Ok(()),
+                Message::Request(request) if self.connection.handle_shutdown(&request)? => return Ok(true),
                 Message::Request(request) => {
                     let response = self.answer(request);
                     self.send(response);
                 }
-                Message::Notification(notification) if notification.method == "exit" => return Ok(()),
+                Message::Notification(notification) if notification.method == "exit" => return Ok(false),
                 Message::Notification(notification) => self.note(notification),
                 Message::Response(_) => {}
             }

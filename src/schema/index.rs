@@ -1,5 +1,7 @@
 //! Every name that a topology declares, and every place that refers to one.
 
+use rustc_hash::FxHashMap;
+
 use crate::source::Span;
 use crate::syntax::{Node, Value, content};
 
@@ -35,12 +37,53 @@ pub struct Thing<'d> {
 /// The names in all nodes of a topology, in the order of the text. Parts that the language does not know are left out.
 #[must_use]
 pub fn mentions<'d>(schema: &Schema, nodes: impl Iterator<Item = Node<'d>>) -> Vec<Mention<'d>> {
-    let mut found = Vec::new();
+    let (mut found, mut expects) = (Vec::new(), Vec::new());
     for node in nodes {
+        expects.extend(node.arg(0).filter(|_| node.name() == "expect"));
         let owner = node.arg(0).and_then(Value::as_str).unwrap_or("");
         within(schema, schema.document(), node, owner, &mut found);
     }
+    if !expects.is_empty() {
+        entries(&expects, &mut found);
+        found.sort_by_key(|mention| mention.span.start);
+    }
     found
+}
+
+/// Adds the names in entries of `expect`: `amqp`, `lb/entry`, `lb/entry amqp`. Only the declarations tell ports from VIPs.
+fn entries<'d>(values: &[Value<'d>], found: &mut Vec<Mention<'d>>) {
+    // By component and name, and by name alone; `None`: several things have it.
+    let mut declared: FxHashMap<(&str, &str), Option<Thing<'d>>> = FxHashMap::default();
+    for thing in found.iter().filter(|mention| mention.declared.is_some()).map(|mention| mention.thing) {
+        for owner in [thing.owner, ""].into_iter().filter(|_| matches!(thing.kind, RefKind::Port | RefKind::Vip)) {
+            declared.entry((owner, thing.name)).and_modify(|one| *one = None).or_insert(Some(thing));
+        }
+    }
+    for value in values {
+        let Some((text, start)) = written(*value) else { continue };
+        let mut add = |thing: Thing<'d>, from: usize| {
+            let span = Span::new(start + offset(from), start + offset(from + thing.name.len()));
+            found.push(Mention { thing, within: "", span, value: value.span(), declared: None });
+        };
+        let (owner, names) = text.split_once('/').unwrap_or(("", text));
+        if !owner.is_empty() {
+            add(Thing { kind: RefKind::Component, owner: "", name: owner }, 0);
+        }
+        let mut from = text.len() - names.len();
+        for name in names.split(' ') {
+            if let Some(Some(thing)) = declared.get(&(owner, name)) {
+                add(*thing, from);
+            }
+            from += name.len() + 1;
+        }
+    }
+}
+
+/// The text of a value, and its offset. With escapes, the places of its parts are not known; no valid name has one.
+fn written(value: Value<'_>) -> Option<(&str, u32)> {
+    let inner = content(value.raw());
+    let text = value.as_str().filter(|text| *text == inner && !text.is_empty())?;
+    Some((text, value.span().start + offset(inner.as_ptr() as usize - value.raw().as_ptr() as usize)))
 }
 
 /// The calls are as deep as the schema.
@@ -63,12 +106,7 @@ fn within<'d>(schema: &Schema, parent: &Shape, node: Node<'d>, owner: &'d str, f
 }
 
 fn mention<'d>(slot: &Slot, value: Value<'d>, node: Node<'d>, within: &'d str, found: &mut Vec<Mention<'d>>) {
-    let (Some(text), inner) = (value.as_str(), content(value.raw())) else { return };
-    // With escapes, the places of its parts are not known; no valid name has one.
-    if text != inner || text.is_empty() {
-        return;
-    }
-    let start = value.span().start + offset(inner.as_ptr() as usize - value.raw().as_ptr() as usize);
+    let Some((text, start)) = written(value) else { return };
     let mut add = |kind, owner, name: &'d str, from: usize| {
         let start = start + offset(from);
         let declared = slot.declares.map(|_| node.span());

@@ -239,3 +239,31 @@ fn the_layout_is_that_of_fmt_with_the_line_ends_of_the_editor() {
         editor.close();
     }
 }
+
+#[test]
+fn a_new_name_goes_into_expect_and_use() {
+    let text = format!(
+        "{}use \"redis\" name=\"db\" network=\"front\" {{ on \"vm\"; }}\nexpect \"lb/entry\"\nexpect \"edge/amqp\"\nexpect \"entry\"\n\
+         haproxy \"dbs\" version=\"3.2.26\" {{ attach \"front\"; listen \"redis\" port=6379 to=\"db/redis\"; }}\n",
+        SHOP.replace("include \"parts/mq.kdl\"\n", MQ)
+    );
+    let mut editor = Editor::new(plain(), &[("topo.kdl", &text)]);
+    editor.open_file("topo.kdl");
+    let mut renamed = |words: &str, new: &str| {
+        let (line, column) = find(&text, words);
+        let mut params = editor.place("topo.kdl", line, column);
+        params["newName"] = json!(new);
+        let edit = editor.ask("textDocument/rename", params).map_err(|error| error["message"].to_string())?;
+        Ok::<_, String>(edited(&text, &edit["changes"][editor.uri("topo.kdl")]))
+    };
+    assert_eq!(renamed("host \"v", "big").unwrap(), text.replace("\"vm\"", "\"big\""));
+    assert_eq!(
+        renamed("network=\"fro", "net").unwrap(),
+        text.replace("\"front\"", "\"net\"").replace("attach front", "attach \"net\"")
+    );
+    assert_eq!(renamed("expect \"lb/ent", "door").unwrap(), text.replace("entry\"", "door\""));
+    assert_eq!(renamed("haproxy \"l", "mid").unwrap(), text.replace("\"lb\"", "\"mid\"").replace("\"lb/", "\"mid/"));
+    assert!(renamed("to=\"d", "cache").unwrap_err().contains("a piece declares this name"));
+    // nginx has a node of its own name.
+    assert!(renamed("node \"lb", "edge").unwrap_err().contains("with this name"));
+}
