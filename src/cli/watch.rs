@@ -20,6 +20,9 @@ pub(super) struct Arguments {
     /// Build into this folder, as `hacc build` does
     #[arg(short, long, value_name = "DIR", value_parser = file_name(), add = complete::folders())]
     out: Option<Utf8PathBuf>,
+    /// Options for `hacc lint`, or with -o for `hacc build`: `-- --pedantic`
+    #[arg(last = true, value_name = "OPTION")]
+    options: Vec<String>,
 }
 
 /// Without changes for so long, the files are taken as complete: an editor or git writes several in a row.
@@ -77,10 +80,18 @@ impl Arguments {
         }
         let mut words = vec!["hacc"];
         match &self.out {
-            Some(out) => words.extend(["build", "--out", out.as_str(), "--"]),
+            Some(out) => words.extend(["build", "--out", out.as_str()]),
             // Elsewhere, other formats are the default.
-            None => words.extend(["lint", "--format", "text", "--"]),
+            None if !self
+                .options
+                .iter()
+                .any(|word| word.starts_with("--format") || word == "-q" || word == "--quiet") =>
+            {
+                words.extend(["lint", "--format", "text"]);
+            }
+            None => words.push("lint"),
         }
+        words.extend(self.options.iter().map(String::as_str).chain(["--"]));
         words.extend(self.paths.iter().map(|path| path.as_str()));
         let mut command = match super::Arguments::try_parse_from(words) {
             Ok(arguments) => arguments.command,
