@@ -4,6 +4,8 @@
 mod databases;
 #[path = "prove/facts.rs"]
 mod facts;
+#[path = "prove/files.rs"]
+mod files;
 #[path = "prove/lab.rs"]
 mod lab;
 #[path = "prove/output.rs"]
@@ -148,4 +150,43 @@ fn losses_follow_the_copies_of_queues() {
     assert_eq!(asked("3.10.8", &mirrored(r#"ha-sync-mode "automatic""#), 1), (Some(1), Vec::new()));
     let (_, lost) = asked("3.10.8", &mirrored(""), 2);
     assert!(lost.iter().any(|what| what.contains("older than the last restart")), "{lost:?}");
+}
+
+/// A queue has the one policy of its vhost that matches it with the highest priority.
+#[test]
+fn a_queue_has_the_mirrors_of_its_own_policy() {
+    let all = |pattern: &str| {
+        format!(r##"policy "ha" pattern=#"{pattern}"# {{ ha-mode "all"; ha-sync-mode "automatic"; }}"##)
+    };
+    let other = |priority: i64| {
+        format!(r#"{}; policy "ttl" pattern="^ord" priority={priority} {{ message-ttl 9; }}"#, all("^"))
+    };
+    for (policies, is_mirrored) in [
+        (all("ders$"), true),
+        (all(r"^(?!amq\.|tmp\.).*"), true),
+        (all(r"\.ha$"), false),
+        (all(r"^(?!ord|tmp\.)"), false),
+        (format!(r#"{}; }}; vhost "other" {{ exchange "e""#, all("^")), false),
+        (other(-1), true),
+        (other(0), false),
+        (other(1), false),
+        (r#"policy "ha" pattern="^" { ha-mode "nodes"; ha-params "rabbit@mq1"; }"#.to_owned(), false),
+        (r#"policy "ha" pattern="^" { ha-mode "nodes"; ha-params "rabbit@mq1" "rabbit@mq2"; }"#.to_owned(), true),
+    ] {
+        let text = CLUSTER.replace("VERSION", "3.10.8").replace("QUEUE", &format!("{policies}; queue \"orders\""));
+        let proof = answer(&written(&text), 1, None);
+        let amqp = entry(&proof, "lb/entry");
+        assert_eq!(amqp.survives(1), Some(usize::from(is_mirrored)), "{policies}");
+        assert_eq!(amqp.losses.iter().any(|loss| loss.what.contains("orders")), !is_mirrored, "{policies}");
+    }
+}
+
+#[test]
+fn programs_that_end_together_are_started_again() {
+    let text = CLUSTER.replace("VERSION", "4.3.6").replace("QUEUE", r#"queue "orders""#);
+    let cluster = written(&text);
+    let proof = answer(&cluster, 2, Some(FailureKind::Process));
+    let stories: Vec<String> = entry(&proof, "lb/entry").breaking.iter().map(told).collect();
+    assert!(!stories.is_empty(), "two that do not answer are not started again");
+    assert!(!stories.iter().any(|story| story.contains("RabbitMQ") && story.contains(" ends")), "{stories:#?}");
 }

@@ -148,7 +148,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
             output::say(&wrong);
             return Exit::Failed;
         }
-        output::say(&files::summary(&read, &sources));
+        output::say(&files::summary(&read, &sources, "--explain-inputs"));
         judged.push((first.as_str(), found));
     }
 

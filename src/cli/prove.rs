@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use camino::Utf8PathBuf;
-use clap::ValueEnum;
+use clap::{ValueEnum, ValueHint};
 
 use crate::adopt::folder::Mapping;
 use crate::check::judge_mapped;
@@ -27,7 +27,7 @@ use super::output::{self, Output, Results};
 pub(super) struct Arguments {
     /// A topology; or folders and files of HAProxy, keepalived, RabbitMQ, nginx, Consul and Compose, which are one cluster
     /// [default: topo.kdl, or else this folder]
-    #[arg(value_name = "PATH", value_parser = super::file_name())]
+    #[arg(value_name = "PATH", value_parser = super::file_name(), value_hint = ValueHint::AnyPath)]
     pub(super) paths: Vec<Utf8PathBuf>,
     /// How many things fail at the same time
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=i64::from(MOST)))]
@@ -70,7 +70,7 @@ fn boot(text: &str) -> Result<(String, u64), String> {
     if Inputs::default().set_boot(program, time) {
         Ok((program.to_owned(), time))
     } else {
-        Err("the programs are rabbitmq, haproxy, nginx, consul and application".to_owned())
+        Err("the programs are rabbitmq, haproxy, nginx, consul, application and service".to_owned())
     }
 }
 
@@ -141,7 +141,7 @@ fn subject(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) ->
                 output::say(&nothing);
                 return Err(judged.errors);
             }
-            output::say(&files::summary(&read, sources));
+            output::say(&files::summary(&read, sources, "hacc lint --explain-inputs"));
             let derived = Derived::of(&read.system);
             Ok(Subject { system: read.system, derived, hidden: judged.hidden, errors: judged.errors })
         }
@@ -155,9 +155,8 @@ fn subject(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) ->
             Ok(Subject { system, derived, hidden, errors: Vec::new() })
         }
         paths => {
-            let names: Vec<&str> =
-                paths.iter().filter(|path| !adopted.contains(path)).map(|path| path.as_str()).collect();
-            let message = format!("{} is a topology, which is a cluster of its own: prove it alone", names.join(", "));
+            let first = paths.iter().find(|path| !adopted.contains(path)).map_or("", |path| path.as_str());
+            let message = format!("{first} is a topology, which is a cluster of its own: prove it alone");
             Err(vec![Diagnostic::new("several-clusters", message)])
         }
     }

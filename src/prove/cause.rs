@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::derive::availability::{self, Failures, Served, finds_process};
+use crate::derive::availability::{self, Failures, Served};
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
 use crate::system::{Component, Form, Id, Program, System, VrrpClaim};
@@ -14,6 +14,7 @@ use super::entries::Entry;
 use super::fault::{Fault, Thing};
 use super::names::{few, list, named, place, several_named, short};
 use super::search::{Failed, Search};
+use super::stays::stays;
 use super::trial::{Broken, Trial};
 
 /// The first thing that goes wrong.
@@ -27,6 +28,8 @@ pub(super) enum Reason {
     Unheld(usize),
     /// A member holds it that does not serve.
     Stays(usize, Id<VrrpClaim>),
+    /// The holder works, but does not listen on the VIP.
+    Unbound(Id<VrrpClaim>),
     /// The holder works, but cannot reach what is behind it.
     Blind(usize, Id<VrrpClaim>),
     /// Too few members of a cluster are left.
@@ -58,6 +61,12 @@ pub(super) fn reason(search: &Search<'_, '_>, trial: &Trial<'_, '_>, set: &[Fail
             _ => return Reason::Split(*group),
         }
     }
+    if let [availability::Entry::Vip(ip, segment, port)] = *trial.ways
+        && let [holder] = *search.of.after(&failures, &broken.after).holders(ip, segment)
+        && search.of.listen_at(system.vrrps[holder].unit, ip, port).is_none()
+    {
+        return Reason::Unbound(holder);
+    }
     if broken.served == Served::Everything {
         return Reason::Queue;
     }
@@ -76,11 +85,11 @@ pub(super) fn reason(search: &Search<'_, '_>, trial: &Trial<'_, '_>, set: &[Fail
 
 /// What is said of a reason.
 #[derive(Default)]
-struct Said {
+pub(super) struct Said {
     /// What happens, step by step, after the failures.
-    steps: Vec<String>,
-    labels: Vec<(Span, String)>,
-    help: String,
+    pub steps: Vec<String>,
+    pub labels: Vec<(Span, String)>,
+    pub help: String,
 }
 
 /// The story of these failures.
@@ -139,7 +148,8 @@ fn said(search: &Search<'_, '_>, entry: &Entry, set: &[Failed], reason: Reason, 
             said
         }
         Reason::Split(group) => split(search, group, broken),
-        Reason::Unheld(group) => unheld(search, group, refused),
+        Reason::Unheld(group) => unheld(search, group, set, refused),
+        Reason::Unbound(holder) => unbound(search.system(), entry, &search.system().vrrps[holder], refused),
         Reason::Stays(group, holder) => stays(search, group, holder, set, refused),
         Reason::Blind(_, holder) => blind(search.system(), &search.system().vrrps[holder], refused),
         Reason::Minority(cluster) => minority(search, cluster, set, refused),
@@ -167,13 +177,14 @@ fn entry_lost(search: &Search<'_, '_>, set: &[Failed]) -> Said {
     Said { help, ..Said::default() }
 }
 
-fn unheld(search: &Search<'_, '_>, group: usize, refused: String) -> Said {
+fn unheld(search: &Search<'_, '_>, group: usize, set: &[Failed], refused: String) -> Said {
     let system = search.system();
     let members = search.of.elections[group].members();
     let names: Vec<&str> = members.iter().map(|member| name(system, member.claim)).collect();
     let at = members.first().map_or(Span::NONE, |member| member.claim.span);
     let (label, help) = match names.as_slice() {
         [one] => (format!("`{one}` is its only member"), "add a second balancer, on another host"),
+        _ if loses_network(set) => (format!("its members are {}", few(&names)), APART),
         _ => (
             format!("its members are {}", few(&names)),
             "run the balancers on hosts that do not fail together, or add one",
@@ -181,6 +192,27 @@ fn unheld(search: &Search<'_, '_>, group: usize, refused: String) -> Said {
     };
     let steps = vec!["no member is left that can hold the VIP".to_owned(), refused];
     Said { steps, labels: vec![(at, label)], help: help.to_owned() }
+}
+
+/// The help for a network of Docker that fails.
+const APART: &str =
+    "a network of Docker is on one host: run the nodes on several hosts, attached to the LAN between them";
+
+fn loses_network(set: &[Failed]) -> bool {
+    set.iter().any(|(thing, _)| matches!(thing, Thing::Segment(_)))
+}
+
+fn unbound(system: &System, entry: &Entry, own: &VrrpClaim, refused: String) -> Said {
+    let address = entry.addresses.first().map_or("", String::as_str);
+    let is_meant =
+        |port: Option<&i64>| matches!(entry.ways[..], [availability::Entry::Vip(.., own)] if port == Some(&own));
+    let listens = system.units[own.unit].listens.iter().map(|id| &system.listens[*id]);
+    let binds = listens.filter(|listen| is_meant(listen.port.known())).filter_map(|listen| listen.bind);
+    Said {
+        steps: vec![format!("`{}` holds the VIP, but does not listen on {address}", name(system, own)), refused],
+        labels: binds.map(|bind| (bind.span, "only on this address".to_owned())).collect(),
+        help: "let each member listen on this port of all addresses, or of the VIP".to_owned(),
+    }
 }
 
 fn blind(system: &System, own: &VrrpClaim, refused: String) -> Said {
@@ -219,70 +251,13 @@ fn split(search: &Search<'_, '_>, group: usize, broken: &Broken) -> Said {
     if let [one, other, ..] = holders.as_slice()
         && let Some(found) = difference(one, other)
     {
-        steps.insert(0, format!("they ignore each other's adverts, because each has another {}", found.what));
+        steps.insert(0, format!("the members ignore each other's adverts, because each has another {}", found.what));
         let named = [one, other].into_iter().zip(found.places);
         said.labels = named.map(|(claim, (span, text))| (span, format!("`{}`: {text}", name(system, claim)))).collect();
         said.help = format!("give all members of the VIP the same {}", found.what);
     }
     steps.push("packets of one connection reach different balancers, and connections break".to_owned());
     Said { steps, ..said }
-}
-
-fn stays(search: &Search<'_, '_>, group: usize, holder: Id<VrrpClaim>, set: &[Failed], refused: String) -> Said {
-    let system = search.system();
-    let files = system.form == Form::Files;
-    let members = search.of.elections[group].members();
-    let own = &system.vrrps[holder];
-    let own_name = name(system, own);
-    let keeps = format!("`{own_name}` keeps the VIP");
-    let Some(member) = members.iter().find(|member| std::ptr::eq(member.claim, own)) else { return Said::default() };
-    let best = members.iter().filter(|other| !std::ptr::eq(other.claim, own)).max_by_key(|other| other.well());
-    let weight = own.weights().find(|weight| weight.known().is_some_and(|weight| *weight != 0));
-    let hangs = set.iter().any(|(_, fault)| *fault == Fault::Hangs);
-    let finder = own.commands().find(|check| check.script.known().is_some_and(|script| finds_process(script)));
-    let (step, label, help) = match (weight, best) {
-        _ if own.weights().next().is_none() => (
-            format!("{keeps}: its keepalived does not check HAProxy"),
-            (own.span, "no check".to_owned()),
-            if files { "add a `vrrp_script` that checks HAProxy, and track it" } else { "remove `check #false`" },
-        ),
-        (Some(weight), Some(best)) => {
-            let value = weight.known().copied().unwrap_or_default();
-            let failed = member.without(value);
-            let other = name(system, best.claim);
-            let why = if best.waits && best.well() > failed {
-                format!("`{other}` has a higher priority ({}), but `nopreempt` makes it wait", best.well())
-            } else {
-                format!("its priority only falls from {} to {failed}, and `{other}` has {}", member.well(), best.well())
-            };
-            (
-                format!("{keeps}: {why}"),
-                (place_of(weight, own), format!("`{own_name}`: weight {value}")),
-                if files {
-                    "remove `weight`: then a failed check releases the VIP"
-                } else {
-                    "remove weight=: then a failed check releases the VIP"
-                },
-            )
-        }
-        _ => match finder {
-            Some(check) if hangs => (
-                format!("{keeps}: its check only looks for the process"),
-                (place_of(&check.script, own), "finds a process that does not answer".to_owned()),
-                if files {
-                    "let the check connect to HAProxy, or ask its socket"
-                } else {
-                    "remove script=: hacc's own check asks HAProxy through its socket"
-                },
-            ),
-            _ => (
-                format!("{keeps}, although it does not serve"),
-                (own.span, String::new()),
-                "let keepalived check HAProxy",
-            ),
-        },
-    };
-    Said { steps: vec![step, refused], labels: vec![label], help: help.to_owned() }
 }
 
 fn minority(search: &Search<'_, '_>, cluster: Id<Component>, set: &[Failed], refused: String) -> Said {
@@ -301,24 +276,23 @@ fn minority(search: &Search<'_, '_>, cluster: Id<Component>, set: &[Failed], ref
     } else {
         let needed = search.of.clusters.needs(cluster);
         let are = |count: usize| if count == 1 { "is" } else { "are" };
+        let members = if size == 1 { members.trim_end_matches('s') } else { members };
         format!("{left} of {size} {members} of `{name}` {} left, and {needed} {} needed", are(left), are(needed))
     };
     let help = if size < 3 && search.of.clusters.needs(cluster) > 1 {
         format!("use three {members}, on three hosts")
-    } else if set.iter().any(|(thing, _)| matches!(thing, Thing::Host(_) | Thing::Segment(_))) {
+    } else if loses_network(set) {
+        APART.to_owned()
+    } else if set.iter().any(|(thing, _)| matches!(thing, Thing::Host(_))) {
         format!("run the {members} on hosts that do not fail together")
     } else {
         format!("add {members}: {more}")
     };
-    Said { steps: vec![step, refused], labels: vec![(component.name.span, format!("{size} {members}"))], help }
-}
-
-fn place_of<T>(fact: &crate::system::Fact<T>, claim: &VrrpClaim) -> Span {
-    let span = fact.span();
-    if span.is_some() { span } else { claim.span }
+    let label = format!("{size} {}", if size == 1 { members.trim_end_matches('s') } else { members });
+    Said { steps: vec![step, refused], labels: vec![(component.name.span, label)], help }
 }
 
 /// The name of the unit with this instance.
-fn name<'a>(system: &'a System, claim: &VrrpClaim) -> &'a str {
+pub(super) fn name<'a>(system: &'a System, claim: &VrrpClaim) -> &'a str {
     &system.units[claim.unit].name.value
 }

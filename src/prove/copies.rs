@@ -2,10 +2,12 @@
 
 use rustc_hash::FxHashMap;
 
-use crate::derive::{BrokerConf, Names};
+use crate::derive::BrokerConf;
 use crate::source::Span;
 use crate::system::{Component, Id, PolicyClaim, Program, QueueClaim, System};
 use crate::values::{PolicyValue, QueueKind};
+
+use super::policies::Policies;
 
 /// How copies stay equal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -45,42 +47,16 @@ impl Copies {
     }
 }
 
-/// The policies of a cluster that mirror queues.
-#[derive(Default)]
-struct Mirrors<'a> {
-    /// A pattern that is not plain may match anything.
-    all: Option<&'a PolicyClaim>,
-    exact: FxHashMap<String, &'a PolicyClaim>,
-    prefixes: FxHashMap<String, &'a PolicyClaim>,
-}
-
-impl<'a> Mirrors<'a> {
-    fn add(&mut self, claim: &'a PolicyClaim) {
-        match claim.pattern.known().map(|pattern| Names::of(pattern)) {
-            Some(Names::Exact(name)) => drop(self.exact.entry(name).or_insert(claim)),
-            Some(Names::Prefix(prefix)) if !prefix.is_empty() => drop(self.prefixes.entry(prefix).or_insert(claim)),
-            _ => drop(self.all.get_or_insert(claim)),
-        }
-    }
-
-    fn of(&self, name: &str) -> Option<&'a PolicyClaim> {
-        let prefixes = name.char_indices().map(|(end, _)| &name[..end]).chain([name]);
-        let by_prefix = || prefixes.rev().find_map(|prefix| self.prefixes.get(prefix));
-        self.exact.get(name).or_else(by_prefix).copied().or(self.all)
-    }
-}
-
 /// The copies in each cluster of brokers; each way of replication is there once.
 pub(super) fn copies(system: &System) -> FxHashMap<Id<Component>, Vec<Copies>> {
-    let mut mirrors: FxHashMap<Id<Component>, Mirrors<'_>> = FxHashMap::default();
-    for claim in system.policies.values().filter(|claim| claim.get("ha-mode").is_some()) {
-        if claim.apply_to.known().is_none_or(|to| ["all", "queues", "classic_queues"].contains(&to.as_str())) {
-            mirrors.entry(claim.cluster).or_default().add(claim);
-        }
-    }
+    let policies = Policies::all(system);
     let confs = BrokerConf::all(system);
     let mut found: FxHashMap<Id<Component>, Vec<Copies>> = FxHashMap::default();
-    let none = Mirrors::default();
+    let mut for_all: FxHashMap<Id<Component>, Vec<&PolicyClaim>> = FxHashMap::default();
+    for vhost in system.vhosts.values() {
+        let policy = policies.get(&(vhost.cluster, vhost.name.value.as_str())).and_then(Policies::of_others);
+        for_all.entry(vhost.cluster).or_default().extend(policy.filter(|policy| mirrors(policy)));
+    }
     let add = |all: &mut Vec<Copies>, new: Copies| {
         if !all.iter().any(|old| (old.kind, old.count, old.by_clients) == (new.kind, new.count, new.by_clients)) {
             all.push(new);
@@ -91,17 +67,18 @@ pub(super) fn copies(system: &System) -> FxHashMap<Id<Component>, Vec<Copies>> {
         if claim.durable.known() == Some(&false) || claim.auto_delete.known() == Some(&true) {
             continue;
         }
-        let mirrors = mirrors.get(&claim.cluster).unwrap_or(&none);
-        add(found.entry(claim.cluster).or_default(), of_queue(claim, conf, mirrors));
+        let policies = policies.get(&(claim.cluster, system.vhost(claim.vhost)));
+        add(found.entry(claim.cluster).or_default(), of_queue(claim, conf, policies));
     }
     for (id, component) in system.components.iter().filter(|(_, of)| of.program == Program::Rabbitmq) {
         let size = component.units.len();
         let Some(conf) = confs.get(&id) else { continue };
         let (what, by_clients, at) = ("queues that clients declare".to_owned(), true, component.name.span);
         let default = conf.version().map_or("classic", |version| conf.queue_type_on(version));
-        let new = match mirrors.get(&id).and_then(|mirrors| mirrors.all) {
+        let fewest = for_all.get(&id).into_iter().flatten().map(|policy| mirrored(policy, size));
+        let new = match fewest.min_by_key(|copies| (copies.count, copies.kind)) {
             _ if default == "quorum" => Copies { kind: Kind::Quorum, count: REPLICAS.min(size), what, by_clients, at },
-            Some(policy) => Copies { what, by_clients, ..mirrored(policy, size) },
+            Some(copies) => Copies { what, by_clients, ..copies },
             None if size == 1 => Copies { kind: Kind::Single, count: 1, what, by_clients, at },
             // Clients choose the type of each queue, and files may lack policies: an assumption says so.
             None => continue,
@@ -111,7 +88,7 @@ pub(super) fn copies(system: &System) -> FxHashMap<Id<Component>, Vec<Copies>> {
     found
 }
 
-fn of_queue(claim: &QueueClaim, conf: &BrokerConf<'_>, mirrors: &Mirrors<'_>) -> Copies {
+fn of_queue(claim: &QueueClaim, conf: &BrokerConf<'_>, policies: Option<&Policies<'_>>) -> Copies {
     let size = conf.component.units.len();
     let (what, at) = (format!("queue `{}`", claim.name.value), claim.name.span);
     let default = || conf.version().map_or("classic", |version| conf.queue_type_on(version));
@@ -134,18 +111,25 @@ fn of_queue(claim: &QueueClaim, conf: &BrokerConf<'_>, mirrors: &Mirrors<'_>) ->
             at,
         };
     }
-    match mirrors.of(&claim.name.value) {
+    match policies.and_then(|policies| policies.of(&claim.name.value)).filter(|policy| mirrors(policy)) {
         Some(policy) => Copies { what, at, ..mirrored(policy, size) },
         None => Copies { kind: Kind::Single, count: 1, what, by_clients: false, at },
     }
 }
 
+fn mirrors(policy: &PolicyClaim) -> bool {
+    policy.get("ha-mode").is_some()
+}
+
 /// The copies of a queue that `policy` mirrors in a cluster of `size` brokers.
 fn mirrored(policy: &PolicyClaim, size: usize) -> Copies {
     let automatic = policy.get("ha-sync-mode").is_some_and(|mode| mode.value.line() == "automatic");
-    let exactly = policy.get("ha-params").and_then(|count| count.value.whole()).and_then(|n| usize::try_from(n).ok());
-    let is_exact = policy.get("ha-mode").is_some_and(|mode| mode.value.line() == "exactly");
-    let count = exactly.filter(|_| is_exact).unwrap_or(size).clamp(1, size.max(1));
+    let count = match (policy.get("ha-mode").map(|mode| mode.value.line()).as_deref(), policy.get("ha-params")) {
+        (Some("exactly"), Some(count)) => count.value.whole().and_then(|count| usize::try_from(count).ok()),
+        (Some("nodes"), Some(nodes)) => Some(if let PolicyValue::List(nodes) = &nodes.value { nodes.len() } else { 1 }),
+        _ => None,
+    };
+    let count = count.unwrap_or(size).clamp(1, size.max(1));
     let kind = if count > 1 { Kind::Mirrored(automatic) } else { Kind::Single };
     Copies {
         kind,

@@ -1,6 +1,7 @@
 //! Where clients connect: published ports, VIPs, and ports of the hosts themselves.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -46,7 +47,7 @@ pub fn entries(system: &System, derived: &Derived) -> Vec<Entry> {
         let unit = &system.units[claim.unit];
         let Some(port) = claim.port.known().filter(|_| unit.on_host_network) else { continue };
         let is_main = || unit.listens.first() == Some(&id) && !behind.contains(&unit.component);
-        let local = || derived.binds.get(&id).is_some_and(|binds| binds.iter().all(std::net::IpAddr::is_loopback));
+        let local = || derived.binds.get(&id).is_some_and(|binds| binds.iter().all(IpAddr::is_loopback));
         if !holders.contains(&claim.unit) && (forwards.contains(&id) || is_main()) && !local() {
             found.port(id, unit.host, *port, unit.name.span);
         }
@@ -85,6 +86,8 @@ impl Found<'_> {
 }
 
 fn vips(system: &System, derived: &Derived, forwards: &FxHashSet<Id<ListenClaim>>, found: &mut Found<'_>) {
+    let all = system.vrrps.values().flat_map(|claim| claim.vips.iter().chain(&claim.excluded));
+    let all: FxHashSet<IpAddr> = all.filter_map(|vip| vip.known().copied()).collect();
     for group in &derived.vrrp_groups {
         let claims = || group.members.iter().map(|id| &system.vrrps[*id]);
         let mut addresses: BTreeMap<_, Span> = BTreeMap::new();
@@ -95,12 +98,10 @@ fn vips(system: &System, derived: &Derived, forwards: &FxHashSet<Id<ListenClaim>
                 }
             }
         }
-        let mut ports: BTreeMap<i64, &str> = BTreeMap::new();
-        for unit in claims().map(|claim| &system.units[claim.unit]) {
-            for listen in unit.listens.iter().filter(|id| forwards.contains(id)).map(|id| &system.listens[*id]) {
-                ports.extend(listen.port.known().map(|port| (*port, listen.name.as_str())));
-            }
-        }
+        let listens = || {
+            let listens = claims().flat_map(|claim| &system.units[claim.unit].listens);
+            listens.filter(|id| forwards.contains(id)).map(|id| &system.listens[*id])
+        };
         let declared = claims().find_map(|claim| claim.declared).map(|vip| &system.vips[vip]);
         let component = claims().next().map(|claim| &system.components[system.units[claim.unit].component].name.value);
         let component = component.map_or("", String::as_str);
@@ -110,6 +111,12 @@ fn vips(system: &System, derived: &Derived, forwards: &FxHashSet<Id<ListenClaim>
             let within = Some(segment).filter(|segment| system.segments[*segment].kind != SegmentKind::Lan);
             let path = format!("{component}/{vip}");
             let own = [path.clone(), vip.clone(), ip.to_string()];
+            let mut ports = by_number(listens().filter(|listen| listen.is_at(ip)));
+            if ports.is_empty() {
+                // Ports that are not for another VIP are meant for this one, and do not work.
+                let is_for_another = |listen: &&ListenClaim| listen.bind.is_some_and(|bind| all.contains(&bind.value));
+                ports = by_number(listens().filter(|listen| !is_for_another(listen)));
+            }
             if ports.is_empty() {
                 let (names, ways) = (own.to_vec(), vec![availability::Entry::Held(ip, segment)]);
                 found.entries.push(Entry { name: path, names, at, addresses: vec![ip.to_string()], ways, within });
@@ -117,11 +124,17 @@ fn vips(system: &System, derived: &Derived, forwards: &FxHashSet<Id<ListenClaim>
             }
             for (port, name) in &ports {
                 let ways = vec![availability::Entry::Vip(ip, segment, *port)];
-                let names = own.iter().cloned().chain([format!("{component}/{name}"), (*name).to_owned()]).collect();
                 let shown = if ports.len() > 1 { format!("{path} {name}") } else { path.clone() };
+                let more = [format!("{component}/{name}"), (*name).to_owned(), format!("{path} {name}")];
+                let names = own.iter().cloned().chain(more).collect();
                 let addresses = vec![if ip.is_ipv6() { format!("[{ip}]:{port}") } else { format!("{ip}:{port}") }];
                 found.entries.push(Entry { name: shown, names, at, addresses, ways, within });
             }
         }
     }
+}
+
+/// The name of each of these ports.
+fn by_number<'a>(listens: impl Iterator<Item = &'a ListenClaim>) -> BTreeMap<i64, &'a str> {
+    listens.filter_map(|listen| Some((*listen.port.known()?, listen.name.as_str()))).collect()
 }

@@ -7,6 +7,7 @@ use rustc_hash::FxHashMap;
 use crate::derive::Derived;
 use crate::derive::availability::Availability;
 use crate::diagnostic::Diagnostic;
+use crate::source::Spanned;
 use crate::system::{ExpectClaim, System};
 use crate::values::FailureKind;
 
@@ -37,6 +38,10 @@ pub enum Why {
     Slow(Away, String),
     /// Confirmed data can be lost.
     Loses(Loss),
+    /// hacc does not know what this service can lose.
+    NotKnown(Spanned<String>),
+    /// There are too many sets of failures to try all.
+    NotTried,
 }
 
 /// Checks every `expect`, in their order.
@@ -67,7 +72,7 @@ pub fn missed<'a>(system: &'a System, derived: &Derived, inputs: Inputs) -> Vec<
         let question = Question { failures: expect.failures, kind: expect.kind, inputs };
         let worst = answers.entry((name, expect.failures, expect.kind.map(FailureKind::word))).or_insert_with(|| {
             let run = |entry: &&Entry| Search::new(&availability, &times, entry, &question).run((*entry).clone());
-            Worst::of(own.iter().map(run))
+            Worst::of(system, own.iter().map(run))
         });
         missed.extend(worst.against(expect).map(|(entry, why)| Missed { expect, entry, why }));
     }
@@ -80,10 +85,12 @@ struct Worst {
     breaks: Option<(String, Breaking)>,
     slowest: Option<(String, Away, String)>,
     loses: Option<(String, Loss)>,
+    unknown: Option<(String, Spanned<String>)>,
+    incomplete: Option<String>,
 }
 
 impl Worst {
-    fn of(all: impl Iterator<Item = Proved>) -> Self {
+    fn of(system: &System, all: impl Iterator<Item = Proved>) -> Self {
         let mut worst = Self::default();
         for proved in all {
             let name = &proved.entry.name;
@@ -95,6 +102,12 @@ impl Worst {
             }
             if worst.loses.is_none() {
                 worst.loses = proved.losses.first().map(|loss| (name.clone(), loss.clone()));
+            }
+            if worst.unknown.is_none() {
+                worst.unknown = proved.unknown.first().map(|id| (name.clone(), system.components[*id].name.clone()));
+            }
+            if !proved.complete {
+                worst.incomplete.get_or_insert_with(|| name.clone());
             }
         }
         worst
@@ -110,8 +123,13 @@ impl Worst {
         {
             return Some((entry.clone(), Why::Slow(*away, after.clone())));
         }
-        let (entry, loss) = expect.keeps.and(self.loses.as_ref())?;
-        Some((entry.clone(), Why::Loses(loss.clone())))
+        if let Some((entry, loss)) = expect.keeps.and(self.loses.as_ref()) {
+            return Some((entry.clone(), Why::Loses(loss.clone())));
+        }
+        if let Some((entry, service)) = expect.keeps.and(self.unknown.as_ref()) {
+            return Some((entry.clone(), Why::NotKnown(service.clone())));
+        }
+        Some((self.incomplete.clone()?, Why::NotTried))
     }
 }
 
@@ -151,13 +169,22 @@ impl Missed<'_> {
                 new(format!("clients of `{entry}` can wait {most}, and {} are expected", seconds(expected)))
                     .label(expect.away.as_ref().map_or(at, |away| away.span), format!("it can take {most}"))
                     .note(format!("if {after}, clients wait {usual} in most cases, and {most} at most"))
-                    .help("allow more time, name a kind= of failure, or shorten the timers; `hacc prove` has the time of each failure")
+                    .help("allow more time, name a kind= of failure, or shorten the timers; `hacc prove --format json` has the time of each failure")
             }
             Why::Loses(loss) => new(format!("`{entry}` can lose {}", loss.what))
                 .label(expect.keeps.unwrap_or(at), "expected here")
                 .label(loss.at, "there are no other copies")
                 .note(format!("they are lost if {}", loss.after))
                 .help("keep more copies, on hosts that do not fail together, or name a kind= of failure"),
+            Why::NotKnown(service) => new(format!("hacc cannot prove that `{entry}` loses nothing"))
+                .label(expect.keeps.unwrap_or(at), "expected here")
+                .label(service.span, "keeps data in a volume")
+                .note(format!("hacc does not know when the program of `{}` confirms a write", service.value))
+                .help("remove loses="),
+            Why::NotTried => new(format!("hacc cannot prove what is expected of `{entry}`"))
+                .label(at, "expected here")
+                .note("there are too many sets of failures to try all; none of those that were tried contradicts it")
+                .help("name a kind= of failure, or expect fewer at once"),
         }
     }
 }

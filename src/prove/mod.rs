@@ -13,7 +13,9 @@ mod fault;
 mod losses;
 mod names;
 mod parts;
+mod policies;
 mod search;
+mod stays;
 mod times;
 mod trial;
 mod waits;
@@ -25,7 +27,7 @@ use crate::derive::Derived;
 use crate::derive::availability::Availability;
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
-use crate::system::System;
+use crate::system::{Component, Id, System};
 use crate::values::FailureKind;
 
 pub use away::{Away, Inputs};
@@ -85,6 +87,8 @@ pub struct Proved {
     pub restart: Option<Away>,
     /// Confirmed data that the failures can destroy.
     pub losses: Vec<Loss>,
+    /// Services behind it that keep data. hacc does not know their programs, and so not what they can lose.
+    pub unknown: Vec<Id<Component>>,
     /// Whether every set of failures was tried.
     pub complete: bool,
 }

@@ -102,7 +102,8 @@ impl<'t, 'a> Search<'t, 'a> {
         }
         let Found { cases, breaking, away, slowest, losses, complete, .. } = found;
         let restart = self.cold_start();
-        Proved { entry, cases, breaking, away, slowest, restart, losses, complete }
+        let unknown = self.touched.ends.iter().copied().filter(|id| self.times.with_data.contains(id)).collect();
+        Proved { entry, cases, breaking, away, slowest, restart, losses, unknown, complete }
     }
 
     /// Tries every single failure. Returns those that cut clients off, if only for a while, by class.
@@ -117,7 +118,7 @@ impl<'t, 'a> Search<'t, 'a> {
                 let set = [(thing, fault)];
                 let broken = self.broken(trial, &set);
                 self.lose(&set, found);
-                let away = if broken.is_some() { self.restarts(&set) } else { Some(self.away(trial, &set)) };
+                let away = if broken.is_some() { self.restarts(trial, &set) } else { Some(self.away(trial, &set)) };
                 found.cases.push(Case { fault, things: class.things.clone(), away });
                 if broken.is_some() {
                     alone.insert((n, fault));
@@ -190,6 +191,7 @@ impl<'t, 'a> Search<'t, 'a> {
             self.lose(&set, found);
             match self.broken(trial, &set) {
                 None => self.slow(self.away(trial, &set), &set, found),
+                Some(_) if let Some(away) = self.restarts(trial, &set) => self.slow(away, &set, found),
                 Some(_) if found.keys.contains(&key) => {}
                 Some(broken) => {
                     let reason = cause::reason(self, trial, &set, &broken);
@@ -267,7 +269,7 @@ impl<'t, 'a> Search<'t, 'a> {
     }
 
     /// The state in which clients are cut off after these failures.
-    fn broken(&self, trial: &Trial<'_, 'a>, set: &[Failed]) -> Option<Broken> {
+    pub fn broken(&self, trial: &Trial<'_, 'a>, set: &[Failed]) -> Option<Broken> {
         let failures: Vec<Failure> = set.iter().map(|(thing, fault)| fault.of(*thing)).collect();
         trial.breaks(&failures).or_else(|| self.queue(set).map(|_| Broken::well(trial)))
     }

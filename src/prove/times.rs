@@ -1,8 +1,9 @@
 //! Times that follow from timers: of keepalived, HAProxy, RabbitMQ, Consul and Docker.
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::derive::NET_TICKTIME;
+use crate::derive::availability::{Member, Notices};
 use crate::system::{
     CheckClaim, Component, ContainerClaim, Form, Id, ListenClaim, Program, ProxyClaim, System, Unit, VrrpClaim,
 };
@@ -38,6 +39,8 @@ pub(super) struct Times<'a> {
     ticks: FxHashMap<Id<Component>, u64>,
     /// The copies of messages in each cluster of brokers.
     pub copies: FxHashMap<Id<Component>, Vec<Copies>>,
+    /// The services that have volumes.
+    pub with_data: FxHashSet<Id<Component>>,
 }
 
 impl<'a> Times<'a> {
@@ -50,7 +53,9 @@ impl<'a> Times<'a> {
         let ticks =
             ticks.filter_map(|claim| Some((claim.cluster, u64::try_from(claim.value.value.whole()?).ok()? * 1_000)));
         let proxies = system.proxies.values().map(|claim| (claim.listen, claim)).collect();
-        Self { system, inputs, proxies, containers, ticks: ticks.collect(), copies: copies(system) }
+        let with_data = system.applications.values().filter(|claim| !claim.own.volumes.is_empty());
+        let with_data = with_data.map(|claim| claim.application).collect();
+        Self { system, inputs, proxies, containers, ticks: ticks.collect(), copies: copies(system), with_data }
     }
 
     /// How long a unit is down whose program ends, if something starts it again.
@@ -63,7 +68,9 @@ impl<'a> Times<'a> {
     }
 
     /// Until another member has the VIP that `holder` held.
-    pub fn moves(&self, holder: &VrrpClaim, next: &VrrpClaim, fault: Fault) -> Away {
+    pub fn moves(&self, holder: &VrrpClaim, next: &Member<'_>, fault: Fault) -> Away {
+        let delay = next.preempt_delay();
+        let next = next.claim;
         let advert = next.advert.known().copied().unwrap_or(1_000);
         let silence = next.silence().unwrap_or(4 * advert);
         let skew = silence.saturating_sub(3 * advert);
@@ -75,15 +82,27 @@ impl<'a> Times<'a> {
             let timeout = if hangs { check.timeout.known().copied().unwrap_or(every) } else { 0 };
             let least = (fall - 1) * every.max(timeout) + timeout;
             let weighs = check.weight.known().is_some_and(|weight| *weight != 0);
-            let released = if weighs { silence } else { Away { most: skew, usual: skew } };
+            // With a weight, the holder goes on sending adverts, and the next member has to preempt it.
+            let released =
+                if weighs { silence.then(Away::between(delay, delay)) } else { Away { most: skew, usual: skew } };
             Away::between(least, least + every).then(released)
         };
-        let by_check = |hangs| holder.commands().next().map_or(silence, |of| check(of, hangs));
+        let checks = || {
+            let tracks = holder.tracks.iter().map(|track| track.tried.as_ref());
+            holder.check.iter().map(Some).chain(tracks).enumerate().filter(|(n, _)| !holder.unused.contains(n))
+        };
+        // The first check that fails decides.
+        let first = |fails: &dyn Fn(usize) -> bool, hangs: bool| {
+            let failed = checks().filter(|(n, _)| fails(*n));
+            failed.map(|(_, of)| of.map_or(silence, |of| check(of, hangs))).min().unwrap_or(silence)
+        };
+        let notices = |n| Notices::of(self.system, holder, n);
         match fault {
             // The container of a topology ends with HAProxy, and keepalived says goodbye.
             Fault::Exits if self.system.form == Form::Topology => Away { most: skew, usual: skew },
-            Fault::Exits | Fault::Check(..) => by_check(false),
-            Fault::Hangs => by_check(true),
+            Fault::Exits => first(&|n| notices(n) >= Notices::End, false),
+            Fault::Check(_, failed) => first(&|n| n == failed, false),
+            Fault::Hangs => first(&|n| notices(n) == Notices::Silence, true),
             _ => silence,
         }
     }

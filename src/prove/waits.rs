@@ -8,12 +8,15 @@ use super::search::{Failed, Search};
 use super::trial::Trial;
 
 impl<'a> Search<'_, 'a> {
-    /// How long a single failure lasts that Docker repairs.
-    pub(super) fn restarts(&self, set: &[Failed]) -> Option<Away> {
-        match set {
-            [(Thing::Unit(unit), Fault::Exits)] => self.times.restart(*unit),
+    /// How long failures last that cut clients off, if the entry works again once Docker has restarted the programs that ended.
+    pub(super) fn restarts(&self, trial: &Trial<'_, 'a>, set: &[Failed]) -> Option<Away> {
+        let restart = |failed: &Failed| match failed {
+            (Thing::Unit(unit), Fault::Exits) => self.times.restart(*unit),
             _ => None,
-        }
+        };
+        let boot = set.iter().filter_map(restart).reduce(Away::with)?;
+        let rest: Vec<Failed> = set.iter().copied().filter(|failed| restart(failed).is_none()).collect();
+        (rest.is_empty() || self.broken(trial, &rest).is_none()).then(|| boot.with(self.away(trial, &rest)))
     }
 
     /// How long clients wait if everything on the way stops at once and starts again.
@@ -51,8 +54,8 @@ impl<'a> Search<'_, 'a> {
         let system = self.system();
         let mut away = Away::default();
         for (group, own) in self.instances.get(&unit).into_iter().flatten().filter(|_| trial.can_hold(unit)) {
-            let mut others = self.of.elections[*group].members().iter().map(|member| member.claim);
-            if let Some(next) = others.find(|claim| claim.unit != unit) {
+            let mut others = self.of.elections[*group].members().iter();
+            if let Some(next) = others.find(|member| member.claim.unit != unit) {
                 away = away.with(self.times.moves(&system.vrrps[*own], next, fault));
             }
         }

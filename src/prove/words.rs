@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use crate::derive::availability::finds_process;
+use crate::derive::availability::{Entry, Notices, is_reversed};
 use crate::source::Span;
 use crate::system::{Coverage, Form, OwnClaim, Program, System};
 
 use super::away::PROGRAMS;
 use super::names::{few, list};
+use super::policies::Policies;
 use super::{Proved, Question};
 
 /// A time in seconds: "0.3 s", "12 s", "2 min".
@@ -49,11 +50,8 @@ pub fn assumptions(system: &System, question: &Question, proved: &[Proved]) -> V
             ));
         }
     }
-    let several: Vec<&str> =
-        proved.iter().filter(|of| of.entry.ways.len() > 1).map(|of| of.entry.name.as_str()).collect();
-    if !several.is_empty() {
-        found.push((format!("clients try all addresses of an entry: {}", few(&several)), Span::NONE));
-    }
+    entries(system, proved, &mut found);
+    policies(system, &mut found);
     found.extend(queues(system));
     found.extend(databases(system));
     let used: BTreeSet<Program> = system.components.values().map(|component| component.program).collect();
@@ -77,18 +75,59 @@ pub fn assumptions(system: &System, question: &Question, proved: &[Proved]) -> V
     found
 }
 
-/// Commands that keepalived runs, and whose files hacc does not read.
+/// What keepalived tracks, and what hacc takes it to notice.
 fn checks(system: &System, found: &mut Vec<(String, Span)>) {
     for claim in system.vrrps.values() {
-        for script in claim.commands().map(|check| &check.script) {
-            let Some(command) = script.known() else { continue };
-            let text = if finds_process(command) {
-                format!("the check `{command}` only notices a process that has ended")
-            } else {
-                format!("the check `{command}` was not read: taken to fail if HAProxy ends or does not answer")
+        let tracks = claim.tracks.iter().map(|track| track.tried.as_ref());
+        for (n, check) in claim.check.iter().map(Some).chain(tracks).enumerate() {
+            let Some((command, at)) = check.and_then(|of| Some((of.script.known()?, of.script.span()))) else {
+                continue;
             };
-            found.push((text, script.span()));
+            let taken = match (Notices::of(system, claim, n), Notices::by_command(command)) {
+                (Notices::Nothing, _) => "is taken to pass whatever HAProxy does",
+                (Notices::End, _) => "only notices a process that has ended",
+                (Notices::Silence, Some(_)) => "is taken to fail if HAProxy ends or does not answer",
+                (Notices::Silence, None) => "was not read: taken to fail if HAProxy ends or does not answer",
+            };
+            found.push((format!("the check `{command}` {taken}"), at));
         }
+        let name = &system.units[claim.unit].name.value;
+        for weight in claim.weights().filter(|weight| weight.known().is_none() && claim.synced.is_none()) {
+            let taken = if is_reversed(weight) {
+                "has `reverse`: taken to leave its priority as it is written"
+            } else {
+                "is not known: a failure there is taken to release the VIP"
+            };
+            found.push((format!("a weight of `{name}` {taken}"), weight.span()));
+        }
+    }
+}
+
+/// What is left out for some entries.
+fn entries(system: &System, proved: &[Proved], found: &mut Vec<(String, Span)>) {
+    let mut add = |text: &str, applies: &dyn Fn(&Proved) -> bool| {
+        let names: Vec<&str> = proved.iter().filter(|of| applies(of)).map(|of| of.entry.name.as_str()).collect();
+        if !names.is_empty() {
+            found.push((format!("{text}: {}", few(&names)), Span::NONE));
+        }
+    };
+    add("clients try all addresses of an entry", &|of| of.entry.ways.len() > 1);
+    add("the network of Docker that a VIP is on does not fail, because its clients are on it too", &|of| {
+        of.entry.within.is_some_and(|id| system.segments[id].host().is_some())
+    });
+    add("a VIP without a port that forwards to a server counts as working while its holder runs", &|of| {
+        matches!(of.entry.ways.as_slice(), [Entry::Held(..)])
+    });
+}
+
+/// Policies whose names hacc cannot tell.
+fn policies(system: &System, found: &mut Vec<(String, Span)>) {
+    let mut unread: Vec<_> = Policies::all(system).into_values().filter_map(|policies| policies.unread).collect();
+    unread.sort_by_key(|claim| claim.span);
+    for claim in unread {
+        let text =
+            format!("the pattern of the policy `{}` was not read: taken to match every queue", claim.policy.value);
+        found.push((text, claim.policy.span));
     }
 }
 
@@ -99,7 +138,7 @@ fn databases(system: &System) -> Option<(String, Span)> {
     let names: Vec<_> = claims.map(|claim| &system.components[claim.application].name).collect();
     let first = names.first()?;
     let names: Vec<&str> = names.iter().map(|name| name.value.as_str()).collect();
-    let text = "the nodes of a service elect another writer at once, and confirmed data survives on one disk";
+    let text = "the nodes of a service elect another writer at once";
     Some((format!("{text}: {}", few(&names)), first.span))
 }
 

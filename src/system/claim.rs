@@ -38,6 +38,14 @@ pub struct ListenClaim {
     pub key: Option<String>,
 }
 
+impl ListenClaim {
+    /// Whether it accepts connections to this address of its unit.
+    #[must_use]
+    pub fn is_at(&self, ip: IpAddr) -> bool {
+        self.bind.is_none_or(|bind| bind.value.is_unspecified() || bind.value == ip)
+    }
+}
+
 /// The transport of a port.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Transport {

@@ -62,7 +62,7 @@ pub use service::{RedefinedClaim, ServiceClaim};
 pub use settings::Visitor;
 pub use tls::TlsClaim;
 pub use unit::{Component, Coverage, Host, Program, Segment, SegmentKind, Unit};
-pub use vrrp::{CheckClaim, GarpClaim, SyncGroup, TrackClaim, Vip, VrrpClaim, VrrpSettings};
+pub use vrrp::{CheckClaim, GarpClaim, REVERSED, SyncGroup, TrackClaim, Vip, VrrpClaim, VrrpSettings};
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -6,6 +6,9 @@ use crate::values::{AuthType, Tracked};
 use super::settings::settings;
 use super::{Component, Fact, Id, Segment, Unit};
 
+/// The text of an unresolved weight that is written with `reverse`: a failure has the opposite effect.
+pub const REVERSED: &str = "reverse";
+
 /// A VIP as declared for all members together. Each member has its own claim of it.
 #[derive(Clone, Debug)]
 pub struct Vip {

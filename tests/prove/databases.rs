@@ -1,5 +1,6 @@
 //! Databases of `use`: their nodes fail like brokers, and a majority has to be left.
 
+use hacc::prove::{Inputs, missed};
 use hacc::values::FailureKind;
 
 use super::{answer, breaking, entry, told, written};
@@ -53,4 +54,12 @@ fn each_kind_of_failure_is_tried() {
         let expected = if kind == FailureKind::Host { "a" } else { "db1" };
         assert!(named.clone().any(|name| name == expected), "{kind:?}: {:?}", named.collect::<Vec<_>>());
     }
+}
+
+#[test]
+fn what_a_database_can_lose_is_not_known() {
+    let (system, derived) = written(&format!("{}\nexpect \"lb/entry db\" loses=\"nothing\"", shop("redis", "redis")));
+    let missed = missed(&system, &derived, Inputs::default());
+    let messages: Vec<String> = missed.iter().map(|missed| missed.told().message).collect();
+    assert_eq!(messages, ["hacc cannot prove that `lb/entry` loses nothing"]);
 }

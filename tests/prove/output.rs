@@ -128,3 +128,15 @@ fn wrong_calls_end_with_two() {
         assert!(!err.is_empty(), "{arguments:?}");
     }
 }
+
+#[test]
+fn a_password_in_a_check_stays_hidden() {
+    let folder = tempfile::tempdir().unwrap();
+    let conf = "vrrp_script up {\nscript \"curl -u admin:Hunter2pw http://bob:Pw2secret@localhost/\"\n}\nvrrp_instance v {\n\
+                interface eth0\nvirtual_router_id 5\nvirtual_ipaddress {\n10.0.0.100\n}\ntrack_script {\nup\n}\n}\n";
+    fs::write(folder.path().join("keepalived.conf"), conf).unwrap();
+    for format in ["text", "json", "markdown"] {
+        let (_, out, _) = hacc(&[folder.path().to_str().unwrap(), "--format", format]);
+        assert!(out.contains("the check") && !out.contains("Hunter2pw") && !out.contains("Pw2secret"), "{out}");
+    }
+}

@@ -41,7 +41,7 @@ fn is_topology(world: &dyn World, path: &Utf8Path) -> bool {
 }
 
 /// One line: what was read, and how much of it was understood.
-pub(in crate::cli) fn summary(adopted: &Adopted, sources: &SourceMap) -> String {
+pub(in crate::cli) fn summary(adopted: &Adopted, sources: &SourceMap, lists: &str) -> String {
     let folder = &adopted.folder;
     let places = folder.problems.iter().filter_map(|problem| sources.place_of(problem.labels.first()?.span));
     let bad: BTreeSet<(Utf8PathBuf, u32)> = places.map(|place| (place.path, place.line)).collect();
@@ -53,7 +53,7 @@ pub(in crate::cli) fn summary(adopted: &Adopted, sources: &SourceMap) -> String 
         0 => format!("and could read all {} lines", folder.lines),
         n => format!("but could not read {n} of {} lines", folder.lines),
     };
-    let read = format!("hacc: read {files} as one cluster, {understood}; `--explain-inputs` lists them\n");
+    let read = format!("hacc: read {files} as one cluster, {understood}; `{lists}` lists them\n");
     read + &unread(adopted)
 }
 

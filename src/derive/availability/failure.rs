@@ -3,9 +3,8 @@
 use rustc_hash::FxHashSet;
 
 use crate::system::{Host, Id, Segment, SegmentKind, System, Unit, VrrpClaim};
-use crate::values::Tracked;
 
-use super::Member;
+use super::{Member, Notices};
 
 /// One thing that fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -124,41 +123,11 @@ impl<'a> Failures<'a> {
         if self.failed.is_empty() {
             return Some(member.well());
         }
-        let (dead, hung) = (self.has(Failure::Program(unit)), self.has(Failure::Hung(unit)));
-        let fails = |n| dead && asks_haproxy(member.claim, n) || hung && needs_answer(member.claim, n);
+        let needed = match (self.has(Failure::Program(unit)), self.has(Failure::Hung(unit))) {
+            (true, _) => Some(Notices::End),
+            (_, hung) => hung.then_some(Notices::Silence),
+        };
+        let fails = |n| needed.is_some_and(|needed| Notices::of(self.system, member.claim, n) >= needed);
         member.priority(|n| fails(n) || self.has(Failure::Tracked(id, n)))
     }
-}
-
-/// Whether a command only looks for a process, and so does not notice one that does not answer.
-#[must_use]
-pub fn finds_process(command: &str) -> bool {
-    const FINDERS: [&str; 8] =
-        ["killall -0", "kill -0", "killall -s 0", "pidof ", "pgrep ", "systemctl is-active", "systemctl status", "ps "];
-    let command = command.trim_start_matches('/');
-    FINDERS.iter().any(|finder| command.starts_with(finder) || command.contains(&format!("/{finder}")))
-}
-
-/// Whether the tracked thing of this number fails if HAProxy does not answer. A command that hacc cannot read counts as
-/// one that needs an answer.
-fn needs_answer(claim: &VrrpClaim, n: usize) -> bool {
-    let command = match n.checked_sub(usize::from(claim.check.is_some())) {
-        None => claim.check.as_ref().and_then(|check| check.script.known()),
-        Some(n) => match claim.tracks.get(n) {
-            Some(track) if track.what == Tracked::Script => track.name.known(),
-            _ => return false,
-        },
-    };
-    asks_haproxy(claim, n) && !command.is_some_and(|command| finds_process(command))
-}
-
-/// Whether the tracked thing of this number fails with HAProxy: its check, or its process. If it has neither, a command
-/// of the user counts as its check.
-fn asks_haproxy(claim: &VrrpClaim, n: usize) -> bool {
-    let Some(n) = n.checked_sub(usize::from(claim.check.is_some())) else { return true };
-    claim.tracks.get(n).is_some_and(|track| match track.what {
-        Tracked::Process => track.name.known().is_some_and(|name| name.ends_with("haproxy")),
-        Tracked::Script => claim.check.is_none(),
-        Tracked::Interface | Tracked::Other => false,
-    })
 }

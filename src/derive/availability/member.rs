@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::net::IpAddr;
 
-use crate::system::{Fact, SyncGroup, System, TrackClaim, VrrpClaim};
+use crate::system::{Fact, REVERSED, SyncGroup, System, TrackClaim, Value, VrrpClaim};
 use crate::values::{Tracked, Version};
 
 /// The priority of the member that owns the address: no weight changes it (`vrrp_set_effective_priority` in keepalived's `vrrp_track.c`).
@@ -11,6 +11,9 @@ const OWNER: i64 = 255;
 
 /// What keepalived uses instead of a priority that is out of range.
 const USUAL: i64 = 100;
+
+/// keepalived ignores a longer `preempt_delay`, in milliseconds.
+const LONGEST_DELAY: u64 = 1_000_000;
 
 /// From this release on, a failed script without a weight is a FAULT for owners of the address and in sync groups too.
 /// Older ones forget these scripts (`vrrp_complete_instance` in `vrrp.c`; measured with 2.1.5 and 2.2.7).
@@ -111,6 +114,15 @@ impl<'a> Member<'a> {
         check.chain(self.claim.tracks.iter().map(move |track| counts(track).then_some(&track.weight)))
     }
 
+    /// For how many milliseconds it leaves the addresses to a holder with a lower priority. The time begins with the first
+    /// such advert (`vrrp_state_backup` in `vrrp.c`); with state MASTER and in strict mode, keepalived ignores it.
+    #[must_use]
+    pub fn preempt_delay(&self) -> u64 {
+        let claim = self.claim;
+        let ignored = claim.state.known().is_some_and(|state| state == "MASTER") || claim.strict.known() == Some(&true);
+        claim.preempt_delay.known().copied().filter(|delay| !ignored && *delay <= LONGEST_DELAY).unwrap_or_default()
+    }
+
     /// Its priority while nothing has failed.
     #[must_use]
     pub fn well(&self) -> i64 {
@@ -155,6 +167,8 @@ impl<'a> Member<'a> {
             };
         }
         match weight {
+            // A failure raises its priority, or ends a FAULT.
+            None if is_reversed(fact) => Effect::Nothing,
             None | Some(0) => Effect::Fault,
             Some(weight) => Effect::Falls(weight.saturating_abs()),
         }
@@ -176,6 +190,12 @@ impl<'a> Member<'a> {
         };
         rank(self).zip(rank(other)).is_some_and(|(own, other)| own < other)
     }
+}
+
+/// Whether a weight is written with `reverse`.
+#[must_use]
+pub fn is_reversed(weight: &Fact<i64>) -> bool {
+    matches!(&weight.value, Value::Unresolved(text) if text == REVERSED)
 }
 
 /// A weight that keepalived accepts.

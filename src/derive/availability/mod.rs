@@ -9,6 +9,7 @@ mod election;
 mod failure;
 mod hearing;
 mod member;
+mod notice;
 mod reach;
 mod touch;
 
@@ -16,14 +17,15 @@ use std::net::IpAddr;
 
 use rustc_hash::FxHashMap;
 
-use crate::system::{Component, ForwardClaim, Host, Id, Segment, System, Unit, VrrpClaim};
+use crate::system::{Component, ForwardClaim, Host, Id, ListenClaim, Segment, System, Unit, VrrpClaim};
 
 use super::Derived;
 
 pub use cluster::{Clusters, Minority, Served, enough, heeds_partitions, majority, meeting, partition_handling};
 pub use election::Election;
-pub use failure::{Failure, Failures, finds_process};
-pub use member::{Member, own_interface, preferred};
+pub use failure::{Failure, Failures};
+pub use member::{Member, is_reversed, own_interface, preferred};
+pub use notice::Notices;
 pub use reach::Entry;
 pub use touch::Touched;
 
@@ -103,6 +105,13 @@ impl<'a> Availability<'a> {
     #[must_use]
     pub const fn derived(&self) -> &'a Derived {
         self.derived
+    }
+
+    /// The port of a unit that accepts connections to this address.
+    #[must_use]
+    pub fn listen_at(&self, unit: Id<Unit>, ip: IpAddr, port: i64) -> Option<Id<ListenClaim>> {
+        let accepts = |claim: &ListenClaim| claim.port.known() == Some(&port) && claim.is_at(ip);
+        self.system.units[unit].listens.iter().copied().find(|id| accepts(&self.system.listens[*id]))
     }
 
     /// The system after these failures, with the VIPs where they were `before`.

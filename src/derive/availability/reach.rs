@@ -122,11 +122,8 @@ impl After<'_, '_> {
 
     /// The port of this number of each unit that holds a VIP.
     fn behind_vip(&self, ip: IpAddr, segment: Id<Segment>, port: i64) -> impl Iterator<Item = Id<ListenClaim>> {
-        let system = self.of.system;
-        self.holders(ip, segment).into_iter().filter_map(move |claim| {
-            let listens = &system.units[system.vrrps[claim].unit].listens;
-            listens.iter().copied().find(|listen| system.listens[*listen].port.known() == Some(&port))
-        })
+        let holders = self.holders(ip, segment).into_iter();
+        holders.filter_map(move |claim| self.of.listen_at(self.of.system.vrrps[claim].unit, ip, port))
     }
 }
 

@@ -95,8 +95,7 @@ impl Availability<'_> {
         for claim in self.derived.vrrp_groups[group].members.iter().map(|id| &self.system.vrrps[*id]) {
             touched.units.insert(claim.unit);
             touched.links.insert((claim.unit, claim.segment));
-            let mut own = self.system.units[claim.unit].listens.iter().copied();
-            listens.extend(port.and_then(|port| own.find(|id| self.system.listens[*id].port.known() == Some(&port))));
+            listens.extend(port.and_then(|port| self.listen_at(claim.unit, ip, port)));
         }
         listens
     }

@@ -37,6 +37,8 @@ struct Entry<'a> {
     restart: Option<Time>,
     breaking: Vec<Breaking<'a>>,
     losses: Vec<Loss<'a>>,
+    /// Services that keep data, of which it is not known what they can lose.
+    unknown: Vec<&'a str>,
     cases: Vec<Case<'a>>,
 }
 
@@ -140,6 +142,7 @@ fn of<'a>(answer: &'a Answer<'a>, cover: &Cover, proved: &'a Proved) -> Entry<'a
         restart: proved.restart.map(time),
         breaking: breaking.collect(),
         losses: losses.collect(),
+        unknown: proved.unknown.iter().map(|id| system.components[*id].name.value.as_str()).collect(),
         cases: cases.collect(),
     }
 }

@@ -110,6 +110,7 @@ fn cells(proved: &Proved, failures: usize) -> [String; 3] {
     };
     let loses = match proved.losses.as_slice() {
         _ if proved.survives(failures).is_none() => "–".to_owned(),
+        [] if !proved.unknown.is_empty() => "not known".to_owned(),
         [] => "nothing".to_owned(),
         [one] => one.what.clone(),
         [one, more @ ..] => format!("{} and {} more", one.what, more.len()),

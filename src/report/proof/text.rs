@@ -49,7 +49,8 @@ pub fn text(answer: &Answer<'_>, style: Style) -> String {
     let _ = writeln!(out, "Assumed:");
     for (assumption, at) in answer.proof.assumptions.iter().take(SHOWN) {
         let place = answer.sources.place_of(*at).map(|place| format!(" ({}:{})", place.path, place.line));
-        let line = format!("{assumption}{}", place.unwrap_or_default());
+        // The command of a check can hold a password.
+        let line = format!("{}{}", text.cover().text(assumption), place.unwrap_or_default());
         let _ = writeln!(out, "  {} {}", if style.unicode { "•" } else { "*" }, clean::line(&line, !style.unicode));
     }
     let all = answer.proof.entries.len();

@@ -25,7 +25,9 @@ pub(super) fn paint(picture: &Picture) -> String {
         out,
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{w}\" height=\"{h}\" viewBox=\"0 0 {w} {h}\" role=\"img\">"
     );
-    element("title", &format!("{}: hosts, networks, services and forwarded connections", picture.name), &mut out);
+    // A folder of files has no name.
+    let name = if picture.name.is_empty() { "cluster" } else { &picture.name };
+    element("title", &format!("{name}: hosts, networks, services and forwarded connections"), &mut out);
     let is_alarm = |part: &Part| matches!(part, Part::Text { set: Type::Alarm, .. });
     let alarm = if picture.blocks.iter().any(|(_, _, block)| block.parts.iter().any(is_alarm)) { ALARM } else { "" };
     let _ = write!(out, "\n<style>\n{}{alarm}</style>\n", include_str!("style.css"));

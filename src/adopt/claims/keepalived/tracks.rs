@@ -8,7 +8,7 @@ use super::machine::{Machine, Named, Script};
 use super::{Builder, OWNER, Scripts};
 use crate::adopt::keepalived::Directive;
 use crate::source::{Span, Spanned};
-use crate::system::{CheckClaim, Fact, Ignored, Origin, TrackClaim, Value};
+use crate::system::{CheckClaim, Fact, Ignored, Origin, REVERSED, TrackClaim, Value};
 use crate::values::Tracked;
 
 /// How many things of a sync group each of its instances gets; with more, its priority counts as unknown.
@@ -296,10 +296,10 @@ impl<'r, 'c> Reader<'r, '_, 'c> {
         entry.value_of("weight").map_or(usual, |word| self.number(word, entry))
     }
 
-    /// A weight. With `reverse`, a failure has the opposite effect, and the claims have no word for that.
+    /// A weight.
     fn number(&self, word: crate::adopt::keepalived::Word<'_>, line: Directive<'_>) -> Fact<i64> {
         if line.flag("reverse").is_some() {
-            return unknown(word.span());
+            return Fact { value: Value::Unresolved(REVERSED.to_owned()), origin: Origin::Written(word.span()) };
         }
         self.machine.config.fact(word, |text| text.parse().ok())
     }

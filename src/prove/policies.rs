@@ -1,0 +1,98 @@
+//! Which policy applies to a classic queue: of those in its virtual host that match its name, the one with the highest
+//! priority (rabbitmq.com/docs/policies).
+
+use regex_lite::Regex;
+use rustc_hash::FxHashMap;
+
+use crate::derive::Names;
+use crate::releases::Kinds;
+use crate::system::{Component, Id, PolicyClaim, System};
+
+/// The most patterns of one virtual host that each name is matched against.
+const MOST_PATTERNS: usize = 100;
+
+/// The policies for the classic queues of one virtual host.
+#[derive(Default)]
+pub(super) struct Policies<'a> {
+    exact: FxHashMap<String, &'a PolicyClaim>,
+    prefixes: FxHashMap<String, &'a PolicyClaim>,
+    patterns: Vec<(Pattern, &'a PolicyClaim)>,
+    /// The highest one whose pattern hacc cannot read. It is taken to match every name.
+    pub unread: Option<&'a PolicyClaim>,
+}
+
+/// A regular expression, which may begin by excluding names: `^(?!tmp\.)`.
+struct Pattern {
+    not: Option<Regex>,
+    names: Regex,
+}
+
+impl Pattern {
+    fn of(text: &str) -> Option<Self> {
+        let Some(rest) = text.strip_prefix("^(?!") else {
+            return Some(Self { not: None, names: Regex::new(text).ok()? });
+        };
+        // The first `)` before which the expression is whole ends the exclusion.
+        let mut ends = rest.match_indices(')').take(MOST_PATTERNS).map(|(end, _)| rest.split_at(end));
+        let (not, names) =
+            ends.find_map(|(not, names)| Some((Regex::new(&format!("^(?:{not})")).ok()?, &names[1..])))?;
+        // After a `|`, the exclusion would not apply.
+        let names = Some(names).filter(|names| names.contains('(') || !names.contains('|'))?;
+        Some(Self { not: Some(not), names: Regex::new(&format!("^{names}")).ok()? })
+    }
+
+    fn matches(&self, name: &str) -> bool {
+        self.names.is_match(name) && !self.not.as_ref().is_some_and(|not| not.is_match(name))
+    }
+}
+
+/// Of two policies with one priority, RabbitMQ takes either: the one without mirrors counts.
+fn rank(claim: &PolicyClaim) -> (i64, bool) {
+    (claim.priority.known().copied().unwrap_or_default(), claim.get("ha-mode").is_none())
+}
+
+impl<'a> Policies<'a> {
+    /// Those of each virtual host that has some, by its cluster and name.
+    pub fn all(system: &'a System) -> FxHashMap<(Id<Component>, &'a str), Self> {
+        let mut all: FxHashMap<_, Self> = FxHashMap::default();
+        for claim in system.policies.values() {
+            if claim.apply_to.known().is_none_or(|to| Kinds::of_policy(to).meets(Kinds::CLASSIC)) {
+                all.entry((claim.cluster, system.vhost(claim.vhost))).or_default().add(claim);
+            }
+        }
+        all
+    }
+
+    fn add(&mut self, claim: &'a PolicyClaim) {
+        let text = claim.pattern.known();
+        let best = match text.map(|text| Names::of(text)) {
+            Some(Names::Exact(name)) => self.exact.entry(name).or_insert(claim),
+            Some(Names::Prefix(prefix)) => self.prefixes.entry(prefix).or_insert(claim),
+            // Clients cannot declare names that begin with `amq.`.
+            Some(Names::NotAmq) => self.prefixes.entry(String::new()).or_insert(claim),
+            Some(Names::Other) | None => {
+                match text.filter(|_| self.patterns.len() < MOST_PATTERNS).and_then(|text| Pattern::of(text)) {
+                    Some(pattern) => return self.patterns.push((pattern, claim)),
+                    None => self.unread.get_or_insert(claim),
+                }
+            }
+        };
+        if rank(claim) > rank(best) {
+            *best = claim;
+        }
+    }
+
+    /// The policy of the queue with this name.
+    pub fn of(&self, name: &str) -> Option<&'a PolicyClaim> {
+        let prefixes = name.char_indices().map(|(end, _)| &name[..end]).chain([name]);
+        let plain = prefixes.filter_map(|prefix| self.prefixes.get(prefix)).chain(self.exact.get(name));
+        let others = self.patterns.iter().filter(|(pattern, _)| pattern.matches(name)).map(|(_, claim)| claim);
+        plain.chain(others).chain(&self.unread).copied().max_by_key(|claim| rank(claim))
+    }
+
+    /// The policy of queues whose names no pattern singles out.
+    pub fn of_others(&self) -> Option<&'a PolicyClaim> {
+        // Only a pattern for all names matches a character that no name has.
+        self.of("\0")
+    }
+}

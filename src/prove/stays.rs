@@ -1,0 +1,118 @@
+//! Why a member keeps the VIP although its HAProxy has failed.
+
+use crate::derive::availability::{Member, Notices, is_reversed};
+use crate::source::Span;
+use crate::system::{Fact, Form, Id, System, VrrpClaim};
+
+use super::cause::{Said, name};
+use super::fault::{Fault, Thing};
+use super::search::{Failed, Search};
+
+/// The cause in words, its place with a label, and the change that prevents it.
+type Cause = (String, (Span, String), &'static str);
+
+/// The story of a holder that does not serve.
+pub(super) fn stays(
+    search: &Search<'_, '_>,
+    group: usize,
+    holder: Id<VrrpClaim>,
+    set: &[Failed],
+    refused: String,
+) -> Said {
+    let system = search.system();
+    let own = &system.vrrps[holder];
+    let members = search.of.elections[group].members();
+    let Some(member) = members.iter().find(|member| std::ptr::eq(member.claim, own)) else { return Said::default() };
+    let best = members.iter().filter(|other| !std::ptr::eq(other.claim, own)).max_by_key(|other| other.well());
+    // The story tells of the first fault of each thing.
+    let told = set.iter().find(|(thing, _)| *thing == Thing::Unit(own.unit)).map(|(_, fault)| *fault);
+    let needed = if told == Some(Fault::Hangs) { Notices::Silence } else { Notices::End };
+    let failing = || own.weights().enumerate().filter(|(n, _)| Notices::of(system, own, *n) >= needed);
+    let (why, label, help) = match failing().find(|(n, _)| !own.unused.contains(n)) {
+        Some((_, weight)) => too_light(system, member, weight, best),
+        None => match failing().next() {
+            Some((n, _)) => (
+                "keepalived ignores its check".to_owned(),
+                (place(own, n), "never runs for this instance".to_owned()),
+                "`hacc lint` tells why keepalived ignores it",
+            ),
+            None => unnoticed(system, own),
+        },
+    };
+    let keeps = format!("`{}` keeps the VIP: {why}", name(system, own));
+    let mut said = Said { steps: vec![keeps], labels: vec![label], help: help.to_owned() };
+    // A better check alone would not help.
+    let is_light =
+        |weight: i64| weight != 0 && best.is_some_and(|best| best.waits || best.well() <= member.without(weight));
+    let mut weights = own.weights().enumerate().filter(|(n, _)| Notices::of(system, own, *n) == Notices::End);
+    if failing().next().is_none()
+        && let Some((_, weight)) = weights.find(|(_, weight)| weight.known().copied().is_some_and(is_light))
+    {
+        let (why, label, help) = too_light(system, member, weight, best);
+        said.steps.push(format!("it would also keep it if the check failed: {why}"));
+        said.labels.push(label);
+        said.help = format!("{}; and {help}", said.help);
+    }
+    said.steps.push(refused);
+    said
+}
+
+/// Nothing that the member tracks fails.
+fn unnoticed(system: &System, own: &VrrpClaim) -> Cause {
+    let files = system.form == Form::Files;
+    if let Some(n) = (0..own.weights().count()).find(|n| Notices::of(system, own, *n) == Notices::End) {
+        let help = if files {
+            "let a check send a request to HAProxy, or ask its socket"
+        } else {
+            "remove script=: hacc's own check asks HAProxy through its socket"
+        };
+        let label = (place(own, n), "passes for a process that does not answer".to_owned());
+        return ("its check only looks for the process or its port".to_owned(), label, help);
+    }
+    let label =
+        if own.weights().next().is_none() { (own.span, "no check") } else { (place(own, 0), "not about HAProxy") };
+    let help = match (files, &own.check) {
+        (true, _) => "add a `vrrp_script` that checks HAProxy, and track it",
+        (false, None) => "remove `check #false`",
+        (false, Some(_)) => "remove script=: hacc's own check asks HAProxy through its socket",
+    };
+    ("its keepalived does not check HAProxy".to_owned(), (label.0, label.1.to_owned()), help)
+}
+
+/// A check fails, and its weight does not move the VIP.
+fn too_light(system: &System, member: &Member<'_>, weight: &Fact<i64>, best: Option<&Member<'_>>) -> Cause {
+    let own = member.claim;
+    let why = match (weight.known(), best) {
+        _ if is_reversed(weight) => "with `reverse`, a failed check does not lower its priority".to_owned(),
+        _ if own.priority.known() == Some(&255) => "with priority 255, keepalived ignores weights".to_owned(),
+        _ if own.synced.is_some_and(|id| !system.sync_groups[id].weighs) => {
+            "in a sync group, keepalived ignores a check with a weight".to_owned()
+        }
+        (Some(value), Some(best)) => {
+            let (failed, other) = (member.without(*value), name(system, best.claim));
+            if best.waits && best.well() > failed {
+                format!("`{other}` has a higher priority ({}), but `nopreempt` makes it wait", best.well())
+            } else {
+                format!("its priority only falls from {} to {failed}, and `{other}` has {}", member.well(), best.well())
+            }
+        }
+        _ => "a failed check only lowers its priority, and no other member takes over".to_owned(),
+    };
+    let value = weight.known().map(|value| format!(" {value}")).unwrap_or_default();
+    let label = (
+        Some(weight.span()).filter(|at| at.is_some()).unwrap_or(own.span),
+        format!("`{}`: weight{value}", name(system, own)),
+    );
+    let help = if system.form == Form::Files {
+        "remove `weight`: then a failed check releases the VIP"
+    } else {
+        "remove weight=: then a failed check releases the VIP"
+    };
+    (why, label, help)
+}
+
+/// The place of the tracked thing of this number.
+fn place(own: &VrrpClaim, n: usize) -> Span {
+    let mut all = own.check.iter().map(|check| &check.script).chain(own.tracks.iter().map(|track| &track.name));
+    all.nth(n).map(Fact::span).filter(|at| at.is_some()).unwrap_or(own.span)
+}
