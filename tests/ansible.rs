@@ -64,6 +64,7 @@ fn what_cannot_be_written_stops_the_build_before_it_writes() {
         (&["build", "--ansible", "a", "-o", "{{ out }}"], "ansible-path"),
         (&["build", "--ansible", "topo.kdl"], "topo.kdl"),
         (&["build", "--ansible", "topo.kdl"], "`--ansible`"),
+        (&["build", "--ansible", "a", "-o", "topo.kdl"], "name another folder with `-o`"),
         (&["build", "--ansible", "out/m1"], "`out/m1` is in `out`"),
         (&["build", "--ansible", "topo.lock"], "name another folder with `--ansible`"),
         (&["build", "--ansible", "new/../out/ansible"], "out-unusable"),

@@ -7,7 +7,7 @@ use crate::diagnostic::Diagnostic;
 use crate::plan::{self, Tree};
 use crate::ready::{FOR_ANSIBLE, GENERATOR, Target};
 use crate::secrets::hex;
-use crate::store::{Facts, Options, Outcome, Run, Standing};
+use crate::store::{Facts, Options, Out, Outcome, Run, Standing};
 use crate::system::System;
 use crate::world::{from_to, plain};
 
@@ -15,7 +15,7 @@ use super::build::Arguments;
 
 /// A playbook that can be written.
 pub(super) struct Playbook<'a> {
-    folder: &'a Utf8Path,
+    folder: Out<'a>,
     tree: Tree,
     facts: Facts,
 }
@@ -59,8 +59,9 @@ impl<'a> Playbook<'a> {
             said: format!("topology \"{}\"\n", system.name.value),
             ..Facts::default()
         };
+        let folder = Out { path: folder, option: "--ansible" };
         let dry = Options { run: Run::Dry, ..Options::default() };
-        Standing::look(folder, None).and_then(|standing| standing.write(&tree, &facts, dry)).map_err(of_ansible)?;
+        Standing::look(folder, None).and_then(|standing| standing.write(&tree, &facts, dry))?;
         Ok(Some(Self { folder, tree, facts }))
     }
 
@@ -75,14 +76,8 @@ impl<'a> Playbook<'a> {
             (Standing::open(self.folder, None), Run::Real)
         };
         let options = Options { run, overwrite_edited: arguments.overwrite_edited, durable: arguments.durable };
-        standing.and_then(|standing| standing.write(&self.tree, &self.facts, options)).map_err(of_ansible)
+        standing.and_then(|standing| standing.write(&self.tree, &self.facts, options))
     }
-}
-
-/// Errors of the store, with the option that names this folder.
-fn of_ansible(errors: Vec<Diagnostic>) -> Vec<Diagnostic> {
-    let renamed = |help: String| help.replace("`-o`", "`--ansible`");
-    errors.into_iter().map(|error| Diagnostic { help: error.help.map(renamed), ..error }).collect()
 }
 
 /// Where a path leads, as far as it exists.

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::io;
 
-use camino::Utf8Path;
 use rayon::prelude::*;
 use rustc_hash::FxHashSet;
 
@@ -11,8 +10,8 @@ use super::MANIFEST;
 use super::folder::{Folder, Modes, Writer};
 use super::judge::{Deed, Judgement, Verdict};
 use super::standing::{LOT, Past};
-use super::trouble;
 use super::walk::{Stop, Walk, split};
+use super::{Out, trouble};
 use crate::diagnostic::Diagnostic;
 use crate::plan::Artifact;
 
@@ -31,8 +30,8 @@ pub(super) fn pending_number(name: &str) -> Option<u32> {
 }
 
 /// Makes the output folder and locks it.
-pub(super) fn make_root(writer: Writer<'_>, out: &Utf8Path) -> Result<Folder, Box<Diagnostic>> {
-    let made = writer.make_root(out).map_err(|error| trouble::cannot_make(out, &error))?;
+pub(super) fn make_root(writer: Writer<'_>, out: Out<'_>) -> Result<Folder, Box<Diagnostic>> {
+    let made = writer.make_root(out.path).map_err(|error| trouble::cannot_make(out, &error))?;
     let Some(root) = made else { return Err(trouble::busy(out).into()) };
     let locked = root.lock().map_err(|error| trouble::cannot_open(out, &error))?;
     if locked { Ok(root) } else { Err(trouble::busy(out).into()) }

@@ -48,7 +48,7 @@ pub use lock::LockFile;
 pub use outcome::{Change, FileOutcome, Outcome};
 pub use rewrite::Rewrite;
 pub use secrets::SecretsFile;
-pub use standing::Standing;
+pub use standing::{Out, Standing};
 pub use writing::{Writing, end, forget};
 
 /// The file in an output folder that lists what hacc wrote there.

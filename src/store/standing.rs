@@ -17,10 +17,27 @@ use crate::secrets::FingerprintKey;
 /// Files a thread looks at before it takes the next lot; below this, threads are not worth their start.
 pub(super) const LOT: usize = 512;
 
+/// An output folder, as the command line names it.
+#[derive(Clone, Copy, Debug)]
+pub struct Out<'a> {
+    /// Where it is.
+    pub path: &'a Utf8Path,
+    /// The option that names it; errors tell the user to name another folder with it.
+    pub option: &'static str,
+}
+
+/// The folder of `-o`.
+impl<'a, P: AsRef<Utf8Path> + ?Sized> From<&'a P> for Out<'a> {
+    fn from(path: &'a P) -> Self {
+        Self { path: path.as_ref(), option: "-o" }
+    }
+}
+
 /// The present state of an output folder, locked against other builds until this is dropped.
 #[derive(Debug)]
 pub struct Standing {
     pub(super) out: Utf8PathBuf,
+    option: &'static str,
     pub(super) key: Option<FingerprintKey>,
     /// `None`: it does not exist yet.
     pub(super) root: Option<Folder>,
@@ -53,25 +70,30 @@ impl Standing {
     /// # Errors
     /// If `out` is not a folder or cannot be read, if another build is writing to it, and if this hacc cannot read its
     /// `manifest.json`.
-    pub fn open(out: &Utf8Path, key: Option<FingerprintKey>) -> Result<Self, Vec<Diagnostic>> {
-        Self::stand(out, key, true).map_err(|diagnostic| vec![*diagnostic])
+    pub fn open<'a>(out: impl Into<Out<'a>>, key: Option<FingerprintKey>) -> Result<Self, Vec<Diagnostic>> {
+        Self::stand(out.into(), key, true).map_err(|diagnostic| vec![*diagnostic])
     }
 
     /// The same without a lock, for a dry run.
     ///
     /// # Errors
     /// As for [`Standing::open`].
-    pub fn look(out: &Utf8Path, key: Option<FingerprintKey>) -> Result<Self, Vec<Diagnostic>> {
-        Self::stand(out, key, false).map_err(|diagnostic| vec![*diagnostic])
+    pub fn look<'a>(out: impl Into<Out<'a>>, key: Option<FingerprintKey>) -> Result<Self, Vec<Diagnostic>> {
+        Self::stand(out.into(), key, false).map_err(|diagnostic| vec![*diagnostic])
     }
 
-    fn stand(out: &Utf8Path, key: Option<FingerprintKey>, lock: bool) -> Result<Self, Box<Diagnostic>> {
-        let mut standing = Self { out: out.to_owned(), key, root: None, past: Past::default() };
-        let root = match Folder::open(out) {
+    fn named(&self) -> Out<'_> {
+        Out { path: &self.out, option: self.option }
+    }
+
+    fn stand(out: Out<'_>, key: Option<FingerprintKey>, lock: bool) -> Result<Self, Box<Diagnostic>> {
+        let mut standing =
+            Self { out: out.path.to_owned(), option: out.option, key, root: None, past: Past::default() };
+        let root = match Folder::open(out.path) {
             Ok(root) => root,
-            Err(error) if error.kind() == io::ErrorKind::NotFound && out.symlink_metadata().is_err() => {
+            Err(error) if error.kind() == io::ErrorKind::NotFound && out.path.symlink_metadata().is_err() => {
                 // Reported before secrets are generated for a build that cannot be written.
-                let parent = parent_of(out);
+                let parent = parent_of(out.path);
                 let access = rustix::fs::Access::WRITE_OK | rustix::fs::Access::EXEC_OK;
                 return match rustix::fs::access(parent.as_std_path(), access) {
                     Err(error) if lock => Err(trouble::cannot_make(out, &error.into()).into()),
@@ -179,7 +201,7 @@ impl Standing {
         watch: Option<&Watch<'_>>,
     ) -> Result<Outcome, Vec<Diagnostic>> {
         if let Some(other) = self.past.states().find(|state| state.facts.topology != facts.topology) {
-            return Err(vec![trouble::other_topology(&self.out, &other.facts.topology, &facts.topology)]);
+            return Err(vec![trouble::other_topology(self.named(), &other.facts.topology, &facts.topology)]);
         }
         let secret = tree.iter().any(|artifact| artifact.secret);
         if secret && self.key.is_none() && options.run == Run::Real {
@@ -188,7 +210,7 @@ impl Standing {
         let there = self.root.take();
         let made;
         let mut judgement = Judgement::of(&Bench::new(there.as_ref(), &self, tree, options))
-            .map_err(|problems| trouble::in_the_way(&self.out, problems))?;
+            .map_err(|problems| trouble::in_the_way(self.named(), problems))?;
         let manifest = Manifest {
             facts: facts.clone(),
             key: self.key.as_ref().filter(|_| secret || !facts.values.is_empty()).map(FingerprintKey::id),
@@ -213,7 +235,7 @@ impl Standing {
             root
         } else {
             // Before `keep`: if the folder cannot be created, nothing is left behind.
-            made = commit::make_root(writer, &self.out).map_err(|diagnostic| vec![*diagnostic])?;
+            made = commit::make_root(writer, self.named()).map_err(|diagnostic| vec![*diagnostic])?;
             &made
         };
         let leave_nothing = |_: &Vec<Diagnostic>| {
@@ -228,7 +250,7 @@ impl Standing {
                 // If that fails, only an empty folder is left.
                 let _ = std::fs::remove_dir(&self.out);
             }
-            return Err(vec![trouble::failed(&self.out, &failure)]);
+            return Err(vec![trouble::failed(self.named(), &failure)]);
         }
         writing.done(&self.out);
         outcome.foreign = foreign::list(root, &ours, &commit.fresh().collect());
@@ -237,7 +259,7 @@ impl Standing {
 }
 
 impl Past {
-    fn read(root: &Folder, out: &Utf8Path) -> Result<Self, Box<Diagnostic>> {
+    fn read(root: &Folder, out: Out<'_>) -> Result<Self, Box<Diagnostic>> {
         let mut past = Self::default();
         let names = root.names().map_err(|error| trouble::cannot_open(out, &error))?;
         past.leftovers = names.into_iter().map(|(name, _)| name).filter(|name| commit::is_leftover(name)).collect();
@@ -249,14 +271,13 @@ impl Past {
             let manifest = root.read(name).ok().and_then(|bytes| Manifest::parse(&bytes).ok());
             past.pending.extend(manifest);
         }
-        let path = out.join(MANIFEST);
-        let look = root.look(MANIFEST).map_err(|error| trouble::manifest_unread(&path, &error))?;
+        let look = root.look(MANIFEST).map_err(|error| trouble::manifest_unread(out, &error))?;
         let Some(look) = look else { return Ok(past) };
-        let bytes = root.read(MANIFEST).map_err(|error| trouble::manifest_unread(&path, &error))?;
+        let bytes = root.read(MANIFEST).map_err(|error| trouble::manifest_unread(out, &error))?;
         match Manifest::parse(&bytes) {
             Ok(manifest) => past.manifest = Some(Written { manifest, bytes, ctime: look.ctime }),
-            Err(Unfit::Version(version)) => return Err(trouble::manifest_version(&path, version).into()),
-            Err(Unfit::Broken(why)) => return Err(trouble::manifest_broken(&path, &why).into()),
+            Err(Unfit::Version(version)) => return Err(trouble::manifest_version(out, version).into()),
+            Err(Unfit::Broken(why)) => return Err(trouble::manifest_broken(out, &why).into()),
         }
         Ok(past)
     }

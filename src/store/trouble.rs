@@ -8,6 +8,7 @@ use rustix::io::Errno;
 use super::commit::Failure;
 use super::folder::parent_of;
 use super::judge::Problem;
+use super::{MANIFEST, Out};
 use crate::diagnostic::Diagnostic;
 use crate::world::why;
 
@@ -20,18 +21,17 @@ fn is_full(error: &io::Error) -> bool {
 }
 
 /// The help for a cause outside of hacc.
-fn remedy(error: &io::Error) -> Option<&'static str> {
-    if is_full(error) {
-        return Some("make room there, or build into a folder on another disk with `-o`");
-    }
-    match Errno::from_io_error(error)? {
-        Errno::ROFS => Some("mount it writable, or build into another folder with `-o`"),
-        Errno::ACCESS | Errno::PERM => Some("build as the owner of the folder, or into another folder with `-o`"),
-        _ => None,
-    }
+fn remedy(option: &str, error: &io::Error) -> Option<String> {
+    let way = match Errno::from_io_error(error) {
+        _ if is_full(error) => "make room there, or build into a folder on another disk",
+        Some(Errno::ROFS) => "mount it writable, or build into another folder",
+        Some(Errno::ACCESS | Errno::PERM) => "build as the owner of the folder, or into another folder",
+        _ => return None,
+    };
+    Some(format!("{way} with `{option}`"))
 }
 
-pub(super) fn cannot_open(out: &Utf8Path, error: &io::Error) -> Diagnostic {
+pub(super) fn cannot_open(Out { path: out, option }: Out<'_>, error: &io::Error) -> Diagnostic {
     let kind = out.symlink_metadata().map(|meta| meta.file_type());
     let link = kind.as_ref().is_ok_and(std::fs::FileType::is_symlink);
     let message = match error.kind() {
@@ -44,12 +44,13 @@ pub(super) fn cannot_open(out: &Utf8Path, error: &io::Error) -> Diagnostic {
         io::ErrorKind::NotADirectory if kind.is_ok() => format!("the output folder `{out}` is a file"),
         _ => format!("the output folder `{out}` cannot be opened: {}", why(error)),
     };
-    Diagnostic::new("out-unusable", message)
-        .note("nothing was written")
-        .help(remedy(error).unwrap_or("name another folder with `-o`, or move away what is there"))
+    Diagnostic::new("out-unusable", message).note("nothing was written").help(
+        remedy(option, error)
+            .unwrap_or_else(|| format!("name another folder with `{option}`, or move away what is there")),
+    )
 }
 
-pub(super) fn cannot_make(out: &Utf8Path, error: &io::Error) -> Diagnostic {
+pub(super) fn cannot_make(Out { path: out, option }: Out<'_>, error: &io::Error) -> Diagnostic {
     let parent = parent_of(out);
     let absent = error.kind() == io::ErrorKind::NotFound && parent.symlink_metadata().is_err();
     let message = if absent {
@@ -58,44 +59,52 @@ pub(super) fn cannot_make(out: &Utf8Path, error: &io::Error) -> Diagnostic {
         format!("the output folder `{out}` cannot be created in `{parent}`: {}", why(error))
     };
     let help = if absent {
-        format!("check the path, or create it first (`mkdir -p {parent}`): hacc creates only the last folder of `-o`")
+        format!(
+            "check the path, or create it first (`mkdir -p {parent}`): hacc creates only the last folder of `{option}`"
+        )
     } else {
-        remedy(error).unwrap_or("name another folder with `-o`").to_owned()
+        remedy(option, error).unwrap_or_else(|| format!("name another folder with `{option}`"))
     };
     Diagnostic::new("out-unusable", message).note("nothing was written").help(help)
 }
 
-pub(super) fn busy(out: &Utf8Path) -> Diagnostic {
+pub(super) fn busy(Out { path: out, option }: Out<'_>) -> Diagnostic {
     Diagnostic::new("out-busy", format!("another build is writing to `{out}`"))
         .note("two builds at once would mix their files, so this one wrote nothing")
-        .help("wait until it is done, or build into another folder with `-o`")
+        .help(format!("wait until it is done, or build into another folder with `{option}`"))
 }
 
-pub(super) fn manifest_unread(path: &Utf8Path, error: &io::Error) -> Diagnostic {
+pub(super) fn manifest_unread(Out { path, option }: Out<'_>, error: &io::Error) -> Diagnostic {
+    let path = path.join(MANIFEST);
     Diagnostic::new("out-manifest", format!("`{path}` cannot be read: {}", why(error)))
         .note("hacc needs this file to tell its own files from yours; nothing was written")
-        .help(remedy(error).unwrap_or("move it away, or build into another folder with `-o`"))
-}
-
-pub(super) fn manifest_version(path: &Utf8Path, version: u32) -> Diagnostic {
-    Diagnostic::new("out-manifest", format!("`{path}` has format {version}, which this hacc does not support"))
-        .note("another version of hacc wrote it; nothing was written")
-        .help("build with that version, or into another folder with `-o`")
-}
-
-pub(super) fn manifest_broken(path: &Utf8Path, why: &str) -> Diagnostic {
-    Diagnostic::new("out-manifest", format!("`{path}` is not a manifest of hacc: {why}"))
-        .note("hacc needs this file to tell its own files from yours; nothing was written")
         .help(
-            "restore it if it was edited; if another program wrote it, build into another folder with `-o`. If you \
-             remove it, hacc recognises only files that are exactly as planned",
+            remedy(option, error)
+                .unwrap_or_else(|| format!("move it away, or build into another folder with `{option}`")),
         )
 }
 
-pub(super) fn other_topology(out: &Utf8Path, theirs: &str, ours: &str) -> Diagnostic {
+pub(super) fn manifest_version(Out { path, option }: Out<'_>, version: u32) -> Diagnostic {
+    let path = path.join(MANIFEST);
+    Diagnostic::new("out-manifest", format!("`{path}` has format {version}, which this hacc does not support"))
+        .note("another version of hacc wrote it; nothing was written")
+        .help(format!("build with that version, or into another folder with `{option}`"))
+}
+
+pub(super) fn manifest_broken(Out { path, option }: Out<'_>, why: &str) -> Diagnostic {
+    let path = path.join(MANIFEST);
+    Diagnostic::new("out-manifest", format!("`{path}` is not a manifest of hacc: {why}"))
+        .note("hacc needs this file to tell its own files from yours; nothing was written")
+        .help(format!(
+            "restore it if it was edited; if another program wrote it, build into another folder with `{option}`. If you \
+             remove it, hacc recognises only files that are exactly as planned"
+        ))
+}
+
+pub(super) fn other_topology(Out { path: out, option }: Out<'_>, theirs: &str, ours: &str) -> Diagnostic {
     Diagnostic::new("out-other-topology", format!("`{out}` holds the topology `{theirs}`, not `{ours}`"))
         .note("a folder holds one topology: a build would remove the files of the other, so nothing was written")
-        .help(format!("build into another folder with `-o`; if `{theirs}` was renamed, remove `{out}` first"))
+        .help(format!("build into another folder with `{option}`; if `{theirs}` was renamed, remove `{out}` first"))
 }
 
 pub(super) fn no_key() -> Diagnostic {
@@ -104,7 +113,7 @@ pub(super) fn no_key() -> Diagnostic {
         .help("this is a defect of hacc: please report it")
 }
 
-pub(super) fn in_the_way(out: &Utf8Path, problems: Vec<Problem>) -> Vec<Diagnostic> {
+pub(super) fn in_the_way(Out { path: out, option }: Out<'_>, problems: Vec<Problem>) -> Vec<Diagnostic> {
     let mut foreign = Vec::new();
     let mut folders = Vec::new();
     let mut links = Vec::new();
@@ -117,7 +126,9 @@ pub(super) fn in_the_way(out: &Utf8Path, problems: Vec<Problem>) -> Vec<Diagnost
             Problem::Io(path, error) => found.push(
                 Diagnostic::new("out-unreadable", format!("`{}` cannot be read: {}", out.join(path), why(&error)))
                     .note("nothing was written")
-                    .help(remedy(&error).unwrap_or("build into another folder with `-o`")),
+                    .help(
+                        remedy(option, &error).unwrap_or_else(|| format!("build into another folder with `{option}`")),
+                    ),
             ),
         }
     }
@@ -126,19 +137,19 @@ pub(super) fn in_the_way(out: &Utf8Path, problems: Vec<Problem>) -> Vec<Diagnost
             foreign,
             "hacc would have to overwrite",
             "hacc did not create these files and does not overwrite them; nothing was written",
-            "move or remove them, or build into another folder with `-o`",
+            "move or remove them",
         ),
         (
             folders,
             "hacc would have to replace a folder by a file:",
             "the folder may hold files that hacc did not write; nothing was written",
-            "move the folder away, or build into another folder with `-o`",
+            "move the folder away",
         ),
         (
             links,
             "hacc would have to replace a link or a file by a folder:",
             "hacc never follows links inside the output folder: they could lead anywhere. Nothing was written",
-            "remove it, or build into another folder with `-o`",
+            "remove it",
         ),
     ];
     for (mut paths, message, note, help) in groups {
@@ -146,13 +157,14 @@ pub(super) fn in_the_way(out: &Utf8Path, problems: Vec<Problem>) -> Vec<Diagnost
         paths.dedup();
         if !paths.is_empty() {
             let message = format!("{message} {}", list(out, &paths));
+            let help = format!("{help}, or build into another folder with `{option}`");
             found.push(Diagnostic::new("out-in-the-way", message).note(note).help(help));
         }
     }
     found
 }
 
-pub(super) fn failed(out: &Utf8Path, failure: &Failure) -> Diagnostic {
+pub(super) fn failed(Out { path: out, option }: Out<'_>, failure: &Failure) -> Diagnostic {
     let path = out.join(&failure.path);
     let path = path.as_str().trim_end_matches('/');
     let note = if failure.undone {
@@ -160,7 +172,7 @@ pub(super) fn failed(out: &Utf8Path, failure: &Failure) -> Diagnostic {
     } else {
         "some files may be new and others old, but none is incomplete; build again to finish"
     };
-    let help = remedy(&failure.error).unwrap_or("remove the cause and build again");
+    let help = remedy(option, &failure.error).unwrap_or_else(|| "remove the cause and build again".to_owned());
     let message = format!("`{path}` cannot be written: {}", why(&failure.error));
     Diagnostic::new("out-unwritable", message).note(note).help(help)
 }
@@ -212,9 +224,9 @@ mod tests {
             let (out, error) = (Utf8Path::new("out"), || io::Error::from(errno));
             let failure = Failure { path: "vm/a".to_owned(), error: error(), undone: true };
             let found = [
-                cannot_make(out, &error()),
-                cannot_open(out, &error()),
-                failed(out, &failure),
+                cannot_make(out.into(), &error()),
+                cannot_open(out.into(), &error()),
+                failed(out.into(), &failure),
                 unwritable(out, &error(), "it is as it was", "make it writable"),
             ];
             for diagnostic in found {
