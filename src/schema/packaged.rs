@@ -19,7 +19,7 @@ impl<'a> Hosts<'a> {
         Self(hosts.filter_map(host).collect())
     }
 
-    /// The hosts on which a component runs. `None`: one of them is not declared, or runs no packages.
+    /// The hosts with packages on which a component runs. `None`: there is none.
     pub(crate) fn packaged(&self, component: Node<'_>) -> Option<Vec<&'a str>> {
         let only = self.0.keys().next().copied().filter(|_| self.0.len() == 1);
         // A host that is not declared is not the same as none.
@@ -29,10 +29,11 @@ impl<'a> Hosts<'a> {
         };
         let usual = on(component, only);
         let mut members = component.children().filter(|node| node.name() == "node").peekable();
-        let hosts: Option<Vec<&str>> = match members.peek() {
-            None => usual.map(|host| vec![host]),
-            Some(_) => members.map(|member| on(member, usual)).collect(),
+        let mut hosts: Vec<&str> = match members.peek() {
+            None => usual.into_iter().collect(),
+            Some(_) => members.filter_map(|member| on(member, usual)).collect(),
         };
-        hosts.filter(|hosts| hosts.iter().all(|host| self.0.get(host) == Some(&true)))
+        hosts.retain(|host| self.0.get(host) == Some(&true));
+        (!hosts.is_empty()).then_some(hosts)
     }
 }

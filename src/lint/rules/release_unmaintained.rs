@@ -20,6 +20,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let Some(version) = release.known() else { continue };
         let Some(ended) = series_ended(component.program.word(), *version) else { continue };
         let program = component.program.word();
+        let help = if component.units.iter().any(|unit| context.system.is_packaged(*unit)) {
+            "its containers have the release of the distribution, without its fixes: run all nodes in the same way"
+        } else {
+            "plan the upgrade: write the new version here, and hacc reports what has to change with it"
+        };
         sink.finding(format!("{program} {}.{} gets no more fixes", version.major, version.minor))
             .label(place(release, component.name.span), format!("until {ended}"))
             .confidence(Confidence::Possible)
@@ -27,7 +32,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 "vulnerabilities that are found later are not fixed (as known on {}; paid support may last longer)",
                 series_as_of(program)
             ))
-            .help("plan the upgrade: write the new version here, and hacc reports what has to change with it")
+            .help(help)
             .help_in_files("plan the upgrade to a series that is maintained")
             .emit();
     }

@@ -54,7 +54,8 @@ impl Lowering<'_> {
         });
     }
 
-    /// The release of a component's program: the one that is written, or the one of the distribution.
+    /// The release of a component's program: the one that is written, or the one of the distribution. Its nodes in
+    /// containers get the same.
     pub(super) fn version(&mut self, at: At<'_>) -> Option<Spanned<Version>> {
         let written = at.prop("version");
         if written.is_written() {
