@@ -117,6 +117,8 @@ struct Cookie {
 struct InterNode {
     /// Versions of TLS in the words of Erlang.
     versions: Vec<&'static str>,
+    /// Whether its Erlang may compare the names in a certificate although it is told not to.
+    compares_names: bool,
 }
 
 #[derive(Serialize)]
@@ -245,8 +247,11 @@ impl Planner<'_> {
             drafts.extend(self.pem(path(name), "rabbitmq/tls.pem", &tls.files, &[part], &from));
         }
         if inter_node_tls {
-            let versions = InterNode { versions: tls_versions(version, tls.minimum.known().copied()) };
-            drafts.push(Draft::new(path("inter-node.config"), "rabbitmq/inter-node.config", &versions, &from));
+            let options = InterNode {
+                versions: tls_versions(version, tls.minimum.known().copied()),
+                compares_names: rabbitmq_has("distribution-compares-names", version),
+            };
+            drafts.push(Draft::new(path("inter-node.config"), "rabbitmq/inter-node.config", &options, &from));
         }
     }
 
