@@ -249,6 +249,7 @@ rules! {
     stats_password_weak,
     stats_without_login,
     stop_grace_too_short,
+    storage_too_small,
     subnet_in_docker_pools,
     subnet_overlap,
     subnet_size,
