@@ -47,31 +47,7 @@ fn value(node: Node<'_>) -> Value {
     }
 }
 
-const ODD: &str = r#"
-topology "shop"
-host "vm" address="192.168.10.10"
-network "front" on="vm" subnet="172.30.8.0/24"
-secret "cookie" generate=32
-secret "app" literal="a \"b\" $c\\ #d: 'e'"
-rabbitmq "mq" version="4.3.6" cookie="cookie" memory="2GiB" storage="20GiB" storage-class="fast" {
-    attach "front"
-    node "mq1"
-    node "mq2"
-    node "mq3"
-    vhost "/" {
-        user "app" password="app" configure="" write="^a[.]\\w+$" read=".*"
-        queue "yes"
-        queue "1e3" type="classic" { x-message-ttl 60000; }
-        queue " a\n- b: #c" type="stream"
-        queue "订单"
-        exchange "on" type="topic"
-        bind "on" queue="yes" key="a.#"
-        policy "null" pattern="^~" apply-to="queues" { max-length 10; overflow "reject-publish"; }
-    }
-    plugin "rabbitmq_shovel"
-    set "channel_max" 100
-}
-"#;
+const ODD: &str = include_str!("data/kubernetes/topo.kdl");
 
 #[test]
 fn manifests() {
@@ -210,4 +186,177 @@ fn a_change_tells_what_it_leaves_behind() {
     }
     let elsewhere = difference(&[("topology \"shop\"", "topology \"store\"")]);
     assert!(elsewhere.contains("in the namespace `shop`") && elsewhere.contains("store/namespace.yaml"), "{elsewhere}");
+}
+
+/// The commands of the steps from one topology to the other, and the outages as one text.
+fn change(old: &str, new: &str) -> (Vec<String>, String) {
+    let folder = built(old);
+    fs::write(folder.path().join("topo.kdl"), new).unwrap();
+    let output = hacc(folder.path(), &["diff", "topo.kdl", "kubernetes", "--format", "json"]);
+    assert_eq!(output.status.code(), Some(1), "{output:?}");
+    let said: Value = serde_json::from_slice(&output.stdout).unwrap();
+    let texts = |list: &Value| -> Vec<String> {
+        list.as_array().unwrap().iter().map(|text| text.as_str().unwrap().to_owned()).collect()
+    };
+    let commands = said["steps"].as_array().unwrap().iter().flat_map(|step| texts(&step["commands"]));
+    (commands.collect(), texts(&said["outages"]).join("\n"))
+}
+
+/// The kinds that each command deletes, or `apply`.
+fn course(commands: &[String]) -> Vec<&str> {
+    fn word(command: &str) -> &str {
+        match command.strip_prefix("kubectl delete --ignore-not-found -n shop ") {
+            Some(objects) => objects.split(['.', '/']).next().unwrap(),
+            None => command.split(' ').nth(1).unwrap(),
+        }
+    }
+    commands.iter().map(|command| word(command)).collect()
+}
+
+#[test]
+fn a_user_that_leaves_loses_its_access() {
+    let (commands, outages) = change(ODD, &ODD.replace("user \"app\"", "user \"other\""));
+    assert_eq!(course(&commands), ["apply", "apply", "permission", "user", "secret"]);
+    assert!(commands[3].ends_with(" user.rabbitmq.com/mq-user-app") && commands[4].ends_with(" secret/mq-user-app"));
+    assert!(
+        outages.contains("users that left `mq` keep their access until the last step") && outages.ends_with(": app")
+    );
+
+    let rights = r#" configure="" write="^a[.]\\w+$" read=".*""#;
+    let (commands, outages) = change(ODD, &ODD.replace(rights, ""));
+    assert_eq!(course(&commands), ["apply", "permission"]);
+    assert!(outages.contains("the user `app` of `mq` keeps its access to `/`"), "{outages}");
+}
+
+#[test]
+fn every_kind_that_leaves_is_deleted_and_no_message_is() {
+    let (commands, outages) = change(ODD, &ODD.replace("vhost \"/\"", "vhost \"shop\""));
+    assert_eq!(course(&commands), ["apply", "binding", "permission", "policy", "exchange", "queue", "vhost"]);
+    assert!(
+        outages.contains("rabbitmqctl delete_vhost /") && outages.contains("delete_queue -p / '订单'"),
+        "{outages}"
+    );
+
+    let centres = fs::read_to_string("examples/two-centres/topo.kdl").unwrap();
+    let renamed = centres.replace("shovel \"", "shovel \"new-").replace("upstream \"", "upstream \"new-");
+    let (commands, _) = change(&centres, &renamed);
+    assert_eq!(course(&commands)[3..], ["shovel", "federation", "permission", "user", "secret"]);
+}
+
+/// The webhook refuses the change, and the brokers delete the bindings with the exchange.
+#[test]
+fn an_exchange_of_another_type_is_created_again_with_its_bindings() {
+    let (commands, outages) = change(ODD, &ODD.replace("type=\"topic\"", "type=\"fanout\""));
+    assert_eq!(course(&commands), ["binding", "exchange", "apply"]);
+    assert!(outages.contains("the exchange `on` of `/` is deleted and created again"), "{outages}");
+}
+
+#[test]
+fn volumes_are_compared_with_the_defaults_too() {
+    let with = |storage: &str| ODD.replace(" storage=\"20GiB\" storage-class=\"fast\"", storage);
+    for (old, new, said) in [
+        ("", " storage=\"5GiB\"", "keeps its volumes of 10GiB: the operator refuses 5GiB"),
+        (" storage=\"20GiB\"", "", "keeps its volumes of 20GiB: the operator refuses 10GiB"),
+        ("", " storage-class=\"fast\"", "keeps the storage class"),
+        (" storage-class=\"slow\"", " storage-class=\"fast\"", "keeps the storage class"),
+    ] {
+        let (_, outages) = change(&with(old), &with(new));
+        assert!(outages.contains(said), "{old} to {new}: {outages}");
+    }
+    assert_eq!(change(&with(""), &with(" storage=\"20GiB\"")).1, "");
+}
+
+#[test]
+fn an_upgrade_enables_feature_flags_and_skips_no_release() {
+    let with = |version: &str| ODD.replace("4.3.6", version);
+    let (commands, _) = change(&with("4.2.9"), ODD);
+    assert_eq!(course(&commands), ["exec", "apply", "rollout", "exec"]);
+    assert_eq!(commands[0], "kubectl exec -n shop mq-server-0 -c rabbitmq -- rabbitmqctl enable_feature_flag all");
+    let (commands, outages) = change(&with("3.13.7"), ODD);
+    assert!(commands.is_empty() && outages.contains("cannot be upgraded from 3.13.7 to 4.3.6"), "{outages}");
+}
+
+#[test]
+fn a_cluster_that_leaves_beside_another_is_reported() {
+    let second = "rabbitmq \"old\" version=\"4.3.6\" cookie=\"cookie\" { attach \"front\"; node \"old1\"; }\n";
+    let folder = built(&format!("{ODD}{second}"));
+    fs::write(folder.path().join("topo.kdl"), ODD).unwrap();
+    let said = String::from_utf8(hacc(folder.path(), &["diff", "topo.kdl", "kubernetes"]).stdout).unwrap();
+    assert!(
+        said.contains("kubectl delete rabbitmqcluster old -n shop") && said.contains("poddisruptionbudget/old"),
+        "{said}"
+    );
+}
+
+#[test]
+fn what_kubernetes_or_the_operators_would_refuse_is_not_built() {
+    let long = format!("rabbitmq \"{}\"", "m".repeat(46));
+    for (from, to, said) in [
+        ("20GiB", "0GiB", "too small for a broker"),
+        ("\"fast\"", "\"Fast SSD\"", "no storage class can have this name"),
+        ("\"fast\"", "\"fast.\"", "no storage class can have this name"),
+        ("topology \"shop\"", "topology \"kube-system\"", "belongs to Kubernetes"),
+        ("rabbitmq \"mq\"", "rabbitmq \"1mq\"", "cannot be named `1mq`"),
+        ("rabbitmq \"mq\"", long.as_str(), "at most 45 characters"),
+        ("password=\"app\"", "password=\"app\" tags=\"management,impersonator\"", "refuses the tag `impersonator`"),
+        ("queue \"yes\"", "queue \"yes\" durable=#false", "a quorum queue that is not durable"),
+        ("apply-to=\"queues\"", "apply-to=\"quorum\"", "refuses this policy"),
+        ("rabbitmq_shovel", "rabbitmq-shovel", "refuses this plugin"),
+        ("\"channel_max\" 100", "\"default_queue_type\" \"rabbit_quorum_queue\"", "refuses this type of queues"),
+        ("\"channel_max\" 100", "\"ssl_options.cacertfile\" \"/etc/hacc/ca.pem\"", "does not have this file"),
+    ] {
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("topo.kdl"), ODD.replacen(from, to, 1)).unwrap();
+        let output = hacc(folder.path(), &["build", "--target", "kubernetes", "--force"]);
+        let error = String::from_utf8(output.stderr).unwrap();
+        assert!(output.status.code() == Some(2) && error.contains(said), "{to}: {error}");
+        assert!(!folder.path().join("kubernetes").exists(), "{to}");
+    }
+}
+
+/// The operator's usual probe asks a path of 4.2.4 and later.
+#[test]
+fn older_releases_get_a_probe_that_they_can_answer() {
+    for (version, annotations) in
+        [("4.2.3", json!({"rabbitmq.com/legacy-startup-probe": "true"})), ("4.2.4", Value::Null)]
+    {
+        let folder = built(&ODD.replace("4.3.6", version));
+        assert_eq!(
+            objects(folder.path(), "kubernetes/shop/mq/cluster.yaml")[0]["metadata"]["annotations"],
+            annotations
+        );
+    }
+}
+
+#[test]
+fn what_tls_demands_of_clients_holds_and_the_rest_is_said() {
+    let files = fs::canonicalize("tests/data/lab/tls").unwrap();
+    let folder = tempfile::tempdir().unwrap();
+    for file in ["ca.pem", "mq.pem", "mq.key"] {
+        fs::copy(files.join(file), folder.path().join(file)).unwrap();
+    }
+    let tls = "tls verify=\"required\" minimum=\"1.3\" inter-node=#true { certificate file=\"mq.pem\"; key file=\"mq.key\"; \
+               authority file=\"ca.pem\"; }\n env \"A\" \"b\"\n plugin";
+    fs::write(folder.path().join("topo.kdl"), ODD.replace("plugin", tls)).unwrap();
+    let output = hacc(folder.path(), &["build", "--target", "kubernetes", "--force"]);
+    assert!(output.status.success(), "{output:?}");
+    let cluster = &objects(folder.path(), "kubernetes/shop/mq/cluster.yaml")[0];
+    let conf = cluster["spec"]["rabbitmq"]["additionalConfig"].as_str().unwrap();
+    for line in ["ssl_options.fail_if_no_peer_cert = true\n", "ssl_options.versions.1 = tlsv1.3\n"] {
+        assert!(conf.contains(line), "{line}: {conf}");
+    }
+    assert!(!conf.contains("/etc/hacc") && !conf.contains("tlsv1.2"), "{conf}");
+    let readme = fs::read_to_string(folder.path().join("kubernetes/README.txt")).unwrap();
+    for part in ["or 5671 with TLS", "inter-node= has no effect", "these have no effect: env"] {
+        assert!(readme.contains(part), "{part}: {readme}");
+    }
+}
+
+/// After the build, the folder no longer knows what left.
+#[test]
+fn a_build_prints_the_steps() {
+    let folder = built(ODD);
+    fs::write(folder.path().join("topo.kdl"), ODD.replace("user \"app\"", "user \"other\"")).unwrap();
+    let said = String::from_utf8(hacc(folder.path(), &["build", "--target", "kubernetes"]).stdout).unwrap();
+    assert!(said.contains("kubectl delete --ignore-not-found -n shop user.rabbitmq.com/mq-user-app"), "{said}");
 }

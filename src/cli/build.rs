@@ -173,8 +173,7 @@ fn build(
         overwrite_edited: arguments.overwrite_edited,
         durable: arguments.durable,
     };
-    let docker = arguments.target == Target::Docker;
-    if docker && arguments.format == Format::Text && !arguments.check && checked.system.units.len() <= TOLD {
+    if arguments.format == Format::Text && !arguments.check && checked.system.units.len() <= TOLD {
         // Before the folder changes.
         result.consequences = consequences(world, path, out, &ready).unwrap_or_default();
     }

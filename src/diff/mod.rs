@@ -27,7 +27,7 @@ pub use read::{Half, sides};
 use std::collections::BTreeMap;
 
 use crate::check::Checked;
-use crate::plan::{Service, Tree};
+use crate::plan::{Object, Service, Tree};
 use crate::ready::Target;
 use crate::source::Spanned;
 use crate::store::ManualEdit;
@@ -45,6 +45,8 @@ pub struct Side {
     pub target: Target,
     /// What Compose runs, as it is planned.
     services: Vec<Service>,
+    /// What Kubernetes has, as it is planned.
+    objects: Vec<Object>,
     /// Whether a template of the user may have written the compose files: those may run something else.
     own_compose: bool,
     /// Of an output folder: what was changed there since it was built.
@@ -65,6 +67,7 @@ impl Side {
             tree: Tree::default(),
             target: Target::Docker,
             services: Vec::new(),
+            objects: Vec::new(),
             own_compose: false,
             by_hand: Vec::new(),
             renamed_hosts: Vec::new(),

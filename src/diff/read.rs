@@ -9,7 +9,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 use crate::check::{Checked, check};
 use crate::diagnostic::Diagnostic;
 use crate::plan::templates::Templates;
-use crate::plan::{COMPOSE, Input, Planned, Tree, UserFiles, hashes, kubernetes, masks, planned};
+use crate::plan::{COMPOSE, Input, Planned, Tree, UserFiles, hashes, manifests, masks, planned};
 use crate::ready::{Asked, FOR_ANSIBLE, FOR_KUBERNETES, GENERATOR, Ready, Target};
 use crate::secrecy::{KnownValues, NOT_SHOWN, in_texts, instead_of_names};
 use crate::secrets::{FingerprintKey, Need, SecretValues};
@@ -143,7 +143,7 @@ impl Half {
         let input = Input { system, derived, secrets: &secrets, templates, files };
         match target {
             Target::Docker => planned(&input),
-            Target::Kubernetes => Ok(Planned { tree: kubernetes(&input)?, services: Vec::new() }),
+            Target::Kubernetes => manifests(&input),
         }
     }
 }
@@ -212,7 +212,7 @@ impl Half {
 
     fn complete(self, plan: Planned, mut secrets: Secrecy) -> Result<Side, Vec<Diagnostic>> {
         let Self { name, checked, origin, .. } = self;
-        let Planned { tree, services } = plan;
+        let Planned { tree, services, objects } = plan;
         secrets.withheld = matches!(origin, Origin::Folder(_));
         let own_compose = match &origin {
             Origin::Topology(ready) => ready.templates.replaced().any(|(name, _)| name == COMPOSE),
@@ -227,7 +227,7 @@ impl Half {
                 as_written(&standing, &name, tree, exact && checked.system.templates.is_none())?
             }
         };
-        Ok(Side { tree, services, own_compose, by_hand, secrets, ..Side::new(name, checked) })
+        Ok(Side { tree, services, objects, own_compose, by_hand, secrets, ..Side::new(name, checked) })
     }
 }
 

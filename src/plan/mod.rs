@@ -36,6 +36,7 @@ pub use artifact::{Artifact, Body, Keep, PathError};
 pub(crate) use comments::only_comments_differ;
 pub(crate) use compose::{COMPOSE, Service};
 pub use kubernetes::kubernetes;
+pub(crate) use kubernetes::{Object, manifests};
 pub(crate) use own::private_values;
 pub use own::{UserFiles, private_files, private_name};
 pub use rabbitmq::salts;
@@ -89,6 +90,8 @@ pub(crate) struct Planned {
     pub(crate) tree: Tree,
     /// The services of all compose files.
     pub(crate) services: Vec<Service>,
+    /// The objects of all manifests for Kubernetes.
+    pub(crate) objects: Vec<Object>,
 }
 
 /// As [`plan`].
@@ -114,7 +117,8 @@ pub(crate) fn planned(input: &Input<'_>) -> Result<Planned, Vec<Diagnostic>> {
         drafts.push(planner.readme(*host));
     }));
     made.copies(own::artifacts(input.system, input.files)?);
-    Ok(Planned { tree: made.tree()?, services: hosts.into_iter().flat_map(|(_, services)| services).collect() })
+    let services = hosts.into_iter().flat_map(|(_, services)| services).collect();
+    Ok(Planned { tree: made.tree()?, services, objects: Vec::new() })
 }
 
 /// The errors of [`plan`] that need neither the values of secrets nor templates, found without writing a file.

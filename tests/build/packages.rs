@@ -192,3 +192,93 @@ fn a_host_that_changes_its_kind_has_no_steps() {
     assert!(said.out.contains("`m3` changes from packages to containers"), "{}{}", said.out, said.err);
     assert!(!said.out.contains("IN THIS ORDER"), "{}", said.out);
 }
+
+#[test]
+fn containers_beside_packages_get_the_release_of_the_distribution() {
+    let site = site();
+    site.edit("13\" runs=\"packages\" system=\"debian-12\"", "13\"");
+    site.edit("    node \"mq1\"", "    attach \"lan\"\n    node \"mq1\"");
+    site.edit("    node \"lb1\"", "    attach \"lan\"\n    node \"lb1\"");
+    let tree = site.build();
+    let compose = text(&tree, "m3/docker-compose.yml");
+    assert!(compose.contains("rabbitmq:3.10.8") && compose.contains(":2.6.12"), "{compose}");
+}
+
+/// Debian 12 has RabbitMQ 3.10 and Debian 13 has 4.0; neither has the three series between them.
+#[test]
+fn brokers_cannot_take_their_data_to_another_distribution() {
+    for hosts in [1, 3] {
+        let site = site();
+        site.build();
+        site.write("topo.kdl", &site.read("topo.kdl").replacen("debian-12", "debian-13", hosts));
+        let said = site.run(&["diff", "out", "topo.kdl"]).out;
+        for part in ["`mq` cannot get from RabbitMQ 3.10.8 to 4.0.5", "`shovel`", "/var/lib/rabbitmq/mnesia"] {
+            assert!(said.contains(part), "{part}: {said}");
+        }
+        assert!(!said.contains("3.11") && !said.contains("IN THIS ORDER"), "{said}");
+    }
+}
+
+#[test]
+fn balancers_get_another_distribution_one_machine_after_the_other() {
+    let topology = r#"topology "web"
+host "m1" address="192.168.10.11" runs="packages" system="debian-12"
+host "m2" address="192.168.10.12" runs="packages" system="debian-12"
+network "lan" subnet="192.168.10.0/24"
+haproxy "lb" {
+    node "lb1" on="m1"
+    node "lb2" on="m2"
+    listen "web" port=80 { server "web1" "10.20.30.41:8080"; server "web2" "10.20.30.42:8080"; }
+    vip "entry" "192.168.10.100"
+}
+"#;
+    for (to, first, second) in [
+        ("debian-13", "upgrade the machine from Debian 12 to Debian 13", "check that its services run again"),
+        ("ubuntu-24.04", "set the machine up again with Ubuntu 24.04", "start lb"),
+    ] {
+        let site = Site::of(topology);
+        site.build();
+        site.write("topo.kdl", &topology.replace("debian-12", to));
+        let said = site.run(&["diff", "out", "topo.kdl"]).out;
+        let steps = [("1. on m1", first), ("2. on m1", second), ("3. on m2", first), ("4. on m2", second)];
+        for (step, what) in steps {
+            assert!(said.contains(&format!("{step}: {what}")), "{step}: {said}");
+        }
+    }
+}
+
+/// A package has no volume, and its folder does not have the name of the topology.
+#[test]
+fn data_are_where_the_package_has_them() {
+    for (from, to, is_left) in [
+        ("    node \"mq3\" on=\"m3\"\n", "", true),
+        ("node \"mq3\"", "node \"mq4\" was=\"mq3\"", true),
+        ("topology \"depot\"", "topology \"store\"", false),
+    ] {
+        let site = site();
+        site.build();
+        site.edit(from, to);
+        let said = site.run(&["diff", "out", "topo.kdl"]).out;
+        let said = said.split_once("FILES").unwrap().0;
+        assert_eq!(said.contains("remain in /var/lib/rabbitmq/mnesia"), is_left, "{said}");
+        assert!(!["volume", "container", "data lost"].iter().any(|word| said.contains(word)), "{said}");
+    }
+}
+
+/// Seen with Debian 12: its Erlang refuses a shared certificate, which does not have the name of the other broker.
+#[test]
+fn brokers_with_an_older_erlang_accept_a_shared_certificate() {
+    for (system, is_told) in [("debian-12", true), ("debian-13", false)] {
+        let site = site();
+        for file in ["ca.pem", "mq.pem", "mq.key"] {
+            site.write(file, &std::fs::read_to_string(format!("tests/data/lab/tls/{file}")).unwrap());
+        }
+        let tls = r#"tls inter-node=#true { certificate file="mq.pem"; key file="mq.key"; authority file="ca.pem"; }"#;
+        let topology = site.read("topo.kdl").replace("debian-12", system);
+        site.write("topo.kdl", &topology.replace("    vhost", &format!("    {tls}\n    vhost")));
+        let tree = site.build();
+        let options = text(&tree, "m1/etc/rabbitmq/inter-node.config");
+        assert_eq!(options.contains("{customize_hostname_check, [{match_fun,"), is_told, "{options}");
+        assert_eq!(options.matches("{verify, verify_peer}").count(), 2, "{options}");
+    }
+}

@@ -6,6 +6,7 @@
 
 mod addresses;
 mod brokers;
+mod distributions;
 mod kubernetes;
 mod members;
 mod networks;
@@ -25,6 +26,7 @@ mod upgrades;
 mod vips;
 mod words;
 
+pub(super) use packages::data_folder;
 pub(super) use upgrades::retyped;
 
 use crate::plan::{Apply, Rule};
@@ -119,6 +121,7 @@ pub fn impact(old: &Side, new: &Side) -> Impact {
     let stacks = [stack::stacks(old), stack::stacks(new)];
     let mut services = services::services(old, new, &stacks);
     places::places(old, new, &mut services);
+    distributions::upgraded([&old.checked.system, &new.checked.system], &mut services);
     addresses::renumbered(old, new, &mut services);
     vips::vips(old, new, &mut services);
     order::order(old, new, services)

@@ -12,6 +12,7 @@ use crate::system::{Component, Id, Program, Unit};
 
 use super::addresses::{down, readdress, renumbering};
 use super::brokers::leave_out_vain_waits;
+use super::distributions::{stuck, upgrade_machines};
 use super::members::Members;
 use super::networks::Remade;
 use super::outages::{self, Up};
@@ -39,6 +40,7 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     outages.extend(outages::strangers(old, new));
     let mut done = Done::new();
 
+    way.extend(upgrade_machines([&old.checked.system, system]));
     way.extend(rollout.put());
     way.extend(leave_first(&rollout, &mut done));
     way.extend(readdress(&services));
@@ -99,8 +101,8 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
 
     let (mut way, mut swapping) = make_room(old, &services, way);
     leave_out_vain_waits(&rollout, &mut way);
-    let switched = switched([&old.checked.system, system]);
-    let refused = upgrades.iter().any(Upgrade::is_refused) || !switched.is_empty();
+    let impossible = [switched, stuck].map(|reasons| reasons([&old.checked.system, system])).concat();
+    let refused = upgrades.iter().any(Upgrade::is_refused) || !impossible.is_empty();
     if refused {
         way.clear();
     }
@@ -122,8 +124,8 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     outages::lost(old, new, &services, &mut outages);
     let packages = !services.all.is_empty() && services.all.keys().all(|(host, _)| services.packaged.has(host));
     let steps = written(old, new, &services.packaged, &way);
-    if !switched.is_empty() {
-        outages = switched;
+    if !impossible.is_empty() {
+        outages = impossible;
     }
     Impact { effects: effects(services), steps, refused, outages, packages }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::system::{Program, System};
+use crate::system::{Program, System, Unit};
 
 use super::task::{Act, Request};
 use super::words::asked;
@@ -31,6 +31,16 @@ pub(super) fn switched([old, new]: [&System; 2]) -> Vec<String> {
         )
     };
     switches.map(say).collect()
+}
+
+/// Where a broker or Consul server has its data, if it runs as a package.
+pub(in crate::diff) fn data_folder(system: &System, unit: &Unit) -> Option<&'static str> {
+    system.hosts[unit.host].packages?;
+    match system.components[unit.component].program {
+        Program::Rabbitmq => Some("/var/lib/rabbitmq/mnesia"),
+        Program::Consul => Some("/var/lib/consul"),
+        _ => None,
+    }
 }
 
 impl<'a> Packaged<'a> {
@@ -79,6 +89,7 @@ impl<'a> Packaged<'a> {
             Act::Remove(nodes) => Some(format!("./install --remove {}", nodes.join(" "))),
             Act::StayStopped(_) | Act::RemoveNetworks(_) => None,
             Act::Pause(nodes) => Some(format!("systemctl stop {}", services(nodes))),
+            Act::Resume(nodes) => Some(format!("systemctl start {}", services(nodes))),
             Act::Start { services: nodes, .. } => Some(format!("./install {}", nodes.join(" "))),
             Act::Ask(container, request) => Some(match request {
                 // install notices what changed.

@@ -6,6 +6,7 @@ use crate::diff::renames;
 use crate::plan::rule;
 use crate::system::{Component, Id, Program, System, Unit};
 
+use super::packages::data_folder;
 use super::services::Services;
 use super::stack::Hold;
 use super::{Cause, Class, Side};
@@ -109,19 +110,26 @@ fn data<'a>(old: &'a Side, new: &'a Side, renamed: &BTreeMap<&str, &str>, servic
         };
         let name = |unit: Id<Unit>| is.units[unit].name.value.as_str();
         let former = |unit| before.get(name(unit)).or_else(|| before.get(renamed.get(name(unit))?)).copied();
-        let stays = |unit| same_name && before.get(name(unit)).is_some_and(|old| place(was, *old) == place(is, unit));
+        // A package has its data in one folder, whatever the name of the topology.
+        let stays = |unit| {
+            let is_there = |old: &Id<Unit>| place(was, *old) == place(is, unit) && (same_name || was.is_packaged(*old));
+            before.get(name(unit)).is_some_and(is_there)
+        };
         let anybody = component.units.iter().any(|unit| stays(*unit));
         for unit in component.units.iter().copied().filter(|unit| !stays(*unit)) {
             let Some(former) = former(unit) else { continue };
             let volume = format!("{}-{}-{kept}", was.name.value, was.units[former].name.value);
-            let left = format!("its data remain in the volume {volume} on {}", place(was, former));
+            let kept =
+                data_folder(was, &was.units[former]).map_or_else(|| format!("the volume {volume}"), str::to_owned);
+            let left = format!("its data remain in {kept} on {}", place(was, former));
+            let what = if was.is_packaged(former) { "data" } else { "volume" };
             let class = if anybody && copies { Class::Rejoin } else { Class::DataLost };
             if services.all.contains_key(&(place(is, unit), name(unit))) {
                 let service = services.note(
                     place(is, unit),
                     name(unit),
                     class,
-                    Cause { why: left, ..Cause::of("volume", rule("docker/volume")) },
+                    Cause { why: left, ..Cause::of(what, rule("docker/volume")) },
                 );
                 service.was = Some(former);
             }

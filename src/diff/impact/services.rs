@@ -237,7 +237,9 @@ impl<'a> Services<'a> {
         if self.packaged.has(host) {
             // The tree is like the machine's: the files tell from which node they are.
             (folder, name) = (artifact.from.rsplit('/').next().unwrap_or_default(), rest);
-            rule.apply = rule.apply.min(Apply::Restart);
+            if rule.apply > Apply::Restart {
+                rule = Rule { apply: Apply::Restart, why: "systemd starts the program with it", ..rule };
+            }
         }
         if artifact.template == DEFINITIONS && !self.imports(folder) {
             rule.apply = Apply::Restart;

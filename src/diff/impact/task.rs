@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use crate::values::Version;
+use crate::values::{Distribution, Version};
 
 /// One step: what is done on one host before the next wait.
 #[derive(Clone, Debug)]
@@ -46,6 +46,12 @@ pub(super) enum Aim<'a> {
     StopBeside { services: Vec<&'a str>, holder: &'a str },
     /// Services stop, and their machine gets another address.
     Readdress { services: Vec<&'a str>, address: IpAddr },
+    /// A person upgrades the distribution of a machine.
+    UpgradeMachine { from: Distribution, to: Distribution },
+    /// A person sets a machine up again, with a distribution to which no upgrade leads.
+    Reinstall { to: Distribution },
+    /// The services of an upgraded machine have to run again.
+    CheckMachine,
     /// A program reads its files again.
     Reload(&'a str),
     /// A program restarts.
@@ -83,6 +89,8 @@ pub(super) enum Act<'a> {
     RemoveNetworks(BTreeSet<&'a str>),
     /// Services of the new side stop where they are.
     Pause(Vec<&'a str>),
+    /// Services of the new side start with the files that they have, unless they run.
+    Resume(Vec<&'a str>),
     /// Services of the new side start with their new files.
     Start {
         services: Vec<&'a str>,

@@ -40,23 +40,24 @@ enum Way {
 
 /// All upgrades between two sides, in the order of the new one's components.
 pub(super) fn upgrades<'a>(old: &'a Side, new: &'a Side, services: &Services<'_>) -> Vec<Upgrade<'a>> {
-    let (was, is) = (&old.checked.system, &new.checked.system);
+    let is = &new.checked.system;
     let mut members: BTreeMap<Id<Component>, Vec<[Id<Unit>; 2]>> = BTreeMap::new();
     for service in services.all.values().filter(|service| matches!(service.class, Class::Restart | Class::Recreate)) {
         if let (Some(before), Some(unit)) = (service.was, service.unit) {
             members.entry(is.units[unit].component).or_default().push([before, unit]);
         }
     }
-    let upgrade = |(id, members): (Id<Component>, Vec<[Id<Unit>; 2]>)| {
+    let upgrade = |members: Vec<[Id<Unit>; 2]>| {
         let first = members.iter().map(|[before, _]| *before).min()?;
         let last = members.iter().map(|[_, unit]| *unit).max()?;
-        let component = &is.components[id];
-        let from = *was.components[was.units[first].component].release.version.known()?;
-        let to = *component.release.version.known()?;
-        let way = way(component.program, from, to)?;
-        (from != to).then_some(Upgrade { is: component, id, from, to, way, first, last })
+        Upgrade::of(old, new, [first, last])
     };
-    members.into_iter().filter_map(upgrade).collect()
+    members.into_values().filter_map(upgrade).collect()
+}
+
+/// Whether brokers get from one release to the other in one step, as far as known.
+pub(super) fn is_direct(from: Version, to: Version) -> bool {
+    way(Program::Rabbitmq, from, to) == Some(Way::Direct)
 }
 
 /// `None` for programs whose releases do not depend on each other.
@@ -70,7 +71,18 @@ fn way(program: Program, from: Version, to: Version) -> Option<Way> {
     Some(stops.filter(|stops| !stops.is_empty()).map_or(Way::Direct, Way::Through))
 }
 
-impl Upgrade<'_> {
+impl<'s> Upgrade<'s> {
+    /// The upgrade of the cluster that has `first` on the old side and `last` on the new one, if its release changes.
+    pub(super) fn of(old: &Side, new: &'s Side, [first, last]: [Id<Unit>; 2]) -> Option<Self> {
+        let (was, system) = (&old.checked.system, &new.checked.system);
+        let id = system.units[last].component;
+        let is = &system.components[id];
+        let from = *was.components[was.units[first].component].release.version.known()?;
+        let to = *is.release.version.known()?;
+        let way = way(is.program, from, to)?;
+        (from != to).then_some(Self { is, id, from, to, way, first, last })
+    }
+
     /// Whether one step is not enough: the new release cannot read the data, or others have to come first. After such
     /// steps, members would not start.
     pub(super) fn is_refused(&self) -> bool {
@@ -98,30 +110,37 @@ impl Upgrade<'_> {
         rabbitmq_until("transient-queues-denied", self.to).filter(|_| refuses)
     }
 
+    /// What one member is asked while every member still runs the old release.
+    pub(super) fn preparations<'a>(&self, new: &Side) -> impl Iterator<Item = (Aim<'a>, Request<'a>)> {
+        let (of, next) = (self.from, self.to);
+        let flags = self.has_flags().then_some((Aim::EnableFlagsFor { of, next }, Request::EnableFlags));
+        let transient = self.refuses_transient(new);
+        flags.into_iter().chain(transient.map(|_| (Aim::DeleteTransientQueues { next }, Request::FindTransientQueues)))
+    }
+
+    /// What one member is asked after every member runs the new release.
+    pub(super) fn completion<'a>(&self) -> Option<(Aim<'a>, Request<'a>)> {
+        let has_flags = self.is_newer_series() && rabbitmq_has("feature-flags", self.to);
+        has_flags.then_some((Aim::EnableFlags { of: self.to }, Request::EnableFlags))
+    }
+
     /// The steps while every member still runs the old release.
     pub(super) fn before<'a>(&self, rollout: &Rollout<'a, '_>) -> Vec<Task<'a>> {
         let system = &rollout.old.checked.system;
         let unit = &system.units[self.first];
-        let task = |aim, request| {
+        let task = |(aim, request)| {
             let ask = vec![Act::Ask(Container::Old(&unit.name.value), request)];
             Task::new(&system.hosts[unit.host].name.value, &[&unit.name.value], aim, ask)
         };
-        let (of, next) = (self.from, self.to);
-        let flags = self.has_flags().then(|| task(Aim::EnableFlagsFor { of, next }, Request::EnableFlags));
-        let transient = self.refuses_transient(rollout.new);
-        let transient = transient.map(|_| task(Aim::DeleteTransientQueues { next }, Request::FindTransientQueues));
-        flags.into_iter().chain(transient).collect()
+        self.preparations(rollout.new).map(task).collect()
     }
 
     /// The steps after every member runs the new release.
     pub(super) fn after<'a>(&self, rollout: &Rollout<'a, '_>) -> Option<Task<'a>> {
-        if !self.is_newer_series() || !rabbitmq_has("feature-flags", self.to) {
-            return None;
-        }
+        let (aim, request) = self.completion()?;
         let system = &rollout.new.checked.system;
         let unit = &system.units[self.last];
-        let ask = vec![Act::Ask(Container::New(&unit.name.value), Request::EnableFlags)];
-        let aim = Aim::EnableFlags { of: self.to };
+        let ask = vec![Act::Ask(Container::New(&unit.name.value), request)];
         Some(Task::new(&system.hosts[unit.host].name.value, &[&unit.name.value], aim, ask))
     }
 

@@ -46,7 +46,8 @@ pub(super) fn written(old: &Side, new: &Side, packaged: &Packaged<'_>, tasks: &[
     tasks.iter().map(step).collect()
 }
 
-fn aim(aim: &Aim<'_>) -> String {
+/// What a step is for, in a few words.
+pub(super) fn aim(aim: &Aim<'_>) -> String {
     let again = |word: &str, service: &str, unregistered: bool| {
         format!("{word} {service}{}", if unregistered { " while it is not registered" } else { "" })
     };
@@ -69,6 +70,11 @@ fn aim(aim: &Aim<'_>) -> String {
         Aim::Readdress { services, address } => {
             format!("stop {}, then give the machine its new address, {address}", services.join(", "))
         }
+        Aim::UpgradeMachine { from, to } => {
+            format!("upgrade the machine from {from} to {to}, keep its configuration files, and reboot it{NOT_TRIED}")
+        }
+        Aim::Reinstall { to } => format!("set the machine up again with {to}, and copy its folder to it{NOT_TRIED}"),
+        Aim::CheckMachine => "check that its services run again".to_owned(),
         Aim::Reload(service) => format!("reload {service}"),
         Aim::Restart { service, unregistered } => again("restart", service, *unregistered),
         Aim::Recreate { service, unregistered, series } => {
@@ -128,6 +134,7 @@ impl Names<'_> {
                 format!("docker network rm {}", old(&names.iter().copied().collect::<Vec<_>>()))
             }
             Act::Pause(services) => format!("docker compose stop {}", services.join(" ")),
+            Act::Resume(services) => format!("docker compose start {}", services.join(" ")),
             Act::Start { services, build, recreate } => format!(
                 "docker compose up -d --no-deps{}{} {}",
                 if *recreate { " --force-recreate" } else { "" },

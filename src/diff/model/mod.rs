@@ -12,6 +12,8 @@ mod portrait;
 mod tell;
 mod words;
 
+pub(super) use means::shell;
+
 pub use chosen::{Chosen, chosen};
 
 use crate::source::Span;

@@ -22,6 +22,8 @@ struct Teller<'a, 'c> {
     components: FxHashMap<&'a str, usize>,
     /// What each unit is.
     units: FxHashMap<&'a str, Program>,
+    /// Components of the new side with a node that runs as a package.
+    packaged: FxHashSet<&'a str>,
     found: Vec<(Place, Change)>,
 }
 
@@ -40,7 +42,10 @@ pub(super) fn tell<'a>(
     let program = |unit: &'a Unit| (unit.name.value.as_str(), systems[1].components[unit.component].program);
     let units = systems[1].units.values().map(program).collect();
     let several = words::several(systems);
-    let mut teller = Teller { systems, common, several, components, units, found: Vec::new() };
+    let packaged =
+        systems[1].components.values().filter(|of| of.units.iter().any(|unit| systems[1].is_packaged(*unit)));
+    let packaged = packaged.map(|of| of.name.value.as_str()).collect();
+    let mut teller = Teller { systems, common, several, components, units, packaged, found: Vec::new() };
     teller.names(old, new);
     teller.units();
     for draft in drafts {
@@ -83,7 +88,7 @@ impl<'a> Teller<'a, '_> {
         let (was, is) = (&old.checked.system.name, &new.checked.system.name);
         if self.common.renamed {
             let mut change = renamed(format!("topology {}", is.value), (&was.value, was.span), (&is.value, is.span));
-            change.means = Some(means::topology_renamed(&was.value));
+            change.means = means::topology_renamed(&old.checked.system);
             self.found.push(((0, 0, Kind::Topology), change));
         }
         let [before, after] = self.systems;
@@ -107,7 +112,7 @@ impl<'a> Teller<'a, '_> {
             }
             let mut change =
                 renamed(words::unit(component.program, name), (&was.value, was.span), (name, is.name.span));
-            change.means = means::unit_renamed(component.program, (before, &was.value), name);
+            change.means = means::unit_renamed(component.program, (before, unit), name);
             self.found.push(((4, self.components[component.name.value.as_str()], Kind::Unit), change));
         }
     }
@@ -188,7 +193,7 @@ impl<'a> Teller<'a, '_> {
             _ => shown(&draft),
         };
         let fact = draft.what.filter(|_| draft.sort != Sort::Moved).map(|what| what.to_string());
-        let means = means::of(&draft);
+        let means = means::of(&draft, self.packaged.contains(key.component));
         let RawChange { sort, before, after, .. } = draft;
         let change = Change { sort, about, members, fact, old, new, means, before, after };
         self.found.push(((rank, component, kind), change));

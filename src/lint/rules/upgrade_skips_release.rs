@@ -26,6 +26,15 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let Some(stops) = rabbitmq_stops(from, to).filter(|stops| !stops.is_empty()) else { continue };
         let way = list(stops);
         let flags = rabbitmq_has("feature-flags", from);
+        let help = if component.units.iter().any(|unit| context.system.is_packaged(*unit)) {
+            "declare a second cluster on other hosts, and move the messages with a `shovel`: the distribution has none \
+             of the releases in between"
+                .to_owned()
+        } else if flags {
+            format!("upgrade through {way}, and enable all feature flags before the first step and at each stop")
+        } else {
+            format!("upgrade through {way}")
+        };
         sink.finding(format!("RabbitMQ cannot be upgraded from {from} to {to} in one step"))
             .label(new.span(), "refuses the data of the old release")
             .label(old.span(), "what it runs now")
@@ -33,10 +42,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 "the first upgraded broker does not start: feature flags are missing, or it cannot read the old \
                  metadata",
             )
-            .help(format!(
-                "upgrade through {way}{}",
-                if flags { ", and enable all feature flags before the first step and at each stop" } else { "" }
-            ))
+            .help(help)
             .emit();
     }
 }

@@ -2,7 +2,8 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::system::{Component, Id};
+use crate::releases::rabbitmq_has;
+use crate::system::{Component, Id, TlsClaim, VolumeClaim};
 use crate::values::{Part, Version};
 
 use super::super::Planner;
@@ -13,16 +14,17 @@ const ALWAYS: [&str; 3] = ["rabbitmq_peer_discovery_k8s", "rabbitmq_prometheus",
 
 impl Planner<'_> {
     /// All objects of one cluster; the cluster and its disruption budget are the first two.
-    pub(super) fn objects(&mut self, id: Id<Component>, namespace: &str) -> Objects {
+    pub(super) fn objects(&mut self, id: Id<Component>, namespace: &str, volume: Option<&VolumeClaim>) -> Objects {
         let mut objects = Objects::default();
         let component = &self.system.components[id];
         let name = component.name.value.as_str();
         let Some(version) = self.version(id) else { return objects };
+        self.refuse(id, version, volume);
         let tls = self.tls_secret(id, namespace, &mut objects);
         let spec = json!({
             "replicas": component.units.len(),
             "image": self.image(id),
-            "persistence": self.persistence(id),
+            "persistence": volume.map(persistence),
             "resources": self.resources(id),
             "tls": tls,
             "affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [{
@@ -31,10 +33,13 @@ impl Planner<'_> {
             }]}},
             "rabbitmq": self.configuration(id, version),
         });
+        // The operator's usual probe asks a path that older releases lack, so that it would restart them without end.
+        let annotations = (!rabbitmq_has("api-target-cluster-size", version))
+            .then(|| json!({"rabbitmq.com/legacy-startup-probe": "true"}));
         objects.plain.push(json!({
             "apiVersion": API,
             "kind": "RabbitmqCluster",
-            "metadata": {"name": name, "namespace": namespace},
+            "metadata": {"name": name, "namespace": namespace, "annotations": annotations},
             "spec": spec,
         }));
         objects.plain.push(json!({
@@ -60,7 +65,7 @@ impl Planner<'_> {
         let Some(conf) = tables.confs.get(&id) else { return Value::Null };
         let size = self.system.components[id].units.len();
         let mut lines = String::new();
-        for (key, value) in self.operated(conf, version, size) {
+        for (key, value) in self.tls_lines(id).into_iter().chain(self.operated(conf, version, size)) {
             lines.push_str(&key);
             lines.push_str(" = ");
             lines.push_str(&value);
@@ -76,11 +81,26 @@ impl Planner<'_> {
         Value::Object(all)
     }
 
+    /// The TLS of a cluster: all pods share that of its first broker.
+    pub(super) fn tls_of(&self, id: Id<Component>) -> Option<&TlsClaim> {
+        self.system.components[id].units.iter().find_map(|unit| self.broker_of.get(unit)?.tls.as_deref())
+    }
+
+    /// What `tls` demands of clients, as far as it is written. The operator sets the ports and files.
+    fn tls_lines(&self, id: Id<Component>) -> Vec<(String, String)> {
+        let (Some(tls), Some(conf)) = (self.tls_of(id), self.confs.get(&id)) else { return Vec::new() };
+        let is_written = |key: &str| match key {
+            "ssl_options.verify" | "ssl_options.fail_if_no_peer_cert" => tls.verify.is_written(),
+            _ => key.contains(".versions.") && tls.minimum.is_written(),
+        };
+        let lines = conf.by_tls().filter(|line| is_written(&line.key.value));
+        lines.map(|line| (line.key.value.clone(), line.value.value.line())).collect()
+    }
+
     /// The secret with the certificate of the brokers, and how the cluster names it.
     fn tls_secret(&self, id: Id<Component>, namespace: &str, objects: &mut Objects) -> Value {
         let component = &self.system.components[id];
-        let claim = component.units.iter().find_map(|unit| self.broker_of.get(unit)?.tls.as_deref());
-        let Some(files) = claim.map(|claim| &claim.files) else { return Value::Null };
+        let Some(files) = self.tls_of(id).map(|claim| &claim.files) else { return Value::Null };
         let text = |part: Part| files.file(part).map(|file| lines(value(self.secrets, &part.name(&file.value))));
         let (Some(certificate), Some(key)) = (text(Part::Certificate), text(Part::Key)) else { return Value::Null };
         let name = format!("{}-tls", component.name.value);
@@ -94,11 +114,10 @@ impl Planner<'_> {
         objects.secret.push(object);
         json!({"secretName": name, "caSecretName": authority.map(|_| name)})
     }
+}
 
-    fn persistence(&self, id: Id<Component>) -> Value {
-        let Some(claim) = self.system.volumes.values().find(|claim| claim.cluster == id) else { return Value::Null };
-        json!({"storage": claim.size.known().map(u64::to_string), "storageClassName": claim.class.known()})
-    }
+fn persistence(volume: &VolumeClaim) -> Value {
+    json!({"storage": volume.size.known().map(u64::to_string), "storageClassName": volume.class.known()})
 }
 
 /// The text with an end of its last line, so that it is written line by line.

@@ -3,6 +3,8 @@
 //! An object whose name, virtual host or type changes is another object for the operator, and its webhook refuses such a change. So the
 //! names of objects follow from these, and queues and virtual hosts outlive their objects (`deletionPolicy: retain`).
 
+use std::collections::BTreeMap;
+
 use serde_json::{Map, Value, json};
 
 use crate::plan::grammar::Grammar;
@@ -25,14 +27,16 @@ impl Planner<'_> {
             let spec = json!({"name": vhost.name.value, "defaultQueueType": usual, "deletionPolicy": "retain"});
             plain.push(object("Vhost", &name(&[cluster, "vhost", &vhost.name.value]), at, spec));
         }
-        let mut seen = std::collections::BTreeSet::new();
+        let mut nodes: BTreeMap<&str, Vec<&UserClaim>> = BTreeMap::new();
+        for user in &held.users {
+            nodes.entry(&user.name.value).or_default().push(user);
+        }
         for user in &held.users {
             let own = name(&[cluster, "user", &user.name.value]);
-            if seen.insert(user.name.value.as_str()) {
-                let all = || held.users.iter().filter(|other| other.name.value == user.name.value);
-                let tags = all().find_map(|user| user.tags.known()).map_or("", String::as_str);
-                let tags: Vec<&str> = tags.split(',').map(str::trim).filter(|tag| !tag.is_empty()).collect();
-                if let Some(with_password) = all().find(|user| user.password.secret().is_some()) {
+            if let Some(all) = nodes.remove(user.name.value.as_str()) {
+                let tagged = all.iter().find(|user| user.tags.known().is_some());
+                let tags: Vec<&str> = tagged.into_iter().flat_map(|user| tags(user)).collect();
+                if let Some(with_password) = all.iter().find(|user| user.password.secret().is_some()) {
                     objects.secret.push(self.credentials(with_password, &own, namespace));
                 }
                 let spec = json!({"tags": tags, "importCredentialsSecret": {"name": own}});
@@ -79,9 +83,6 @@ impl Planner<'_> {
         }
         for exchange in &held.exchanges {
             let vhost = system.vhost(exchange.vhost);
-            if exchange.internal.known() == Some(&true) {
-                self.no_internal_exchange(exchange.name.span);
-            }
             let spec = json!({
                 "name": exchange.name.value,
                 "vhost": vhost,
@@ -118,18 +119,11 @@ impl Planner<'_> {
         let password = self.secret_of(Grammar::Json, &user.password, "a password");
         secret(own, namespace, &json!({"username": user.name.value, "password": password}))
     }
+}
 
-    fn no_internal_exchange(&mut self, span: crate::source::Span) {
-        self.problems.push(
-            crate::diagnostic::Diagnostic::new(
-                "not-on-kubernetes",
-                "RabbitMQ's operator cannot declare an internal exchange",
-            )
-            .label(span, "internal")
-            .note("clients could publish to it")
-            .help("remove internal=, or declare the exchange by a client"),
-        );
-    }
+/// The tags that one node of a user has.
+pub(super) fn tags(user: &UserClaim) -> impl Iterator<Item = &str> {
+    user.tags.known().map_or("", String::as_str).split(',').map(str::trim).filter(|tag| !tag.is_empty())
 }
 
 /// Arguments as an object, or nothing.

@@ -4,7 +4,7 @@ use serde_json::{Map, Value, json};
 
 use crate::plan::grammar::Grammar;
 use crate::system::{LinkClaim, ParameterClaim, SHOVEL};
-use crate::values::encoded;
+use crate::values::{Verify, encoded};
 
 use super::super::Planner;
 use super::names::name;
@@ -62,8 +62,15 @@ impl Planner<'_> {
         } else {
             ("amqp", "")
         };
+        let theirs = link.other.filter(|_| link.tls).and_then(|other| self.tls_of(other));
+        let shown = if theirs.is_some_and(|tls| tls.verify.known() == Some(&Verify::Required)) {
+            "&certfile=/etc/rabbitmq-tls/tls.crt&keyfile=/etc/rabbitmq-tls/tls.key"
+        } else {
+            ""
+        };
         let vhost = encoded(&link.vhost.value);
-        let uri = |host: String| format!("{scheme}://{login}@{host}/{vhost}?connection_timeout={CONNECT}{options}");
+        let uri =
+            |host: String| format!("{scheme}://{login}@{host}/{vhost}?connection_timeout={CONNECT}{options}{shown}");
         hosts.into_iter().map(uri).collect::<Vec<_>>().join(",")
     }
 }

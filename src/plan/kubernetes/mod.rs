@@ -7,17 +7,23 @@ mod cluster;
 mod definitions;
 mod links;
 mod names;
+mod object;
 mod readme;
+mod refused;
+
+pub(crate) use object::Object;
+
+use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
 use crate::diagnostic::Diagnostic;
 use crate::secrets::SecretValues;
-use crate::system::{Component, Id, Program};
+use crate::system::{Component, Id, Program, VolumeClaim};
 
 use super::lots::once;
 use super::tables::Tables;
-use super::{Artifact, Input, Planner, Tree, render, yaml};
+use super::{Artifact, Input, Planned, Planner, Tree, render, yaml};
 
 /// The API of both operators.
 const API: &str = "rabbitmq.com/v1beta1";
@@ -36,6 +42,11 @@ struct Objects {
 /// # Errors
 /// A topology without brokers, and values that the operators refuse; all of them.
 pub fn kubernetes(input: &Input<'_>) -> Result<Tree, Vec<Diagnostic>> {
+    manifests(input).map(|planned| planned.tree)
+}
+
+/// As [`kubernetes`], with the objects of the files.
+pub(crate) fn manifests(input: &Input<'_>) -> Result<Planned, Vec<Diagnostic>> {
     let tables = Tables::new(input.system, input.derived, input.secrets);
     let mut planner = Planner { tables: &tables, problems: Vec::new() };
     let namespace = input.system.name.value.as_str();
@@ -55,9 +66,12 @@ pub fn kubernetes(input: &Input<'_>) -> Result<Tree, Vec<Diagnostic>> {
         "topology".to_owned(),
         false,
     )];
+    planner.problems.extend(refused::namespace(&input.system.name));
+    let volumes: BTreeMap<_, &VolumeClaim> = input.system.volumes.values().map(|of| (of.cluster, of)).collect();
+    let mut all = Vec::new();
     for (id, component) in clusters {
         let name = &component.name.value;
-        let objects = planner.objects(id, namespace);
+        let objects = planner.objects(id, namespace, volumes.get(&id).copied());
         let from = format!("rabbitmq/{name}");
         let folder = format!("{namespace}/{name}");
         if !objects.secret.is_empty() {
@@ -67,19 +81,21 @@ pub fn kubernetes(input: &Input<'_>) -> Result<Tree, Vec<Diagnostic>> {
         if objects.plain.len() > 2 {
             files.push((format!("{folder}/definitions.yaml"), yaml::documents(&objects.plain[2..]), from, false));
         }
+        all.extend(objects.plain.into_iter().chain(objects.secret).map(|manifest| Object::of(name, manifest)));
     }
     if !planner.problems.is_empty() {
         return Err(once(planner.problems));
     }
     let secrets: Vec<String> = files.iter().filter(|(.., secret)| *secret).map(|(path, ..)| path.clone()).collect();
-    files.push(("README.txt".to_owned(), readme::text(input.system, &secrets), "topology".to_owned(), false));
+    files.push(("README.txt".to_owned(), readme::text(&tables, &secrets), "topology".to_owned(), false));
     let artifact = |(path, text, from, secret): (String, String, String, bool)| {
         let made = Artifact::new(path.clone(), text, from);
         let made = made.map_err(|error| Diagnostic::new("path-refused", format!("`{path}` cannot be a path: {error}")));
         made.map(|artifact| if secret { artifact.with_secret() } else { artifact })
     };
     let artifacts = files.into_iter().map(artifact).collect::<Result<Vec<_>, _>>().map_err(|error| vec![error])?;
-    Tree::new(artifacts).map_err(|clashes| clashes.iter().map(render::clash).collect())
+    let tree = Tree::new(artifacts).map_err(|clashes| clashes.iter().map(render::clash).collect::<Vec<_>>())?;
+    Ok(Planned { tree, services: Vec::new(), objects: all })
 }
 
 fn space(name: &str) -> Value {

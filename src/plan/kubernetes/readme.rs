@@ -2,10 +2,17 @@
 
 use std::fmt::Write as _;
 
-use crate::system::{Program, System};
+use crate::system::{Component, Id, Program};
+use crate::values::Version;
+
+use super::super::tables::Tables;
+
+/// The oldest RabbitMQ that the cluster operator supports from 2.20 on (rabbitmq.com/kubernetes/operator/install-operator).
+const OLDEST: Version = Version::new(3, 13, 7);
 
 /// The text of `README.txt`; `secrets` are the files with secrets, which the operators want to find before the users that need them.
-pub(super) fn text(system: &System, secrets: &[String]) -> String {
+pub(super) fn text(tables: &Tables<'_>, secrets: &[String]) -> String {
+    let system = tables.system;
     let namespace = &system.name.value;
     let first: Vec<String> = std::iter::once(&format!("{namespace}/namespace.yaml"))
         .chain(secrets)
@@ -16,14 +23,24 @@ pub(super) fn text(system: &System, secrets: &[String]) -> String {
          They need RabbitMQ's cluster operator (2.22 or later) and its messaging topology operator (1.20 or later).\n\n\
          INSTALL, AND AFTER EACH BUILD\n\n\
          {}\n    kubectl apply -R -f {namespace}\n\n\
-         `kubectl apply` deletes nothing: delete objects that are no longer in these files yourself. Virtual hosts and queues stay in the\n\
-         cluster when their objects are deleted. A cluster that is deleted or renamed loses all of its messages.\n\n\
+         `kubectl apply` deletes nothing, so a user that left the topology keeps its access. After a change, follow the steps that the\n\
+         build printed: they delete what left. Virtual hosts and queues stay in the cluster when their objects are deleted. A cluster\n\
+         that is deleted loses all of its messages, and one with a new name starts empty.\n\n\
          CLIENTS\n\n",
         first.join("\n")
     );
-    for component in system.components.values().filter(|component| component.program == Program::Rabbitmq) {
+    let mut differences = String::new();
+    for (id, component) in system.components.iter().filter(|(_, component)| component.program == Program::Rabbitmq) {
         let name = &component.name.value;
-        let _ = writeln!(out, "  Connect to {name}.{namespace}.svc, port 5672.");
+        let has_tls = component.units.iter().any(|unit| tables.broker_of.get(unit).is_some_and(|of| of.tls.is_some()));
+        let tls = if has_tls { ", or 5671 with TLS" } else { "" };
+        let _ = writeln!(out, "  Connect to {name}.{namespace}.svc, port 5672{tls}.");
+        for difference in differences_of(tables, id) {
+            let _ = writeln!(differences, "  `{name}`: {difference}.");
+        }
+    }
+    if !differences.is_empty() {
+        let _ = write!(out, "\nNOT AS IN THE TOPOLOGY\n\n{differences}");
     }
     let left: Vec<String> = (system.components.values())
         .filter(|component| component.program != Program::Rabbitmq)
@@ -36,4 +53,33 @@ pub(super) fn text(system: &System, secrets: &[String]) -> String {
         out.extend(left);
     }
     out
+}
+
+/// What a cluster declares and does not get on Kubernetes.
+fn differences_of(tables: &Tables<'_>, id: Id<Component>) -> Vec<String> {
+    let component = &tables.system.components[id];
+    let mut found = Vec::new();
+    if let Some(version) = component.release.version.known().filter(|version| **version < OLDEST) {
+        found.push(format!("the operator does not support RabbitMQ {version}; it needs {OLDEST} or later"));
+    }
+    let mut tls = component.units.iter().filter_map(|unit| tables.broker_of.get(unit)?.tls.as_deref());
+    if tls.any(|tls| tls.inter_node.known() == Some(&true)) {
+        found.push("the connections between its brokers are not encrypted: inter-node= has no effect".to_owned());
+    }
+    let Some(claim) = tables.application_of.get(&id) else { return found };
+    let own = &claim.own;
+    let unused = [
+        ("cpus=", own.cpus.is_some()),
+        ("env", !claim.env.is_empty() || !own.told.is_empty()),
+        ("files", !own.files.is_empty()),
+        ("volume", !own.volumes.is_empty()),
+    ];
+    let unused: Vec<&str> = unused.into_iter().filter(|(_, is_written)| *is_written).map(|(word, _)| word).collect();
+    if !unused.is_empty() {
+        found.push(format!("these have no effect: {}", unused.join(", ")));
+    }
+    if own.recipe.is_some() {
+        found.push("Kubernetes builds no image: push yours to a registry, and name it with image=".to_owned());
+    }
+    found
 }

@@ -4,6 +4,7 @@ mod holder;
 mod link;
 mod upgrade;
 
+use crate::diff::impact::data_folder;
 use crate::lint::unnoticed;
 use crate::system::{Program, System, Unit};
 
@@ -12,32 +13,36 @@ use super::compare::RawChange;
 use super::items::{FactValue, Item, Kind};
 use super::portrait::{ORDER, PREFER};
 
-/// The names of volumes contain that of the topology.
-pub(super) fn topology_renamed(was: &str) -> String {
-    format!("volumes get new names: everything starts with an empty disk, and the data remain in the volumes `{was}-…`")
+/// The names of volumes contain that of the topology. Packages have none.
+pub(super) fn topology_renamed(was: &System) -> Option<String> {
+    let all = if was.hosts.values().any(|host| host.packages.is_some()) { "every container" } else { "everything" };
+    was.units.iter().any(|(unit, _)| !was.is_packaged(unit)).then(|| {
+        let was = &was.name.value;
+        format!("volumes get new names: {all} starts with an empty disk, and the data remain in the volumes `{was}-…`")
+    })
 }
 
-/// The volume with the data of a unit, if it has one.
-fn volume(program: Program, system: &System, name: &str) -> Option<String> {
-    matches!(program, Program::Rabbitmq | Program::Consul).then(|| format!("{}-{name}-data", system.name.value))
+/// The volume or folder with the data of a unit, if it has one.
+fn data(program: Program, system: &System, unit: &Unit) -> Option<String> {
+    let volume = || format!("the volume `{}-{}-data`", system.name.value, unit.name.value);
+    matches!(program, Program::Rabbitmq | Program::Consul)
+        .then(|| data_folder(system, unit).map_or_else(volume, str::to_owned))
 }
 
-pub(super) fn unit_renamed(program: Program, (system, was): (&System, &str), name: &str) -> Option<String> {
-    let volume = volume(program, system, was)?;
+pub(super) fn unit_renamed(program: Program, (system, unit): (&System, &Unit), name: &str) -> Option<String> {
+    let (was, data) = (&unit.name.value, data(program, system, unit)?);
     if program == Program::Rabbitmq {
         return Some(format!(
-            "`rabbit@{name}` is a new Erlang node and starts with an empty disk; the data of `{was}` remain in the \
-             volume `{volume}`, and the cluster counts it as a stopped member until `rabbitmqctl forget_cluster_node \
-             rabbit@{was}`"
+            "`rabbit@{name}` is a new Erlang node and starts with an empty disk; the data of `{was}` remain in {data}, \
+             and the cluster counts it as a stopped member until `rabbitmqctl forget_cluster_node rabbit@{was}`"
         ));
     }
-    Some(format!("`{name}` starts with an empty disk; the data of `{was}` remain in the volume `{volume}`"))
+    Some(format!("`{name}` starts with an empty disk; the data of `{was}` remain in {data}"))
 }
 
 pub(super) fn unit_removed(program: Program, system: &System, unit: &Unit) -> Option<String> {
     let name = &unit.name.value;
-    let volume = volume(program, system, name)?;
-    let data = format!("its data remain in the volume `{volume}`");
+    let data = format!("its data remain in {}", data(program, system, unit)?);
     if program == Program::Rabbitmq {
         return Some(format!(
             "the cluster counts it as a stopped member until `rabbitmqctl forget_cluster_node rabbit@{name}`; {data}"
@@ -47,7 +52,9 @@ pub(super) fn unit_removed(program: Program, system: &System, unit: &Unit) -> Op
 }
 
 /// What follows from a change.
-pub(super) fn of(draft: &RawChange<'_, '_>) -> Option<String> {
+///
+/// `packaged`: whether a node of its component runs as a package.
+pub(super) fn of(draft: &RawChange<'_, '_>, packaged: bool) -> Option<String> {
     let thing = draft.thing()?;
     let what = draft.what.map_or("", |what| what.0);
     match (draft.sort, thing.key.kind) {
@@ -58,7 +65,13 @@ pub(super) fn of(draft: &RawChange<'_, '_>) -> Option<String> {
         (Sort::Changed, Kind::Queue) => Some(unchanged("queue", &delete_queue(thing))),
         (Sort::Changed, Kind::Exchange) => Some(unchanged("exchange", "in the management interface")),
         (Sort::Changed, Kind::Component(Program::Rabbitmq)) => match (what, draft.old, draft.new) {
-            ("version", Some(FactValue::Version(old)), Some(FactValue::Version(new))) => upgrade::rabbitmq(*old, *new),
+            ("version", Some(FactValue::Version(old)), Some(FactValue::Version(new))) => {
+                if packaged {
+                    upgrade::packaged(*old, *new)
+                } else {
+                    upgrade::rabbitmq(*old, *new)
+                }
+            }
             ("cookie", ..) => Some(cookie(draft.things.1?)),
             _ => None,
         },
@@ -203,7 +216,7 @@ fn dead_server(thing: &Item<'_>) -> Option<u64> {
 }
 
 /// A word, quoted for a shell.
-fn shell(word: &str) -> String {
+pub(in crate::diff) fn shell(word: &str) -> String {
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"_-./:@%+,=".contains(&byte);
     if !word.is_empty() && word.bytes().all(plain) {
         word.to_owned()

@@ -23,6 +23,14 @@ pub(super) fn rabbitmq(old: Version, new: Version) -> Option<String> {
     (!said.is_empty()).then(|| said.join("; "))
 }
 
+/// The same for brokers that run as packages: a distribution has none of the releases in between.
+pub(super) fn packaged(old: Version, new: Version) -> Option<String> {
+    if rabbitmq_stops(old, new).is_some_and(|stops| !stops.is_empty()) {
+        return Some(format!("not possible with packages: {new} cannot read the data of {old}"));
+    }
+    rabbitmq(old, new)
+}
+
 pub(super) fn consul(old: Version, new: Version) -> Option<String> {
     way(consul_stops(old, new))
 }

@@ -28,6 +28,10 @@ impl<'a> Painter<'a, '_> {
         let all = (system, "");
         thing.claimed(all, "version", &component.release.version, |version| FactValue::Version(*version));
         thing.claimed(all, "image", &component.release.image, text);
+        if let Some(volume) = self.volumes.get(&id) {
+            thing.claimed(all, "storage", &volume.size, |bytes| FactValue::Size(*bytes));
+            thing.claimed(all, "storage-class", &volume.class, text);
+        }
         if let Some(first) = component.networks.first() {
             let names = component.networks.iter().map(|network| system.segments[network.value].name.value.as_str());
             thing.tell("networks", list(names), first.span, Grade::Written);

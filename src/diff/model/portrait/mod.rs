@@ -18,7 +18,7 @@ use crate::derive::BrokerConf;
 use crate::system::{
     ApplicationClaim, BrokerClaim, Component, ConsulClaim, ContainerClaim, CookieClaim, Definitions, FollowClaim, Id,
     ListenClaim, Origin, ProcessClaim, Program, ProxyClaim, PublishClaim, RegisterClaim, SegmentKind, StatsClaim,
-    System, Vip, VrrpClaim,
+    System, Vip, VolumeClaim, VrrpClaim,
 };
 
 use super::items::{FactValue, Grade, Item, ItemFact, Key, Kind, What, list, text};
@@ -69,6 +69,7 @@ pub(super) struct Painter<'a, 'n> {
     confs: BTreeMap<Id<Component>, BrokerConf<'a>>,
     /// By component.
     applications: Vec<Option<&'a ApplicationClaim>>,
+    volumes: FxHashMap<Id<Component>, &'a VolumeClaim>,
     /// By unit.
     registers: Vec<Option<&'a RegisterClaim>>,
     /// By unit.
@@ -131,6 +132,7 @@ pub(super) fn of<'a>(system: &'a System, names: &Names<'a>, common: &Common<'a>)
         members,
         vips,
         confs: BrokerConf::all(system),
+        volumes: system.volumes.values().map(|claim| (claim.cluster, claim)).collect(),
         applications: vec![None; system.components.len()],
         registers: vec![None; system.units.len()],
         stats: vec![None; system.units.len()],
@@ -167,6 +169,7 @@ impl<'a> Painter<'a, '_> {
         for host in system.hosts.values() {
             let mut thing = Item::new(Key::new(Kind::Host, "", &host.name.value), host.name.span);
             thing.claimed((system, ""), "address", &host.address, |ip| FactValue::Ip(*ip));
+            thing.written("system", host.packages.as_ref(), |distribution| FactValue::Text(distribution.word()));
             self.things.push(thing);
         }
         for segment in system.segments.values() {

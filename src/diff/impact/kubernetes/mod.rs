@@ -1,0 +1,166 @@
+//! The effect on clusters that RabbitMQ's operators run on Kubernetes.
+//!
+//! `kubectl apply` deletes nothing, and the operators refuse some changes (`docs/kubernetes.md`). So a new name is a new, empty cluster
+//! or queue, while the old one goes on with its messages. No step deletes messages.
+
+mod objects;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::system::{Component, Id, Program, System, VolumeClaim};
+use crate::values::size;
+
+use self::objects::Objects;
+use super::outages::logins;
+use super::task::{Aim, Request};
+use super::upgrades::{Upgrade, queue_types};
+use super::words::{aim, asked};
+use super::{Cause, Class, Effect, Impact, Side, Step};
+
+/// Where it happens.
+const PLACE: &str = "Kubernetes";
+
+/// Bytes of a volume without `storage=`: the default of the operator's schema.
+const STORAGE: u64 = 10 << 30;
+
+/// A cluster on one side.
+#[derive(Clone, Copy)]
+struct Cluster<'a> {
+    component: &'a Component,
+    volume: Option<&'a VolumeClaim>,
+}
+
+/// The effects of applying the manifests of `new` to a cluster that has those of `old`.
+pub(super) fn impact(old: &Side, new: &Side) -> Impact {
+    let (before, after) = (&old.checked.system, &new.checked.system);
+    let (space, next) = (before.name.value.as_str(), after.name.value.as_str());
+    let (was, is) = (clusters(before), clusters(after));
+    let kept: BTreeSet<&str> = was.keys().copied().filter(|name| space == next && is.contains_key(name)).collect();
+    let objects = Objects::of(old, new, &kept);
+    let mut impact = Impact { effects: effects(old, new, [&was, &is], &kept), ..Impact::default() };
+    impact.outages.extend(objects.left_behind());
+
+    let upgrade = |name: &&str| {
+        let units = [*was[name].component.units.first()?, *is[name].component.units.last()?];
+        Some(((*name).to_owned(), Upgrade::of(old, new, units)?))
+    };
+    let upgrades: Vec<(String, Upgrade<'_>)> = kept.iter().filter_map(upgrade).collect();
+    impact.outages.extend(upgrades.iter().flat_map(|(_, upgrade)| upgrade.outages(new)));
+    impact.outages.extend(kept.iter().flat_map(|name| refused(name, was[name], is[name])));
+    impact.outages.extend(objects.outages());
+    impact.outages.extend(queue_types(old, new));
+    if space == next {
+        logins(old, new, &mut impact.outages);
+    }
+    impact.refused = upgrades.iter().any(|(_, upgrade)| upgrade.is_refused());
+    if impact.refused || old.tree == new.tree {
+        return impact;
+    }
+
+    let ask = |name: &str, (why, request): (Aim<'_>, Request<'_>)| step(aim(&why), [exec(next, name, &asked(request))]);
+    for (name, upgrade) in &upgrades {
+        impact.steps.extend(upgrade.preparations(new).map(|preparation| ask(name, preparation)));
+    }
+    impact.steps.extend(objects.before_applying());
+    impact.steps.push(apply(old, new, is.keys().copied()));
+    for (name, upgrade) in &upgrades {
+        if let Some(mut last) = upgrade.completion().map(|completion| ask(name, completion)) {
+            last.commands.insert(0, format!("kubectl rollout status -n {next} statefulset/{name}-server"));
+            impact.steps.push(last);
+        }
+    }
+    impact.steps.extend(objects.after_applying());
+    for step in &mut impact.steps {
+        step.shows_health = format!("kubectl get rabbitmqcluster -n {next}");
+    }
+    impact
+}
+
+fn clusters(system: &System) -> BTreeMap<&str, Cluster<'_>> {
+    let volumes: BTreeMap<Id<Component>, &VolumeClaim> = system.volumes.values().map(|of| (of.cluster, of)).collect();
+    let brokers = system.components.iter().filter(|(_, component)| component.program == Program::Rabbitmq);
+    brokers
+        .map(|(id, component)| {
+            (component.name.value.as_str(), Cluster { component, volume: volumes.get(&id).copied() })
+        })
+        .collect()
+}
+
+fn effects(old: &Side, new: &Side, [was, is]: [&BTreeMap<&str, Cluster<'_>>; 2], kept: &BTreeSet<&str>) -> Vec<Effect> {
+    let mut effects = Vec::new();
+    let mut tell = |service: &str, class: Class, what: &str, why: &str| {
+        let because = vec![Cause::plain(what, why)];
+        effects.push(Effect { host: PLACE.to_owned(), service: service.to_owned(), class, because });
+    };
+    for name in is.keys().filter(|name| !kept.contains(*name)) {
+        tell(name, Class::Start, "cluster.yaml", "the operator creates a new, empty cluster");
+    }
+    for name in was.keys().filter(|name| !is.contains_key(*name)) {
+        tell(name, Class::Nothing, "cluster.yaml", "the cluster runs on until you delete it");
+    }
+    for name in kept {
+        let differs = |file: &str| {
+            let path = format!("{}/{name}/{file}", new.checked.system.name.value);
+            let text = |side: &Side| side.tree.get(path.as_str().into()).map(|of| of.body.clone());
+            text(old) != text(new)
+        };
+        if differs("cluster.yaml") {
+            let why = "the operator restarts one broker after the other, if its pod or its settings change";
+            tell(name, Class::Restart, "cluster.yaml", why);
+        }
+        if differs("definitions.yaml") || differs("secrets.yaml") {
+            tell(name, Class::Reload, "definitions.yaml", "the operator changes the running brokers");
+        }
+    }
+    effects
+}
+
+fn step(what: impl Into<String>, commands: impl IntoIterator<Item = String>) -> Step {
+    Step {
+        host: PLACE.to_owned(),
+        services: Vec::new(),
+        what: what.into(),
+        commands: commands.into_iter().collect(),
+        healthy: Vec::new(),
+        shows_health: String::new(),
+    }
+}
+
+/// A command in the first broker of a cluster.
+fn exec(space: &str, cluster: &str, command: &str) -> String {
+    format!("kubectl exec -n {space} {cluster}-server-0 -c rabbitmq -- {command}")
+}
+
+fn apply<'a>(old: &Side, new: &Side, clusters: impl Iterator<Item = &'a str>) -> Step {
+    let (space, next) = (&old.checked.system.name.value, &new.checked.system.name.value);
+    let namespace = (space != next).then(|| format!("{next}/namespace.yaml"));
+    // The operators refuse a user whose secret is not there yet.
+    let body = |side: &Side, file: &str| side.tree.get(file.into()).map(|of| of.body.clone());
+    let secrets = clusters.map(|name| format!("{next}/{name}/secrets.yaml"));
+    let secrets = secrets.filter(|file| body(new, file).is_some_and(|text| body(old, file) != Some(text)));
+    let first = namespace.into_iter().chain(secrets).map(|file| format!("kubectl apply -f {file}"));
+    step("apply the manifests, in the output folder", first.chain([format!("kubectl apply -R -f {next}")]))
+}
+
+/// What the cluster operator refuses or ignores (`scaleDown`, `Scale` and `StatefulSetBuilder.Update` of 2.22).
+fn refused(name: &str, was: Cluster<'_>, is: Cluster<'_>) -> Vec<String> {
+    const STUCK: &str = "and changes nothing else of its pods until you take that back";
+    let mut found = Vec::new();
+    let [many, few] = [was, is].map(|of| of.component.units.len());
+    if few < many {
+        found.push(format!("`{name}` keeps its {many} brokers: the operator refuses to remove any, {STUCK}"));
+    }
+    let [large, small] = [was, is].map(|of| of.volume.and_then(|of| of.size.known().copied()).unwrap_or(STORAGE));
+    if small < large {
+        let (large, small) = (size(large), size(small));
+        found.push(format!("`{name}` keeps its volumes of {large}: the operator refuses {small}, {STUCK}"));
+    }
+    let [class, other] = [was, is].map(|of| of.volume.and_then(|of| of.class.known()));
+    if class != other {
+        found.push(format!(
+            "`{name}` keeps the storage class of its volumes: the operator uses storage-class= only for a new cluster. \
+             To change it, declare a second cluster and move the messages with a `shovel`"
+        ));
+    }
+    found
+}
