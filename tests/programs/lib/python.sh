@@ -1,0 +1,15 @@
+# Programs from PyPI, in environments of their own in the cache.
+# shellcheck shell=bash disable=SC2154 # $cache is common.sh's
+
+# environment NAME==RELEASE…: prints the folder with their programs; installed once.
+environment() {
+	local folder
+	folder=$cache/python/$(sha256sum <<<"$*" | cut -c1-12)
+	if [ ! -e "$folder/complete" ]; then
+		rm -rf "$folder"
+		python3 -m venv "$folder" >&2 || die 'python3 cannot make an environment (package python3-venv): run tests/programs/install'
+		"$folder/bin/pip" install -q --disable-pip-version-check --no-compile "$@" >&2 || die "PyPI does not give $*"
+		touch "$folder/complete"
+	fi
+	printf '%s\n' "$folder/bin"
+}
