@@ -117,7 +117,7 @@ struct Cookie {
 struct InterNode {
     /// Versions of TLS in the words of Erlang.
     versions: Vec<&'static str>,
-    /// Whether its Erlang may compare the names in a certificate although it is told not to.
+    /// Whether its Erlang may compare the names in a certificate in spite of `server_name_indication`.
     compares_names: bool,
 }
 
