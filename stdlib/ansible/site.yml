@@ -220,11 +220,13 @@
           register: hacc_copied
           changed_when: hacc_copied.stdout | length > 0
       always:
+        # All hosts have the same folder here, and two that remove it at once fail.
         - name: Remove the archives here
           ansible.builtin.file:
             path: "{{ hostvars.localhost.hacc_archives.path }}"
             state: absent
           delegate_to: localhost
+          throttle: 1
           changed_when: false
 
 - name: Install all hosts at once
