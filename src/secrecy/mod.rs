@@ -31,6 +31,6 @@ pub use declared::{in_texts, instead_of_names, literals, named_like_secrets};
 pub use first_tried::is_tried_first;
 pub use known::KnownValues;
 pub use names::{is_secret_itself, may_be_secret, names_secret};
-pub use within::has_password;
+pub use within::{has_password, secrets_within};
 
 pub use crate::syntax::print::HIDDEN as NOT_SHOWN;
