@@ -113,13 +113,35 @@ pub struct Difference<'a> {
     pub by_hand: Vec<files::HandChange>,
     /// Findings that only the new side has, and those that only the old one has.
     pub findings: Findings<'a>,
+    /// What hand-written files say and the topology does not; access rules first.
+    pub left_out: Vec<LeftOut>,
+}
+
+/// A statement of hand-written files that the files built from a topology do not have.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LeftOut {
+    /// What it is about: `access`, `traffic`, `container` or `setting`.
+    pub concern: &'static str,
+    /// Its place.
+    pub place: crate::source::Place,
+    /// Its words on one line, without secrets.
+    pub text: String,
+    /// What follows from its loss, where that is not obvious.
+    pub means: Option<&'static str>,
+}
+
+impl std::fmt::Display for LeftOut {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}: {}:{}: {}", self.concern, self.place.path, self.place.line, self.text)?;
+        self.means.map_or(Ok(()), |means| write!(f, " ({means})"))
+    }
 }
 
 impl Difference<'_> {
     /// Whether there is no difference.
     #[must_use]
     pub fn is_none(&self) -> bool {
-        let written = self.files.is_empty() && self.by_hand.is_empty();
+        let written = self.files.is_empty() && self.by_hand.is_empty() && self.left_out.is_empty();
         self.model.is_empty() && written && self.findings.new.is_empty() && self.findings.gone.is_empty()
     }
 }
@@ -138,6 +160,7 @@ pub fn compare_models<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
         files: Vec::new(),
         by_hand: Vec::new(),
         findings: findings::findings(old, new),
+        left_out: Vec::new(),
     }
 }
 
@@ -156,5 +179,5 @@ pub fn compare<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
         }
     }
     let by_hand = files::by_hand(old, new, &files);
-    Difference { model, impact, files, by_hand, findings }
+    Difference { model, impact, files, by_hand, findings, left_out: Vec::new() }
 }
