@@ -5,18 +5,24 @@ use std::fmt::Write as _;
 
 use camino::{Utf8Path, Utf8PathBuf};
 use hacc::check::{Checked, check};
-use hacc::derive::Derived;
 use hacc::diff::Side;
 use hacc::diff::model::changes;
-use hacc::import::{difference as built_difference, import, topology};
+use hacc::import::{Beside, Existing, Outcome, import, topology};
 use hacc::source::SourceMap;
 use hacc::system::Lock;
-use hacc::world::{Disk, Memory};
+use hacc::world::{Disk, Memory, World};
 
 fn checked(text: &str, lock: &Lock) -> Result<Checked, String> {
     let world = Memory::new().file("topo.kdl", text);
     check(&world, Utf8Path::new("topo.kdl"), lock, &mut SourceMap::new())
         .map_err(|errors| errors.iter().map(|error| [error.code, ": ", &error.message, "\n"].concat()).collect())
+}
+
+/// The import of a folder, for a topology beside it.
+fn outcome(world: &dyn World, folder: &str) -> Outcome {
+    let mut sources = SourceMap::new();
+    let beside = Beside { here: Utf8Path::new("/"), topology: Utf8Path::new(folder).parent().unwrap() };
+    Existing::read(world, &[folder.into()], beside, &mut sources).import(&sources, &BTreeMap::new())
 }
 
 /// What differs between two topologies, a line each.
@@ -112,7 +118,7 @@ haproxy "lb" version="3.0.11" {
         .replace("100\"\n", "100\" version=2 nopreempt=#true { check every=\"1s\"; }\n");
     assert_ne!(with_defaults, text);
     let old = checked(&with_defaults, &Lock::default()).unwrap();
-    assert_eq!(import(&old.system, &old.derived, &BTreeMap::new()).text, text);
+    assert_eq!(import(&old.system, &BTreeMap::new()).text, text);
 }
 
 /// The folders of `tests/folders.rs`: whatever is in them, the topology can be built, and no password is in it.
@@ -122,10 +128,9 @@ fn every_folder_becomes_a_topology() {
     let folders = std::fs::read_dir("tests/data/folders").unwrap().map(|entry| entry.unwrap().path());
     let folders: Vec<Utf8PathBuf> = folders.map(|path| Utf8PathBuf::from_path_buf(path).unwrap()).collect();
     for folder in folders.iter().map(|folder| folder.join("files")) {
-        let system = hacc::adopt::system(&Disk, std::slice::from_ref(&folder), &mut SourceMap::new());
-        let imported = import(&system, &Derived::of(&system), &BTreeMap::new());
-        if let Err(errors) = checked(&imported.text, &Lock::default()) {
-            writeln!(wrong, "── {folder}\n{errors}\n{}", imported.text).unwrap();
+        let Outcome { imported, changes, .. } = outcome(&Disk, folder.as_str());
+        if let Err(errors) = changes {
+            writeln!(wrong, "── {folder}\n{errors:?}\n{}", imported.text).unwrap();
         }
         for value in imported.secrets.values().filter(|value| value.len() > 8) {
             assert!(!imported.text.contains(value.as_str()), "{folder}: a password is in the topology");
@@ -267,14 +272,13 @@ const CASES: &[Case] = &[
     },
 ];
 
-/// What hacc builds from the topology says the same as the files.
+/// What hacc builds from the topology has the values of the files.
 #[test]
-fn the_built_files_say_the_same() {
+fn the_built_files_have_the_same_values() {
     for case in CASES {
         let world = case.files.iter().fold(Memory::new(), |world, (path, text)| world.file(*path, *text));
-        let system = hacc::adopt::system(&world, &[".".into()], &mut SourceMap::new());
-        let imported = import(&system, &Derived::of(&system), &BTreeMap::new());
-        let changes = built_difference(&system, &imported).expect("the topology can be built");
+        let Outcome { imported, changes, .. } = outcome(&world, ".");
+        let changes = changes.expect("the topology can be built");
         let said: Vec<_> =
             changes.iter().map(|change| (&change.about, &change.fact, &change.old, &change.new)).collect();
         assert!(said.is_empty(), "{said:?}\n{}", imported.text);
@@ -301,8 +305,9 @@ fn the_page_is_true() {
         let text = text.split_once('\n').unwrap().1.split_once("```").unwrap().0;
         world.file(format!("cluster/{name}"), text)
     });
-    let system = hacc::adopt::system(&world, &["cluster".into()], &mut SourceMap::new());
-    let imported = import(&system, &Derived::of(&system), &BTreeMap::new());
+    let outcome = outcome(&world, "cluster");
+    assert!(outcome.is_same(), "{:?}", outcome.left_out);
+    let imported = outcome.imported;
     assert_eq!(imported.text, fence("```kdl"));
     assert_eq!(imported.secrets.keys().collect::<Vec<_>>(), ["cookie", "shop"]);
 }
@@ -339,5 +344,103 @@ fn the_command_replaces_no_file() {
     assert_eq!((code, printed), (Some(0), topology));
     for wrong in [&["nothing"][..], &["cluster", "--release", "mysql=8.0.1"], &["cluster", "--release", "rabbitmq=4"]] {
         assert_eq!(run(wrong).0, Some(2), "{wrong:?}");
+    }
+}
+
+/// Runs hacc in a folder: its exit code, and all that it prints.
+fn hacc(dir: &std::path::Path, arguments: &[&str]) -> (Option<i32>, String) {
+    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_hacc"));
+    let output = command.args(arguments).current_dir(dir).env("MAIL_PASSWORD", "set").output().unwrap();
+    (output.status.code(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
+}
+
+/// A folder with a copy of one of `tests/data/imports` as `old`, and its topology; what the import has printed.
+fn imported(name: &str) -> (tempfile::TempDir, String) {
+    let (dir, from) = (tempfile::tempdir().unwrap(), Utf8Path::new("tests/data/imports").join(name));
+    for file in Disk.list(&from).unwrap() {
+        let to = dir.path().join("old").join(&file);
+        std::fs::create_dir_all(to.parent().unwrap()).unwrap();
+        std::fs::copy(from.join(file), to).unwrap();
+    }
+    let (code, said) = hacc(dir.path(), &["import", "old"]);
+    assert_eq!(code, Some(0), "{said}");
+    (dir, said)
+}
+
+/// Folders as people have them: the report and the topology are as expected, and `hacc diff` lists the same statements.
+#[test]
+fn folders_as_people_have_them() {
+    for entry in Disk.entries(Utf8Path::new("tests/data/imports"), usize::MAX).unwrap() {
+        let name = entry.name;
+        let (dir, said) = imported(&name);
+        let read = |path: &str| std::fs::read_to_string(dir.path().join(path)).unwrap();
+        let topology = read("topo.kdl");
+        let expected = std::fs::read_to_string(format!("tests/data/imported/{name}.txt")).unwrap();
+        assert_eq!(format!("{said}\n{topology}"), expected, "{name}");
+
+        let listed: Vec<&str> = topology.lines().filter_map(|line| line.strip_prefix("//   ")).collect();
+        let (code, compared) = hacc(dir.path(), &["diff", "old", "topo.kdl"]);
+        assert_eq!(compared.lines().filter_map(|line| line.strip_prefix("  ")).collect::<Vec<_>>(), listed, "{name}");
+        assert_eq!(code, Some(i32::from(!listed.is_empty())), "{name}");
+        assert_eq!(said.contains("say the same"), listed.is_empty(), "{name}");
+    }
+}
+
+/// Wherever a password is, it moves to the store, or is at least not repeated.
+#[test]
+fn no_password_stays_in_clear() {
+    let (dir, said) = imported("passwords");
+    let read = |path: &str| std::fs::read_to_string(dir.path().join(path)).unwrap();
+    let compared =
+        ["text", "json", "markdown"].map(|format| hacc(dir.path(), &["diff", "old", "topo.kdl", "--format", format]).1);
+    let (shown, store) = ([said, read("topo.kdl"), compared.concat()].concat(), read("topo.secrets"));
+    for n in 1..=9 {
+        assert!(!shown.contains(&format!("pw{n}-")), "password {n} is in\n{shown}");
+        // A topology has no arguments for a build.
+        assert_eq!(store.contains(&format!("pw{n}-")), n != 7, "password {n}");
+    }
+    let (code, built) = hacc(dir.path(), &["build"]);
+    assert_eq!(code, Some(0), "{built}");
+}
+
+/// Every format lists an access rule, until a template of the user has it.
+#[test]
+fn a_rule_is_missed_until_the_built_files_have_it() {
+    const RULE: &str = "http-request deny if is_admin !office";
+    let (dir, _) = imported("haproxy-rules");
+    let diff = |format: &str| hacc(dir.path(), &["diff", "old", "topo.kdl", "--format", format]).1;
+    let json: serde_json::Value = serde_json::from_str(&diff("json")).unwrap();
+    let rule = serde_json::json!({
+        "concern": "access", "text": RULE, "means": null, "place": { "path": "old/haproxy.cfg", "line": 14, "column": 5 }
+    });
+    assert!(json["different"] == true && json["left_out"].as_array().unwrap().contains(&rule), "{json}");
+    assert!(diff("markdown").contains("| access |") && diff("text").contains(RULE));
+
+    let template = std::fs::read_to_string("stdlib/templates/haproxy/haproxy.cfg.j2").unwrap();
+    let template = template.replace("    option forwardfor\n", &format!("    option forwardfor\n    {RULE}\n"));
+    std::fs::create_dir_all(dir.path().join("templates/haproxy")).unwrap();
+    std::fs::write(dir.path().join("templates/haproxy/haproxy.cfg.j2"), template).unwrap();
+    let topology = std::fs::read_to_string(dir.path().join("topo.kdl")).unwrap();
+    std::fs::write(dir.path().join("topo.kdl"), topology + "templates \"templates\"\n").unwrap();
+    let compared = diff("text");
+    assert!(!compared.contains(RULE) && compared.contains("http-request auth"), "{compared}");
+}
+
+/// A directive that hacc has never heard of is listed, wherever it is.
+#[test]
+fn what_is_not_known_is_left_out() {
+    let haproxy = "global\n@0\ndefaults\n    mode http\n@1\nfrontend a\n    bind :80\n@2\n    default_backend b\n\
+                   backend b\n@3\n    server c 10.0.0.1:80\n";
+    let nginx = "@0\nevents {}\nhttp {\n@1\nserver {\nlisten 80;\n@2\nlocation / {\n@3\nproxy_pass http://10.0.0.1:80;\n}\n}\n}\n";
+    for (path, text, line) in
+        [("old/haproxy.cfg", haproxy, "    novel thing"), ("old/nginx.conf", nginx, "novel thing;")]
+    {
+        for place in 0..=4 {
+            let text = (0..4)
+                .fold(text.to_owned(), |text, n| text.replace(&format!("@{n}"), if n == place { line } else { "" }));
+            let left = outcome(&Memory::new().file(path, text), "old").left_out;
+            let texts: Vec<&str> = left.iter().map(|statement| statement.text.as_str()).collect();
+            assert_eq!(texts, if place < 4 { &["novel thing"][..] } else { &[] }, "{path}, place {place}");
+        }
     }
 }

@@ -4,6 +4,7 @@
 //! folder     which files belong to the cluster, and what each of them is
 //! machines   which program of which machine uses which file
 //! claims     what the files say, as claims of the system
+//! statements all that they say, also what the system has no place for
 //! ```
 //!
 //! Each format has a folder of its own beside these. Its `read` turns a text into a tree in which every part has its place, and which
@@ -24,6 +25,7 @@ mod names;
 pub mod nginx;
 pub mod rabbitmq;
 pub mod shell;
+pub mod statements;
 pub mod yaml;
 
 use camino::Utf8PathBuf;

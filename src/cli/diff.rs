@@ -1,16 +1,16 @@
 use camino::{Utf8Path, Utf8PathBuf};
 use clap::ValueEnum;
 
-use crate::adopt;
 use crate::check::check;
 use crate::diagnostic::Diagnostic;
-use crate::diff::{Half, Side, compare, compare_models, sides};
-use crate::import;
+use crate::diff::model::changes;
+use crate::diff::{Difference, Half, LeftOut, Side, compare, compare_models, sides};
+use crate::import::Existing;
+use crate::ready::{Asked, Ready};
 use crate::report::{Compared, difference_json, difference_markdown, difference_text};
-use crate::secrets::FingerprintKey;
+use crate::secrets::{FingerprintKey, Need};
 use crate::source::SourceMap;
 use crate::store::{LockFile, MANIFEST};
-use crate::system::System;
 use crate::world::{Revision, World};
 
 use super::exit::leave;
@@ -58,9 +58,11 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     let files = files(arguments, world);
     let read = match &files {
         Some(files) => between_files(files, world, &mut sources),
-        None => read(arguments, world, &mut sources).and_then(|(old, new)| sides(old, new)),
+        None => {
+            read(arguments, world, &mut sources).and_then(|(old, new)| sides(old, new)).map(|sides| (sides, Vec::new()))
+        }
     };
-    let (old, new) = match read {
+    let ((old, new), left_out) = match read {
         Ok(sides) => sides,
         Err(errors) => {
             output.errors(&sources, &errors);
@@ -68,7 +70,8 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
         }
     };
     // Files of other programs are compared by what they mean: each text is another one.
-    let difference = if files.is_some() { compare_models(&old, &new) } else { compare(&old, &new) };
+    let difference =
+        if files.is_some() { Difference { left_out, ..compare_models(&old, &new) } } else { compare(&old, &new) };
     let exit = if difference.is_none() { Exit::Fine } else { Exit::Findings };
     if !arguments.quiet {
         let compared =
@@ -87,7 +90,9 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
 /// A folder with configuration files of the user's own, and the topology to compare it with.
 struct Files {
     folder: Utf8PathBuf,
-    system: System,
+    existing: Existing,
+    /// The texts of the folder.
+    sources: SourceMap,
     topology: Utf8PathBuf,
 }
 
@@ -103,22 +108,32 @@ fn files(arguments: &Arguments, world: &dyn World) -> Option<Files> {
     if is_output(folder) {
         return None;
     }
-    let system = adopt::system(world, std::slice::from_ref(folder), &mut SourceMap::new());
-    let files = Files { folder: folder.clone(), system, topology: super::resolved(topology) };
-    (!files.system.units.is_empty()).then_some(files)
+    let (topology, mut sources) = (super::resolved(topology), SourceMap::new());
+    let existing = super::import::read(world, std::slice::from_ref(folder), &topology, &mut sources);
+    (!existing.is_empty()).then(|| Files { folder: folder.clone(), existing, sources, topology })
 }
 
-/// What the files of a folder describe, and what the topology does.
-fn between_files(files: &Files, world: &dyn World, sources: &mut SourceMap) -> Result<(Side, Side), Vec<Diagnostic>> {
-    let Files { folder, system, topology } = files;
+/// What the files of a folder describe, what the topology does, and the statements that only the files have.
+fn between_files(
+    files: &Files,
+    world: &dyn World,
+    sources: &mut SourceMap,
+) -> Result<((Side, Side), Vec<LeftOut>), Vec<Diagnostic>> {
+    let Files { folder, existing, topology, .. } = files;
     let lock = LockFile::read(world, sources, topology)?;
     let new = check(world, topology, &lock.lock, sources)?;
-    let old = import::described(system, &new).map_err(|errors| {
+    let old = existing.described(&new).map_err(|errors| {
         let message = format!("hacc cannot describe the files of `{folder}` as a topology");
         let first = Diagnostic::new("files-not-understood", message).help(format!("try `hacc import {folder} -o -`"));
         std::iter::once(first).chain(errors).collect::<Vec<_>>()
     })?;
-    Ok((Side::new(folder.to_string(), old), Side::new(topology.to_string(), new)))
+    // The built files count, so that a rule in a template of the user is not missed.
+    let ready = Ready::of(world, topology, &new, lock, Asked { need: Need::AtHand, new_secrets: false }, sources);
+    let tree = ready.and_then(|ready| ready.tree(&new, &ready.values)).ok();
+    let sides = (Side::new(folder.to_string(), old.checked.clone()), Side::new(topology.to_string(), new));
+    let built = tree.as_ref().map(|tree| (&sides.1.checked, tree));
+    let left_out = existing.left_out(&files.sources, &old, built, !changes(&sides.0, &sides.1).is_empty());
+    Ok((sides, left_out))
 }
 
 /// Both sides, the older one first.

@@ -5,15 +5,13 @@ use std::io::ErrorKind;
 use camino::{Utf8Path, Utf8PathBuf};
 use clap::ValueHint;
 
-use crate::adopt;
-use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
 use crate::diff::model::Change;
-use crate::import::{Imported, difference, import};
+use crate::import::{Beside, Existing, Imported, Outcome};
 use crate::report;
 use crate::source::SourceMap;
 use crate::store::{self, LockFile, SecretsFile};
-use crate::system::{Program, System};
+use crate::system::Program;
 use crate::values::Version;
 use crate::world::{World, why};
 
@@ -36,6 +34,9 @@ pub(super) struct Arguments {
 
 const PROGRAMS: [Program; 4] = [Program::Rabbitmq, Program::Haproxy, Program::Nginx, Program::Consul];
 
+/// How many statements that are left out the report has, unless more are access rules. The topology has all.
+const SHOWN: usize = 30;
+
 fn release(text: &str) -> Result<(Program, Version), String> {
     let (program, version) = text.split_once('=').ok_or("write PROGRAM=RELEASE, like rabbitmq=3.10.8")?;
     let known = PROGRAMS.into_iter().find(|known| known.word() == program);
@@ -52,21 +53,24 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     }
     progress::show("reading the files");
     let mut sources = SourceMap::new();
-    let system = adopt::system(world, &paths, &mut sources);
-    if system.units.is_empty() {
-        output::say("hacc: no configuration of RabbitMQ, HAProxy, keepalived, nginx or Consul was found\n");
+    let existing = read(world, &paths, &arguments.out, &mut sources);
+    if existing.is_empty() {
+        output::say(
+            "hacc: no configuration of RabbitMQ, HAProxy, keepalived, Consul or an nginx that forwards was found\n",
+        );
         return Exit::Failed;
     }
     let releases: BTreeMap<Program, Version> = arguments.release.iter().copied().collect();
-    let imported = import(&system, &Derived::of(&system), &releases);
+    let outcome = existing.import(&sources, &releases);
+    let imported = &outcome.imported;
     if arguments.out == "-" {
         output::result(&imported.text);
-        output::say(&remarks(&imported));
+        output::say(&format!("{}{}", remarks(imported), compared(&outcome)));
         return Exit::Fine;
     }
-    match write(&arguments.out, &imported, world, &mut sources) {
+    match write(&arguments.out, imported, world, &mut sources) {
         Ok(()) => {
-            output::result(&summary(&arguments.out, &system, &imported));
+            output::result(&summary(&arguments.out, &outcome));
             Exit::Fine
         }
         Err(errors) => {
@@ -74,6 +78,13 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
             Exit::Failed
         }
     }
+}
+
+/// The files below `paths`, for the topology at this path.
+pub(super) fn read(world: &dyn World, paths: &[Utf8PathBuf], topology: &Utf8Path, sources: &mut SourceMap) -> Existing {
+    let here = std::env::current_dir().ok().and_then(|here| Utf8PathBuf::from_path_buf(here).ok()).unwrap_or_default();
+    let beside = Beside { here: &here, topology: topology.parent().unwrap_or(Utf8Path::new("")) };
+    Existing::read(world, paths, beside, sources)
 }
 
 /// Writes the topology, and the passwords into the secret store beside it.
@@ -99,7 +110,8 @@ fn write(
 }
 
 /// What was written, and what to do next.
-fn summary(out: &Utf8Path, system: &System, imported: &Imported) -> String {
+fn summary(out: &Utf8Path, outcome: &Outcome) -> String {
+    let imported = &outcome.imported;
     let counts: Vec<String> =
         imported.counts.iter().map(|(program, count)| format!("{count} × {}", program.word())).collect();
     let mut text = format!("{out} written: {}\n", counts.join(", "));
@@ -108,24 +120,46 @@ fn summary(out: &Utf8Path, system: &System, imported: &Imported) -> String {
         let _ = writeln!(text, "{file} has the passwords of your files: keep it out of version control");
     }
     text.push_str(&remarks(imported));
-    text.push_str(&compared(system, imported));
+    text.push_str(&compared(outcome));
     let _ = writeln!(text, "next: read it, then run\n  hacc lint {out}");
     text
 }
 
 /// How the files that the topology builds differ from those that were read.
-fn compared(system: &System, imported: &Imported) -> String {
-    match difference(system, imported) {
-        Ok(changes) if changes.is_empty() => "the built files say the same as yours\n".to_owned(),
-        Ok(changes) => {
-            let line = |change: &Change| format!("  * {}\n", report::change(change));
-            let lines: String = changes.iter().map(line).collect();
-            format!("the built files differ from yours:\n{lines}")
-        }
-        Err(errors) => errors.first().map_or_else(String::new, |error| {
-            format!("the built files cannot be compared with yours yet: {}\n", error.message)
-        }),
+fn compared(outcome: &Outcome) -> String {
+    let mut text = String::new();
+    if outcome.is_same() {
+        text.push_str("the built files say the same as yours\n");
     }
+    let left = &outcome.left_out;
+    let rules = left.iter().take_while(|statement| statement.concern == "access").count();
+    if !left.is_empty() {
+        text.push_str("in your files, but not in the topology:\n");
+    }
+    for statement in left.iter().take(rules.max(SHOWN)) {
+        let _ = writeln!(text, "  * {statement}");
+    }
+    if let Some(more) = left.len().checked_sub(rules.max(SHOWN)).filter(|more| *more > 0) {
+        let _ = writeln!(text, "  * and {more} more, which the first comment of the topology lists");
+    }
+    match &outcome.changes {
+        Ok(changes) if changes.is_empty() => {}
+        Ok(changes) => {
+            text.push_str("the built files differ from yours:\n");
+            text.extend(changes.iter().map(|change: &Change| format!("  * {}\n", report::change(change))));
+        }
+        Err(errors) => {
+            let why = errors.first().map_or("", |error| &error.message);
+            let _ = writeln!(text, "the built files cannot be compared with yours yet: {why}");
+        }
+    }
+    if rules > 0 {
+        text.push_str("without the access rules above, the built cluster may admit clients that yours refuses\n");
+    }
+    if !outcome.refused.is_empty() {
+        let _ = writeln!(text, "`hacc build` refuses until these findings are fixed: {}", outcome.refused.join(", "));
+    }
+    text
 }
 
 /// What has to be checked by hand.

@@ -1,94 +1,137 @@
 //! The test of an import: the files that hacc would build from the topology are read like those that people have, and compared.
 
-use camino::{Utf8Path, Utf8PathBuf};
+use std::collections::BTreeSet;
 
-use crate::adopt;
-use crate::check::check;
+use camino::{Utf8Path, Utf8PathBuf};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::existing::{Beside, Existing};
+use super::names::Names;
+use crate::adopt::statements::{Keys, Part, Reading, container_key, queue_key};
+use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
-use crate::diff::model::{Change, Sort, changes};
-use crate::ready::{Asked, Ready};
-use crate::secrets::Need;
+use crate::diff::model::{self, Change, Sort};
+use crate::plan::Tree;
 use crate::source::SourceMap;
-use crate::store::{LockFile, SecretsFile};
-use crate::system::{SegmentKind, System};
+use crate::system::{Fact, System};
+use crate::values::SecretSource;
 use crate::world::Memory;
 
-use super::{Imported, described, read_files};
+/// The files of a topology, read.
+pub(super) struct Built<'a> {
+    files: Existing,
+    topology: &'a System,
+}
 
-/// What is in each file of TLS, and in each page for errors, for the comparison: the real ones are on the machines.
-const STAND_IN: &str = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n";
+impl<'a> Built<'a> {
+    pub(super) fn read(tree: &Tree, topology: &'a System) -> Self {
+        // Files of the user are no part of what hacc writes, and may look like another cluster.
+        let own = tree.iter().filter(|file| !matches!(file.template, "docker/files" | "docker/image"));
+        let world = own.fold(Memory::new(), |world, file| {
+            // A start script copies the files of a broker from the mounted folder to their place.
+            let text = || {
+                String::from_utf8_lossy(&file.body).replace("= /etc/rabbitmq/definitions", "= /etc/hacc/definitions")
+            };
+            let is_conf = file.path().file_name() == Some("rabbitmq.conf");
+            world.file(file.path(), if is_conf { text().into_bytes() } else { file.body.to_vec() })
+        });
+        let beside = Beside { here: Utf8Path::new("/"), topology: Utf8Path::new("") };
+        // A folder such as `old` or `test` is read only if it is named, and hosts and nodes can have such names.
+        let folders =
+            tree.iter().flat_map(|file| file.path().ancestors().skip(1).map(Utf8Path::to_owned).collect::<Vec<_>>());
+        let folders: BTreeSet<Utf8PathBuf> = folders.collect();
+        let foreign = topology.units.values().filter(|unit| topology.components[unit.component].program.is_foreign());
+        let foreign: FxHashSet<&str> = foreign.map(|unit| unit.name.value.as_str()).collect();
+        let files = Existing::read_with(&world, &Vec::from_iter(folders), beside, &foreign, &mut SourceMap::new());
+        Self { files, topology }
+    }
 
-/// What the files say and the built ones say otherwise. What hacc adds is no difference.
-///
-/// # Errors
-/// If the topology cannot be built.
-pub fn difference(system: &System, imported: &Imported) -> Result<Vec<Change>, Vec<Diagnostic>> {
-    let path = Utf8Path::new("topo.kdl");
-    let mut sources = SourceMap::new();
-    let mut secrets = SecretsFile::read(&Memory::new(), path)?;
-    secrets.add(&imported.secrets);
-    let world = Memory::new().file(path, imported.text.as_str()).file("topo.secrets", secrets.text());
-    let lock = LockFile::read(&world, &mut sources, path)?;
-    let checked = check(&world, path, &lock.lock, &mut sources)?;
-    let world = read_files(&checked.system).iter().fold(world, |world, file| world.file(file.as_str(), STAND_IN));
-    let asked = Asked { need: Need::All, new_secrets: true };
-    let ready = Ready::of(&world, path, &checked, lock, asked, &mut sources)?;
-    let tree = ready.tree(&checked, &ready.values)?;
+    /// All that they say.
+    pub(super) fn keys(&self) -> Keys {
+        let (adopted, system) = (&self.files.adopted, self.topology);
+        let names = Names::of(&adopted.system);
+        let mut keys = Reading { adopted, names: names.units(), addresses: &addresses(system) }.sheet().keys;
+        for claim in system.applications.values() {
+            let (own, units) = (&claim.own, &system.components[claim.application].units);
+            let starts = claim.start.known().is_some() || !own.command.is_empty();
+            let parts =
+                [(starts, Part::Start), (own.health.is_some(), Part::Health), (own.recipe.is_some(), Part::Build)];
+            let mut parts: Vec<Part<'_>> = parts.into_iter().filter_map(|(has, part)| has.then_some(part)).collect();
+            parts.push(Part::Replicas(units.len()));
+            let is_outside = |value: &Fact<String>| {
+                value.secret().is_some_and(|id| matches!(system.secrets[id].source, SecretSource::Env(_)))
+            };
+            parts.extend(
+                claim.env.iter().filter(|(_, value)| is_outside(value)).map(|(name, _)| Part::Variable(&name.value)),
+            );
+            // A single file keeps its name.
+            let paths = own.files.iter().flat_map(|files| {
+                let name = Utf8Path::new(&files.path.value).file_name().unwrap_or_default();
+                [files.at.value.clone(), format!("{}/{name}", files.at.value)]
+            });
+            let paths: Vec<String> = paths.collect();
+            parts.extend(paths.iter().map(|path| Part::Files(path)));
+            for unit in units {
+                parts.iter().for_each(|part| keys.add(&system.units[*unit].name.value, container_key(*part)));
+            }
+        }
+        // hacc sets the type of queues for their whole virtual host.
+        for queue in system.queues.values() {
+            let kind = queue.kind.known().map_or("", |kind| kind.word());
+            let key = queue_key(&system.vhosts[queue.vhost].name.value, &queue.name.value, kind);
+            for unit in &system.components[queue.cluster].units {
+                keys.add(&system.units[*unit].name.value, key.clone());
+            }
+        }
+        keys
+    }
+}
 
-    let built = tree.iter().fold(Memory::new(), |world, file| {
-        // A start script copies the files of a broker from the mounted folder to their place.
-        let text =
-            || String::from_utf8_lossy(&file.body).replace("= /etc/rabbitmq/definitions", "= /etc/hacc/definitions");
-        let is_conf = file.path().file_name() == Some("rabbitmq.conf");
-        world.file(file.path(), if is_conf { text().into_bytes() } else { file.body.to_vec() })
-    });
-    let mut built = adopt::system(&built, &[Utf8PathBuf::from(".")], &mut SourceMap::new());
-    between_hosts(&mut built, &checked.system);
-    let side = |system: &System| described(system, &checked).map(|checked| Side::new(String::new(), checked));
-    let mut changes = changes(&side(system)?, &side(&built)?);
+/// Who answers at each address and port of a topology.
+fn addresses(system: &System) -> FxHashMap<String, String> {
+    let mut found = FxHashMap::default();
+    for (id, listen) in system.listens.iter() {
+        let (unit, Some(port)) = (&system.units[listen.unit], listen.port.known()) else { continue };
+        let own = unit.addresses.iter().filter_map(|claim| system.addresses[*claim].ip.known());
+        found.extend(own.map(|ip| (format!("{ip}:{port}"), id)));
+    }
+    for claim in system.publishes.values() {
+        let address = system.hosts[claim.host].address.known().zip(claim.port.known());
+        found.extend(address.map(|(ip, port)| (format!("{ip}:{port}"), claim.listen)));
+    }
+    let name = |(address, id)| {
+        let listen: &crate::system::ListenClaim = &system.listens[id];
+        Some((address, format!("{}:{}", system.units[listen.unit].name.value, listen.port.known()?)))
+    };
+    found.into_iter().filter_map(name).collect()
+}
+
+/// The values of the model that the files have, and the built ones have otherwise. What hacc adds is no difference.
+pub(super) fn changes(files: &Existing, built: &Built<'_>, topology: &Checked) -> Result<Vec<Change>, Vec<Diagnostic>> {
+    let side = |files: &Existing| files.described(topology).map(|of| Side::new(String::new(), of.checked));
+    let mut changes = model::changes(&side(files)?, &side(&built.files)?);
     changes.retain(is_said);
     Ok(changes)
 }
 
-/// Adds what no file of a host tells, because all hosts have it in common: their addresses, and the network between them.
-fn between_hosts(built: &mut System, topology: &System) {
-    let hosts: Vec<_> = built.hosts.iter().map(|(id, host)| (id, host.name.value.clone())).collect();
-    for (id, name) in hosts {
-        if let Some(host) = topology.hosts.values().find(|host| host.name.value == name) {
-            built.hosts[id].address = host.address.clone();
-        }
-    }
-    let Some(lan) = topology.segments.values().find(|segment| segment.kind == SegmentKind::Lan) else { return };
-    let open: Vec<_> = built
-        .segments
-        .iter()
-        .filter(|(_, segment)| segment.kind == SegmentKind::Lan && segment.subnet.known().is_none())
-        .map(|(id, _)| id)
-        .collect();
-    for id in open {
-        built.segments[id].subnet = lan.subnet.clone();
-        built.segments[id].name = lan.name.clone();
-    }
-}
-
-/// Whether the files that were read say something else. What only this comparison cannot see is no difference.
+/// Whether the files that were read say something else. What this comparison cannot see is left to that of the statements.
 fn is_said(change: &Change) -> bool {
     // Files have passwords, but no names for them: equal names are a coincidence.
-    const SECRETS: [&str; 5] = ["auth", "cookie", "encrypt", "password", "check password"];
-    let (Some(old), about) = (&change.old, &change.about) else { return false };
+    const SECRETS: [&str; 6] = ["auth", "cookie", "encrypt", "password", "check password", "check steps"];
+    // hacc starts other programs by a script of its own, from images and with volumes under names of its own.
+    const FOREIGN: [&str; 4] = ["application ", "instance ", "service ", "secret "];
+    let (Some(_), about) = (&change.old, &change.about) else { return false };
     let fact = change.fact.as_deref().unwrap_or_default();
-    // hacc starts applications by a script of its own, and does not write their ports unless they are published.
-    let of_application = about.starts_with("application ") || about.starts_with("instance ") || old.ends_with("/main");
-    // Nor are its names of volumes those of others, and it writes checks into scripts.
-    let of_service = about.starts_with("service ") && (fact.starts_with("volume") || fact.starts_with("health"));
     // hacc copies files of TLS, and pages for errors, into the folders of the containers.
     let is_copied =
         change.new.as_ref().is_some_and(|new| new.starts_with("/etc/hacc/tls") || new.contains(" /etc/hacc/error-"));
     change.sort != Sort::Renamed
         && !is_copied
-        && !about.starts_with("secret ")
         && !SECRETS.contains(&fact)
-        && !of_application
-        && !of_service
+        && !fact.starts_with("variable ")
+        // Which containers are one component is a guess for built files too.
+        && !(fact == "to" || fact.starts_with("server ") || fact.contains("of server "))
+        && !(change.sort == Sort::Removed && fact.is_empty() && about.starts_with("rabbitmq "))
+        && !FOREIGN.iter().any(|start| about.starts_with(start))
 }

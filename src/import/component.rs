@@ -40,7 +40,7 @@ impl Writer<'_> {
             });
             node.set("version", version);
         }
-        let image = self.image(component);
+        let image = self.image(id);
         node.maybe("image", image);
         if program == Program::Rabbitmq {
             node.maybe("upgrade-from", said(&component.release.previous).map(ToString::to_string));
@@ -68,9 +68,10 @@ impl Writer<'_> {
     }
 
     /// The image of a component, if hacc can start the program in it.
-    fn image(&mut self, component: &Component) -> Option<String> {
+    fn image(&mut self, id: Id<Component>) -> Option<String> {
+        let component = &self.system.components[id];
         let (name, image) = (&component.name.value, said(&component.release.image));
-        let of = |claim: &&ApplicationClaim| self.system.components[claim.application].name == component.name;
+        let of = |claim: &&ApplicationClaim| claim.application == id;
         if self.system.applications.values().find(of).is_some_and(|claim| claim.own.recipe.is_some()) {
             return image.cloned();
         }

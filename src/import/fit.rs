@@ -1,66 +1,119 @@
 //! Leaves out what no topology can hold, so that one construct never stops the rest.
 
+use std::collections::BTreeMap;
+
 use camino::Utf8Path;
 
+use super::read_files;
+use super::shorten::without;
 use crate::check::{Checked, check};
 use crate::diagnostic::Diagnostic;
+use crate::plan::Tree;
+use crate::ready::{Asked, Ready};
+use crate::secrets::Need;
 use crate::source::{SourceMap, Span};
+use crate::store::{LockFile, SecretsFile};
 use crate::syntax::{self, Document, Node};
-use crate::system::Lock;
+use crate::system::{Lock, System};
+use crate::values::{Recipe, SecretSource};
 use crate::world::Memory;
-
-use super::shorten::without;
 
 /// How often parts are left out: an error can hide others.
 const ROUNDS: usize = 16;
+
+/// What is in each file that a topology names, for a trial: the real ones may be on the machines.
+const STAND_IN: &str = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n";
 
 /// A text that can be built.
 pub(super) struct Fitting {
     /// The text.
     pub text: String,
-    /// What it describes; `None`: it cannot be built even so.
-    pub checked: Option<Checked>,
+    /// What it describes, and its files; an error: it cannot be built even so.
+    pub made: Result<(Checked, Tree), Vec<Diagnostic>>,
     /// What was left out, and why.
     pub remarks: Vec<String>,
 }
 
-/// The text without the parts that have errors.
-pub(super) fn fit(mut text: String) -> Fitting {
+/// The text without the parts that have errors. Values that no file can hold are taken from `secrets`.
+pub(super) fn fit(mut text: String, secrets: &mut BTreeMap<String, String>) -> Fitting {
     let mut remarks = Vec::new();
     for _ in 0..ROUNDS {
-        let errors = match checked(&text) {
-            Ok(checked) => {
-                // What hacc writes by itself: how brokers find each other, for example.
+        let made = made(&text, secrets);
+        let errors: Vec<&Diagnostic> = match &made {
+            Ok((checked, _)) => {
                 let findings = checked.findings.findings.iter().map(|finding| &finding.diagnostic);
-                let own = findings.filter(|finding| finding.code == "setting-conflict");
-                let places: Vec<Span> = own.filter_map(|finding| part(&text, finding)).collect();
-                match without(&text, &places).filter(|_| !places.is_empty()) {
-                    Some(rest) => {
-                        text = rest;
-                        continue;
-                    }
-                    None => return Fitting { text, checked: Some(checked), remarks },
+                findings.filter(|finding| matches!(finding.code, "setting-conflict" | "script-missing")).collect()
+            }
+            Err(errors) => errors.iter().collect(),
+        };
+        let mut sources = SourceMap::new();
+        let Some(id) = sources.add("topo.kdl", text.as_str()) else { break };
+        let (document, _) = syntax::read(sources.get(id));
+        let (mut places, before): (Vec<Span>, _) = (Vec::new(), secrets.len());
+        for error in errors {
+            if let Some(name) = replaceable(&document, &sources, error) {
+                remarks.extend(
+                    secrets
+                        .remove(&name)
+                        .map(|_| format!("hacc generates another value for secret `{name}`: {}", error.message)),
+                );
+                if secrets.len() < before {
+                    continue;
                 }
             }
-            Err(errors) => errors,
-        };
-        let mut places: Vec<Span> = Vec::new();
-        for error in &errors {
-            let Some(place) = part(&text, error) else { continue };
+            let Some(place) = part(&document, error) else { continue };
             if places.iter().all(|other| !other.covers(place) && !place.covers(*other)) {
-                let said = text.get(place.start as usize..place.end as usize).and_then(|part| part.lines().next());
-                remarks.push(format!(
-                    "`{}` is left out: {}",
-                    said.unwrap_or_default().trim_end_matches(" {"),
-                    error.message
-                ));
+                let said = sources.text_of(place).and_then(|part| part.lines().next()).unwrap_or_default();
+                // What hacc writes by itself is no loss: how brokers find each other, for example.
+                if error.code != "setting-conflict" {
+                    remarks.push(format!("`{}` is left out: {}", said.trim_end_matches(" {"), error.message));
+                }
                 places.push(place);
             }
         }
-        let Some(rest) = without(&text, &places).filter(|_| !places.is_empty()) else { break };
-        text = rest;
+        match without(&text, &places).filter(|_| !places.is_empty() || secrets.len() < before) {
+            Some(rest) => text = rest,
+            None => return Fitting { text, made, remarks },
+        }
     }
-    Fitting { text, checked: None, remarks }
+    Fitting { made: made(&text, secrets), text, remarks }
+}
+
+/// What a text describes, and the files that hacc would build.
+pub(super) fn made(text: &str, secrets: &BTreeMap<String, String>) -> Result<(Checked, Tree), Vec<Diagnostic>> {
+    let (path, mut sources) = (Utf8Path::new("topo.kdl"), SourceMap::new());
+    let checked = checked(text)?;
+    let mut store = SecretsFile::read(&Memory::new(), path)?;
+    store.add(secrets);
+    let mut world = Memory::new().file("topo.secrets", store.text());
+    let own = checked.system.applications.values().map(|claim| &claim.own);
+    let recipes = own.clone().filter_map(|own| match &own.recipe.as_ref()?.value {
+        Recipe::Folder(folder) => Some(format!("{folder}/Dockerfile")),
+        Recipe::Text(_) => None,
+    });
+    let mounted = own.flat_map(|own| &own.files).map(|files| files.path.value.clone());
+    for file in read_files(&checked.system).into_iter().chain(mounted).chain(recipes) {
+        world = world.file(file.as_str(), STAND_IN);
+    }
+    let world = variables(&checked.system).fold(world, |world, name| world.var(name, "stand-in"));
+    let lock = LockFile::read(&world, &mut sources, path)?;
+    let ready = Ready::of(&world, path, &checked, lock, Asked { need: Need::All, new_secrets: true }, &mut sources)?;
+    let tree = ready.tree(&checked, &ready.values)?;
+    Ok((checked, tree))
+}
+
+/// The variables from which a build reads secrets.
+pub(super) fn variables(system: &System) -> impl Iterator<Item = &str> {
+    let sources = system.secrets.values().map(|secret| &secret.source);
+    sources.filter_map(|source| if let SecretSource::Env(name) = source { Some(name.value.as_str()) } else { None })
+}
+
+/// The secret whose value an error refuses, if another value protects as well: only the members of the cluster and hacc use it.
+fn replaceable(document: &Document, sources: &SourceMap, error: &Diagnostic) -> Option<String> {
+    let [used, declared] = error.labels.as_slice() else { return None };
+    let is_secret = error.code == "cannot-be-written" && innermost(document, declared.span)?.name() == "secret";
+    let is_own = matches!(innermost(document, used.span)?.name(), "vip" | "member" | "stats" | "rabbitmq" | "node");
+    Some(sources.text_of(used.span)?.rsplit('=').next()?.trim_matches('"').to_owned()).filter(|_| is_secret && is_own)
 }
 
 /// What a text describes.
@@ -70,12 +123,13 @@ pub(super) fn checked(text: &str) -> Result<Checked, Vec<Diagnostic>> {
 }
 
 /// The property or node that an error is about.
-fn part(text: &str, error: &Diagnostic) -> Option<Span> {
+fn part(document: &Document, error: &Diagnostic) -> Option<Span> {
     let place = error.labels.first()?.span;
-    let mut sources = SourceMap::new();
-    let id = sources.add("topo.kdl", text)?;
-    let (document, _) = syntax::read(sources.get(id));
-    let node = innermost(&document, place)?;
+    let node = innermost(document, place)?;
+    // Without one of their properties, these would say something else.
+    if matches!(node.name(), "env" | "files" | "publish" | "send" | "track" | "volume") {
+        return Some(node.span());
+    }
     let prop = node.props().find(|prop| prop.span().covers(place)).filter(|_| !error.code.starts_with("missing-"));
     Some(prop.map_or_else(|| node.span(), syntax::Prop::span))
 }

@@ -5,12 +5,16 @@ use std::net::{IpAddr, Ipv4Addr};
 
 use super::names::{free, valid};
 use super::node::{Node, number};
+use super::vips::UNKNOWN_PASSWORD;
 use super::{Writer, said};
-use crate::system::{Fact, Host, Id, Segment, SegmentKind};
+use crate::system::{Fact, Form, Host, Id, Segment, SegmentKind};
 use crate::values::{SecretForm, SecretSource};
 
 /// How long a password is that hacc generates.
 const PASSWORD: i64 = 24;
+
+/// keepalived reads no more of its password.
+const VRRP_PASSWORD: i64 = 8;
 
 impl Writer<'_> {
     /// The topology itself, hosts and networks.
@@ -19,7 +23,12 @@ impl Writer<'_> {
         if let Some(folder) = &self.system.templates {
             nodes.push(Node::named("templates", &folder.value));
         }
-        for (id, host) in self.system.hosts.iter() {
+        // Files can be those of a machine whose programs a topology does not have.
+        let bridges = self.system.segments.values().filter_map(Segment::host);
+        let used: BTreeSet<Id<Host>> = self.system.units.values().map(|unit| unit.host).chain(bridges).collect();
+        for (id, host) in
+            self.system.hosts.iter().filter(|(id, _)| self.system.form == Form::Topology || used.contains(id))
+        {
             let name = self.names.host(id).to_owned();
             let mut node = Node::named("host", &name);
             let address = host.address.known().copied().unwrap_or_else(|| {
@@ -132,7 +141,7 @@ impl Writer<'_> {
         }
         for name in &self.made {
             let mut node = Node::named("secret", name);
-            node.set("generate", number(&PASSWORD));
+            node.set("generate", number(if name == UNKNOWN_PASSWORD { &VRRP_PASSWORD } else { &PASSWORD }));
             nodes.push(node);
         }
         nodes

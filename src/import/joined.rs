@@ -9,7 +9,7 @@ use crate::derive::Derived;
 use crate::source::Span;
 use crate::system::{AddressClaim, Component, Fact, Id, ListenClaim, Program, Segment, SegmentKind, System, Unit};
 
-use super::names::valid;
+use super::names::Names;
 
 /// The prefix of a network of which only addresses are known.
 const USUAL_PREFIX: u8 = 24;
@@ -75,17 +75,17 @@ pub(super) fn services(system: &mut System, new: Option<&System>) {
         forwards.flat_map(|forward| &forward.targets).map(|target| units(&target.listen)).collect();
     let registered = system.registers.values().map(|claim| system.units[claim.unit].component);
     let served: FxHashSet<_> = registered.chain(served).collect();
-    let is_service = |id: Id<Component>, name: &str| match new {
-        Some(new) => {
-            let name = valid(name, "service");
-            new.components.values().any(|of| of.program == Program::Service && of.name.value == name)
-        }
+    let names = Names::of(system);
+    let known = new.into_iter().flat_map(|new| new.components.values()).filter(|of| of.program.is_foreign());
+    let known: FxHashMap<&str, Program> = known.map(|of| (of.name.value.as_str(), of.program)).collect();
+    let is_service = |id: Id<Component>| match known.get(names.component(id)) {
+        Some(program) => *program == Program::Service,
         None => !served.contains(&id),
     };
     let found: Vec<Id<Component>> = system
         .components
         .iter()
-        .filter(|(id, of)| of.program == Program::Application && is_service(*id, &of.name.value))
+        .filter(|(id, of)| of.program == Program::Application && is_service(*id))
         .map(|(id, _)| id)
         .collect();
     for id in found {

@@ -2,21 +2,37 @@
 //!
 //! [`topology`] writes everything that is written in the files, and nothing that hacc chooses anyway. It is the way back of
 //! [`topology::build`](crate::topology::build): the built text makes the same claims again.
+//!
+//! ```text
+//! existing     reads the files, and leads through these steps
+//! programs     what hacc runs in its own way            containers   variables, commands, volumes (setup, passwords, replicas)
+//! joined       components across machines               reach        subnets and addresses that a topology has to name
+//! topology     the text                                 fit          without what cannot be built
+//! shorten      without what hacc chooses anyway         built, left  the test: which statements the built files lack
+//! ```
 
 mod application;
 mod brokers;
 mod built;
 mod component;
 mod consul;
+mod containers;
 mod definitions;
+mod existing;
 mod fit;
 mod ground;
 mod joined;
+mod left;
 mod links;
 mod names;
 mod node;
 mod own;
+mod passwords;
+mod programs;
 mod proxies;
+mod reach;
+mod replicas;
+mod setup;
 mod shorten;
 mod tls;
 mod vips;
@@ -25,19 +41,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::check::Checked;
 use crate::derive::Derived;
-use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
 use crate::diff::model::changes;
 use crate::source::Span;
 use crate::system::{
-    AddressClaim, BrokerClaim, Component, ContainerClaim, CookieClaim, Fact, Id, Origin, Program, ProxyClaim,
+    AddressClaim, BrokerClaim, Component, ContainerClaim, CookieClaim, Fact, Form, Id, Origin, Program, ProxyClaim,
     PublishClaim, SecretId, System, Unit,
 };
 
 use crate::values::Version;
-pub use built::difference;
+pub use existing::{Beside, Described, Existing, Outcome};
 use names::Names;
 use node::Node;
 
@@ -55,23 +69,47 @@ pub struct Imported {
 }
 
 /// The shortest topology for this system that can be built: without what no topology can hold, and without what hacc chooses anyway.
-/// `releases`: those of programs whose release the files do not tell.
+/// `releases`: those of programs whose release the files do not tell. For files, [`Existing::import`] says more, and tests the result.
 #[must_use]
-pub fn import(system: &System, derived: &Derived, releases: &BTreeMap<Program, Version>) -> Imported {
-    let mut system = joined::joined(system, derived);
-    joined::services(&mut system, None);
-    let Imported { text, secrets, mut remarks, .. } = topology(&system, &Derived::of(&system), releases);
+pub fn import(system: &System, releases: &BTreeMap<Program, Version>) -> Imported {
+    shortest(&shaped(system, None), releases)
+}
+
+/// The system with the components and networks of a topology. `like`: one that has what the files do not tell.
+fn shaped(system: &System, like: Option<&System>) -> System {
+    let mut system = system.clone();
+    if let Some(like) = like {
+        reach::like(&mut system, like);
+        system.name = like.name.clone();
+    }
+    let mut system = joined::joined(&system, &Derived::of(&system));
+    if system.form == Form::Files {
+        reach::declare(&mut system);
+    }
+    joined::services(&mut system, like);
+    system
+}
+
+fn shortest(system: &System, releases: &BTreeMap<Program, Version>) -> Imported {
+    let Imported { text, mut secrets, mut remarks, .. } = topology(system, &Derived::of(system), releases);
     let mut counts = BTreeMap::new();
     for unit in system.units.values() {
         *counts.entry(system.components[unit.component].program).or_default() += 1;
     }
-    let fit::Fitting { text, checked, remarks: left_out } = fit::fit(text);
+    let fit::Fitting { text, made, remarks: left_out } = fit::fit(text, &mut secrets);
     remarks.extend(left_out);
-    let Some(checked) = checked else { return Imported { text, secrets, remarks, counts } };
+    let mut seen = FxHashSet::default();
+    remarks.retain(|remark| seen.insert(remark.clone()));
+    let Ok((checked, _)) = made else { return Imported { text, secrets, remarks, counts } };
     let files = read_files(&checked.system);
     if !files.is_empty() {
         let files: Vec<String> = files.iter().map(|file| format!("`{file}`")).collect();
         remarks.push(format!("`hacc build` reads {}: copy them from the machines", files.join(", ")));
+    }
+    let variables: BTreeSet<String> = fit::variables(&checked.system).map(|name| format!("`{name}`")).collect();
+    if !variables.is_empty() {
+        let variables = Vec::from_iter(variables).join(", ");
+        remarks.push(format!("the files do not have the values of {variables}: set these variables for `hacc build`"));
     }
     let whole = Side::new(String::new(), checked);
     let same = |text: &str| {
@@ -91,20 +129,6 @@ fn read_files(system: &System) -> BTreeSet<String> {
     let brokers = system.brokers.values().filter_map(|claim| claim.tls.as_deref());
     let parts = proxies.chain(brokers).flat_map(|claim| claim.files.parts());
     parts.map(|(_, file)| file.value.clone()).chain(system.error_pages().into_iter().map(|page| page.value)).collect()
-}
-
-/// What the files describe, in the words of a topology: for a comparison with `new`, whose name it takes.
-///
-/// # Errors
-/// If hacc can build no part of it.
-pub fn described(system: &System, new: &Checked) -> Result<Checked, Vec<Diagnostic>> {
-    let mut system = joined::joined(system, &Derived::of(system));
-    joined::services(&mut system, Some(&new.system));
-    system.name = new.system.name.clone();
-    let releases = BTreeMap::new();
-    let text = topology(&system, &Derived::of(&system), &releases).text;
-    let fitting = fit::fit(text);
-    fitting.checked.ok_or_else(|| fit::checked(&fitting.text).err().unwrap_or_default())
 }
 
 /// A topology that describes this system, with everything that is written in its files.

@@ -5,8 +5,8 @@ use super::names::valid;
 use super::node::{Node, duration, number};
 use super::{Writer, said};
 use crate::system::{
-    ApplicationClaim, AskClaim, Component, Form, HealthClaim, Id, OwnClaim, ProcessClaim, Program, ProxyClaim,
-    StepClaim, Told, Transport,
+    ApplicationClaim, AskClaim, Component, HealthClaim, Id, OwnClaim, ProcessClaim, ProxyClaim, StepClaim, Told,
+    Transport,
 };
 use crate::values::{CheckPort, Recipe};
 
@@ -47,9 +47,6 @@ impl<'a> Writer<'a> {
     /// What the user says about the containers of any component.
     pub(super) fn own(&mut self, id: Id<Component>, node: &mut Node) {
         let Some(claim) = self.claim(id) else { return };
-        if self.system.form == Form::Files && self.system.components[id].program != Program::Service {
-            return;
-        }
         for (name, value) in &claim.env {
             let mut child = Node::named("env", &name.value);
             match value.known() {
@@ -80,7 +77,7 @@ impl<'a> Writer<'a> {
             None => {}
         }
         node.maybe("cpus", own.cpus.as_ref().map(|cpus| cpus.value.as_str()));
-        self.folders(&self.system.components[id].name.value, own, node);
+        self.folders(own, node);
         if !own.command.is_empty() {
             let mut command = Node::new("command");
             for word in &own.command {
@@ -93,15 +90,8 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn folders(&mut self, name: &str, own: &OwnClaim, node: &mut Node) {
+    fn folders(&self, own: &OwnClaim, node: &mut Node) {
         for files in &own.files {
-            if self.system.form == Form::Files {
-                self.remarks.push(format!(
-                    "`{}` at {} of `{name}` is left out: write `files` for what containers only read, and `volume` for data",
-                    files.path.value, files.at.value
-                ));
-                continue;
-            }
             let mut child = Node::named("files", &files.path.value);
             child.set("at", files.at.value.as_str());
             child.maybe("private", files.private.then_some(true));

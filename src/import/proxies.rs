@@ -41,7 +41,11 @@ impl<'a> Writer<'a> {
             let listen = self.listen(id, (proxy, &name), of_process, &shared);
             node.add(listen);
         }
-        if let Some(stats) = units.first().and_then(|unit| system.stats.values().find(|claim| claim.unit == *unit)) {
+        // In a topology, the page has a port of its own.
+        let is_alone = |claim: &&StatsClaim| {
+            self.proxies.get(&claim.unit).into_iter().flatten().all(|of| of.listen != claim.listen)
+        };
+        if let Some(stats) = system.stats.values().filter(|claim| Some(&claim.unit) == units.first()).find(is_alone) {
             let stats = self.stats(stats);
             node.add(stats);
         }
@@ -158,9 +162,12 @@ impl<'a> Writer<'a> {
             node.add(tls::node("send-tls", claim));
         }
         node.add_if_said(if haproxy { timeout(&proxy.timeouts, process) } else { waits(&proxy.timeouts) });
+        let to_brokers = to.as_ref().is_some_and(|(to, _)| system.components[*to].program == Program::Rabbitmq);
         if let Some(check) = &proxy.check {
-            let check = self.check(check);
+            let check = self.check(check, to_brokers);
             node.add_if_said(check);
+        } else if system.form == Form::Files && haproxy && !to_brokers {
+            node.add(tcp_check());
         }
         self.servers(proxy, forward, &others, &mut node);
         for publish in self.published(component, name, shared) {
@@ -174,13 +181,16 @@ impl<'a> Writer<'a> {
         let system = self.system;
         let of = |n: usize| {
             let listen = forward.targets[n].listen;
-            (system.units[system.listens[listen].unit].component, self.names.listen(listen))
+            let unit = &system.units[system.listens[listen].unit];
+            // The instances of an application can have their first ports at different numbers.
+            let is_main = system.components[unit.component].program == Program::Application
+                && unit.listens.first() == Some(&listen);
+            (unit.component, (!is_main).then(|| self.names.listen(listen)))
         };
-        let all: Vec<(Id<Component>, &str)> = (0..forward.targets.len()).map(of).collect();
+        let all: Vec<(Id<Component>, Option<&str>)> = (0..forward.targets.len()).map(of).collect();
         let Some((component, port)) = usual(all.iter().copied()) else { return (None, Vec::new()) };
         let others = (0..all.len()).filter(|n| all[*n] != (component, port)).collect();
-        let port = (system.components[component].program != Program::Application).then(|| port.to_owned());
-        (Some((component, port)), others)
+        (Some((component, port.map(str::to_owned))), others)
     }
 
     /// The way to a component, where hacc would not choose it anyway: through its only VIP, else to each node.
@@ -196,6 +206,8 @@ impl<'a> Writer<'a> {
 
     fn servers(&mut self, proxy: &ProxyClaim, forward: &ForwardClaim, others: &[usize], node: &mut Node) {
         let system = self.system;
+        let nodes = forward.targets.iter().map(|target| self.names.unit(system.listens[target.listen].unit).to_owned());
+        let mut taken: BTreeSet<String> = nodes.filter(|_| system.form == Form::Files).collect();
         for (n, server) in proxy.servers.iter().enumerate() {
             let mut child = if let Some(target) = forward.targets.get(n) {
                 let listen = &system.listens[target.listen];
@@ -208,8 +220,14 @@ impl<'a> Writer<'a> {
                 child
             } else {
                 let Some(elsewhere) = forward.elsewhere.get(n - forward.targets.len()) else { continue };
-                let mut child = Node::named("server", &super::names::valid(&elsewhere.name.value, "server"));
+                let mut child = Node::named("server", &free(&valid(&elsewhere.name.value, "server"), &mut taken));
                 child.arg(elsewhere.address.value.to_string());
+                if system.form == Form::Files && super::reach::is_placeholder(elsewhere.address) {
+                    let (name, ip) = (&elsewhere.name.value, elsewhere.address.value.ip());
+                    self.remarks.push(format!(
+                        "the files do not tell the address of server `{name}`: write it in place of {ip}"
+                    ));
+                }
                 child
             };
             if only_address(forward).is_some() {
@@ -224,11 +242,19 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn check(&mut self, check: &ProbeClaim) -> Node {
+    fn check(&mut self, check: &ProbeClaim, to_brokers: bool) -> Node {
         let mut node = Node::new("check");
         let files = self.system.form == Form::Files;
-        // hacc checks more of a broker than whether its port is open.
-        let kind = said(&check.kind).filter(|kind| !files || **kind != CheckKind::Tcp).map(|kind| match kind {
+        // Without its login, the request of a check would fail.
+        let is_whole = !files || (check.kind.known().is_some() && check.user.stated().is_none());
+        let kind = match check.kind.known().filter(|_| is_whole) {
+            _ if !files => said(&check.kind),
+            Some(CheckKind::Http) => Some(&CheckKind::Http),
+            // hacc checks more of a broker than whether its port is open.
+            _ if to_brokers && check.asks.steps.is_empty() => None,
+            _ => Some(&CheckKind::Tcp),
+        };
+        let kind = kind.map(|kind| match kind {
             CheckKind::Member => "member",
             CheckKind::Tcp => "tcp",
             CheckKind::Http => "http",
@@ -241,14 +267,15 @@ impl<'a> Writer<'a> {
         }
         node.maybe("rise", said(&check.rise).map(number));
         node.maybe("fall", said(&check.fall).map(number));
-        // Files can send the request to another port, and a topology cannot.
         let sends = !files || kind == Some("http");
         for (word, fact) in [("path", &check.path), ("host", &check.host), ("user", &check.user)] {
             node.maybe(word, said(fact).filter(|_| sends).map(String::as_str));
         }
         let password = self.secret(&check.password, "check");
         node.maybe("password", password);
-        self.asks(&check.asks, &mut node);
+        if is_whole && (!files || kind.is_some()) {
+            self.asks(&check.asks, &mut node);
+        }
         node
     }
 
@@ -261,7 +288,11 @@ impl<'a> Writer<'a> {
             return node;
         }
         node.set("user", claim.user.known().map_or("admin", String::as_str));
-        let password = self.secret(&claim.password, "stats").unwrap_or_else(|| self.new_secret("stats"));
+        let password = self.secret(&claim.password, "stats").unwrap_or_else(|| {
+            let name = self.new_secret("stats");
+            self.remarks.push(format!("the statistics page gets a login: hacc generates secret `{name}`"));
+            name
+        });
         node.set("password", password);
         node
     }
@@ -276,6 +307,13 @@ impl<'a> Writer<'a> {
         node.maybe("interval", said(&claim.interval).map(duration));
         node.maybe("wait", said(&claim.wait).map(duration));
     }
+}
+
+/// A check of the port alone. With HTTP, hacc would ask for `/`, which servers may refuse.
+fn tcp_check() -> Node {
+    let mut node = Node::new("check");
+    node.set("kind", "tcp");
+    node
 }
 
 fn same_names(one: &ProxyClaim, other: &ProxyClaim) -> bool {

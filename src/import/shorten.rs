@@ -1,6 +1,6 @@
 //! Leaves out what hacc chooses anyway.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::source::{SourceMap, Span};
 use crate::syntax::{self, Node};
@@ -8,57 +8,86 @@ use crate::syntax::{self, Node};
 /// How often a shorter text is tried at most: each try builds the topology.
 const TRIES: usize = 400;
 
+/// Of a kind with more different values, hardly one is a default.
+const VALUES: usize = 6;
+
 /// The text without the properties and nodes that change nothing. `same` tells whether a shorter text still describes the same cluster.
 ///
-/// What stands in many places is tried in all of them together first, so the work grows with the kinds of properties.
+/// Each kind of property is tried in all its places together, then each of its values. So the number of tries does not grow with
+/// the size of the cluster.
 #[must_use]
-pub fn shorten(text: String, same: &dyn Fn(&str) -> bool) -> String {
-    let (mut text, mut tries) = (text, TRIES);
-    // Kinds that have to stay, at least in one place.
-    let mut kept: Vec<String> = Vec::new();
-    loop {
-        let parts = parts(&text);
-        let Some((kind, places)) = parts.into_iter().find(|(kind, _)| !kept.contains(kind)) else { return text };
-        if tries == 0 {
-            return text;
-        }
-        tries -= 1;
-        if let Some(shorter) = without(&text, &places).filter(|shorter| same(shorter)) {
-            text = shorter;
-            continue;
-        }
-        kept.push(kind);
-        if places.len() > 1 {
-            // From the last one: the places before it stay where they are.
-            for place in places.into_iter().rev() {
-                if tries == 0 {
-                    break;
+pub fn shorten(mut text: String, same: &dyn Fn(&str) -> bool) -> String {
+    let mut tries = TRIES;
+    // What has to stay: kinds, at least in one place, and their values.
+    let mut kept: BTreeSet<(String, Option<String>)> = BTreeSet::new();
+    'shorter: loop {
+        for (kind, values) in parts(&text) {
+            let all = (None, values.values().flatten().copied().collect());
+            let several = (2..=VALUES).contains(&values.len());
+            let each = values.into_iter().filter(|_| several).map(|(value, places)| (Some(value), places));
+            for (value, places) in std::iter::once::<(_, Vec<Span>)>(all).chain(each) {
+                let tried = (kind.clone(), value);
+                if tries == 0 || kept.contains(&tried) {
+                    continue;
                 }
                 tries -= 1;
-                if let Some(shorter) = without(&text, &[place]).filter(|shorter| same(shorter)) {
+                if let Some(shorter) = without(&text, &places).filter(|shorter| same(shorter)) {
                     text = shorter;
+                    continue 'shorter;
                 }
+                kept.insert(tried);
             }
         }
+        return text;
     }
 }
 
 /// Properties that hacc chooses once and keeps: without them, a running cluster could get other values.
 const CHOSEN_ONCE: [&str; 4] = ["address", "port", "vrid", "subnet"];
 
-/// Every property that may be left out and every bare node, by its kind: `haproxy/listen/check every`.
-fn parts(text: &str) -> BTreeMap<String, Vec<Span>> {
+/// Properties that have no default. Nor is `max-body` tried, of which a comparison says nothing.
+const NEVER_CHOSEN: [&str; 20] = [
+    "at",
+    "auth",
+    "build",
+    "configure",
+    "cookie",
+    "encrypt",
+    "env",
+    "file",
+    "generate",
+    "max-body",
+    "own",
+    "password",
+    "pattern",
+    "read",
+    "secret",
+    "server-name",
+    "start",
+    "to",
+    "user",
+    "write",
+];
+
+/// Every property that may be left out and every bare node, by its kind (`haproxy/listen/check every`) and its text.
+fn parts(text: &str) -> BTreeMap<String, BTreeMap<String, Vec<Span>>> {
     let mut sources = SourceMap::new();
-    let mut parts: BTreeMap<String, Vec<Span>> = BTreeMap::new();
+    let mut parts: BTreeMap<String, BTreeMap<String, Vec<Span>>> = BTreeMap::new();
     let Some(id) = sources.add("import.kdl", text) else { return parts };
     let (document, _) = syntax::read(sources.get(id));
+    let mut add = |kind: String, place: Span| {
+        let value = sources.text_of(place).unwrap_or_default().to_owned();
+        parts.entry(kind).or_default().entry(value).or_default().push(place);
+    };
     for node in document.all_nodes() {
         let path = path(node);
-        for prop in node.props().filter(|prop| !CHOSEN_ONCE.contains(&prop.key())) {
-            parts.entry(format!("{path} {}", prop.key())).or_default().push(prop.span());
+        for prop in
+            node.props().filter(|prop| !CHOSEN_ONCE.contains(&prop.key()) && !NEVER_CHOSEN.contains(&prop.key()))
+        {
+            add(format!("{path} {}", prop.key()), prop.span());
         }
         if node.parent().is_some() && node.entries().next().is_none() && node.children().next().is_none() {
-            parts.entry(path).or_default().push(node.span());
+            add(path, node.span());
         }
     }
     parts

@@ -14,6 +14,9 @@ use crate::values::{Setting, Tracked};
 /// Settings that only a member can have.
 const OF_MEMBERS: [&str; 4] = ["priority", "state", "router-id", "source"];
 
+/// The secret for a password of VRRP that depends on a variable.
+pub(super) const UNKNOWN_PASSWORD: &str = "vrrp-new";
+
 /// Nodes that a VIP and each of its members can have.
 const PARTS: [fn(&VrrpClaim) -> Vec<Node>; 3] = [check, tracks, garp];
 
@@ -115,7 +118,15 @@ impl<'a> Writer<'a> {
         claim.settings.visit(&mut reader);
         let weight = claim.check.as_ref().and_then(|check| said(&check.weight));
         reader.0.extend(weight.map(|weight| ("weight", number(weight))));
-        let auth = self.secret(&claim.auth, "vrrp");
+        let auth = self.secret(&claim.auth, "vrrp").or_else(|| {
+            // Without a password, the VIP would be open to all machines of its network.
+            let is_known = self.made.iter().any(|name| name == UNKNOWN_PASSWORD);
+            if claim.auth.stated().is_some() && !is_known {
+                self.remarks.push("the files do not tell the password of VRRP: hacc generates another one".to_owned());
+                self.made.push(UNKNOWN_PASSWORD.to_owned());
+            }
+            claim.auth.stated().map(|_| UNKNOWN_PASSWORD.to_owned())
+        });
         reader.0.extend(auth.map(|auth| ("auth", KdlValue::String(auth))));
         reader.0
     }

@@ -7,17 +7,18 @@ mod closed;
 mod commands;
 mod consul;
 mod containers;
-mod haproxy;
+pub(super) mod haproxy;
 mod keepalived;
 mod keys;
 mod lookups;
 mod names;
 mod networks;
-mod nginx;
-mod own;
+pub(super) mod nginx;
+pub(crate) mod own;
 mod problems;
 mod rabbitmq;
 mod scripts;
+mod served;
 mod servers;
 mod services;
 mod shells;
@@ -43,7 +44,17 @@ use servers::Wanted;
 /// The system that the files of a folder describe.
 #[must_use]
 pub fn build(folder: &Folder, machines: &Machines) -> System {
-    let mut builder = Builder::new(folder, machines);
+    claims(Builder::new(folder, machines))
+}
+
+/// The same for an import, which needs every way from a port to servers, and takes the word of a proxy that its servers listen.
+#[must_use]
+pub fn build_whole(folder: &Folder, machines: &Machines) -> System {
+    claims(Builder { whole: true, ..Builder::new(folder, machines) })
+}
+
+fn claims(mut builder: Builder<'_>) -> System {
+    let (folder, machines) = (builder.folder, builder.machines);
     let brokers = rabbitmq::Brokers::of(folder, machines);
     builder.hosts();
     builder.units(&brokers);
@@ -66,6 +77,7 @@ pub fn build(folder: &Folder, machines: &Machines) -> System {
     builder.added();
     builder.containers();
     builder.services();
+    builder.served();
     builder.servers();
     builder.problems();
     builder.system.allows.clone_from(&folder.allows);
@@ -76,6 +88,8 @@ struct Builder<'f> {
     folder: &'f Folder,
     machines: &'f Machines,
     system: System,
+    /// Whether the claims are for an import.
+    whole: bool,
     /// The hosts of the machines, in their order.
     hosts: Vec<Id<Host>>,
     /// The units of the members, in their order.
@@ -121,6 +135,7 @@ impl<'f> Builder<'f> {
             folder,
             machines,
             system,
+            whole: false,
             hosts: Vec::new(),
             units: Vec::new(),
             lan,

@@ -86,7 +86,7 @@ fn own(service: &Service) -> OwnClaim {
 }
 
 /// The check as a line for the shell; Docker's defaults are those of a topology only in part.
-fn health(check: &Healthcheck) -> Option<HealthClaim> {
+pub(crate) fn health(check: &Healthcheck) -> Option<HealthClaim> {
     let test = check.test.as_ref()?;
     let words: Option<Vec<&str>> = test.words.iter().map(Text::known).collect();
     let line = match (words?.as_slice(), &test.text) {
@@ -111,7 +111,7 @@ fn health(check: &Healthcheck) -> Option<HealthClaim> {
 }
 
 /// A word for the shell.
-fn quoted(word: &str) -> String {
+pub(crate) fn quoted(word: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=,@%+".contains(c);
     if !word.is_empty() && word.chars().all(is_plain) {
         return word.to_owned();

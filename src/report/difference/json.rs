@@ -26,6 +26,18 @@ struct Report<'a> {
     findings: Findings<'a>,
     files: Vec<File<'a>>,
     by_hand: Vec<ByHand<'a>>,
+    /// Only a comparison with hand-written files can have any.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    left_out: Vec<LeftOut<'a>>,
+}
+
+#[derive(Serialize)]
+struct LeftOut<'a> {
+    /// `access`, `traffic`, `container` or `setting`.
+    concern: &'static str,
+    text: &'a str,
+    means: Option<&'static str>,
+    place: Place,
 }
 
 #[derive(Serialize)]
@@ -165,6 +177,12 @@ pub fn json(compared: &Compared<'_>) -> String {
         secret: change.secret,
         hunks: change.texts.as_ref().map(|[old, new]| hunks(old, new)).unwrap_or_default(),
     });
+    let left_out = difference.left_out.iter().map(|left| LeftOut {
+        concern: left.concern,
+        text: &left.text,
+        means: left.means,
+        place: Place { path: left.place.path.to_string(), line: left.place.line, column: left.place.column },
+    });
     let report = Report {
         version: 1,
         old: &compared.old.name,
@@ -180,6 +198,7 @@ pub fn json(compared: &Compared<'_>) -> String {
         },
         files: files.collect(),
         by_hand: by_hand.collect(),
+        left_out: left_out.collect(),
     };
     // Strings, numbers and lists can always be written.
     let mut text = serde_json::to_string_pretty(&report).unwrap_or_default();

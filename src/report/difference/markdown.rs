@@ -1,5 +1,6 @@
 use std::fmt::Write as _;
 
+use crate::diff::LeftOut;
 use crate::diff::files::HandChange;
 use crate::diff::impact::{Effect, Step};
 use crate::diff::model::Change;
@@ -20,6 +21,15 @@ pub fn markdown(compared: &Compared<'_>) -> String {
     if difference.is_none() {
         out.push_str("No difference.\n");
         return out;
+    }
+    if !difference.left_out.is_empty() {
+        out.push_str("| in your files, but not in the topology | about | consequence | place |\n|---|---|---|---|\n");
+        let row = |left: &LeftOut| {
+            let (means, place) = (left.means.unwrap_or_default(), format!("{}:{}", left.place.path, left.place.line));
+            format!("| {} | {} | {} | {} |\n", cell(&left.text), left.concern, cell(means), cell(&place))
+        };
+        list(&mut out, 3, difference.left_out.iter().map(row), |left| format!("| and {left} more | | | |\n"));
+        out.push('\n');
     }
     if !difference.model.is_empty() {
         out.push_str("| change | consequence | place |\n|---|---|---|\n");

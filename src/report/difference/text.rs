@@ -19,6 +19,7 @@ pub fn text(compared: &Compared<'_>, style: Style) -> String {
         page.line(0, "no difference");
         return page.out;
     }
+    page.left_out(compared);
     page.model(compared);
     page.impact(compared);
     page.findings(compared);
@@ -82,6 +83,15 @@ impl Page {
     fn part(&mut self, head: &str) {
         let head = self.painted(Paint::Head, head);
         let _ = writeln!(self.out, "\n{head}");
+    }
+
+    fn left_out(&mut self, compared: &Compared<'_>) {
+        if !compared.difference.left_out.is_empty() {
+            self.part("IN YOUR FILES, BUT NOT IN THE TOPOLOGY");
+        }
+        for statement in &compared.difference.left_out {
+            self.line(2, &statement.to_string());
+        }
     }
 
     fn model(&mut self, compared: &Compared<'_>) {

@@ -13,7 +13,7 @@ const RANGE: i64 = 64;
 
 /// A port on which a section listens.
 #[derive(Clone, Debug)]
-pub(super) struct Port<'a> {
+pub(in crate::adopt) struct Port<'a> {
     /// The line that opens it.
     pub line: Line<'a>,
     /// `None`: all addresses.
@@ -33,7 +33,7 @@ enum Address {
 }
 
 /// The TCP ports of `bind` lines, each once. Unix sockets, inherited ones and QUIC are left out.
-pub(super) fn ports<'a>(lines: &[Line<'a>]) -> Vec<Port<'a>> {
+pub(in crate::adopt) fn ports<'a>(lines: &[Line<'a>]) -> Vec<Port<'a>> {
     let (mut ports, mut dual): (Vec<Port<'a>>, Vec<Port<'a>>) = (Vec::new(), Vec::new());
     for line in lines.iter().copied() {
         let Some(word) = line.word(1) else { continue };

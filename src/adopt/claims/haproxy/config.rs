@@ -9,7 +9,7 @@ use crate::adopt::haproxy::{File, Line, Section, Word};
 
 /// A `listen`, `frontend` or `backend`.
 #[derive(Debug)]
-pub(super) struct Proxy<'a> {
+pub(in crate::adopt) struct Proxy<'a> {
     pub section: Section<'a>,
     /// Its settings, those of its `defaults` included.
     pub settings: Settings<'a>,
@@ -26,7 +26,7 @@ pub(super) struct Proxy<'a> {
 
 /// A `server` line.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Server<'a> {
+pub(in crate::adopt) struct Server<'a> {
     pub line: Line<'a>,
     /// Its options, those of `default-server` included.
     pub options: Options<'a>,
@@ -34,7 +34,7 @@ pub(super) struct Server<'a> {
 
 /// A whole configuration.
 #[derive(Debug, Default)]
-pub(super) struct Config<'a> {
+pub(in crate::adopt) struct Config<'a> {
     pub globals: Vec<Section<'a>>,
     /// `errorfile`, of all sections.
     pub errors: Vec<Line<'a>>,
@@ -49,14 +49,20 @@ pub(super) struct Config<'a> {
     pub has_timeouts: bool,
 }
 
+/// The number of the word with the address, in a `server` or a `server-template`.
+pub(in crate::adopt) fn address_at(line: Line<'_>) -> usize {
+    if line.keyword() == "server-template" { 3 } else { 2 }
+}
+
 /// Whether another program writes lines of this file: then it does not tell which sections and servers there are.
-pub(super) fn is_template(file: &File) -> bool {
+pub(in crate::adopt) fn is_template(file: &File) -> bool {
     file.lines().any(|line| has_placeholder(line.keyword()))
 }
 
 impl<'a> Config<'a> {
     /// Reads files in the order in which HAProxy does. `defaults` apply to later files too (`last_defproxy` in `src/cfgparse.c`).
-    pub fn read(files: &[&'a File]) -> Self {
+    /// With `whole`, a `server-template` counts as one server.
+    pub fn read(files: &[&'a File], whole: bool) -> Self {
         let mut config = Self { complete: true, ..Self::default() };
         let mut named: FxHashMap<String, Settings<'a>> = FxHashMap::default();
         let mut last = Settings::default();
@@ -80,7 +86,7 @@ impl<'a> Config<'a> {
                     if let Some(name) = section.name().filter(|_| section.keyword() != "frontend") {
                         config.backends.insert(name.value().into_owned(), config.proxies.len());
                     }
-                    config.proxies.push(Proxy::read(section, from.as_ref().unwrap_or(&last)));
+                    config.proxies.push(Proxy::read(section, from.as_ref().unwrap_or(&last), whole));
                 }
                 _ => {}
             }
@@ -90,7 +96,7 @@ impl<'a> Config<'a> {
 }
 
 impl<'a> Proxy<'a> {
-    fn read(section: Section<'a>, settings: &Settings<'a>) -> Self {
+    fn read(section: Section<'a>, settings: &Settings<'a>, whole: bool) -> Self {
         let mut proxy = Self {
             section,
             settings: *settings,
@@ -105,6 +111,7 @@ impl<'a> Proxy<'a> {
                 "bind" => proxy.binds.push(line),
                 "stats" => proxy.stats.push(line),
                 "server" => proxy.server(line),
+                "server-template" if whole => proxy.server(line),
                 "server-template" => proxy.complete = false,
                 "use_backend" => proxy.uses.extend(line.word(1).map(|name| (line, name))),
                 _ => {}
@@ -116,7 +123,7 @@ impl<'a> Proxy<'a> {
 
     fn server(&mut self, line: Line<'a>) {
         let mut options = self.settings.server;
-        options.take(line, 3);
+        options.take(line, address_at(line) + 1);
         if line.branch().is_some() || line.words().any(|word| word.variables().any(|variable| variable.splits)) {
             self.complete = false;
         } else if options.word(Opt::Disabled).is_none() {

@@ -3,7 +3,7 @@
 use rustc_hash::FxHashSet;
 
 use super::binds::{Port, ports};
-use super::config::{Config, Proxy, Server as Entry};
+use super::config::{Config, Proxy, Server as Entry, address_at};
 use super::options::Opt;
 use super::probe::probe;
 use super::settings::Key;
@@ -41,7 +41,7 @@ impl Builder<'_> {
             if proxy.section.keyword() == "backend" {
                 continue;
             }
-            let ways = ways(config, n, &mut used);
+            let ways = ways(config, n, &mut used, self.whole);
             let ports = ports(&proxy.binds);
             let (name, at) = proxy.name();
             // A section that only shows statistics.
@@ -54,10 +54,10 @@ impl Builder<'_> {
                 redirects.extend(plain.map(|(_, listen)| Redirect { listen: *listen, names: Vec::new() }));
             }
             // With several ways, conditions choose: then one port stands for all.
-            let most = if ways.len() == 1 { MOST } else { 1 };
+            let most = if ways.len() == 1 || self.whole { MOST } else { 1 };
             // It is not one that only redirects to another one.
             let is_tls = |port: &Port<'_>| port.line.flag("ssl").is_some();
-            let only_tls = most == 1 && web::redirects(proxy) && ports.iter().any(is_tls);
+            let only_tls = (most == 1 || self.whole) && web::redirects(proxy) && ports.iter().any(is_tls);
             let serving = ports.iter().zip(listens).filter(|(port, _)| !only_tls || is_tls(port));
             for (port, listen) in serving.take(most) {
                 for way in &ways {
@@ -123,8 +123,8 @@ impl Builder<'_> {
         way: &Way<'_, '_>,
     ) {
         let back = way.servers;
-        let check = probe(back);
-        let first = back.servers.first().and_then(|server| server.line.word(2));
+        let check = probe(back, self.whole);
+        let first = back.servers.first().and_then(|server| server.line.word(address_at(server.line)));
         let to = first.map_or_else(
             || Spanned::new(back.name().0, way.at),
             |address| Spanned::new(address.value().into_owned(), address.span()),
@@ -179,8 +179,8 @@ impl Builder<'_> {
     }
 }
 
-/// The sections of servers behind a section, each once.
-fn ways<'c, 'a>(config: &'c Config<'a>, n: usize, used: &mut [usize]) -> Vec<Way<'c, 'a>> {
+/// The sections of servers behind a section: each once, or with `whole` once for each line that leads there.
+fn ways<'c, 'a>(config: &'c Config<'a>, n: usize, used: &mut [usize], whole: bool) -> Vec<Way<'c, 'a>> {
     let proxy = &config.proxies[n];
     let (_, own) = proxy.name();
     let mut ways = Vec::new();
@@ -197,7 +197,7 @@ fn ways<'c, 'a>(config: &'c Config<'a>, n: usize, used: &mut [usize]) -> Vec<Way
         let Some(to) = config.backends.get(word.value().as_ref()).copied() else { continue };
         let servers = &config.proxies[to];
         let known = !servers.is_unsure() && (!servers.servers.is_empty() || !servers.complete);
-        if known && seen.insert(to) && used[to] < MOST {
+        if known && (seen.insert(to) || whole) && used[to] < MOST {
             used[to] += 1;
             // A line of `defaults` leads there from every section.
             let inherited = last.is_some_and(|(_, last)| last.span() == word.span()) && !is_own(proxy, word);
@@ -310,7 +310,8 @@ fn server(entry: &Entry<'_>, from: &Fact<i64>) -> Server {
         span: line.span(),
     };
     let name = line.word(1).map_or_else(|| Spanned::new(String::new(), line.span()), named);
-    let (host, port) = line.word(2).map_or_else(|| (name.clone(), absent("port")), |word| address(word, from));
+    let (host, port) =
+        line.word(address_at(line)).map_or_else(|| (name.clone(), absent("port")), |word| address(word, from));
     Server { name, host, port, claim }
 }
 

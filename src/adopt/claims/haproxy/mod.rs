@@ -19,9 +19,13 @@ mod settings;
 mod values;
 mod web;
 
-use config::{Config, is_template};
+pub(in crate::adopt) use binds::{Port, ports};
+pub(in crate::adopt) use config::{Config, Proxy, address_at, is_template};
+pub(in crate::adopt) use options::has_value;
 pub(super) use release::Releases;
-use values::{absent, milliseconds, read, usual};
+pub(in crate::adopt) use values::milliseconds;
+use values::{absent, read, usual};
+pub(in crate::adopt) use web::{is_stock_page, names, tests, to_https};
 
 use super::Builder;
 use crate::adopt::folder::Tree;
@@ -36,22 +40,10 @@ impl<'f> Builder<'f> {
             .files_of(member)
             .filter_map(|file| if let Tree::Haproxy(tree) = &file.tree { Some(tree) } else { None })
             .collect();
-        // Without a container, it is not known which files HAProxy reads together. Two with a `global` are two configurations.
-        let whole = |file: &File| member.service.is_none() && file.sections_of("global").next().is_some();
-        let mut parts: Vec<Vec<&File>> = Vec::new();
-        let mut begun = false;
-        for file in files {
-            if parts.is_empty() || (begun && whole(file)) {
-                parts.push(Vec::new());
-                begun = false;
-            }
-            begun |= whole(file);
-            parts.last_mut().into_iter().for_each(|part| part.push(file));
-        }
-        for files in parts {
+        for files in configurations(member, files) {
             // Nothing is concluded from the lines of a template.
             if !files.iter().any(|file| is_template(file)) {
-                let config = Config::read(&files);
+                let config = Config::read(&files, self.whole);
                 self.haproxy_process(unit, &config);
                 self.haproxy_sections(unit, &config);
                 self.haproxy_lines(member, unit, &config);
@@ -69,7 +61,9 @@ impl<'f> Builder<'f> {
                 (line.keyword() == "user").then(|| line.value_of("password").or(line.value_of("insecure-password")));
             let sent = line.words().skip_while(|word| !word.value().eq_ignore_ascii_case("authorization")).nth(1);
             let old = line.words().find(|word| word.value().to_ascii_lowercase().contains("authorization:"));
-            self.system.secret_places.extend(user.flatten().or(sent).or(old).map(Word::span));
+            let login =
+                line.word(2).filter(|word| line.keyword() == "tcp-check" && probe::login(&word.value()).is_some());
+            self.system.secret_places.extend(user.flatten().or(sent).or(old).or(login).map(Word::span));
         }
     }
 
@@ -94,4 +88,21 @@ impl<'f> Builder<'f> {
             timeouts: TimeoutClaims { connect: none(), client: none(), server: none(), idle: none() },
         });
     }
+}
+
+/// The files of a member that HAProxy reads together.
+pub(in crate::adopt) fn configurations<'f>(member: &Member, files: Vec<&'f File>) -> Vec<Vec<&'f File>> {
+    // Without a container, it is not known which files HAProxy reads together. Two with a `global` are two configurations.
+    let whole = |file: &File| member.service.is_none() && file.sections_of("global").next().is_some();
+    let mut parts: Vec<Vec<&File>> = Vec::new();
+    let mut begun = false;
+    for file in files {
+        if parts.is_empty() || (begun && whole(file)) {
+            parts.push(Vec::new());
+            begun = false;
+        }
+        begun |= whole(file);
+        parts.last_mut().into_iter().for_each(|part| part.push(file));
+    }
+    parts
 }

@@ -6,7 +6,7 @@ use crate::system::Fact;
 
 /// An option of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Opt {
+pub(in crate::adopt) enum Opt {
     Check,
     Inter,
     Fastinter,
@@ -118,9 +118,14 @@ impl Opt {
     }
 }
 
+/// Whether an option of a server is followed by a value.
+pub(in crate::adopt) fn has_value(name: &str) -> bool {
+    Opt::of(name).map_or_else(|| WITH_VALUE.binary_search(&name).is_ok(), |(_, with_value)| with_value)
+}
+
 /// The options that are set, each with the word that has its value; for an option without a value, its name.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Options<'a> {
+pub(in crate::adopt) struct Options<'a> {
     words: [Option<Word<'a>>; OPTIONS],
     /// The line of the last option: HAProxy may ignore it if it is in a branch of an `.if`.
     unsure: Option<Line<'a>>,

@@ -5,12 +5,14 @@ use super::options::Opt;
 use super::settings::{Key, Settings};
 use super::values::{absent, part, text, usual};
 use crate::adopt::haproxy::{Line, Word};
-use crate::system::{AskClaim, Fact, Origin, ProbeClaim, Value};
-use crate::values::CheckKind;
+use crate::source::Spanned;
+use crate::system::{AskClaim, Fact, Origin, ProbeClaim, StepClaim, Value};
+use crate::values::{CheckKind, CheckPort};
 
 /// How the servers of a section are checked, as the first of them that is: `None` if none is. The defaults are in
 /// `include/haproxy/defaults.h` of HAProxy, the same since 1.5.
-pub(super) fn probe(backend: &Proxy<'_>) -> Option<ProbeClaim> {
+/// With `whole`, a check of another port has its kind too.
+pub(super) fn probe(backend: &Proxy<'_>, whole: bool) -> Option<ProbeClaim> {
     let settings = &backend.settings;
     let server = backend.servers.iter().find(|server| server.options.word(Opt::Check).is_some())?;
     let (line, options) = (server.line, &server.options);
@@ -19,7 +21,8 @@ pub(super) fn probe(backend: &Proxy<'_>) -> Option<ProbeClaim> {
     // A check of another port or address tests something else.
     let elsewhere = options.word(Opt::Port).or(options.word(Opt::Addr));
     let elsewhere = elsewhere.or_else(|| settings.word(Key::CheckElsewhere, 1).map(|(_, word)| word));
-    let kind = match elsewhere {
+    let port = whole.then(|| checked_port(backend)).flatten();
+    let kind = match elsewhere.filter(|_| port.is_none()) {
         Some(word) => Fact { value: Value::Unresolved("elsewhere".to_owned()), origin: Origin::Written(word.span()) },
         None => kind(settings),
     };
@@ -39,8 +42,58 @@ pub(super) fn probe(backend: &Proxy<'_>) -> Option<ProbeClaim> {
         host,
         user,
         password: absent("password"),
-        asks: AskClaim::default(),
+        asks: if whole { AskClaim { port, ..asks(backend) } } else { AskClaim::default() },
     })
+}
+
+/// The port at which all servers are checked, if it is another one than that for connections.
+fn checked_port(backend: &Proxy<'_>) -> Option<Spanned<CheckPort>> {
+    let word = backend.servers.first()?.options.word(Opt::Port)?;
+    let same = backend.servers.iter().all(|server| {
+        server.options.word(Opt::Addr).is_none()
+            && server.options.word(Opt::Port).is_some_and(|own| own.value() == word.value())
+    });
+    let number = word.value().parse().ok().filter(|_| same && backend.settings.line(Key::CheckElsewhere).is_none())?;
+    Some(Spanned::new(CheckPort::Number(number), word.span()))
+}
+
+/// The method and the status of a request, or the lines of a dialogue.
+fn asks(backend: &Proxy<'_>) -> AskClaim {
+    let settings = &backend.settings;
+    let Some(option) = settings.line(Key::Check) else { return AskClaim::default() };
+    if option.starts_with(&["option", "tcp-check"]) {
+        let lines = backend.section.lines_of(&["tcp-check"]).filter(|line| line.words().len() > 2);
+        // A part of a dialogue would ask something else.
+        let steps: Option<Vec<StepClaim>> = lines.map(step).collect();
+        return AskClaim { steps: steps.unwrap_or_default(), ..AskClaim::default() };
+    }
+    let method = settings.line(Key::CheckSend).and_then(|line| line.value_of("meth"));
+    let method = method.or_else(|| option.word(2).filter(|_| option.word(3).is_some())).and_then(|word| {
+        ["HEAD", "OPTIONS"].into_iter().find(|known| word.is(known)).map(|known| Spanned::new(known, word.span()))
+    });
+    let status =
+        settings.line(Key::CheckRule).filter(|line| line.words().len() == 4).and_then(|line| line.value_of("status"));
+    let status = status.and_then(|word| Some(Spanned::new(word.value().parse().ok()?, word.span())));
+    AskClaim { method, status, ..AskClaim::default() }
+}
+
+fn step(line: Line<'_>) -> Option<StepClaim> {
+    let word = line.words().last().filter(|word| !word.is_dynamic())?;
+    let (value, at) = (word.value(), word.span());
+    let text = |text: &str| Spanned::new(text.to_owned(), at);
+    let kind: Vec<_> = line.words().skip(1).take(line.words().len() - 2).map(Word::value).collect();
+    Some(match (kind.join(" ").as_str(), login(&value)) {
+        ("send", Some((start, password))) => StepClaim::Send(text(start), Some(Fact::written(password.to_owned(), at))),
+        ("send", None) => StepClaim::Send(text(value.strip_suffix("\r\n")?), None),
+        ("expect string", _) => StepClaim::Expect(text(&value), false),
+        ("expect rstring", _) => StepClaim::Expect(text(&value), true),
+        _ => return None,
+    })
+}
+
+/// The beginning and the password of a line that logs in to Redis.
+pub(super) fn login(line: &str) -> Option<(&str, &str)> {
+    line.trim_end().rsplit_once(' ').filter(|_| line.get(..5).is_some_and(|start| start.eq_ignore_ascii_case("auth ")))
 }
 
 /// The value of a time that is not written: that of `inter`, but not as something that is written.

@@ -7,7 +7,7 @@ use crate::system::Fact;
 
 /// A setting of which the last line counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Key {
+pub(in crate::adopt) enum Key {
     Mode,
     Balance,
     Maxconn,
@@ -66,7 +66,7 @@ impl Key {
 
 /// The lines that count.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Settings<'a> {
+pub(in crate::adopt) struct Settings<'a> {
     lines: [Option<Line<'a>>; KEYS],
     /// What `default-server` sets for the servers that follow.
     pub server: Options<'a>,

@@ -33,7 +33,7 @@ pub(super) fn text(line: Line<'_>, word: Word<'_>) -> Fact<String> {
 }
 
 /// Milliseconds of a time: `5000`, `5s`, `1h`. HAProxy takes a number without a unit as milliseconds.
-pub(super) fn milliseconds(text: &str) -> Option<u64> {
+pub(in crate::adopt) fn milliseconds(text: &str) -> Option<u64> {
     let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()));
     let number: u64 = number.parse().ok()?;
     let factor = match unit {

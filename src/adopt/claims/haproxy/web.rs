@@ -19,9 +19,7 @@ pub(super) fn error_pages(config: &Config<'_>) -> Vec<ErrorPage> {
     for line in &config.errors {
         let (Some(status), Some(file)) = (line.word(1), line.word(2)) else { continue };
         let path = file.value();
-        let is_stock =
-            path.strip_prefix(STOCK).is_some_and(|name| name.strip_suffix(".http") == Some(&*status.value()));
-        if !file.is_dynamic() && !is_stock && path != "/dev/null" {
+        if !file.is_dynamic() && !is_stock_page(&status.value(), &path) && path != "/dev/null" {
             add_page(
                 &mut pages,
                 Spanned::new(&*status.value(), status.span()),
@@ -32,31 +30,51 @@ pub(super) fn error_pages(config: &Config<'_>) -> Vec<ErrorPage> {
     pages
 }
 
+/// Whether the file for a status is that of Debian's package.
+pub(in crate::adopt) fn is_stock_page(status: &str, path: &str) -> bool {
+    path.strip_prefix(STOCK).is_some_and(|name| name.strip_suffix(".http") == Some(status))
+}
+
 /// Whether a section sends all clients without TLS to HTTPS.
 pub(super) fn redirects(proxy: &Proxy<'_>) -> bool {
-    proxy.section.lines().any(|line| {
-        let skip = match (line.keyword(), line.word(1)) {
-            ("redirect", _) => 1,
-            ("http-request", Some(word)) if word.is("redirect") => 2,
-            _ => return false,
-        };
-        let words: Vec<String> = line.words().skip(skip).map(|word| word.value().into_owned()).collect();
-        let at = words.iter().position(|word| matches!(word.as_str(), "if" | "unless")).unwrap_or(words.len());
-        let (what, condition) = words.split_at(at);
-        let secure = what.windows(2).any(|pair| match pair[0].as_str() {
-            "scheme" => pair[1] == "https",
-            "location" | "prefix" => pair[1].starts_with("https://"),
-            _ => false,
-        });
-        secure && (condition.is_empty() || condition.iter().any(|word| word == "ssl_fc"))
-    })
+    proxy
+        .section
+        .lines()
+        .any(|line| https_if(line).is_some_and(|words| words.is_empty() || words.iter().any(|word| word == "ssl_fc")))
+}
+
+/// Whether a line does that, and has no other condition.
+pub(in crate::adopt) fn to_https(line: Line<'_>) -> bool {
+    // An address without the host name of the request leads somewhere else.
+    let keeps_host =
+        line.words().all(|word| word.value().strip_prefix("https://").is_none_or(|rest| rest.starts_with("%[")));
+    keeps_host
+        && https_if(line).is_some_and(|words| ["", "if!{ssl_fc}", "unless{ssl_fc}"].contains(&words.concat().as_str()))
+}
+
+/// The condition of a redirect to HTTPS.
+fn https_if(line: Line<'_>) -> Option<Vec<String>> {
+    let skip = match (line.keyword(), line.word(1)) {
+        ("redirect", _) => 1,
+        ("http-request", Some(word)) if word.is("redirect") => 2,
+        _ => return None,
+    };
+    let mut what: Vec<String> = line.words().skip(skip).map(|word| word.value().into_owned()).collect();
+    let condition =
+        what.split_off(what.iter().position(|word| matches!(word.as_str(), "if" | "unless")).unwrap_or(what.len()));
+    let secure = what.windows(2).any(|pair| match pair[0].as_str() {
+        "scheme" => pair[1] == "https",
+        "location" | "prefix" => pair[1].starts_with("https://"),
+        _ => false,
+    });
+    secure.then_some(condition)
 }
 
 /// The `acl` names of a section, with the host names that they admit; `None`: they test something else.
-pub(super) type Tests = FxHashMap<String, Option<Vec<String>>>;
+pub(in crate::adopt) type Tests = FxHashMap<String, Option<Vec<String>>>;
 
 /// All `acl` lines of a section. Those with one name count together.
-pub(super) fn tests(proxy: &Proxy<'_>) -> Tests {
+pub(in crate::adopt) fn tests(proxy: &Proxy<'_>) -> Tests {
     let mut tests = Tests::default();
     for line in proxy.section.lines_of(&["acl"]) {
         let Some(name) = line.word(1) else { continue };
@@ -70,7 +88,7 @@ pub(super) fn tests(proxy: &Proxy<'_>) -> Tests {
 }
 
 /// The host names for which a `use_backend` counts. Absent: all; unresolved: it has another condition.
-pub(super) fn names(tests: &Tests, line: Line<'_>) -> Fact<String> {
+pub(in crate::adopt) fn names(tests: &Tests, line: Line<'_>) -> Fact<String> {
     let words: Vec<Word<'_>> = line.words().collect();
     let at = words.iter().position(|word| word.is("if") || word.is("unless"));
     // With `unless`, that word stays, and is the name of no `acl`.

@@ -19,7 +19,7 @@ const USUAL: &str = "/etc/nginx";
 const DEEPEST: usize = 8;
 
 /// The configuration of one nginx.
-pub(super) struct Config<'f> {
+pub(in crate::adopt) struct Config<'f> {
     files: Vec<Part<'f>>,
     /// The files in each folder, as nginx sees it.
     folders: FxHashMap<Utf8PathBuf, Vec<usize>>,
@@ -41,7 +41,7 @@ struct Part<'f> {
 
 impl<'f> Config<'f> {
     /// The configuration of a member; empty if it has none.
-    pub(super) fn of(folder: &'f Folder, member: &'f Member) -> Self {
+    pub(in crate::adopt) fn of(folder: &'f Folder, member: &'f Member) -> Self {
         let used = member.files.iter().filter_map(|used| {
             let file = &folder.files[used.file];
             let Tree::Nginx(tree) = &file.tree else { return None };
@@ -70,12 +70,12 @@ impl<'f> Config<'f> {
     }
 
     /// What is outside of all blocks.
-    pub(super) fn main(&self) -> Option<&[Directive<'f>]> {
+    pub(in crate::adopt) fn main(&self) -> Option<&[Directive<'f>]> {
         self.main.as_deref()
     }
 
     /// What is in each block `http` or `stream`. Without a main file, the parts are in those of the image.
-    pub(super) fn blocks(&self, name: &str) -> Vec<Vec<Directive<'f>>> {
+    pub(in crate::adopt) fn blocks(&self, name: &str) -> Vec<Vec<Directive<'f>>> {
         if let Some(main) = &self.main {
             return main.iter().filter(|block| block.is(name)).map(|block| self.children(*block)).collect();
         }
@@ -85,7 +85,7 @@ impl<'f> Config<'f> {
     }
 
     /// What is in the block of a directive.
-    pub(super) fn children(&self, directive: Directive<'f>) -> Vec<Directive<'f>> {
+    pub(in crate::adopt) fn children(&self, directive: Directive<'f>) -> Vec<Directive<'f>> {
         self.expanded(directive.children(), usize::MAX)
     }
 
@@ -107,7 +107,7 @@ impl<'f> Config<'f> {
     }
 
     /// The files that `include` finds under a path, which may be a pattern.
-    pub(super) fn included(&self, path: &str) -> Vec<&'f File> {
+    pub(in crate::adopt) fn included(&self, path: &str) -> Vec<&'f File> {
         self.matching(path).into_iter().map(|n| self.files[n].file).collect()
     }
 

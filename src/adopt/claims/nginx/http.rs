@@ -1,6 +1,6 @@
 //! `http`: web services.
 
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::config::Config;
 use super::pages::is_redirect;
@@ -31,8 +31,10 @@ impl<'f> Builder<'f> {
         // Many locations forward to the same servers: the first one stands for them.
         let mut seen = FxHashSet::default();
         let mut redirects = Vec::new();
-        for server in block.iter().filter(|directive| directive.is("server")) {
-            let children = config.children(*server);
+        let servers = || block.iter().filter(|directive| directive.is("server"));
+        let all: Vec<Vec<Directive<'f>>> = servers().map(|server| config.children(*server)).collect();
+        let sole = is_sole(all.iter().map(Vec::as_slice));
+        for ((server, children), sole) in servers().zip(all).zip(sole) {
             let listens = self.nginx_ports(unit, *server, &children, Shared::Http, ports);
             let Some(port) = listens.first().copied() else { continue };
             let name = super::last(&children, "server_name");
@@ -54,6 +56,18 @@ impl<'f> Builder<'f> {
                 redirects.push(Redirect { listen: port.listen, names });
             }
             passes.sort_by_key(|(directive, _)| directive.span());
+            if self.whole {
+                // A topology has one group of servers for all paths: that of `/`, else the first one.
+                passes.retain(|(directive, _)| directive.is("proxy_pass"));
+                let of_root = passes.iter().find(|(directive, _)| directive.parent().is_some_and(is_root));
+                let Some((directive, scope)) = of_root.or(passes.first()).copied() else { continue };
+                // The only server of a port gets the requests for all host names.
+                let server_name = name.filter(|_| !sole);
+                for port in listens {
+                    self.pass(&Pass { unit, port, directive, scope, mode: Mode::Http, server_name }, &upstreams);
+                }
+                continue;
+            }
             for (directive, scope) in passes {
                 let target = directive.arg(0).map(|word| {
                     let address = word.address();
@@ -81,4 +95,28 @@ impl<'f> Builder<'f> {
             }
         }
     }
+}
+
+/// Whether a directive is the `location` for all paths that no other one has.
+pub(in crate::adopt) fn is_root(directive: Directive<'_>) -> bool {
+    let mut words = directive.args().filter(|word| word.value() != "^~");
+    directive.is("location") && words.next().is_some_and(|word| word.value() == "/")
+}
+
+/// For each `server`, given by its directives: whether it has its ports for itself, and no TLS. Then its host names decide nothing.
+pub(in crate::adopt) fn is_sole<'s, 'f: 's>(servers: impl Iterator<Item = &'s [Directive<'f>]>) -> Vec<bool> {
+    let ports = |server: &[Directive<'f>]| -> (FxHashSet<&'f str>, bool) {
+        let lines = || server.iter().filter(|directive| directive.is("listen"));
+        let port = |line: &Directive<'f>| {
+            line.arg(0).and_then(|word| word.listen_address().port).map_or("80", |port| port.value)
+        };
+        let usual = lines().next().is_none().then_some("80");
+        (lines().map(port).chain(usual).collect(), lines().any(|line| line.flag("ssl").is_some()))
+    };
+    let all: Vec<_> = servers.map(ports).collect();
+    let mut users: FxHashMap<&str, usize> = FxHashMap::default();
+    for port in all.iter().flat_map(|(ports, _)| ports) {
+        *users.entry(port).or_default() += 1;
+    }
+    all.iter().map(|(ports, tls)| !tls && ports.iter().all(|port| users[port] == 1)).collect()
 }

@@ -19,8 +19,11 @@ use super::Builder;
 use crate::adopt::machines::Member;
 use crate::adopt::nginx::Directive;
 use crate::system::{Fact, Id, NginxClaim, Origin, ProcessClaim, Program, TimeoutClaims, Unit, Value};
-use config::Config;
-use value::{OWNER, flag, number, read, text, time, usual};
+pub(in crate::adopt) use config::Config;
+pub(in crate::adopt) use http::{is_root, is_sole};
+pub(in crate::adopt) use pages::is_redirect;
+use value::{OWNER, flag, number, read, text, usual};
+pub(in crate::adopt) use value::{size, time};
 
 impl<'f> Builder<'f> {
     /// Every port of an nginx, and how it forwards.

@@ -67,7 +67,7 @@ fn plain(directives: &[Directive<'_>], name: &str) -> Option<String> {
 }
 
 /// Whether a `server` only sends clients to HTTPS.
-pub(super) fn is_redirect(config: &Config<'_>, server: &[Directive<'_>]) -> bool {
+pub(in crate::adopt) fn is_redirect(config: &Config<'_>, server: &[Directive<'_>]) -> bool {
     let whole = server
         .iter()
         .filter(|directive| directive.is("location") && directive.arg(0).is_some_and(|path| path.value() == "/"));

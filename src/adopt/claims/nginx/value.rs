@@ -42,7 +42,7 @@ pub(super) fn read<T>(word: Word<'_>, parse: impl FnOnce(&str) -> Option<T>) -> 
 }
 
 /// Milliseconds of `90s`, `1h 30m`, `500ms`; a number alone is in seconds (`ngx_parse_time`).
-pub(super) fn time(text: &str) -> Option<u64> {
+pub(in crate::adopt) fn time(text: &str) -> Option<u64> {
     let mut rest = text.trim();
     let mut total: u64 = 0;
     if rest.is_empty() {
@@ -70,7 +70,7 @@ pub(super) fn time(text: &str) -> Option<u64> {
 }
 
 /// Bytes of `10m`, `512k`, `1g`.
-pub(super) fn size(text: &str) -> Option<u64> {
+pub(in crate::adopt) fn size(text: &str) -> Option<u64> {
     let digits = text.bytes().take_while(u8::is_ascii_digit).count();
     let (number, unit) = text.split_at(digits);
     let shift = match unit {

@@ -1,0 +1,199 @@
+//! The files of RabbitMQ and Consul: each setting, plugin and definition.
+
+use rustc_hash::FxHashMap;
+
+use super::{Concern, Reader, Sheet, among};
+use crate::adopt::folder::{Kind, Tree};
+use crate::adopt::json::{Kind as JsonKind, Value as Json};
+use crate::adopt::machines::Member;
+use crate::adopt::rabbitmq::terms::Terms;
+use crate::source::Span;
+use crate::system::{Id, SettingClaim, System, Unit};
+
+/// The lines of `rabbitmq.conf` for each key of a file of Erlang terms.
+pub(super) type Lines<'a> = FxHashMap<(Option<Id<Unit>>, Span), Vec<&'a SettingClaim>>;
+
+pub(super) fn lines(system: &System) -> Lines<'_> {
+    let mut lines = Lines::default();
+    for claim in system.settings.values() {
+        lines.entry((claim.unit, claim.key.span)).or_default().push(claim);
+    }
+    lines
+}
+
+/// How brokers find each other and their definitions, and where they log: hacc decides that.
+const OF_HACC: [&str; 6] =
+    ["cluster_formation.", "definitions.", "load_definitions", "log.", "management.load_definitions", "default_pass"];
+
+/// The same for Consul.
+pub(super) const OF_CONSUL: &str = "advertise advertise_addr bind bind_addr client client_addr config_dir config_file data_dir join log_level \
+    node node_name retry_join start_join";
+
+impl<'a> Reader<'a> {
+    pub(super) fn brokers(&self, member: &'a Member, unit: Id<Unit>, sheet: &mut Sheet) {
+        for file in self.files(member) {
+            match &file.tree {
+                Tree::RabbitmqConf(conf) => {
+                    for line in conf.settings() {
+                        let (key, value) = (line.key(), line.value());
+                        setting(key.value, value.value, key.span.to(value.span), sheet);
+                    }
+                    for include in conf.includes() {
+                        sheet.alone(include.span, Concern::Setting);
+                    }
+                }
+                Tree::RabbitmqTerms(terms) => self.terms(terms, unit, sheet),
+                Tree::RabbitmqEnv(env) => {
+                    for name in env.variables().map(|variable| variable.name()) {
+                        if !is_of_the_node(name.value) {
+                            sheet.alone(name.span, Concern::Setting);
+                        }
+                    }
+                }
+                Tree::Plugins(plugins) => {
+                    for name in plugins.names() {
+                        plugin(name.value, name.span, sheet);
+                    }
+                }
+                Tree::Json(tree) if file.kind == Kind::Definitions => definitions(tree.root(), sheet),
+                Tree::Json(tree) => consul(tree.root(), sheet),
+                _ => {}
+            }
+        }
+    }
+
+    fn terms(&self, terms: &Terms, unit: Id<Unit>, sheet: &mut Sheet) {
+        for line in terms.terms().flat_map(|all| all.settings()).flat_map(|application| application.value.settings()) {
+            let (name, at) = (line.key.text(), line.key.span());
+            match self.broker_lines.get(&(Some(unit), at)) {
+                // Only some of these options have a line.
+                Some(_) if name == "ssl_options" => drop(sheet.alone(at, Concern::Access)),
+                Some(lines) => lines.iter().for_each(|of| setting(&of.key.value, &of.value.value.line(), at, sheet)),
+                None if among("default_pass load_definitions log log_levels", name) => {}
+                None => drop(sheet.alone(at, concern(name))),
+            }
+        }
+    }
+}
+
+/// Whether a variable names a broker or its files: hacc decides that.
+pub(super) fn is_of_the_node(variable: &str) -> bool {
+    const NAMES: &str = "ADVANCED_CONFIG_FILE CONFIG_FILE CONFIG_FILES ENABLED_PLUGINS_FILE LOGS LOG_BASE MNESIA_BASE MNESIA_DIR \
+        NODENAME SASL_LOGS USE_LONGNAME";
+    among(NAMES, variable.strip_prefix("RABBITMQ_").unwrap_or(variable))
+}
+
+fn concern(key: &str) -> Concern {
+    let protects = ["auth", "ssl", "loopback_users", "permissions"].iter().any(|part| key.contains(part));
+    if protects { Concern::Access } else { Concern::Setting }
+}
+
+pub(super) fn plugin(name: &str, at: Span, sheet: &mut Sheet) {
+    // The management interface brings these with it.
+    let name =
+        if among("rabbitmq_management_agent rabbitmq_web_dispatch", name) { "rabbitmq_management" } else { name };
+    sheet.add(at, Concern::Setting, format!("plugin {name}")).said(format!("plugin {name}"));
+}
+
+/// A line of `rabbitmq.conf`.
+pub(super) fn setting(key: &str, value: &str, at: Span, sheet: &mut Sheet) {
+    let key = match key {
+        _ if OF_HACC.iter().any(|start| key.starts_with(start)) => return,
+        "default_user" => format!("users {value}"),
+        "default_vhost" => format!("vhosts {value}"),
+        _ if key.starts_with("default_permissions.") && value == ".*" => return,
+        "default_user_tags.administrator" if value == "true" => return,
+        // RabbitMQ's defaults.
+        "management.tcp.port" | "management.listener.port" if value == "15672" => return,
+        "management.listener.ssl" if value == "false" => return,
+        _ if key.starts_with("listeners.tcp.") && value == "5672" => return,
+        _ => {
+            sheet.add(at, concern(key), format!("set {key} {value}"));
+            return;
+        }
+    };
+    sheet.add(at, Concern::Access, key).said("the first user or its virtual host");
+}
+
+/// A value without white space; keys of objects in one order.
+fn canonical(value: Json<'_>) -> String {
+    match value.kind() {
+        JsonKind::List => value.items().map(canonical).collect::<Vec<_>>().join(","),
+        JsonKind::Object => {
+            let mut entries: Vec<String> =
+                value.entries().map(|entry| format!("{}={}", entry.key.value, canonical(entry.value))).collect();
+            entries.sort();
+            entries.join(",")
+        }
+        _ => value.text().to_owned(),
+    }
+}
+
+/// The key for the type of a queue.
+#[must_use]
+pub fn queue_key(vhost: &str, name: &str, kind: &str) -> String {
+    format!("queues {vhost} {name}|x-queue-type={kind}")
+}
+
+fn definitions(root: Json<'_>, sheet: &mut Sheet) {
+    const NAMES: [&str; 7] = ["vhost", "name", "user", "source", "destination", "routing_key", "component"];
+    const USUAL: &str = "apply-to=all auto_delete=false description= durable=true internal=false priority=0 type=classic \
+        x-queue-type=classic default_queue_type=undefined default_queue_type=classic";
+    for list in root.entries() {
+        let kind = list.key.value;
+        let concern =
+            if among("permissions topic_permissions users", kind) { Concern::Access } else { Concern::Setting };
+        for item in list.value.items() {
+            let names: Vec<&str> = NAMES.iter().filter_map(|key| item.get(key)).map(Json::text).collect();
+            let own = format!("{kind} {}", names.join(" ")).trim_end().to_owned();
+            if kind == "global_parameters" && names.iter().any(|name| among("cluster_name internal_cluster_id", name)) {
+                continue;
+            }
+            sheet.add(item.span(), concern, own.clone()).said(own.as_str());
+            for field in item.entries().filter(|field| !NAMES.contains(&field.key.value)) {
+                let name = field.key.value;
+                match name {
+                    "hashing_algorithm" | "metadata" | "password" => {}
+                    "password_hash" if field.value.text().is_empty() => {}
+                    "password_hash" => {
+                        let statement = sheet.add(field.key.span, concern, format!("{own}|{}", field.value.text()));
+                        statement.said(format!("{name} of {own}")).note("the user gets another password");
+                    }
+                    _ => {
+                        let inside: Vec<_> = field.value.entries().collect();
+                        for part in if inside.is_empty() { vec![field] } else { inside } {
+                            let key = format!("{}={}", part.key.value, canonical(part.value));
+                            // An export has the type of a queue twice.
+                            let key = if kind == "queues" && key.starts_with("type=") {
+                                format!("x-queue-{key}")
+                            } else {
+                                key
+                            };
+                            if !among(USUAL, &key) && (kind == "permissions" || !key.ends_with('=')) {
+                                let statement = sheet.add(part.key.span, concern, format!("{own}|{key}"));
+                                statement.part_of(&own).said(format!("{} of {own}", part.key.value));
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn consul(root: Json<'_>, sheet: &mut Sheet) {
+    for entry in root.entries().filter(|entry| !among(OF_CONSUL, entry.key.value)) {
+        let name = entry.key.value;
+        let inside: Vec<_> = entry.value.entries().filter(|_| name == "ports").collect();
+        for part in if inside.is_empty() { vec![entry] } else { inside } {
+            consul_setting(part.key.value, &canonical(part.value), part.key.span, sheet);
+        }
+    }
+}
+
+/// A key of a file of Consul, or the option for it.
+pub(super) fn consul_setting(name: &str, value: &str, at: Span, sheet: &mut Sheet) {
+    let protects = ["acl", "encrypt", "tls", "verify_", "ca_file"].iter().any(|start| name.starts_with(start));
+    let concern = if protects { Concern::Access } else { Concern::Setting };
+    sheet.add(at, concern, format!("consul {name} {value}")).said(name);
+}

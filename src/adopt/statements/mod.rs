@@ -1,0 +1,328 @@
+//! Everything that files say, statement by statement, whether or not the model has a place for it.
+//!
+//! A statement has a *key*: its member, where it applies, and its words. Two sets of files say the same thing if both have its key.
+//! The words stay as they are written unless a table here knows another spelling, or knows that the statement has no effect there. So
+//! what hacc does not understand can only be missed by the other side, never be overlooked.
+
+mod brokers;
+mod compose;
+mod haproxy;
+mod haproxy_lines;
+mod keepalived;
+mod nginx;
+mod nginx_lines;
+mod passwords;
+mod scripts;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+pub use brokers::queue_key;
+pub use compose::{Part, key as container_key};
+pub use keepalived::only_finds_haproxy;
+pub use passwords::passwords_in;
+pub use scripts::plugins_of;
+
+use super::Adopted;
+use super::folder::{File, Kind, Tree};
+use super::machines::Member;
+use crate::source::Span;
+use crate::system::{Id, System, Unit};
+
+/// What a statement is about, the most important first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Concern {
+    /// Who may connect, and what they may do.
+    Access,
+    /// Where connections and requests go.
+    Traffic,
+    /// What runs in a container, and with which data.
+    Container,
+    /// Any other setting.
+    Setting,
+}
+
+impl Concern {
+    /// The word for it.
+    #[must_use]
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Access => "access",
+            Self::Traffic => "traffic",
+            Self::Container => "container",
+            Self::Setting => "setting",
+        }
+    }
+}
+
+/// One thing that a line says for one member. A line can say several.
+#[derive(Clone, Debug)]
+pub struct Statement {
+    /// Its place.
+    pub at: Span,
+    /// What it is about.
+    pub concern: Concern,
+    /// Words for it, without any secret; `None`: those at its place.
+    pub said: Option<String>,
+    /// What follows if it is lost, where that is not obvious; may be empty.
+    pub note: &'static str,
+    member: String,
+    /// Its key, and others that have the same effect.
+    keys: Vec<String>,
+    /// The key of the block or port to which it belongs.
+    within: Option<String>,
+    /// Whether it is listed even if that is missing too.
+    stands_out: bool,
+}
+
+impl Statement {
+    fn or(&mut self, key: String) -> &mut Self {
+        self.keys.push(key);
+        self
+    }
+
+    fn within(&mut self, key: &str) -> &mut Self {
+        self.within = Some(key.to_owned());
+        self
+    }
+
+    /// The same for a part that means nothing without the whole.
+    fn part_of(&mut self, key: &str) -> &mut Self {
+        self.stands_out = false;
+        self.within(key)
+    }
+
+    fn said(&mut self, words: impl Into<String>) -> &mut Self {
+        self.said = Some(words.into());
+        self
+    }
+
+    const fn note(&mut self, note: &'static str) -> &mut Self {
+        self.note = note;
+        self
+    }
+
+    /// Whether files with these keys lack it. A block that they lack as a whole stands for all that is in it, except access rules.
+    #[must_use]
+    pub fn is_missing(&self, keys: &Keys) -> bool {
+        let has = |key: &String| keys.0.get(&self.member).is_some_and(|keys| keys.contains(key));
+        !self.keys.iter().any(has) && (self.stands_out || self.within.as_ref().is_none_or(has))
+    }
+}
+
+/// The keys of statements, by member.
+#[derive(Clone, Debug, Default)]
+pub struct Keys(FxHashMap<String, FxHashSet<String>>);
+
+impl Keys {
+    /// Adds one.
+    pub fn add(&mut self, member: &str, key: String) {
+        self.0.entry(member.to_owned()).or_default().insert(key);
+    }
+
+    /// Adds those of other files.
+    pub fn extend(&mut self, other: Self) {
+        for (member, keys) in other.0 {
+            self.0.entry(member).or_default().extend(keys);
+        }
+    }
+}
+
+/// The statements of a folder.
+#[derive(Debug, Default)]
+pub struct Sheet {
+    /// All that have an effect.
+    pub statements: Vec<Statement>,
+    /// What they say.
+    pub keys: Keys,
+    /// The name of the member that is being read.
+    member: String,
+}
+
+impl Sheet {
+    fn add(&mut self, at: Span, concern: Concern, key: String) -> &mut Statement {
+        self.give(key.clone());
+        let (member, keys) = (self.member.clone(), vec![key]);
+        let last = self.statements.len();
+        self.statements.push(Statement {
+            at,
+            concern,
+            said: None,
+            note: "",
+            member,
+            keys,
+            within: None,
+            stands_out: concern == Concern::Access,
+        });
+        &mut self.statements[last]
+    }
+
+    /// A statement that no other files can make.
+    fn alone(&mut self, at: Span, concern: Concern) -> &mut Statement {
+        let statement = self.add(at, concern, String::new());
+        statement.keys.clear();
+        statement
+    }
+
+    /// A key that follows from a statement.
+    fn give(&mut self, key: String) {
+        self.keys.add(&self.member, key);
+    }
+}
+
+/// What is read, and what its parts are called.
+pub struct Reading<'a> {
+    /// The files.
+    pub adopted: &'a Adopted,
+    /// The name of each unit, by its number.
+    pub names: &'a [String],
+    /// `NAME:PORT` of the members that answer at an `ADDRESS:PORT`, as far as the files do not tell.
+    pub addresses: &'a FxHashMap<String, String>,
+}
+
+/// The same, with indexes.
+struct Reader<'a> {
+    of: &'a Reading<'a>,
+    /// Where each line of a server leads, by its proxy and the port of the clients.
+    servers: FxHashMap<(Id<Unit>, i64, Span), String>,
+    broker_lines: brokers::Lines<'a>,
+    /// Where brokers get their users, virtual hosts and the like; sorted.
+    defined: Vec<Span>,
+    projects: Vec<compose::Project<'a>>,
+    /// The numbers of members, by their project and the name of their service.
+    services: FxHashMap<(usize, &'a str), usize>,
+    /// The number of containers of each member that has several.
+    replicas: FxHashMap<&'a str, u32>,
+    /// Files of TLS and pages for errors, which hacc copies.
+    copied: FxHashSet<String>,
+}
+
+impl Reading<'_> {
+    /// All statements of all members.
+    #[must_use]
+    pub fn sheet(&self) -> Sheet {
+        let Adopted { folder, machines, system } = self.adopted;
+        let reader = Reader {
+            of: self,
+            servers: self.servers(system),
+            broker_lines: brokers::lines(system),
+            defined: scripts::defined(system),
+            projects: compose::projects(folder, machines),
+            services: (machines.members.iter().enumerate())
+                .filter_map(|(n, member)| {
+                    member.service.map(|(p, s)| ((p, folder.projects[p].model.services[s].name.written()), n))
+                })
+                .collect(),
+            replicas: (machines.members.iter().zip(self.names))
+                .filter(|(member, _)| member.program.is_foreign())
+                .filter_map(|(member, name)| {
+                    let service = member.service.map(|(p, s)| &folder.projects[p].model.services[s])?;
+                    Some((name.as_str(), service.deploy.as_ref()?.replicas.as_ref()?.value?))
+                })
+                .collect(),
+            copied: copied(system),
+        };
+        let mut sheet = Sheet::default();
+        // Each member has the unit with its number.
+        for (member, (unit, _)) in machines.members.iter().zip(system.units.iter()) {
+            sheet.member.clone_from(&self.names[unit.index()]);
+            reader.service(member, &mut sheet);
+            // Other programs get their files as they are.
+            if !member.program.is_foreign() {
+                reader.haproxy(member, unit, &mut sheet);
+                reader.nginx(member, unit, &mut sheet);
+                reader.keepalived(member, &mut sheet);
+                reader.brokers(member, unit, &mut sheet);
+                reader.scripts(member, &mut sheet);
+            }
+            if member.service.is_none() {
+                sheet.give(compose::HOST_NETWORK.to_owned());
+            }
+        }
+        sheet.member.clear();
+        reader.projects(&mut sheet);
+        reader.commands(&mut sheet);
+        for problem in folder.problems.iter().filter(|problem| problem.code != super::haproxy::NO_LINE_FEED) {
+            let Some(at) = problem.labels.first().map(|label| label.span) else { continue };
+            if folder.file_at(at).is_none_or(|file| !matches!(file.kind, Kind::Shell | Kind::Dockerfile)) {
+                sheet.alone(at, Concern::Setting).said("this line").note("hacc cannot read it: see `hacc lint`");
+            }
+        }
+        sheet
+    }
+
+    fn servers(&self, system: &System) -> FxHashMap<(Id<Unit>, i64, Span), String> {
+        let mut found = FxHashMap::default();
+        for proxy in system.proxies.values() {
+            let Some(port) = system.listens[proxy.listen].port.known() else { continue };
+            let forward = &system.forwards[proxy.forward];
+            let members = forward.targets.iter().map(|target| {
+                let listen = &system.listens[target.listen];
+                format!("{}:{}", self.names[listen.unit.index()], listen.port.known().copied().unwrap_or_default())
+            });
+            let others = forward.elsewhere.iter().map(|server| server.address.value.to_string());
+            for (server, name) in proxy.servers.iter().zip(members.chain(others)) {
+                found.insert((proxy.unit, *port, server.span), name);
+            }
+        }
+        found
+    }
+}
+
+impl<'a> Reader<'a> {
+    fn files(&self, member: &'a Member) -> impl Iterator<Item = &'a File> + use<'a> {
+        let folder = &self.of.adopted.folder;
+        member.files.iter().map(|used| &folder.files[used.file])
+    }
+
+    fn trees(&self, member: &'a Member) -> impl Iterator<Item = &'a Tree> + use<'a> {
+        self.files(member).map(|file| &file.tree)
+    }
+
+    /// The names of the server at `at`, which clients of `port` reach: what is written, and the member that answers there.
+    fn server(&self, unit: Id<Unit>, port: i64, at: Span, written: String) -> Vec<String> {
+        let known = self.servers.get(&(unit, port, at)).into_iter().chain(self.of.addresses.get(&written));
+        let mut names: Vec<String> = known.cloned().collect();
+        names.push(written);
+        names
+    }
+
+    /// How many containers answer for a server with these names.
+    fn count(&self, names: &[String]) -> u64 {
+        let member = names.first().and_then(|name| name.split(':').next());
+        member.and_then(|name| self.replicas.get(name)).map_or(1, |count| u64::from(*count))
+    }
+}
+
+impl Sheet {
+    /// A statement about a server, under each of its names.
+    fn of_server(&mut self, at: Span, concern: Concern, scope: &str, names: &[String], what: &str) -> &mut Statement {
+        let keys: Vec<String> = names.iter().map(|name| format!("{scope}|server {name} {what}")).collect();
+        for key in &keys {
+            self.give(key.clone());
+        }
+        let statement = self.alone(at, concern);
+        statement.keys = keys;
+        statement
+    }
+}
+
+/// The files that proxies name, and the folders above them.
+fn copied(system: &System) -> FxHashSet<String> {
+    let tls = system.tls_files();
+    let named = tls.iter().flat_map(|files| files.parts()).map(|(_, file)| file.value.clone());
+    let named: Vec<String> = named.chain(system.error_pages().into_iter().map(|page| page.value)).collect();
+    named.iter().flat_map(|file| camino::Utf8Path::new(file).ancestors()).map(ToString::to_string).collect()
+}
+
+/// Host names in one order and spelling.
+fn host_names<'n>(names: impl Iterator<Item = &'n str>) -> String {
+    let mut names: Vec<String> = names.map(str::to_ascii_lowercase).collect();
+    names.sort();
+    names.dedup();
+    names.join(" ")
+}
+
+/// Whether a word is in a list with blanks between its words.
+fn among(list: &str, word: &str) -> bool {
+    list.split(' ').any(|known| known == word)
+}

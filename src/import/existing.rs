@@ -1,0 +1,157 @@
+//! A cluster that exists as files: from reading them to the topology, and to what it leaves out.
+
+use std::collections::BTreeMap;
+
+use camino::{Utf8Path, Utf8PathBuf};
+use rustc_hash::FxHashSet;
+
+use super::built::{Built, changes};
+use super::setup::Paths;
+use super::{Imported, containers, fit, left, programs, shaped, shortest, topology};
+use crate::adopt::folder::Folder;
+use crate::adopt::machines::{Machines, Member};
+use crate::adopt::{Adopted, claims};
+use crate::check::Checked;
+use crate::derive::Derived;
+use crate::diagnostic::Diagnostic;
+use crate::diff::LeftOut;
+use crate::diff::model::Change;
+use crate::lint::Level;
+use crate::plan::Tree;
+use crate::source::SourceMap;
+use crate::system::{Program, System};
+use crate::values::Version;
+use crate::world::World;
+
+/// The files of a cluster.
+#[derive(Debug)]
+pub struct Existing {
+    /// What was read, and its claims.
+    pub(super) adopted: Adopted,
+    /// Programs of machines for which a topology has no component.
+    pub(super) dropped: Vec<Member>,
+    /// The claims, with all that a topology can say of the containers.
+    pub(super) system: System,
+    remarks: Vec<String>,
+}
+
+/// Where the topology is, for the paths in it.
+#[derive(Clone, Copy, Debug)]
+pub struct Beside<'a> {
+    /// The working folder.
+    pub here: &'a Utf8Path,
+    /// The folder of the topology.
+    pub topology: &'a Utf8Path,
+}
+
+/// A topology for existing files, and the result of its test.
+#[derive(Clone, Debug)]
+pub struct Outcome {
+    /// The topology. Its first comment lists what is left out.
+    pub imported: Imported,
+    /// What the files say and the built ones do not, access rules first.
+    pub left_out: Vec<LeftOut>,
+    /// Values of the model that the built files have otherwise. An error: the topology cannot be built.
+    pub changes: Result<Vec<Change>, Vec<Diagnostic>>,
+    /// The rules whose findings stop a build.
+    pub refused: Vec<&'static str>,
+}
+
+impl Outcome {
+    /// Whether the built files say all that the others do.
+    #[must_use]
+    pub fn is_same(&self) -> bool {
+        self.left_out.is_empty() && self.changes.as_ref().is_ok_and(Vec::is_empty)
+    }
+}
+
+/// What files describe, for a comparison with a topology.
+pub struct Described {
+    /// The same in the words of a topology.
+    pub checked: Checked,
+    tree: Tree,
+}
+
+impl Existing {
+    /// Reads all files below `paths`. Their texts are added to `sources`.
+    pub fn read(world: &dyn World, paths: &[Utf8PathBuf], beside: Beside<'_>, sources: &mut SourceMap) -> Self {
+        Self::read_with(world, paths, beside, &FxHashSet::default(), sources)
+    }
+
+    /// The same. Members with the names in `foreign` are no programs of hacc, whatever their images are called.
+    pub(super) fn read_with(
+        world: &dyn World,
+        paths: &[Utf8PathBuf],
+        beside: Beside<'_>,
+        foreign: &FxHashSet<&str>,
+        sources: &mut SourceMap,
+    ) -> Self {
+        let folder = Folder::read(world, paths, sources);
+        let mut machines = Machines::of(&folder);
+        machines.assign(&folder);
+        let dropped = programs::sort_out(&folder, &mut machines, foreign);
+        let system = claims::build_whole(&folder, &machines);
+        let adopted = Adopted { folder, machines, system };
+        let unread = adopted.folder.skipped.iter().filter(|file| file.failed || file.why.starts_with("a template"));
+        let mut remarks: Vec<String> =
+            unread.map(|file| format!("`{}` is not read: {}", file.path, file.why)).collect();
+        let mut system = adopted.system.clone();
+        programs::adjust(&adopted, &mut system);
+        containers::carry(&adopted, &Paths { world, beside }, &mut system, &mut remarks);
+        Self { adopted, dropped, system, remarks }
+    }
+
+    /// Whether no program was found that a topology can have.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.system.units.is_empty()
+    }
+
+    /// The shortest topology for the files. `releases`: those of programs whose release the files do not tell.
+    #[must_use]
+    pub fn import(&self, sources: &SourceMap, releases: &BTreeMap<Program, Version>) -> Outcome {
+        let system = shaped(&self.system, None);
+        let mut imported = shortest(&system, releases);
+        imported.remarks.extend(self.remarks.iter().cloned());
+        let made = fit::made(&imported.text, &imported.secrets);
+        let built = made.as_ref().ok().map(|(checked, tree)| Built::read(tree, &checked.system));
+        let left_out = left::left_out(self, &system, sources, built.iter().map(Built::keys));
+        imported.text.insert_str(0, &left::comment(&left_out));
+        let findings = made.iter().flat_map(|(checked, _)| &checked.findings.findings);
+        let mut refused: Vec<&str> =
+            findings.filter(|of| of.level == Level::Error).map(|of| of.diagnostic.code).collect();
+        refused.sort_unstable();
+        refused.dedup();
+        let changes = match (&made, &built) {
+            (Ok((checked, _)), Some(built)) => changes(self, built, checked),
+            (made, _) => Err(made.as_ref().err().cloned().unwrap_or_default()),
+        };
+        Outcome { imported, left_out, changes, refused }
+    }
+
+    /// What the files describe, in the words of a topology: for a comparison with `new`. What they do not tell is taken from there.
+    ///
+    /// # Errors
+    /// If hacc can build no part of it.
+    pub fn described(&self, new: &Checked) -> Result<Described, Vec<Diagnostic>> {
+        let system = shaped(&self.system, Some(&new.system));
+        let releases = new.system.components.values().filter_map(|of| Some((of.program, *of.release.version.known()?)));
+        let Imported { text, mut secrets, .. } = topology(&system, &Derived::of(&system), &releases.collect());
+        fit::fit(text, &mut secrets).made.map(|(checked, tree)| Described { checked, tree })
+    }
+
+    /// What the files say and those of a topology do not. `new`: the topology and its files, if it can be built. `changed`: the
+    /// comparison of the models has results, which are not told again.
+    #[must_use]
+    pub fn left_out(
+        &self,
+        sources: &SourceMap,
+        described: &Described,
+        new: Option<(&Checked, &Tree)>,
+        changed: bool,
+    ) -> Vec<LeftOut> {
+        let own = (changed || new.is_none()).then_some((&described.checked, &described.tree));
+        let built: Vec<Built> = own.into_iter().chain(new).map(|(of, tree)| Built::read(tree, &of.system)).collect();
+        left::left_out(self, &shaped(&self.system, None), sources, built.iter().map(Built::keys))
+    }
+}

@@ -1,0 +1,101 @@
+//! The statements of existing files that built ones do not have, in words that show no secret.
+
+use std::fmt::Write as _;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::existing::Existing;
+use super::names::Names;
+use crate::adopt::statements::{Concern, Keys, Reading, passwords_in};
+use crate::diff::LeftOut;
+use crate::secrecy::{Cover, NOT_SHOWN};
+use crate::source::{SourceMap, Span};
+use crate::system::System;
+
+/// The most characters of a statement that are shown.
+const LONGEST: usize = 120;
+
+/// A statement that is left out.
+struct Left {
+    concern: Concern,
+    at: Span,
+    said: Option<String>,
+    note: &'static str,
+}
+
+/// What `files` say and none of the `built` ones do: the most important first, each once. `shaped` has the names of the topology.
+pub(super) fn left_out(
+    files: &Existing,
+    shaped: &System,
+    sources: &SourceMap,
+    built: impl Iterator<Item = Keys>,
+) -> Vec<LeftOut> {
+    let mut keys = Keys::default();
+    built.for_each(|more| keys.extend(more));
+    let (adopted, names) = (&files.adopted, Names::of(shaped));
+    let sheet = Reading { adopted, names: names.units(), addresses: &FxHashMap::default() }.sheet();
+    let missing = sheet.statements.into_iter().filter(|statement| statement.is_missing(&keys));
+    let mut left: Vec<Left> =
+        missing.map(|of| Left { concern: of.concern, at: of.at, said: of.said, note: of.note }).collect();
+    for used in files.dropped.iter().flat_map(|member| &member.files) {
+        let (at, said) = (adopted.folder.files[used.file].span, Some("the whole file".to_owned()));
+        left.push(Left { concern: Concern::Traffic, at, said, note: "this nginx forwards nothing: keep it as it is" });
+    }
+    left.sort_by_key(|of| (of.concern, of.at, of.note.is_empty()));
+    let mut seen = FxHashSet::default();
+    left.retain(|of| seen.insert((of.at, of.said.clone())));
+    let cover = Cover::near(sources, &adopted.system.secret_places, left.iter().map(|of| of.at).collect());
+    let told = left.into_iter().filter_map(|of| {
+        let text = of.said.unwrap_or_else(|| covered(sources.text_of(of.at).unwrap_or_default(), of.at, &cover));
+        let means = Some(of.note).filter(|note| !note.is_empty());
+        Some(LeftOut { concern: of.concern.word(), place: sources.place_of(of.at)?, text: one_line(&text), means })
+    });
+    told.collect()
+}
+
+/// The text at a place, without what may be a secret.
+fn covered(text: &str, at: Span, cover: &Cover) -> String {
+    let passwords = passwords_in(text);
+    let (mut shown, mut was_hidden) = (String::new(), false);
+    for (n, c) in text.char_indices().take(4 * LONGEST) {
+        let offset = at.start.saturating_add(u32::try_from(n).unwrap_or(u32::MAX));
+        let is_hidden = cover.hides(offset) || passwords.iter().any(|range| range.contains(&n));
+        match (is_hidden, was_hidden) {
+            (false, _) => shown.push(c),
+            (true, false) => shown.push_str(NOT_SHOWN),
+            (true, true) => {}
+        }
+        was_hidden = is_hidden;
+    }
+    shown
+}
+
+/// A text that a comment of a topology and a terminal can hold.
+fn one_line(text: &str) -> String {
+    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let mut line: String = words.chars().take(LONGEST).map(printable).collect();
+    if words.chars().nth(LONGEST).is_some() {
+        line.push('…');
+    }
+    line
+}
+
+/// KDL allows neither control characters nor those that change the direction of a text.
+fn printable(c: char) -> char {
+    let is_refused =
+        matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}');
+    if c.is_control() || is_refused { '?' } else { c }
+}
+
+/// The beginning of a topology that leaves these out.
+pub(super) fn comment(left_out: &[LeftOut]) -> String {
+    if left_out.is_empty() {
+        return String::new();
+    }
+    let mut text = "// In the imported files, but not in this topology:\n".to_owned();
+    for statement in left_out {
+        let _ = writeln!(text, "//   {}", statement.to_string().chars().map(printable).collect::<String>());
+    }
+    text.push('\n');
+    text
+}

@@ -1,0 +1,167 @@
+//! Commands without their passwords: a shell takes these from variables, which are secrets of the topology.
+
+use std::ops::Range;
+
+use super::setup::Variable;
+use crate::adopt::claims::own::quoted;
+use crate::adopt::statements::passwords_in;
+use crate::secrecy::is_tried_first;
+
+const SHELLS: [&str; 4] = ["ash", "bash", "dash", "sh"];
+
+/// Official images whose `docker-entrypoint.sh` prepares the server, and takes its options.
+const PREPARED: [&str; 7] = ["mariadb", "memcached", "mongo", "mysql", "postgres", "redis", "valkey/valkey"];
+
+/// Programs that are certainly no argument for another one.
+const PROGRAMS: [&str; 14] = [
+    "bundle",
+    "celery",
+    "dotnet",
+    "gunicorn",
+    "java",
+    "node",
+    "npm",
+    "php",
+    "python",
+    "python3",
+    "redis-sentinel",
+    "redis-server",
+    "ruby",
+    "uvicorn",
+];
+
+/// A shorter password of a variable is not looked for in commands: it may be another word there.
+const SHORTEST: usize = 8;
+
+type Variables = Vec<(String, Variable)>;
+
+/// How a container starts.
+pub(super) enum Hidden {
+    /// By a line for the shell.
+    Start(String),
+    /// By the entry point of its image, with these words.
+    Command(Vec<String>),
+    /// Its entry point is not known, and gets a password.
+    Impossible,
+}
+
+/// The start by these words; `whole`: they begin with the entry point.
+pub(super) fn hidden_start(words: &[&str], whole: bool, image: &str, env: &mut Variables) -> Hidden {
+    let program = words.first().and_then(|first| first.rsplit('/').next()).unwrap_or_default();
+    if let ([shell, option, script], true) = (words, SHELLS.contains(&program))
+        && option.starts_with('-')
+        && option.ends_with('c')
+    {
+        let script = hidden_line(script, env);
+        return match (whole, program, *option) {
+            (true, "sh", "-c") => Hidden::Start(script),
+            (true, ..) => Hidden::Start(format!("exec {} {option} {}", quoted(shell), quoted(&script))),
+            (false, ..) => Hidden::Command(vec![(*shell).to_owned(), (*option).to_owned(), script]),
+        };
+    }
+    let (line, has_password) = hidden_words(words, env);
+    let name = image.split([':', '@']).next().unwrap_or_default();
+    let by_shell = |line: String| Hidden::Command(vec!["sh".to_owned(), "-c".to_owned(), line]);
+    if whole {
+        Hidden::Start(line)
+    } else if !has_password {
+        Hidden::Command(words.iter().map(|word| (*word).to_owned()).collect())
+    } else if PREPARED.contains(&name.trim_start_matches("docker.io/").trim_start_matches("library/")) {
+        by_shell(format!("exec docker-entrypoint.sh {line}"))
+    } else if PROGRAMS.contains(&program) || words.first().is_some_and(|first| first.starts_with(['/', '.'])) {
+        by_shell(format!("exec {line}"))
+    } else {
+        Hidden::Impossible
+    }
+}
+
+/// The words as a line for the shell, and whether they have a password.
+fn hidden_words(words: &[&str], env: &mut Variables) -> (String, bool) {
+    let found = places(&words.join(" "), env);
+    let (mut start, mut line) = (0, Vec::new());
+    for word in words {
+        let (mut text, mut done) = (String::new(), 0);
+        for place in found.iter().filter(|place| (start..start + word.len()).contains(&place.start)) {
+            let from = place.start - start;
+            // All that follows an option is its value, also with blanks.
+            let is_value = from == 0 || (word.starts_with('-') && word[..from].ends_with('=') && !word.contains("://"));
+            let to = if is_value { word.len() } else { (place.end - start).min(word.len()) };
+            if from > done {
+                text.push_str(&quoted(&word[done..from]));
+            }
+            if from >= done {
+                text.extend(["\"$", &variable(&word[from..to], env), "\""]);
+                done = to;
+            }
+        }
+        if done < word.len() || word.is_empty() {
+            text.push_str(&quoted(&word[done..]));
+        }
+        line.push(text);
+        start += word.len() + 1;
+    }
+    (line.join(" "), !found.is_empty())
+}
+
+/// A line for the shell, with variables in the place of its passwords.
+pub(super) fn hidden_line(line: &str, env: &mut Variables) -> String {
+    let (mut text, mut done, mut quote) = (String::new(), 0, None);
+    for place in places(line, env) {
+        let before = &line[done..place.start];
+        let mut escaped = false;
+        for c in before.chars() {
+            match (c, quote) {
+                _ if std::mem::take(&mut escaped) => {}
+                ('\\', None | Some('"')) => escaped = true,
+                ('"' | '\'', None) => quote = Some(c),
+                (c, Some(open)) if c == open => quote = None,
+                _ => {}
+            }
+        }
+        let [open, close] = match quote {
+            None => ["\"$", "\""],
+            Some('"') => ["${", "}"],
+            Some(_) => ["'\"$", "\"'"],
+        };
+        text.extend([before, open, &variable(&line[place.clone()], env), close]);
+        done = place.end;
+    }
+    text + &line[done..]
+}
+
+/// The passwords of a line: by what stands before them, or as the values of variables.
+fn places(line: &str, env: &Variables) -> Vec<Range<usize>> {
+    let mut found = passwords_in(line);
+    for (_, value) in env {
+        let Variable::Secret(value) = value else { continue };
+        if value.len() >= SHORTEST
+            && !is_tried_first(value)
+            && !env.iter().any(|(_, of)| *of == Variable::Text(value.clone()))
+        {
+            found.extend(line.match_indices(value.as_str()).map(|(at, _)| at..at + value.len()));
+        }
+    }
+    found.sort_by_key(|place| (place.start, std::cmp::Reverse(place.end)));
+    let mut end = 0;
+    found.retain(|place| {
+        let is_apart = place.start >= end;
+        end = end.max(place.end);
+        is_apart
+    });
+    found
+}
+
+/// The name of a variable with this password.
+fn variable(password: &str, env: &mut Variables) -> String {
+    let secret = Variable::Secret(password.to_owned());
+    let for_shells = |name: &str| name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+    if let Some((name, _)) = env.iter().find(|(name, value)| *value == secret && for_shells(name)) {
+        return name.clone();
+    }
+    let name = match env.iter().filter(|(name, _)| name.starts_with("COMMAND_PASSWORD")).count() {
+        0 => "COMMAND_PASSWORD".to_owned(),
+        before => format!("COMMAND_PASSWORD_{}", before + 1),
+    };
+    env.push((name.clone(), secret));
+    name
+}

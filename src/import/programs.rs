@@ -1,0 +1,123 @@
+//! What hacc's own way to run a program makes of the one in the files.
+
+use rustc_hash::FxHashSet;
+
+use crate::adopt::Adopted;
+use crate::adopt::folder::{Folder, Tree};
+use crate::adopt::machines::{Machines, Member};
+use crate::adopt::statements::{only_finds_haproxy, plugins_of};
+use crate::releases::newest;
+use crate::source::{Span, Spanned};
+use crate::system::{Fact, Origin, PluginClaim, Program, ReleaseClaim, System, Value};
+use crate::values::{QueueKind, Tracked, Version};
+
+/// No series has a higher minor number.
+const LAST_MINOR: u32 = 40;
+
+/// An `nginx` of a topology only forwards. In a container, another one is a program like any other; those of machines are returned.
+pub(super) fn sort_out(folder: &Folder, machines: &mut Machines, foreign: &FxHashSet<&str>) -> Vec<Member> {
+    let mut dropped = Vec::new();
+    for mut member in std::mem::take(&mut machines.members) {
+        let mut trees = member.files.iter().map(|used| &folder.files[used.file].tree);
+        let forwards = trees.any(|tree| matches!(tree, Tree::Nginx(file) if file.named("proxy_pass").next().is_some()));
+        if (member.program == Program::Nginx && !forwards) || foreign.contains(member.name.value.as_str()) {
+            if member.service.is_none() {
+                dropped.push(member);
+                continue;
+            }
+            member.program = Program::Application;
+            member.files.clear();
+        }
+        machines.members.push(member);
+    }
+    dropped
+}
+
+/// Images, plugins, defaults and the scripts of keepalived, as a topology has them.
+pub(super) fn adjust(adopted: &Adopted, system: &mut System) {
+    for id in system.components.iter().map(|(id, _)| id).collect::<Vec<_>>() {
+        let component = &mut system.components[id];
+        official(component.program, &mut component.release);
+    }
+    let mut seen = FxHashSet::default();
+    for (member, (unit, of)) in adopted.machines.members.iter().zip(adopted.system.units.iter()) {
+        if member.program == Program::Rabbitmq {
+            let plugins = plugins_of(&adopted.folder, member).into_iter();
+            for (name, at) in plugins.filter(|(name, _)| seen.insert((of.component, name.clone()))) {
+                system.plugins.push(PluginClaim {
+                    cluster: of.component,
+                    name: Spanned::new(name, at),
+                    unit: Some(unit),
+                });
+            }
+        }
+    }
+    defaults(system);
+    for id in system.vrrps.iter().map(|(id, _)| id).collect::<Vec<_>>() {
+        let claim = &mut system.vrrps[id];
+        let is_replaced =
+            |script: &Fact<String>| script.known().is_none_or(|line| only_finds_haproxy(line) || needs_files(line));
+        if let Some(check) = claim.check.as_mut().filter(|check| is_replaced(&check.script)) {
+            check.script = Fact::absent("keepalived", "script");
+        }
+        // A process cannot be tracked in a container, and hacc's check takes its place.
+        claim.tracks.retain(|track| match track.what {
+            Tracked::Script => !is_replaced(&track.name),
+            Tracked::Process => track.name.known().is_none_or(|name| name != "haproxy"),
+            _ => true,
+        });
+        if is_replaced(&claim.settings.notify) {
+            claim.settings.notify = Fact::absent("keepalived", "notify");
+        }
+    }
+}
+
+/// Where hacc would choose something else than a program does by default, and clients would notice, the default is written.
+fn defaults(system: &mut System) {
+    fn written<T: Clone>(fact: &mut Fact<T>, usual: T) {
+        if matches!(fact.origin, Origin::Default { .. }) {
+            *fact = Fact::written(fact.known().cloned().unwrap_or(usual), Span::NONE);
+        }
+    }
+    for id in system.vrrps.iter().map(|(id, _)| id).collect::<Vec<_>>() {
+        written(&mut system.vrrps[id].settings.nopreempt, false);
+    }
+    for id in system.proxies.iter().filter(|(_, proxy)| proxy.servers.len() > 1).map(|(id, _)| id).collect::<Vec<_>>() {
+        written(&mut system.proxies[id].balance, "roundrobin".to_owned());
+    }
+    let settings = system.settings.values().filter(|claim| claim.key.value == "default_queue_type");
+    let chosen: FxHashSet<_> = settings.map(|claim| claim.cluster).collect();
+    for id in
+        system.queues.iter().filter(|(_, queue)| !chosen.contains(&queue.cluster)).map(|(id, _)| id).collect::<Vec<_>>()
+    {
+        written(&mut system.queues[id].kind, QueueKind::Classic);
+    }
+    // Docker ignores the published ports of a container with the network of its host.
+    let all = std::mem::take(&mut system.publishes);
+    system.publishes.extend(all.values().filter(|claim| !system.units[claim.unit].on_host_network).cloned());
+}
+
+/// Whether a command names a file that no package brings into the container.
+fn needs_files(line: &str) -> bool {
+    const OF_THE_IMAGE: [&str; 5] = ["/bin/", "/dev/", "/sbin/", "/usr/bin/", "/usr/sbin/"];
+    let mut paths = line.split([' ', '\'', '"']).filter(|word| word.starts_with('/'));
+    paths.any(|path| !OF_THE_IMAGE.iter().any(|folder| path.starts_with(folder)))
+}
+
+/// hacc chooses the official image by the release, unless a digest pins it. The tag `3` is the newest release that begins with 3.
+fn official(program: Program, release: &mut ReleaseClaim) {
+    let Some(image) = release.image.known().filter(|image| !program.is_foreign() && !image.contains('@')) else {
+        return;
+    };
+    let (name, tag) = image.split_once(':').unwrap_or((image, ""));
+    if name.trim_start_matches("docker.io/").trim_start_matches("library/") != program.word() {
+        return;
+    }
+    let major = tag.split('-').next().and_then(|major| major.parse().ok());
+    let last: Option<Version> =
+        major.and_then(|major| (0..=LAST_MINOR).rev().find_map(|minor| newest(program.word(), major, minor)));
+    if let Some(version) = last {
+        release.version.value = Value::Known(version);
+    }
+    release.image = Fact::absent("image", "image");
+}

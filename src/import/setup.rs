@@ -1,0 +1,178 @@
+//! What a service of Compose says about its container, as far as a topology can say it too.
+
+use camino::Utf8Path;
+
+use super::existing::Beside;
+use super::passwords::{Hidden, hidden_line, hidden_start};
+use crate::adopt::claims::own::health;
+use crate::adopt::compose::{Mount, MountKind, Pair, Service, Text};
+use crate::adopt::statements::passwords_in;
+use crate::secrecy::{is_secret_itself, names_secret};
+use crate::world::{World, from_to};
+
+/// Folders of images that have nothing but what users mount there. hacc mounts folders, so another one would lose its files.
+const FOR_FILES: [&str; 9] = [
+    "/docker-entrypoint-initdb.d",
+    "/etc/mysql/conf.d",
+    "/etc/nginx/conf.d",
+    "/etc/nginx/templates",
+    "/etc/redis",
+    "/usr/local/apache2/htdocs",
+    "/usr/local/etc/redis",
+    "/usr/share/nginx/html",
+    "/var/www/html",
+];
+
+/// Folders in which programs keep what they write.
+const FOR_DATA: [&str; 6] = ["/bitnami", "/data", "/etcd-data", "/prometheus", "/var/lib", "/var/log"];
+
+/// The value of a variable.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Variable {
+    Text(String),
+    Secret(String),
+    /// That of this variable where Compose runs.
+    Outside(String),
+    /// A text with `{name}` or `{number}` of the container.
+    Own(String),
+}
+
+/// All that the containers of a component have in common, except their variables.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Setup {
+    pub start: Option<String>,
+    pub command: Vec<String>,
+    /// The line, then as in a claim: every, timeout, fall, grace.
+    pub health: Option<(String, u64, u64, i64, u64)>,
+    /// Each path, and its folder in the container.
+    pub files: Vec<(String, String)>,
+    /// Folders in the container.
+    pub volumes: Vec<String>,
+    pub build: Option<String>,
+    pub cpus: Option<String>,
+    /// Names of services.
+    pub after: Vec<String>,
+}
+
+/// Finds the files that services name.
+pub(super) struct Paths<'a> {
+    pub world: &'a dyn World,
+    pub beside: Beside<'a>,
+}
+
+impl Paths<'_> {
+    /// A path as the topology has it. `None`: the topology is in it, and hacc would copy its secrets and its output too.
+    fn of(&self, path: &Utf8Path) -> Option<String> {
+        let way = from_to(self.beside.here, self.beside.topology, path);
+        way.components().any(|part| part.as_str() != "..").then(|| way.into_string())
+    }
+
+    fn has_files(&self, folder: &Utf8Path) -> bool {
+        self.world.entries(folder, 1).is_ok_and(|entries| !entries.is_empty())
+    }
+
+    fn is_file(&self, path: &Utf8Path) -> bool {
+        self.world.start(path, 1).is_ok()
+    }
+}
+
+/// The variables of a service.
+pub(super) fn variables(service: &Service) -> Vec<(String, Variable)> {
+    let one = |pair: &Pair| {
+        let name = pair.name.known()?;
+        let Some(value) = &pair.value else { return Some((name.to_owned(), Variable::Outside(name.to_owned()))) };
+        let value = match (value.known(), value.variables()) {
+            (Some(text), _) if (names_secret(name) && is_secret_itself(text)) || !passwords_in(text).is_empty() => {
+                Variable::Secret(text.to_owned())
+            }
+            (Some(text), _) => Variable::Text(text.to_owned()),
+            (None, [only]) if value.masked().chars().count() == 1 => Variable::Outside(only.name.clone()),
+            (None, _) => return None,
+        };
+        Some((name.to_owned(), value))
+    };
+    service.environment.iter().filter_map(one).collect()
+}
+
+/// The limit of processors.
+pub(super) fn cpus(service: &Service) -> Option<String> {
+    let cpus = service.limits.cpus.as_ref().or_else(|| service.deploy.as_ref()?.limits.cpus.as_ref());
+    Some(cpus?.value?.to_string())
+}
+
+impl Setup {
+    /// That of a program that hacc does not know. Passwords in its commands are added to `env`.
+    pub(super) fn of(
+        service: &Service,
+        paths: &Paths<'_>,
+        env: &mut Vec<(String, Variable)>,
+        remarks: &mut Vec<String>,
+    ) -> Self {
+        let name = service.name.written();
+        let after = service.depends_on.iter().map(|on| on.service.written().to_owned()).collect();
+        let mut setup = Self { cpus: cpus(service), after, ..Self::default() };
+        let words = [&service.entrypoint, &service.command].into_iter().flatten().flat_map(|command| &command.words);
+        if let Some(words) = words.map(Text::known).collect::<Option<Vec<&str>>>().filter(|words| !words.is_empty()) {
+            let image = service.image.as_ref().and_then(Text::known).filter(|_| service.build.is_none());
+            match hidden_start(&words, service.entrypoint.is_some(), image.unwrap_or_default(), env) {
+                Hidden::Start(line) => setup.start = Some(line),
+                Hidden::Command(words) => setup.command = words,
+                Hidden::Impossible => remarks.push(format!(
+                    "the command of `{name}` has a password, and is left out: write it as start=, with the variable $COMMAND_PASSWORD"
+                )),
+            }
+        }
+        let check = service
+            .healthcheck
+            .as_ref()
+            .filter(|check| check.disable.as_ref().is_none_or(|off| off.value != Some(true)));
+        setup.health = check
+            .and_then(health)
+            .map(|of| (hidden_line(&of.command.value, env), of.every, of.timeout, of.fall, of.grace));
+        if let Some(build) = &service.build {
+            let is_usual =
+                build.dockerfile.as_ref().is_none_or(|name| name.masked().trim_start_matches("./") == "Dockerfile");
+            let folder = build.path.as_deref().filter(|folder| is_usual && paths.is_file(&folder.join("Dockerfile")));
+            setup.build = folder.and_then(|folder| paths.of(folder));
+            if folder.is_some() && setup.build.is_none() {
+                remarks.push(format!(
+                    "`{name}` is built from the folder with the topology: write the topology beside that folder"
+                ));
+            }
+        }
+        for mount in &service.volumes {
+            setup.mount(name, mount, paths, remarks);
+        }
+        setup
+    }
+
+    fn mount(&mut self, name: &str, mount: &Mount, paths: &Paths<'_>, remarks: &mut Vec<String>) {
+        let Some(target) = mount.target.known().map(|target| target.trim_end_matches('/')) else { return };
+        let at = Utf8Path::new(target);
+        if mount.kind == Some(MountKind::Volume) {
+            return self.volumes.push(target.to_owned());
+        }
+        let path = mount.path.as_deref();
+        let is_file = path.is_some_and(|path| paths.is_file(path)) || at.extension().is_some_and(|end| end != "d");
+        let for_data = FOR_DATA.iter().any(|folder| at.starts_with(folder)) || at.ends_with("data");
+        if for_data && !is_file && !mount.read_only {
+            remarks.push(format!("{target} of `{name}` becomes a volume, which is empty at first"));
+            return self.volumes.push(target.to_owned());
+        }
+        // Other paths are those of the machine, and not of the project.
+        let is_own = mount.source.as_ref().is_some_and(|source| source.masked().starts_with('.'));
+        let Some((path, written)) = path.filter(|_| is_own).and_then(|path| Some((path, paths.of(path)?))) else {
+            return;
+        };
+        if paths.is_file(path) {
+            let folder =
+                at.parent().filter(|folder| FOR_FILES.contains(&folder.as_str()) && path.file_name() == at.file_name());
+            self.files.extend(folder.map(|folder| (written, folder.to_string())));
+        } else if paths.has_files(path) && (mount.read_only || at.starts_with("/etc") || FOR_FILES.contains(&target)) {
+            if !mount.read_only {
+                remarks.push(format!("{target} of `{name}` becomes a copy, which the container can only read"));
+            }
+            self.files.push((written, target.to_owned()));
+        }
+    }
+}
