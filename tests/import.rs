@@ -444,3 +444,13 @@ fn what_is_not_known_is_left_out() {
         }
     }
 }
+
+/// The values of headers with keys are not repeated.
+#[test]
+fn a_statement_that_is_left_out_shows_no_key() {
+    let text = "events {}\nhttp { server { listen 80; location / {\nproxy_set_header Authorization \"Bearer tulip\";\n\
+                proxy_set_header X-Api-Key rose;\nproxy_pass http://10.0.0.1:80; } } }\n";
+    let left = outcome(&Memory::new().file("old/nginx.conf", text), "old").left_out;
+    let texts: Vec<&str> = left.iter().map(|statement| statement.text.as_str()).collect();
+    assert_eq!(texts, ["proxy_set_header Authorization (not shown)", "proxy_set_header X-Api-Key (not shown)"]);
+}

@@ -7,7 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::existing::{Beside, Existing};
 use super::names::Names;
-use crate::adopt::statements::{Keys, Part, Reading, container_key, queue_key};
+use crate::adopt::statements::{Keys, Part, Reading, container_key};
 use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
@@ -41,9 +41,10 @@ impl<'a> Built<'a> {
         let folders =
             tree.iter().flat_map(|file| file.path().ancestors().skip(1).map(Utf8Path::to_owned).collect::<Vec<_>>());
         let folders: BTreeSet<Utf8PathBuf> = folders.collect();
+        let folders: Vec<Utf8PathBuf> = folders.into_iter().collect();
         let foreign = topology.units.values().filter(|unit| topology.components[unit.component].program.is_foreign());
         let foreign: FxHashSet<&str> = foreign.map(|unit| unit.name.value.as_str()).collect();
-        let files = Existing::read_with(&world, &Vec::from_iter(folders), beside, &foreign, &mut SourceMap::new());
+        let files = Existing::read_with(&world, &folders, beside, &foreign, &mut SourceMap::new());
         Self { files, topology }
     }
 
@@ -74,14 +75,6 @@ impl<'a> Built<'a> {
             parts.extend(paths.iter().map(|path| Part::Files(path)));
             for unit in units {
                 parts.iter().for_each(|part| keys.add(&system.units[*unit].name.value, container_key(*part)));
-            }
-        }
-        // hacc sets the type of queues for their whole virtual host.
-        for queue in system.queues.values() {
-            let kind = queue.kind.known().map_or("", |kind| kind.word());
-            let key = queue_key(&system.vhosts[queue.vhost].name.value, &queue.name.value, kind);
-            for unit in &system.components[queue.cluster].units {
-                keys.add(&system.units[*unit].name.value, key.clone());
             }
         }
         keys

@@ -9,7 +9,7 @@ use super::names::{free, valid};
 use super::replicas::{count, replicate};
 use super::setup::{Paths, Setup, Variable, cpus, variables};
 use crate::adopt::Adopted;
-use crate::adopt::compose::Service;
+use crate::adopt::compose::{Service, Text};
 use crate::source::{Span, Spanned};
 use crate::system::{
     ApplicationClaim, Arena, Component, Fact, FilesClaim, HealthClaim, Id, OwnClaim, Secret, SecretId, System, Told,
@@ -118,13 +118,10 @@ const fn nowhere<T>(value: T) -> Spanned<T> {
 fn split<'c, 'a>(system: &System, containers: &'c [Container<'a>]) -> Vec<Group<'c, 'a>> {
     let alike = grouped(containers.iter(), |of| {
         let service = of.service;
-        let limits = (
-            service.restart.as_ref().map(|text| text.masked()),
-            service.limits.memory.as_ref().and_then(|size| size.value),
-        );
+        let limits =
+            (service.restart.as_ref().map(Text::masked), service.limits.memory.as_ref().and_then(|size| size.value));
         // Replicas are a component by themselves. So is an image that the topology cannot build: others may be built from other files.
-        let context =
-            service.build.as_ref().map(|build| (&build.path, build.dockerfile.as_ref().map(|name| name.masked())));
+        let context = service.build.as_ref().map(|build| (&build.path, build.dockerfile.as_ref().map(Text::masked)));
         (&of.setup, limits, context, (count(service) > 1).then_some(of.unit))
     });
     let groups = alike.into_iter().flat_map(|members| match shared(system, &members) {

@@ -8,7 +8,7 @@ use super::existing::Existing;
 use super::names::Names;
 use crate::adopt::statements::{Concern, Keys, Reading, passwords_in};
 use crate::diff::LeftOut;
-use crate::secrecy::{Cover, NOT_SHOWN};
+use crate::secrecy::{Cover, NOT_SHOWN, names_secret};
 use crate::source::{SourceMap, Span};
 use crate::system::System;
 
@@ -55,7 +55,8 @@ pub(super) fn left_out(
 
 /// The text at a place, without what may be a secret.
 fn covered(text: &str, at: Span, cover: &Cover) -> String {
-    let passwords = passwords_in(text);
+    let mut passwords = passwords_in(text);
+    passwords.extend(behind_header(text).map(|from| from..text.len()));
     let (mut shown, mut was_hidden) = (String::new(), false);
     for (n, c) in text.char_indices().take(4 * LONGEST) {
         let offset = at.start.saturating_add(u32::try_from(n).unwrap_or(u32::MAX));
@@ -68,6 +69,18 @@ fn covered(text: &str, at: Span, cover: &Cover) -> String {
         was_hidden = is_hidden;
     }
     shown
+}
+
+/// Where the value of a header such as `X-Api-Key` begins: it can be any word.
+fn behind_header(text: &str) -> Option<usize> {
+    let mut end = 0;
+    for (n, piece) in text.split_inclusive(char::is_whitespace).enumerate() {
+        end += piece.len();
+        if n > 0 && (names_secret(piece.trim_end()) || piece.to_ascii_lowercase().contains("authorization")) {
+            return Some(end);
+        }
+    }
+    None
 }
 
 /// A text that a comment of a topology and a terminal can hold.

@@ -14,6 +14,7 @@
 mod application;
 mod brokers;
 mod built;
+mod checks;
 mod component;
 mod consul;
 mod containers;
@@ -108,7 +109,7 @@ fn shortest(system: &System, releases: &BTreeMap<Program, Version>) -> Imported 
     }
     let variables: BTreeSet<String> = fit::variables(&checked.system).map(|name| format!("`{name}`")).collect();
     if !variables.is_empty() {
-        let variables = Vec::from_iter(variables).join(", ");
+        let variables = variables.into_iter().collect::<Vec<_>>().join(", ");
         remarks.push(format!("the files do not have the values of {variables}: set these variables for `hacc build`"));
     }
     let whole = Side::new(String::new(), checked);

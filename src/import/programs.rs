@@ -1,11 +1,11 @@
 //! What hacc's own way to run a program makes of the one in the files.
 
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::adopt::Adopted;
 use crate::adopt::folder::{Folder, Tree};
 use crate::adopt::machines::{Machines, Member};
-use crate::adopt::statements::{only_finds_haproxy, plugins_of};
+use crate::adopt::statements::{only_finds_haproxy, plugins_of, queue_types};
 use crate::releases::newest;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Origin, PluginClaim, Program, ReleaseClaim, System, Value};
@@ -52,7 +52,7 @@ pub(super) fn adjust(adopted: &Adopted, system: &mut System) {
             }
         }
     }
-    defaults(system);
+    defaults(&adopted.folder, system);
     for id in system.vrrps.iter().map(|(id, _)| id).collect::<Vec<_>>() {
         let claim = &mut system.vrrps[id];
         let is_replaced =
@@ -73,7 +73,7 @@ pub(super) fn adjust(adopted: &Adopted, system: &mut System) {
 }
 
 /// Where hacc would choose something else than a program does by default, and clients would notice, the default is written.
-fn defaults(system: &mut System) {
+fn defaults(folder: &Folder, system: &mut System) {
     fn written<T: Clone>(fact: &mut Fact<T>, usual: T) {
         if matches!(fact.origin, Origin::Default { .. }) {
             *fact = Fact::written(fact.known().cloned().unwrap_or(usual), Span::NONE);
@@ -87,10 +87,18 @@ fn defaults(system: &mut System) {
     }
     let settings = system.settings.values().filter(|claim| claim.key.value == "default_queue_type");
     let chosen: FxHashSet<_> = settings.map(|claim| claim.cluster).collect();
+    let files =
+        folder.files.iter().filter_map(|file| if let Tree::Json(tree) = &file.tree { Some(tree.root()) } else { None });
+    let types: FxHashMap<&str, &str> = files.flat_map(queue_types).collect();
     for id in
         system.queues.iter().filter(|(_, queue)| !chosen.contains(&queue.cluster)).map(|(id, _)| id).collect::<Vec<_>>()
     {
-        written(&mut system.queues[id].kind, QueueKind::Classic);
+        let usual = match types.get(system.vhosts[system.queues[id].vhost].name.value.as_str()).copied() {
+            Some("quorum") => QueueKind::Quorum,
+            Some("stream") => QueueKind::Stream,
+            _ => QueueKind::Classic,
+        };
+        written(&mut system.queues[id].kind, usual);
     }
     // Docker ignores the published ports of a container with the network of its host.
     let all = std::mem::take(&mut system.publishes);

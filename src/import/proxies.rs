@@ -4,16 +4,17 @@ use std::collections::BTreeSet;
 
 use rustc_hash::FxHashSet;
 
+use super::checks::tcp_check;
 use super::component::Shared;
 use super::names::{free, valid};
 use super::node::{Node, bytes, duration, number};
 use super::own::error_pages;
 use super::{Writer, said, tls, usual};
 use crate::system::{
-    Component, Fact, FollowClaim, Form, ForwardClaim, Id, ListenClaim, ProbeClaim, Program, ProxyClaim, StatsClaim,
-    TimeoutClaims, Unit, Value,
+    Component, Fact, FollowClaim, Form, ForwardClaim, Id, ListenClaim, Program, ProxyClaim, StatsClaim, TimeoutClaims,
+    Unit, Value,
 };
-use crate::values::{CheckKind, Follow, Mode};
+use crate::values::{Follow, Mode};
 
 /// A component, and the name of one of its ports; applications have only one.
 type Service = (Id<Component>, Option<String>);
@@ -242,43 +243,6 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn check(&mut self, check: &ProbeClaim, to_brokers: bool) -> Node {
-        let mut node = Node::new("check");
-        let files = self.system.form == Form::Files;
-        // Without its login, the request of a check would fail.
-        let is_whole = !files || (check.kind.known().is_some() && check.user.stated().is_none());
-        let kind = match check.kind.known().filter(|_| is_whole) {
-            _ if !files => said(&check.kind),
-            Some(CheckKind::Http) => Some(&CheckKind::Http),
-            // hacc checks more of a broker than whether its port is open.
-            _ if to_brokers && check.asks.steps.is_empty() => None,
-            _ => Some(&CheckKind::Tcp),
-        };
-        let kind = kind.map(|kind| match kind {
-            CheckKind::Member => "member",
-            CheckKind::Tcp => "tcp",
-            CheckKind::Http => "http",
-        });
-        node.maybe("kind", kind);
-        for (word, fact) in
-            [("every", &check.every), ("fast", &check.fast), ("down", &check.down), ("timeout", &check.timeout)]
-        {
-            node.maybe(word, said(fact).map(duration));
-        }
-        node.maybe("rise", said(&check.rise).map(number));
-        node.maybe("fall", said(&check.fall).map(number));
-        let sends = !files || kind == Some("http");
-        for (word, fact) in [("path", &check.path), ("host", &check.host), ("user", &check.user)] {
-            node.maybe(word, said(fact).filter(|_| sends).map(String::as_str));
-        }
-        let password = self.secret(&check.password, "check");
-        node.maybe("password", password);
-        if is_whole && (!files || kind.is_some()) {
-            self.asks(&check.asks, &mut node);
-        }
-        node
-    }
-
     fn stats(&mut self, claim: &StatsClaim) -> Node {
         let mut node = Node::new("stats");
         node.maybe("port", self.system.listens[claim.listen].port.known().map(number));
@@ -307,13 +271,6 @@ impl<'a> Writer<'a> {
         node.maybe("interval", said(&claim.interval).map(duration));
         node.maybe("wait", said(&claim.wait).map(duration));
     }
-}
-
-/// A check of the port alone. With HTTP, hacc would ask for `/`, which servers may refuse.
-fn tcp_check() -> Node {
-    let mut node = Node::new("check");
-    node.set("kind", "tcp");
-    node
 }
 
 fn same_names(one: &ProxyClaim, other: &ProxyClaim) -> bool {

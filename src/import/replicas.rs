@@ -15,9 +15,12 @@ pub(super) fn count(service: &Service) -> u32 {
 
 /// Adds units like `first` until there are `count`. Proxies that forward to it forward to all.
 pub(super) fn replicate(system: &mut System, first: Id<Unit>, count: u32) {
+    if count < 2 {
+        return;
+    }
     let original = system.units[first].clone();
     let leads_here = |target: &Target| system.listens[target.listen].unit == first;
-    let proxies = system.proxies.iter().filter(|_| count > 1);
+    let proxies = system.proxies.iter();
     let proxies = proxies
         .filter_map(|(id, proxy)| Some((id, system.forwards[proxy.forward].targets.iter().position(leads_here)?)));
     let proxies: Vec<_> = proxies.collect();

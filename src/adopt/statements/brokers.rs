@@ -6,6 +6,7 @@ use super::{Concern, Reader, Sheet, among};
 use crate::adopt::folder::{Kind, Tree};
 use crate::adopt::json::{Kind as JsonKind, Value as Json};
 use crate::adopt::machines::Member;
+use crate::adopt::rabbitmq::env::Variable;
 use crate::adopt::rabbitmq::terms::Terms;
 use crate::source::Span;
 use crate::system::{Id, SettingClaim, System, Unit};
@@ -44,7 +45,7 @@ impl<'a> Reader<'a> {
                 }
                 Tree::RabbitmqTerms(terms) => self.terms(terms, unit, sheet),
                 Tree::RabbitmqEnv(env) => {
-                    for name in env.variables().map(|variable| variable.name()) {
+                    for name in env.variables().map(Variable::name) {
                         if !is_of_the_node(name.value) {
                             sheet.alone(name.span, Concern::Setting);
                         }
@@ -129,16 +130,22 @@ fn canonical(value: Json<'_>) -> String {
     }
 }
 
-/// The key for the type of a queue.
+/// The virtual hosts of a file of definitions that have a type for their queues, each with that type.
 #[must_use]
-pub fn queue_key(vhost: &str, name: &str, kind: &str) -> String {
-    format!("queues {vhost} {name}|x-queue-type={kind}")
+pub fn queue_types(root: Json<'_>) -> FxHashMap<&str, &str> {
+    const KEY: &str = "default_queue_type";
+    let types = root.each("vhosts").filter_map(|vhost| {
+        let kind = vhost.get(KEY).or_else(|| vhost.get("metadata")?.get(KEY))?;
+        Some((vhost.get("name")?.text(), kind.text()))
+    });
+    types.collect()
 }
 
 fn definitions(root: Json<'_>, sheet: &mut Sheet) {
     const NAMES: [&str; 7] = ["vhost", "name", "user", "source", "destination", "routing_key", "component"];
     const USUAL: &str = "apply-to=all auto_delete=false description= durable=true internal=false priority=0 type=classic \
         x-queue-type=classic default_queue_type=undefined default_queue_type=classic";
+    let types = queue_types(root);
     for list in root.entries() {
         let kind = list.key.value;
         let concern =
@@ -150,6 +157,12 @@ fn definitions(root: Json<'_>, sheet: &mut Sheet) {
                 continue;
             }
             sheet.add(item.span(), concern, own.clone()).said(own.as_str());
+            let has_type = item.get("arguments").and_then(|all| all.get("x-queue-type")).is_some();
+            if let Some(usual) =
+                item.get("vhost").and_then(|vhost| types.get(vhost.text())).filter(|_| kind == "queues" && !has_type)
+            {
+                sheet.give(format!("{own}|x-queue-type={usual}"));
+            }
             for field in item.entries().filter(|field| !NAMES.contains(&field.key.value)) {
                 let name = field.key.value;
                 match name {

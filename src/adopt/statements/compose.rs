@@ -4,8 +4,9 @@ use camino::Utf8Path;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::brokers::{is_of_the_node, setting};
-use super::{Concern, Reader, Sheet, among};
-use crate::adopt::compose::{Limits, Mount, MountKind, Pair, Service, Text};
+use super::running::{connected, running};
+use super::{Concern, Reader, Sheet};
+use crate::adopt::compose::{Mount, MountKind, Pair, Service, Text};
 use crate::adopt::folder::{Folder, Kind, Tree};
 use crate::adopt::machines::{Machines, Member, program_of_image};
 use crate::source::Span;
@@ -37,9 +38,6 @@ pub fn key(part: Part<'_>) -> String {
     format!("{part:?}")
 }
 
-/// Keys without a place in the model that change nothing for clients.
-const HARMLESS: &str = "attach cache_from cache_to develop init links no_cache pull pull_policy stdin_open tags tty";
-
 /// What the services of a project say about each other.
 pub(super) struct Project<'a> {
     /// Every word in the variables and commands of other programs that can be a host name, with the service that has it; `None`: several.
@@ -69,12 +67,12 @@ pub(super) fn projects<'a>(folder: &'a Folder, machines: &Machines) -> Vec<Proje
     all
 }
 
-fn plain(text: &Text, word: &str, concern: Concern, sheet: &mut Sheet) {
+pub(super) fn plain(text: &Text, word: &str, concern: Concern, sheet: &mut Sheet) {
     let key = format!("{word} {}", text.masked());
     sheet.add(text.span, concern, key).said(format!("{word}: {}", text.written()));
 }
 
-fn pair(pair: &Pair, word: &str, concern: Concern, sheet: &mut Sheet) {
+pub(super) fn pair(pair: &Pair, word: &str, concern: Concern, sheet: &mut Sheet) {
     let key = format!("{word} {}={}", pair.name.masked(), pair.value.as_ref().map_or("", Text::masked));
     sheet.add(pair.name.span, concern, key).said(format!("{word}: {}", pair.name.written()));
 }
@@ -83,16 +81,16 @@ impl<'a> Reader<'a> {
     pub(super) fn service(&self, member: &'a Member, sheet: &mut Sheet) {
         let Some((p, s)) = member.service else { return };
         let service = &self.of.adopted.folder.projects[p].model.services[s];
-        // Without `..`: a new field of the model has to be decided here. Those with `_` are read below, or say nothing by themselves.
+        // Without `..`: a new field of the model has to be decided here. Other functions read those with `_`.
         let Service {
             name,
             image,
             container_name,
             hostname,
-            network_mode,
-            pid,
+            network_mode: _,
+            pid: _,
             networks,
-            ports,
+            ports: _,
             tmpfs,
             user,
             extra_hosts,
@@ -136,36 +134,7 @@ impl<'a> Reader<'a> {
                 statement.note("a variable or a command has it, but the container has another one");
             }
         }
-        for (word, text) in [("network_mode", network_mode), ("pid", pid)] {
-            text.iter()
-                .filter(|text| text.masked() != "bridge")
-                .for_each(|text| plain(text, word, Concern::Traffic, sheet));
-        }
-        for network in networks {
-            if let Some(ip) = &network.ipv4_address {
-                sheet.add(ip.span, Concern::Traffic, format!("address {:?}", ip.value));
-            }
-            if let Some(ip) = &network.ipv6_address {
-                sheet.alone(ip.span, Concern::Traffic);
-            }
-        }
-        // With the network of the host, Docker ignores them.
-        for port in ports.iter().filter(|_| network_mode.as_ref().is_none_or(|mode| mode.masked() != "host")) {
-            let address = port.address.as_ref().and_then(|ip| ip.value).filter(|ip| !ip.is_unspecified());
-            let first = port.published.as_ref().map(|range| range.value.map(|range| range.first));
-            let targets = port.target.value.into_iter().flat_map(|range| range.ports()).take(1_024);
-            let said = format!("ports: {}", port.text.written());
-            for (n, target) in (0..).zip(targets) {
-                let any = format!("port {address:?} {target}/{}", port.protocol);
-                sheet.give(any.clone());
-                let key =
-                    first.map_or(any.clone(), |first| format!("{any} {:?}", first.map(|first| u32::from(first) + n)));
-                sheet.add(port.text.span, Concern::Traffic, key).said(said.as_str());
-            }
-            if port.target.value.is_none() {
-                sheet.alone(port.text.span, Concern::Traffic).said(said);
-            }
-        }
+        connected(service, sheet);
         // Scripts that start a program of hacc give way to its own, and with them their variables.
         let scripts =
             self.trees(member).filter_map(|tree| if let Tree::Shell(script) = tree { Some(script) } else { None });
@@ -263,43 +232,6 @@ impl<'a> Reader<'a> {
             sheet.alone(mount.target.span, Concern::Container).said(said).note("containers do not share a volume");
         }
     }
-
-    /// What belongs to no service, and the keys that the model has no place for.
-    pub(super) fn projects(&self, sheet: &mut Sheet) {
-        for project in self.of.adopted.folder.projects.iter().map(|project| &project.model) {
-            for unread in project.unread.iter().filter(|unread| !among(HARMLESS, unread.key.written())) {
-                let word = unread.key.written();
-                let concern = match word {
-                    "read_only" | "security_opt" | "userns_mode" => Concern::Access,
-                    _ => Concern::Container,
-                };
-                sheet.alone(unread.key.span, concern).said(word);
-            }
-            for network in &project.networks {
-                let name = network.key.written();
-                for (word, concern, flag) in [
-                    ("internal", Concern::Access, &network.internal),
-                    ("external", Concern::Traffic, &network.external),
-                    ("enable_ipv6", Concern::Traffic, &network.enable_ipv6),
-                ] {
-                    if let Some(flag) = flag.as_ref().filter(|flag| flag.value != Some(false)) {
-                        sheet.alone(flag.span, concern).said(format!("{word} of network {name}"));
-                    }
-                }
-                let driver = network.driver.iter().filter(|driver| driver.masked() != "bridge");
-                for text in driver.chain(network.driver_opts.iter().map(|option| &option.name)) {
-                    sheet.alone(text.span, Concern::Traffic).said(format!("{} of network {name}", text.written()));
-                }
-            }
-            for volume in &project.volumes {
-                let driver = volume.driver.iter().filter(|driver| driver.masked() != "local").map(|driver| driver.span);
-                let external = volume.external.iter().filter(|flag| flag.value != Some(false)).map(|flag| flag.span);
-                for at in driver.chain(external).chain(volume.driver_opts.first().map(|option| option.name.span)) {
-                    sheet.alone(at, Concern::Container).said(format!("the source of volume {}", volume.key.written()));
-                }
-            }
-        }
-    }
 }
 
 /// Whether a file that a member gets by the line at `place` is read statement by statement.
@@ -322,61 +254,4 @@ fn variable(member: &Member, variable: &Pair, sheet: &mut Sheet) {
             statement.said(format!("environment: {name}")).note("its value is not in the files");
         }
     }
-}
-
-/// Limits, restarts and logs; with `rights`, also what the container may do: hacc gives keepalived what it needs.
-fn running(service: &Service, rights: bool, sheet: &mut Sheet) {
-    if rights {
-        if let Some(flag) = service.privileged.as_ref().filter(|flag| flag.value != Some(false)) {
-            sheet.add(flag.span, Concern::Container, "privileged".to_owned()).said("privileged");
-        }
-        service.cap_add.iter().for_each(|text| plain(text, "cap_add", Concern::Container, sheet));
-    }
-    service.cap_drop.iter().for_each(|text| plain(text, "cap_drop", Concern::Access, sheet));
-    service.restart.iter().for_each(|text| plain(text, "restart", Concern::Setting, sheet));
-    if let Some(time) = &service.stop_grace_period {
-        sheet.add(time.span, Concern::Setting, format!("grace {:?}", time.value)).said("stop_grace_period");
-    }
-    for limit in &service.ulimits {
-        let (name, most) =
-            (limit.name.written(), [&limit.soft, &limit.hard].map(|of| of.as_ref().and_then(|of| of.value)));
-        let statement = sheet.add(limit.name.span, Concern::Setting, format!("ulimit {name} {most:?}"));
-        statement.said(format!("ulimits: {name}"));
-    }
-    for Limits { memory, memory_and_swap, memory_reservation, cpus } in
-        [&service.limits].into_iter().chain(service.deploy.as_ref().map(|deploy| &deploy.limits))
-    {
-        for (word, size) in [("memory", memory), ("swap", memory_and_swap), ("reserved memory", memory_reservation)] {
-            if let Some(size) = size {
-                sheet
-                    .add(size.span, Concern::Setting, format!("{word} {:?}", size.value))
-                    .said(format!("{word}: {}", size.written()));
-            }
-        }
-        if let Some(cpus) = cpus {
-            sheet.add(cpus.span, Concern::Setting, format!("cpus {:?}", cpus.value)).said("cpus");
-        }
-    }
-    if let Some(deploy) = &service.deploy {
-        if let Some(replicas) = deploy.replicas.as_ref().filter(|replicas| replicas.value != Some(1)) {
-            let count = Part::Replicas(replicas.value.unwrap_or(0) as usize);
-            sheet.add(replicas.span, Concern::Traffic, key(count)).said(format!("replicas: {}", replicas.written()));
-        }
-        deploy
-            .mode
-            .iter()
-            .filter(|mode| mode.masked() != "replicated")
-            .for_each(|text| plain(text, "mode", Concern::Traffic, sheet));
-        deploy.constraints.iter().for_each(|text| plain(text, "constraints", Concern::Setting, sheet));
-        deploy.labels.iter().for_each(|of| pair(of, "labels", Concern::Setting, sheet));
-        if let Some(condition) = &deploy.restart_condition {
-            let word = if condition.masked() == "any" { "always" } else { condition.masked() };
-            sheet.add(condition.span, Concern::Setting, format!("restart {word}")).said("restart_policy");
-        }
-    }
-    // hacc writes logs to files of Docker, as these drivers do.
-    let drivers = service.logging.iter().filter_map(|logging| logging.driver.as_ref());
-    drivers
-        .filter(|driver| !among("json-file local", driver.masked()))
-        .for_each(|text| plain(text, "logging", Concern::Setting, sheet));
 }

@@ -12,11 +12,12 @@ mod keepalived;
 mod nginx;
 mod nginx_lines;
 mod passwords;
+mod running;
 mod scripts;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-pub use brokers::queue_key;
+pub use brokers::queue_types;
 pub use compose::{Part, key as container_key};
 pub use keepalived::only_finds_haproxy;
 pub use passwords::passwords_in;
