@@ -1,0 +1,257 @@
+//! Compose files: each key of each service. Values that can be secrets are in keys, but never in the words for people.
+
+use camino::Utf8Path;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::brokers::{is_of_the_node, setting};
+use super::running::{connected, running};
+use super::{Concern, Reader, Sheet};
+use crate::adopt::compose::{Mount, MountKind, Pair, Service, Text};
+use crate::adopt::folder::{Folder, Kind, Tree};
+use crate::adopt::machines::{Machines, Member, program_of_image};
+use crate::source::Span;
+use crate::system::Program;
+
+/// The key of members whose ports are those of their machine.
+pub(super) const HOST_NETWORK: &str = "network_mode host";
+
+/// What hacc writes in a form of its own, so that only the topology shows that it is there.
+#[derive(Clone, Copy, Debug)]
+pub enum Part<'a> {
+    /// `entrypoint` and `command`.
+    Start,
+    /// `healthcheck`.
+    Health,
+    /// `build`.
+    Build,
+    /// A variable whose value is not in the files.
+    Variable(&'a str),
+    /// The number of containers.
+    Replicas(usize),
+    /// A path in the container that has files of the user.
+    Files(&'a str),
+}
+
+/// The key of a part.
+#[must_use]
+pub fn key(part: Part<'_>) -> String {
+    format!("{part:?}")
+}
+
+/// What the services of a project say about each other.
+pub(super) struct Project<'a> {
+    /// Every word in the variables and commands of other programs that can be a host name, with the service that has it; `None`: several.
+    mentioned: FxHashMap<&'a str, Option<usize>>,
+    /// How many services mount each volume.
+    writers: FxHashMap<&'a str, usize>,
+}
+
+pub(super) fn projects<'a>(folder: &'a Folder, machines: &Machines) -> Vec<Project<'a>> {
+    let empty = |_| Project { mentioned: FxHashMap::default(), writers: FxHashMap::default() };
+    let mut all: Vec<Project<'a>> = folder.projects.iter().map(empty).collect();
+    for member in &machines.members {
+        let Some((p, s)) = member.service else { continue };
+        let service = &folder.projects[p].model.services[s];
+        let commands = [&service.entrypoint, &service.command].into_iter().flatten().flat_map(|of| &of.words);
+        let texts = service.environment.iter().filter_map(|pair| pair.value.as_ref()).chain(commands);
+        let words = texts.flat_map(|text| text.masked().split(|c: char| !c.is_alphanumeric() && !"-_.".contains(c)));
+        for word in words.filter(|_| member.program.is_foreign()) {
+            let known = all[p].mentioned.entry(word).or_insert(Some(s));
+            *known = known.filter(|first| *first == s);
+        }
+        let volumes = service.volumes.iter().filter(|mount| mount.kind == Some(MountKind::Volume));
+        for name in volumes.filter_map(|mount| mount.source.as_ref()) {
+            *all[p].writers.entry(name.masked()).or_default() += 1;
+        }
+    }
+    all
+}
+
+pub(super) fn plain(text: &Text, word: &str, concern: Concern, sheet: &mut Sheet) {
+    let key = format!("{word} {}", text.masked());
+    sheet.add(text.span, concern, key).said(format!("{word}: {}", text.written()));
+}
+
+pub(super) fn pair(pair: &Pair, word: &str, concern: Concern, sheet: &mut Sheet) {
+    let key = format!("{word} {}={}", pair.name.masked(), pair.value.as_ref().map_or("", Text::masked));
+    sheet.add(pair.name.span, concern, key).said(format!("{word}: {}", pair.name.written()));
+}
+
+impl<'a> Reader<'a> {
+    pub(super) fn service(&self, member: &'a Member, sheet: &mut Sheet) {
+        let Some((p, s)) = member.service else { return };
+        let service = &self.of.adopted.folder.projects[p].model.services[s];
+        // Without `..`: a new field of the model has to be decided here. Other functions read those with `_`.
+        let Service {
+            name,
+            image,
+            container_name,
+            hostname,
+            network_mode: _,
+            pid: _,
+            networks,
+            ports: _,
+            tmpfs,
+            user,
+            extra_hosts,
+            sysctls,
+            configs,
+            secrets,
+            labels,
+            volumes,
+            environment,
+            env_files,
+            profiles,
+            origin: _,
+            expose: _,
+            build: _,
+            command: _,
+            entrypoint: _,
+            depends_on: _,
+            healthcheck: _,
+            restart: _,
+            stop_grace_period: _,
+            stop_signal: _,
+            privileged: _,
+            cap_add: _,
+            cap_drop: _,
+            ulimits: _,
+            limits: _,
+            deploy: _,
+            logging: _,
+        } = service;
+        let is_foreign = member.program.is_foreign();
+        let is_official = |image: &&Text| !is_foreign && program_of_image(image.masked()) == Some(member.program);
+        if let Some(image) = image.as_ref().filter(|image| service.build.is_none() && !is_official(image)) {
+            plain(image, "image", Concern::Container, sheet);
+        }
+        let aliases = networks.iter().flat_map(|network| &network.aliases);
+        for name in [name].into_iter().chain(container_name).chain(hostname).chain(aliases) {
+            if self.projects[p].mentioned.get(name.masked()).is_some_and(|by| *by != Some(s))
+                && name.masked() != sheet.member
+            {
+                let statement = sheet.alone(name.span, Concern::Traffic).said(format!("the name {}", name.written()));
+                statement.note("a variable or a command has it, but the container has another one");
+            }
+        }
+        connected(service, sheet);
+        // Scripts that start a program of hacc give way to its own, and with them their variables.
+        let scripts =
+            self.trees(member).filter_map(|tree| if let Tree::Shell(script) = tree { Some(script) } else { None });
+        let of_scripts: FxHashSet<&str> =
+            scripts.filter(|_| !is_foreign).flat_map(|script| script.variables()).collect();
+        let is_own = |name: &str| name.starts_with("RABBITMQ_") || !of_scripts.contains(name);
+        for variable in environment.iter().filter(|variable| is_own(variable.name.masked())) {
+            self::variable(member, variable, sheet);
+        }
+        let files = &self.of.adopted.folder.projects[p].model.files;
+        for file in env_files
+            .iter()
+            .filter(|file| !files.iter().any(|used| used.found && Some(&used.path) == file.path.as_ref()))
+        {
+            let statement = sheet.alone(file.written.span, Concern::Container).note("the file is not there");
+            statement.said(format!("env_file: {}", file.written.written()));
+        }
+        for mount in volumes {
+            self.mount(member, p, mount, sheet);
+        }
+        for (word, files) in [("configs", configs), ("secrets", secrets)] {
+            for file in files.iter().filter(|file| is_foreign || !is_read(member, file.source.span)) {
+                plain(&file.source, word, Concern::Container, sheet);
+            }
+        }
+        tmpfs.iter().for_each(|text| plain(text, "tmpfs", Concern::Container, sheet));
+        profiles.iter().for_each(|text| plain(text, "profiles", Concern::Container, sheet));
+        sysctls.iter().for_each(|of| pair(of, "sysctls", Concern::Setting, sheet));
+        labels.iter().for_each(|of| pair(of, "labels", Concern::Setting, sheet));
+        if is_foreign {
+            user.iter().for_each(|text| plain(text, "user", Concern::Access, sheet));
+            extra_hosts.iter().for_each(|of| pair(of, "extra_hosts", Concern::Traffic, sheet));
+            self.program(p, service, sheet);
+        }
+        let has_vips = self.files(member).any(|file| file.kind == Kind::Keepalived);
+        running(service, is_foreign || !has_vips, sheet);
+    }
+
+    /// How a program starts that hacc does not know.
+    fn program(&self, p: usize, service: &Service, sheet: &mut Sheet) {
+        if let Some(build) = &service.build {
+            let at = build.context.as_ref().unwrap_or(&service.name).span;
+            sheet.add(at, Concern::Container, key(Part::Build)).said("build");
+            build.args.iter().for_each(|of| pair(of, "args", Concern::Container, sheet));
+            build.target.iter().for_each(|text| plain(text, "target", Concern::Container, sheet));
+        }
+        for (word, command) in [("entrypoint", &service.entrypoint), ("command", &service.command)] {
+            let words = command.as_ref().map_or(&[][..], |command| &command.words);
+            let Some(first) = words.first() else { continue };
+            let line = words.iter().map(Text::masked).collect::<Vec<_>>().join(" ");
+            let concern = if super::passwords_in(&line).is_empty() { Concern::Container } else { Concern::Access };
+            sheet.add(first.span, concern, key(Part::Start)).said(word);
+        }
+        let check = service
+            .healthcheck
+            .as_ref()
+            .filter(|check| check.disable.as_ref().is_none_or(|off| off.value != Some(true)));
+        if let Some(first) =
+            check.and_then(|check| check.test.as_ref()?.words.first()).filter(|word| word.masked() != "NONE")
+        {
+            sheet.add(first.span, Concern::Container, key(Part::Health)).said("healthcheck");
+        }
+        for on in &service.depends_on {
+            let name = self.services.get(&(p, on.service.written())).map(|unit| self.of.names[*unit].as_str());
+            let key = format!("after {}", name.unwrap_or_default());
+            let ends = on.condition.as_ref().is_some_and(|of| of.masked() == "service_completed_successfully");
+            let statement =
+                sheet.add(on.service.span, Concern::Container, format!("{key}{}", if ends { " ends" } else { "" }));
+            statement.said(format!("depends_on: {}", on.service.written()));
+        }
+        service.stop_signal.iter().for_each(|text| plain(text, "stop_signal", Concern::Setting, sheet));
+    }
+
+    fn mount(&self, member: &Member, p: usize, mount: &Mount, sheet: &mut Sheet) {
+        let target = mount.target.masked().trim_end_matches('/');
+        let is_foreign = member.program.is_foreign();
+        // hacc keeps the data and the logs of its programs, and copies their certificates.
+        let of_hacc = ["/var/lib/rabbitmq", "/var/log", "/consul/data", "/dev/log"]
+            .iter()
+            .any(|own| Utf8Path::new(target).starts_with(own));
+        if !is_foreign && (is_read(member, mount.target.span) || of_hacc || self.copied.contains(target)) {
+            return;
+        }
+        let said = match &mount.source {
+            Some(source) => format!("volumes: {}:{}", source.written(), mount.target.written()),
+            None => format!("volumes: {}", mount.target.written()),
+        };
+        let statement = sheet.add(mount.target.span, Concern::Container, format!("mount {target}")).said(said.as_str());
+        statement.or(key(Part::Files(target)));
+        if mount
+            .source
+            .as_ref()
+            .is_some_and(|source| self.projects[p].writers.get(source.masked()).is_some_and(|count| *count > 1))
+        {
+            sheet.alone(mount.target.span, Concern::Container).said(said).note("containers do not share a volume");
+        }
+    }
+}
+
+/// Whether a file that a member gets by the line at `place` is read statement by statement.
+fn is_read(member: &Member, place: Span) -> bool {
+    member.files.iter().any(|used| used.from == place)
+}
+
+fn variable(member: &Member, variable: &Pair, sheet: &mut Sheet) {
+    let (name, at) = (variable.name.masked(), variable.name.span);
+    let value = variable.value.as_ref().and_then(Text::known);
+    match (member.program, name, value) {
+        (Program::Rabbitmq, "RABBITMQ_DEFAULT_USER", Some(user)) => setting("default_user", user, at, sheet),
+        (Program::Rabbitmq, "RABBITMQ_DEFAULT_VHOST", Some(vhost)) => setting("default_vhost", vhost, at, sheet),
+        // These are secrets of the topology.
+        (Program::Rabbitmq, "RABBITMQ_DEFAULT_PASS" | "RABBITMQ_ERLANG_COOKIE", Some(_)) => {}
+        (Program::Rabbitmq, ..) if is_of_the_node(name) => {}
+        (.., Some(_)) => pair(variable, "environment", Concern::Container, sheet),
+        (.., None) => {
+            let statement = sheet.add(at, Concern::Container, key(Part::Variable(name)));
+            statement.said(format!("environment: {name}")).note("its value is not in the files");
+        }
+    }
+}
