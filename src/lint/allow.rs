@@ -1,4 +1,4 @@
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::source::Span;
 use crate::system::{Allow, Scope};
@@ -83,7 +83,10 @@ impl<'a> Allows<'a> {
 
     /// The allows that accepted nothing so far.
     pub(super) fn unused(&self) -> Vec<&'a Allow> {
-        self.all.iter().zip(&self.used).filter(|(_, used)| !**used).map(|(allow, _)| allow).collect()
+        // One that names a folder is there once for each file.
+        let needed = self.all.iter().zip(&self.used).filter(|(_, used)| **used);
+        let mut done: FxHashSet<Span> = needed.map(|(allow, _)| allow.rule.span).collect();
+        self.all.iter().filter(|allow| done.insert(allow.rule.span)).collect()
     }
 }
 

@@ -50,10 +50,10 @@ pub(super) struct Forwarded {
 pub(super) fn teams<'a>(context: &Context<'a>) -> Vec<Team<'a>> {
     let system = context.system;
     let processes = system.processes.values().map(|claim| claim.unit);
-    let running: FxHashSet<Id<Unit>> = processes.filter(|unit| program(system, *unit) == Program::Haproxy).collect();
+    let running: FxHashSet<Id<Unit>> = processes.collect();
     // keepalived can run in a container of its own.
     let mut on: FxHashMap<Id<Host>, Vec<Id<Unit>>> = FxHashMap::default();
-    for unit in &running {
+    for unit in running.iter().filter(|unit| program(system, **unit) == Program::Haproxy) {
         on.entry(system.units[*unit].host).or_default().push(*unit);
     }
     let balancer = |unit: Id<Unit>| match on.get(&system.units[unit].host).map(Vec::as_slice) {
@@ -107,10 +107,17 @@ fn describe<'a>(
             .or_insert_with(|| Forwarded { place: listen.port.span(), servers: Some(BTreeMap::new()) });
         let servers = addresses.get(&proxy.forward).map_or(&[][..], Vec::as_slice);
         // A server of the same machine has the same address on each.
-        let comparable = |server: &&ServerAddressClaim| {
-            server.host.value.parse::<IpAddr>().is_ok_and(|ip| !ip.is_loopback()) && server.port.known().is_some()
+        let by_address =
+            |server: &&ServerAddressClaim| server.host.value.parse::<IpAddr>().is_ok_and(|ip| !ip.is_loopback());
+        // In a container, a name is that of another container of its host.
+        let by_name = |server: &&ServerAddressClaim| {
+            let host = &server.host.value;
+            let plain = host.starts_with(|c: char| c.is_ascii_lowercase()) && !host.contains([':', '$']);
+            plain && host != "localhost" && system.units[unit].on_host_network
         };
-        if servers.len() != proxy.servers.len() || !servers.iter().all(comparable) {
+        let comparable = servers.iter().all(|server| server.port.known().is_some())
+            && (servers.iter().all(by_address) || servers.iter().all(by_name));
+        if servers.len() != proxy.servers.len() || !comparable {
             entry.servers = None;
         }
         if let Some(known) = &mut entry.servers {

@@ -74,7 +74,11 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
         outcome.take(sink, &mut accepted);
     }
     let unused = accepted.unused();
-    for rule in rules::ALL.iter().filter(|_| !open) {
+    let all_read = match &system.coverage {
+        Coverage::Closed => true,
+        Coverage::Open { missing } => system.form == Form::Files && missing.is_empty(),
+    };
+    for rule in rules::ALL.iter().filter(|_| all_read) {
         if let Check::Allows(check) = rule.check {
             let mut sink = Sink::new(rule, system.form);
             check(&context, &unused, &mut sink);

@@ -36,9 +36,9 @@ impl Check {
     #[must_use]
     pub const fn is_for(&self, form: Form) -> bool {
         match self {
-            Self::Claims(_) | Self::Allows(_) => matches!(form, Form::Topology),
+            Self::Claims(_) => matches!(form, Form::Topology),
             Self::Files(_) => matches!(form, Form::Files),
-            Self::Both(_) => true,
+            Self::Both(_) | Self::Allows(_) => true,
         }
     }
 }

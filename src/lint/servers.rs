@@ -18,6 +18,8 @@ pub(super) struct Cluster<'a> {
     pub(super) span: Span,
     /// Its servers, in the order of declaration.
     pub(super) servers: Vec<&'a ConsulClaim>,
+    /// Whether clients are among them.
+    pub(super) has_clients: bool,
 }
 
 /// All clusters, in the order of declaration.
@@ -36,9 +38,26 @@ pub(super) fn clusters<'a>(context: &Context<'a>) -> Vec<Cluster<'a>> {
                 format!("the Consul servers {}", names(&all))
             }
         };
-        Cluster { name: &name.value, words, span: name.span, servers }
+        Cluster { name: &name.value, words, span: name.span, servers, has_clients: false }
     });
     named.collect()
+}
+
+/// The same with the clients that join them, for what all agents need.
+pub(super) fn agents<'a>(context: &Context<'a>) -> Vec<Cluster<'a>> {
+    let system = context.system;
+    let mut clients: BTreeMap<Id<Component>, Vec<&ConsulClaim>> = BTreeMap::new();
+    for claim in &system.consul_clients {
+        clients.entry(claim.cluster).or_default().push(claim);
+    }
+    let mut clusters = clusters(context);
+    for cluster in &mut clusters {
+        let Some(own) = cluster.servers.first().and_then(|first| clients.remove(&first.cluster)) else { continue };
+        cluster.servers.extend(own);
+        let all: Vec<&str> = cluster.servers.iter().map(|claim| system.units[claim.unit].name.value.as_str()).collect();
+        (cluster.words, cluster.has_clients) = (format!("the Consul agents {}", names(&all)), true);
+    }
+    clusters
 }
 
 /// The values of one setting of the servers; those whose value is not known are left out.

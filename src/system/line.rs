@@ -69,6 +69,8 @@ pub enum Effect {
         instead: Option<i64>,
         /// Whether only the host has this port, where it leads to the other one.
         published: bool,
+        /// Whether only the health check connects to it.
+        check: bool,
     },
     /// A rule that ends requests before an earlier `use_backend` is read.
     Before {

@@ -1,5 +1,7 @@
 //! What only the files of brokers tell: how brokers find each other, and what they and their clients expect of each other.
 
+use std::net::IpAddr;
+
 use crate::source::{Span, Spanned};
 
 use super::{Component, Fact, Id, Unit};
@@ -76,4 +78,13 @@ pub struct LoginClaim {
     pub password: Fact<String>,
     /// The virtual host; absent: that of its library.
     pub vhost: Fact<String>,
+}
+
+/// The host names that a broker finds without DNS: in `/etc/hosts`, or in `extra_hosts` of its container.
+#[derive(Clone, Debug)]
+pub struct HostsClaim {
+    /// The broker.
+    pub unit: Id<Unit>,
+    /// Each name, and its address at the place of the line.
+    pub names: Vec<(String, Spanned<IpAddr>)>,
 }

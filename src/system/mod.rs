@@ -48,7 +48,7 @@ pub use ignored::{AddedClaim, Ignored, IgnoredClaim};
 pub use line::{Effect, LineClaim, ServerAddressClaim};
 pub use lock::Lock;
 pub use lookup::{LookupClaim, Named};
-pub use membership::{JoinClaim, Leads, LoadClaim, LoginClaim, Peer, PeersClaim};
+pub use membership::{HostsClaim, JoinClaim, Leads, LoadClaim, LoginClaim, Peer, PeersClaim};
 pub use nginx::{NginxBuild, NginxClaim};
 pub use own::{FilesClaim, HealthClaim, OwnClaim, RoleClaim, Told};
 pub use problem::{Happens, ProblemClaim};
@@ -129,6 +129,8 @@ pub struct System {
     pub brokers: Arena<BrokerClaim>,
     /// Members of clusters, as the files of brokers list them.
     pub peers: Arena<PeersClaim>,
+    /// The addresses that brokers have for host names.
+    pub host_names: Arena<HostsClaim>,
     /// Commands that join brokers.
     pub joins: Arena<JoinClaim>,
     /// Files of definitions that brokers load.
@@ -175,6 +177,8 @@ pub struct System {
     pub redefined: Arena<RedefinedClaim>,
     /// Consul servers.
     pub consuls: Arena<ConsulClaim>,
+    /// Other agents of Consul that join these servers; only hand-written files have them.
+    pub consul_clients: Vec<ConsulClaim>,
     /// What components run, and what the user adds to them.
     pub applications: Arena<ApplicationClaim>,
     /// Registrations of instances.
@@ -232,6 +236,7 @@ impl System {
             cookies: Arena::default(),
             brokers: Arena::default(),
             peers: Arena::default(),
+            host_names: Arena::default(),
             joins: Arena::default(),
             loads: Arena::default(),
             logins: Arena::default(),
@@ -255,6 +260,7 @@ impl System {
             services: Arena::default(),
             redefined: Arena::default(),
             consuls: Arena::default(),
+            consul_clients: Vec::new(),
             applications: Arena::default(),
             registers: Arena::default(),
             follows: Arena::default(),

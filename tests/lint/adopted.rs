@@ -63,7 +63,7 @@ fn topologies_beside_folders_and_with_odd_names() {
 #[test]
 fn the_inputs_are_explained_and_can_be_corrected() {
     let folder = pair();
-    fs::write(folder.path("third.txt"), keepalived(53, "")).unwrap();
+    fs::write(folder.path("notes.txt"), keepalived(53, "")).unwrap();
     let said = folder.lint(&["--explain-inputs"]);
     assert_eq!(said.code, Some(0), "{said:?}");
     assert!(
@@ -72,10 +72,14 @@ fn the_inputs_are_explained_and_can_be_corrected() {
         "{}",
         said.out
     );
-    assert!(said.out.contains("not read:\nREADME.md: no program of a cluster reads it\nthird.txt: "), "{}", said.out);
-    let said = folder.lint(&["--explain-inputs", "--map", "third.txt=keepalived@lb3"]);
     assert!(
-        said.out.contains("third.txt: configuration of keepalived (--map says so)\n    used by lb3"),
+        said.out.contains("not read:\nREADME.md: no program of a cluster reads it\nnotes.txt: notes"),
+        "{}",
+        said.out
+    );
+    let said = folder.lint(&["--explain-inputs", "--map", "notes.txt=keepalived@lb3"]);
+    assert!(
+        said.out.contains("notes.txt: configuration of keepalived (--map says so)\n    used by lb3"),
         "{}",
         said.out
     );
@@ -121,6 +125,56 @@ fn findings_are_accepted_in_the_files_and_beside_them() {
     }
     let wrong = "allow \"vrid-mismatch\" path=\"c/x.conf\" reason=\"a lab\"\n";
     assert_eq!(allowed(&[("a/x.conf", &one), ("b/x.conf", &other), ("hacc.kdl", wrong)]).0, 2);
+}
+
+/// The codes of what is reported, and the exit code.
+fn codes(folder: &Folder, arguments: &[&str]) -> (Vec<String>, i32) {
+    let said = folder.lint(&[arguments, &["--format", "json"]].concat());
+    let json: Value = serde_json::from_str(&said.out).unwrap_or_else(|_| panic!("{said:?}"));
+    let shown = json["diagnostics"].as_array().unwrap().iter().filter(|one| one["confidence"] != "possible");
+    (shown.map(|one| one["code"].as_str().unwrap().to_owned()).collect(), said.code.unwrap())
+}
+
+#[test]
+fn words_for_hacc_without_effect_are_reported() {
+    let with = |own: &str, arguments: &[&str]| {
+        let (one, other) = (keepalived(51, ""), keepalived(52, ""));
+        let files = [("a/x.conf", &*one), ("a/y.conf", &*other), ("a/hacc.kdl", own)];
+        codes(&Folder::new(&files), &[arguments, &["--select", "vrid-mismatch", "--select", "unused-allow"]].concat())
+    };
+    let allow = |rule: &str, path: &str| format!("allow \"{rule}\" path=\"{path}\" reason=\"a lab\"\n");
+    let needed = allow("vrid-mismatch", ".");
+    assert_eq!(with(&needed, &["a"]), (vec![], 0));
+    assert_eq!(with(&(needed.clone() + &allow("vrid-duplicate", ".")), &["a"]), (vec!["unused-allow".to_owned()], 0));
+    assert_eq!(with(&(needed + "map \"z.conf=@lb9\"\n"), &["a"]), (vec!["hacc-kdl".to_owned()], 2));
+    // The other file exists, but was not named.
+    assert_eq!(with(&(allow("vrid-mismatch", "y.conf") + "map \"y.conf=@lb2\"\n"), &["a/x.conf"]), (vec![], 0));
+}
+
+#[test]
+fn a_mark_is_one_more_finding() {
+    let haproxy = "listen a\n    bind :80\n    server b 10.0.0.1:80\n";
+    let keepalived = keepalived(51, "");
+    for (name, text, marked) in
+        [("haproxy.cfg", haproxy, "file-refused"), ("keepalived.conf", &keepalived, "part-ignored")]
+    {
+        let folder = Folder::new(&[(name, text)]);
+        let (plain, _) = codes(&folder, &[]);
+        for (bytes, more) in
+            [(format!("\u{FEFF}{text}").into_bytes(), marked), (Encoding::Utf16Le.encode(text), "file-refused")]
+        {
+            fs::write(folder.path(name), bytes).unwrap();
+            assert_eq!(codes(&folder, &[]).0, [&[more.to_owned()], &plain[..]].concat(), "{name}");
+        }
+    }
+}
+
+#[test]
+fn a_link_to_the_file_of_another_machine_is_a_second_machine() {
+    let folder = Folder::new(&[("lb1/keepalived.conf", &keepalived(51, ""))]);
+    fs::create_dir(folder.path("lb2")).unwrap();
+    std::os::unix::fs::symlink("../lb1/keepalived.conf", folder.path("lb2/keepalived.conf")).unwrap();
+    assert_eq!(codes(&folder, &["--select", "equal-priorities"]).0, ["equal-priorities"]);
 }
 
 #[test]

@@ -34,7 +34,7 @@ impl<'f> Builder<'f> {
                 self.system.containers.push(container(unit, member.program, service));
                 let host = self.system.units[unit].host;
                 let mut by_port = self.ports_of(unit);
-                for port in service.ports.iter().filter(|port| port.protocol == "tcp") {
+                for port in tcp_ports(service) {
                     let published = port.published.as_ref().and_then(|range| range.value);
                     let mut ports = published.into_iter().flat_map(PortRange::ports).take(MOST);
                     if optional && ports.any(|port| taken.contains(&(host, port))) {
@@ -115,6 +115,18 @@ impl<'f> Builder<'f> {
             }
         }
     }
+}
+
+/// The published ports for TCP. `[::]:80:80` beside `0.0.0.0:80:80` is the same port of the other family.
+fn tcp_ports(service: &Service) -> impl Iterator<Item = &Port> {
+    let all = || service.ports.iter().filter(|port| port.protocol == "tcp");
+    let on_all = |port: &Port, ipv6: bool| {
+        let ip = port.address.as_ref()?.value?;
+        let first = port.published.as_ref()?.value?.first;
+        (ip.is_unspecified() && ip.is_ipv6() == ipv6).then_some(first)
+    };
+    let ipv4: FxHashSet<u16> = all().filter_map(|port| on_all(port, false)).collect();
+    all().filter(move |port| !on_all(port, true).is_some_and(|first| ipv4.contains(&first)))
 }
 
 fn container(unit: Id<Unit>, program: Program, service: &Service) -> ContainerClaim {

@@ -7,9 +7,12 @@ use crate::adopt::compose::{Project, Service, Text};
 use crate::system::{Id, Named, Unit};
 
 /// The names of all services.
+#[derive(Default)]
 struct Names<'f> {
     /// By project and name: the service. Docker knows a container by its service, its own name and its aliases.
     of: FxHashMap<(usize, &'f str), usize>,
+    /// Those that several services of a project have.
+    shared: FxHashSet<(usize, &'f str)>,
     /// The same names and host names, in any project.
     anywhere: FxHashSet<&'f str>,
 }
@@ -18,13 +21,15 @@ impl Builder<'_> {
     /// Finds the containers that are meant.
     pub(super) fn lookups(&mut self) {
         let folder = self.folder;
-        let mut names = Names { of: FxHashMap::default(), anywhere: FxHashSet::default() };
+        let mut names = Names::default();
         for (p, project) in folder.projects.iter().enumerate() {
             for (s, service) in project.model.services.iter().enumerate() {
                 let aliases = service.networks.iter().flat_map(|attachment| &attachment.aliases);
                 let own = service.container_name.iter().chain(aliases).filter_map(Text::known);
                 for name in own.chain([service.name.written()]) {
-                    names.of.entry((p, name)).or_insert(s);
+                    if *names.of.entry((p, name)).or_insert(s) != s {
+                        names.shared.insert((p, name));
+                    }
                     names.anywhere.insert(name);
                 }
                 names.anywhere.extend(service.hostname.as_ref().and_then(Text::known));
@@ -64,8 +69,13 @@ impl Names<'_> {
         let shared: Vec<_> =
             service.networks.iter().filter(|there| there.network.known().is_some_and(is_shared)).collect();
         let together = if service.networks.is_empty() { on(own, "default") } else { !shared.is_empty() };
-        if found == from || !together || service.network_mode.is_some() || in_swarm(service) {
+        if found == from || service.network_mode.is_some() || in_swarm(service) {
             return Named::Unknown;
+        }
+        if !together {
+            let known = service.networks.iter().all(|there| there.network.known().is_some());
+            let certain = known && !self.shared.contains(&(number, host)) && is_closed(project, own);
+            return if certain { Named::Apart(service.name.span) } else { Named::Unknown };
         }
         let restarts = own.depends_on.iter().any(|dependency| {
             dependency.service.written() == service.name.written()

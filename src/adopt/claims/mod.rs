@@ -8,6 +8,7 @@ mod commands;
 mod consul;
 mod containers;
 mod haproxy;
+mod hosts;
 mod keepalived;
 mod keys;
 mod lookups;
@@ -67,6 +68,7 @@ pub fn build(folder: &Folder, machines: &Machines) -> System {
     builder.containers();
     builder.services();
     builder.servers();
+    builder.closed();
     builder.problems();
     builder.system.allows.clone_from(&folder.allows);
     builder.system
@@ -96,6 +98,8 @@ struct Builder<'f> {
     secrets: FxHashMap<String, SecretId>,
     /// Forwards whose servers are not known yet.
     wanted: Vec<Wanted>,
+    /// Ports to which proxies connect, and which may be closed.
+    destinations: Vec<closed::Destination>,
     /// VRRP instances whose networks are not known yet.
     speakers: Vec<keepalived::Speaker<'f>>,
     /// What scripts tell about the commands of keepalived.
@@ -131,6 +135,7 @@ impl<'f> Builder<'f> {
             names: Names::default(),
             secrets: FxHashMap::default(),
             wanted: Vec::new(),
+            destinations: Vec::new(),
             speakers: Vec::new(),
             scripts: keepalived::Scripts::of(folder),
             releases: haproxy::Releases::of(folder),

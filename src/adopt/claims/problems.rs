@@ -4,7 +4,7 @@ use rustc_hash::FxHashSet;
 
 use super::Builder;
 use super::scripts::started;
-use crate::adopt::folder::{File, Kind};
+use crate::adopt::folder::{File, HARMLESS, Kind, UNREADABLE};
 use crate::adopt::haproxy::NO_LINE_FEED;
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
@@ -26,7 +26,7 @@ impl Builder<'_> {
                 // hacc reads the common part of shells; only those of a member are certainly run by one of them.
                 Some(Kind::Shell) if !self.is_used(problem) => continue,
                 Some(Kind::Keepalived | Kind::Hosts | Kind::Hostname) => {
-                    (false, "the program ignores this part of the file")
+                    (problem.code == UNREADABLE, "the program ignores this part of the file")
                 }
                 Some(Kind::Dockerfile) => (true, "Docker does not build the image"),
                 Some(Kind::Shell) => (true, "the shell stops here"),
@@ -56,6 +56,9 @@ impl Builder<'_> {
         let number = self.folder.files.partition_point(|other| other.span.start < file.span.start);
         if file.kind == Kind::Shell {
             return if started.contains(&number) { Happens::Yes } else { Happens::Later };
+        }
+        if problem.code == HARMLESS {
+            return Happens::Later;
         }
         if problem.code != NO_LINE_FEED {
             return Happens::Yes;

@@ -3,6 +3,7 @@
 use std::net::{IpAddr, SocketAddr};
 
 use super::Builder;
+use super::closed::Destination;
 use crate::source::Spanned;
 use crate::system::{Elsewhere, Fact, ForwardClaim, Id, ProxyClaim, ServerAddressClaim, ServerClaim};
 
@@ -38,8 +39,10 @@ impl Builder<'_> {
             for server in servers {
                 let number = server.port.known().copied();
                 let target = number.and_then(|port| self.reached(from, &server.host.value, port));
-                if target.is_none() {
-                    self.closed(from, &server);
+                if let (None, Some(port)) = (&target, number) {
+                    let (name, host) = (server.name.value.clone(), server.host.value.clone());
+                    let port = Spanned::new(port, server.port.span());
+                    self.destinations.push(Destination { from, name, host, port, is_check: false });
                 }
                 let Server { name, host, port, claim } = server;
                 if let Some(target) = target {

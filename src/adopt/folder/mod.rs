@@ -5,6 +5,7 @@
 mod allows;
 mod kind;
 mod map;
+mod marks;
 mod name;
 mod own;
 mod projects;
@@ -13,6 +14,7 @@ mod recognise;
 mod tests;
 mod tree;
 mod walk;
+mod words;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
@@ -24,6 +26,7 @@ use crate::world::World;
 
 pub use kind::Kind;
 pub use map::{Mapping, Take};
+pub(super) use marks::{HARMLESS, UNREADABLE};
 pub use projects::Project;
 pub use tree::Tree;
 
@@ -81,6 +84,9 @@ pub struct Skipped {
     pub failed: bool,
 }
 
+/// The text of a file, and how it is stored.
+type Text = (String, Encoding);
+
 /// Bytes of a file by which most of them are recognised.
 const LOOK_AT: usize = 16 << 10;
 
@@ -115,7 +121,7 @@ impl Folder {
             }
             match taken(world, &found, &names, &map) {
                 Ok((kind, why, text)) => {
-                    size += text.len();
+                    size += text.0.len();
                     let user = map::said(&map, &found.path, |mapping| mapping.user.clone());
                     folder.add(found.path, (kind, why, user), text, sources);
                 }
@@ -123,7 +129,7 @@ impl Folder {
             }
         }
         folder.skipped.sort_by(|a, b| a.path.cmp(&b.path));
-        folder.allows.extend(own.allows(&folder.files, &mut folder.errors));
+        folder.allows.extend(own.allows(world, (&folder.files, &folder.skipped), &mut folder.errors));
         folder.projects = projects::read(world, &folder.files, sources, &mut folder.problems);
         folder.problems.sort_by_key(|problem| problem.labels.first().map(|label| label.span));
         folder
@@ -133,7 +139,7 @@ impl Folder {
         &mut self,
         path: Utf8PathBuf,
         (kind, why, user): (Kind, &'static str, Option<String>),
-        text: String,
+        (text, encoding): Text,
         sources: &mut SourceMap,
     ) {
         let Some(source) = sources.add_as(SourceKind::Adopted, path.clone(), text) else {
@@ -147,6 +153,7 @@ impl Folder {
             self.skipped.push(Skipped { path, why, failed: false });
             return;
         }
+        self.problems.extend(marks::problem(kind, sources.get(source), encoding));
         self.problems.extend(problems);
         self.allows.extend(allows::allows(kind, sources.get(source), &mut self.errors));
         self.lines += sources.get(source).text().lines().count();
@@ -179,7 +186,7 @@ fn taken(
     found: &Found,
     names: &[Utf8PathBuf],
     map: &[Mapping],
-) -> Result<(Kind, &'static str, String), (String, bool)> {
+) -> Result<(Kind, &'static str, Text), (String, bool)> {
     let path = &found.path;
     match map::said(map, path, |mapping| mapping.take) {
         Some(Take::Never) => return Err(("--map leaves it out".to_owned(), false)),
@@ -197,7 +204,11 @@ fn taken(
         // `keepalived.conf.backup` is a copy only beside `keepalived.conf`: else it is the other half of `keepalived.conf.master`.
         let original = path.as_str().strip_suffix(".backup").map(Utf8PathBuf::from);
         let copy = original.is_some_and(|original| names.binary_search(&original).is_ok());
-        if let Some(why) = name.unused.or_else(|| copy.then_some("a copy of the file beside it")) {
+        // The same for `keepalived.conf.1` and `keepalived.conf.2`.
+        let is_machine = name::without_number(path).is_some_and(|plain| names.binary_search(&plain).is_err());
+        if let Some(why) =
+            name.unused.filter(|_| !is_machine).or_else(|| copy.then_some("a copy of the file beside it"))
+        {
             return Err((why.to_owned(), false));
         }
         let start = world.start(path, LOOK_AT).map_err(|error| (error.to_string(), true))?;
@@ -210,7 +221,7 @@ fn taken(
     }
     // Of what a large file in a folder is, its beginning says nothing.
     let text = text(world, path).map_err(|(why, failed)| (why, failed && !found.in_folder))?;
-    match recognise(path, &text, true) {
+    match recognise(path, &text.0, true) {
         Verdict::Is(kind, why) => Ok((kind, why, text)),
         Verdict::Not(why) => Err((why.to_owned(), false)),
         Verdict::More => Err((OTHER.to_owned(), false)),
@@ -228,11 +239,11 @@ fn beginning(mut bytes: Vec<u8>) -> String {
     }
 }
 
-fn text(world: &dyn World, path: &Utf8Path) -> Result<String, (String, bool)> {
+fn text(world: &dyn World, path: &Utf8Path) -> Result<Text, (String, bool)> {
     let bytes = world.start(path, TEXT + 1).map_err(|error| (error.to_string(), true))?;
     if bytes.len() > TEXT {
         return Err((format!("it is larger than {} MiB, the most that is read", TEXT >> 20), true));
     }
     // Binary files are for other programs.
-    Encoding::decode_with_others(bytes).map(|(text, _)| text).map_err(|found| (found.to_string(), false))
+    Encoding::decode_with_others(bytes).map_err(|found| (found.to_string(), false))
 }

@@ -1,6 +1,6 @@
 //! What the name of a file tells: its format, and whether a program reads it under this name.
 
-use camino::Utf8Path;
+use camino::{Utf8Path, Utf8PathBuf};
 
 /// The name of a file, without endings that people and programs add.
 #[derive(Debug)]
@@ -20,7 +20,7 @@ pub(super) enum Format {
     Json,
     Hcl,
     Shell,
-    /// Text that says what it is by its name only.
+    /// `.txt`: notes, or a file that an editor saved with this ending.
     Notes,
     /// The source of a program that may register instances: only its name tells that before it is read.
     Source,
@@ -233,6 +233,16 @@ impl Name {
         }
         Self { plain, unused, format }
     }
+}
+
+/// The path without the number or the address at its end: `keepalived.conf` for `keepalived.conf.2`. A date is neither.
+pub(super) fn without_number(path: &Utf8Path) -> Option<Utf8PathBuf> {
+    let is_number = |ending: &str| ending.len() <= 3 && ending.parse::<u8>().is_ok();
+    let mut plain = path.to_owned();
+    while plain.extension().is_some_and(is_number) {
+        plain.set_extension("");
+    }
+    (plain != path && matches!(plain.extension(), Some("conf" | "cfg"))).then_some(plain)
 }
 
 /// How long the name is without its last ending, if that marks a copy, an example or a template.

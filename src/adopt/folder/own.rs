@@ -5,9 +5,11 @@
 //! map "sites/shop.txt=nginx@edge"
 //! ```
 
+use std::io::ErrorKind;
+
 use camino::{Utf8Path, Utf8PathBuf};
 
-use super::{File, Mapping};
+use super::{File, Mapping, Skipped};
 use crate::diagnostic::Diagnostic;
 use crate::source::{Encoding, SourceMap, Spanned};
 use crate::syntax::{self, Node};
@@ -16,6 +18,8 @@ use crate::world::World;
 
 /// Its name.
 pub(super) const NAME: &str = "hacc.kdl";
+
+const FROM_HERE: &str = "write the path from the folder of this file; `hacc lint --explain-inputs` lists all files";
 
 /// What all of them say.
 #[derive(Debug, Default)]
@@ -43,7 +47,7 @@ impl Own {
             errors.extend(problems);
             let folder = path.parent().unwrap_or(Utf8Path::new(""));
             for node in document.nodes() {
-                if let Err(error) = own.node(node, folder) {
+                if let Err(error) = own.node(world, node, folder) {
                     errors.push(*error);
                 }
             }
@@ -51,7 +55,7 @@ impl Own {
         own
     }
 
-    fn node(&mut self, node: Node<'_>, folder: &Utf8Path) -> Result<(), Box<Diagnostic>> {
+    fn node(&mut self, world: &dyn World, node: Node<'_>, folder: &Utf8Path) -> Result<(), Box<Diagnostic>> {
         let wrong = |message: String, help: &str| {
             Err(Box::new(Diagnostic::new("hacc-kdl", message).label(node.span(), "has no effect").help(help)))
         };
@@ -73,6 +77,9 @@ impl Own {
             ("map", Some(said), ..) => match Mapping::parse(&said.value) {
                 Ok(mapping) => {
                     let path = super::walk::for_people(&folder.join(&mapping.path));
+                    if !exists(world, &path) {
+                        return wrong(format!("there is no file or folder `{path}`"), FROM_HERE);
+                    }
                     self.map.push(Mapping { path, ..mapping });
                     Ok(())
                 }
@@ -85,19 +92,30 @@ impl Own {
         }
     }
 
-    /// The allows of the files that they name; a path without such a file is an error.
-    pub(super) fn allows(self, files: &[File], errors: &mut Vec<Diagnostic>) -> Vec<Allow> {
+    /// The allows of the files that they name. A path without such a file is an error, unless it is beside those that were named.
+    pub(super) fn allows(
+        self,
+        world: &dyn World,
+        (files, skipped): (&[File], &[Skipped]),
+        errors: &mut Vec<Diagnostic>,
+    ) -> Vec<Allow> {
         let mut found = Vec::new();
         for (path, allow) in self.allows {
             let before = found.len();
-            let about = files.iter().filter(|file| file.path.starts_with(&path));
+            let about = files[files.partition_point(|file| file.path < path)..].iter();
+            let about = about.take_while(|file| file.path.starts_with(&path));
             found.extend(about.map(|file| Allow { scope: Scope::File(file.span), ..allow.clone() }));
-            if found.len() == before {
+            let next = skipped.get(skipped.partition_point(|file| file.path < path));
+            let is_skipped = next.is_some_and(|file| file.path.starts_with(&path));
+            if found.len() == before && (is_skipped || !exists(world, &path)) {
                 let message = format!("hacc reads no file `{path}`");
-                let help = "write the path from the folder of this file; `hacc lint --explain-inputs` lists all files";
-                errors.push(Diagnostic::new("hacc-kdl", message).label(allow.span, "accepts nothing").help(help));
+                errors.push(Diagnostic::new("hacc-kdl", message).label(allow.span, "accepts nothing").help(FROM_HERE));
             }
         }
         found
     }
+}
+
+fn exists(world: &dyn World, path: &Utf8Path) -> bool {
+    !matches!(world.start(super::walk::for_system(path), 0), Err(error) if error.kind() == ErrorKind::NotFound)
 }

@@ -109,7 +109,7 @@ impl Files for Open<'_> {
             *known
         } else {
             let text = super::text(self.world, path).ok();
-            let id = text.and_then(|text| self.sources.add_as(SourceKind::Adopted, path, text));
+            let id = text.and_then(|(text, _)| self.sources.add_as(SourceKind::Adopted, path, text));
             self.known.insert(path.to_owned(), id);
             id
         };

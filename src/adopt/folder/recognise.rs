@@ -6,6 +6,7 @@ use camino::Utf8Path;
 
 use super::Kind;
 use super::name::{Format, Name};
+use super::words::{BLOCKS, DIRECTIVES, KEEPALIVED, SECTIONS, SERVICE, SETTINGS};
 use crate::adopt::keys;
 use crate::releases::is_rabbitmq_conf_key;
 use crate::source::BYTE_ORDER_MARK;
@@ -41,146 +42,6 @@ const BY_NAME: [(&str, Kind); 8] = [
     ("enabled_plugins", Kind::Plugins),
 ];
 
-/// First words that only keepalived has.
-const KEEPALIVED: [&str; 12] = [
-    "global_defs",
-    "track_script",
-    "virtual_ipaddress",
-    "virtual_router_id",
-    "virtual_server",
-    "virtual_server_group",
-    "vrrp_instance",
-    "vrrp_script",
-    "vrrp_sync_group",
-    "vrrp_track_file",
-    "vrrp_track_process",
-    "vrrp_version",
-];
-
-/// First words of sections of HAProxy.
-const SECTIONS: [&str; 9] =
-    ["backend", "defaults", "frontend", "global", "listen", "mailers", "peers", "resolvers", "userlist"];
-
-/// First words of lines in these sections.
-const SETTINGS: [&str; 22] = [
-    "acl",
-    "balance",
-    "bind",
-    "chroot",
-    "daemon",
-    "default_backend",
-    "http-request",
-    "log",
-    "maxconn",
-    "mode",
-    "nameserver",
-    "nbproc",
-    "nbthread",
-    "option",
-    "peer",
-    "retries",
-    "server",
-    "stats",
-    "tcp-request",
-    "timeout",
-    "use_backend",
-    "user",
-];
-
-/// First words of blocks of nginx.
-const BLOCKS: [&str; 10] =
-    ["events", "geo", "http", "location", "mail", "map", "server", "stream", "types", "upstream"];
-
-/// First words of lines of nginx.
-const DIRECTIVES: [&str; 62] = [
-    "access_log",
-    "add_header",
-    "alias",
-    "allow",
-    "auth_basic",
-    "charset",
-    "client_max_body_size",
-    "default_type",
-    "deny",
-    "error_log",
-    "error_page",
-    "expires",
-    "fastcgi_param",
-    "fastcgi_pass",
-    "gzip",
-    "hash",
-    "include",
-    "index",
-    "internal",
-    "ip_hash",
-    "keepalive",
-    "keepalive_timeout",
-    "least_conn",
-    "limit_req",
-    "limit_req_zone",
-    "listen",
-    "load_module",
-    "log_format",
-    "pid",
-    "proxy_buffering",
-    "proxy_connect_timeout",
-    "proxy_http_version",
-    "proxy_pass",
-    "proxy_protocol",
-    "proxy_read_timeout",
-    "proxy_redirect",
-    "proxy_send_timeout",
-    "proxy_set_header",
-    "proxy_ssl",
-    "proxy_timeout",
-    "resolver",
-    "return",
-    "rewrite",
-    "root",
-    "sendfile",
-    "server",
-    "server_name",
-    "server_tokens",
-    "set",
-    "ssl_certificate",
-    "ssl_certificate_key",
-    "ssl_ciphers",
-    "ssl_protocols",
-    "tcp_nodelay",
-    "tcp_nopush",
-    "try_files",
-    "upsync",
-    "upsync_dump_path",
-    "worker_connections",
-    "worker_processes",
-    "worker_rlimit_nofile",
-    "zone",
-];
-
-/// Keys of a service of Compose. `services` of other programs have none of them.
-const SERVICE: [&str; 20] = [
-    "build",
-    "cap_add",
-    "command",
-    "container_name",
-    "depends_on",
-    "deploy",
-    "entrypoint",
-    "env_file",
-    "environment",
-    "extends",
-    "healthcheck",
-    "hostname",
-    "image",
-    "networks",
-    "network_mode",
-    "ports",
-    "privileged",
-    "profiles",
-    "restart",
-    "volumes",
-];
-
 /// Recognises a file by its path and the start of its text; `whole`: there is no more text.
 pub(super) fn recognise(path: &Utf8Path, start: &str, whole: bool) -> Verdict {
     let name = Name::of(path);
@@ -193,17 +54,37 @@ pub(super) fn recognise(path: &Utf8Path, start: &str, whole: bool) -> Verdict {
         Format::Source if keys::has_instances(text) => Is(Kind::Source, "registers instances in Consul"),
         Format::Source if !whole => More,
         Format::Source | Format::Foreign => Not(OTHER),
-        // Notes quote files; only their name tells that they are one.
-        Format::Notes => match by_name(&name.plain) {
-            Some(kind) => Is(kind, "by its name"),
-            None => Not(OTHER),
-        },
+        Format::Notes => notes(&name.plain, path, text, whole),
         Format::Open => open(&name.plain, path, text, whole),
     }
 }
 
 fn by_name(name: &str) -> Option<Kind> {
     BY_NAME.iter().find(|(known, _)| *known == name).map(|(_, kind)| *kind)
+}
+
+/// A `.txt`. Notes quote files, so it is one only if it begins and ends like one.
+fn notes(name: &str, path: &Utf8Path, text: &str, whole: bool) -> Verdict {
+    const NOTES: [&str; 9] = ["doc", "docs", "example", "howto", "install", "note", "notes", "readme", "todo"];
+    if let Some(kind) = by_name(name) {
+        return Is(kind, "by its name");
+    }
+    let folder = path.parent().and_then(Utf8Path::file_name).unwrap_or_default();
+    if name.split(|c: char| !c.is_alphabetic()).chain([folder]).any(|word| NOTES.contains(&word)) {
+        return Not("notes; `--map` tells hacc to read them");
+    }
+    let lines = statements(text, whole);
+    let first = lines.first().map_or("", |line| first_word(line));
+    let is_closed = !whole || lines.last().is_some_and(|line| line.ends_with(['}', ';']));
+    let verdict = open(name, path, text, whole);
+    let is_all = match verdict {
+        Is(Kind::Keepalived, _) => KEEPALIVED.contains(&first) && is_closed,
+        Is(Kind::Haproxy, _) => SECTIONS.contains(&first),
+        Is(Kind::Nginx, _) => (BLOCKS.contains(&first) || DIRECTIVES.contains(&first) || first == "user") && is_closed,
+        Is(Kind::Compose, _) => first.ends_with(':'),
+        _ => true,
+    };
+    if is_all { verdict } else { Not("notes that quote a configuration; `--map` tells hacc to read them") }
 }
 
 /// A file whose ending tells nothing.
@@ -238,6 +119,15 @@ fn open(name: &str, path: &Utf8Path, text: &str, whole: bool) -> Verdict {
         && let Some(kind) = terms(&lines)
     {
         return Is(kind, "has Erlang terms for RabbitMQ");
+    }
+    // `compose.yml.prod`, `definitions.json.mq1`
+    let inner = match lines.first() {
+        Some(first) if first.starts_with('{') => json(path, text, true),
+        Some(first) if first_word(first).ends_with(':') && name.contains("compose") => compose("", text, true),
+        _ => Not(OTHER),
+    };
+    if inner != Not(OTHER) {
+        return inner;
     }
     if lines.iter().any(|line| KEEPALIVED.contains(&first_word(line))) {
         return Is(Kind::Keepalived, "has blocks of keepalived");

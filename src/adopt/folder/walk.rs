@@ -50,7 +50,7 @@ pub(super) fn for_people(path: &Utf8Path) -> Utf8PathBuf {
 }
 
 /// The same path for the system, which does not know an empty one.
-fn for_system(path: &Utf8Path) -> &Utf8Path {
+pub(super) fn for_system(path: &Utf8Path) -> &Utf8Path {
     if path.as_str().is_empty() { Utf8Path::new(".") } else { path }
 }
 
@@ -167,7 +167,10 @@ impl Walk<'_> {
             roots.iter().filter_map(|root| Some((root, self.world.real(for_system(root)).ok()?))).collect();
         let link_to = |path: &Utf8Path| {
             let within = roots.iter().filter_map(|(root, real)| Some(real.join(path.strip_prefix(root).ok()?)));
-            within.into_iter().find_map(|real| targets.get(&real)).filter(|link| *link != path)
+            within
+                .into_iter()
+                .find_map(|real| targets.get(&real))
+                .filter(|link| *link != path && !are_machines(link, path))
         };
         let (targets, found): (Vec<Found>, Vec<Found>) = std::mem::take(&mut self.found)
             .into_iter()
@@ -182,6 +185,18 @@ impl Walk<'_> {
             self.skip(found.path, &why);
         }
     }
+}
+
+/// Whether a link and its target are the same file of two machines, such as `lb2/haproxy.cfg` and `lb1/haproxy.cfg`: both are in use.
+fn are_machines(link: &Utf8Path, target: &Utf8Path) -> bool {
+    const STORES: [&str; 9] = ["all", "base", "common", "conf", "config", "default", "files", "shared", "templates"];
+    const MAINS: [&str; 5] = [".erlang.cookie", "haproxy.cfg", "keepalived.conf", "nginx.conf", "rabbitmq.conf"];
+    let mut different = link.iter().zip(target).filter(|(one, other)| one != other);
+    let (Some((one, other)), None) = (different.next(), different.next()) else { return false };
+    let letters = |name: &str| name.replace(|c: char| c.is_ascii_digit(), "");
+    let numbered = letters(one) == letters(other) && letters(one) != one && letters(other) != other;
+    let is_main = link.file_name() == target.file_name() && link.file_name().is_some_and(|name| MAINS.contains(&name));
+    link.iter().count() == target.iter().count() && (numbered || (is_main && !STORES.contains(&other)))
 }
 
 /// Why a folder of this name is not entered.

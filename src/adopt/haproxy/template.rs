@@ -1,4 +1,4 @@
-//! Placeholders of templates: `{{ name }}` and `{% if … %}` of Jinja and Go, `<%= name %>` of ERB, `@NAME@`, `%NAME%`, `<name>`.
+//! Placeholders of templates: `{{ name }}` and `{% if … %}` of Jinja and Go, `<%= name %>` of ERB, `@NAME@`, `%NAME%`, `__NAME__`, `<name>`.
 //!
 //! People keep such files beside the finished ones. No program reads them as a configuration, but most of their lines can be understood.
 
@@ -33,6 +33,7 @@ pub(in crate::adopt) fn has_placeholder(word: &str) -> bool {
     memchr::memchr2_iter(b'{', b'<', bytes)
         .any(|at| placeholder(&bytes[at..]).is_some() || (!is_group(at) && is_named(&bytes[at..])))
         || memchr::memchr2_iter(b'@', b'%', bytes).any(|at| is_named(&bytes[at..]))
+        || word.strip_prefix("__").is_some_and(|rest| rest.starts_with(char::is_uppercase) && rest.contains("__"))
 }
 
 /// Whether a name between two marks starts here: `@HOST@`, `%HOST%`, `<host>`.
@@ -48,7 +49,7 @@ fn is_named(bytes: &[u8]) -> bool {
         b'@' => (letters(u8::is_ascii_uppercase), b'@'),
         _ => return false,
     };
-    length > 1 && rest.get(length) == Some(&end)
+    length > usize::from(end != b'@') && rest.get(length) == Some(&end)
 }
 
 /// The error for the first placeholder of a file.

@@ -33,7 +33,7 @@ const INNER: [&str; 26] = [
 ];
 
 /// Words in the name of a file that say nothing about its machine.
-const PLAIN: [&str; 18] = [
+const PLAIN: [&str; 19] = [
     "advanced",
     "cfg",
     "conf",
@@ -52,6 +52,7 @@ const PLAIN: [&str; 18] = [
     "plugins",
     "rabbitmq",
     "server",
+    "txt",
 ];
 
 /// The folder above a tree like that of a machine: `lb1` for `lb1/usr/local/etc/haproxy`.
@@ -68,7 +69,7 @@ pub(super) fn tree(parent: &Utf8Path) -> Option<&Utf8Path> {
 }
 
 /// The folder of the machine that has files in this one.
-pub(super) fn base(parent: &Utf8Path) -> &Utf8Path {
+pub(in crate::adopt) fn base(parent: &Utf8Path) -> &Utf8Path {
     tree(parent).unwrap_or_else(|| above(parent))
 }
 

@@ -4,9 +4,11 @@
 //! |---|---|
 //! | `lb1/haproxy.cfg`, `lb1/keepalived.conf`, or `lb1/etc/haproxy/haproxy.cfg` and the like | `lb1` |
 //! | `keepalived/master.conf`, `keepalived/backup.conf`, `haproxy/haproxy.cfg` | `master` and `backup`, both with the same `haproxy.cfg` |
+//! | `keepalived/lb1/keepalived.conf`, `haproxy/lb1/haproxy.cfg` | `lb1` |
+//! | `lb1/keepalived.conf`, `lb2/keepalived.conf`, `common/haproxy.cfg` | `lb1` and `lb2`, both with the same `haproxy.cfg` |
 //! | `haproxy.cfg`, `rabbitmq.conf` in one folder, and no other folder like it | one for each: a balancer often runs apart from brokers |
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camino::Utf8Path;
 use rustc_hash::FxHashSet;
@@ -40,10 +42,12 @@ pub(super) fn add(folder: &Folder, out: &mut Machines) {
     for (number, file) in folder.files.iter().enumerate().filter(|(number, _)| !used.contains(number)) {
         let parent = file.path.parent().unwrap_or(Utf8Path::new(""));
         if let (Kind::Hosts | Kind::Hostname | Kind::Shell, Some(place)) = (file.kind, places.get_mut(base(parent))) {
-            place.others.push(number);
+            place.others.push((number, file.kind));
         }
     }
     places.values_mut().for_each(Place::drop_copies);
+    join_programs(&mut places);
+    share(&mut places);
     let homes = homes(folder, out);
     let mut rows: BTreeMap<Alike<'_>, (usize, usize)> = BTreeMap::new();
     for (base, place) in &places {
@@ -64,6 +68,44 @@ pub(super) fn add(folder: &Folder, out: &mut Machines) {
             *row = out.machines.len() + 1;
         }
         place.machines(base, *count > 1, *row - 1, out);
+    }
+}
+
+/// Moves the files of `keepalived/lb1` to those of `haproxy/lb1` or `nginx/lb1`.
+fn join_programs(places: &mut BTreeMap<&Utf8Path, Place<'_>>) {
+    let below = |base: &&Utf8Path| base.parent().and_then(Utf8Path::file_name) == Some("keepalived");
+    let bases: Vec<&Utf8Path> = places.keys().copied().filter(below).collect();
+    for base in bases {
+        let (Some(above), Some(name)) = (base.ancestors().nth(2), base.file_name()) else { continue };
+        let mut proxies = ["haproxy", "nginx"].into_iter().map(|program| above.join(program).join(name));
+        let Some(proxy) = proxies.find(|proxy| places.contains_key(proxy.as_path())) else { continue };
+        if let (Some(own), Some(place)) = (places.remove(base), places.get_mut(proxy.as_path())) {
+            place.files.extend(own.files);
+            place.others.extend(own.others);
+        }
+    }
+}
+
+/// Gives the files of a folder such as `common` to the machines beside it that run their program, and have no such file.
+fn share(places: &mut BTreeMap<&Utf8Path, Place<'_>>) {
+    let is_common = |base: &Utf8Path| matches!(base.file_name(), Some("all" | "common" | "shared"));
+    let common = places.iter().filter(|(base, _)| is_common(base));
+    let common: BTreeMap<_, _> = common.map(|(base, place)| (base.parent(), place.files.clone())).collect();
+    let mut given = FxHashSet::default();
+    for (base, place) in places.iter_mut().filter(|(base, _)| !is_common(base)) {
+        let Some(files) = common.get(&base.parent()) else { continue };
+        let kinds: BTreeSet<Kind> = place.files.iter().map(|file| file.file.kind).collect();
+        let runs = |file: &Loose<'_>| match file.file.kind {
+            Kind::Haproxy | Kind::Nginx => kinds == BTreeSet::from([Kind::Keepalived]),
+            kind => file.program == Program::Rabbitmq && kinds.iter().any(|own| program(*own) == program(kind)),
+        };
+        for file in files.iter().filter(|file| !kinds.contains(&file.file.kind) && runs(file)) {
+            given.insert(file.number);
+            place.files.push(file.clone());
+        }
+    }
+    for (_, place) in places.iter_mut().filter(|(base, _)| is_common(base)) {
+        place.files.retain(|file| !given.contains(&file.number));
     }
 }
 

@@ -25,6 +25,7 @@ use crate::adopt::folder::Folder;
 use crate::source::{Span, Spanned};
 use crate::system::Program;
 
+pub(in crate::adopt) use base::base;
 pub(crate) use image::of_image as program_of_image;
 pub(in crate::adopt) use names::stem;
 pub(in crate::adopt) use projects::{docker_name, is_bridge, is_external};

@@ -72,7 +72,7 @@ pub(super) struct Loose<'f> {
 pub(super) struct Place<'f> {
     pub files: Vec<Loose<'f>>,
     /// Other files of the machine: names of hosts, scripts.
-    pub others: Vec<usize>,
+    pub others: Vec<(usize, Kind)>,
     /// Whether it has a tree like that of a machine: `etc/haproxy/haproxy.cfg`.
     pub is_tree: bool,
 }
@@ -103,9 +103,10 @@ impl Loose<'_> {
 impl<'f> Place<'f> {
     /// Leaves out copies, such as `haproxy.cfg.bak`, beside another file of their kind.
     pub fn drop_copies(&mut self) {
+        let has_master = self.files.iter().any(|file| matches!(&*file.word, "active" | "main" | "master" | "primary"));
         let is_copy = |file: &Loose<'_>| {
             file.word.split('-').any(|word| COPIES.contains(&word))
-                || (file.word == "backup" && !matches!(file.file.path.extension(), Some("conf" | "cfg")))
+                || (file.word == "backup" && !has_master && !matches!(file.file.path.extension(), Some("conf" | "cfg")))
         };
         let kept: FxHashSet<Kind> =
             self.files.iter().filter(|file| !is_copy(file)).map(|file| file.file.kind).collect();
@@ -204,7 +205,13 @@ fn name(base: &Utf8Path, files: &[Loose<'_>]) -> String {
 }
 
 /// One machine with all these files. keepalived belongs to the proxy that it makes available.
-fn machine(name: String, why: &str, row: usize, (files, others): (&[&Loose<'_>], &[usize]), out: &mut Machines) {
+fn machine(
+    name: String,
+    why: &str,
+    row: usize,
+    (files, others): (&[&Loose<'_>], &[(usize, Kind)]),
+    out: &mut Machines,
+) {
     let Some(first) = files.first() else { return };
     let name = Spanned::new(name, start(first.file));
     let number = out.machines.len();
@@ -214,7 +221,12 @@ fn machine(name: String, why: &str, row: usize, (files, others): (&[&Loose<'_>],
 }
 
 /// The programs that use these files on a machine.
-pub(super) fn members(name: &str, machine: usize, (files, others): (&[&Loose<'_>], &[usize]), out: &mut Machines) {
+pub(super) fn members(
+    name: &str,
+    machine: usize,
+    (files, others): (&[&Loose<'_>], &[(usize, Kind)]),
+    out: &mut Machines,
+) {
     let programs: BTreeSet<Program> =
         files.iter().filter(|file| file.file.kind != Kind::Keepalived).map(|file| file.program).collect();
     let main = [Program::Haproxy, Program::Nginx].into_iter().find(|program| programs.contains(program));
@@ -228,10 +240,10 @@ pub(super) fn members(name: &str, machine: usize, (files, others): (&[&Loose<'_>
         members.entry(program).or_default().push(used);
     }
     for (program, mut uses) in members {
-        if program == main {
-            let why = "it is in the folder of this machine";
-            uses.extend(others.iter().map(|file| Use { file: *file, at: None, why, from: Span::NONE }));
-        }
+        // The names of hosts are for every program.
+        let own = others.iter().filter(|(_, kind)| program == main || *kind != Kind::Shell);
+        let why = "it is in the folder of this machine";
+        uses.extend(own.map(|(file, _)| Use { file: *file, at: None, why, from: Span::NONE }));
         let first = files.iter().find(|file| file.number == uses[0].file).map_or(Span::NONE, |file| start(file.file));
         out.members.push(Member {
             name: Spanned::new(name.to_owned(), first),

@@ -33,7 +33,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 .label(*span, format!("`{}`", first.name))
                 .labels(few(also.into_iter().map(|(span, name)| (span, format!("`{name}`")))))
                 .label(team.at, "another address")
-                .note("HAProxy cannot bind an address that its machine does not have: it does not start")
+                .note("a proxy cannot bind an address that its machine does not have: it does not start")
                 .help_in_files("write the address that keepalived has, or `*` for all addresses")
                 .emit();
         }

@@ -1,8 +1,12 @@
 use std::collections::BTreeMap;
 
+use rustc_hash::FxHashSet;
+
 use crate::lint::apart::apart;
-use crate::lint::{Check, Context, Level, Rule, Sink};
-use crate::system::{Component, Id, Unit};
+use crate::lint::members::{few, list};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::releases::Protocol;
+use crate::system::{Component, Form, Id, ListenClaim, System, Unit};
 
 /// Brokers of one cluster have to share a network.
 pub const RULE: Rule = Rule {
@@ -18,7 +22,14 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for claim in system.brokers.values() {
         clusters.entry(claim.cluster).or_default().push(claim.unit);
     }
+    let open = system.publishes.values().filter(|claim| claim.bind.known().is_none_or(|ip| !ip.is_loopback()));
+    let open: FxHashSet<Id<ListenClaim>> = open.map(|claim| claim.listen).collect();
     for (cluster, brokers) in clusters {
+        let host = |unit: &Id<Unit>| system.units[*unit].host;
+        if system.form == Form::Files && brokers.windows(2).any(|two| host(&two[0]) != host(&two[1])) {
+            between_machines(system, &system.components[cluster].name.value, &brokers, &open, sink);
+            continue;
+        }
         let Some(labels) = apart(system, &brokers) else { continue };
         let cluster = &system.components[cluster].name.value;
         sink.finding(format!("the brokers of `{cluster}` share no network"))
@@ -34,4 +45,35 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .help_in_files("attach all of them to one network")
             .emit();
     }
+}
+
+/// In hand-written files, containers on the bridges of several machines can reach each other through published ports.
+fn between_machines(
+    system: &System,
+    cluster: &str,
+    brokers: &[Id<Unit>],
+    open: &FxHashSet<Id<ListenClaim>>,
+    sink: &mut Sink,
+) {
+    let closed = brokers.iter().map(|unit| &system.units[*unit]).filter_map(|unit| {
+        let segments = || unit.addresses.iter().map(|id| &system.segments[system.addresses[*id].segment]);
+        let bridged = !unit.addresses.is_empty() && segments().all(|segment| segment.host().is_some());
+        let needed = unit.listens.iter().filter(|id| system.listens[**id].protocol == Some(Protocol::Erlang));
+        let ports: Vec<i64> = needed
+            .filter(|id| !open.contains(*id))
+            .filter_map(|id| system.listens[*id].port.known().copied())
+            .collect();
+        let word = if ports.len() == 1 { "port" } else { "ports" };
+        (bridged && !ports.is_empty()).then(|| (unit.name.span, format!("does not publish {word} {}", list(ports))))
+    });
+    let closed: Vec<_> = closed.collect();
+    if closed.is_empty() {
+        return;
+    }
+    sink.finding(format!("the brokers of `{cluster}` cannot all reach each other"))
+        .confidence(Confidence::Likely)
+        .labels(few(closed.into_iter()))
+        .note("the brokers never form a cluster: a bridge ends at its host, and they need epmd and Erlang distribution")
+        .help_in_files("publish these ports under their own numbers, or write `network_mode: host`")
+        .emit();
 }

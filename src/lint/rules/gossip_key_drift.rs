@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use crate::lint::members::{names, place};
 use crate::lint::secrets::{Identity, certainly_differ};
-use crate::lint::servers::clusters;
+use crate::lint::servers::agents;
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{ConsulClaim, Form, Value};
@@ -17,7 +17,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    for cluster in clusters(context) {
+    for cluster in agents(context) {
         // `None`: no key, which is certain as well.
         let mut camps: BTreeMap<Option<Identity>, Vec<&ConsulClaim>> = BTreeMap::new();
         for claim in &cluster.servers {

@@ -33,11 +33,13 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         for used in uses {
             by_address.entry(used.bind).or_default().push(*used);
         }
-        let clashes = if by_address.contains_key(&ANY_ADDRESS) {
-            vec![by_address.into_values().flatten().collect()]
-        } else {
-            by_address.into_values().collect::<Vec<_>>()
-        };
+        // Without an address, Docker takes the port for IPv6 too.
+        let is_bare = |used: &PortUse| used.publish.is_some_and(|id| !system.publishes[id].bind.is_written());
+        let any = by_address.get(&ANY_ADDRESS).map(|uses| uses.iter().any(is_bare));
+        let (covered, single): (Vec<_>, Vec<_>) =
+            by_address.into_iter().partition(|(ip, _)| any.is_some_and(|both| both || ip.is_ipv4()));
+        let mut clashes: Vec<Vec<PortUse>> = vec![covered.into_iter().flat_map(|(_, uses)| uses).collect()];
+        clashes.extend(single.into_iter().map(|(_, uses)| uses));
         let mut said = BTreeSet::new();
         for mut clash in clashes.into_iter().filter(|clash: &Vec<_>| clash.len() > 1) {
             clash.sort_by_key(|used| (used.publish.is_none(), used.publish, used.listen));

@@ -3,9 +3,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use rustc_hash::FxHashMap;
 
 use crate::lint::members::{few, names};
+use crate::lint::proxies::program;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
-use crate::system::{Id, LookupClaim, Named, Unit};
+use crate::system::{Id, LookupClaim, Named, Program, Unit};
 
 /// nginx looks up the host names of servers when it starts, and then keeps their addresses, unless the name is in a variable or has
 /// `resolve` (<https://nginx.org/en/docs/http/ngx_http_upstream_module.html#resolve>). Docker can give a container another address when it
@@ -20,7 +21,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let mut kept: BTreeMap<Id<Unit>, Vec<(&LookupClaim, Span)>> = BTreeMap::new();
-    for claim in system.lookups.values().filter(|claim| !claim.again) {
+    for claim in system.lookups.values().filter(|claim| !claim.again && program(system, claim.unit) == Program::Nginx) {
         if let Named::Container { service, fixed: false } = claim.found {
             kept.entry(claim.unit).or_default().push((claim, service));
         }

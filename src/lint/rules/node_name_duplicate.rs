@@ -1,11 +1,12 @@
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::few;
 use crate::lint::servers::{clusters, said};
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
+use crate::system::{Component, Id, System};
 
-/// Consul knows a server by its node name: of two with the same name, only one can be a member.
+/// Consul and RabbitMQ know a server by its node name: of two with the same name, only one can be a member.
 pub const RULE: Rule = Rule {
     name: "node-name-duplicate",
     level: Level::Error,
@@ -14,6 +15,28 @@ pub const RULE: Rule = Rule {
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
+    consul(context, sink);
+    rabbitmq(context.system, sink);
+}
+
+fn rabbitmq(system: &System, sink: &mut Sink) {
+    let mut nodes: BTreeMap<(Id<Component>, &str), BTreeSet<Span>> = BTreeMap::new();
+    for claim in system.brokers.values().filter(|claim| claim.node.is_written()) {
+        // Swarm replaces `{{.Task.Slot}}`.
+        if let Some(node) = claim.node.known().filter(|node| !node.contains('{')) {
+            nodes.entry((claim.cluster, node)).or_default().insert(claim.node.span());
+        }
+    }
+    for ((_, node), places) in nodes.into_iter().filter(|(_, places)| places.len() > 1) {
+        sink.finding(format!("{} brokers have the node name `{node}`", places.len()))
+            .labels(few(places.iter().rev().map(|span| (*span, format!("`{node}`")))))
+            .note("only one of them can be a member: the other one does not join, or starts alone with its own queues")
+            .help_in_files("give each broker its own host name")
+            .emit();
+    }
+}
+
+fn consul(context: &Context<'_>, sink: &mut Sink) {
     for cluster in clusters(context) {
         let mut names: BTreeMap<String, Vec<Span>> = BTreeMap::new();
         for one in said(context, &cluster, |claim| &claim.node) {

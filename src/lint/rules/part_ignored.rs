@@ -1,4 +1,5 @@
 use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::system::Happens;
 
 /// A part of a file that its program ignores.
 pub const RULE: Rule = Rule {
@@ -13,6 +14,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let text = &problem.text;
         let labels = text.labels.iter().map(|label| (label.span, label.text.clone()));
         sink.finding(text.message.clone())
+            .level(if problem.happens == Happens::Later { Level::Advice } else { Level::Warning })
             .labels(labels)
             .note(text.note.clone().unwrap_or_default())
             .help_in_files(text.help.clone().unwrap_or_default())

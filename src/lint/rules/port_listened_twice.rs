@@ -34,13 +34,15 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         |unit: &Unit| system.form == Form::Topology || system.components[unit.component].program == Program::Haproxy;
     for unit in system.units.values().filter(|unit| is_sure(unit)) {
         let component = system.components[unit.component].name.value.as_str();
-        let mut by_port: BTreeMap<i64, Vec<Id<ListenClaim>>> = BTreeMap::new();
+        // A port of IPv6 is another one than that of IPv4.
+        let mut by_port: BTreeMap<(i64, bool), Vec<Id<ListenClaim>>> = BTreeMap::new();
         for id in &unit.listens {
             if let Some(port) = system.listens[*id].port.known() {
-                by_port.entry(*port).or_default().push(*id);
+                let is_ipv6 = system.listens[*id].bind.is_some_and(|ip| ip.value.is_ipv6());
+                by_port.entry((*port, is_ipv6)).or_default().push(*id);
             }
         }
-        for (port, ids) in by_port.into_iter().filter(|(_, ids)| ids.len() > 1) {
+        for ((port, _), ids) in by_port.into_iter().filter(|(_, ids)| ids.len() > 1) {
             let listens = || ids.iter().map(|id| &system.listens[*id]);
             let shared = ids.iter().all(|id| web.contains(id))
                 || ids.iter().all(|id| named.contains_key(id)) && ids.iter().any(|id| named[id]);

@@ -1,7 +1,11 @@
+use std::net::IpAddr;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
 use crate::lint::proxies::{component, proxies};
 use crate::lint::{Check, Context, Level, Rule, Sink};
-use crate::system::Form;
-use crate::values::{is_shared};
+use crate::system::{Fact, Form, Id, Segment, System, Unit};
+use crate::values::{is_in, is_shared};
 
 /// The address of a server that runs elsewhere must lead to another machine.
 pub const RULE: Rule = Rule {
@@ -13,6 +17,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
+    let owners = Owners::of(system);
     for proxy in proxies(context) {
         let unit = &system.units[proxy.unit];
         // An image of the user can run other programs beside the proxy, and containers can share a network.
@@ -36,6 +41,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                     "not the address of a single machine".to_owned(),
                     "write the address of the machine on which the server runs",
                 )
+            } else if let Some(network) = owners.vacant(system, proxy.unit, ip) {
+                (format!("no container on `{network}` has this address"), "write the `ipv4_address` of the server")
             } else {
                 continue;
             };
@@ -47,5 +54,43 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 .help_in_files(help)
                 .emit();
         }
+    }
+}
+
+/// The addresses that hand-written files give to containers.
+#[derive(Default)]
+struct Owners {
+    /// Static addresses and VIPs; `None`: one of the VIPs is not known.
+    taken: Option<FxHashSet<IpAddr>>,
+    /// For each network, how many containers have a static address, and how many have none.
+    counts: FxHashMap<Id<Segment>, (usize, usize)>,
+}
+
+impl Owners {
+    fn of(system: &System) -> Self {
+        if system.form != Form::Files {
+            return Self::default();
+        }
+        let mut counts: FxHashMap<Id<Segment>, (usize, usize)> = FxHashMap::default();
+        for claim in system.addresses.values() {
+            let (fixed, others) = counts.entry(claim.segment).or_default();
+            *if claim.ip.known().is_some() { fixed } else { others } += 1;
+        }
+        let own = system.addresses.values().filter_map(|claim| claim.ip.known().copied()).map(Some);
+        let vips = system.vrrps.values().flat_map(|claim| claim.vips.iter().chain(&claim.excluded));
+        Self { taken: own.chain(vips.map(|vip| Fact::known(vip).copied())).collect(), counts }
+    }
+
+    /// The name of the proxy's bridge with this address, if all other containers there have static ones, and none has this one.
+    fn vacant<'s>(&self, system: &'s System, proxy: Id<Unit>, ip: IpAddr) -> Option<&'s str> {
+        self.taken.as_ref().filter(|taken| !taken.contains(&ip))?;
+        system.units[proxy].addresses.iter().map(|id| &system.addresses[*id]).find_map(|own| {
+            let network = &system.segments[own.segment];
+            let subnet = network.subnet.known().filter(|subnet| network.host().is_some() && is_in(subnet, &ip))?;
+            let gateway = network.gateway.known().copied().or_else(|| subnet.hosts().next().map(IpAddr::from));
+            let (fixed, others) = self.counts.get(&own.segment)?;
+            let itself = usize::from(own.ip.known().is_none());
+            (gateway != Some(ip) && *others == itself && fixed + itself > 1).then_some(network.name.value.as_str())
+        })
     }
 }

@@ -39,6 +39,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         if clashing.len() < 2 {
             continue;
         }
+        if system.form == Form::Files && mistyped(context, vrid, &users, &clashing, sink) {
+            continue;
+        }
         let network = &system.segments[segment].name.value;
         // The last group is the one that uses a VRID that was already in use.
         let mut places = Places::new();
@@ -91,6 +94,38 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .fix_in_files(fix)
             .emit();
     }
+}
+
+/// Reports two groups of which one has a single member: its address may be the mistake, so another VRID is no certain fix.
+fn mistyped(
+    context: &Context<'_>,
+    vrid: i64,
+    users: &[(GroupNo, Id<VrrpClaim>)],
+    clashing: &BTreeSet<GroupNo>,
+    sink: &mut Sink,
+) -> bool {
+    let system = context.system;
+    let users = || users.iter().filter(|(group, _)| clashing.contains(group));
+    let is_alone = |group: GroupNo| context.derived.vrrp_groups[group].members.len() == 1;
+    let Some((group, alone)) = users().rfind(|(group, _)| is_alone(*group)) else { return false };
+    let alone = &system.vrrps[*alone];
+    let mut others = users().filter(|(other, _)| other != group).map(|(_, id)| &system.vrrps[*id]);
+    if clashing.len() > 2 || others.clone().any(|other| other.unit == alone.unit) {
+        return false;
+    }
+    let Some(other) = others.next() else { return false };
+    let vip = |claim: &VrrpClaim| claim.vips.iter().find_map(|vip| Some((place(vip, claim.span), *vip.known()?)));
+    let (Some((at, ip)), Some((other_at, other_ip))) = (vip(alone), vip(other)) else { return false };
+    let (name, other_name) = (name_of(system, alone), name_of(system, other));
+    sink.finding(format!("`{name}` and `{other_name}` use VRID {vrid} for different VIPs: {ip} and {other_ip}"))
+        .label(at, format!("only `{name}` lists it"))
+        .label(other_at, format!("the VIP of `{other_name}`"))
+        .label(place(&alone.vrid, alone.span), format!("`{name}`: VRID {vrid}"))
+        .label(place(&other.vrid, other.span), format!("`{other_name}`: VRID {vrid}"))
+        .note("no machine takes over the VIP of the other one: after a failure, clients cannot reach it")
+        .help_in_files("write the same address on both machines; for two VIPs, give each its own `virtual_router_id`")
+        .emit();
+    true
 }
 
 /// The groups among `users` that receive each other's adverts. By multicast, all do. By unicast, two groups do if one

@@ -8,14 +8,14 @@ use rustc_hash::FxHashMap;
 use super::agent::Agent;
 use crate::adopt::claims::Builder;
 use crate::adopt::compose::Text;
-use crate::adopt::machines::Member;
-use crate::system::{ConsulClaim, Id, Unit};
+use crate::adopt::machines::{Member, base};
+use crate::system::{ConsulClaim, Fact, Id, Unit};
 
 /// Where an address or a name is valid: an address everywhere, a name in its project or folder.
 type Place<'f> = (Option<usize>, &'f str, Cow<'f, str>);
 
 impl<'f> Builder<'f> {
-    /// Puts servers into one cluster that join each other.
+    /// Puts servers into one cluster that join each other, and clients into that of their servers.
     pub(in crate::adopt::claims) fn consul_clusters(&mut self) {
         let claims: FxHashMap<Id<Unit>, Id<ConsulClaim>> =
             self.system.consuls.iter().map(|(id, claim)| (claim.unit, id)).collect();
@@ -37,6 +37,17 @@ impl<'f> Builder<'f> {
                 self.system.consuls[*claim].cluster = self.system.units[first].component;
             }
         }
+        let members: FxHashMap<Id<Unit>, &Member> = self.units.iter().copied().zip(&self.machines.members).collect();
+        for mut client in std::mem::take(&mut self.system.consul_clients) {
+            let places = members.get(&client.unit).map(|member| self.places(member)).unwrap_or_default();
+            let Some(server) = places.iter().find_map(|place| at.get(place)) else { continue };
+            client.cluster = self.system.units[self.units[find(&mut leader, *server)]].component;
+            // A file with it may be missing.
+            if !client.datacenter.is_written() {
+                client.datacenter = Fact::absent(super::OWNER, "datacenter");
+            }
+            self.system.consul_clients.push(client);
+        }
     }
 
     /// The addresses and names of a server, and those that it joins.
@@ -57,7 +68,11 @@ impl<'f> Builder<'f> {
             names.extend(addresses.map(|address| Cow::Owned(address.to_string())));
         } else if let Some(used) = member.files.first() {
             // `staging/consul1/consul.hcl` and `production/consul1/consul.hcl` are different servers.
-            folder = self.folder.files[used.file].path.ancestors().nth(2).map_or("", Utf8Path::as_str);
+            folder = self.folder.files[used.file]
+                .path
+                .parent()
+                .and_then(|own| base(own).parent())
+                .map_or("", Utf8Path::as_str);
         }
         // `provider=aws …` asks a cloud for addresses; an address of the machine itself, or all of them, is none of others.
         let names = names.into_iter().filter(|name| {

@@ -52,9 +52,6 @@ impl<'f> Builder<'f> {
                 key: None,
             });
         }
-        if !server {
-            return;
-        }
         let gossip = match agent.text("encrypt") {
             Some(Fact { value: Value::Known(key), origin }) => {
                 let at = if let Origin::Written(at) = origin { at } else { Span::NONE };
@@ -63,7 +60,7 @@ impl<'f> Builder<'f> {
             Some(unknown) => unknown,
             None => agent.absent("encrypt"),
         };
-        self.system.consuls.push(ConsulClaim {
+        let claim = ConsulClaim {
             unit,
             // Servers that join each other are put together when all are known.
             cluster: self.system.units[unit].component,
@@ -79,7 +76,12 @@ impl<'f> Builder<'f> {
                 }
             }),
             gossip,
-        });
+        };
+        if server {
+            self.system.consuls.push(claim);
+        } else {
+            self.system.consul_clients.push(claim);
+        }
     }
 }
 

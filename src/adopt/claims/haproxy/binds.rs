@@ -48,7 +48,9 @@ pub(super) fn ports<'a>(lines: &[Line<'a>]) -> Vec<Port<'a>> {
                 let (address, into) = match address {
                     Address::All => (Some(None), &mut ports),
                     Address::One(ip) => (Some(Some(Spanned::new(ip, host))), &mut ports),
-                    Address::V6 if line.flag("v6only").is_some() => (None, &mut ports),
+                    Address::V6 if line.flag("v6only").is_some() => {
+                        (Some(Some(Spanned::new(std::net::Ipv6Addr::UNSPECIFIED.into(), host))), &mut dual)
+                    }
                     Address::V6 => (Some(None), &mut dual),
                     Address::Unknown => {
                         ports.push(Port { line, address: None, number: unresolved(entry, at) });

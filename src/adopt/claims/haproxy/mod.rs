@@ -6,10 +6,12 @@
 //! binds      ports                                probe     health checks
 //! forwards   which port leads to which servers    lines     lines that do something else than it seems
 //! release    of HAProxy, as far as files tell     web       host names, redirects, pages for errors
+//! destinations   host names of servers, and ports of checks
 //! ```
 
 mod binds;
 mod config;
+mod destinations;
 mod forwards;
 mod lines;
 mod options;
@@ -54,6 +56,7 @@ impl<'f> Builder<'f> {
                 let config = Config::read(&files);
                 self.haproxy_process(unit, &config);
                 self.haproxy_sections(unit, &config);
+                self.haproxy_destinations(unit, &config, &files);
                 self.haproxy_lines(member, unit, &config);
                 for file in files {
                     self.haproxy_passwords(file);

@@ -29,6 +29,10 @@ impl Builder<'_> {
 }
 
 fn added(script: &Script) -> Vec<Spanned<IpAddr>> {
+    // The script of a server behind LVS, which filters the answers to ARP requests.
+    if ["arptables", "arp_ignore", "table arp "].iter().any(|word| script.print().contains(word)) {
+        return Vec::new();
+    }
     let mut added: FxHashMap<IpAddr, Spanned<IpAddr>> = FxHashMap::default();
     let mut removed: FxHashSet<IpAddr> = FxHashSet::default();
     for command in script.commands() {

@@ -2,13 +2,12 @@
 
 use std::net::IpAddr;
 
-use ipnet::Ipv4Net;
+use ipnet::IpNet;
 
 use super::config::{Config, Entry};
 use super::machine::{Instance, Machine};
 use crate::adopt::keepalived::Directive;
 use crate::system::{Fact, Origin, Value, VrrpSettings};
-use crate::values::is_in;
 
 /// The prefix that keepalived adds to an IPv4 address without one (`parse_ipaddress` in `vrrp_ipaddress.c`).
 const ALONE: i64 = 32;
@@ -18,6 +17,9 @@ const ALONE_IPV6: i64 = 128;
 
 /// The prefix of most networks: assumed for a network of which only a single address is known.
 const USUAL: u8 = 24;
+
+/// The same for IPv6.
+const USUAL_IPV6: u8 = 64;
 
 /// The addresses of an instance.
 pub(super) struct Addresses {
@@ -46,7 +48,8 @@ impl Addresses {
             dev.is_none() || dev == interface
         };
         let entries = || list.entries.iter().filter(|entry| is_ipv6(entry) == are_ipv6).map(|entry| entry.directive);
-        let first = entries().filter(|entry| speaks(*entry)).find_map(|entry| network(config, entry));
+        let mut own = entries().filter(|entry| speaks(*entry)).filter_map(|entry| network(config, entry));
+        let first = own.find(|(ip, _)| !is_link_local(ip));
         let excluded = config.inside(instance.block.all("virtual_ipaddress_excluded"));
         let excluded = excluded.entries.iter().filter(|entry| is_ipv6(entry) == are_ipv6);
         let mut vips: Vec<Fact<IpAddr>> = entries().filter_map(|entry| address(config, entry)).collect();
@@ -65,19 +68,23 @@ impl Addresses {
     }
 
     /// The network on which the instance sends its adverts, if the files tell: that of its source, else that of its first address.
-    pub(super) fn network(&self, settings: &VrrpSettings) -> Option<Ipv4Net> {
+    pub(super) fn network(&self, settings: &VrrpSettings) -> Option<IpNet> {
         let written = |ip: IpAddr, prefix: Option<u8>| {
-            let IpAddr::V4(ip) = ip else { return None };
-            Ipv4Net::new(ip, prefix.filter(|prefix| (8..=30).contains(prefix)).unwrap_or(USUAL))
-                .ok()
-                .map(|net| net.trunc())
+            let (networks, usual) = if ip.is_ipv4() { (8..=30, USUAL) } else { (32..=126, USUAL_IPV6) };
+            let prefix = prefix.filter(|prefix| networks.contains(prefix)).unwrap_or(usual);
+            IpNet::new(ip, prefix).ok().map(|net| net.trunc())
         };
         let own = self.first.and_then(|(ip, prefix)| written(ip, prefix));
-        match settings.source.known() {
-            Some(source) if !own.is_some_and(|own| is_in(&own, source)) => written(*source, None),
+        match settings.source.known().filter(|source| !is_link_local(source)) {
+            Some(source) if !own.is_some_and(|own| own.contains(source)) => written(*source, None),
             _ => own,
         }
     }
+}
+
+/// Whether every network can have this address, such as `fe80::1`.
+pub(super) const fn is_link_local(ip: &IpAddr) -> bool {
+    matches!(ip, IpAddr::V6(ip) if ip.is_unicast_link_local())
 }
 
 /// An entry of `virtual_ipaddress`, without its prefix.

@@ -11,6 +11,7 @@ mod instance;
 mod keywords;
 mod machine;
 mod networks;
+mod partners;
 mod scripts;
 mod tracks;
 

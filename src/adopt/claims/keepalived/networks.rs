@@ -8,10 +8,12 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use camino::Utf8Path;
-use ipnet::Ipv4Net;
+use ipnet::{IpNet, Ipv4Net};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Builder;
+use super::addresses::is_link_local;
+use super::partners::Partners;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Id, Segment, SegmentKind, System, Unit, VrrpClaim};
 use crate::values::is_in;
@@ -24,11 +26,11 @@ pub(in crate::adopt::claims) struct Speaker<'f> {
     /// The folder of its file.
     pub folder: &'f Utf8Path,
     /// The network to which its source or its addresses belong.
-    pub network: Option<Ipv4Net>,
+    pub network: Option<IpNet>,
 }
 
 /// What all members of a VIP have in common: the folder that contains their files, their network, and the tag of its VLAN.
-type Place<'f> = (&'f Utf8Path, Ipv4Net, String);
+type Place<'f> = (&'f Utf8Path, IpNet, String);
 
 /// Members of a VIP, by their numbers, and the folder that contains the files of all of them, if it has several.
 type Group<'f> = (Vec<usize>, Option<&'f Utf8Path>);
@@ -50,12 +52,23 @@ impl Builder<'_> {
         // Most folders describe one network: it is that of the machines.
         let mut lan = Some(self.lan);
         let mut known: FxHashMap<Place<'_>, Id<Segment>> = FxHashMap::default();
+        let copied = copied(&self.system, &speakers, &groups);
+        let mut partners = Partners::default();
+        // An instance without a second member may belong to one of the others.
+        groups.sort_by_key(|(_, folder)| folder.is_none());
         for (members, folder) in groups {
             let claims = || members.iter().map(|n| &self.system.vrrps[speakers[*n].claim]);
             let bridge = claims().find_map(|claim| self.bridge(claim));
             let place = folder.and_then(|folder| place(&self.system, &speakers, &members, folder));
             let place = place.filter(|place| !unclear.contains(&place.1));
-            let segment = bridge.or_else(|| known.get(place.as_ref()?).copied()).or_else(|| lan.take());
+            // Pairs in folders beside each other share their network, unless a VIP is there twice: then they are copies.
+            let place = place.map(|(folder, network, tag)| {
+                (folder.parent().filter(|_| !copied.contains(&network)).unwrap_or(folder), network, tag)
+            });
+            let first = &speakers[members[0]];
+            let partner = || partners.of(&self.system, first).filter(|_| folder.is_none());
+            let segment =
+                bridge.or_else(|| known.get(place.as_ref()?).copied()).or_else(partner).or_else(|| lan.take());
             let segment = segment.unwrap_or_else(|| {
                 let name = place.as_ref().map_or_else(|| "another network".to_owned(), |place| place.1.to_string());
                 self.system.segments.push(Segment {
@@ -72,6 +85,9 @@ impl Builder<'_> {
             }
             for n in members {
                 self.system.vrrps[speakers[n].claim].segment = segment;
+                if bridge.is_none() {
+                    partners.add(&self.system, speakers[n]);
+                }
             }
         }
     }
@@ -98,10 +114,11 @@ impl Builder<'_> {
 /// the innermost folder that has at least two of them.
 fn groups<'f>(system: &System, speakers: &[Speaker<'f>]) -> Vec<Group<'f>> {
     let claim = |n: usize| &system.vrrps[speakers[n].claim];
-    let mut holders: BTreeMap<IpAddr, Vec<usize>> = BTreeMap::new();
+    let mut holders: BTreeMap<(IpAddr, Option<&String>), Vec<usize>> = BTreeMap::new();
     for n in 0..speakers.len() {
         for vip in claim(n).vips.iter().filter_map(Fact::known) {
-            holders.entry(*vip).or_default().push(n);
+            let link = claim(n).interface.known().filter(|_| is_link_local(vip));
+            holders.entry((*vip, link)).or_default().push(n);
         }
     }
     // For each instance, the sets to which it belongs: one for each address.
@@ -148,6 +165,21 @@ fn groups<'f>(system: &System, speakers: &[Speaker<'f>]) -> Vec<Group<'f>> {
     groups
 }
 
+/// Networks of which an address is the VIP of several groups.
+fn copied(system: &System, speakers: &[Speaker<'_>], groups: &[Group<'_>]) -> FxHashSet<IpNet> {
+    let mut first: FxHashMap<IpAddr, usize> = FxHashMap::default();
+    let mut copied = FxHashSet::default();
+    for (group, (members, _)) in groups.iter().enumerate() {
+        for speaker in members.iter().map(|n| &speakers[*n]) {
+            let mut vips = system.vrrps[speaker.claim].vips.iter().filter_map(Fact::known);
+            if vips.any(|vip| !is_link_local(vip) && *first.entry(*vip).or_insert(group) != group) {
+                copied.extend(speaker.network);
+            }
+        }
+    }
+    copied
+}
+
 /// Where a group is, if all of its members agree.
 fn place<'f>(system: &System, speakers: &[Speaker<'f>], members: &[usize], folder: &'f Utf8Path) -> Option<Place<'f>> {
     let tag = |claim: &VrrpClaim| {
@@ -164,8 +196,8 @@ fn place<'f>(system: &System, speakers: &[Speaker<'f>], members: &[usize], folde
 }
 
 /// Networks on which one machine has several interfaces: instances there may or may not meet.
-fn unclear(system: &System, speakers: &[Speaker<'_>]) -> FxHashSet<Ipv4Net> {
-    let mut interfaces: FxHashMap<(Id<Unit>, Ipv4Net), &str> = FxHashMap::default();
+fn unclear(system: &System, speakers: &[Speaker<'_>]) -> FxHashSet<IpNet> {
+    let mut interfaces: FxHashMap<(Id<Unit>, IpNet), &str> = FxHashMap::default();
     let mut unclear = FxHashSet::default();
     for speaker in speakers {
         let claim = &system.vrrps[speaker.claim];

@@ -3,9 +3,10 @@
 use camino::Utf8Path;
 
 use super::image::Image;
+use super::project::looks_outward;
 use crate::adopt::compose::{Service, Text};
 use crate::adopt::folder::{File, Folder, Kind, Tree};
-use crate::adopt::machines::{Machines, Member};
+use crate::adopt::machines::Machines;
 use crate::adopt::rabbitmq::env::Env;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Known, Origin, Value};
@@ -40,7 +41,11 @@ pub(super) struct Broker<'f> {
     /// Where its name is.
     span: Span,
     /// The name of its machine, without a number that tells it from others of this name.
-    machine: &'f str,
+    pub machine: &'f str,
+    /// The row of its machine.
+    pub row: usize,
+    /// Whether it is the only broker of its project, or no container.
+    pub is_alone: bool,
     /// The project and the service, if it is a container.
     pub service: Option<(usize, &'f Service)>,
     /// Its image.
@@ -58,7 +63,8 @@ pub(super) struct Broker<'f> {
 }
 
 impl<'f> Broker<'f> {
-    pub fn of(folder: &'f Folder, machines: &'f Machines, number: usize, member: &'f Member) -> Self {
+    pub fn of(folder: &'f Folder, machines: &'f Machines, number: usize, is_alone: bool) -> Self {
+        let member = &machines.members[number];
         let files: Vec<Used<'f>> =
             member.files.iter().map(|used| (&folder.files[used.file], used.at.as_deref())).collect();
         let service = member
@@ -67,6 +73,8 @@ impl<'f> Broker<'f> {
         let mut broker = Self {
             member: number,
             machine: machines.machines[member.machine].name.value.split(" (").next().unwrap_or_default(),
+            row: machines.machines[member.machine].row,
+            is_alone,
             span: member.name.span,
             service,
             image: service.and_then(|(_, service)| Image::of(service)),
@@ -116,6 +124,19 @@ impl<'f> Broker<'f> {
         let service = service.map(|service| service.name.written());
         let machine = service.is_none().then_some(self.machine);
         service.into_iter().chain(container).chain(machine).chain(aliases)
+    }
+
+    /// Whether brokers of other machines can be members of its cluster.
+    pub fn is_outward(&self) -> bool {
+        self.is_alone || self.service.is_some_and(|(_, service)| looks_outward(service))
+    }
+
+    /// Whether its node has the name of its machine, which no file tells.
+    pub fn is_unnamed(&self) -> bool {
+        match self.service {
+            Some((_, service)) => self.node.known().is_none() && (uses_host(service) || service.hostname.is_some()),
+            None => !self.node.is_written() || self.node.known().is_none(),
+        }
     }
 
     fn node_name(&self) -> Fact<String> {

@@ -5,6 +5,7 @@ mod calls;
 mod cluster;
 mod control;
 mod definitions;
+mod hosts;
 mod image;
 mod lines;
 mod logins;
@@ -28,8 +29,8 @@ use super::Builder;
 use crate::adopt::folder::Tree;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    BrokerClaim, Component, CookieClaim, Fact, Id, JoinClaim, Leads, LoadClaim, Origin, Peer, PeersClaim, PluginClaim,
-    SettingClaim, Value,
+    BrokerClaim, Component, CookieClaim, Fact, HostsClaim, Id, JoinClaim, Leads, LoadClaim, Origin, Peer, PeersClaim,
+    PluginClaim, SettingClaim, Value,
 };
 use crate::values::{NodeKind, PolicyValue};
 
@@ -150,6 +151,10 @@ impl<'f> Builder<'f> {
         let peers: Vec<Peer> = brokers.lists[number].iter().map(leads).collect();
         if !peers.is_empty() {
             self.system.peers.push(PeersClaim { unit, peers });
+        }
+        let names = hosts::of(broker);
+        if !names.is_empty() {
+            self.system.host_names.push(HostsClaim { unit, names });
         }
         self.broker_ports(broker, unit);
     }

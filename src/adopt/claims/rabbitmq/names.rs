@@ -31,17 +31,10 @@ pub(super) struct Names<'f>(FxHashMap<(Scope<'f>, String), Slot>);
 impl<'f> Names<'f> {
     /// Adds a name of a broker, or of its cluster.
     pub fn add(&mut self, place: Place<'f>, name: &str, broker: usize) {
-        let folders = place.folder.ancestors();
-        let own = |folder| match place.project {
-            Some(project) => Scope::Project(project),
-            None => Scope::Machines(folder),
-        };
-        for folder in folders {
-            for scope in [own(folder), Scope::Scripts(folder)] {
-                let slot = self.0.entry((scope, name.to_owned())).or_insert(Slot::One(broker));
-                if *slot != Slot::One(broker) {
-                    *slot = Slot::Many;
-                }
+        for scope in place.scopes().chain(place.folder.ancestors().map(Scope::Scripts)) {
+            let slot = self.0.entry((scope, name.to_owned())).or_insert(Slot::One(broker));
+            if *slot != Slot::One(broker) {
+                *slot = Slot::Many;
             }
         }
     }
@@ -61,6 +54,8 @@ pub(super) struct Place<'f> {
     pub folder: &'f Utf8Path,
     /// The project, if it is a container.
     pub project: Option<usize>,
+    /// Whether brokers of other machines can be members of its cluster.
+    pub is_outward: bool,
 }
 
 impl<'f> Place<'f> {
@@ -70,15 +65,13 @@ impl<'f> Place<'f> {
             Some(project) => &folder.projects[project].folder,
             None => broker.files.first().and_then(|(file, _)| file.path.parent()).unwrap_or(Utf8Path::new("")),
         };
-        Self { folder, project }
+        Self { folder, project, is_outward: broker.is_outward() }
     }
 
     /// The scopes in which it looks for names, the nearest first.
-    pub fn scopes(self) -> Vec<Scope<'f>> {
-        match self.project {
-            Some(project) => vec![Scope::Project(project)],
-            None => self.folder.ancestors().map(Scope::Machines).collect(),
-        }
+    pub fn scopes(self) -> impl Iterator<Item = Scope<'f>> {
+        let machines = self.folder.ancestors().filter(move |_| self.is_outward).map(Scope::Machines);
+        self.project.map(Scope::Project).into_iter().chain(machines)
     }
 }
 

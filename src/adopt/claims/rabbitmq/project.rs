@@ -35,16 +35,16 @@ impl<'f> Project<'f> {
 
     /// Whether a container certainly cannot find this host.
     pub fn lacks(&self, service: &Service, host: &str) -> bool {
-        // Brokers on several machines publish the port for other nodes.
-        let is_public = |port: &compose::Port| {
-            port.target.value.is_none_or(|range| (range.first..=range.last).contains(&DISTRIBUTION))
-        };
-        !self.is_open
-            && !host.contains('.')
-            && !self.names.contains(host)
-            && service.network_mode.is_none()
-            && service.extra_hosts.is_empty()
-            && !service.ports.iter().any(is_public)
-            && !service.volumes.iter().any(|mount| mount.target.known() == Some("/etc/hosts"))
+        !self.is_open && !host.contains('.') && !self.names.contains(host) && !looks_outward(service)
     }
+}
+
+/// Whether a container is prepared for brokers of other machines: it knows their names, or they can connect to it.
+pub(super) fn looks_outward(service: &Service) -> bool {
+    let is_public =
+        |port: &compose::Port| port.target.value.is_none_or(|range| (range.first..=range.last).contains(&DISTRIBUTION));
+    service.network_mode.is_some()
+        || !service.extra_hosts.is_empty()
+        || service.ports.iter().any(is_public)
+        || service.volumes.iter().any(|mount| mount.target.known() == Some("/etc/hosts"))
 }

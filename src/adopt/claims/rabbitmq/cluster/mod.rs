@@ -1,18 +1,22 @@
 //! Which brokers form a cluster. Only what proves that they belong together joins them:
 //!
 //! * one lists the other as a member, or a script joins them;
+//! * machines with names such as `node1` and `node2` have the same list, and it has room for them;
 //! * services of one project with the same image, and the same cookie, the same discovery, or a number each in their names and a cookie.
+
+mod scripts;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::broker::{Broker, uses_host};
-use super::calls::{Call, Tool, all};
+use super::calls::{Call, all};
 use super::lines::NODES;
-use super::names::{Names, Place, of_script};
+use super::names::{Names, Place};
 use super::project::Project;
 use crate::adopt::folder::Folder;
-use crate::adopt::machines::Machines;
+use crate::adopt::machines::{Machines, Member, stem};
 use crate::source::SourceId;
+use crate::suggest::is_one_step;
 use crate::system::Program;
 
 /// All brokers of a folder, and their clusters.
@@ -76,7 +80,13 @@ struct Index<'f> {
 impl<'f> Brokers<'f> {
     pub(in crate::adopt::claims) fn of(folder: &'f Folder, machines: &'f Machines) -> Self {
         let members = machines.members.iter().enumerate().filter(|(_, member)| member.program == Program::Rabbitmq);
-        let brokers: Vec<_> = members.map(|(number, member)| Broker::of(folder, machines, number, member)).collect();
+        let mut counts = vec![0; folder.projects.len()];
+        for (project, _) in members.clone().filter_map(|(_, member)| member.service) {
+            counts[project] += 1;
+        }
+        let is_alone = |member: &Member| member.service.is_none_or(|(project, _)| counts[project] == 1);
+        let brokers: Vec<_> =
+            members.map(|(number, member)| Broker::of(folder, machines, number, is_alone(member))).collect();
         let mut found = Self {
             folder,
             roots: (0..brokers.len()).collect(),
@@ -88,6 +98,8 @@ impl<'f> Brokers<'f> {
         };
         let index = found.index();
         found.join_by_lists(&index);
+        found.find_misspelt();
+        found.join_by_equal_lists();
         found.join_by_projects();
         found.join_by_scripts(&index);
         for broker in 0..found.roots.len() {
@@ -108,6 +120,13 @@ impl<'f> Brokers<'f> {
             }
             for alias in broker.aliases() {
                 hosts.add(place, alias, number);
+            }
+            if broker.is_alone {
+                // The folder of a machine can have its full name.
+                let short = broker.machine.split('.').next().filter(|short| short.contains(char::is_alphabetic));
+                for name in short.into_iter().chain([broker.machine]) {
+                    hosts.add(place, name, number);
+                }
             }
             for (file, _) in &broker.files {
                 scripts.entry(file.source).or_default().push(number);
@@ -190,6 +209,46 @@ impl<'f> Brokers<'f> {
         }
     }
 
+    /// A broker that no list has, although it lists the others, is meant by the one name of its list that almost is its own.
+    fn find_misspelt(&mut self) {
+        let listed: FxHashSet<usize> = self.lists.iter().flatten().filter_map(|(_, found)| found.broker()).collect();
+        let mut meant: FxHashMap<(usize, String), usize> = FxHashMap::default();
+        for number in (0..self.all.len()).filter(|number| !listed.contains(number)) {
+            let (broker, list) = (&self.all[number], &self.lists[number]);
+            let mut lost = list.iter().filter(|(_, found)| *found == Found::Elsewhere);
+            let (Some((line, _)), None, Some(node)) = (lost.next(), lost.next(), broker.node.known()) else { continue };
+            let name = broker.lines[*line].value.value.clone();
+            if list.len() > 1 && !broker.is_unnamed() && is_one_step(&name, node) {
+                meant.insert((self.root(number), name), number);
+            }
+        }
+        for number in 0..self.all.len() {
+            let root = self.root(number);
+            for (line, found) in self.lists[number].iter_mut().filter(|(_, found)| *found == Found::Elsewhere) {
+                let name = self.all[number].lines[*line].value.value.clone();
+                *found = meant.get(&(root, name)).map_or(Found::Elsewhere, |broker| Found::Past(*broker));
+            }
+        }
+    }
+
+    /// Machines whose folders do not have the names of their nodes.
+    fn join_by_equal_lists(&mut self) {
+        let mut equal: FxHashMap<(usize, String, Vec<&str>), Vec<usize>> = FxHashMap::default();
+        for (number, (broker, list)) in self.all.iter().zip(&self.lists).enumerate() {
+            if broker.is_alone && list.iter().all(|(_, found)| *found == Found::Elsewhere) {
+                let mut names: Vec<&str> = list.iter().map(|(line, _)| &*broker.lines[*line].value.value).collect();
+                names.sort_unstable();
+                equal.entry((broker.row, stem(broker.machine), names)).or_default().push(number);
+            }
+        }
+        let fit = equal.into_iter().filter(|((.., names), brokers)| brokers.len() <= names.len());
+        for brokers in fit.map(|(_, brokers)| brokers).collect::<Vec<_>>() {
+            for broker in &brokers[1..] {
+                self.join(brokers[0], *broker);
+            }
+        }
+    }
+
     /// What the name of a node leads to for a broker.
     fn lead(&self, index: &Index<'f>, from: usize, name: &str) -> Found {
         let place = Place::of(self.folder, &self.all[from]);
@@ -197,9 +256,16 @@ impl<'f> Brokers<'f> {
             return Found::To(broker);
         }
         let host = name.rsplit('@').next().unwrap_or(name);
-        match index.hosts.find(place.scopes(), host) {
+        // The folder of a machine has its short name, and its node the long one.
+        let short = || {
+            let broker = index.hosts.find(place.scopes(), host.split_once('.')?.0)?;
+            self.all[broker].is_unnamed().then_some(broker)
+        };
+        match index.hosts.find(place.scopes(), host).or_else(short) {
+            // Another broker has this name too.
+            Some(broker) if self.all[broker].node.known().is_some_and(|node| node == name) => Found::To(broker),
             // The name of a machine is only a guess.
-            Some(broker) if self.all[broker].service.is_none() => Found::To(broker),
+            Some(broker) if self.all[broker].is_unnamed() => Found::To(broker),
             Some(broker) => Found::Past(broker),
             None => {
                 let service = self.all[from].service;
@@ -207,25 +273,6 @@ impl<'f> Brokers<'f> {
                 if lost { Found::Nowhere } else { Found::Elsewhere }
             }
         }
-    }
-
-    /// The brokers on which a call certainly runs.
-    fn runs_on(&self, index: &Index<'f>, call: &Call) -> Vec<usize> {
-        let script = &self.folder.files[call.file];
-        let scopes = || of_script(&script.path);
-        if !call.containers.is_empty() {
-            let named = |name: &String| {
-                // Compose makes `shop-mq1-1` of the service `mq1`.
-                let service = name.strip_suffix("-1").or_else(|| name.strip_suffix("_1")).unwrap_or(name);
-                let ends = service.match_indices(['-', '_']).map(|(at, _)| &service[at + 1..]);
-                std::iter::once(name.as_str()).chain(ends).find_map(|name| index.hosts.find(scopes(), name))
-            };
-            return call.containers.iter().filter_map(named).collect();
-        }
-        if let Some(node) = call.value(&["n", "node"]).filter(|_| call.tool != Tool::Admin) {
-            return index.nodes.find(scopes(), &node.value).into_iter().collect();
-        }
-        index.scripts.get(&script.source).cloned().unwrap_or_default()
     }
 
     /// Services of one project with the same image, if something else shows that they are one cluster.
@@ -247,83 +294,6 @@ impl<'f> Brokers<'f> {
                 let other = *first.entry((project, image.name().to_owned(), sign)).or_insert(number);
                 self.join(other, number);
             }
-        }
-    }
-
-    /// Brokers that a script joins. If it does not tell which ones, those are meant that run beside the other one, and that no other
-    /// script joins.
-    fn join_by_scripts(&mut self, index: &Index<'f>) {
-        let mut open = Vec::new();
-        for number in 0..self.calls.len() {
-            let call = &self.calls[number];
-            if !call.is(Tool::Control, "join_cluster") {
-                continue;
-            }
-            let Some(node) = call.word(1) else {
-                self.join_by_variable(index, number);
-                continue;
-            };
-            let brokers = self.runs_on(index, call);
-            let (name, scopes) = (&node.text.value, || of_script(&self.folder.files[call.file].path));
-            let host = name.rsplit('@').next().unwrap_or_default();
-            let past = || index.hosts.find(scopes(), host).map(Found::Past);
-            let by_script =
-                || index.nodes.find(scopes(), name).map(Found::To).or_else(past).unwrap_or(Found::Elsewhere);
-            let to = brokers.first().map_or_else(by_script, |first| self.lead(index, *first, name));
-            if let Some(to) = to.broker() {
-                for broker in &brokers {
-                    self.join(*broker, to);
-                }
-            }
-            if brokers.is_empty() {
-                open.push(self.joins.len());
-            }
-            self.joins.push(Join { call: number, brokers, to });
-        }
-        let joined: FxHashSet<usize> = self.joins.iter().flat_map(|join| join.brokers.iter().copied()).collect();
-        let mut beside: FxHashMap<(usize, &str), Vec<usize>> = FxHashMap::default();
-        let like = |broker: &Broker<'f>| Some((broker.service?.0, broker.image?.name()));
-        for (number, broker) in self.all.iter().enumerate().filter(|(number, _)| !joined.contains(number)) {
-            if let Some(like) = like(broker) {
-                beside.entry(like).or_default().push(number);
-            }
-        }
-        for join in open {
-            let Some(to) = self.joins[join].to.broker() else { continue };
-            let brokers = like(&self.all[to]).and_then(|like| beside.remove(&like)).unwrap_or_default();
-            let brokers: Vec<usize> = brokers.into_iter().filter(|broker| *broker != to).collect();
-            for broker in &brokers {
-                self.join(*broker, to);
-            }
-            self.joins[join].brokers = brokers;
-        }
-    }
-
-    /// Brokers that run one script, which joins each of them to the host in a variable of its service.
-    fn join_by_variable(&mut self, index: &Index<'f>, call: usize) {
-        let Some(variable) = self.calls[call].host_in.clone() else { return };
-        for broker in self.runs_on(index, &self.calls[call]) {
-            let host = self.all[broker].variable(&variable).and_then(crate::adopt::compose::Text::known);
-            if let Some(to) = host.and_then(|host| self.lead(index, broker, host).broker()) {
-                self.join(broker, to);
-            }
-        }
-    }
-
-    /// Finds the cluster that each call concerns: that of its containers, else the only one that is nearest to the script.
-    fn assign(&mut self, index: &Index<'f>) {
-        let mut near = Names::default();
-        for (number, broker) in self.all.iter().enumerate() {
-            near.add(Place::of(self.folder, broker), "", self.roots[number]);
-        }
-        for number in 0..self.calls.len() {
-            let call = &self.calls[number];
-            let root = match self.runs_on(index, call).first() {
-                Some(broker) => Some(self.roots[*broker]),
-                None if !call.containers.is_empty() => None,
-                None => near.find(of_script(&self.folder.files[call.file].path), ""),
-            };
-            self.calls[number].root = root;
         }
     }
 }

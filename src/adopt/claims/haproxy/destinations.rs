@@ -1,0 +1,52 @@
+//! The host names that HAProxy looks up when it starts, and the ports that only its checks use.
+
+use super::config::{Config, Server};
+use super::options::Opt;
+use super::settings::Key;
+use super::values::part;
+use crate::adopt::claims::Builder;
+use crate::adopt::claims::closed::Destination;
+use crate::adopt::haproxy::{File, Line};
+use crate::source::Spanned;
+use crate::system::{Id, LookupClaim, Named, Unit};
+
+impl Builder<'_> {
+    /// Of every server in these files.
+    pub(super) fn haproxy_destinations(&mut self, unit: Id<Unit>, config: &Config<'_>, files: &[&File]) {
+        // With `init-addr`, HAProxy can start without the address (configuration manual, 5.2).
+        let waits = |line: Line<'_>| line.flag("init-addr").is_some();
+        let mut lines = files.iter().flat_map(|file| file.lines());
+        let all_wait = lines.any(|line| line.keyword() == "default-server" && waits(line));
+        for proxy in config.proxies.iter().filter(|proxy| !proxy.is_unsure()) {
+            for server in proxy.servers.iter().filter(|server| !server.options.is_unsure()) {
+                let Some(host) = host(server) else { continue };
+                let checked = server.options.word(Opt::Check).and(server.options.word(Opt::Port));
+                let own =
+                    server.options.word(Opt::Addr).is_none() && proxy.settings.line(Key::CheckElsewhere).is_none();
+                if let Some(port) = checked.and_then(|word| Some(Spanned::new(word.value().parse().ok()?, word.span())))
+                    && own
+                {
+                    let name = server.line.word(1).map(|word| word.value().into_owned()).unwrap_or_default();
+                    let host = host.value.clone();
+                    self.destinations.push(Destination { from: unit, name, host, port, is_check: true });
+                }
+                if !all_wait && !waits(server.line) && is_plain(&host.value) {
+                    self.system.lookups.push(LookupClaim { unit, name: host, again: false, found: Named::Unknown });
+                }
+            }
+        }
+    }
+}
+
+/// The address of a server without its port.
+fn host(server: &Server<'_>) -> Option<Spanned<String>> {
+    let word = server.line.word(2).filter(|word| !word.is_dynamic())?;
+    let value = word.value();
+    Some(part(word, &value, 0, value.rfind(':').unwrap_or(value.len())))
+}
+
+/// Whether this is a host name as people write it, and no placeholder that a script replaces: `WEB_HOST`, `@HOST@`, `$host`.
+fn is_plain(host: &str) -> bool {
+    host.starts_with(|c: char| c.is_ascii_lowercase())
+        && host.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'_'))
+}

@@ -1,0 +1,35 @@
+//! Byte order marks and UTF-16. hacc reads such files; HAProxy and keepalived do not (tried with 2.2.9 and 2.1.5).
+
+use super::Kind;
+use crate::diagnostic::Diagnostic;
+use crate::source::{BYTE_ORDER_MARK, Encoding, Source, Span};
+
+/// The code of the problem that the program understands no line of a file.
+pub(in crate::adopt) const UNREADABLE: &str = "encoding";
+
+/// The code of the problem that costs only a message in the log.
+pub(in crate::adopt) const HARMLESS: &str = "mark-before-comment";
+
+/// What the program of a file makes of its encoding. The readers of other formats report the mark themselves.
+pub(super) fn problem(kind: Kind, source: &Source, encoding: Encoding) -> Option<Diagnostic> {
+    let first = source.text().strip_prefix(BYTE_ORDER_MARK)?.lines().next().unwrap_or_default().trim();
+    let is_wide = matches!(encoding, Encoding::Utf16Le | Encoding::Utf16Be);
+    let (code, note) = match kind {
+        Kind::Haproxy => ("syntax", "HAProxy does not start with this file, and a reload keeps the old configuration"),
+        Kind::Keepalived if is_wide => (UNREADABLE, "keepalived understands no line of it: this machine holds no VIP"),
+        Kind::Keepalived if first.is_empty() || first.starts_with(['!', '#']) => {
+            (HARMLESS, "keepalived logs an unknown keyword and goes on, but `keepalived -t` refuses the file")
+        }
+        Kind::Keepalived => {
+            ("syntax", "keepalived does not know the first keyword with it, and ignores its whole block")
+        }
+        _ => return None,
+    };
+    let message = if is_wide { "the file is in UTF-16" } else { "the file starts with a byte order mark" };
+    let length = u32::try_from(BYTE_ORDER_MARK.len_utf8()).ok()?;
+    let problem = Diagnostic::new(code, message)
+        .label(Span::new(source.base(), source.base() + length), "this mark is invisible in most editors")
+        .note(note)
+        .help("save the file as UTF-8 without a byte order mark");
+    Some(problem)
+}
