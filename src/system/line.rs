@@ -59,6 +59,8 @@ pub enum Effect {
     },
     /// Sessions stay with a broker that HAProxy has marked as down.
     KeepsSessions,
+    /// The container of a broker gets no cookie: Erlang makes a random one.
+    RandomCookie,
     /// No program listens on the port of a server.
     PortClosed {
         /// The unit that is there.

@@ -3,6 +3,7 @@
 //! Nothing is guessed: a file whose program is not certain is left out, and [`Folder::skipped`] says so.
 
 mod allows;
+mod cookies;
 mod kind;
 mod map;
 mod marks;
@@ -15,6 +16,8 @@ mod tests;
 mod tree;
 mod walk;
 mod words;
+
+use std::collections::BTreeSet;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
@@ -108,6 +111,19 @@ impl Folder {
     pub fn read_as(world: &dyn World, paths: &[Utf8PathBuf], map: &[Mapping], sources: &mut SourceMap) -> Self {
         let mut folder = Self::default();
         let found = walk::files(world, paths, &mut folder.skipped);
+        let cookies = cookies::mounted(world, &found);
+        folder.with(world, found, (map, &cookies), sources)
+    }
+
+    /// Reads these files. `cookies`: those that are Erlang cookies, whatever their names are.
+    fn with(
+        self,
+        world: &dyn World,
+        found: Vec<Found>,
+        (map, cookies): (&[Mapping], &BTreeSet<Utf8PathBuf>),
+        sources: &mut SourceMap,
+    ) -> Self {
+        let mut folder = self;
         let names: Vec<Utf8PathBuf> = found.iter().map(|found| found.path.clone()).collect();
         let mut own = Own::read(world, &beside(world, &found), sources, &mut folder.errors);
         own.map.extend_from_slice(map);
@@ -119,7 +135,7 @@ impl Folder {
                 folder.skipped.push(Skipped { path: found.path, why, failed: true });
                 break;
             }
-            match taken(world, &found, &names, &map) {
+            match taken(world, &found, &names, &map, cookies.contains(&found.path)) {
                 Ok((kind, why, text)) => {
                     size += text.0.len();
                     let user = map::said(&map, &found.path, |mapping| mapping.user.clone());
@@ -186,11 +202,13 @@ fn taken(
     found: &Found,
     names: &[Utf8PathBuf],
     map: &[Mapping],
+    is_cookie: bool,
 ) -> Result<(Kind, &'static str, Text), (String, bool)> {
     let path = &found.path;
     match map::said(map, path, |mapping| mapping.take) {
         Some(Take::Never) => return Err(("--map leaves it out".to_owned(), false)),
         Some(Take::As(kind)) => return Ok((kind, "--map says so", text(world, path)?)),
+        None if is_cookie => return Ok((Kind::Cookie, "a service has it as its cookie", text(world, path)?)),
         None => {}
     }
     if found.in_folder {

@@ -98,7 +98,8 @@ fn open(name: &str, path: &Utf8Path, text: &str, whole: bool) -> Verdict {
     if name.starts_with(".env") || Utf8Path::new(name).extension() == Some("env") {
         return Not("variables: Compose reads them with its own files");
     }
-    if name.contains("cookie") && ["erlang", "rabbit"].iter().any(|program| name.contains(program)) {
+    let is_word = || text.trim_end().len() >= 16 && text.trim_end().bytes().all(|byte| byte.is_ascii_alphanumeric());
+    if name.contains("cookie") && (name.contains("erlang") || name.contains("rabbit") || is_word()) {
         return Is(Kind::Cookie, "by its name");
     }
     let lines = statements(text, whole);

@@ -5,7 +5,7 @@
 //! | `lb1/haproxy.cfg`, `lb1/keepalived.conf`, or `lb1/etc/haproxy/haproxy.cfg` and the like | `lb1` |
 //! | `keepalived/master.conf`, `keepalived/backup.conf`, `haproxy/haproxy.cfg` | `master` and `backup`, both with the same `haproxy.cfg` |
 //! | `keepalived/lb1/keepalived.conf`, `haproxy/lb1/haproxy.cfg` | `lb1` |
-//! | `lb1/keepalived.conf`, `lb2/keepalived.conf`, `common/haproxy.cfg` | `lb1` and `lb2`, both with the same `haproxy.cfg` |
+//! | `lb1/keepalived.conf`, `lb2/keepalived.conf`, `common/haproxy.cfg` or `haproxy.cfg` | `lb1` and `lb2`, both with the same `haproxy.cfg` |
 //! | `haproxy.cfg`, `rabbitmq.conf` in one folder, and no other folder like it | one for each: a balancer often runs apart from brokers |
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,8 +16,8 @@ use rustc_hash::FxHashSet;
 use super::base::{base, tree, word};
 use super::place::{Alike, Loose, PARTS, Place, is_main, members};
 use super::taken::Taken;
-use super::{Machines, copies};
-use crate::adopt::folder::{File, Folder, Kind};
+use super::{Machines, copies, stem};
+use crate::adopt::folder::{File, Folder, Kind, Tree};
 use crate::system::Program;
 
 pub(super) fn add(folder: &Folder, out: &mut Machines) {
@@ -48,6 +48,7 @@ pub(super) fn add(folder: &Folder, out: &mut Machines) {
     places.values_mut().for_each(Place::drop_copies);
     join_programs(&mut places);
     share(&mut places);
+    hand_down(&mut places);
     let homes = homes(folder, out);
     let mut rows: BTreeMap<Alike<'_>, (usize, usize)> = BTreeMap::new();
     for (base, place) in &places {
@@ -107,6 +108,29 @@ fn share(places: &mut BTreeMap<&Utf8Path, Place<'_>>) {
     for (_, place) in places.iter_mut().filter(|(base, _)| is_common(base)) {
         place.files.retain(|file| !given.contains(&file.number));
     }
+}
+
+/// Gives the only configuration of a proxy in a folder to the balancers below it that have nothing but keepalived.
+fn hand_down<'f>(places: &mut BTreeMap<&'f Utf8Path, Place<'f>>) {
+    let proxies = places.iter().filter_map(|(base, place)| match &place.files[..] {
+        [only] if matches!(only.file.kind, Kind::Haproxy | Kind::Nginx) => Some((*base, only.clone())),
+        _ => None,
+    });
+    let proxies: BTreeMap<&Utf8Path, Loose<'_>> = proxies.collect();
+    let mut given = BTreeSet::new();
+    for (own, place) in places.iter_mut() {
+        let Some((above, proxy)) = own.parent().and_then(|parent| proxies.get_key_value(base(parent))) else {
+            continue;
+        };
+        let [Loose { file: File { tree: Tree::Keepalived(file), .. }, .. }] = &place.files[..] else { continue };
+        let word = proxy.program.word();
+        let name = stem(own.file_name().unwrap_or_default());
+        if name == "lb" || name == word || file.print().contains(word) {
+            given.insert(*above);
+            place.files.push(proxy.clone());
+        }
+    }
+    places.retain(|base, _| !given.contains(base));
 }
 
 /// The machines on which the Compose projects of each folder run.

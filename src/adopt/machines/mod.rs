@@ -68,6 +68,8 @@ pub struct Member {
     pub service: Option<(usize, usize)>,
     /// The image with which its Dockerfile begins, if it has one.
     pub base: Option<dockerfile::Value>,
+    /// The variables that this Dockerfile sets; of several with one name, the last one counts.
+    pub variables: Vec<dockerfile::Pair>,
     /// The files that it uses.
     pub files: Vec<Use>,
     /// The place of its declaration.

@@ -256,6 +256,7 @@ pub(super) fn members(
             is_guess: false,
             service: None,
             base: None,
+            variables: Vec::new(),
             files: uses,
             span: first,
         });

@@ -29,7 +29,7 @@ pub(super) fn add(folder: &Folder, paths: &Paths<'_>, out: &mut Machines) {
                 out.machines.push(Machine { name: Spanned::new(name, start), why, row });
                 number
             });
-            let services::Runs { program, why, is_guess, base, files } =
+            let services::Runs { program, why, is_guess, base, variables, files } =
                 services::runs(folder, paths, project, service);
             let name = &service.name;
             out.members.push(Member {
@@ -40,6 +40,7 @@ pub(super) fn add(folder: &Folder, paths: &Paths<'_>, out: &mut Machines) {
                 is_guess,
                 service: Some((p, s)),
                 base,
+                variables,
                 files,
                 span: name.span,
             });

@@ -38,6 +38,7 @@ impl Machines {
                     is_guess: false,
                     service: None,
                     base: None,
+                    variables: Vec::new(),
                     files: Vec::new(),
                     span: file.span,
                 });

@@ -20,6 +20,7 @@ pub(super) struct Runs {
     /// Whether only a file in the container shows the program.
     pub is_guess: bool,
     pub base: Option<dockerfile::Value>,
+    pub variables: Vec<dockerfile::Pair>,
     pub files: Vec<Use>,
 }
 
@@ -68,8 +69,15 @@ pub(super) fn runs(folder: &Folder, paths: &Paths<'_>, project: &Project, servic
     let given = given(folder, paths, project, service, recipe.as_ref(), &named);
     let (program, why, is_guess) = program(folder, service, recipe.as_ref(), &words, &image_words, &given);
     let files = used(folder, program, &given, &named);
+    let variables = recipe.as_ref().map(variables).unwrap_or_default();
     let base = recipe.and_then(|(_, _, stages)| stages.last().map(|stage| stage.image.clone()));
-    Runs { program, why, is_guess, base, files }
+    Runs { program, why, is_guess, base, variables, files }
+}
+
+/// What `ENV` sets in the stages of an image.
+fn variables((_, file, stages): &Recipe<'_>) -> Vec<dockerfile::Pair> {
+    let instructions = stages.iter().rev().flat_map(|stage| file.instructions_of(stage));
+    instructions.filter(|one| one.keyword == Keyword::Env).flat_map(dockerfile::Instruction::pairs).cloned().collect()
 }
 
 /// A Dockerfile of the folder: its number, and the stages of the image, the last one first.

@@ -4,7 +4,7 @@ use crate::lint::members::{How, names, place};
 use crate::lint::secrets::{Identity, certainly_differ};
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
-use crate::system::CookieClaim;
+use crate::system::{Component, CookieClaim, Effect, Id, System};
 
 /// Brokers of one cluster have to share one Erlang cookie.
 pub const RULE: Rule = Rule {
@@ -16,6 +16,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
+    random(system, sink);
     for group in &context.derived.cookie_groups {
         let mut camps: BTreeMap<Identity, Vec<&CookieClaim>> = BTreeMap::new();
         for claim in group.members.iter().map(|id| &system.cookies[*id]) {
@@ -78,6 +79,25 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 safe: true,
                 edits: edits.into_iter().collect(),
             }))
+            .emit();
+    }
+}
+
+/// Containers without a cookie, in a cluster whose other brokers have one.
+fn random(system: &System, sink: &mut Sink) {
+    let mut given: BTreeMap<Id<Component>, &CookieClaim> = BTreeMap::new();
+    for claim in system.cookies.values() {
+        given.entry(system.units[claim.unit].component).or_insert(claim);
+    }
+    for line in system.lines.values().filter(|line| line.effect == Effect::RandomCookie) {
+        let unit = &system.units[line.unit];
+        let Some(other) = given.get(&unit.component) else { continue };
+        let name = &system.units[other.unit].name;
+        sink.finding(format!("`{}` does not get the cookie of its cluster", unit.name.value))
+            .label(line.at, "Erlang makes a random one for it")
+            .label(place(&other.cookie, name.span), format!("the cookie of `{}`", name.value))
+            .note("some clients connect to an empty broker: it cannot join the cluster, but starts alone")
+            .help_in_files("give it the same cookie as the others")
             .emit();
     }
 }

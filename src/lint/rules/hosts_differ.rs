@@ -28,6 +28,8 @@ struct Cluster<'a> {
     lists: Vec<Said>,
     /// For each broker with its name, what the brokers have for it.
     said: BTreeMap<(Id<Unit>, &'a str), Vec<Said>>,
+    /// The addresses of the servers that proxies call like a broker.
+    servers: FxHashMap<&'a str, Vec<Said>>,
 }
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
@@ -43,9 +45,23 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             cluster.add(claim);
         }
     }
+    for server in system.server_addresses.values() {
+        let forward = &system.forwards[server.forward];
+        let first = forward.targets.first().map(|target| system.units[system.listens[target.listen].unit].component);
+        if let (Some(cluster), Ok(ip)) =
+            (first.and_then(|id| clusters.get_mut(&id)), server.host.value.parse::<IpAddr>())
+            && !ip.is_loopback()
+        {
+            cluster
+                .servers
+                .entry(&server.name.value)
+                .or_default()
+                .push((forward.unit, Spanned::new(ip, server.host.span)));
+        }
+    }
     for cluster in clusters.values() {
         for ((owner, name), said) in &cluster.said {
-            other_address(system, name, said, sink);
+            other_address(system, name, said.iter().chain(cluster.servers.get(name).into_iter().flatten()), sink);
             // Containers of one host find each other by Docker's names.
             let apart = |unit: Id<Unit>| system.units[unit].host != system.units[*owner].host;
             let known: FxHashSet<Id<Unit>> = said.iter().map(|(unit, _)| *unit).collect();
@@ -79,7 +95,7 @@ impl<'a> Cluster<'a> {
 }
 
 /// Different addresses on one network. On different networks, a machine can have several.
-fn other_address(system: &System, name: &str, said: &[Said], sink: &mut Sink) {
+fn other_address<'s>(system: &System, name: &str, said: impl Iterator<Item = &'s Said>, sink: &mut Sink) {
     let mut camps: BTreeMap<IpAddr, Vec<&Said>> = BTreeMap::new();
     for one in said {
         camps.entry(one.1.value).or_default().push(one);
@@ -96,10 +112,10 @@ fn other_address(system: &System, name: &str, said: &[Said], sink: &mut Sink) {
         return;
     }
     labels.extend(most.first().map(label));
-    sink.finding(format!("the brokers have different addresses for `{name}`"))
+    sink.finding(format!("the files have different addresses for the broker `{name}`"))
         .confidence(Confidence::Likely)
         .labels(few(labels.into_iter()))
-        .note("a broker with the wrong address cannot connect to it: it does not join, or the cluster is partitioned")
+        .note("with the wrong address, a broker does not join the cluster, and a proxy does not use this broker")
         .help_in_files("write the same address on every machine")
         .emit();
 }

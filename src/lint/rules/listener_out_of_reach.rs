@@ -20,6 +20,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let mut wanted: FxHashSet<Id<ListenClaim>> = system.publishes.values().map(|publish| publish.listen).collect();
     wanted.extend(system.forwards.values().flat_map(|forward| &forward.targets).map(|target| target.listen));
+    if system.form == Form::Files {
+        from_other_machines(system, sink);
+    }
     let mut inside: BTreeMap<Span, Vec<Id<ListenClaim>>> = BTreeMap::new();
     let mut elsewhere: BTreeMap<Span, Vec<&ListenClaim>> = BTreeMap::new();
     for (id, listen) in system.listens.iter() {
@@ -56,6 +59,25 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             )
             .help("write the port without an address: then each broker listens on its own")
             .emit();
+    }
+}
+
+/// Ports of brokers on 127.0.0.1 of a machine, to which a proxy connects from outside.
+fn from_other_machines(system: &System, sink: &mut Sink) {
+    for forward in system.forwards.values() {
+        let proxy = &system.units[forward.unit];
+        for listen in forward.targets.iter().map(|target| &system.listens[target.listen]) {
+            let unit = &system.units[listen.unit];
+            let Some(bind) = listen.bind.filter(|ip| ip.value.is_loopback() && ip.span.is_some()) else { continue };
+            if unit.on_host_network && unit.host != proxy.host && program(system, listen.unit) == Program::Rabbitmq {
+                sink.finding(format!("no other machine can connect to port `{}` of `{}`", listen.name, unit.name.value))
+                    .label(bind.span, "only the machine itself has this address")
+                    .label(forward.to.span, format!("`{}` forwards to these servers", proxy.name.value))
+                    .note("the proxy gets \"connection refused\", although the broker is healthy")
+                    .help_in_files("write the port without an address, or with that of the machine")
+                    .emit();
+            }
+        }
     }
 }
 

@@ -5,6 +5,7 @@ use camino::Utf8Path;
 use super::image::Image;
 use super::project::looks_outward;
 use crate::adopt::compose::{Service, Text};
+use crate::adopt::dockerfile;
 use crate::adopt::folder::{File, Folder, Kind, Tree};
 use crate::adopt::machines::Machines;
 use crate::adopt::rabbitmq::env::Env;
@@ -48,6 +49,8 @@ pub(super) struct Broker<'f> {
     pub is_alone: bool,
     /// The project and the service, if it is a container.
     pub service: Option<(usize, &'f Service)>,
+    /// The variables that its Dockerfile sets.
+    pub built_in: &'f [dockerfile::Pair],
     /// Its image.
     pub image: Option<Image<'f>>,
     /// Its release.
@@ -75,6 +78,7 @@ impl<'f> Broker<'f> {
             machine: machines.machines[member.machine].name.value.split(" (").next().unwrap_or_default(),
             row: machines.machines[member.machine].row,
             is_alone,
+            built_in: &member.variables,
             span: member.name.span,
             service,
             image: service.and_then(|(_, service)| Image::of(service)),
@@ -284,21 +288,6 @@ impl<'f> Broker<'f> {
         files.filter(move |(_, at)| at.is_none_or(own))
     }
 
-    /// Its cookie, and where it is written. A variable of the container wins over the file.
-    pub fn cookie(&self) -> Option<Cookie<'f>> {
-        if let Some(text) = self.variable("RABBITMQ_ERLANG_COOKIE") {
-            return Some(Cookie {
-                text: text.known().unwrap_or(text.written()),
-                is_open: text.is_unresolved(),
-                span: text.span,
-            });
-        }
-        self.files.iter().find_map(|(file, _)| match &file.tree {
-            Tree::Cookie(cookie) => Some(Cookie { text: cookie.secret(), is_open: false, span: cookie.span() }),
-            _ => None,
-        })
-    }
-
     /// Its plugins, as far as they are known.
     pub fn plugins(&self) -> Vec<Spanned<String>> {
         let lists = self.files.iter().filter_map(|(file, _)| match &file.tree {
@@ -315,17 +304,6 @@ impl<'f> Broker<'f> {
         let management = image.has_management().then(|| name("rabbitmq_management"));
         management.into_iter().chain(metrics.then(|| name("rabbitmq_prometheus"))).collect()
     }
-}
-
-/// An Erlang cookie.
-#[derive(Clone, Copy)]
-pub(super) struct Cookie<'f> {
-    /// The cookie, or the variable that has it.
-    pub text: &'f str,
-    /// Whether only the running container knows it.
-    pub is_open: bool,
-    /// Where it is written.
-    pub span: Span,
 }
 
 /// Whether a setting loads definitions from this file, or from its folder.

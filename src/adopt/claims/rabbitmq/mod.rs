@@ -4,6 +4,7 @@ mod broker;
 mod calls;
 mod cluster;
 mod control;
+mod cookie;
 mod definitions;
 mod hosts;
 mod image;
@@ -29,8 +30,8 @@ use super::Builder;
 use crate::adopt::folder::Tree;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    BrokerClaim, Component, CookieClaim, Fact, HostsClaim, Id, JoinClaim, Leads, LoadClaim, Origin, Peer, PeersClaim,
-    PluginClaim, SettingClaim, Value,
+    BrokerClaim, Component, CookieClaim, Effect, Fact, HostsClaim, Id, JoinClaim, Leads, LineClaim, LoadClaim, Origin,
+    Peer, PeersClaim, PluginClaim, SettingClaim, Value,
 };
 use crate::values::{NodeKind, PolicyValue};
 
@@ -128,6 +129,10 @@ impl<'f> Builder<'f> {
                 self.secret(cookie.text, cookie.span)
             };
             self.system.cookies.push(CookieClaim { unit, cookie });
+        }
+        if broker.has_random_cookie() {
+            let at = self.system.units[unit].name.span;
+            self.system.lines.push(LineClaim { unit, effect: Effect::RandomCookie, at, others: Vec::new() });
         }
         for name in broker.plugins() {
             self.system.plugins.push(PluginClaim { cluster, name, unit: Some(unit) });

@@ -27,6 +27,10 @@ fn opened(service: &Service) -> (&'static [&'static str], &'static [&'static str
     }
 }
 
+fn is_local(bind: Option<Spanned<IpAddr>>) -> bool {
+    bind.is_some_and(|ip| ip.value.is_loopback())
+}
+
 fn fits(key: &str, keys: &[&str]) -> bool {
     keys.iter().any(|of| key == *of || of.ends_with('.') && key.starts_with(of))
 }
@@ -47,9 +51,14 @@ impl<'f> Builder<'f> {
             let before = self.system.units[unit].listens.len();
             for (keys, name, tls) in [(keys, service.name, false), (&[service.tls_key][..], service.tls, true)] {
                 let mut seen = FxHashSet::default();
-                for line in broker.lines.iter().filter(|line| fits(&line.key.value, keys)) {
+                let lines = || broker.lines.iter().filter(|line| fits(&line.key.value, keys));
+                // Of several addresses for one port, one that other machines can use counts.
+                let outer = lines().map(listener).filter(|(_, bind)| !is_local(*bind));
+                let outer: FxHashSet<Option<i64>> = outer.map(|(port, _)| port.known().copied()).collect();
+                for line in lines() {
                     let (port, bind) = listener(line);
-                    if seen.insert(port.known().copied()) {
+                    let is_second = is_local(bind) && outer.contains(&port.known().copied());
+                    if !is_second && seen.insert(port.known().copied()) {
                         let name = if seen.len() == 1 { name } else { &line.key.value };
                         let key = Some(line.key.value.clone());
                         self.broker_port(unit, name, port, bind, service.protocol, tls, key);

@@ -194,10 +194,18 @@ impl<'f> Brokers<'f> {
     fn join_by_lists(&mut self, index: &Index<'f>) {
         for broker in 0..self.all.len() {
             let lines = self.all[broker].lines.iter().enumerate();
-            let listed: Vec<(usize, Found)> = lines
+            let mut listed: Vec<(usize, Found)> = lines
                 .filter(|(_, line)| line.key.value.starts_with(NODES) && !line.is_open)
                 .map(|(number, line)| (number, self.lead(index, broker, &line.value.value)))
                 .collect();
+            // A file that no service mounts, but that lists the containers of a project, is for them: it is no further broker.
+            let in_project =
+                |(_, found): &(usize, Found)| found.broker().is_some_and(|other| !self.all[other].is_alone);
+            if self.all[broker].service.is_none() && listed.iter().all(in_project) {
+                for (_, found) in &mut listed {
+                    *found = Found::Elsewhere;
+                }
+            }
             for other in listed.iter().filter_map(|(_, found)| found.broker()) {
                 self.join(broker, other);
             }
