@@ -1,0 +1,9 @@
+services:
+  rabbitmq:
+    image: rabbitmq:4.2.1-management
+    restart: unless-stopped
+    environment:
+      RABBITMQ_ERLANG_COOKIE: Zk3vQ9wLx7TbR2mYc8HdN5sPa4UeJ6gF
+    volumes:
+      - ./rabbitmq.conf:/etc/rabbitmq/rabbitmq.conf:ro
+    network_mode: host

@@ -1,0 +1,25 @@
+services:
+  mq1:
+    image: rabbitmq:4.2.1-management
+    hostname: mq1
+    restart: unless-stopped
+    environment:
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: "-setcookie Zk3vQ9wLx7TbR2mYc8HdN5sPa4UeJ6gF"
+    volumes:
+      - ./rabbitmq.conf:/etc/rabbitmq/rabbitmq.conf:ro
+  mq2:
+    image: rabbitmq:4.2.1-management
+    hostname: mq2
+    restart: unless-stopped
+    environment:
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: "-setcookie Zk3vQ9wLx7TbR2mYc8HdN5sPa4UeJ6gF"
+    volumes:
+      - ./rabbitmq.conf:/etc/rabbitmq/rabbitmq.conf:ro
+  mq3:
+    image: rabbitmq:4.2.1-management
+    hostname: mq3
+    restart: unless-stopped
+    environment:
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: "-setcookie Hq8nW2cVt6LpX9dKb3RzM7yEf5SaG4uT"
+    volumes:
+      - ./rabbitmq.conf:/etc/rabbitmq/rabbitmq.conf:ro
