@@ -13,7 +13,7 @@ use crate::system::{Id, LookupClaim, Named, Unit};
 impl Builder<'_> {
     /// Of every server in these files.
     pub(super) fn haproxy_destinations(&mut self, unit: Id<Unit>, config: &Config<'_>, files: &[&File]) {
-        // With `init-addr`, HAProxy can start without the address (configuration manual, 5.2).
+        // With `init-addr` or `resolvers`, HAProxy can start without the address (tried with 2.2.9).
         let waits = |line: Line<'_>| line.flag("init-addr").is_some();
         let mut lines = files.iter().flat_map(|file| file.lines());
         let all_wait = lines.any(|line| line.keyword() == "default-server" && waits(line));
@@ -30,7 +30,8 @@ impl Builder<'_> {
                     let host = host.value.clone();
                     self.destinations.push(Destination { from: unit, name, host, port, is_check: true });
                 }
-                if !all_wait && !waits(server.line) && is_plain(&host.value) {
+                let asks_later = server.options.word(Opt::Resolvers).is_some();
+                if !all_wait && !asks_later && !waits(server.line) && is_plain(&host.value) {
                     self.system.lookups.push(LookupClaim { unit, name: host, again: false, found: Named::Unknown });
                 }
             }
