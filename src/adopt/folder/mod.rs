@@ -21,6 +21,7 @@ use std::collections::BTreeSet;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
+use crate::adopt::haproxy::template::placeholder;
 use crate::diagnostic::Diagnostic;
 use crate::source::limits::{ADOPTED_FILES, ADOPTED_TEXT, TEXT};
 use crate::source::{Encoding, Kind as SourceKind, SourceId, SourceMap, Span};
@@ -164,7 +165,8 @@ impl Folder {
             return;
         };
         let (tree, problems) = Tree::read(kind, sources.get(source));
-        if problems.iter().any(is_template) {
+        let is_unfilled = kind == Kind::Nginx && !problems.is_empty() && has_tags(sources.get(source).text());
+        if is_unfilled || problems.iter().any(is_template) {
             let why = "a template: hacc reads the file that is made from it".to_owned();
             self.skipped.push(Skipped { path, why, failed: false });
             return;
@@ -191,6 +193,14 @@ fn beside(world: &dyn World, found: &[Found]) -> Vec<Utf8PathBuf> {
 /// The readers report placeholders of templates: what stands in their place is in no file.
 fn is_template(problem: &Diagnostic) -> bool {
     problem.message == "this file is a template"
+}
+
+/// Whether a line that is no comment has a tag of Jinja, Go or ERB. In quotes, nginx takes them as text.
+fn has_tags(text: &str) -> bool {
+    text.lines().filter_map(|line| line.split(['#', '"', '\'']).next()).any(|line| {
+        let line = line.as_bytes();
+        memchr::memchr2_iter(b'{', b'<', line).any(|at| placeholder(&line[at..]).is_some())
+    })
 }
 
 /// What a file is, how hacc knows, and its text.

@@ -142,6 +142,10 @@ fn open(name: &str, path: &Utf8Path, text: &str, whole: bool) -> Verdict {
     if name != "rabbitmq-env.conf" && is_rabbitmq_conf(path, &lines) {
         return Is(Kind::RabbitmqConf, "has keys of rabbitmq.conf");
     }
+    // Supervisor has a `nginx.conf` too.
+    if lines.first().is_some_and(|line| line.starts_with("[program:")) {
+        return Not(OTHER);
+    }
     by_name(name).map_or(Not(OTHER), |kind| Is(kind, "by its name"))
 }
 
