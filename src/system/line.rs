@@ -59,6 +59,8 @@ pub enum Effect {
     },
     /// Sessions stay with a broker that HAProxy has marked as down.
     KeepsSessions,
+    /// The container of a broker gets no cookie: Erlang makes a random one.
+    RandomCookie,
     /// No program listens on the port of a server.
     PortClosed {
         /// The unit that is there.
@@ -69,6 +71,8 @@ pub enum Effect {
         instead: Option<i64>,
         /// Whether only the host has this port, where it leads to the other one.
         published: bool,
+        /// Whether only the health check connects to it.
+        check: bool,
     },
     /// A rule that ends requests before an earlier `use_backend` is read.
     Before {

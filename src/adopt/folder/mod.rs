@@ -3,8 +3,10 @@
 //! Nothing is guessed: a file whose program is not certain is left out, and [`Folder::skipped`] says so.
 
 mod allows;
+mod cookies;
 mod kind;
 mod map;
+mod marks;
 mod name;
 mod own;
 mod projects;
@@ -13,9 +15,13 @@ mod recognise;
 mod tests;
 mod tree;
 mod walk;
+mod words;
+
+use std::collections::BTreeSet;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
+use crate::adopt::haproxy::template::placeholder;
 use crate::diagnostic::Diagnostic;
 use crate::source::limits::{ADOPTED_FILES, ADOPTED_TEXT, TEXT};
 use crate::source::{Encoding, Kind as SourceKind, SourceId, SourceMap, Span};
@@ -24,6 +30,7 @@ use crate::world::World;
 
 pub use kind::Kind;
 pub use map::{Mapping, Take};
+pub(super) use marks::{HARMLESS, UNREADABLE};
 pub use projects::Project;
 pub use tree::Tree;
 
@@ -81,6 +88,9 @@ pub struct Skipped {
     pub failed: bool,
 }
 
+/// The text of a file, and how it is stored.
+type Text = (String, Encoding);
+
 /// Bytes of a file by which most of them are recognised.
 const LOOK_AT: usize = 16 << 10;
 
@@ -102,6 +112,19 @@ impl Folder {
     pub fn read_as(world: &dyn World, paths: &[Utf8PathBuf], map: &[Mapping], sources: &mut SourceMap) -> Self {
         let mut folder = Self::default();
         let found = walk::files(world, paths, &mut folder.skipped);
+        let cookies = cookies::mounted(world, &found);
+        folder.with(world, found, (map, &cookies), sources)
+    }
+
+    /// Reads these files. `cookies`: those that are Erlang cookies, whatever their names are.
+    fn with(
+        self,
+        world: &dyn World,
+        found: Vec<Found>,
+        (map, cookies): (&[Mapping], &BTreeSet<Utf8PathBuf>),
+        sources: &mut SourceMap,
+    ) -> Self {
+        let mut folder = self;
         let names: Vec<Utf8PathBuf> = found.iter().map(|found| found.path.clone()).collect();
         let mut own = Own::read(world, &beside(world, &found), sources, &mut folder.errors);
         own.map.extend_from_slice(map);
@@ -113,9 +136,9 @@ impl Folder {
                 folder.skipped.push(Skipped { path: found.path, why, failed: true });
                 break;
             }
-            match taken(world, &found, &names, &map) {
+            match taken(world, &found, &names, &map, cookies.contains(&found.path)) {
                 Ok((kind, why, text)) => {
-                    size += text.len();
+                    size += text.0.len();
                     let user = map::said(&map, &found.path, |mapping| mapping.user.clone());
                     folder.add(found.path, (kind, why, user), text, sources);
                 }
@@ -123,7 +146,7 @@ impl Folder {
             }
         }
         folder.skipped.sort_by(|a, b| a.path.cmp(&b.path));
-        folder.allows.extend(own.allows(&folder.files, &mut folder.errors));
+        folder.allows.extend(own.allows(world, (&folder.files, &folder.skipped), &mut folder.errors));
         folder.projects = projects::read(world, &folder.files, sources, &mut folder.problems);
         folder.problems.sort_by_key(|problem| problem.labels.first().map(|label| label.span));
         folder
@@ -133,7 +156,7 @@ impl Folder {
         &mut self,
         path: Utf8PathBuf,
         (kind, why, user): (Kind, &'static str, Option<String>),
-        text: String,
+        (text, encoding): Text,
         sources: &mut SourceMap,
     ) {
         let Some(source) = sources.add_as(SourceKind::Adopted, path.clone(), text) else {
@@ -142,11 +165,13 @@ impl Folder {
             return;
         };
         let (tree, problems) = Tree::read(kind, sources.get(source));
-        if problems.iter().any(is_template) {
+        let is_unfilled = kind == Kind::Nginx && !problems.is_empty() && has_tags(sources.get(source).text());
+        if is_unfilled || problems.iter().any(is_template) {
             let why = "a template: hacc reads the file that is made from it".to_owned();
             self.skipped.push(Skipped { path, why, failed: false });
             return;
         }
+        self.problems.extend(marks::problem(kind, sources.get(source), encoding));
         self.problems.extend(problems);
         self.allows.extend(allows::allows(kind, sources.get(source), &mut self.errors));
         self.lines += sources.get(source).text().lines().count();
@@ -170,6 +195,14 @@ fn is_template(problem: &Diagnostic) -> bool {
     problem.message == "this file is a template"
 }
 
+/// Whether a line that is no comment has a tag of Jinja, Go or ERB. In quotes, nginx takes them as text.
+fn has_tags(text: &str) -> bool {
+    text.lines().filter_map(|line| line.split(['#', '"', '\'']).next()).any(|line| {
+        let line = line.as_bytes();
+        memchr::memchr2_iter(b'{', b'<', line).any(|at| placeholder(&line[at..]).is_some())
+    })
+}
+
 /// What a file is, how hacc knows, and its text.
 ///
 /// # Errors
@@ -179,11 +212,13 @@ fn taken(
     found: &Found,
     names: &[Utf8PathBuf],
     map: &[Mapping],
-) -> Result<(Kind, &'static str, String), (String, bool)> {
+    is_cookie: bool,
+) -> Result<(Kind, &'static str, Text), (String, bool)> {
     let path = &found.path;
     match map::said(map, path, |mapping| mapping.take) {
         Some(Take::Never) => return Err(("--map leaves it out".to_owned(), false)),
         Some(Take::As(kind)) => return Ok((kind, "--map says so", text(world, path)?)),
+        None if is_cookie => return Ok((Kind::Cookie, "a service has it as its cookie", text(world, path)?)),
         None => {}
     }
     if found.in_folder {
@@ -197,7 +232,11 @@ fn taken(
         // `keepalived.conf.backup` is a copy only beside `keepalived.conf`: else it is the other half of `keepalived.conf.master`.
         let original = path.as_str().strip_suffix(".backup").map(Utf8PathBuf::from);
         let copy = original.is_some_and(|original| names.binary_search(&original).is_ok());
-        if let Some(why) = name.unused.or_else(|| copy.then_some("a copy of the file beside it")) {
+        // The same for `keepalived.conf.1` and `keepalived.conf.2`.
+        let is_machine = name::without_number(path).is_some_and(|plain| names.binary_search(&plain).is_err());
+        if let Some(why) =
+            name.unused.filter(|_| !is_machine).or_else(|| copy.then_some("a copy of the file beside it"))
+        {
             return Err((why.to_owned(), false));
         }
         let start = world.start(path, LOOK_AT).map_err(|error| (error.to_string(), true))?;
@@ -210,7 +249,7 @@ fn taken(
     }
     // Of what a large file in a folder is, its beginning says nothing.
     let text = text(world, path).map_err(|(why, failed)| (why, failed && !found.in_folder))?;
-    match recognise(path, &text, true) {
+    match recognise(path, &text.0, true) {
         Verdict::Is(kind, why) => Ok((kind, why, text)),
         Verdict::Not(why) => Err((why.to_owned(), false)),
         Verdict::More => Err((OTHER.to_owned(), false)),
@@ -228,11 +267,11 @@ fn beginning(mut bytes: Vec<u8>) -> String {
     }
 }
 
-fn text(world: &dyn World, path: &Utf8Path) -> Result<String, (String, bool)> {
+fn text(world: &dyn World, path: &Utf8Path) -> Result<Text, (String, bool)> {
     let bytes = world.start(path, TEXT + 1).map_err(|error| (error.to_string(), true))?;
     if bytes.len() > TEXT {
         return Err((format!("it is larger than {} MiB, the most that is read", TEXT >> 20), true));
     }
     // Binary files are for other programs.
-    Encoding::decode_with_others(bytes).map(|(text, _)| text).map_err(|found| (found.to_string(), false))
+    Encoding::decode_with_others(bytes).map_err(|found| (found.to_string(), false))
 }

@@ -25,6 +25,7 @@ use crate::adopt::folder::Folder;
 use crate::source::{Span, Spanned};
 use crate::system::Program;
 
+pub(in crate::adopt) use base::base;
 pub(crate) use image::of_image as program_of_image;
 pub(in crate::adopt) use names::stem;
 pub(in crate::adopt) use projects::{docker_name, is_bridge, is_external};
@@ -67,6 +68,8 @@ pub struct Member {
     pub service: Option<(usize, usize)>,
     /// The image with which its Dockerfile begins, if it has one.
     pub base: Option<dockerfile::Value>,
+    /// The variables that this Dockerfile sets; of several with one name, the last one counts.
+    pub variables: Vec<dockerfile::Pair>,
     /// The files that it uses.
     pub files: Vec<Use>,
     /// The place of its declaration.

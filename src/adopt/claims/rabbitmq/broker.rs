@@ -3,9 +3,11 @@
 use camino::Utf8Path;
 
 use super::image::Image;
+use super::project::looks_outward;
 use crate::adopt::compose::{Service, Text};
+use crate::adopt::dockerfile;
 use crate::adopt::folder::{File, Folder, Kind, Tree};
-use crate::adopt::machines::{Machines, Member};
+use crate::adopt::machines::Machines;
 use crate::adopt::rabbitmq::env::Env;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Known, Origin, Value};
@@ -40,9 +42,15 @@ pub(super) struct Broker<'f> {
     /// Where its name is.
     span: Span,
     /// The name of its machine, without a number that tells it from others of this name.
-    machine: &'f str,
+    pub machine: &'f str,
+    /// The row of its machine.
+    pub row: usize,
+    /// Whether it is the only broker of its project, or no container.
+    pub is_alone: bool,
     /// The project and the service, if it is a container.
     pub service: Option<(usize, &'f Service)>,
+    /// The variables that its Dockerfile sets.
+    pub built_in: &'f [dockerfile::Pair],
     /// Its image.
     pub image: Option<Image<'f>>,
     /// Its release.
@@ -58,7 +66,8 @@ pub(super) struct Broker<'f> {
 }
 
 impl<'f> Broker<'f> {
-    pub fn of(folder: &'f Folder, machines: &'f Machines, number: usize, member: &'f Member) -> Self {
+    pub fn of(folder: &'f Folder, machines: &'f Machines, number: usize, is_alone: bool) -> Self {
+        let member = &machines.members[number];
         let files: Vec<Used<'f>> =
             member.files.iter().map(|used| (&folder.files[used.file], used.at.as_deref())).collect();
         let service = member
@@ -67,6 +76,9 @@ impl<'f> Broker<'f> {
         let mut broker = Self {
             member: number,
             machine: machines.machines[member.machine].name.value.split(" (").next().unwrap_or_default(),
+            row: machines.machines[member.machine].row,
+            is_alone,
+            built_in: &member.variables,
             span: member.name.span,
             service,
             image: service.and_then(|(_, service)| Image::of(service)),
@@ -116,6 +128,19 @@ impl<'f> Broker<'f> {
         let service = service.map(|service| service.name.written());
         let machine = service.is_none().then_some(self.machine);
         service.into_iter().chain(container).chain(machine).chain(aliases)
+    }
+
+    /// Whether brokers of other machines can be members of its cluster.
+    pub fn is_outward(&self) -> bool {
+        self.is_alone || self.service.is_some_and(|(_, service)| looks_outward(service))
+    }
+
+    /// Whether its node has the name of its machine, which no file tells.
+    pub fn is_unnamed(&self) -> bool {
+        match self.service {
+            Some((_, service)) => self.node.known().is_none() && (uses_host(service) || service.hostname.is_some()),
+            None => !self.node.is_written() || self.node.known().is_none(),
+        }
     }
 
     fn node_name(&self) -> Fact<String> {
@@ -263,21 +288,6 @@ impl<'f> Broker<'f> {
         files.filter(move |(_, at)| at.is_none_or(own))
     }
 
-    /// Its cookie, and where it is written. A variable of the container wins over the file.
-    pub fn cookie(&self) -> Option<Cookie<'f>> {
-        if let Some(text) = self.variable("RABBITMQ_ERLANG_COOKIE") {
-            return Some(Cookie {
-                text: text.known().unwrap_or(text.written()),
-                is_open: text.is_unresolved(),
-                span: text.span,
-            });
-        }
-        self.files.iter().find_map(|(file, _)| match &file.tree {
-            Tree::Cookie(cookie) => Some(Cookie { text: cookie.secret(), is_open: false, span: cookie.span() }),
-            _ => None,
-        })
-    }
-
     /// Its plugins, as far as they are known.
     pub fn plugins(&self) -> Vec<Spanned<String>> {
         let lists = self.files.iter().filter_map(|(file, _)| match &file.tree {
@@ -294,17 +304,6 @@ impl<'f> Broker<'f> {
         let management = image.has_management().then(|| name("rabbitmq_management"));
         management.into_iter().chain(metrics.then(|| name("rabbitmq_prometheus"))).collect()
     }
-}
-
-/// An Erlang cookie.
-#[derive(Clone, Copy)]
-pub(super) struct Cookie<'f> {
-    /// The cookie, or the variable that has it.
-    pub text: &'f str,
-    /// Whether only the running container knows it.
-    pub is_open: bool,
-    /// Where it is written.
-    pub span: Span,
 }
 
 /// Whether a setting loads definitions from this file, or from its folder.

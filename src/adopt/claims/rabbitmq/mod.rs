@@ -4,7 +4,9 @@ mod broker;
 mod calls;
 mod cluster;
 mod control;
+mod cookie;
 mod definitions;
+mod hosts;
 mod image;
 mod lines;
 mod logins;
@@ -28,8 +30,8 @@ use super::Builder;
 use crate::adopt::folder::Tree;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    BrokerClaim, Component, CookieClaim, Fact, Id, JoinClaim, Leads, LoadClaim, Origin, Peer, PeersClaim, PluginClaim,
-    SettingClaim, Value,
+    BrokerClaim, Component, CookieClaim, Effect, Fact, HostsClaim, Id, JoinClaim, Leads, LineClaim, LoadClaim, Origin,
+    Peer, PeersClaim, PluginClaim, SettingClaim, Value,
 };
 use crate::values::{NodeKind, PolicyValue};
 
@@ -128,6 +130,10 @@ impl<'f> Builder<'f> {
             };
             self.system.cookies.push(CookieClaim { unit, cookie });
         }
+        if broker.has_random_cookie() {
+            let at = self.system.units[unit].name.span;
+            self.system.lines.push(LineClaim { unit, effect: Effect::RandomCookie, at, others: Vec::new() });
+        }
         for name in broker.plugins() {
             self.system.plugins.push(PluginClaim { cluster, name, unit: Some(unit) });
         }
@@ -150,6 +156,10 @@ impl<'f> Builder<'f> {
         let peers: Vec<Peer> = brokers.lists[number].iter().map(leads).collect();
         if !peers.is_empty() {
             self.system.peers.push(PeersClaim { unit, peers });
+        }
+        let names = hosts::of(broker);
+        if !names.is_empty() {
+            self.system.host_names.push(HostsClaim { unit, names });
         }
         self.broker_ports(broker, unit);
     }
