@@ -159,6 +159,9 @@ impl<'a> Writer<'a> {
 
 fn health(check: &HealthClaim) -> Node {
     let mut node = Node::named("health", &check.command.value);
+    for word in &check.arguments {
+        node.arg(word.value.as_str());
+    }
     node.set("every", duration(&check.every));
     node.set("timeout", duration(&check.timeout));
     node.set("fall", number(&check.fall));

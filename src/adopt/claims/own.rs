@@ -102,6 +102,7 @@ fn health(check: &Healthcheck) -> Option<HealthClaim> {
         known.and_then(|time| u64::try_from(time.as_millis()).ok()).unwrap_or(usual)
     };
     Some(HealthClaim {
+        arguments: Vec::new(),
         command: Spanned::new(line, test.words.first()?.span),
         every: time(&check.interval, 30_000),
         timeout: time(&check.timeout, 30_000),
