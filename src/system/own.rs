@@ -61,6 +61,8 @@ pub enum Told {
 pub struct HealthClaim {
     /// The shell command that fails if it is not healthy.
     pub command: Spanned<String>,
+    /// If there are any, the command is a program, which runs without a shell.
+    pub arguments: Vec<Spanned<String>>,
     /// Milliseconds between two runs.
     pub every: u64,
     /// Milliseconds that one run may take.

@@ -35,6 +35,8 @@ pub struct Application {
 pub struct Health {
     /// The shell command that fails if a container is not healthy.
     pub command: Spanned<String>,
+    /// If there are any, the command is a program, which runs without a shell.
+    pub arguments: Vec<Spanned<String>>,
     /// Milliseconds between two runs; by default 10 s.
     pub every: Option<Spanned<u64>>,
     /// Milliseconds that one run may take; by default 5 s.

@@ -80,16 +80,24 @@ impl Planner<'_> {
         // Any image: Docker's default capabilities.
         service.cap_drop = Vec::new();
         // If there is nothing to mount, Docker would create an empty folder that belongs to root.
-        service.volumes.retain(|_| claim.start.known().is_some() || claim.own.health.is_some());
+        let has_script = claim.own.health.as_ref().is_some_and(|health| health.arguments.is_empty());
+        service.volumes.retain(|_| claim.start.known().is_some() || has_script);
         if !claim.own.command.is_empty() {
             let words = claim.own.command.iter().map(|word| self.fits(Grammar::Compose, word, "a command").into());
             service.command = Some(words.collect());
         }
         if let Some(health) = &claim.own.health {
-            let line = Line { line: self.fits(Grammar::Shell, &health.command, "a command") };
-            drafts.push(Draft::new(path("health"), "application/check", &line, &from).script());
+            let mut test = vec!["CMD".into()];
+            if has_script {
+                let line = Line { line: self.fits(Grammar::Shell, &health.command, "a command") };
+                drafts.push(Draft::new(path("health"), "application/check", &line, &from).script());
+                test.push("/etc/hacc/health".into());
+            } else {
+                let words = std::iter::once(&health.command).chain(&health.arguments);
+                test.extend(words.map(|word| self.fits(Grammar::Compose, word, "a command").into()));
+            }
             service.healthcheck = Some(Healthcheck {
-                test: vec!["CMD", "/etc/hacc/health"],
+                test,
                 interval: milliseconds(health.every).into(),
                 timeout: milliseconds(health.timeout).into(),
                 retries: health.fall,
@@ -127,7 +135,7 @@ impl Planner<'_> {
         let Some(port) = self.main_port(unit).filter(|_| claim.own.health.is_none()) else { return service };
         drafts.push(Draft::new(path("health"), "application/health", &Health { port }, &from).script());
         service.healthcheck = Some(Healthcheck {
-            test: vec!["CMD", "/etc/hacc/health"],
+            test: vec!["CMD".into(), "/etc/hacc/health".into()],
             interval: "10s".into(),
             timeout: "5s".into(),
             retries: 3,

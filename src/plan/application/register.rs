@@ -146,7 +146,7 @@ impl Planner<'_> {
         (service.nofile, service.mem_limit) = (OPEN_FILES, None);
         "30s".clone_into(&mut service.stop_grace_period);
         service.healthcheck = Some(Healthcheck {
-            test: vec!["CMD", "/etc/hacc/register", "--state"],
+            test: vec!["CMD".into(), "/etc/hacc/register".into(), "--state".into()],
             interval: "10s".into(),
             timeout: "5s".into(),
             retries: 3,

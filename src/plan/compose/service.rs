@@ -105,7 +105,7 @@ pub(crate) struct ExtraHost {
 /// Docker's health check of a container.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Healthcheck {
-    pub test: Vec<&'static str>,
+    pub test: Vec<Cow<'static, str>>,
     pub interval: Cow<'static, str>,
     pub timeout: Cow<'static, str>,
     pub retries: i64,

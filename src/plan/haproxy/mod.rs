@@ -157,7 +157,7 @@ impl Planner<'_> {
         }
         service.tmpfs = vec!["/run/hacc:size=1m,mode=0700"];
         service.healthcheck = Some(Healthcheck {
-            test: vec!["CMD", "/etc/hacc/check"],
+            test: vec!["CMD".into(), "/etc/hacc/check".into()],
             interval: "10s".into(),
             timeout: "5s".into(),
             retries: 2,

@@ -127,7 +127,7 @@ impl Planner<'_> {
                 service.add_capabilities(&["DAC_READ_SEARCH"]);
             }
             service.healthcheck = Some(Healthcheck {
-                test: vec!["CMD", "/etc/hacc/health"],
+                test: vec!["CMD".into(), "/etc/hacc/health".into()],
                 interval: "10s".into(),
                 timeout: "5s".into(),
                 retries: 2,

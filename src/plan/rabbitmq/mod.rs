@@ -264,7 +264,7 @@ impl Planner<'_> {
         service.named_volumes.push((volume.clone(), format!("{}-{volume}", self.system.name.value)));
         service.tmpfs = vec!["/run/hacc:size=1m,mode=0755"];
         service.healthcheck = Some(Healthcheck {
-            test: vec!["CMD", "/etc/hacc/health"],
+            test: vec!["CMD".into(), "/etc/hacc/health".into()],
             interval: "10s".into(),
             timeout: "5s".into(),
             retries: 3,

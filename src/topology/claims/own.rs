@@ -139,6 +139,7 @@ fn health(health: &Health) -> HealthClaim {
     let or = |written: &Option<Spanned<u64>>, usual: u64| written.as_ref().map_or(usual, |written| written.value);
     HealthClaim {
         command: health.command.clone(),
+        arguments: health.arguments.clone(),
         every: or(&health.every, *HEALTH_EVERY),
         timeout: or(&health.timeout, *HEALTH_TIMEOUT),
         fall: health.fall.as_ref().map_or(*HEALTH_FALL, |fall| fall.value),

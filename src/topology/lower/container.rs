@@ -1,11 +1,12 @@
 use crate::diagnostic::Diagnostic;
-use crate::schema::RefKind;
 use crate::schema::value::{Scalar, Service};
+use crate::schema::{RefKind, shown};
 use crate::source::{Span, Spanned};
 
 use super::super::{Container, Files, Log, Variable, VariableValue, Volume};
 use super::at::Field;
 use super::nginx::via;
+use super::reload::mounted;
 use super::{At, Lowering};
 use crate::values::{Recipe, Restart};
 
@@ -34,7 +35,8 @@ impl Lowering<'_> {
             volumes: at.children("volume").filter_map(volume).collect(),
             after: at.children("after").filter_map(|at| at.arg("component").reference(RefKind::Component)).collect(),
         };
-        self.folders(&container);
+        let reloads = if at.node.name() == "application" { mounted(at) } else { Vec::new() };
+        self.folders(&container, &reloads);
         container
     }
 
@@ -59,7 +61,9 @@ impl Lowering<'_> {
 
     fn recipe(&mut self, at: At<'_>) -> Option<Spanned<Recipe>> {
         let folder = at.prop("build").path().map(|folder| folder.map(Recipe::Folder));
-        let text = at.prop("dockerfile").text().map(|text| text.map(Recipe::Text));
+        let text = at.prop("dockerfile").text();
+        self.not_blank(text.as_ref(), "`dockerfile=`", "write its lines, beginning with FROM");
+        let text = text.map(|text| text.map(Recipe::Text));
         if let (Some(folder), Some(text)) = (&folder, &text) {
             self.found.push(
                 Diagnostic::new("build-twice", "an image has two recipes")
@@ -69,6 +73,14 @@ impl Lowering<'_> {
             );
         }
         folder.or(text)
+    }
+
+    /// Reports a text without a word in it.
+    pub(super) fn not_blank(&mut self, text: Option<&Spanned<String>>, what: &str, help: &str) {
+        if let Some(text) = text.filter(|text| text.value.trim().is_empty()) {
+            let found = Diagnostic::new("invalid-value", format!("{what} is empty"));
+            self.found.push(found.label(text.span, "has no word in it").help(help));
+        }
     }
 
     fn variable(&mut self, at: At<'_>) -> Option<Variable> {
@@ -89,12 +101,17 @@ impl Lowering<'_> {
             );
         }
         let (own, form, via) = (own.text(), at.prop("as").text(), via(at));
-        if let Some(own) = own.as_ref().filter(|own| !own.value.contains('{')) {
-            self.found.push(
-                Diagnostic::new("variable-value", "`own=` has no fact about the container in it")
-                    .label(own.span, "the same text for all containers")
-                    .help("write own=\"{name}\", own=\"{address}\" or own=\"{number}\"; or a text without own="),
-            );
+        self.facts("own", own.as_ref(), &["{name}", "{address}", "{number}"]);
+        self.facts("as", form.as_ref(), &["{name}", "{address}", "{port}"]);
+        let is_port = to.service().is_some_and(|to| matches!(to.value, Service::Port(_)));
+        for key in ["as", "via"].into_iter().filter(|key| !is_port && at.prop(key).is_written()) {
+            if self.is_sound(at.span()) {
+                self.found.push(
+                    Diagnostic::new("variable-value", format!("`{key}=` is only for the port of a component"))
+                        .label(at.prop(key).span(), "has no effect here")
+                        .help("remove it, or write to=\"component/port\""),
+                );
+            }
         }
         let to = to.service().map(|to| match to.value {
             Service::Port(name) => VariableValue::To(Spanned::new(name.to_owned(), to.span), via, form),
@@ -107,9 +124,30 @@ impl Lowering<'_> {
         Some(Variable { name: at.arg("name").env()?, value: value? })
     }
 
-    /// Folders in the container are absolute, and none is mounted twice.
-    fn folders(&mut self, container: &Container) {
-        let volumes = container.volumes.iter().map(|volume| (&volume.at, true));
+    /// Reports a text that names an unknown fact, or none of the `known` ones. Other braces may be JSON, or a shell's.
+    fn facts(&mut self, key: &str, text: Option<&Spanned<String>>, known: &[&str]) {
+        let Some(Spanned { value: text, span }) = text else { return };
+        let fact = |(before, after): (&str, &str)| {
+            let (word, _) = after.split_once('}')?;
+            let is_word = !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_lowercase());
+            (is_word && !before.ends_with('$')).then(|| format!("{{{word}}}"))
+        };
+        let mut facts = text.split('{').zip(text.split('{').skip(1)).filter_map(fact);
+        let (message, label) = match facts.find(|fact| !known.contains(&fact.as_str())) {
+            Some(fact) => (format!("`{key}=` does not know {}", shown(&fact)), "would stay in the value as it is"),
+            None if known.iter().any(|fact| text.contains(fact)) => return,
+            None => (format!("`{key}=` has no fact about the container in it"), "the same text for all containers"),
+        };
+        self.found.push(
+            Diagnostic::new("variable-value", message)
+                .label(*span, label)
+                .help(format!("write one or more of {}; or a value without {key}=", known.join(", "))),
+        );
+    }
+
+    /// Folders in the container are absolute, and none is mounted twice. `reloads` are mounted like volumes.
+    fn folders(&mut self, container: &Container, reloads: &[Spanned<String>]) {
+        let volumes = container.volumes.iter().map(|volume| &volume.at).chain(reloads).map(|at| (at, true));
         let files = container.files.iter().filter_map(|files| Some((files.at.as_ref()?, false)));
         let mut mounted: Vec<(&str, Span)> = Vec::new();
         for (at, is_volume) in volumes.chain(files) {
@@ -131,7 +169,7 @@ impl Lowering<'_> {
                 self.found.push(
                     Diagnostic::new("mounted-twice", format!("`{path}` is mounted twice"))
                         .label(at.span, "again")
-                        .label(*before, "a volume is mounted here")
+                        .label(*before, "already mounted here")
                         .help("give each its own folder"),
                 );
             } else if is_volume {

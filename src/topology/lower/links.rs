@@ -26,6 +26,7 @@ impl Lowering<'_> {
         }
         let inward = from.is_written();
         let (far, other_queue) = (self.far(at, if inward { from } else { to }), at.prop("other-queue").text());
+        self.not_blank(other_queue.as_ref(), "`other-queue=`", "write the name of the queue, or leave it out");
         let (name, queue) = (at.arg("name").name(), at.prop("queue").text());
         Some(Shovel { name: name?, queue: queue?, other_queue, inward, far: far?, span: at.span() })
     }
@@ -42,6 +43,8 @@ impl Lowering<'_> {
         let via = nginx::via(at);
         let (tls, vhost) = (at.prop("tls").boolean(), at.prop("vhost").text());
         let (prefetch, reconnect) = (at.prop("prefetch").integer(), at.prop("reconnect").duration());
+        self.not_blank(user.as_ref(), "`user=`", "write the name of a user of the other cluster");
+        self.not_blank(vhost.as_ref(), "`vhost=`", "write the name of the vhost, such as \"/\", or leave it out");
         self.within("rabbitmq/vhost/shovel", "prefetch", prefetch);
         self.within("rabbitmq/vhost/shovel", "reconnect", reconnect);
         let (to, server) = servers::service(end)?;
@@ -74,8 +77,8 @@ impl Lowering<'_> {
         Some(Far { to, via, servers, vhost, user, password, tls, prefetch, reconnect })
     }
 
-    /// Reports a number that RabbitMQ cannot use.
-    fn within<T: Copy + Into<i128>>(&mut self, path: &str, property: &str, written: Option<Spanned<T>>) {
+    /// Reports a number that its program cannot use.
+    pub(super) fn within<T: Copy + Into<i128>>(&mut self, path: &str, property: &str, written: Option<Spanned<T>>) {
         let range = schema::range(path, property);
         if let Some(written) = written.filter(|written| !range.contains(written.value)) {
             self.found.push(

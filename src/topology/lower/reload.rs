@@ -1,8 +1,22 @@
+use rustc_hash::FxHashSet;
+
 use crate::diagnostic::Diagnostic;
-use crate::source::Span;
+use crate::source::{Span, Spanned};
 
 use super::super::Reload;
 use super::{At, Lowering};
+
+/// The folders in the container that `reload` mounts, each once; without those that it reports itself.
+pub(super) fn mounted(application: At<'_>) -> Vec<Spanned<String>> {
+    let mut seen = FxHashSet::default();
+    let folders = application.children("reload").filter_map(|at| at.prop("at").path());
+    folders.filter(|at| can_be_mounted(&at.value) && seen.insert(at.value.trim_end_matches('/').to_owned())).collect()
+}
+
+fn can_be_mounted(folder: &str) -> bool {
+    let folder = folder.trim_end_matches('/');
+    folder.starts_with('/') && folder != "/etc/hacc" && !folder.contains(':')
+}
 
 impl Lowering<'_> {
     /// `reload` in an application; `start`: whether hacc knows the command that it has to restart.
@@ -23,7 +37,7 @@ impl Lowering<'_> {
                              and Cmd)",
                         ),
                 )
-            } else if !folder.starts_with('/') || folder == "/etc/hacc" || folder.contains(':') {
+            } else if !can_be_mounted(folder) {
                 Some(wrong(
                     format!("Docker cannot mount a folder at `{}`", inside.value),
                     inside.span,

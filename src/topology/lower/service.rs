@@ -14,6 +14,8 @@ impl Lowering<'_> {
         let started = self.started(at);
         let ports = at.children("port").filter_map(port).collect();
         let needs = at.prop("needs").integer();
+        self.within("service", "needs", needs);
+        self.not_blank(started.start.as_ref(), "`start=`", "write the command, or leave start= out");
         if let Some(needs) = needs.as_ref().filter(|needs| usize::try_from(needs.value).is_ok_and(|n| n > nodes.len()))
             && self.is_sound(at.span())
         {
@@ -61,7 +63,15 @@ impl Lowering<'_> {
                     .help("write image=\"NAME:VERSION\", or build= with a folder that has a Dockerfile"),
             );
         }
-        Started { start, command, health: at.child("health").and_then(health) }
+        self.not_blank(command.first(), "the first word of `command`", "write a program or an option");
+        let health = at.child("health").and_then(health);
+        if let Some(health) = &health {
+            self.not_blank(Some(&health.command), "the command of `health`", "write a command, or leave `health` out");
+            self.within("service/health", "every", health.every);
+            self.within("service/health", "timeout", health.timeout);
+            self.within("service/health", "fall", health.fall);
+        }
+        Started { start, command, health }
     }
 }
 
@@ -78,6 +88,7 @@ fn health(at: At<'_>) -> Option<Health> {
         timeout: at.prop("timeout").duration(),
         fall: at.prop("fall").integer(),
         grace: at.prop("grace").duration(),
+        arguments: at.rest("argument").filter_map(Field::text).collect(),
         command: at.arg("command").text()?,
     })
 }

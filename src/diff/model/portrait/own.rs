@@ -62,6 +62,10 @@ impl<'a> Painter<'a, '_> {
         if let Some(health) = &own.health {
             let span = health.command.span;
             thing.tell("health", FactValue::Text(&health.command.value), span, Grade::Written);
+            if let Some(first) = health.arguments.first() {
+                let words: Vec<&str> = health.arguments.iter().map(|word| word.value.as_str()).collect();
+                thing.tell("health arguments", FactValue::Owned(words.join(" ")), first.span, Grade::Written);
+            }
             for (what, ms) in
                 [("health every", health.every), ("health timeout", health.timeout), ("health grace", health.grace)]
             {
