@@ -10,6 +10,8 @@ mod pairs;
 mod schema;
 #[path = "diff/secrets.rs"]
 mod secrets;
+#[path = "diff/services.rs"]
+mod services;
 #[allow(dead_code)] // of what several tests need, one thing
 #[path = "build/site.rs"]
 mod site;

@@ -102,7 +102,8 @@ fn stopped(services: &Services<'_>, system: &System) -> BTreeMap<Id<Component>, 
 
 /// Clusters whose running members wait for stopped ones: these start before anything else changes.
 pub(super) fn waiting(services: &Services<'_>, system: &System) -> BTreeSet<Id<Component>> {
-    stopped(services, system).into_keys().filter(|id| system.components[*id].program.needs_majority()).collect()
+    let clusters = Clusters::of(system);
+    stopped(services, system).into_keys().filter(|id| clusters.needs_others(*id)).collect()
 }
 
 /// Components that serve no clients while these members are stopped: no member is left, or no majority.

@@ -12,6 +12,7 @@ mod networks;
 mod order;
 mod outages;
 mod own_files;
+mod own_services;
 mod packages;
 mod places;
 mod reach;

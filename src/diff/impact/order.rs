@@ -15,6 +15,7 @@ use super::brokers::leave_out_vain_waits;
 use super::members::Members;
 use super::networks::Remade;
 use super::outages::{self, Up};
+use super::own_services;
 use super::packages::switched;
 use super::reach::{moved, priorities, ranks};
 use super::rollout::Rollout;
@@ -113,6 +114,7 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     outages::alone(new, &services, &done, &up, &mut outages);
     up.down.extend(upgrades.iter().filter(|upgrade| upgrade.is_refused()).map(|upgrade| upgrade.id));
     outages::broken(new, &services, &done, &up, &mut outages);
+    outages.extend(own_services::outages(&rollout, &done, &up));
     outages::leaving(old, new, &services, &done, &mut outages);
     outages::moved(new, &services, &done, &moved, &mut outages);
     outages::entries(old, new, &mut outages);
@@ -174,10 +176,13 @@ fn remake<'a>(rollout: &Rollout<'a, '_>, done: &mut Done<'a>, way: &mut Vec<Task
     way.extend(waiting_last(ups));
 }
 
-/// New services: those of one host at once, because members of a cluster wait for each other.
+/// New services: those of one host at once, because members of a cluster wait for each other. Then those that
+/// [join](Rollout::joins) others, one at a time.
 fn start<'a>(rollout: &Rollout<'a, '_>, new_ones: &[&Service<'a>]) -> Vec<Task<'a>> {
+    let (joining, new_ones): (Vec<&Service<'_>>, Vec<&Service<'_>>) =
+        new_ones.iter().partition(|service| rollout.joins(service));
     let mut hosts: BTreeMap<&'a str, (Vec<&'a str>, bool)> = BTreeMap::new();
-    for service in new_ones {
+    for service in &new_ones {
         let (names, build) = hosts.entry(service.host).or_default();
         names.push(service.name);
         *build |= service.build;
@@ -185,6 +190,7 @@ fn start<'a>(rollout: &Rollout<'a, '_>, new_ones: &[&Service<'a>]) -> Vec<Task<'
     let tasks = hosts.iter().map(|(host, (names, build))| rollout.up(host, names, *build)).collect();
     let mut tasks = waiting_last(tasks);
     tasks.extend(new_ones.iter().filter_map(|service| rollout.grow(service)));
+    tasks.extend(joining.iter().map(|service| rollout.up(service.host, &[service.name], service.build)));
     tasks
 }
 

@@ -12,7 +12,7 @@ use super::order::Done;
 use super::services::{Service, Services, Shared};
 use super::{Class, Side};
 
-fn listed(names: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+pub(super) fn listed(names: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     names.into_iter().map(|name| name.as_ref().to_owned()).collect::<Vec<_>>().join(", ")
 }
 

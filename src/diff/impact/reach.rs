@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use petgraph::algo::toposort;
+use petgraph::algo::kosaraju_scc;
 use petgraph::graph::DiGraph;
 
 use crate::derive::Way;
@@ -26,13 +26,16 @@ pub(super) fn ranks(system: &System) -> Vec<usize> {
             }
         }
     }
-    let mut ranks = vec![0; nodes.len()];
-    // In a circle, no component comes before the others.
-    for node in toposort(&graph, None).unwrap_or_default().into_iter().rev() {
-        let below = graph.neighbors(node).map(|next| ranks[next.index()] + 1).max();
-        ranks[node.index()] = below.unwrap_or(0);
+    let mut ranks = vec![None; nodes.len()];
+    // Servers come first. In a circle, no component comes before the others.
+    for circle in kosaraju_scc(&graph) {
+        let behind = circle.iter().flat_map(|node| graph.neighbors(*node));
+        let rank = behind.filter_map(|next| ranks[next.index()]).map(|rank: usize| rank + 1).max();
+        for node in circle {
+            ranks[node.index()] = Some(rank.unwrap_or(0));
+        }
     }
-    ranks
+    ranks.into_iter().map(Option::unwrap_or_default).collect()
 }
 
 /// The highest priority of each unit with VRRP: the member that should hold an address changes after the others.

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::system::{Component, Id, Program, Unit};
 use crate::values::{Follow, Version};
 
+use super::own_services::majorities;
 use super::services::{Service, Services};
 use super::task::{Act, Aim, Container, Reader, Request, Task, joined};
 use super::{Class, Side};
@@ -18,6 +19,8 @@ pub(super) struct Rollout<'a, 's> {
     pub(super) brokers: BTreeMap<&'a str, Id<Unit>>,
     /// nginx nodes that follow an application with the upsync module.
     followers: BTreeSet<Id<Unit>>,
+    /// Services of the user that go on running, and need several of their nodes for it.
+    pub(super) majorities: BTreeSet<&'a str>,
 }
 
 impl<'a, 's> Rollout<'a, 's> {
@@ -30,7 +33,8 @@ impl<'a, 's> Rollout<'a, 's> {
         let brokers = brokers(new).filter(|(name, _)| before.contains(name)).collect();
         let follows = new.checked.system.follows.values();
         let by_module = follows.filter(|claim| claim.method.known() == Some(&Follow::Upsync));
-        Self { old, new, services, brokers, followers: by_module.map(|claim| claim.unit).collect() }
+        let followers = by_module.map(|claim| claim.unit).collect();
+        Self { old, new, services, brokers, followers, majorities: majorities(old, new) }
     }
 
     /// Whether the cluster has another name, which changes those of all containers, networks and volumes.
@@ -163,7 +167,13 @@ impl<'a, 's> Rollout<'a, 's> {
     /// Whether a removed service has to leave a cluster whose other members stay.
     pub(super) fn leaves(&self, service: &Service<'a>) -> bool {
         let gone = service.was.filter(|_| service.unit.is_none());
-        gone.is_some_and(|unit| self.forget(unit).is_some() || self.is_peer(unit))
+        let is_counted = |unit| self.majorities.contains(self.former(unit).name.value.as_str());
+        gone.is_some_and(|unit| self.forget(unit).is_some() || self.is_peer(unit) || is_counted(unit))
+    }
+
+    /// Whether a new service joins running nodes that need a majority: it counts before it has their data.
+    pub(super) fn joins(&self, service: &Service<'a>) -> bool {
+        self.component(service.unit).is_some_and(|component| self.majorities.contains(component.name.value.as_str()))
     }
 
     /// Whether a removed unit is a Consul server, and others of its cluster stay.

@@ -1,0 +1,156 @@
+//! Changes of a `service`: hacc knows how many nodes it needs, but not what its program stores, or how it counts them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::system::{ApplicationClaim, Component, Program, System};
+
+use super::order::Done;
+use super::outages::{Up, listed};
+use super::rollout::Rollout;
+use super::{Class, Side};
+
+/// A service on one side of a change.
+#[derive(Clone, Copy)]
+struct Declared<'a> {
+    system: &'a System,
+    claim: &'a ApplicationClaim,
+}
+
+impl<'a> Declared<'a> {
+    fn component(self) -> &'a Component {
+        &self.system.components[self.claim.application]
+    }
+
+    /// Its nodes, each after its host.
+    fn nodes(self) -> impl Iterator<Item = (&'a str, &'a str)> {
+        let units = self.component().units.iter().map(move |unit| &self.system.units[*unit]);
+        units.map(move |unit| (self.system.hosts[unit.host].name.value.as_str(), unit.name.value.as_str()))
+    }
+
+    fn needs(self) -> usize {
+        self.claim.own.needs.and_then(|needs| usize::try_from(needs.value).ok()).unwrap_or(1)
+    }
+
+    /// The secret of each variable that has one.
+    fn secrets(self) -> impl Iterator<Item = (&'a str, &'a str)> {
+        self.claim.env.iter().filter_map(move |(name, value)| {
+            Some((name.value.as_str(), self.system.secrets[value.secret()?].name.value.as_str()))
+        })
+    }
+
+    /// The names of its nodes that the other side does not have on the same host.
+    fn without(self, other: Self) -> Vec<&'a str> {
+        let others: BTreeSet<_> = other.nodes().collect();
+        self.nodes().filter(|node| !others.contains(node)).map(|(_, name)| name).collect()
+    }
+}
+
+/// Services of which a node stays, with the old side and the new one.
+fn staying<'a>(old: &'a Side, new: &'a Side) -> Vec<(&'a str, Declared<'a>, Declared<'a>)> {
+    let declared = |side: &'a Side| {
+        let system = &side.checked.system;
+        let all = system.applications.values().map(move |claim| Declared { system, claim });
+        all.filter(|of| of.component().program == Program::Service).map(|of| (of.component().name.value.as_str(), of))
+    };
+    // With another name of the topology, all volumes are new.
+    if old.checked.system.name.value != new.checked.system.name.value {
+        return Vec::new();
+    }
+    let before: BTreeMap<&str, Declared<'_>> = declared(old).collect();
+    let both = declared(new).filter_map(|(name, is)| Some((name, *before.get(name)?, is)));
+    both.filter(|(_, was, is)| is.without(*was).len() < is.component().units.len()).collect()
+}
+
+/// The names of the services that go on running, and need several of their nodes for it.
+pub(super) fn majorities<'a>(old: &'a Side, new: &'a Side) -> BTreeSet<&'a str> {
+    staying(old, new).into_iter().filter(|(_, was, _)| was.needs() > 1).map(|(name, ..)| name).collect()
+}
+
+/// What clients of services notice, and what the steps leave to the operator.
+pub(super) fn outages(rollout: &Rollout<'_, '_>, done: &Done<'_>, up: &Up<'_>) -> Vec<String> {
+    let mut outages = Vec::new();
+    for (name, was, is) in staying(rollout.old, rollout.new) {
+        if !up.down.contains(&is.claim.application) {
+            outages.extend(restarts(rollout, done, name, [was, is]));
+        }
+        outages.extend(members(name, was, is));
+        outages.extend(secrets(rollout.new, name, was, is));
+        outages.extend(volumes(name, was, is));
+    }
+    outages
+}
+
+/// What happens while the nodes restart one after the other.
+fn restarts(rollout: &Rollout<'_, '_>, done: &Done<'_>, name: &str, [was, is]: [Declared<'_>; 2]) -> Vec<String> {
+    let again = |node: &(&str, &str)| {
+        let class = rollout.services.all.get(node).map(|service| service.class);
+        matches!(class, Some(Class::Restart | Class::Recreate | Class::Rejoin)) && !done.contains(node)
+    };
+    let nodes: Vec<(&str, &str)> = is.nodes().filter(again).collect();
+    // New nodes start first, and removed ones run until the end.
+    let running = is.component().units.len().max(was.component().units.len());
+    if nodes.is_empty() || running < 2 {
+        return Vec::new();
+    }
+    let names = listed(nodes.iter().map(|(_, name)| name));
+    if running <= is.needs() {
+        return vec![format!("`{name}` needs all of its nodes, and is down while each of these restarts: {names}")];
+    }
+    let mut outages = Vec::new();
+    let is_checked = |(host, name): &(&str, &str)| {
+        rollout.services.stacks[1].get(host).and_then(|stack| stack.services.get(name)).is_some_and(|of| of.is_checked)
+    };
+    if is.needs() > 1 && nodes.len() > 1 && !nodes.iter().all(is_checked) {
+        outages.push(format!(
+            "`{name}` is down if a node restarts before the last one works again, and the steps have no check to wait \
+             for: wait after each of {names}, or write `health`"
+        ));
+    }
+    if !is.claim.own.roles.is_empty() {
+        outages.push(format!(
+            "clients of `{name}` are cut off when the node that serves them restarts, until it is back or another one \
+             has taken over: {names}"
+        ));
+    }
+    outages
+}
+
+/// Nodes that the program itself may have to admit or forget.
+fn members(name: &str, was: Declared<'_>, is: Declared<'_>) -> Option<String> {
+    let (gone, new) = (was.without(is), is.without(was));
+    let gone = (!gone.is_empty()).then(|| format!("remove {} from it before their stop", listed(gone)));
+    let new = (!new.is_empty()).then(|| format!("add {} to it before their start", listed(new)));
+    let changes: Vec<String> = gone.into_iter().chain(new).collect();
+    (was.needs() > 1 && !changes.is_empty()).then(|| {
+        format!(
+            "`{name}` can lose its majority if its program stores a list of members, as etcd and MongoDB do: {}",
+            changes.join(", and ")
+        )
+    })
+}
+
+/// Secrets that a program may have stored, or that its nodes have to share.
+fn secrets(new: &Side, name: &str, was: Declared<'_>, is: Declared<'_>) -> Option<String> {
+    let before: BTreeMap<&str, &str> = was.secrets().collect();
+    let other = |(variable, secret): &(&str, &str)| {
+        before.get(variable).is_some_and(|was| was != secret || new.secrets.changed.contains(*secret))
+    };
+    let changed: Vec<&str> = is.secrets().filter(other).map(|(variable, _)| variable).collect();
+    (!changed.is_empty() && (is.needs() > 1 || !is.claim.own.volumes.is_empty())).then(|| {
+        format!(
+            "`{name}` gets another secret in {}: if its program has stored the old one, change it there first; if its \
+             nodes log in to each other with it, recreate them together",
+            listed(changed)
+        )
+    })
+}
+
+/// Volumes that the nodes no longer have.
+fn volumes(name: &str, was: Declared<'_>, is: Declared<'_>) -> Option<String> {
+    let kept: BTreeSet<&str> = is.claim.own.volumes.iter().map(|(name, _)| name.value.as_str()).collect();
+    let before = was.claim.own.volumes.iter().map(|(name, _)| name.value.as_str());
+    let topology = &was.system.name.value;
+    let gone: Vec<String> =
+        before.filter(|name| !kept.contains(name)).map(|name| format!("{topology}-NODE-{name}")).collect();
+    (!gone.is_empty()).then(|| format!("`{name}` starts without the data that remain in the volumes {}", listed(gone)))
+}

@@ -1,0 +1,94 @@
+//! The steps for services and databases.
+
+use hacc::diff::impact::Step;
+
+use crate::pairs::{Place, compared};
+
+const STORE: &str = r#"topology "shop"
+host "vm" address="192.168.10.10"
+network "front" on="vm" subnet="172.30.8.0/24"
+secret "app" generate=24
+secret "stats" generate=24
+service "db" image="shop/db:1.0" needs=2 {
+    attach "front"
+    port "sql" 5432
+    volume "data" at="/data"
+    env "PASSWORD" secret="app"
+    health "dbctl" "ready"
+    node "db1"
+    node "db2"
+    node "db3"
+}
+"#;
+
+/// Each step with what it waits for, and the outages.
+fn impact(old: &str, new: &str) -> (Vec<String>, Vec<String>) {
+    let tell = |step: &Step| [&[step.what.clone()], &step.healthy[..]].concat().join("; ");
+    compared(Place::of(old), Place::of(new), |compared| {
+        let impact = &compared.difference.impact;
+        (impact.steps.iter().map(tell).collect(), impact.outages.clone())
+    })
+    .unwrap()
+}
+
+fn upgraded(old: &str) -> (Vec<String>, Vec<String>) {
+    impact(old, &old.replace("db:1.0", "db:1.1"))
+}
+
+#[test]
+fn nodes_restart_one_at_a_time() {
+    let (steps, outages) = upgraded(STORE);
+    assert_eq!(steps, ["recreate db1; shop-db1", "recreate db2; shop-db2", "recreate db3; shop-db3"]);
+    assert_eq!(outages, [""; 0]);
+}
+
+#[test]
+fn restarts_that_clients_notice_are_told() {
+    for (from, to, told) in [
+        ("needs=2", "needs=3", "`db` needs all of its nodes, and is down while each of these restarts: db1, db2, db3"),
+        ("health \"dbctl\" \"ready\"", "", "`db` is down if a node restarts before the last one works again"),
+        ("5432", "5432 single=#true", "clients of `db` are cut off when the node that serves them restarts"),
+    ] {
+        let (_, outages) = upgraded(&STORE.replace(from, to));
+        assert!(matches!(&outages[..], [only] if only.starts_with(told)), "{outages:?}");
+    }
+}
+
+#[test]
+fn nodes_come_and_go_one_at_a_time() {
+    let five = STORE.replace("node \"db3\"", "node \"db3\"; node \"db4\"; node \"db5\"").replace("needs=2", "needs=3");
+    let (steps, outages) = impact(STORE, &five);
+    assert_eq!(steps, ["start db4; shop-db4", "start db5; shop-db5"]);
+    assert!(outages[0].ends_with("add db4, db5 to it before their start"), "{outages:?}");
+    let (steps, outages) = impact(&five, STORE);
+    assert_eq!(steps, ["remove db5", "remove db4"]);
+    assert!(outages[0].ends_with("remove db4, db5 from it before their stop"), "{outages:?}");
+    // The first nodes wait for each other.
+    let (steps, _) = impact(&STORE[..STORE.find("service").unwrap()], STORE);
+    assert_eq!(steps, ["start db1, db2, db3; shop-db1; shop-db2; shop-db3"]);
+}
+
+#[test]
+fn what_a_program_has_stored_is_told() {
+    let (_, outages) = impact(STORE, &STORE.replace("secret=\"app\"", "secret=\"stats\""));
+    assert!(outages[0].starts_with("`db` gets another secret in PASSWORD"), "{outages:?}");
+    let (_, outages) = impact(STORE, &STORE.replace("volume \"data\"", "volume \"files\""));
+    assert_eq!(outages, ["`db` starts without the data that remain in the volumes shop-NODE-data"]);
+}
+
+#[test]
+fn nodes_that_stopped_for_their_machines_start_together() {
+    let old = include_str!("../../examples/patroni/topo.kdl");
+    let (steps, _) = impact(old, &old.replace("10.11", "10.21").replace("10.12", "10.22"));
+    let at = steps.iter().position(|step| step == "start pg-etcd1").unwrap_or_else(|| panic!("{steps:#?}"));
+    assert_eq!(steps[at + 1], "start pg-etcd2; patroni-pg-etcd1; patroni-pg-etcd2");
+}
+
+/// Redis and its Sentinels name each other.
+#[test]
+fn servers_in_a_circle_still_change_before_their_balancers() {
+    let old = include_str!("../../examples/redis/topo.kdl");
+    let (steps, _) = impact(old, &old.replace("1GiB", "2GiB").replace("\"3.2.26\"", "\"3.2.26\" open-files=20000"));
+    let changed: Vec<&str> = steps.iter().filter_map(|step| step.split([' ', ';']).nth(1)).collect();
+    assert_eq!(changed, ["cache1", "cache2", "cache3", "lb2", "lb1"]);
+}
