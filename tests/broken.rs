@@ -10,6 +10,8 @@
 
 #[path = "broken/case.rs"]
 mod case;
+#[path = "broken/fields.rs"]
+mod fields;
 #[path = "broken/mutations.rs"]
 mod mutations;
 #[path = "broken/place.rs"]

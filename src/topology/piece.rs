@@ -12,6 +12,8 @@ use crate::source::{SourceMap, Span};
 use crate::suggest::closest;
 use crate::syntax::{self, Document, Node, Prop, Value};
 
+mod mistakes;
+
 /// The pieces of hacc, by name.
 const PIECES: &[(&str, &str)] = &[
     ("galera", include_str!("../../stdlib/pieces/galera.kdl")),
@@ -114,7 +116,16 @@ impl<'d> Piece<'d> {
                 );
             }
         }
+        if found.is_empty() {
+            found.extend(mistakes::of_use(self.document, node));
+        }
         found
+    }
+
+    /// The words in double braces that are probably parameters, misspelt, in the text that [`Self::filled`] gave.
+    pub fn misspelt(&self, filled: &Document) -> Vec<Diagnostic> {
+        let names = self.parameters.iter().map(|parameter| parameter.name.as_str());
+        mistakes::misspelt(filled, &names.chain(["name"]).collect::<Vec<_>>())
     }
 
     /// The text of the piece with the values of this `use`; where each whole value is in it, and where it was written.
@@ -187,8 +198,9 @@ fn parameter(node: Node<'_>) -> Option<Parameter> {
     };
     Some(Parameter {
         name: value::name(node.arg(0)?).ok()?.to_owned(),
-        ty: ty?,
-        doc: text("doc")?.to_owned(),
+        // A mistake in the declaration is reported at its place, and not as an unknown property of the `use`.
+        ty: ty.unwrap_or(Type::Scalar),
+        doc: text("doc").unwrap_or_default().to_owned(),
         default: node.prop("default").map(|prop| Given::of(prop.value()).text),
         required: is("required"),
         many: is("many"),

@@ -56,6 +56,15 @@ fn judge_listen(check: &ProbeClaim, seen: &mut BTreeSet<Span>, sink: &mut Sink) 
     if let Some(value) = every.known().filter(|value| every.is_written() && !range.contains(**value)) {
         judge_every(*value, range, every.span(), seen, sink);
     }
+    let statuses = schema::range("haproxy/listen/check", "status");
+    if let Some(status) = check.asks.status.filter(|status| !statuses.contains(status.value) && seen.insert(status.span)) {
+        sink.finding(format!("a check cannot expect status {}", status.value))
+            .label(status.span, statuses.to_string())
+            .note("no server answers with it, so HAProxy marks all of them as down")
+            .help("write status=200, or leave it out")
+            .help_in_files("write `http-check expect status 200`, or leave it out")
+            .emit();
+    }
     // What is too long is `timeout-too-long`.
     for pace in [&check.fast, &check.down].into_iter().filter(|pace| pace.is_written() && pace.known() == Some(&0)) {
         judge_every(0, range, pace.span(), seen, sink);

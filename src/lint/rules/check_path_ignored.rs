@@ -1,7 +1,7 @@
 use crate::lint::members::place;
 use crate::lint::proxies::{proxies, written};
 use crate::lint::{Check, Context, Level, Rule, Sink};
-use crate::system::Form;
+use crate::system::{Form, StepClaim};
 use crate::values::CheckKind;
 
 /// A path, host name or user for a check that sends no HTTP request.
@@ -15,6 +15,16 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     for proxy in proxies(context) {
         let Some(probe) = &proxy.check else { continue };
+        if let Some(StepClaim::Send(text, _) | StepClaim::Expect(text, _)) = probe.asks.steps.first()
+            && probe.kind.known().is_some_and(|kind| *kind != CheckKind::Tcp)
+            && context.system.form == Form::Topology
+        {
+            sink.finding(format!("the check of `{}` ignores `send` and `expect`", context.system.listens[proxy.listen].name))
+                .label(text.span, "needs kind=\"tcp\"")
+                .note("HAProxy neither sends this text nor looks for it: a server with another answer still counts as up")
+                .help("write kind=\"tcp\", or remove it")
+                .emit();
+        }
         let Some(kind) = probe.kind.known().filter(|kind| **kind != CheckKind::Http) else { continue };
         let needs = |key| match context.system.form {
             Form::Topology => format!("`{key}=` needs kind=\"http\""),

@@ -1,9 +1,12 @@
+use std::collections::BTreeSet;
+
 use crate::lint::members::place;
 use crate::lint::patterns::{fault, is_glob};
 use crate::lint::policies::rejected;
+use crate::lint::proxies::proxies;
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
-use crate::system::Form;
+use crate::system::{Form, StepClaim};
 
 /// A regular expression that is invalid, or was meant as a shell pattern.
 pub const RULE: Rule = Rule {
@@ -36,6 +39,15 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 }
             };
             judge(&pattern.value, pattern.span, &whose, note, sink);
+        }
+    }
+    let mut seen = BTreeSet::new();
+    for step in proxies(context).filter_map(|proxy| proxy.check.as_ref()).flat_map(|check| &check.asks.steps) {
+        if let StepClaim::Expect(pattern, true) = step
+            && fault(&pattern.value).is_some()
+            && seen.insert(pattern.span)
+        {
+            judge(&pattern.value, pattern.span, "a check", "HAProxy refuses its configuration", sink);
         }
     }
 }

@@ -11,14 +11,17 @@ use crate::diagnostic::Diagnostic;
 use crate::plan::Artifact;
 use crate::secrets::SecretValue;
 use crate::source::{Span, Spanned};
-use crate::system::{FilesClaim, System};
+use crate::system::{FilesClaim, OwnClaim, System};
 use crate::values::Recipe;
-use crate::world::{World, why};
+use crate::world::{World, plain, why};
 
 use super::HERE;
 
 /// The most bytes of all files together: 64 MiB. Larger data belongs into a volume or an image.
 const LARGEST: usize = 64 << 20;
+
+/// Why the folder of the topology is not copied.
+const AROUND: &str = "it has the topology with its secrets and its output, so give the files a folder of their own";
 
 /// A file: its path below the folder that was named, and its content.
 type Named = (String, Arc<[u8]>);
@@ -41,14 +44,51 @@ impl UserFiles {
             if found.by_path.contains_key(&path.value) {
                 continue;
             }
-            let files = read(&base.join(&path.value), &path.value, &mut left, world);
+            let place = base.join(&path.value);
+            let files = if is_around(&place, base) {
+                Err((place, io::Error::other(AROUND)))
+            } else {
+                read(&place, &path.value, &mut left, world)
+            };
             match files {
                 Ok(files) => drop(found.by_path.insert(path.value.clone(), files)),
                 Err(_) if lenient => {}
                 Err((place, error)) => problems.push(unreadable(&path, &place, &error)),
             }
         }
+        if !lenient {
+            problems.extend(system.applications.values().flat_map(|claim| found.mistakes(&claim.own)));
+        }
         if problems.is_empty() { Ok(found) } else { Err(problems) }
+    }
+
+    /// Reports two files with one place in the container, and a folder for an image without a Dockerfile.
+    fn mistakes(&self, own: &OwnClaim) -> Vec<Diagnostic> {
+        let (mut places, mut problems) = (BTreeMap::new(), Vec::new());
+        for files in &own.files {
+            let names: Vec<&str> = match self.by_path.get(&files.path.value) {
+                _ if files.private => vec![name(&files.path.value)],
+                read => read.into_iter().flatten().map(|(name, _)| name.as_str()).collect(),
+            };
+            let at = files.path.span;
+            let again = names.into_iter().find_map(|name| Some((name, places.insert(place(files, name), at)?)));
+            problems.extend(again.map(|(name, before)| {
+                Diagnostic::new("paths-clash", format!("two files would be `{}/{name}`", files.at.value))
+                    .label(at, "the second one")
+                    .label(before, "the first one")
+                    .help("remove one of them, or give it another folder with at=")
+            }));
+        }
+        if let Some(Spanned { value: Recipe::Folder(folder), span }) = &own.recipe
+            && self.by_path.get(folder).is_some_and(|files| files.iter().all(|(name, _)| name != "Dockerfile"))
+        {
+            problems.push(
+                Diagnostic::new("files-unreadable", format!("`{folder}` has no Dockerfile"))
+                    .label(*span, "Docker could not build an image from it")
+                    .help("name a folder that has a file `Dockerfile`, or write its lines in dockerfile="),
+            );
+        }
+        problems
     }
 
     /// The files that an output folder has, by the paths below it.
@@ -201,6 +241,15 @@ fn named(system: &System) -> impl Iterator<Item = Spanned<String>> + '_ {
     })
 }
 
+/// Whether a folder is that of the topology, or one above it.
+fn is_around(place: &Utf8Path, base: &Utf8Path) -> bool {
+    let place = plain(place);
+    let is_above = place.components().all(|part| part.as_str() == "..");
+    let base = plain(base);
+    // `base` was joined with a path, so `place` goes up at least as far as `base` does.
+    is_above || base.starts_with(&place)
+}
+
 /// A file under its name, or everything in a folder; the place with the error if there is one.
 fn read(
     place: &Utf8Path,
@@ -210,6 +259,10 @@ fn read(
 ) -> Result<Vec<Named>, (Utf8PathBuf, io::Error)> {
     let mut one = |path: &Utf8Path| {
         let bytes = world.read(path)?;
+        // Another spelling of the topology's folder, or a link to it.
+        if bytes.starts_with(b"hacc-secrets ") {
+            return Err(io::Error::other("it has the secrets of a topology, and no container may get them all"));
+        }
         *left = left.checked_sub(bytes.len()).ok_or_else(|| {
             io::Error::other("all files together have more than 64 MiB: use a volume, or put them into an image")
         })?;

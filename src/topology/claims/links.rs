@@ -21,6 +21,7 @@ use super::Builder;
 use super::declared::Declared;
 use super::defaults::{LINK_PREFETCH, LINK_RECONNECT, MAX_HOPS};
 use super::forwards::{Resolved, name_of};
+use super::link_logins::Logins;
 use super::names::Names;
 
 /// Letters and digits of the password of a link's user.
@@ -38,6 +39,7 @@ type Connections = FxHashMap<(Id<Component>, String, Option<String>), Arc<[Id<Fo
 /// What all links of a topology are resolved with.
 struct Links<'a> {
     declared: Declared,
+    logins: Logins<'a>,
     /// Where each port of a proxy leads.
     leads: FxHashMap<Id<ListenClaim>, Step>,
     vhosts: FxHashMap<(Id<Component>, &'a str), Declaration<'a>>,
@@ -95,6 +97,7 @@ impl<'a> Builder<'a> {
             vhosts: vhosts.collect(),
             plugins: plugins.map(|(cluster, name)| (cluster, name.value.as_str())).collect(),
             declared: Declared::new(self),
+            logins: Logins::of(&clusters),
             leads: self.leads(),
             queues: FxHashMap::default(),
             federated: FxHashMap::default(),
@@ -260,6 +263,7 @@ impl<'a> Builder<'a> {
             return None;
         };
         self.authority(home.rabbitmq, far, tls);
+        self.problems.extend(links.logins.refused(far, cluster, vhost.1));
         Some((resolved, Some(Other { cluster, vhost }), tls))
     }
 

@@ -16,6 +16,7 @@ mod default_network;
 mod defaults;
 mod definitions;
 mod forwards;
+mod link_logins;
 mod links;
 mod names;
 mod own;

@@ -57,7 +57,8 @@ impl Files {
         let mut scratch = SourceMap::new();
         let Some(id) = scratch.add(next.path.clone(), text.as_str()) else { return Vec::new() };
         let (document, problems) = syntax::read(scratch.get(id));
-        let (text, given) = match Piece::of(name, &document) {
+        let piece = Piece::of(name, &document);
+        let (text, given) = match &piece {
             // Its own errors are reported at their places.
             _ if !problems.is_empty() => (text, Vec::new()),
             Some(piece) => {
@@ -90,6 +91,7 @@ impl Files {
         // Without its values, the nodes of a broken text would only cause further errors.
         if self.texts.len() > index && problems.is_empty() {
             self.targets.insert((next.from, next.node), index);
+            found.extend(piece.iter().flat_map(|piece| piece.misspelt(&self.texts[index].document)));
         }
         wanted
     }
