@@ -55,3 +55,23 @@ states = [str(link.get("state", link.get("status"))) for link in links]
 print(len(states), *states)
 sys.exit(not states or any(state != "running" for state in states))'
 }
+
+# send ENTRY QUEUE N: so many messages, each confirmed.
+send() {
+	AMQP_PASSWORD=$password python3 - "$here" "$user" "$@" <<-'END'
+		import os, sys
+		sys.path.insert(0, sys.argv[1])
+		from amqp import Connection
+		user, entry, queue, count = sys.argv[2:]
+		host, port = entry.split(":")
+		connection = Connection(host, int(port), user, os.environ["AMQP_PASSWORD"])
+		connection.open_channel()
+		for n in range(int(count)):
+		    connection.publish(queue, f"sent-{n}".encode())
+		connection.close()
+	END
+}
+
+lengths() { docker exec "$1" timeout 20 rabbitmqctl --quiet list_queues --no-table-headers name messages; }
+empty() { lengths "$1" | awk '{ print; n += $2 } END { exit n > 0 }'; }
+holds() { lengths "$1" | awk -v name="$2" -v n="$3" '$1 == name { print; found = $2 == n } END { exit !found }'; }

@@ -2,6 +2,9 @@
 # shellcheck shell=bash disable=SC2154
 # $topology is the copy that is built into $tree; $hosts are cluster's.
 
+# shellcheck source=tests/lab/lib/share.sh
+. "$here/lib/share.sh"
+
 # of_release RELEASE: the topology asks for what the lab's images of that release hold.
 of_release() {
 	local program version
@@ -24,6 +27,7 @@ version_in() {
 build_tree() {
 	as_user env -i PATH="$PATH" HOME="$home" "$work/hacc" build "$topology" -o "$tree" ${force[@]+"${force[@]}"} >"$work/build.log" 2>&1 </dev/null || return
 	keep_hosts
+	own_shares "$tree"
 }
 
 # keep_hosts: the others want what is not here.

@@ -4,55 +4,76 @@
 # shellcheck source=tests/lab/lib/links.sh
 . "$here/lib/links.sh"
 
+# Releases with mirrored queues keep what a federation has not fetched in a classic queue: the policy that the finding asks for.
+prepare() {
+	grep -q link-queue-not-replicated "$work/build.log" || return 0
+	local policy='policy "links" pattern="^federation: " apply-to="queues" { ha-mode "exactly"; ha-params 2; ha-sync-mode "automatic"; }'
+	sed -i "s/^ *upstream .*/&\n        $policy/" "$topology"
+	build_tree || die 'the topology does not build with the policy'
+}
+
 scenario() {
-	local container north south
+	local container north south side
 	north=$(entry 1) south=$(entry 2)
-	for container in $(containers broker); do
-		verdict "$container has joined" within 600 joined "$container"
-	done
+	settled 600 || return 0
 
 	way_begin quiet --from "$north" --to "$south" --publish backup_orders --queue moved || return 0
 	way_end 'the shovel moves each message once' 0
-	for container in $(of_cluster n) $(of_cluster s); do
-		way_begin shovel --from "$north" --to "$south" --publish backup_orders --queue moved || continue
-		docker restart -t 60 "$container" >/dev/null
-		settled 180 || true
-		way_end "shovel: $container restarts" any
-	done
-	for side in n s; do
-		way_begin shovel --from "$north" --to "$south" --publish backup_orders --queue moved || continue
-		# shellcheck disable=SC2046 # words
-		docker restart -t 60 $(of_cluster $side) >/dev/null
-		settled 240 || true
-		way_end "shovel: all brokers of $side restart" any
-		way_begin shovel --from "$north" --to "$south" --publish backup_orders --queue moved || continue
-		# shellcheck disable=SC2046
-		crash $(of_cluster $side)
-		settled 240 || true
-		way_end "shovel: kill -9 of all brokers of $side" any
-	done
-
 	# 300 orders, of which the queue keeps 100.
 	way_begin overflow --from "$north" --to "$south" --publish orders --queue moved --count 300 || return 0
 	way_end 'only what exceeds the length is moved' 0 100
-
 	way_begin events --from "$north" --to "$south" --exchange events --queue events || return 0
 	way_end 'events of the north arrive once in the south' 0
 	way_begin events --from "$south" --to "$north" --exchange events --queue events || return 0
 	way_end 'events of the south arrive once in the north' 0
 	way_begin events --from "$north" --to "$north" --exchange events --queue events || return 0
 	way_end 'events of the north do not come back' 0
+
 	for side in n s; do
-		way_begin events --from "$north" --to "$south" --exchange events --queue events || continue
+		both_begin || continue
 		for container in $(of_cluster $side); do
 			docker restart -t 60 "$container" >/dev/null
-			settled 180 || true
+			back "$container"
 		done
-		way_end "federation: the brokers of $side restart one by one" any
-		way_begin events --from "$north" --to "$south" --exchange events --queue events || continue
-		# shellcheck disable=SC2046
+		both_end "the brokers of $side restart one by one"
+		both_begin || continue
+		# shellcheck disable=SC2046 # words
 		docker restart -t 60 $(of_cluster $side) >/dev/null
-		settled 240 || true
-		way_end "federation: all brokers of $side restart" any
+		# shellcheck disable=SC2046
+		back $(of_cluster $side)
+		both_end "all brokers of $side restart"
+		# Not the federation: a mirrored queue can lose messages when all its brokers are killed.
+		way_begin shovel --from "$north" --to "$south" --publish backup_orders --queue moved || continue
+		# shellcheck disable=SC2046
+		crash $(of_cluster $side)
+		sleep 5
+		# shellcheck disable=SC2046
+		back $(of_cluster $side)
+		way_end "shovel: kill -9 of all brokers of $side" any
 	done
+	verdict 'all is well at the end' within 120 all_is_well
+}
+
+# back CONTAINER…: brokers are healthy again, and the next one may stop.
+back() {
+	local container
+	for container in "$@"; do
+		within 300 healthy "$container" >/dev/null || no "$container is healthy again" "$(health "$container")"
+	done
+}
+
+# both_begin, both_end WHAT: messages go from the north to the south through the shovel and through the federation.
+both_begin() {
+	way_begin events --from "$north" --to "$south" --exchange events --queue events --rate 20 || return
+	second_pid=$load_pid
+	way_begin shovel --from "$north" --to "$south" --publish backup_orders --queue moved --rate 20 && return
+	kill -KILL "$second_pid"
+	return 1
+}
+both_end() {
+	kill -TERM "$second_pid"
+	way_end "shovel: $1" any
+	# shellcheck disable=SC2034 # way_end reads it
+	way=$work/way/events load_pid=$second_pid second_pid=''
+	way_end "federation: $1" any
 }

@@ -15,7 +15,7 @@ scenario() {
 		verdict "$container has joined" within 600 joined "$container"
 	done
 	within 60 amqp --message >/dev/null || true
-	verdict '100 messages that nobody takes' keep 100
+	verdict '100 messages that nobody takes' send "$entry" kept 100
 	before=$(releases_of_tree)
 	way_begin moved --from "$entry" --to "$entry" --publish orders --queue orders || return 0
 
@@ -38,23 +38,6 @@ scenario() {
 	verdict 'orders is a quorum queue' quorum moved-new1 orders
 }
 
-# keep N: so many messages in the queue `kept`.
-keep() {
-	AMQP_PASSWORD=$password python3 - "$here" "$entry_address" "$entry_port" "$user" "$1" <<-'END'
-		import os, sys
-		sys.path.insert(0, sys.argv[1])
-		from amqp import Connection
-		connection = Connection(sys.argv[2], int(sys.argv[3]), sys.argv[4], os.environ["AMQP_PASSWORD"])
-		connection.open_channel()
-		for n in range(int(sys.argv[5])):
-		    connection.publish("kept", f"kept-{n}".encode())
-		connection.close()
-	END
-}
-
-lengths() { docker exec "$1" timeout 20 rabbitmqctl --quiet list_queues --no-table-headers name messages; }
-empty() { lengths "$1" | awk '{ print; n += $2 } END { exit n > 0 }'; }
-holds() { lengths "$1" | awk -v name="$2" -v n="$3" '$1 == name { print; found = $2 == n } END { exit !found }'; }
 quorum() { docker exec "$1" timeout 20 rabbitmqctl --quiet list_queues --no-table-headers name type | grep -E "^$2[[:space:]]+(rabbit_quorum_queue|quorum)"; }
 
 # As `hacc diff` says of a removed shovel.
