@@ -11,6 +11,7 @@ way_begin() {
 	way=$work/way/$name
 	mkdir -p "$way"
 	rm -f "$way"/*
+	case " $* " in *' --count '*) : >"$way/counts" ;; esac
 	AMQP_PASSWORD=$password python3 "$here/client/links.py" --user "$user" --state "$way/state" --out "$way/out" "$@" 2>"$way/errors" &
 	load_pid=$!
 	while [ ! -s "$way/state" ]; do
@@ -26,7 +27,8 @@ way_begin() {
 # way_end WHAT MOST [LEAST]: no confirmed message is lost, and at most MOST arrive twice ("any": seen, not judged); at least LEAST stay at home.
 way_end() {
 	local code=0 confirmed lost duplicated foreign said most=$2 stays=${3:-0}
-	[ "$stays" != 0 ] || kill -TERM "$load_pid" 2>/dev/null || true
+	# With --count, the client ends by itself.
+	[ -e "$way/counts" ] || kill -TERM "$load_pid" 2>/dev/null || true
 	wait "$load_pid" || code=$?
 	load_pid=''
 	[ "$code" -eq 0 ] || { no "$1: the account is written" "$(tail -n 1 "$way/errors")"; return; }

@@ -17,16 +17,16 @@ scenario() {
 	north=$(entry 1) south=$(entry 2)
 	settled 600 || return 0
 
-	way_begin quiet --from "$north" --to "$south" --publish backup_orders --queue moved || return 0
+	way_begin quiet --from "$north" --to "$south" --publish backup_orders --queue moved --count 100 || return 0
 	way_end 'the shovel moves each message once' 0
 	# 300 orders, of which the queue keeps 100.
 	way_begin overflow --from "$north" --to "$south" --publish orders --queue moved --count 300 || return 0
 	way_end 'only what exceeds the length is moved' 0 100
-	way_begin events --from "$north" --to "$south" --exchange events --queue events || return 0
+	way_begin events --from "$north" --to "$south" --exchange events --queue events --count 100 || return 0
 	way_end 'events of the north arrive once in the south' 0
-	way_begin events --from "$south" --to "$north" --exchange events --queue events || return 0
+	way_begin events --from "$south" --to "$north" --exchange events --queue events --count 100 || return 0
 	way_end 'events of the south arrive once in the north' 0
-	way_begin events --from "$north" --to "$north" --exchange events --queue events || return 0
+	way_begin events --from "$north" --to "$north" --exchange events --queue events --count 100 || return 0
 	way_end 'events of the north do not come back' 0
 
 	for side in n s; do

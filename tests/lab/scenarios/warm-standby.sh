@@ -8,19 +8,19 @@ scenario() {
 	local first second
 	first=$(entry 1) second=$(entry 2)
 	settled 600 || return 0
-	way_begin warm --from "$first" --to "$second" --publish orders --queue orders || return 0
+	way_begin warm --from "$first" --to "$second" --publish orders --queue orders --count 100 || return 0
 	way_end 'a consumer of the standby gets what the first confirms' 0
 
 	verdict '100 messages that no consumer takes' send "$first" orders 100
 	verdict 'they are in the first cluster' within 60 holds warm-a1 orders 100
 	docker kill warm-a1 >/dev/null
 	verdict 'the first is dead: the standby has none of them' takes "$second" 0 10
-	way_begin warm --from "$second" --to "$second" --publish orders --queue orders || return 0
+	way_begin warm --from "$second" --to "$second" --publish orders --queue orders --count 100 || return 0
 	way_end 'the standby serves alone' 0
 	docker start warm-a1 >/dev/null
 	settled 300 || return 0
 	verdict 'the first is back: the standby delivers all 100' takes "$second" 100 60
-	way_begin warm --from "$second" --to "$first" --publish orders --queue orders || return 0
+	way_begin warm --from "$second" --to "$first" --publish orders --queue orders --count 100 || return 0
 	way_end 'the first works as the standby of the second' 0
 
 	verdict '100 more that no consumer takes' send "$first" orders 100
@@ -29,7 +29,7 @@ scenario() {
 	up vm --no-deps --no-build a1
 	settled 300 || return 0
 	verdict 'the first is back without its disk: the 100 are lost' takes "$second" 0 15
-	way_begin warm --from "$first" --to "$second" --publish orders --queue orders || return 0
+	way_begin warm --from "$first" --to "$second" --publish orders --queue orders --count 100 || return 0
 	way_end 'and the link works again' 0
 }
 
