@@ -41,6 +41,9 @@ const ALONE: &[(&str, &[&str])] = &[
     // The port of the servers has to expect TLS.
     ("haproxy.listen.send-tls", &["tls-mismatch"]),
     ("haproxy.listen.send-tls.authority", &["tls-mismatch"]),
+    // The check needs kind="tcp".
+    ("haproxy.listen.check.send", &["check-path-ignored"]),
+    ("haproxy.listen.check.expect", &["check-path-ignored"]),
     // It restarts the command in start=.
     ("application.reload", &["reload-without-start"]),
     // Nobody follows the instances.

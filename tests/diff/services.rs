@@ -63,6 +63,9 @@ fn nodes_come_and_go_one_at_a_time() {
     let (steps, outages) = impact(&five, STORE);
     assert_eq!(steps, ["remove db5", "remove db4"]);
     assert!(outages[0].ends_with("remove db4, db5 from it before their stop"), "{outages:?}");
+    let elected = |text: &str| text.replace("5432", "5432 { role kind=\"http\" path=\"/primary\"; }");
+    let (_, outages) = impact(&elected(&five), &elected(STORE));
+    assert!(outages[1].contains("has the role that HAProxy checks: db4, db5;"), "{outages:?}");
     // The first nodes wait for each other.
     let (steps, _) = impact(&STORE[..STORE.find("service").unwrap()], STORE);
     assert_eq!(steps, ["start db1, db2, db3; shop-db1; shop-db2; shop-db3"]);

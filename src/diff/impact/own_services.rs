@@ -74,6 +74,7 @@ pub(super) fn outages(rollout: &Rollout<'_, '_>, done: &Done<'_>, up: &Up<'_>) -
             outages.extend(restarts(rollout, done, name, [was, is]));
         }
         outages.extend(members(name, was, is));
+        outages.extend(role_leaves(name, was, is));
         outages.extend(secrets(rollout.new, name, was, is));
         outages.extend(volumes(name, was, is));
     }
@@ -125,6 +126,19 @@ fn members(name: &str, was: Declared<'_>, is: Declared<'_>) -> Option<String> {
         format!(
             "`{name}` can lose its majority if its program stores a list of members, as etcd and MongoDB do: {}",
             changes.join(", and ")
+        )
+    })
+}
+
+/// Balancers forget a removed node while it runs, so no other one takes its role until it stops.
+fn role_leaves(name: &str, was: Declared<'_>, is: Declared<'_>) -> Option<String> {
+    let gone = was.without(is);
+    let is_elected = is.claim.own.roles.iter().any(|role| role.checked && !role.single);
+    (is_elected && !gone.is_empty()).then(|| {
+        format!(
+            "clients of `{name}` are cut off until the last step if one of these has the role that HAProxy checks: {}; \
+             to avoid that, transfer the role first",
+            listed(gone)
         )
     })
 }

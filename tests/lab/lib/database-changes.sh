@@ -87,10 +87,10 @@ members() {
 # As docs/databases.md says for Redis.
 other_password() {
 	local site=$work/$piece
-	sed -i 's/^secret "db-password" .*/secret "db-password" "AnotherPasswordOfTheLab24"/' "$site/topo.secrets"
+	sed -i 's/^secret "db-password" .*/secret "db-password" "AnotherPasswordOfTheLab2"/' "$site/topo.secrets"
 	build 'another password'
 	check "$piece: another password: all are recreated together" by_hand 'docker compose up -d --force-recreate'
-	docker exec "lab-$piece-client" sed -i '1i PASSWORD=AnotherPasswordOfTheLab24' /tmp/client
+	docker exec "lab-$piece-client" sed -i '1i PASSWORD=AnotherPasswordOfTheLab2' /tmp/client
 	until_ready 120 >/dev/null || true
 	check "$piece: another password: a client reads its $last writes with it" [ "$(in_client "count $last")" -ge "$last" ]
 }
