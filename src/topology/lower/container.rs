@@ -75,7 +75,7 @@ impl Lowering<'_> {
         folder.or(text)
     }
 
-    /// Reports a text without a word in it.
+    /// Reports a text that is empty, or only white space.
     pub(super) fn not_blank(&mut self, text: Option<&Spanned<String>>, what: &str, help: &str) {
         if let Some(text) = text.filter(|text| text.value.trim().is_empty()) {
             let found = Diagnostic::new("invalid-value", format!("{what} is empty"));
