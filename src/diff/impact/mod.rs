@@ -13,6 +13,7 @@ mod networks;
 mod order;
 mod outages;
 mod own_files;
+mod own_services;
 mod packages;
 mod places;
 mod reach;

@@ -11,6 +11,7 @@ way_begin() {
 	way=$work/way/$name
 	mkdir -p "$way"
 	rm -f "$way"/*
+	case " $* " in *' --count '*) : >"$way/counts" ;; esac
 	AMQP_PASSWORD=$password python3 "$here/client/links.py" --user "$user" --state "$way/state" --out "$way/out" "$@" 2>"$way/errors" &
 	load_pid=$!
 	while [ ! -s "$way/state" ]; do
@@ -26,7 +27,8 @@ way_begin() {
 # way_end WHAT MOST [LEAST]: no confirmed message is lost, and at most MOST arrive twice ("any": seen, not judged); at least LEAST stay at home.
 way_end() {
 	local code=0 confirmed lost duplicated foreign said most=$2 stays=${3:-0}
-	[ "$stays" != 0 ] || kill -TERM "$load_pid" 2>/dev/null || true
+	# With --count, the client ends by itself.
+	[ -e "$way/counts" ] || kill -TERM "$load_pid" 2>/dev/null || true
 	wait "$load_pid" || code=$?
 	load_pid=''
 	[ "$code" -eq 0 ] || { no "$1: the account is written" "$(tail -n 1 "$way/errors")"; return; }
@@ -55,3 +57,23 @@ states = [str(link.get("state", link.get("status"))) for link in links]
 print(len(states), *states)
 sys.exit(not states or any(state != "running" for state in states))'
 }
+
+# send ENTRY QUEUE N: so many messages, each confirmed.
+send() {
+	AMQP_PASSWORD=$password python3 - "$here" "$user" "$@" <<-'END'
+		import os, sys
+		sys.path.insert(0, sys.argv[1])
+		from amqp import Connection
+		user, entry, queue, count = sys.argv[2:]
+		host, port = entry.split(":")
+		connection = Connection(host, int(port), user, os.environ["AMQP_PASSWORD"])
+		connection.open_channel()
+		for n in range(int(count)):
+		    connection.publish(queue, f"sent-{n}".encode())
+		connection.close()
+	END
+}
+
+lengths() { docker exec "$1" timeout 20 rabbitmqctl --quiet list_queues --no-table-headers name messages; }
+empty() { lengths "$1" | awk '{ print; n += $2 } END { exit n > 0 }'; }
+holds() { lengths "$1" | awk -v name="$2" -v n="$3" '$1 == name { print; found = $2 == n } END { exit !found }'; }
