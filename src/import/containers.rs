@@ -189,8 +189,14 @@ fn claim(application: Id<Component>, group: &Group<'_, '_>) -> ApplicationClaim 
         at: nowhere(at.clone()),
         private: false,
     };
-    let health =
-        |(line, every, timeout, fall, grace)| HealthClaim { command: nowhere(line), every, timeout, fall, grace };
+    let health = |(line, every, timeout, fall, grace)| HealthClaim {
+        command: nowhere(line),
+        arguments: Vec::new(),
+        every,
+        timeout,
+        fall,
+        grace,
+    };
     ApplicationClaim {
         application,
         start: setup
