@@ -113,12 +113,11 @@ fn files(arguments: &Arguments, world: &dyn World) -> Option<Files> {
     (!existing.is_empty()).then(|| Files { folder: folder.clone(), existing, sources, topology })
 }
 
+/// The old and the new side, and the statements that only the old one has.
+type Compares = ((Side, Side), Vec<LeftOut>);
+
 /// What the files of a folder describe, what the topology does, and the statements that only the files have.
-fn between_files(
-    files: &Files,
-    world: &dyn World,
-    sources: &mut SourceMap,
-) -> Result<((Side, Side), Vec<LeftOut>), Vec<Diagnostic>> {
+fn between_files(files: &Files, world: &dyn World, sources: &mut SourceMap) -> Result<Compares, Vec<Diagnostic>> {
     let Files { folder, existing, topology, .. } = files;
     let lock = LockFile::read(world, sources, topology)?;
     let new = check(world, topology, &lock.lock, sources)?;

@@ -74,7 +74,9 @@ impl<'a> Built<'a> {
             let paths: Vec<String> = paths.collect();
             parts.extend(paths.iter().map(|path| Part::Files(path)));
             for unit in units {
-                parts.iter().for_each(|part| keys.add(&system.units[*unit].name.value, container_key(*part)));
+                for part in &parts {
+                    keys.add(&system.units[*unit].name.value, container_key(*part));
+                }
             }
         }
         keys
@@ -119,12 +121,10 @@ fn is_said(change: &Change) -> bool {
     // hacc copies files of TLS, and pages for errors, into the folders of the containers.
     let is_copied =
         change.new.as_ref().is_some_and(|new| new.starts_with("/etc/hacc/tls") || new.contains(" /etc/hacc/error-"));
-    change.sort != Sort::Renamed
-        && !is_copied
-        && !SECRETS.contains(&fact)
-        && !fact.starts_with("variable ")
-        // Which containers are one component is a guess for built files too.
-        && !(fact == "to" || fact.starts_with("server ") || fact.contains("of server "))
-        && !(change.sort == Sort::Removed && fact.is_empty() && about.starts_with("rabbitmq "))
-        && !FOREIGN.iter().any(|start| about.starts_with(start))
+    let is_secret = SECRETS.contains(&fact) || fact.starts_with("variable ");
+    // Which containers are one component is a guess for built files too.
+    let is_server = fact == "to" || fact.starts_with("server ") || fact.contains("of server ");
+    let is_cluster = change.sort == Sort::Removed && fact.is_empty() && about.starts_with("rabbitmq ");
+    let is_foreign = FOREIGN.iter().any(|start| about.starts_with(start));
+    !(change.sort == Sort::Renamed || is_copied || is_secret || is_server || is_cluster || is_foreign)
 }

@@ -124,12 +124,12 @@ fn split<'c, 'a>(system: &System, containers: &'c [Container<'a>]) -> Vec<Group<
         let context = service.build.as_ref().map(|build| (&build.path, build.dockerfile.as_ref().map(Text::masked)));
         (&of.setup, limits, context, (count(service) > 1).then_some(of.unit))
     });
-    let groups = alike.into_iter().flat_map(|members| match shared(system, &members) {
-        Some(env) => vec![Group { members, env }],
-        None => {
-            let same = grouped(members.into_iter(), |of| &of.env).into_iter();
-            same.map(|members| Group { env: members[0].env.clone(), members }).collect()
+    let groups = alike.into_iter().flat_map(|members| {
+        if let Some(env) = shared(system, &members) {
+            return vec![Group { members, env }];
         }
+        let same = grouped(members.into_iter(), |of| &of.env).into_iter();
+        same.map(|members| Group { env: members[0].env.clone(), members }).collect()
     });
     groups.collect()
 }

@@ -23,7 +23,7 @@ service "db" image="shop/db:1.0" needs=2 {
 
 /// Each step with what it waits for, and the outages.
 fn impact(old: &str, new: &str) -> (Vec<String>, Vec<String>) {
-    let tell = |step: &Step| [&[step.what.clone()], &step.healthy[..]].concat().join("; ");
+    let tell = |step: &Step| [std::slice::from_ref(&step.what), &step.healthy[..]].concat().join("; ");
     compared(Place::of(old), Place::of(new), |compared| {
         let impact = &compared.difference.impact;
         (impact.steps.iter().map(tell).collect(), impact.outages.clone())

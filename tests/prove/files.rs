@@ -46,8 +46,8 @@ impl Pair<'_> {
             );
             let listen = |(n, bind)| format!("listen l{n}\n bind {bind}\n server a 10.0.0.21:5672 check\n");
             let listens: Vec<String> = binds.iter().enumerate().map(listen).collect();
-            world = world.file(&format!("c/lb{n}/keepalived.conf"), keepalived);
-            world = world.file(&format!("c/lb{n}/haproxy.cfg"), format!("{HAPROXY}{}", listens.concat()));
+            world = world.file(format!("c/lb{n}/keepalived.conf"), keepalived);
+            world = world.file(format!("c/lb{n}/haproxy.cfg"), format!("{HAPROXY}{}", listens.concat()));
         }
         let (read, _) = judge_mapped(&world, &[Utf8PathBuf::from("c")], &[], &mut SourceMap::new());
         let derived = Derived::of(&read.system);

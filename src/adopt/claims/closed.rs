@@ -7,7 +7,7 @@ use crate::adopt::folder::Kind;
 use crate::releases::{Protocol, SERVICES};
 use crate::source::Spanned;
 use crate::suggest::is_one_step;
-use crate::system::{Component, Effect, Host, Id, LineClaim, ListenClaim, Program, System, Unit};
+use crate::system::{Component, Effect, Fact, Host, Id, LineClaim, ListenClaim, Program, System, Unit};
 
 /// Ports on which brokers usually offer AMQP, also several on one machine. No plugin listens there.
 const AMQP: std::ops::RangeInclusive<i64> = 5_670..=5_699;
@@ -67,7 +67,7 @@ impl Builder<'_> {
             let meant = listen.map(|listen| &self.system.listens[listen].port);
             let instead = meant.and_then(|port| port.known().copied());
             let effect = Effect::PortClosed { by, port: to.port.value, instead, published, check: to.is_check };
-            let others = meant.map(|port| port.span()).into_iter().filter(|span| span.is_some()).collect();
+            let others = meant.map(Fact::span).into_iter().filter(|span| span.is_some()).collect();
             self.system.lines.push(LineClaim { unit: to.from, effect, at: to.port.span, others });
         }
     }

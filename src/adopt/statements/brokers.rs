@@ -7,7 +7,7 @@ use crate::adopt::folder::{Kind, Tree};
 use crate::adopt::json::{Kind as JsonKind, Value as Json};
 use crate::adopt::machines::Member;
 use crate::adopt::rabbitmq::env::Variable;
-use crate::adopt::rabbitmq::terms::Terms;
+use crate::adopt::rabbitmq::terms::{Term, Terms};
 use crate::source::Span;
 use crate::system::{Id, SettingClaim, System, Unit};
 
@@ -64,7 +64,7 @@ impl<'a> Reader<'a> {
     }
 
     fn terms(&self, terms: &Terms, unit: Id<Unit>, sheet: &mut Sheet) {
-        for line in terms.terms().flat_map(|all| all.settings()).flat_map(|application| application.value.settings()) {
+        for line in terms.terms().flat_map(Term::settings).flat_map(|application| application.value.settings()) {
             let (name, at) = (line.key.text(), line.key.span());
             match self.broker_lines.get(&(Some(unit), at)) {
                 // Only some of these options have a line.

@@ -160,13 +160,25 @@ impl<'a> Reader<'a> {
                 plain(&file.source, word, Concern::Container, sheet);
             }
         }
-        tmpfs.iter().for_each(|text| plain(text, "tmpfs", Concern::Container, sheet));
-        profiles.iter().for_each(|text| plain(text, "profiles", Concern::Container, sheet));
-        sysctls.iter().for_each(|of| pair(of, "sysctls", Concern::Setting, sheet));
-        labels.iter().for_each(|of| pair(of, "labels", Concern::Setting, sheet));
+        for text in tmpfs {
+            plain(text, "tmpfs", Concern::Container, sheet);
+        }
+        for text in profiles {
+            plain(text, "profiles", Concern::Container, sheet);
+        }
+        for of in sysctls {
+            pair(of, "sysctls", Concern::Setting, sheet);
+        }
+        for of in labels {
+            pair(of, "labels", Concern::Setting, sheet);
+        }
         if is_foreign {
-            user.iter().for_each(|text| plain(text, "user", Concern::Access, sheet));
-            extra_hosts.iter().for_each(|of| pair(of, "extra_hosts", Concern::Traffic, sheet));
+            if let Some(text) = user {
+                plain(text, "user", Concern::Access, sheet);
+            }
+            for of in extra_hosts {
+                pair(of, "extra_hosts", Concern::Traffic, sheet);
+            }
             self.program(p, service, sheet);
         }
         let has_vips = self.files(member).any(|file| file.kind == Kind::Keepalived);

@@ -28,6 +28,7 @@ use super::folder::{File, Kind, Tree};
 use super::machines::Member;
 use crate::source::Span;
 use crate::system::{Id, System, Unit};
+use crate::values::TlsFiles;
 
 /// What a statement is about, the most important first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -310,7 +311,7 @@ impl Sheet {
 /// The files that proxies name, and the folders above them.
 fn copied(system: &System) -> FxHashSet<String> {
     let tls = system.tls_files();
-    let named = tls.iter().flat_map(|files| files.parts()).map(|(_, file)| file.value.clone());
+    let named = tls.iter().flat_map(TlsFiles::parts).map(|(_, file)| file.value.clone());
     let named: Vec<String> = named.chain(system.error_pages().into_iter().map(|page| page.value)).collect();
     named.iter().flat_map(|file| camino::Utf8Path::new(file).ancestors()).map(ToString::to_string).collect()
 }

@@ -174,14 +174,15 @@ impl<'a> Reader<'a> {
         let said = format!("{:?} …", instruction.keyword).to_uppercase();
         match instruction.keyword {
             Keyword::Copy | Keyword::Add if member.files.iter().any(|used| used.from == at) => {}
-            Keyword::Run | Keyword::Cmd | Keyword::Entrypoint => match instruction.script() {
-                Some(script) => self.script(script, Some(at), known, sheet),
-                None => {
+            Keyword::Run | Keyword::Cmd | Keyword::Entrypoint => {
+                if let Some(script) = instruction.script() {
+                    self.script(script, Some(at), known, sheet);
+                } else {
                     let words: Vec<&str> =
                         instruction.words().iter().map(|word: &dockerfile::Value| word.text.as_str()).collect();
                     self.words(&words, at, known, sheet);
                 }
-            },
+            }
             Keyword::Env => {
                 for pair in instruction.pairs().iter().filter(|pair| !is_of_the_node(&pair.name.value)) {
                     sheet.alone(pair.name.span, Concern::Container).said(format!("ENV {}", pair.name.value));
@@ -233,7 +234,9 @@ impl<'a> Reader<'a> {
         let Some(program) = words.first().and_then(|first| first.rsplit('/').next()) else { return };
         match words {
             [_, "-c" | "-ec" | "-lc", text, ..] if among("ash bash sh", program) => {
-                inline(text).iter().for_each(|script| self.script(script, Some(at), known, sheet));
+                if let Some(script) = inline(text) {
+                    self.script(&script, Some(at), known, sheet);
+                }
             }
             _ if among(OF_A_START, program) || known.contains(&program) || words[0].starts_with('-') => {}
             _ => drop(
