@@ -19,6 +19,7 @@ use crate::topology;
 use crate::world::World;
 
 use super::Exit;
+use super::exit::leave;
 use super::lint::files;
 use super::output::{self, Output, Results};
 
@@ -123,11 +124,13 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     // What the topology expects of an entry replaces the question.
     let expected = |names: &[String]| system.expects.iter().any(|expect| names.contains(&expect.entry.value));
     let breaks = proof.entries.iter().any(|proved| !proved.breaking.is_empty() && !expected(&proved.entry.names));
-    match (errors.is_empty(), breaks || !missed.is_empty()) {
+    let exit = match (errors.is_empty(), breaks || !missed.is_empty()) {
         (false, _) => Exit::Failed,
         (true, true) => Exit::Findings,
         (true, false) => Exit::Fine,
-    }
+    };
+    leave((subject, proof));
+    exit
 }
 
 /// Reads the topology, or the files of the cluster.
