@@ -52,10 +52,10 @@ pub(super) fn copies(system: &System) -> FxHashMap<Id<Component>, Vec<Copies>> {
     let policies = Policies::all(system);
     let confs = BrokerConf::all(system);
     let mut found: FxHashMap<Id<Component>, Vec<Copies>> = FxHashMap::default();
-    let mut for_all: FxHashMap<Id<Component>, Vec<&PolicyClaim>> = FxHashMap::default();
+    let mut for_all: FxHashMap<Id<Component>, Vec<Option<&PolicyClaim>>> = FxHashMap::default();
     for vhost in system.vhosts.values() {
         let policy = policies.get(&(vhost.cluster, vhost.name.value.as_str())).and_then(Policies::of_others);
-        for_all.entry(vhost.cluster).or_default().extend(policy.filter(|policy| mirrors(policy)));
+        for_all.entry(vhost.cluster).or_default().push(policy.filter(|policy| mirrors(policy)));
     }
     let add = |all: &mut Vec<Copies>, new: Copies| {
         if !all.iter().any(|old| (old.kind, old.count, old.by_clients) == (new.kind, new.count, new.by_clients)) {
@@ -75,7 +75,9 @@ pub(super) fn copies(system: &System) -> FxHashMap<Id<Component>, Vec<Copies>> {
         let Some(conf) = confs.get(&id) else { continue };
         let (what, by_clients, at) = ("queues that clients declare".to_owned(), true, component.name.span);
         let default = conf.version().map_or("classic", |version| conf.queue_type_on(version));
-        let fewest = for_all.get(&id).into_iter().flatten().map(|policy| mirrored(policy, size));
+        // In a vhost without such a policy, clients decide.
+        let of_each: Option<Vec<&PolicyClaim>> = for_all.get(&id).and_then(|all| all.iter().copied().collect());
+        let fewest = of_each.into_iter().flatten().map(|policy| mirrored(policy, size));
         let new = match fewest.min_by_key(|copies| (copies.count, copies.kind)) {
             _ if default == "quorum" => Copies { kind: Kind::Quorum, count: REPLICAS.min(size), what, by_clients, at },
             Some(copies) => Copies { what, by_clients, ..copies },

@@ -76,6 +76,10 @@ fn a_check_notices_what_its_command_can_see() {
         (&["script \"/bin/sh -c 'pidof haproxy'\""], true, false, "only looks for the process"),
         (&["script \"nc -z localhost 5672\""], true, false, "or its port"),
         (&["script \"/usr/bin/killall -0 sshd\""], false, false, "does not check HAProxy"),
+        (&["script \"nc -vz localhost 5672\""], true, false, "or its port"),
+        (&["script \"socat /dev/null TCP:127.0.0.1:5672\""], true, false, "or its port"),
+        (&["script \"sudo -u root killall -0 haproxy\""], true, false, "only looks for the process"),
+        (&["script \"/usr/bin/killall -0 nginx\""], false, false, "does not check HAProxy"),
         (&["script \"/bin/true\""], false, false, "does not check HAProxy"),
         (&["script \"curl http://localhost/\"\nweight -60 reverse"], false, false, "with `reverse`"),
     ] {

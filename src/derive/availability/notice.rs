@@ -15,7 +15,7 @@ pub enum Notices {
 }
 
 /// Programs that send a request, and wait for the answer.
-const ASKERS: [&str; 3] = ["curl", "wget", "socat"];
+const ASKERS: [&str; 2] = ["curl", "wget"];
 /// Programs that look for a process.
 const FINDERS: [&str; 8] = ["kill", "killall", "pkill", "pgrep", "pidof", "ps", "systemctl", "service"];
 /// Programs that look for a port. The kernel accepts connections also for a process that is stopped.
@@ -35,8 +35,9 @@ impl Notices {
         let Some(track) = claim.tracks.get(n) else { return Self::Nothing };
         let name = track.name.known().map_or("", String::as_str);
         let mentions = |words: &[&str]| words.iter().any(|word| name.contains(word));
+        let unit = &system.units[claim.unit];
         // Without ports, the files do not tell which program the VIP is for.
-        let is_about = mentions(&["haproxy", "nginx", "$"]) || system.units[claim.unit].listens.is_empty();
+        let is_about = mentions(&[system.components[unit.component].program.word(), "$"]) || unit.listens.is_empty();
         match track.what {
             Tracked::Process if is_about => Self::End,
             Tracked::Script if is_about || mentions(&["localhost", "127.0.0.1"]) => {
@@ -53,8 +54,14 @@ impl Notices {
     /// What a command notices of the program that it is about. `None`: it runs a script, or a program that hacc does not know.
     #[must_use]
     pub fn by_command(command: &str) -> Option<Self> {
-        let knocks = || command.contains("/dev/tcp/") || (runs(command, &["nc", "ncat"]) && command.contains(" -z"));
-        if runs(command, &ASKERS) {
+        let scans = |word: &str| word.starts_with('-') && !word.starts_with("--") && word.contains('z');
+        let knocks = || {
+            command.contains("/dev/tcp/")
+                || runs(command, &["socat"])
+                || (runs(command, &["nc", "ncat"]) && command.split_whitespace().any(scans))
+        };
+        // Without a request to send, socat only connects.
+        if runs(command, &ASKERS) || (runs(command, &["socat"]) && command.contains('|')) {
             Some(Self::Silence)
         } else if runs(command, &FINDERS) || runs(command, &KNOCKERS) || knocks() {
             Some(Self::End)
@@ -68,7 +75,8 @@ impl Notices {
 
 /// Whether a command runs one of these programs, also through a shell.
 fn runs(command: &str, programs: &[&str]) -> bool {
-    const RUNNERS: [&str; 6] = ["sh", "bash", "env", "sudo", "timeout", "!"];
+    // With the usual values of their options.
+    const RUNNERS: [&str; 9] = ["sh", "bash", "env", "sudo", "timeout", "!", "root", "KILL", "TERM"];
     let is_program =
         |word: &&str| !RUNNERS.contains(word) && !word.starts_with(|c: char| c == '-' || c.is_ascii_digit());
     command.split([';', '|', '&', '(', '`', '\'', '"']).any(|part| {
