@@ -4,6 +4,7 @@ mod address;
 mod container;
 mod distribution;
 mod expect;
+mod manifest;
 mod plain;
 mod policy_value;
 mod proxy;
@@ -21,6 +22,7 @@ pub use address::{ANY_ADDRESS, LOOPBACK, is_in, is_outside, is_shared, listened}
 pub use container::{Recipe, Restart};
 pub use distribution::Distribution;
 pub use expect::FailureKind;
+pub use manifest::{MANIFEST_START, is_manifest};
 pub use plain::{Plain, Setting};
 pub use policy_value::PolicyValue;
 pub use proxy::{Balance, CheckKind, CheckPort, Follow, Mode, STANDBY};

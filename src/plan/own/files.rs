@@ -12,7 +12,7 @@ use crate::plan::Artifact;
 use crate::secrets::SecretValue;
 use crate::source::{Span, Spanned};
 use crate::system::{FilesClaim, OwnClaim, System};
-use crate::values::Recipe;
+use crate::values::{MANIFEST_START, Recipe, is_manifest};
 use crate::world::{World, plain, why};
 
 use super::HERE;
@@ -22,6 +22,9 @@ const LARGEST: usize = 64 << 20;
 
 /// Why the folder of the topology is not copied.
 const AROUND: &str = "it has the topology with its secrets and its output, so give the files a folder of their own";
+
+/// Why an output folder, or a part of one, is not copied.
+const OUTPUT: &str = "hacc wrote it, and it has secrets that not every container may get";
 
 /// A file: its path below the folder that was named, and its content.
 type Named = (String, Arc<[u8]>);
@@ -47,6 +50,8 @@ impl UserFiles {
             let place = base.join(&path.value);
             let files = if is_around(&place, base) {
                 Err((place, io::Error::other(AROUND)))
+            } else if is_in_output(&path.value, base, world) {
+                Err((place, io::Error::other(OUTPUT)))
             } else {
                 read(&place, &path.value, &mut left, world)
             };
@@ -250,6 +255,14 @@ fn is_around(place: &Utf8Path, base: &Utf8Path) -> bool {
     is_above || base.starts_with(&place)
 }
 
+/// Whether hacc has built into one of the folders that a path names on its way.
+fn is_in_output(written: &str, base: &Utf8Path, world: &dyn World) -> bool {
+    let mut folders = Utf8Path::new(written).ancestors().skip(1).filter(|folder| folder.file_name().is_some());
+    folders.any(|at| {
+        world.start(&base.join(at).join("manifest.json"), MANIFEST_START).is_ok_and(|start| is_manifest(&start))
+    })
+}
+
 /// A file under its name, or everything in a folder; the place with the error if there is one.
 fn read(
     place: &Utf8Path,
@@ -262,6 +275,9 @@ fn read(
         // Another spelling of the topology's folder, or a link to it.
         if bytes.starts_with(b"hacc-secrets ") {
             return Err(io::Error::other("it has the secrets of a topology, and no container may get them all"));
+        }
+        if is_manifest(&bytes) {
+            return Err(io::Error::other(OUTPUT));
         }
         *left = left.checked_sub(bytes.len()).ok_or_else(|| {
             io::Error::other("all files together have more than 64 MiB: use a volume, or put them into an image")
