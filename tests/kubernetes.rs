@@ -270,7 +270,7 @@ fn volumes_are_compared_with_the_defaults_too() {
 fn an_upgrade_enables_feature_flags_and_skips_no_release() {
     let with = |version: &str| ODD.replace("4.3.6", version);
     let (commands, _) = change(&with("4.2.9"), ODD);
-    assert_eq!(course(&commands), ["exec", "apply", "rollout", "exec"]);
+    assert_eq!(course(&commands), ["exec", "apply", "wait", "rollout", "exec"]);
     assert_eq!(commands[0], "kubectl exec -n shop mq-server-0 -c rabbitmq -- rabbitmqctl enable_feature_flag all");
     let (commands, outages) = change(&with("3.13.7"), ODD);
     assert!(commands.is_empty() && outages.contains("cannot be upgraded from 3.13.7 to 4.3.6"), "{outages}");

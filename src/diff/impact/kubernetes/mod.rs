@@ -66,6 +66,11 @@ pub(super) fn impact(old: &Side, new: &Side) -> Impact {
     for (name, upgrade) in &upgrades {
         if let Some(mut last) = upgrade.completion().map(|completion| ask(name, completion)) {
             last.commands.insert(0, format!("kubectl rollout status -n {next} statefulset/{name}-server"));
+            // Until the operator has changed the StatefulSet, its last rollout counts as complete.
+            if let Some(image) = is.get(name.as_str()).and_then(|cluster| cluster.component.release.image.known()) {
+                let has = format!("--for=jsonpath='{{.spec.template.spec.containers[0].image}}'={image}");
+                last.commands.insert(0, format!("kubectl wait -n {next} statefulset/{name}-server {has} --timeout=5m"));
+            }
             impact.steps.push(last);
         }
     }
