@@ -1,0 +1,3 @@
+<?php
+
+echo "Change this text, and save the file.\n";
