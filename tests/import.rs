@@ -139,6 +139,18 @@ fn every_folder_becomes_a_topology() {
     assert!(folders.len() > 50 && wrong.is_empty(), "{wrong}");
 }
 
+/// Files connect such brokers through published ports; a topology needs the network between the hosts.
+#[test]
+fn brokers_of_several_machines_share_a_network() {
+    let outcome = outcome(&Disk, "tests/data/folders/brokers-with-a-project-each/files");
+    let Outcome { imported, refused, .. } = &outcome;
+    assert!(imported.text.contains("network \"lan\" subnet=\"10.20.0.0/24\""), "{}", imported.text);
+    assert!(imported.remarks.iter().any(|remark| remark.contains("subnet of network `lan`")), "{:?}", imported.remarks);
+    // The files leave the user `guest` as it is.
+    assert_eq!(*refused, ["guest-over-network", "password-guessable"]);
+    assert!(outcome.is_same(), "{outcome:?}");
+}
+
 /// Files of a cluster, what its topology contains, and what has to be checked.
 struct Case {
     files: &'static [(&'static str, &'static str)],

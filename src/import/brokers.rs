@@ -44,6 +44,10 @@ impl Writer<'_> {
             self.new_secret("cookie")
         });
         node.set("cookie", cookie.as_str());
+        if let Some(volume) = system.volumes.values().find(|claim| claim.cluster == id) {
+            node.maybe("storage", said(&volume.size).map(bytes));
+            node.maybe("storage-class", said(&volume.class).cloned());
+        }
 
         let settings: Vec<&SettingClaim> = system.settings.values().filter(|claim| claim.cluster == id).collect();
         let mut lines = Vec::new();

@@ -7,7 +7,7 @@ use super::names::{free, valid};
 use super::node::{Node, number};
 use super::vips::UNKNOWN_PASSWORD;
 use super::{Writer, said};
-use crate::system::{Fact, Form, Host, Id, Segment, SegmentKind};
+use crate::system::{Fact, Form, Host, Id, Segment, SegmentKind, System};
 use crate::values::{SecretForm, SecretSource};
 
 /// How long a password is that hacc generates.
@@ -39,10 +39,20 @@ impl Writer<'_> {
                 address
             });
             node.set("address", address.to_string());
+            if let Some(distribution) = &host.packages {
+                node.set("runs", "packages");
+                node.set("system", distribution.value.word());
+            }
             nodes.push(node);
         }
         for (id, segment) in self.system.segments.iter() {
-            nodes.extend(self.network(self.names.segment(id), segment));
+            let name = self.names.segment(id);
+            nodes.extend(self.network(name, segment));
+            if let Some(subnet) = guessed(self.system, id) {
+                let remark =
+                    format!("the files do not tell the subnet of network `{name}`: write it in place of {subnet}");
+                self.remarks.push(remark);
+            }
         }
         nodes
     }
@@ -146,6 +156,19 @@ impl Writer<'_> {
         }
         nodes
     }
+}
+
+/// The subnet of a network between machines, if it is in no file, not even as the prefix of a VIP.
+fn guessed(system: &System, id: Id<Segment>) -> Option<ipnet::Ipv4Net> {
+    let segment = &system.segments[id];
+    let subnet = *segment.subnet.known()?;
+    let has_no_place = segment.subnet.is_written() && !segment.subnet.span().is_some();
+    if system.form != Form::Files || segment.kind != SegmentKind::Lan || !has_no_place {
+        return None;
+    }
+    let length = i64::from(subnet.prefix_len());
+    let is_told = system.vrrps.values().any(|claim| claim.segment == id && said(&claim.prefix) == Some(&length));
+    (!is_told).then_some(subnet)
 }
 
 /// A secret whose value is in the secret store.

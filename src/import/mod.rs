@@ -79,6 +79,9 @@ pub fn import(system: &System, releases: &BTreeMap<Program, Version>) -> Importe
 /// The system with the components and networks of a topology. `like`: one that has what the files do not tell.
 fn shaped(system: &System, like: Option<&System>) -> System {
     let mut system = system.clone();
+    if system.form == Form::Files {
+        reach::brokers(&mut system);
+    }
     if let Some(like) = like {
         reach::like(&mut system, like);
         system.name = like.name.clone();

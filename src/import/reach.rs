@@ -8,8 +8,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::source::{Span, Spanned};
 use crate::system::{
-    Component, Elsewhere, Fact, Host, Id, ListenClaim, Program, Segment, SegmentKind, ServerAddressClaim, System,
-    Target, Unit,
+    AddressClaim, Component, Elsewhere, Fact, Host, Id, ListenClaim, Program, Segment, SegmentKind, ServerAddressClaim,
+    System, Target, Unit,
 };
 
 /// The first address in a subnet that a container gets, counted from 1.
@@ -42,6 +42,31 @@ pub(super) fn like(system: &mut System, topology: &System) {
 fn between_machines(system: &System) -> Option<Id<Segment>> {
     let claims = system.addresses.values().filter(|claim| system.units[claim.unit].on_host_network);
     claims.map(|claim| claim.segment).find(|id| system.segments[*id].kind == SegmentKind::Lan)
+}
+
+/// Puts the brokers of a cluster with a machine for each on the network between the machines. Files can connect them through published
+/// ports; in a topology, they have the ports of their machines.
+pub(super) fn brokers(system: &mut System) {
+    let first = || system.segments.iter().find(|(_, segment)| segment.kind == SegmentKind::Lan).map(|(id, _)| id);
+    let Some(lan) = between_machines(system).or_else(first) else { return };
+    let mut moved: BTreeSet<Id<Unit>> = BTreeSet::new();
+    for cluster in system.components.values().filter(|of| of.program == Program::Rabbitmq) {
+        let hosts: FxHashSet<Id<Host>> = cluster.units.iter().map(|unit| system.units[*unit].host).collect();
+        if hosts.len() > 1 && hosts.len() == cluster.units.len() {
+            moved.extend(cluster.units.iter().copied().filter(|unit| !system.units[*unit].on_host_network));
+        }
+    }
+    for unit in moved.iter().copied() {
+        let claim = AddressClaim { unit, segment: lan, ip: Fact::absent("host", "address") };
+        // Claims cannot be removed, and must not keep a bridge in use.
+        for old in std::mem::take(&mut system.units[unit].addresses) {
+            system.addresses[old] = claim.clone();
+        }
+        system.units[unit].addresses = vec![system.addresses.push(claim)];
+        system.units[unit].on_host_network = true;
+    }
+    let publishes = std::mem::take(&mut system.publishes);
+    system.publishes.extend(publishes.values().filter(|claim| !moved.contains(&claim.unit)).cloned());
 }
 
 /// Gives subnets to the networks that have to be declared, and addresses to the servers that `to=` cannot name.
@@ -82,7 +107,9 @@ fn lan(system: &mut System) {
     let first = known.first().copied().unwrap_or(Ipv4Addr::new(192, 0, 2, 0));
     let subnet = system.segments[lan].subnet.known().copied().or_else(|| Ipv4Net::new(first, 24).ok());
     let mut wider = std::iter::successors(subnet.map(|subnet| subnet.trunc()), Ipv4Net::supernet);
-    if let Some(subnet) = wider.find(|subnet| known.iter().all(|ip| subnet.contains(ip))) {
+    let found = wider.find(|subnet| known.iter().all(|ip| subnet.contains(ip)));
+    // One that the files have keeps its place.
+    if let Some(subnet) = found.filter(|subnet| system.segments[lan].subnet.known() != Some(subnet)) {
         system.segments[lan].subnet = Fact::written(subnet, Span::NONE);
     }
 }

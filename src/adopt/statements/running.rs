@@ -1,6 +1,6 @@
 //! Compose files: how containers are connected and limited, and what a project has beside its services.
 
-use super::compose::{Part, key, pair, plain};
+use super::compose::{HOST_NETWORK, Part, key, pair, plain};
 use super::{Concern, Reader, Sheet, among};
 use crate::adopt::compose::{Limits, PortRange, Service};
 
@@ -68,11 +68,17 @@ pub(super) fn connected(service: &Service, sheet: &mut Sheet) {
         let first = port.published.as_ref().map(|range| range.value.map(|range| range.first));
         let targets = port.target.value.into_iter().flat_map(PortRange::ports).take(1_024);
         let said = format!("ports: {}", port.text.written());
+        let own = port.target.value.map(|range| range.first);
+        let is_same = address.is_none() && own.is_some() && first == Some(own);
         for (n, target) in (0..).zip(targets) {
             let any = format!("port {address:?} {target}/{}", port.protocol);
             sheet.give(any.clone());
             let key = first.map_or(any.clone(), |first| format!("{any} {:?}", first.map(|first| u32::from(first) + n)));
-            sheet.add(port.text.span, Concern::Traffic, key).said(said.as_str());
+            let statement = sheet.add(port.text.span, Concern::Traffic, key).said(said.as_str());
+            // A member with the ports of its machine needs no such line.
+            if is_same {
+                statement.or(HOST_NETWORK.to_owned());
+            }
         }
         if port.target.value.is_none() {
             sheet.alone(port.text.span, Concern::Traffic).said(said);
