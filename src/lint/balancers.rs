@@ -9,7 +9,7 @@ use crate::source::Span;
 use crate::system::{Fact, ForwardClaim, Host, Id, Program, ProxyClaim, ServerAddressClaim, Unit};
 
 use super::Context;
-use super::members::vip_words;
+use super::members::{place, vip_words};
 use super::proxies::program;
 
 /// The balancers of one VIP.
@@ -44,6 +44,8 @@ pub(super) struct Forwarded {
     pub(super) place: Span,
     /// Its servers with their places. `None`: they cannot be compared with those of another machine.
     pub(super) servers: Option<BTreeMap<String, Span>>,
+    /// How it talks to them, in words and with places; nothing if the port leads to several groups of servers.
+    pub(super) settings: Vec<(&'static str, Span)>,
 }
 
 /// The balancers of each VIP whose configurations are known.
@@ -102,9 +104,11 @@ fn describe<'a>(
         let Some(port) = listen.port.known().filter(|_| !listen.bind.is_some_and(|ip| ip.value.is_loopback())) else {
             continue;
         };
-        let entry = forwards
-            .entry(*port)
-            .or_insert_with(|| Forwarded { place: listen.port.span(), servers: Some(BTreeMap::new()) });
+        let entry = forwards.entry(*port).and_modify(|known| known.settings.clear()).or_insert_with(|| Forwarded {
+            place: listen.port.span(),
+            servers: Some(BTreeMap::new()),
+            settings: settings(proxy),
+        });
         let servers = addresses.get(&proxy.forward).map_or(&[][..], Vec::as_slice);
         // A server of the same machine has the same address on each.
         let by_address =
@@ -139,4 +143,17 @@ fn describe<'a>(
         forwards,
         is_complete: listens().all(|listen| listen.port.known().is_some()),
     })
+}
+
+/// The settings for servers of which a server accepts only one value. Weights and backups can differ on purpose.
+fn settings(proxy: &ProxyClaim) -> Vec<(&'static str, Span)> {
+    let header = match proxy.send_proxy.known() {
+        Some(true) => "sends a PROXY protocol header",
+        Some(false) => "sends no PROXY protocol header",
+        None if proxy.send_proxy.is_written() => "sends a PROXY protocol header to some of them",
+        None => return Vec::new(),
+    };
+    let tls =
+        proxy.send_tls.as_ref().map_or(("connects without TLS", proxy.span), |tls| ("connects with TLS", tls.span));
+    vec![(header, place(&proxy.send_proxy, proxy.span)), tls]
 }

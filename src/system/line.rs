@@ -74,6 +74,8 @@ pub enum Effect {
         /// Whether only the health check connects to it.
         check: bool,
     },
+    /// The line gives the machine of the unit an address that is a VIP.
+    MachineAtVip(std::net::IpAddr),
     /// A rule that ends requests before an earlier `use_backend` is read.
     Before {
         /// Whether it has no condition.

@@ -9,7 +9,7 @@ use super::Builder;
 use super::names::machines;
 use crate::adopt::folder::Tree;
 use crate::source::Span;
-use crate::system::{Fact, Host, Id, Origin, Value};
+use crate::system::{Effect, Fact, Host, Id, LineClaim, Origin, Value};
 
 impl Builder<'_> {
     /// Finds the addresses of the machines. keepalived, `/etc/hosts` and `extra_hosts` name them. Else a machine has an address to which others connect, if
@@ -35,6 +35,7 @@ impl Builder<'_> {
             let named = machines.get(name).copied().flatten().filter(|_| !ip.value.is_loopback());
             found.extend(named.map(|host| (host, ip.value, ip.span, true)));
         }
+        self.at_vips(&found);
         found.extend(self.hosts_by_ports(&machines));
         let taken: FxHashSet<IpAddr> = self
             .system
@@ -63,6 +64,17 @@ impl Builder<'_> {
             if segment == self.lan && unit.on_host_network {
                 self.system.addresses[id].ip = self.system.hosts[unit.host].address.clone();
             }
+        }
+    }
+
+    /// Claims which of these addresses of machines are VIPs.
+    fn at_vips(&mut self, found: &[(Id<Host>, IpAddr, Span, bool)]) {
+        let vips = self.system.vrrps.values().flat_map(|claim| &claim.vips).filter_map(Fact::known);
+        let vips: FxHashSet<IpAddr> = vips.copied().collect();
+        let units: FxHashMap<_, _> = self.system.units.iter().map(|(id, unit)| (unit.host, id)).collect();
+        for (host, ip, at, _) in found.iter().filter(|(_, ip, ..)| vips.contains(ip)) {
+            let Some(unit) = units.get(host).copied() else { continue };
+            self.system.lines.push(LineClaim { unit, effect: Effect::MachineAtVip(*ip), at: *at, others: Vec::new() });
         }
     }
 

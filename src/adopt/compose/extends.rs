@@ -7,6 +7,7 @@ use camino::Utf8Path;
 use super::fields::Field;
 use super::files::{Role, is_remote, joined};
 use super::layers::Layer;
+use super::legacy::is_v1;
 use super::load::{Base, Loader, Setup};
 use super::setting::{Origin, Text};
 use super::tables::{Table, confined, marked};
@@ -131,6 +132,13 @@ impl Loader<'_> {
         for root in documents.roots() {
             let layer = Layer { context, node: root.index(), origin: setup.origin, order: 0, reach: u32::MAX };
             let sections = reader.fields(&[layer], "the Compose file");
+            // Services that others extend need no image.
+            if is_v1(root, true) {
+                for row in sections {
+                    table.add(row);
+                }
+                continue;
+            }
             let sections = sections.into_iter().filter(|field| field.key.written() == "services");
             sections.flat_map(|field| reader.fields(&field.layers, "services")).for_each(|row| table.add(row));
         }

@@ -8,6 +8,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 use super::dotenv;
 use super::files::{FileUse, Files, Request, Role, joined};
 use super::layers::{Context, Layer, Reader, tag, text_of};
+use super::legacy::is_v1;
 use super::map::Pair;
 use super::setting::{Origin, Text};
 use super::tables::{KINDS, SERVICES, Table, Tables};
@@ -110,7 +111,7 @@ impl Loader<'_> {
             self.chain.push(path.clone());
             for root in documents.roots() {
                 // Each document of a file is like a file of its own.
-                let origin = setup.origin.and_if(!whole.top.is_empty(), Origin::OVERRIDE);
+                let origin = setup.origin.and_if(whole.is_v1 || !whole.top.is_empty(), Origin::OVERRIDE);
                 let Some(context) = self.context(&documents, setup, span) else { break };
                 let layer = Layer { context, node: root.index(), origin, order: 0, reach: u32::MAX };
                 self.document(layer, setup, &mut whole);
@@ -168,9 +169,14 @@ impl Loader<'_> {
         let reader = &self.out.reader;
         let mut own = Tables::default();
         let mut includes = Vec::new();
+        let is_v1 = is_v1(reader.node(layer), whole.is_v1);
         for field in reader.fields(&[layer], "the Compose file") {
             let key = field.key.written();
-            if key == "include" {
+            if is_v1 {
+                if !key.starts_with("x-") {
+                    own.kinds[SERVICES].add(field);
+                }
+            } else if key == "include" {
                 includes = field.layers;
             } else if let Some(kind) = KINDS.iter().position(|kind| *kind == key) {
                 for row in reader.fields(&field.layers, key) {
@@ -184,7 +190,8 @@ impl Loader<'_> {
         for (kind, name) in &resets {
             whole.kinds[*kind].reset(name.as_deref());
         }
-        whole.top.push(layer);
+        whole.is_v1 |= is_v1;
+        whole.top.extend((!is_v1).then_some(layer));
         for (whole, own) in whole.kinds.iter_mut().zip(own.kinds) {
             own.rows.into_iter().for_each(|row| whole.add(row));
         }

@@ -20,6 +20,7 @@ mod files;
 mod include;
 mod keys;
 mod layers;
+mod legacy;
 mod load;
 mod map;
 mod mounts;

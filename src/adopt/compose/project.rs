@@ -6,6 +6,7 @@ use super::env_files::EnvFiles;
 use super::fields::Field;
 use super::files::{FileUse, Files, Request, joined};
 use super::keys::Level;
+use super::legacy;
 use super::load::{Loaded, Redefined, load};
 use super::map::{Map, Pair, Unread};
 use super::networks::{Network, external, network};
@@ -92,6 +93,7 @@ pub fn read(files: &mut dyn Files, request: &Request) -> (Project, Vec<Diagnosti
     let Loaded { reader, tables, files: used, variables, redefined, extended, complete } = load(files, request);
     let unread = RefCell::default();
     let mut project = Project { files: used, variables, redefined, is_complete: complete, ..Project::default() };
+    let (is_v1, mut aliases) = (tables.is_v1, Vec::new());
     let mut env_files = EnvFiles::new(files, &reader);
     let mut top = Map::new(&reader, &unread, &super::tables::numbered(tables.top), "the Compose file");
     project.name = top.text("name");
@@ -110,7 +112,12 @@ pub fn read(files: &mut dyn Files, request: &Request) -> (Project, Vec<Diagnosti
             let Some(last) = layers.last().copied() else { continue };
             let mut map = Map::new(&reader, &unread, &layers, key.written());
             match kind {
-                "services" => project.services.push(Service::read(key, last, map, &mut env_files)),
+                "services" => {
+                    let old = is_v1.then(|| legacy::Keys::take(&mut map));
+                    let mut service = Service::read(key, last, map, &mut env_files);
+                    aliases.extend(old.map(|old| old.apply(&mut service)).unwrap_or_default());
+                    project.services.push(service);
+                }
                 "networks" => project.networks.push(network(key, map)),
                 "volumes" => {
                     let (external, name) = external(&mut map);
@@ -125,6 +132,7 @@ pub fn read(files: &mut dyn Files, request: &Request) -> (Project, Vec<Diagnosti
             }
         }
     }
+    legacy::name(&mut project.services, aliases);
     project.files.extend(env_files.used);
     project.unread = unread.into_inner();
     let mut problems = reader.problems.into_inner();

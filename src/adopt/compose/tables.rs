@@ -16,6 +16,8 @@ pub(super) const SERVICES: usize = 0;
 pub(super) struct Tables {
     /// The files themselves: `name`, `version`.
     pub top: Vec<Layer>,
+    /// Whether a file has version 1 of the format. It is not in `top`: all its keys are services.
+    pub is_v1: bool,
     pub kinds: [Table; KINDS.len()],
 }
 

@@ -1,4 +1,4 @@
-//! Byte order marks and UTF-16. hacc reads such files; HAProxy and keepalived do not (tried with 2.2.9 and 2.1.5).
+//! Byte order marks, UTF-16, and line ends of only CR. hacc reads such files; HAProxy and keepalived do not (tried with 2.2.9 and 2.1.5).
 
 use super::Kind;
 use crate::diagnostic::Diagnostic;
@@ -9,6 +9,9 @@ pub(in crate::adopt) const UNREADABLE: &str = "encoding";
 
 /// The code of the problem that costs only a message in the log.
 pub(in crate::adopt) const HARMLESS: &str = "mark-before-comment";
+
+/// The message for a file whose text has other line ends than its bytes, so that no fix can be written into it.
+pub(crate) const ONLY_CR: &str = "the lines of the file end with CR alone";
 
 /// What the program of a file makes of its encoding. The readers of other formats report the mark themselves.
 pub(super) fn problem(kind: Kind, source: &Source, encoding: Encoding) -> Option<Diagnostic> {
@@ -32,4 +35,23 @@ pub(super) fn problem(kind: Kind, source: &Source, encoding: Encoding) -> Option
         .note(note)
         .help("save the file as UTF-8 without a byte order mark");
     Some(problem)
+}
+
+/// The text as an editor shows it, and whether its lines end with CR alone. Each byte keeps its place.
+pub(super) fn with_line_feeds(kind: Kind, text: String) -> (String, bool) {
+    let inner = text.trim_end();
+    if matches!(kind, Kind::Keepalived | Kind::RabbitmqConf) && !inner.contains('\n') && inner.contains('\r') {
+        (text.replace('\r', "\n"), true)
+    } else {
+        (text, false)
+    }
+}
+
+/// What the program makes of line ends of only CR: both end a line at LF.
+pub(super) fn line_ends(kind: Kind, source: &Source) -> Diagnostic {
+    let program = if kind == Kind::Keepalived { "keepalived" } else { "RabbitMQ" };
+    Diagnostic::new(UNREADABLE, ONLY_CR)
+        .label(Span::new(source.base(), source.base()), "editors show several lines")
+        .note(format!("{program} reads the whole file as one line, so its settings do not apply"))
+        .help("save the file with LF as line end")
 }

@@ -8,12 +8,14 @@ mod kind;
 mod map;
 mod marks;
 mod name;
+mod overlays;
 mod own;
 mod projects;
 mod recognise;
 #[cfg(test)]
 mod tests;
 mod tree;
+mod undefined;
 mod walk;
 mod words;
 
@@ -30,6 +32,7 @@ use crate::world::World;
 
 pub use kind::Kind;
 pub use map::{Mapping, Take};
+pub(crate) use marks::ONLY_CR;
 pub(super) use marks::{HARMLESS, UNREADABLE};
 pub use projects::Project;
 pub use tree::Tree;
@@ -159,6 +162,7 @@ impl Folder {
         (text, encoding): Text,
         sources: &mut SourceMap,
     ) {
+        let (text, has_only_cr) = marks::with_line_feeds(kind, text);
         let Some(source) = sources.add_as(SourceKind::Adopted, path.clone(), text) else {
             let why = "all files together have more than 4 GiB".to_owned();
             self.skipped.push(Skipped { path, why, failed: true });
@@ -172,6 +176,7 @@ impl Folder {
             return;
         }
         self.problems.extend(marks::problem(kind, sources.get(source), encoding));
+        self.problems.extend(has_only_cr.then(|| marks::line_ends(kind, sources.get(source))));
         self.problems.extend(problems);
         self.allows.extend(allows::allows(kind, sources.get(source), &mut self.errors));
         self.lines += sources.get(source).text().lines().count();

@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashMap;
 
-use super::{File, Kind};
+use super::{File, Kind, overlays, undefined};
 use crate::adopt::compose::{self, Files, Request};
 use crate::diagnostic::Diagnostic;
 use crate::source::{Kind as SourceKind, Source, SourceId, SourceMap};
@@ -23,7 +23,7 @@ pub struct Project {
     pub missing: BTreeSet<Utf8PathBuf>,
 }
 
-/// The projects of these files: in each folder the default files together, and every other Compose file by itself.
+/// The projects of these files: in each folder the default files or the main one with its overlay together, and every other Compose file by itself.
 pub(super) fn read(
     world: &dyn World,
     files: &[File],
@@ -34,6 +34,8 @@ pub(super) fn read(
         Open { world, known: files.iter().map(|file| (file.path.clone(), Some(file.source))).collect(), sources };
     let numbers: FxHashMap<&str, usize> = files.iter().enumerate().map(|(n, file)| (file.path.as_str(), n)).collect();
     let mut projects: Vec<Project> = Vec::new();
+    let overlays = overlays::of(files, &mut open);
+    let mut is_default = Vec::new();
     let mut done = vec![false; files.len()];
     for n in 0..files.len() {
         if done[n] || files[n].kind != Kind::Compose {
@@ -42,8 +44,9 @@ pub(super) fn read(
         let folder = files[n].path.parent().unwrap_or(Utf8Path::new(""));
         let default = compose::default_files(folder, |path| numbers.contains_key(path.as_str()));
         let number = |path: &Utf8PathBuf| numbers.get(path.as_str()).copied();
-        let together: Vec<usize> =
-            default.iter().filter_map(number).filter(|n| files[*n].kind == Kind::Compose).collect();
+        let together = default.iter().filter_map(number).filter(|n| files[*n].kind == Kind::Compose);
+        let together: Vec<usize> = together.chain(overlays.get(folder).copied()).collect();
+        is_default.push(together.contains(&n));
         let together = if together.contains(&n) { together } else { vec![n] };
         for n in &together {
             done[*n] = true;
@@ -59,6 +62,7 @@ pub(super) fn read(
         let missing = missing(world, files, folder, &model);
         projects.push(Project { folder: folder.to_owned(), files: together, model, missing });
     }
+    problems.extend(undefined::problems(&projects, &is_default));
     projects
 }
 

@@ -6,6 +6,7 @@
 //! | `keepalived/master.conf`, `keepalived/backup.conf`, `haproxy/haproxy.cfg` | `master` and `backup`, both with the same `haproxy.cfg` |
 //! | `keepalived/lb1/keepalived.conf`, `haproxy/lb1/haproxy.cfg` | `lb1` |
 //! | `lb1/keepalived.conf`, `lb2/keepalived.conf`, `common/haproxy.cfg` or `haproxy.cfg` | `lb1` and `lb2`, both with the same `haproxy.cfg` |
+//! | `keepalived/master/keepalived.conf`, `keepalived/backup/keepalived.conf`, `haproxy/haproxy.cfg` | `master` and `backup`, both with the same `haproxy.cfg` |
 //! | `haproxy.cfg`, `rabbitmq.conf` in one folder, and no other folder like it | one for each: a balancer often runs apart from brokers |
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -112,9 +113,10 @@ fn share(places: &mut BTreeMap<&Utf8Path, Place<'_>>) {
 
 /// Gives the only configuration of a proxy in a folder to the balancers below it that have nothing but keepalived.
 fn hand_down<'f>(places: &mut BTreeMap<&'f Utf8Path, Place<'f>>) {
-    let proxies = places.iter().filter_map(|(base, place)| match &place.files[..] {
-        [only] if matches!(only.file.kind, Kind::Haproxy | Kind::Nginx) => Some((*base, only.clone())),
-        _ => None,
+    let proxies = places.iter().filter_map(|(base, place)| {
+        let mut own = place.files.iter().filter(|file| matches!(file.program, Program::Haproxy | Program::Nginx));
+        let only = own.next().filter(|only| only.file.kind != Kind::Keepalived && own.next().is_none())?;
+        Some((*base, only.clone()))
     });
     let proxies: BTreeMap<&Utf8Path, Loose<'_>> = proxies.collect();
     let mut given = BTreeSet::new();
@@ -125,12 +127,19 @@ fn hand_down<'f>(places: &mut BTreeMap<&'f Utf8Path, Place<'f>>) {
         let [Loose { file: File { tree: Tree::Keepalived(file), .. }, .. }] = &place.files[..] else { continue };
         let word = proxy.program.word();
         let name = stem(own.file_name().unwrap_or_default());
-        if name == "lb" || name == word || file.print().contains(word) {
+        let is_beside = own.parent().is_some_and(|parent| {
+            parent.ends_with("keepalived") && proxy.file.path.starts_with(parent.with_file_name(word))
+        });
+        if is_beside || name == "lb" || name == word || file.print().contains(word) {
             given.insert(*above);
             place.files.push(proxy.clone());
         }
     }
-    places.retain(|base, _| !given.contains(base));
+    places.retain(|base, place| {
+        let Some(proxy) = proxies.get(base).filter(|_| given.contains(base)) else { return true };
+        place.files.retain(|file| file.number != proxy.number);
+        !place.files.is_empty()
+    });
 }
 
 /// The machines on which the Compose projects of each folder run.

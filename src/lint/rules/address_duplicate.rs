@@ -4,9 +4,9 @@ use std::net::IpAddr;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::members::{list, name_of, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
-use crate::system::{Form, Host, Id, Segment, SegmentKind, System};
+use crate::system::{Effect, Form, Host, Id, Segment, SegmentKind, System};
 use crate::values::{ANY_ADDRESS};
 
 /// Each address of a network has one owner.
@@ -27,6 +27,9 @@ struct Wanted {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
+    if system.form == Form::Files {
+        vips_of_machines(context, sink);
+    }
     for ((segment, ip), wanted) in wanted(system) {
         // The addresses of machines are not in the files, or only by way of other programs.
         if system.form == Form::Files && system.segments[segment].kind == SegmentKind::Lan {
@@ -160,4 +163,72 @@ fn wanted(system: &System) -> BTreeMap<(Id<Segment>, IpAddr), Wanted> {
         }
     }
     wanted
+}
+
+/// In hand-written files, the addresses of machines are known only from what other lines call them.
+fn vips_of_machines(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    let mut vips: BTreeMap<IpAddr, Span> = BTreeMap::new();
+    let mut holders: FxHashSet<(Id<Host>, IpAddr)> = FxHashSet::default();
+    let mut machines: FxHashSet<&str> = FxHashSet::default();
+    let mut uses: Vec<(IpAddr, Span, String)> = Vec::new();
+    for group in context.groups() {
+        let members = || group.members.iter().map(|id| &system.vrrps[*id]);
+        // With priority 255, the VIP is this member's own address.
+        if members().any(|claim| claim.priority.known() == Some(&255)) {
+            continue;
+        }
+        for claim in members().filter(|claim| system.segments[claim.segment].kind == SegmentKind::Lan) {
+            let host = system.units[claim.unit].host;
+            for (vip, ip) in claim.vips.iter().filter_map(|vip| Some((vip, *vip.known()?))) {
+                vips.entry(ip).or_insert_with(|| place(vip, claim.span));
+                holders.insert((host, ip));
+            }
+            if group.members.len() > 1 {
+                machines.insert(&system.hosts[host].name.value);
+            }
+        }
+    }
+    let clustered = system.brokers.values().filter(|claim| system.components[claim.cluster].units.len() > 1);
+    machines.extend(clustered.map(|claim| system.units[claim.unit].name.value.as_str()));
+    // The name of a single machine can stand for its service, and so for the VIP.
+    for line in system.lines.values() {
+        let name = system.hosts[system.units[line.unit].host].name.value.as_str();
+        if let Effect::MachineAtVip(ip) = line.effect
+            && machines.contains(name)
+        {
+            uses.push((ip, line.at, format!("`{name}`")));
+        }
+    }
+    for (name, ip) in system.host_names.values().flat_map(|claim| &claim.names) {
+        if machines.contains(name.as_str()) {
+            uses.push((ip.value, ip.span, format!("`{name}`")));
+        }
+    }
+    // A balancer can pass connections on to its own VIP, but does not balance between that and machines.
+    let mut servers: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for server in system.server_addresses.values() {
+        if let Some(ip) = server.host.value.parse::<IpAddr>().ok().filter(|ip| !ip.is_loopback()) {
+            servers.entry(server.forward).or_default().push((ip, server));
+        }
+    }
+    for proxy in system.proxies.values() {
+        let Some(servers) = servers.get(&proxy.forward) else { continue };
+        let has_backup = proxy.servers.iter().any(|server| server.backup.known() == Some(&true));
+        if has_backup || servers.iter().all(|(ip, _)| vips.contains_key(ip)) {
+            continue;
+        }
+        let own = servers.iter().filter(|(ip, _)| holders.contains(&(system.units[proxy.unit].host, *ip)));
+        uses.extend(own.map(|(ip, server)| (*ip, server.host.span, format!("the server `{}`", server.name.value))));
+    }
+    for (ip, at, who) in uses {
+        let Some(vip) = vips.remove(&ip) else { continue };
+        sink.finding(format!("{ip} is a VIP, and the address of {who}"))
+            .confidence(Confidence::Likely)
+            .label(vip, "moves between the machines")
+            .label(at, format!("the address of {who}"))
+            .note("two machines answer ARP requests for this address: connections reach sometimes one, sometimes the other")
+            .help_in_files("give the VIP an address that no machine has")
+            .emit();
+    }
 }

@@ -1,0 +1,2 @@
+broker:
+  image: rabbitmq:4.2.1

@@ -1,0 +1,3 @@
+mq:
+  extends: {file: base.yml, service: broker}
+  ports: ["5673:5672"]
