@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
+use crate::adopt::folder::ONLY_CR;
 use crate::check::check;
 use crate::diagnostic::Diagnostic;
 use crate::lint::{Finding, Fix, fix};
@@ -191,8 +192,15 @@ impl Mended<'_> {
         let mut chosen: Vec<(&Finding, &Fix)> = Vec::new();
         let mut waits = BTreeSet::new();
         self.withheld = 0;
+        let file = |span| sources.source_of(span).map(|(id, _)| id);
+        let only_cr = findings.iter().filter(|finding| finding.diagnostic.message == ONLY_CR);
+        let only_cr: BTreeSet<SourceId> =
+            only_cr.filter_map(|finding| file(finding.diagnostic.labels.first()?.span)).collect();
         for finding in findings.iter().filter(|finding| (limits.wanted)(finding)) {
             let Some(fix) = &finding.fix else { continue };
+            if fix.edits.iter().any(|(span, _)| file(*span).is_some_and(|id| only_cr.contains(&id))) {
+                continue;
+            }
             if !(fix.safe || limits.behaviour) {
                 self.withheld += 1;
                 continue;
