@@ -7,6 +7,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 
 use super::Skipped;
 use crate::source::limits::NAMES_IN_FOLDERS;
+use crate::values::{MANIFEST_START, is_manifest};
 use crate::world::{EntryKind, World};
 
 /// A file that was found.
@@ -137,9 +138,7 @@ impl Walk<'_> {
 
     /// Whether this `manifest.json` lists what hacc wrote.
     fn is_built(&self, manifest: &Utf8Path) -> bool {
-        const LOOK_AT: usize = 256;
-        let start = self.world.start(manifest, LOOK_AT).unwrap_or_default();
-        memchr::memmem::find(&start, b"\"generator\": \"hacc").is_some()
+        self.world.start(manifest, MANIFEST_START).is_ok_and(|start| is_manifest(&start))
     }
 
     /// Links to files are the files in use: `sites-enabled/shop` is read, and not `sites-available/shop` as well. Links to folders are not
