@@ -28,12 +28,13 @@ scenario() {
 	docker volume rm warm-a1-data >/dev/null
 	up vm --no-deps --no-build a1
 	settled 300 || return 0
-	verdict 'the first is back without its disk: the 100 are lost' takes "$second" 0 15
+	verdict 'the first is back without its disk: the 100 are lost' takes "$second" 0 10
 	way_begin warm --from "$first" --to "$second" --publish orders --queue orders --count 100 || return 0
 	way_end 'and the link works again' 0
 }
 
 # takes ENTRY N SECONDS: a consumer there gets exactly so many of the messages of `send`, and waits that long for the first one.
+# Where none comes, SECONDS must be below 15: each heartbeat of the broker begins the wait again.
 takes() {
 	AMQP_PASSWORD=$password python3 - "$here" "$user" "$@" <<-'END'
 		import os, socket, sys
