@@ -126,14 +126,7 @@ impl<'a> Reader<'a> {
             plain(image, "image", Concern::Container, sheet);
         }
         let aliases = networks.iter().flat_map(|network| &network.aliases);
-        for name in [name].into_iter().chain(container_name).chain(hostname).chain(aliases) {
-            if self.projects[p].mentioned.get(name.masked()).is_some_and(|by| *by != Some(s))
-                && name.masked() != sheet.member
-            {
-                let statement = sheet.alone(name.span, Concern::Traffic).said(format!("the name {}", name.written()));
-                statement.note("a variable or a command has it, but the container has another one");
-            }
-        }
+        self.mentioned((p, s), [name].into_iter().chain(container_name).chain(hostname).chain(aliases), sheet);
         connected(service, sheet);
         // Scripts that start a program of hacc give way to its own, and with them their variables.
         let scripts =
@@ -183,6 +176,18 @@ impl<'a> Reader<'a> {
         }
         let has_vips = self.files(member).any(|file| file.kind == Kind::Keepalived);
         running(service, is_foreign || !has_vips, sheet);
+    }
+
+    /// Those names of service `s` in project `p` that other containers use, and that its built container lacks.
+    fn mentioned<'n>(&self, (p, s): (usize, usize), names: impl Iterator<Item = &'n Text>, sheet: &mut Sheet) {
+        for name in names {
+            if self.projects[p].mentioned.get(name.masked()).is_some_and(|by| *by != Some(s))
+                && name.masked() != sheet.member
+            {
+                let statement = sheet.alone(name.span, Concern::Traffic).said(format!("the name {}", name.written()));
+                statement.note("a variable or a command has it, but the container has another one");
+            }
+        }
     }
 
     /// How a program starts that hacc does not know.
