@@ -138,11 +138,15 @@ impl<'a> Builder<'a> {
         }
         let user = format!("shovel-{}-{}", home.rabbitmq.name.value, shovel.name.value);
         let (user, password) = self.login(user, &shovel.name);
-        let takes = |queue: &str| [String::new(), String::new(), exactly(queue)];
+        // A shovel asks whether its queues exist. RabbitMQ 4.3.6 refuses that to a user without a permission for them.
+        let takes = |queue: &str| [exactly(queue), String::new(), exactly(queue)];
         // A message goes to a queue through the default exchange.
-        let gives = [String::new(), exactly("amq.default"), String::new()];
-        let (here, far) =
-            if shovel.inward { (gives, takes(&there.value)) } else { (takes(&shovel.queue.value), gives) };
+        let gives = |queue: &str| [exactly(queue), exactly("amq.default"), String::new()];
+        let (here, far) = if shovel.inward {
+            (gives(&shovel.queue.value), takes(&there.value))
+        } else {
+            (takes(&shovel.queue.value), gives(&there.value))
+        };
         let own = (user.as_str(), &password);
         self.link_user(home.cluster, home.vhost.0, own, here, shovel.span);
         let login = self.written_login(&shovel.far).unwrap_or_else(|| {
