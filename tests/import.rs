@@ -466,3 +466,53 @@ fn a_statement_that_is_left_out_shows_no_key() {
     let texts: Vec<&str> = left.iter().map(|statement| statement.text.as_str()).collect();
     assert_eq!(texts, ["proxy_set_header Authorization (not shown)", "proxy_set_header X-Api-Key (not shown)"]);
 }
+
+#[test]
+fn no_password_of_a_check_is_repeated() {
+    for command in ["curl", "/usr/bin/curl"] {
+        let keepalived = format!(
+            "vrrp_script api {{\n script \"{command} -fs -u ops:Hunter2pw http://127.0.0.1:8404/\"\n}}\nvrrp_instance VI_1 {{\n \
+             interface eth0\n virtual_router_id 51\n virtual_ipaddress {{\n 192.168.10.100\n }}\n track_script {{\n api\n }}\n}}\n"
+        );
+        let haproxy = "listen web\n bind :80\n server a 192.168.10.21:80 check\n";
+        let world = Memory::new().file("lb/keepalived.conf", keepalived).file("lb/haproxy.cfg", haproxy);
+        let Outcome { imported, left_out, changes, .. } = outcome(&world, "lb");
+        let shown = format!("{} {:?} {left_out:?} {changes:?}", imported.text, imported.remarks);
+        assert!(shown.contains("ops:(not shown)") && !shown.contains("Hunter2pw"), "{shown}");
+    }
+}
+
+/// What public folders had, each in a few lines.
+#[test]
+fn usual_habits_are_carried_over() {
+    const COMPOSE: &str = r#"services:
+  mq:
+    build: ./mq
+    hostname: mq
+    environment: { CLUSTERED: "true" }
+    ports: ["1883:1883"]
+  kv1:
+    image: hashicorp/consul:1.20.6
+    command: agent -server -bootstrap-expect=1 -encrypt=pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=
+    ports: ["8600:8600"]
+  tools:
+    image: shop/tools:1.0
+    environment:
+      RABBITMQ_ERL_COOKIE: pw1-Xk29fLq7Tz
+      ERL_ARGS: -setcookie pw2-Xk29fLq7Tz
+      CONSUL_LOCAL_CONFIG: '{"encrypt":"pw3-Xk29fLq7Tz"}'
+      NEO4J_AUTH: neo4j/pw4-Xk29fLq7Tz
+"#;
+    const RECIPE: &str = "FROM rabbitmq:4.1.2-management\nENV RABBITMQ_ERLANG_COOKIE=pw5-Xk29fLq7TzoC3vNd8Lq\nRUN rabbitmq-plugins enable rabbitmq_mqtt\n";
+    let vagrant = "config.vm.provision \"shell\", inline: <<-END\necho \"\nvrrp_instance VI_1 {\n virtual_router_id 51\n}\" > keepalived.conf\nEND\n";
+    let world =
+        Memory::new().file("c/compose.yml", COMPOSE).file("c/mq/dockerfile", RECIPE).file("c/Vagrantfile", vagrant);
+    let Outcome { imported, left_out, refused, .. } = outcome(&world, "c");
+    let text = &imported.text;
+    assert!(left_out.is_empty() && !refused.contains(&"gossip-key-form"), "{left_out:?} {refused:?}\n{text}");
+    for part in ["version=\"4.1.2\"", "publish \"mqtt\"", "publish \"dns\"", "generate=32 as=\"base64\""] {
+        assert!(text.contains(part), "{part}\n{text}");
+    }
+    assert!(!text.contains("Xk29") && !text.contains("haproxy"), "{text}");
+    assert!(imported.secrets.values().any(|value| value.starts_with("pw5-")));
+}

@@ -185,7 +185,7 @@ impl Writer<'_> {
     }
 }
 
-/// Whether hacc publishes the port by itself, because another host needs it.
+/// Whether hacc publishes the port automatically, because another host needs it.
 fn is_automatic(claim: &PublishClaim) -> bool {
     matches!(claim.port.origin, Origin::Chosen { .. })
 }

@@ -1,6 +1,6 @@
 use super::node::{Node, number};
 use super::{Writer, said, usual};
-use crate::system::{Component, ConsulClaim, Id};
+use crate::system::{Component, ConsulClaim, Form, Id};
 
 impl Writer<'_> {
     pub(super) fn consul(&mut self, id: Id<Component>) -> Node {
@@ -18,13 +18,16 @@ impl Writer<'_> {
         let datacenter =
             usual(datacenters.iter().copied()).flatten().filter(|_| datacenters.iter().all(Option::is_some));
         node.maybe("datacenter", datacenter.map(String::as_str));
+        // It is enough that one server has the number; hacc would give the others its own.
+        let expected = usual(claims.iter().flatten().filter_map(|claim| said(&claim.bootstrap_expect)));
+        let expected = expected.filter(|_| system.form == Form::Files);
         for ((unit, claim), own) in units.iter().zip(claims).zip(keys) {
             let mut member = self.member("node", *unit, &shared);
             member.maybe("encrypt", own.filter(|own| Some(own) != key.as_ref()));
             if let Some(claim) = claim {
                 let own = said(&claim.datacenter).filter(|own| Some(*own) != datacenter);
                 member.maybe("datacenter", own.map(String::as_str));
-                member.maybe("bootstrap-expect", said(&claim.bootstrap_expect).map(number));
+                member.maybe("bootstrap-expect", said(&claim.bootstrap_expect).or(expected).map(number));
             }
             node.add(member);
         }

@@ -112,7 +112,8 @@ impl Existing {
     pub fn import(&self, sources: &SourceMap, releases: &BTreeMap<Program, Version>) -> Outcome {
         let system = shaped(&self.system, None);
         let mut imported = shortest(&system, releases);
-        imported.remarks.extend(self.remarks.iter().cloned());
+        let remarks = imported.remarks.iter().chain(&self.remarks);
+        imported.remarks = remarks.map(|remark| left::without_passwords(remark)).collect();
         let made = fit::made(&imported.text, &imported.secrets);
         let built = made.as_ref().ok().map(|(checked, tree)| Built::read(tree, &checked.system));
         let left_out = left::left_out(self, &system, sources, built.iter().map(Built::keys));

@@ -4,12 +4,14 @@ use std::collections::BTreeMap;
 
 use camino::Utf8Path;
 
+use super::left::without_secrets;
 use super::read_files;
 use super::shorten::without;
 use crate::check::{Checked, check};
 use crate::diagnostic::Diagnostic;
 use crate::plan::Tree;
 use crate::ready::{Asked, Ready};
+use crate::secrecy::passwords_in;
 use crate::secrets::Need;
 use crate::source::{SourceMap, Span};
 use crate::store::{LockFile, SecretsFile};
@@ -39,6 +41,10 @@ pub(super) fn fit(mut text: String, secrets: &mut BTreeMap<String, String>) -> F
     let mut remarks = Vec::new();
     for _ in 0..ROUNDS {
         let made = made(&text, secrets);
+        let mut sources = SourceMap::new();
+        let Some(id) = sources.add("topo.kdl", text.as_str()) else { break };
+        let (document, _) = syntax::read(sources.get(id));
+        let in_clear = in_clear(&document);
         let errors: Vec<&Diagnostic> = match &made {
             Ok((checked, _)) => {
                 let findings = checked.findings.findings.iter().map(|finding| &finding.diagnostic);
@@ -46,11 +52,8 @@ pub(super) fn fit(mut text: String, secrets: &mut BTreeMap<String, String>) -> F
             }
             Err(errors) => errors.iter().collect(),
         };
-        let mut sources = SourceMap::new();
-        let Some(id) = sources.add("topo.kdl", text.as_str()) else { break };
-        let (document, _) = syntax::read(sources.get(id));
         let (mut places, before): (Vec<Span>, _) = (Vec::new(), secrets.len());
-        for error in errors {
+        for error in in_clear.iter().chain(errors) {
             if let Some(name) = replaceable(&document, &sources, error) {
                 remarks.extend(
                     secrets
@@ -64,9 +67,10 @@ pub(super) fn fit(mut text: String, secrets: &mut BTreeMap<String, String>) -> F
             let Some(place) = part(&document, error) else { continue };
             if places.iter().all(|other| !other.covers(place) && !place.covers(*other)) {
                 let said = sources.text_of(place).and_then(|part| part.lines().next()).unwrap_or_default();
-                // What hacc writes by itself is no loss: how brokers find each other, for example.
+                // What hacc writes anyway is no loss: how brokers find each other, for example.
                 if error.code != "setting-conflict" {
-                    remarks.push(format!("`{}` is left out: {}", said.trim_end_matches(" {"), error.message));
+                    let said = without_secrets(said.trim_end_matches(" {"));
+                    remarks.push(format!("`{said}` is left out: {}", error.message));
                 }
                 places.push(place);
             }
@@ -77,6 +81,15 @@ pub(super) fn fit(mut text: String, secrets: &mut BTreeMap<String, String>) -> F
         }
     }
     Fitting { made: made(&text, secrets), text, remarks }
+}
+
+/// Checks with a password in their text: a topology is committed, and has no secret for them.
+fn in_clear(document: &Document) -> Vec<Diagnostic> {
+    let checks = document.all_nodes().filter(|node| matches!(node.name(), "check" | "track"));
+    let values = checks.flat_map(Node::props).map(syntax::Prop::value);
+    let open = values.filter(|value| value.as_str().is_some_and(|text| !passwords_in(text).is_empty()));
+    open.map(|value| Diagnostic::new("secret-literal", "it has a password in plain text").label(value.span(), ""))
+        .collect()
 }
 
 /// What a text describes, and the files that hacc would build.
@@ -94,6 +107,9 @@ pub(super) fn made(text: &str, secrets: &BTreeMap<String, String>) -> Result<(Ch
     let mounted = own.flat_map(|own| &own.files).map(|files| files.path.value.clone());
     for file in read_files(&checked.system).into_iter().chain(mounted).chain(recipes) {
         world = world.file(file.as_str(), STAND_IN);
+    }
+    for page in checked.system.error_pages() {
+        world = world.file(page.value.as_str(), "<p>stand-in\n");
     }
     let world = variables(&checked.system).fold(world, |world, name| world.var(name, "stand-in"));
     let lock = LockFile::read(&world, &mut sources, path)?;

@@ -3,6 +3,9 @@
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr};
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+
 use super::names::{free, valid};
 use super::node::{Node, number};
 use super::vips::UNKNOWN_PASSWORD;
@@ -173,8 +176,11 @@ fn guessed(system: &System, id: Id<Segment>) -> Option<ipnet::Ipv4Net> {
 
 /// A secret whose value is in the secret store.
 fn kept(name: &str, value: &str) -> Node {
-    let length = i64::try_from(value.chars().count()).unwrap_or(PASSWORD);
+    // A gossip key is bytes in base64.
+    let key = Some(value).filter(|_| name.starts_with("gossip")).and_then(|key| STANDARD.decode(key).ok());
+    let length = i64::try_from(key.as_ref().map_or_else(|| value.chars().count(), Vec::len)).unwrap_or(PASSWORD);
     let mut node = Node::named("secret", name);
     node.set("generate", number(&length.max(1)));
+    node.maybe("as", key.map(|_| "base64"));
     node
 }

@@ -1,14 +1,15 @@
 //! The statements of existing files that built ones do not have, in words that show no secret.
 
 use std::fmt::Write as _;
+use std::ops::Range;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::existing::Existing;
 use super::names::Names;
-use crate::adopt::statements::{Concern, Keys, Reading, passwords_in};
+use crate::adopt::statements::{Concern, Keys, Reading};
 use crate::diff::LeftOut;
-use crate::secrecy::{Cover, NOT_SHOWN, names_secret};
+use crate::secrecy::{Cover, NOT_SHOWN, names_secret, passwords_in};
 use crate::source::{SourceMap, Span};
 use crate::system::System;
 
@@ -55,12 +56,38 @@ pub(super) fn left_out(
 
 /// The text at a place, without what may be a secret.
 fn covered(text: &str, at: Span, cover: &Cover) -> String {
+    let hides = |n: usize| cover.hides(at.start.saturating_add(u32::try_from(n).unwrap_or(u32::MAX)));
+    let secret = secrets_in(text);
+    let text = text.char_indices().nth(4 * LONGEST).map_or(text, |(end, _)| &text[..end]);
+    hidden(text, |n| hides(n) || secret.iter().any(|range| range.contains(&n)))
+}
+
+/// A statement without what may be a secret.
+pub(super) fn without_secrets(text: &str) -> String {
+    let secret = secrets_in(text);
+    hidden(text, |n| secret.iter().any(|range| range.contains(&n)))
+}
+
+/// A sentence without the passwords of the commands and addresses that it quotes.
+pub(super) fn without_passwords(text: &str) -> String {
+    let quoted = |(n, part): (usize, &str)| {
+        let passwords = if n % 2 == 1 { passwords_in(part) } else { Vec::new() };
+        hidden(part, |n| passwords.iter().any(|range| range.contains(&n)))
+    };
+    text.split('`').enumerate().map(quoted).collect::<Vec<_>>().join("`")
+}
+
+fn secrets_in(text: &str) -> Vec<Range<usize>> {
     let mut passwords = passwords_in(text);
     passwords.extend(behind_header(text).map(|from| from..text.len()));
+    passwords
+}
+
+/// The text with a mark in place of the characters at some offsets.
+fn hidden(text: &str, hides: impl Fn(usize) -> bool) -> String {
     let (mut shown, mut was_hidden) = (String::new(), false);
-    for (n, c) in text.char_indices().take(4 * LONGEST) {
-        let offset = at.start.saturating_add(u32::try_from(n).unwrap_or(u32::MAX));
-        let is_hidden = cover.hides(offset) || passwords.iter().any(|range| range.contains(&n));
+    for (n, c) in text.char_indices() {
+        let is_hidden = hides(n);
         match (is_hidden, was_hidden) {
             (false, _) => shown.push(c),
             (true, false) => shown.push_str(NOT_SHOWN),

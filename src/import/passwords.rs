@@ -4,8 +4,7 @@ use std::ops::Range;
 
 use super::setup::Variable;
 use crate::adopt::claims::own::quoted;
-use crate::adopt::statements::passwords_in;
-use crate::secrecy::is_tried_first;
+use crate::secrecy::{is_tried_first, passwords_in};
 
 const SHELLS: [&str; 4] = ["ash", "bash", "dash", "sh"];
 

@@ -6,8 +6,7 @@ use super::existing::Beside;
 use super::passwords::{Hidden, hidden_line, hidden_start};
 use crate::adopt::claims::own::health;
 use crate::adopt::compose::{Mount, MountKind, Pair, Service, Text};
-use crate::adopt::statements::passwords_in;
-use crate::secrecy::{is_secret_itself, names_secret};
+use crate::secrecy::{is_secret_itself, names_secret, passwords_in};
 use crate::world::{World, from_to};
 
 /// Folders of images that have nothing but what users mount there. hacc mounts folders, so another one would lose its files.
@@ -82,9 +81,7 @@ pub(super) fn variables(service: &Service) -> Vec<(String, Variable)> {
         let name = pair.name.known()?;
         let Some(value) = &pair.value else { return Some((name.to_owned(), Variable::Outside(name.to_owned()))) };
         let value = match (value.known(), value.variables()) {
-            (Some(text), _) if (names_secret(name) && is_secret_itself(text)) || !passwords_in(text).is_empty() => {
-                Variable::Secret(text.to_owned())
-            }
+            (Some(text), _) if holds_secret(name, text) => Variable::Secret(text.to_owned()),
             (Some(text), _) => Variable::Text(text.to_owned()),
             (None, [only]) if value.masked().chars().count() == 1 => Variable::Outside(only.name.clone()),
             (None, _) => return None,
@@ -92,6 +89,14 @@ pub(super) fn variables(service: &Service) -> Vec<(String, Variable)> {
         Some((name.to_owned(), value))
     };
     service.environment.iter().filter_map(one).collect()
+}
+
+/// Whether the value of a variable is a secret, or has one: also a login (`NEO4J_AUTH`), and the gossip key in settings of Consul.
+fn holds_secret(name: &str, value: &str) -> bool {
+    let is_login = name.ends_with("_AUTH") && value.contains(['/', ':']);
+    ((names_secret(name) || is_login) && is_secret_itself(value))
+        || value.contains("\"encrypt\"")
+        || !passwords_in(value).is_empty()
 }
 
 /// The limit of processors.
@@ -168,7 +173,9 @@ impl Setup {
             let folder =
                 at.parent().filter(|folder| FOR_FILES.contains(&folder.as_str()) && path.file_name() == at.file_name());
             self.files.extend(folder.map(|folder| (written, folder.to_string())));
-        } else if paths.has_files(path) && (mount.read_only || at.starts_with("/etc") || FOR_FILES.contains(&target)) {
+        } else if paths.has_files(path)
+            && (mount.read_only || at.starts_with("/etc") || FOR_FILES.iter().any(|of| at.starts_with(of)))
+        {
             if !mount.read_only {
                 remarks.push(format!("{target} of `{name}` becomes a copy, which the container can only read"));
             }

@@ -1,12 +1,13 @@
 //! Values of a topology that could be read.
 
 use crate::source::Span;
-use crate::system::{Secret, System};
+use crate::system::{OwnClaim, Secret, System, Told};
 use crate::topology::{Topology, Variable, VariableValue};
 use crate::values::{PolicyValue, SecretSource};
 
 use super::NOT_SHOWN;
-use super::names::{behind_name, is_swapped, may_be_secret, may_name_secret};
+use super::commands::passwords_in;
+use super::names::{behind_name, is_swapped, may_be_secret, may_name_secret, names_secret};
 use super::within::secrets_within;
 
 /// The places of all secrets in plain text in the topology: no output may show them, and an output folder does not
@@ -67,7 +68,35 @@ pub fn in_texts(system: &System) -> impl Iterator<Item = &str> {
     let texts = starts.chain(scripts).map(String::as_str);
     let texts = texts.chain(variables(system).map(|(_, value)| value)).chain(settings);
     let behind = system.users.values().filter_map(|user| behind_name(&user.name.value)).map(|(_, password)| password);
-    texts.flat_map(|text| secrets_within(text).into_iter().map(|range| &text[range])).chain(behind)
+    let told = system.applications.values().flat_map(|of| &of.own.told).map(|(name, told)| match &told.value {
+        Told::Own(form) | Told::To { form, .. } => (name.value.as_str(), form.as_str()),
+    });
+    // The parts between the facts that hacc fills in.
+    let parts =
+        told.clone().filter(|(name, _)| names_secret(name)).flat_map(|(_, form)| form.split(['{', '}']).step_by(2));
+    let commands = system.applications.values().flat_map(|of| in_commands(&of.own)).map(|(_, password)| password);
+    let within = texts
+        .chain(told.map(|(_, form)| form))
+        .flat_map(|text| passwords_in(text).into_iter().map(|range| &text[range]));
+    within.chain(behind).chain(parts).chain(commands)
+}
+
+/// The passwords in the command and the health check of a container, each with the place of its word.
+pub fn in_commands(own: &OwnClaim) -> Vec<(Span, &str)> {
+    let health = own.health.iter().map(|of| std::iter::once(&of.command).chain(&of.arguments).collect());
+    let mut found = Vec::new();
+    for words in health.chain([own.command.iter().collect::<Vec<_>>()]) {
+        let passwords = passwords_in(&words.iter().map(|word| word.value.as_str()).collect::<Vec<_>>().join(" "));
+        let (mut passwords, mut start) = (passwords.into_iter().peekable(), 0);
+        for word in words {
+            let end = start + word.value.len();
+            while let Some(range) = passwords.next_if(|range| range.start <= end) {
+                found.push((word.span, &word.value[range.start - start..range.end.min(end) - start]));
+            }
+            start = end + 1;
+        }
+    }
+    found
 }
 
 /// Variables of applications whose values are written out.

@@ -10,9 +10,11 @@
 //!  known     values that are available, found in other texts
 //!  names     secrets by the names and forms of values
 //!  within    secrets within longer texts
+//!  commands  passwords after the options of certain programs
 //!  first_tried  passwords that are no secrets
 //! ```
 
+mod commands;
 mod cover;
 mod declared;
 mod file_words;
@@ -26,8 +28,9 @@ mod names;
 mod reader;
 mod within;
 
+pub use commands::passwords_in;
 pub use cover::Cover;
-pub use declared::{in_texts, instead_of_names, literals, named_like_secrets};
+pub use declared::{in_commands, in_texts, instead_of_names, literals, named_like_secrets};
 pub use first_tried::is_tried_first;
 pub use known::KnownValues;
 pub use names::{is_secret_itself, may_be_secret, names_secret};

@@ -42,7 +42,7 @@ pub fn names_secret(name: &str) -> bool {
         "PASS" => true,
         // Alone it is the working directory.
         "PWD" => !before.is_empty(),
-        "COOKIE" => before.last() == Some(&"ERLANG"),
+        "COOKIE" => matches!(before.last(), Some(&("ERL" | "ERLANG" | "RABBITMQ" | "RELEASE"))),
         "KEY" => before.last().is_some_and(|kind| !is_open_key(kind)),
         // `ALLOW_EMPTY_PASSWORD` is a switch of Bitnami's images.
         last => before.last() != Some(&"EMPTY") && ENDS.iter().any(|end| last.ends_with(end)),
@@ -221,6 +221,7 @@ mod tests {
             "JWT_SECRET",
             "GITHUB_TOKEN",
             "RABBITMQ_ERLANG_COOKIE",
+            "RABBITMQ_ERL_COOKIE",
             "default_pass",
             "ssl_options.password",
             "SSH_PRIVATE_KEY",

@@ -7,6 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::Builder;
 use super::networks::{fact, usual};
 use crate::adopt::compose::{Port, PortRange, Service, Setting, Text};
+use crate::releases::SERVICES;
 use crate::source::Span;
 use crate::system::{
     ContainerClaim, Fact, Host, Id, ListenClaim, Origin, Program, PublishClaim, Transport, Unit, Value,
@@ -85,10 +86,18 @@ impl<'f> Builder<'f> {
     /// A port that a program must have, because the files connect to it: which one it is there is not known.
     fn unnamed(&mut self, unit: Id<Unit>, port: i64, from: Span) -> Id<ListenClaim> {
         let program = self.system.components[self.system.units[unit].component].program;
+        // Without files, the programs have their usual ports.
+        let usual = match (program, port) {
+            (Program::Consul, 8_300) => Some("server"),
+            (Program::Consul, 8_301) => Some("serf"),
+            (Program::Consul, 8_500) => Some("http"),
+            (Program::Consul, 8_600) => Some("dns"),
+            (Program::Rabbitmq, _) => SERVICES.iter().find(|of| of.port == port).map(|of| of.name),
+            _ => None,
+        };
         self.listen(ListenClaim {
             unit,
-            // Without files, Consul has its usual ports.
-            name: if (program, port) == (Program::Consul, 8_500) { "http".to_owned() } else { port.to_string() },
+            name: usual.map_or_else(|| port.to_string(), str::to_owned),
             port: Fact { value: Value::Known(port), origin: Origin::Inferred { from, certain: false } },
             bind: None,
             transport: Transport::Tcp,

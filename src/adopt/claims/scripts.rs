@@ -8,7 +8,7 @@ use crate::adopt::folder::{Folder, Tree};
 use crate::adopt::haproxy::Line;
 use crate::adopt::machines::Machines;
 
-/// Files and folders whose scripts an image starts by itself: `docker-entrypoint.sh`, `docker-entrypoint.d`, `cont-init.d`.
+/// Files and folders whose scripts an image starts automatically: `docker-entrypoint.sh`, `docker-entrypoint.d`, `cont-init.d`.
 const BY_THE_IMAGE: [&str; 3] = ["entrypoint", "cont-init.d", "services.d"];
 
 /// The numbers of the scripts that a service, a Dockerfile, keepalived or HAProxy starts, also through other scripts.

@@ -1,4 +1,4 @@
-//! What a Compose file can get wrong by itself, or with the files beside it.
+//! What a Compose file can get wrong alone, or with the files beside it.
 
 use rustc_hash::FxHashMap;
 

@@ -218,6 +218,8 @@ impl Name {
         }
         let ending = plain.rsplit_once('.').map_or("", |(_, ending)| ending);
         let format = match ending {
+            // Programs in other languages, which may write a configuration.
+            _ if ["jenkinsfile", "makefile", "rakefile", "vagrantfile"].contains(&plain.as_str()) => Format::Foreign,
             "yml" | "yaml" => Format::Yaml,
             "json" => Format::Json,
             "hcl" => Format::Hcl,

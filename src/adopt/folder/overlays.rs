@@ -45,7 +45,7 @@ pub(super) fn of<'f>(files: &'f [File], open: &mut dyn Files) -> BTreeMap<&'f Ut
     overlays
 }
 
-/// The services of a file by itself.
+/// The services of a file alone.
 fn services(open: &mut dyn Files, path: &Utf8Path) -> Vec<Service> {
     let request = Request { files: vec![Utf8PathBuf::from(path)], ..Request::default() };
     compose::read(open, &request).0.services

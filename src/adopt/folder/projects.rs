@@ -23,7 +23,7 @@ pub struct Project {
     pub missing: BTreeSet<Utf8PathBuf>,
 }
 
-/// The projects of these files: in each folder the default files or the main one with its overlay together, and every other Compose file by itself.
+/// The projects of these files: in each folder the default files or the main one with its overlay together, and every other Compose file alone.
 pub(super) fn read(
     world: &dyn World,
     files: &[File],

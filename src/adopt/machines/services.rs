@@ -85,11 +85,11 @@ type Recipe<'f> = (usize, &'f dockerfile::File, Vec<&'f Stage>);
 
 fn recipe<'f>(folder: &'f Folder, paths: &Paths<'_>, project: &Project, service: &Service) -> Option<Recipe<'f>> {
     let Some(build) = &service.build else { return local(folder, project, service) };
-    let name = match &build.dockerfile {
-        Some(name) => name.known()?,
-        None => "Dockerfile",
-    };
-    let number = paths.file(&clean(&build.path.as_ref()?.join(name)))?;
+    let file = |name: &str| paths.file(&clean(&build.path.as_ref()?.join(name)));
+    let number = match &build.dockerfile {
+        Some(name) => file(name.known()?),
+        None => file("Dockerfile").or_else(|| file("dockerfile")),
+    }?;
     let Tree::Dockerfile(file) = &folder.files[number].tree else { return None };
     let target = build.target.as_ref().and_then(Text::known);
     let wanted = |stage: &&Stage| target.is_some() && stage.name.as_ref().map(|name| name.value.as_str()) == target;
@@ -109,7 +109,9 @@ fn recipe<'f>(folder: &'f Folder, paths: &Paths<'_>, project: &Project, service:
 fn local<'f>(folder: &'f Folder, project: &Project, service: &Service) -> Option<Recipe<'f>> {
     let image = service.image.as_ref()?.known()?;
     let name = image.split(':').next().filter(|name| !name.contains(['/', '@']))?;
-    let program = image::of_image(name).filter(|program| program.word() != name)?;
+    // A name can have two programs: `haproxy-rabbitmq`.
+    let of_service = || image::of_image(service.name.written()).filter(|program| name.contains(program.word()));
+    let program = image::of_image(name).or_else(of_service).filter(|program| program.word() != name)?;
     let mut found = folder.files.iter().enumerate().filter_map(|(number, file)| {
         let Tree::Dockerfile(recipe) = &file.tree else { return None };
         // With several stages, it depends on the command which one is meant.

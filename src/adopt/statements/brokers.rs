@@ -77,10 +77,10 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Whether a variable names a broker or its files: hacc decides that.
+/// Whether a variable names a broker, its files or the one that it joins: hacc decides that.
 pub(super) fn is_of_the_node(variable: &str) -> bool {
     const NAMES: &str = "ADVANCED_CONFIG_FILE CONFIG_FILE CONFIG_FILES ENABLED_PLUGINS_FILE LOGS LOG_BASE MNESIA_BASE MNESIA_DIR \
-        NODENAME SASL_LOGS USE_LONGNAME";
+        NODENAME SASL_LOGS USE_LONGNAME CLUSTERED CLUSTER_NODE_NAME CLUSTER_WITH CONF_ENV_FILE JOIN_CLUSTER_HOST NODE_NAME";
     among(NAMES, variable.strip_prefix("RABBITMQ_").unwrap_or(variable))
 }
 
@@ -107,7 +107,7 @@ pub(super) fn setting(key: &str, value: &str, at: Span, sheet: &mut Sheet) {
         // RabbitMQ's defaults.
         "management.tcp.port" | "management.listener.port" if value == "15672" => return,
         "management.listener.ssl" if value == "false" => return,
-        _ if key.starts_with("listeners.tcp.") && value == "5672" => return,
+        _ if key.starts_with("listeners.tcp.") && matches!(value, "5672" | "0.0.0.0:5672") => return,
         _ => {
             sheet.add(at, concern(key), format!("set {key} {value}"));
             return;

@@ -70,7 +70,7 @@ fn other(section: Section<'_>, has_tls: bool, sheet: &mut Sheet) {
                 }
             }
         }
-        // hacc finds the addresses of containers by itself.
+        // hacc finds the addresses of containers automatically.
         "resolvers" if all().contains("127.0.0.11") || all().contains("parse-resolv-conf") => {}
         keyword => {
             let concern = if keyword == "userlist" { Concern::Access } else { Concern::Setting };

@@ -23,7 +23,7 @@ pub(super) struct Use {
 }
 
 /// How the process runs and logs: hacc decides that.
-const OF_THE_PROCESS: &str = "chroot daemon debug description gid group log-send-hostname log-tag master-worker node pidfile quiet uid ulimit-n user";
+const OF_THE_PROCESS: &str = "chroot daemon debug description gid group log-send-hostname log-tag master-worker nbproc nbthread node pidfile quiet uid ulimit-n user";
 
 /// Settings for logs, names, and the look of the statistics page.
 const OF_THE_LOOK: [&str; 16] = [
@@ -221,7 +221,7 @@ pub(super) fn options(line: Line<'_>, fixed: usize) -> Vec<Opt> {
         let at = value.map_or(word.span(), |value| word.span().to(value.span()));
         let value = value.map(Word::value).unwrap_or_default();
         let key = match (name.as_str(), &*value) {
-            // hacc finds the addresses of containers by itself.
+            // hacc finds the addresses of containers automatically.
             ("init-addr" | "resolvers" | "resolve-prefer" | "name" | "enabled", _) | ("weight", "1") => continue,
             // hacc copies the files.
             ("crt" | "ca-file", _) => name.clone(),

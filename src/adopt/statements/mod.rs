@@ -11,7 +11,6 @@ mod haproxy_lines;
 mod keepalived;
 mod nginx;
 mod nginx_lines;
-mod passwords;
 mod running;
 mod scripts;
 
@@ -20,7 +19,6 @@ use rustc_hash::{FxHashMap, FxHashSet};
 pub use brokers::queue_types;
 pub use compose::{Part, key as container_key};
 pub use keepalived::only_finds_haproxy;
-pub use passwords::passwords_in;
 pub use scripts::plugins_of;
 
 use super::Adopted;

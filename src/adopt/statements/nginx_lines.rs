@@ -55,7 +55,7 @@ pub(super) fn key(directive: Directive<'_>, forwards: bool) -> Option<String> {
         "include" if first.contains('*') || first.ends_with("mime.types") || first.ends_with("proxy_params") => {
             return None;
         }
-        // Docker's own: hacc finds the addresses of containers by itself.
+        // Docker's own: hacc finds the addresses of containers automatically.
         "resolver" if first == "127.0.0.11" => return None,
         // These count only with `proxy_cache`, which is a statement itself.
         "proxy_cache_bypass" | "proxy_no_cache" => return None,

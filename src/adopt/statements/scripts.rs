@@ -184,7 +184,9 @@ impl<'a> Reader<'a> {
                 }
             }
             Keyword::Env => {
-                for pair in instruction.pairs().iter().filter(|pair| !is_of_the_node(&pair.name.value)) {
+                // The cookie becomes a secret.
+                let is_carried = |name: &str| is_of_the_node(name) || name == "RABBITMQ_ERLANG_COOKIE";
+                for pair in instruction.pairs().iter().filter(|pair| !is_carried(&pair.name.value)) {
                     sheet.alone(pair.name.span, Concern::Container).said(format!("ENV {}", pair.name.value));
                 }
             }

@@ -21,9 +21,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     // keepalived examines the path of what it runs as root (`check_script_secure` in `notify.c`).
     let as_root = context.system.vrrps.values().filter(|claim| claim.as_root.known() == Some(&true));
     for claim in as_root {
-        // In Alpine, /bin is a folder. osixia/keepalived is made from it.
+        // In Alpine, /bin is a folder. osixia/keepalived is made from it, and other images with an owner may be.
         let image = component(context.system, claim.unit).release.image.known();
-        if image.is_some_and(|image| image.contains("alpine") || image.contains("osixia/keepalived")) {
+        let is_unknown = |image: &str| context.system.form == Form::Files && image.contains('/');
+        if image.is_some_and(|image| image.contains("alpine") || image.contains("osixia/keepalived") || is_unknown(image)) {
             continue;
         }
         let is_known = context.system.form == Form::Topology;

@@ -1,6 +1,6 @@
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::schema::clipped;
-use crate::secrecy::{has_password, is_secret_itself, names_secret};
+use crate::secrecy::{has_password, in_commands, is_secret_itself, names_secret};
 use crate::values::SecretSource;
 
 /// A secret in plain text in the topology.
@@ -18,6 +18,14 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .label(value.span, "in plain text")
             .note("anyone who can read the topology, its backups or its Git history can access the cluster")
             .help("write generate=24, env=\"NAME\" or file=\"PATH\" instead, and replace the value that was published")
+            .emit();
+    }
+    for (at, _) in context.system.applications.values().flat_map(|claim| in_commands(&claim.own)) {
+        sink.finding("a command contains a password")
+            .confidence(Confidence::Likely)
+            .label(at, "in plain text")
+            .note("anyone who can read the topology, its Git history or the generated docker-compose.yml can see it")
+            .help("write env \"PASSWORD\" secret=\"…\", let a shell read \"$PASSWORD\", and replace the password that was published")
             .emit();
     }
     for (name, fact) in context.system.applications.values().flat_map(|claim| &claim.env) {

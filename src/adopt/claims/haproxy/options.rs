@@ -33,7 +33,7 @@ pub(in crate::adopt) enum Opt {
 const OPTIONS: usize = Opt::Resolvers as usize + 1;
 
 /// Options that are followed by a value and that no claim has (`src/server.c`, `src/ssl_sock.c` and `src/check.c` of HAProxy 3.4). Every
-/// other word is an option by itself.
+/// other word is an option without a value.
 const WITH_VALUE: [&str; 51] = [
     "agent-addr",
     "agent-inter",

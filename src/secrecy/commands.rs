@@ -2,11 +2,18 @@
 
 use std::ops::Range;
 
-use crate::secrecy::secrets_within;
+use super::within::secrets_within;
 
 /// Options for a password whose names do not show that, each with a word that the command must have.
-const OPTIONS: [(&str, &str); 5] =
-    [("--masterauth", ""), ("--requirepass", ""), ("-a", "redis-"), ("-a", "valkey-"), ("-p", "mongo")];
+const OPTIONS: [(&str, &str); 7] = [
+    ("-encrypt", ""),
+    ("-setcookie", ""),
+    ("--masterauth", ""),
+    ("--requirepass", ""),
+    ("-a", "redis-"),
+    ("-a", "valkey-"),
+    ("-p", "mongo"),
+];
 
 /// The places of the passwords in a command line: in order, and apart from each other.
 #[must_use]
