@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use camino::Utf8Path;
+use rustc_hash::FxHashSet;
 use sha2::{Digest as _, Sha256};
 
 use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
 use crate::plan::templates::Templates;
-use crate::plan::{self, Input, Tree, UserFiles, plan};
+use crate::plan::{self, Input, Stamp, Stamps, Tree, UserFiles, plan};
 use crate::secrets::{self, Need, SecretValues, Wanted, hex};
 use crate::source::SourceMap;
 use crate::store::{Facts, LockFile, SecretsFile};
@@ -106,14 +107,20 @@ impl Ready {
         plan(&self.input(checked, values))
     }
 
-    /// The files for this target.
+    /// The files for this target. Those with a stamp in `built` are [kept](plan::Artifact::kept).
     ///
     /// # Errors
     /// As [`tree`](Self::tree), and what the target cannot run.
-    pub fn tree_for(&self, target: Target, checked: &Checked, values: &SecretValues) -> Result<Tree, Vec<Diagnostic>> {
+    pub fn tree_for(
+        &self,
+        target: Target,
+        checked: &Checked,
+        built: FxHashSet<Stamp>,
+    ) -> Result<Tree, Vec<Diagnostic>> {
+        let input = self.input(checked, &self.values);
         match target {
-            Target::Docker => self.tree(checked, values),
-            Target::Kubernetes => plan::kubernetes(&self.input(checked, values)),
+            Target::Docker => plan::plan_stamped(&input, &Stamps::new(&self.templates, self.values.key(), built)),
+            Target::Kubernetes => plan::kubernetes(&input),
         }
     }
 

@@ -31,6 +31,6 @@ pub fn judge_mapped(
     let mut errors = adopted.folder.errors.clone();
     errors.append(&mut findings.errors);
     let complete = !matches!(&system.coverage, Coverage::Open { missing } if !missing.is_empty());
-    let judged = Judged { errors, complete, findings, hidden: system.secret_places.clone() };
+    let judged = Judged { errors, complete, findings, hidden: system.secret_places.clone(), cover: None };
     (adopted, judged)
 }

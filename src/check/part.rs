@@ -10,9 +10,9 @@ use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
 use crate::lint::{self, Outcome};
 use crate::plan;
-use crate::secrecy;
+use crate::secrecy::{self, Cover};
 use crate::secrets::certificate_names;
-use crate::source::{SourceMap, Span};
+use crate::source::{Kind, SourceMap, Span};
 use crate::system::{Coverage, Lock};
 use crate::topology::Built;
 use crate::topology::{self, Read, Topology};
@@ -36,6 +36,8 @@ pub struct Judged {
     pub findings: Outcome,
     /// Places of secrets in plain text.
     pub hidden: Vec<Span>,
+    /// What hides secrets in its texts, if they are long and no other topology was read before.
+    pub cover: Option<Cover>,
 }
 
 /// What a topology says, as far as it is valid, before the rules judge it.
@@ -51,14 +53,34 @@ pub struct Understood {
 
 /// Reads and checks the topology at `path`, as far as possible. Its texts are added to `sources`.
 pub fn judge(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> Judged {
-    understand(world, path, lock, sources).judge(sources)
+    let is_first = !sources.iter().any(|(_, source)| source.kind() == Kind::Topology);
+    let read = topology::read(world, path, sources);
+    let hidden = read.topology.as_ref().map(secrecy::literals).unwrap_or_default();
+    let sources = &*sources;
+    let (judged, cover) = Cover::beside(sources, is_first.then_some(hidden.as_slice()), || {
+        claims(read, hidden.clone(), world, path, lock, sources).judge(sources)
+    });
+    Judged { cover, ..judged }
 }
 
 /// Reads the topology at `path`, as far as possible. Its texts are added to `sources`.
 pub fn understand(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> Understood {
-    let Read { topology, mut errors, nodes, unclear } = topology::read(world, path, sources);
+    let read = topology::read(world, path, sources);
+    let hidden = read.topology.as_ref().map(secrecy::literals).unwrap_or_default();
+    claims(read, hidden, world, path, lock, sources)
+}
+
+/// The claims of the valid part of what was read.
+fn claims(
+    read: Read,
+    hidden: Vec<Span>,
+    world: &dyn World,
+    path: &Utf8Path,
+    lock: &Lock,
+    sources: &SourceMap,
+) -> Understood {
+    let Read { topology, mut errors, nodes, unclear } = read;
     let Some(mut topology) = topology else { return Understood { errors, ..Understood::default() } };
-    let hidden = secrecy::literals(&topology);
     let mut part = Part { nodes, broken: Vec::new() };
     part.broken = part.nodes.iter().map(|node| unclear.iter().any(|text| covers(*text, node.start))).collect();
     // An invalid comment does not make the node around it invalid.

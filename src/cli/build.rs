@@ -1,12 +1,14 @@
 use camino::{Utf8Path, Utf8PathBuf};
+use rustc_hash::FxHashSet;
 
 use crate::check::{Checked, check};
 use crate::diagnostic::Diagnostic;
 use crate::diff::{Half, compare, sides};
 use crate::lint::Level;
 use crate::plan::Tree;
-use crate::ready::{Asked, Ready, Target};
+use crate::ready::{Asked, GENERATOR, Ready, Target};
 use crate::report::{self, Compared};
+use crate::secrecy::Cover;
 use crate::secrets::Need;
 use crate::source::SourceMap;
 use crate::store::{self, Change, LockFile, Options, Outcome, Run, Standing};
@@ -30,7 +32,7 @@ const MANIFESTS: &str = "kubernetes";
 pub(super) struct Arguments {
     #[command(flatten)]
     pub(super) topology: Topology,
-    /// The output folder; created if it does not exist
+    /// The output folder; created if it does not exist. With `--target kubernetes`, the default is `kubernetes`
     #[arg(short, long, default_value = OUT, value_name = "DIR", value_parser = super::file_name(),
           add = complete::folders())]
     #[arg(default_value_if("target", "kubernetes", MANIFESTS))]
@@ -75,6 +77,19 @@ impl Arguments {
 /// The result of a build.
 #[derive(Default)]
 pub(super) struct Built {
+    /// What was checked, as far as possible.
+    pub(super) checked: Option<Checked>,
+    /// What hides secrets in its findings, if it is ready.
+    pub(super) cover: Option<Cover>,
+    /// What happened to the files.
+    pub(super) written: Written,
+    /// Errors.
+    pub(super) errors: Vec<Diagnostic>,
+}
+
+/// What a build did to the files.
+#[derive(Default)]
+pub(super) struct Written {
     /// The result for every file; `None` if findings or errors prevented the build.
     pub(super) outcome: Option<Outcome>,
     /// The same for the playbook, if one was requested.
@@ -83,15 +98,11 @@ pub(super) struct Built {
     pub(super) beside: Vec<Utf8PathBuf>,
     /// The effect on running containers, for people, if something was built there before.
     pub(super) consequences: String,
-    /// What was checked, as far as possible.
-    pub(super) checked: Option<Checked>,
     /// The files. They take long to free.
     tree: Option<Tree>,
-    /// Errors.
-    pub(super) errors: Vec<Diagnostic>,
 }
 
-impl Built {
+impl Written {
     /// Whether the folder is out of date: a build would change something, or keep an edited file that lacks a change.
     pub(super) fn is_stale(&self) -> bool {
         let stale = |outcome: &Outcome| outcome.changed || outcome.manifest || outcome.count(Change::Behind) > 0;
@@ -117,8 +128,8 @@ pub(super) fn once(arguments: &Arguments, world: &dyn World, output: &Output) ->
         Format::Text => built::text(arguments, &sources, &result, output),
         Format::Json => built::json(arguments, &sources, &result),
     }
-    let exit = match result.outcome {
-        Some(_) if arguments.check && result.is_stale() => Exit::Findings,
+    let exit = match result.written.outcome {
+        Some(_) if arguments.check && result.written.is_stale() => Exit::Findings,
         Some(_) => Exit::Fine,
         None if result.errors.is_empty() => Exit::Findings,
         None => Exit::Failed,
@@ -144,7 +155,24 @@ fn build(
     let deadline = checked.system.templates.is_some().then(|| Deadline::start(checked.system.units.len()));
     let need = if arguments.dry_run { Need::AtHand } else { Need::All };
     let ready = Ready::of(world, path, checked, lock, Asked { need, new_secrets: arguments.new_secrets }, sources)?;
-    let Ready { lock, kept, values, .. } = &ready;
+    let (sources, shows) = (&*sources, arguments.format == Format::Text && checked.findings.likely().next().is_some());
+    let (written, cover) = Cover::beside(sources, shows.then_some(checked.hidden.as_slice()), || {
+        write(arguments, world, (checked, &ready), deadline, &mut result.written)
+    });
+    result.cover = cover;
+    written
+}
+
+/// Makes the files, and puts them into the folder.
+fn write(
+    arguments: &Arguments,
+    world: &dyn World,
+    (checked, ready): (&Checked, &Ready),
+    deadline: Option<Deadline>,
+    result: &mut Written,
+) -> Result<(), Vec<Diagnostic>> {
+    let path = &arguments.topology.file();
+    let Ready { lock, kept, values, .. } = ready;
     let facts = ready.facts(checked, arguments.target);
     let key = values.key().cloned();
     let out = &arguments.out;
@@ -162,7 +190,11 @@ fn build(
         result.outcome = Some(standing.outcome(arguments.format == Format::Json));
         return Ok(());
     }
-    let tree = result.tree.insert(ready.tree_for(arguments.target, checked, values)?);
+    let tree = result.tree.insert(ready.tree_for(arguments.target, checked, standing.stamps(GENERATOR))?);
+    if !standing.keeps(tree) {
+        // A file was edited or removed since.
+        *tree = ready.tree_for(arguments.target, checked, FxHashSet::default())?;
+    }
     drop(deadline);
     let options = Options {
         run: match (arguments.writes_nothing(), values.are_known()) {
@@ -175,7 +207,7 @@ fn build(
     };
     if arguments.format == Format::Text && !arguments.check && checked.system.units.len() <= TOLD {
         // Before the folder changes.
-        result.consequences = consequences(world, path, out, &ready).unwrap_or_default();
+        result.consequences = consequences(world, path, out, ready).unwrap_or_default();
     }
     if arguments.check {
         let beside = [("lock", lock.is_changed()), ("secrets", kept.is_changed())];

@@ -1,5 +1,6 @@
 //! What `hacc build` prints at its end.
 
+use std::borrow::Cow;
 use std::fmt::Write as _;
 
 use camino::{Utf8Path, Utf8PathBuf};
@@ -7,6 +8,7 @@ use serde::Serialize;
 
 use crate::ready::Target;
 use crate::report::{self, Item, Summary};
+use crate::secrecy::Cover;
 use crate::source::SourceMap;
 use crate::store::{Change, Outcome};
 
@@ -23,15 +25,16 @@ pub(super) fn text(arguments: &Arguments, sources: &SourceMap, built: &Built, ou
     let mut items = findings(built);
     items.extend(built.errors.iter().map(Item::from));
     if !items.is_empty() {
-        output.report(sources, &hidden, &items, allowed);
+        let cover = built.cover.as_ref().map_or_else(|| Cow::Owned(Cover::new(sources, &hidden)), Cow::Borrowed);
+        output.report_covered(sources, cover, &items, allowed);
     }
-    match &built.outcome {
+    match &built.written.outcome {
         Some(outcome) => {
-            output::result(&told(arguments, &arguments.out, &built.beside, outcome));
-            if let (Some(folder), Some(playbook)) = (&arguments.ansible, &built.playbook) {
+            output::result(&told(arguments, &arguments.out, &built.written.beside, outcome));
+            if let (Some(folder), Some(playbook)) = (&arguments.ansible, &built.written.playbook) {
                 output::result(&told(arguments, folder, &[], playbook));
             }
-            output::result(&built.consequences);
+            output::result(&built.written.consequences);
             if is_first(arguments, outcome)
                 && let Some(checked) = &built.checked
             {
@@ -43,7 +46,7 @@ pub(super) fn text(arguments: &Arguments, sources: &SourceMap, built: &Built, ou
                     (Target::Kubernetes, _) => next::after_first_manifests(&arguments.out),
                 });
             }
-            if arguments.check && built.is_stale() {
+            if arguments.check && built.written.is_stale() {
                 let out = arguments.out.as_str().escape_debug();
                 let how =
                     if outcome.count(Change::Behind) > 0 { "hacc build --overwrite-edited" } else { "hacc build" };
@@ -162,10 +165,10 @@ pub(super) fn json(arguments: &Arguments, sources: &SourceMap, built: &Built) {
     let mut items = findings(built);
     items.extend(built.errors.iter().map(Item::from));
     let items = report::distinct(sources, items);
-    let outcome = built.outcome.as_ref();
+    let outcome = built.written.outcome.as_ref();
     let report = Report {
         result: match outcome {
-            Some(_) if arguments.check && built.is_stale() => "stale",
+            Some(_) if arguments.check && built.written.is_stale() => "stale",
             Some(outcome) if outcome.changed && arguments.dry_run => "planned",
             Some(outcome) if outcome.changed => "built",
             Some(_) => "unchanged",
@@ -176,7 +179,7 @@ pub(super) fn json(arguments: &Arguments, sources: &SourceMap, built: &Built) {
         diagnostics: report::Json::new(sources, &items, Summary::of(&items, allowed)),
         files: outcome.map(files_of).unwrap_or_default(),
         foreign: outcome.map_or(&[], |outcome| &outcome.foreign),
-        ansible: built.playbook.as_ref().map(files_of),
+        ansible: built.written.playbook.as_ref().map(files_of),
     };
     let mut text = serde_json::to_string_pretty(&report).unwrap_or_default();
     text.push('\n');

@@ -174,16 +174,24 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     } else {
         tell(&fixer.told());
         let hidden: Vec<Span> = judged.iter().flat_map(|(_, judged)| judged.hidden.iter().copied()).collect();
-        let mut topologies: Vec<report::Judged<'_>> =
-            judged.iter().map(|(path, judged)| report::Judged { path, complete: judged.complete }).collect();
-        if let Some(last) = topologies.last().copied().filter(|_| !adopted.is_empty()) {
-            topologies.extend(adopted[1..].iter().map(|path| report::Judged { path: path.as_str(), ..last }));
-        }
+        let topologies = named(&judged, &adopted);
         let forms =
             [(judged.len() > usize::from(!adopted.is_empty()), Form::Topology), (!adopted.is_empty(), Form::Files)];
         let forms: Vec<Form> = forms.into_iter().filter_map(|(is_there, form)| is_there.then_some(form)).collect();
         let rules = selection.rules(&forms);
-        let report = Report { sources: &sources, hidden: &hidden, topologies, rules, items, allowed, summary };
+        // It knows only the texts of its own topology.
+        let cover = judged.first().filter(|_| judged.len() == 1).and_then(|(_, judged)| judged.cover.as_ref());
+        let report = Report {
+            sources: &sources,
+            hidden: &hidden,
+            cover,
+            checkout: checkout(world),
+            topologies,
+            rules,
+            items,
+            allowed,
+            summary,
+        };
         output.write(format, &report, beside);
     }
     match (failed, stands && !arguments.exit_zero) {
@@ -191,6 +199,23 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
         (false, true) => Exit::Findings,
         (false, false) => Exit::Fine,
     }
+}
+
+/// All paths that were checked. The hand-written files are the last of `judged`, under their first path.
+fn named<'p>(judged: &[(&'p str, Judged)], adopted: &'p [Utf8PathBuf]) -> Vec<report::Judged<'p>> {
+    let mut all: Vec<_> =
+        judged.iter().map(|(path, judged)| report::Judged { path, complete: judged.complete }).collect();
+    if let Some(last) = all.last().copied() {
+        all.extend(adopted.iter().skip(1).map(|path| report::Judged { path: path.as_str(), ..last }));
+    }
+    all
+}
+
+/// The repository of a job of GitHub or GitLab.
+fn checkout(world: &dyn World) -> Option<report::Checkout> {
+    let top = ["GITHUB_WORKSPACE", "CI_PROJECT_DIR"].into_iter().find_map(|name| world.env(name))?;
+    let whole = |path: &str| Utf8Path::new(path).canonicalize_utf8().ok();
+    Some(report::Checkout { top: whole(&top)?, here: whole(".")? })
 }
 
 /// What is shown of all results together.

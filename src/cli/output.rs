@@ -1,3 +1,4 @@
+use std::borrow::Cow;
 use std::io::{self, IsTerminal as _, Write as _};
 use std::os::fd::AsFd;
 use std::process::{Command, Stdio};
@@ -6,6 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use crate::diagnostic::Diagnostic;
 use crate::lint;
 use crate::report::{Format, Item, Report, Style, Summary, Text, distinct};
+use crate::secrecy::Cover;
 use crate::source::{SourceMap, Span};
 use crate::world::why;
 
@@ -24,8 +26,19 @@ impl Output {
 
     /// Diagnostics and findings for people, with a line that counts them.
     pub(super) fn report(&self, sources: &SourceMap, hidden: &[Span], items: &[Item<'_>], allowed: usize) {
+        self.report_covered(sources, Cow::Owned(Cover::new(sources, hidden)), items, allowed);
+    }
+
+    /// The same with the cover of `sources`.
+    pub(super) fn report_covered(
+        &self,
+        sources: &SourceMap,
+        cover: Cow<'_, Cover>,
+        items: &[Item<'_>],
+        allowed: usize,
+    ) {
         let items = distinct(sources, items.to_vec());
-        say(&Text::new(sources, hidden, self.style).report(&items, Summary::of(&items, allowed)));
+        say(&Text::covered(sources, cover, self.style).report(&items, Summary::of(&items, allowed)));
     }
 
     /// A report in one of its forms, as a result; as a message if `beside` another result.

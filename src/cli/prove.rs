@@ -1,4 +1,5 @@
 use std::collections::BTreeSet;
+use std::num::NonZeroUsize;
 
 use camino::Utf8PathBuf;
 use clap::{ValueEnum, ValueHint};
@@ -7,12 +8,12 @@ use crate::adopt::folder::Mapping;
 use crate::check::judge_mapped;
 use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
-use crate::prove::{Inputs, MOST, Question, Thing, missed, prove};
+use crate::prove::{Inputs, MOST, Proved, Question, Thing, missed, prove};
 use crate::report::{self, Answer};
 use crate::schema::Type;
 use crate::schema::value::amount;
-use crate::secrecy;
-use crate::source::{SourceMap, Span};
+use crate::secrecy::{self, Cover};
+use crate::source::SourceMap;
 use crate::store::LockFile;
 use crate::system::System;
 use crate::topology;
@@ -42,6 +43,9 @@ pub(super) struct Arguments {
     /// After which time clients close an idle connection, and connect again [default: 10s]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     client: Option<u64>,
+    /// How many sets of failures of one size are tried for an entry at most [default: 50000]
+    #[arg(long, value_name = "N")]
+    sets: Option<NonZeroUsize>,
     /// Correct what a file is, as with `hacc lint`
     #[arg(long, value_name = "PATH=KIND@NAME", value_parser = Mapping::parse)]
     map: Vec<Mapping>,
@@ -79,7 +83,7 @@ fn boot(text: &str) -> Result<(String, u64), String> {
 struct Subject {
     system: System,
     derived: Derived,
-    hidden: Vec<Span>,
+    cover: Cover,
     /// What could not be read.
     errors: Vec<Diagnostic>,
 }
@@ -100,17 +104,22 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     }
     let mut inputs = Inputs::default();
     inputs.client = arguments.client.unwrap_or(inputs.client);
+    inputs.sets = arguments.sets.map_or(inputs.sets, NonZeroUsize::get);
     for (program, time) in &arguments.boot {
         inputs.set_boot(program, *time);
     }
     let failures = usize::from(arguments.failures);
-    let Subject { system, derived, hidden, errors } = &subject;
+    let Subject { system, derived, cover, errors } = &subject;
     let proof = prove(system, derived, &Question { failures, kind: None, inputs });
     let missed: Vec<Diagnostic> = missed(system, derived, inputs).iter().map(crate::prove::Missed::told).collect();
     if proof.entries.is_empty() {
         output::say("hacc: no port is published for other machines, and there is no VIP: clients have no entry\n");
     }
-    let answer = Answer { sources: &sources, hidden, system, failures, proof: &proof, missed: &missed };
+    if proof.entries.iter().any(|proved| !proved.complete) {
+        let sets = inputs.sets;
+        output::say(&format!("hacc: the search ended after {sets} sets of failures; `--sets N` tries more\n"));
+    }
+    let answer = Answer { sources: &sources, cover, system, failures, proof: &proof, missed: &missed };
     match arguments.format {
         Format::Text => output::result(&report::proof_text(&answer, Results::detect().style())),
         Format::Json => output::result(&report::proof_json(&answer)),
@@ -123,11 +132,12 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     }
     // What the topology expects of an entry replaces the question.
     let expected = |names: &[String]| system.expects.iter().any(|expect| names.contains(&expect.entry.value));
-    let breaks = proof.entries.iter().any(|proved| !proved.breaking.is_empty() && !expected(&proved.entry.names));
-    let exit = match (errors.is_empty(), breaks || !missed.is_empty()) {
+    let survives = |proved: &Proved| expected(&proved.entry.names) || (proved.complete && proved.breaking.is_empty());
+    let is_proven = !proof.entries.is_empty() && proof.entries.iter().all(survives) && missed.is_empty();
+    let exit = match (errors.is_empty(), is_proven) {
         (false, _) => Exit::Failed,
-        (true, true) => Exit::Findings,
-        (true, false) => Exit::Fine,
+        (true, false) => Exit::Findings,
+        (true, true) => Exit::Fine,
     };
     leave((subject, proof));
     exit
@@ -146,16 +156,24 @@ fn subject(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) ->
             }
             output::say(&files::summary(&read, sources, "hacc lint --explain-inputs"));
             let derived = Derived::of(&read.system);
-            Ok(Subject { system: read.system, derived, hidden: judged.hidden, errors: judged.errors })
+            Ok(Subject {
+                system: read.system,
+                derived,
+                cover: Cover::new(sources, &judged.hidden),
+                errors: judged.errors,
+            })
         }
         [path] => {
             let path = &super::resolved(path);
             let lock = LockFile::read(world, sources, path)?;
             let topology = topology::load(world, path, sources)?;
             let hidden = secrecy::literals(&topology);
-            let system = topology::build(&topology, &lock.lock)?.system;
+            let (built, cover) = Cover::beside(sources, Some(&hidden), || topology::build(&topology, &lock.lock));
+            let system = built?.system;
             let derived = Derived::of(&system);
-            Ok(Subject { system, derived, hidden, errors: Vec::new() })
+            let cover = cover.unwrap_or_else(|| Cover::new(sources, &hidden));
+            leave(topology);
+            Ok(Subject { system, derived, cover, errors: Vec::new() })
         }
         paths => {
             let first = paths.iter().find(|path| !adopted.contains(path)).map_or("", |path| path.as_str());

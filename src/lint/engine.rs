@@ -82,6 +82,7 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
     } else {
         rules::ALL.iter().map(judge).collect()
     };
+    outcome.findings.reserve(sinks.iter().map(Sink::count).sum());
     for sink in sinks {
         outcome.take(sink, &mut accepted);
     }

@@ -3,7 +3,7 @@ use std::sync::Arc;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use super::Apply;
+use super::{Apply, Stamp};
 
 /// One file to write, with everything that the store needs.
 #[derive(Clone, PartialEq, Eq)]
@@ -24,6 +24,10 @@ pub struct Artifact {
     pub template: &'static str,
     /// The node of the topology that the file comes from, such as `rabbitmq/mq/mq3`.
     pub from: String,
+    /// What its text is made from; `None`: not recorded.
+    pub stamp: Option<Stamp>,
+    /// Whether the output folder has a file with its stamp. The body is empty then.
+    pub kept: bool,
 }
 
 /// The owner of a file after it was written.
@@ -100,6 +104,8 @@ impl Artifact {
             apply: Apply::Restart,
             template: "",
             from: from.into(),
+            stamp: None,
+            kept: false,
         })
     }
 
@@ -160,7 +166,7 @@ impl fmt::Debug for Artifact {
             Err(_) => out.field("body", &self.body),
         };
         out.field("keep", &self.keep).field("apply", &self.apply).field("template", &self.template);
-        out.field("from", &self.from).finish()
+        out.field("from", &self.from).finish_non_exhaustive()
     }
 }
 

@@ -3,7 +3,7 @@ use serde::Serialize;
 
 use crate::source::Span;
 
-use super::{Apply, Keep, rule};
+use super::{Apply, Keep, Stamp, Stamps, rule};
 
 /// A file before its text is made: the template, its variables, and the settings of the file.
 pub(super) struct Draft {
@@ -11,8 +11,10 @@ pub(super) struct Draft {
     pub path: String,
     /// Name of the template.
     pub template: &'static str,
-    /// The variables of the template.
-    pub context: Value,
+    /// The variables of the template; `None`: the output folder has a file with its stamp.
+    pub context: Option<Value>,
+    /// Its stamp, if the build keeps stamps.
+    pub stamp: Option<Stamp>,
     /// Permission bits.
     pub mode: u32,
     /// Whether the text holds the value of a secret.
@@ -29,11 +31,14 @@ pub(super) struct Draft {
 
 impl Draft {
     /// A managed file, mode 0644.
-    pub(super) fn new(path: String, template: &'static str, context: &impl Serialize, from: &Provenance) -> Self {
+    pub(super) fn new(path: String, template: &'static str, context: &impl Serialize, from: &Provenance<'_>) -> Self {
+        let stamp = from.stamps.and_then(|stamps| stamps.of(&path, template, context));
+        let is_built = from.stamps.zip(stamp).is_some_and(|(stamps, stamp)| stamps.is_built(stamp));
         Self {
             path,
             template,
-            context: Value::from(minijinja::value::Serde(context)),
+            context: (!is_built).then(|| Value::from(minijinja::value::Serde(context))),
+            stamp,
             mode: 0o644,
             secret: false,
             keep: Keep::Managed,
@@ -71,9 +76,11 @@ impl Draft {
 }
 
 /// The declaration that a file comes from.
-pub(super) struct Provenance {
+pub(super) struct Provenance<'a> {
     /// As in the manifest: `rabbitmq/mq/mq3`.
     pub path: String,
     /// Its place in the topology.
     pub span: Span,
+    /// What makes the stamps of its files.
+    pub stamps: Option<&'a Stamps>,
 }

@@ -23,6 +23,7 @@ mod own;
 mod packages;
 mod rabbitmq;
 mod render;
+mod stamp;
 mod tables;
 mod tls;
 mod tree;
@@ -41,6 +42,7 @@ pub(crate) use own::private_values;
 pub use own::{UserFiles, private_files, private_name};
 pub use rabbitmq::salts;
 pub(crate) use rabbitmq::{OwnFile, hashes, limits};
+pub use stamp::{Stamp, Stamps};
 pub use tree::{Clash, Tree};
 
 use std::collections::BTreeSet;
@@ -85,6 +87,14 @@ pub fn plan(input: &Input<'_>) -> Result<Tree, Vec<Diagnostic>> {
     planned(input).map(|planned| planned.tree)
 }
 
+/// The same with a stamp on each file. Those that `stamps` knows are [kept](Artifact::kept), and have no text.
+///
+/// # Errors
+/// As for [`plan`].
+pub fn plan_stamped(input: &Input<'_>, stamps: &Stamps) -> Result<Tree, Vec<Diagnostic>> {
+    planned_with(input, Some(stamps)).map(|planned| planned.tree)
+}
+
 /// The files of the machines, with data about the containers that they describe.
 pub(crate) struct Planned {
     pub(crate) tree: Tree,
@@ -96,7 +106,11 @@ pub(crate) struct Planned {
 
 /// As [`plan`].
 pub(crate) fn planned(input: &Input<'_>) -> Result<Planned, Vec<Diagnostic>> {
-    let tables = Tables::new(input.system, input.derived, input.secrets);
+    planned_with(input, None)
+}
+
+fn planned_with(input: &Input<'_>, stamps: Option<&Stamps>) -> Result<Planned, Vec<Diagnostic>> {
+    let tables = Tables { stamps, ..Tables::new(input.system, input.derived, input.secrets) };
     let components: Vec<(Id<Component>, Program)> =
         input.system.components.iter().map(|(id, component)| (id, component.program)).collect();
     let mut made = lots::plan(&components, &tables, input.templates, |planner, drafts, services, (id, program)| {
@@ -223,7 +237,7 @@ impl<'a> Planner<'a> {
         self.secret(grammar, &reference, what)
     }
 
-    fn from(&self, unit: Id<Unit>) -> Provenance {
+    fn from(&self, unit: Id<Unit>) -> Provenance<'a> {
         let unit = &self.system.units[unit];
         let component = &self.system.components[unit.component];
         let (program, component) = (component.program.word(), &component.name.value);
@@ -232,7 +246,11 @@ impl<'a> Planner<'a> {
         } else {
             format!("{program}/{component}/{}", unit.name.value)
         };
-        Provenance { path, span: unit.name.span }
+        Provenance { path, span: unit.name.span, stamps: self.stamps }
+    }
+
+    fn of_host(&self, name: &Spanned<String>) -> Provenance<'a> {
+        Provenance { path: format!("host/{}", name.value), span: name.span, stamps: self.stamps }
     }
 
     /// `HOST/UNIT`, the folder of a unit's files.

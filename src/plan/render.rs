@@ -22,14 +22,9 @@ impl<'a> Renderer<'a> {
 
     /// The file of a draft.
     pub(super) fn render(&mut self, draft: Draft) -> Result<Artifact, Diagnostic> {
-        let text = self.templates.render(draft.template, &draft.context, draft.span)?;
-        let body = match self.last.get(draft.template) {
-            Some(last) if **last == *text.as_bytes() => Arc::clone(last),
-            _ => {
-                let body: Arc<[u8]> = text.into_bytes().into();
-                self.last.insert(draft.template, Arc::clone(&body));
-                body
-            }
+        let body = match &draft.context {
+            Some(context) => self.shared(draft.template, self.templates.render(draft.template, context, draft.span)?),
+            None => Arc::default(),
         };
         let path = draft.path.clone();
         let mut artifact = Artifact::new(draft.path, body, draft.from).map_err(|error| {
@@ -42,7 +37,20 @@ impl<'a> Renderer<'a> {
         artifact.keep = draft.keep;
         artifact.apply = draft.apply;
         artifact.template = draft.template;
+        artifact.stamp = draft.stamp;
+        artifact.kept = draft.context.is_none();
         Ok(artifact)
+    }
+
+    fn shared(&mut self, template: &'static str, text: String) -> Arc<[u8]> {
+        match self.last.get(template) {
+            Some(last) if **last == *text.as_bytes() => Arc::clone(last),
+            _ => {
+                let body: Arc<[u8]> = text.into_bytes().into();
+                self.last.insert(template, Arc::clone(&body));
+                body
+            }
+        }
     }
 }
 

@@ -3,6 +3,7 @@ use std::net::IpAddr;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::Stamps;
 use crate::derive::{BrokerConf, Derived};
 use crate::secrets::SecretValues;
 use crate::system::{
@@ -17,6 +18,7 @@ pub(super) struct Tables<'a> {
     pub(super) system: &'a System,
     pub(super) derived: &'a Derived,
     pub(super) secrets: &'a SecretValues,
+    pub(super) stamps: Option<&'a Stamps>,
     /// How the brokers of each cluster are configured.
     pub(super) confs: BTreeMap<Id<Component>, BrokerConf<'a>>,
     pub(super) broker_of: FxHashMap<Id<Unit>, &'a BrokerClaim>,
@@ -116,6 +118,7 @@ impl<'a> Tables<'a> {
             system,
             derived,
             secrets,
+            stamps: None,
             confs: BrokerConf::all(system),
             broker_of: system.brokers.values().map(|claim| (claim.unit, claim)).collect(),
             cookie_of: system.cookies.values().map(|claim| (claim.unit, claim)).collect(),

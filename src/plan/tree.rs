@@ -1,5 +1,8 @@
+use std::borrow::Cow;
+use std::collections::hash_map::Entry;
+
 use camino::{Utf8Path, Utf8PathBuf};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::Artifact;
 
@@ -85,16 +88,20 @@ impl<'a> IntoIterator for &'a Tree {
 
 fn clashes(artifacts: &[Artifact]) -> Vec<Clash> {
     let mut found = Vec::new();
-    let mut names: FxHashMap<String, Taken<'_>> = FxHashMap::default();
+    let mut names: FxHashMap<Cow<'_, str>, Taken<'_>> =
+        FxHashMap::with_capacity_and_hasher(artifacts.len() * 5 / 4, FxBuildHasher);
     for artifact in artifacts {
         let path = artifact.path().as_str();
         // Longest first: if a folder is known in this spelling, so are those above it.
         let ends = std::iter::once((path.len(), false)).chain(path.rmatch_indices('/').map(|(at, _)| (at, true)));
         for (end, folder) in ends {
             let here = Taken { path: &path[..end], folder, from: &artifact.from };
-            let Some(there) = names.get(&fold(here.path)).copied() else {
-                names.insert(fold(here.path), here);
-                continue;
+            let there = match names.entry(fold(here.path)) {
+                Entry::Occupied(there) => *there.get(),
+                Entry::Vacant(free) => {
+                    free.insert(here);
+                    continue;
+                }
             };
             if here.folder && there.folder && here.path == there.path {
                 break;
@@ -111,8 +118,9 @@ fn clashes(artifacts: &[Artifact]) -> Vec<Clash> {
     found
 }
 
-fn fold(path: &str) -> String {
-    if path.is_ascii() { path.to_ascii_lowercase() } else { path.to_lowercase() }
+fn fold(path: &str) -> Cow<'_, str> {
+    let is_folded = path.bytes().all(|byte| byte.is_ascii() && !byte.is_ascii_uppercase());
+    if is_folded { path.into() } else { path.to_lowercase().into() }
 }
 
 #[cfg(test)]

@@ -53,7 +53,7 @@ impl Planner<'_> {
         folder: &str,
         template: &'static str,
         ending: &str,
-        from: &Provenance,
+        from: &Provenance<'_>,
     ) -> Vec<Draft> {
         let draft = |page: &ErrorPage| {
             let status = page.status.value;

@@ -31,7 +31,7 @@ impl Away {
     }
 }
 
-/// What decides times and is in no file.
+/// What decides an answer and is in no file.
 #[derive(Clone, Copy, Debug)]
 pub struct Inputs {
     /// Milliseconds from the start of a container until its program serves, for RabbitMQ, HAProxy, nginx, Consul,
@@ -39,12 +39,14 @@ pub struct Inputs {
     pub boot: [u64; 6],
     /// Milliseconds after which a client gives up an idle connection, and connects again.
     pub client: u64,
+    /// The most sets of failures of one size that are tried for an entry; 1 or more.
+    pub sets: usize,
 }
 
 impl Default for Inputs {
-    /// Rounded from runs of the lab on two cores (docs/lab.md).
+    /// The times are rounded from runs of the lab on two cores (docs/lab.md).
     fn default() -> Self {
-        Self { boot: [25_000, 1_000, 1_000, 5_000, 5_000, 5_000], client: 10_000 }
+        Self { boot: [25_000, 1_000, 1_000, 5_000, 5_000, 5_000], client: 10_000, sets: 50_000 }
     }
 }
 

@@ -18,9 +18,6 @@ use super::times::Times;
 use super::trial::{Broken, Trial};
 use super::{Breaking, Case, Proved, Question};
 
-/// The most sets of one size that are tried for an entry.
-const SETS: usize = 50_000;
-
 /// One thing with its fault.
 pub(super) type Failed = (Thing, Fault);
 
@@ -184,7 +181,7 @@ impl<'t, 'a> Search<'t, 'a> {
                 continue;
             }
             tried += 1;
-            if tried > SETS {
+            if tried > self.question.inputs.sets {
                 found.complete = false;
                 break;
             }

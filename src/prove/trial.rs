@@ -1,5 +1,7 @@
 //! What clients of one entry get after some failures.
 
+use std::borrow::Cow;
+
 use crate::derive::availability::{Availability, Entry, Failure, Failures, Holders, Served, Touched};
 use crate::system::{Id, Unit, VrrpClaim};
 
@@ -61,13 +63,13 @@ impl<'t, 'a> Trial<'t, 'a> {
 
     /// The holders after steps of failures, if clients are cut off then.
     fn run(&self, start: &Holders, steps: &[Vec<Failure>]) -> Option<Broken> {
-        let (mut failed, mut held) = (Vec::new(), start.clone());
+        let (mut failed, mut held, mut last) = (Vec::new(), Cow::Borrowed(start), None);
         for step in steps {
             failed.extend_from_slice(step);
-            let failures = Failures::of(self.of.system(), failed.iter().copied());
-            held = self.held(&failures, &held);
+            let failures = last.insert(Failures::of(self.of.system(), failed.iter().copied()));
+            held = Cow::Owned(self.held(failures, &held));
         }
-        let failures = Failures::of(self.of.system(), failed);
+        let (failures, held) = (last?, held.into_owned());
         let split = held.values().any(|holders| holders.len() > 1);
         let after = self.of.after(&failures, &held);
         let served = after.served_at_best(self.ways.iter().copied());

@@ -1,5 +1,10 @@
+use std::borrow::Cow;
+
+use camino::Utf8PathBuf;
+
 use crate::secrecy::Cover;
 use crate::source::{SourceMap, Span};
+use crate::world::plain;
 
 use super::{Item, Style, Summary, github, gitlab, json, junit, sarif, text};
 
@@ -10,6 +15,10 @@ pub struct Report<'a> {
     pub sources: &'a SourceMap,
     /// Places of secrets in plain text, which must never be printed.
     pub hidden: &'a [Span],
+    /// The cover of these texts and places, if it is ready.
+    pub cover: Option<&'a Cover>,
+    /// The repository that a CI job works in.
+    pub checkout: Option<Checkout>,
     /// The checked topologies, in the order in which they were named.
     pub topologies: Vec<Judged<'a>>,
     /// The rules that ran, and whose findings are shown.
@@ -22,15 +31,33 @@ pub struct Report<'a> {
     pub summary: Summary,
 }
 
-impl Report<'_> {
+/// Where a CI job has its repository, and where hacc runs. Both paths are absolute.
+#[derive(Clone, Debug)]
+pub struct Checkout {
+    /// The top of the repository.
+    pub top: Utf8PathBuf,
+    /// The working folder.
+    pub here: Utf8PathBuf,
+}
+
+impl<'a> Report<'a> {
+    /// A path as services for code reviews need it: from the top of the repository.
+    pub(super) fn in_repository(&self, path: &str) -> String {
+        let below =
+            |Checkout { top, here }: &Checkout| Some(plain(&here.join(path)).strip_prefix(top).ok()?.to_string());
+        self.checkout.as_ref().and_then(below).unwrap_or_else(|| path.trim_start_matches("./").to_owned())
+    }
+
     /// Hides secrets in printed lines and in messages.
-    pub(super) fn cover(&self) -> Cover {
-        // Without errors and findings, no text is read.
-        if self.items.is_empty() && self.allowed.is_empty() {
-            Cover::default()
-        } else {
-            let places = self.items.iter().chain(&self.allowed).flat_map(|item| &item.diagnostic.labels);
-            Cover::near(self.sources, self.hidden, places.map(|label| label.span).collect())
+    pub(super) fn cover(&self) -> Cow<'a, Cover> {
+        match self.cover {
+            Some(cover) => Cow::Borrowed(cover),
+            // Without errors and findings, no text is read.
+            None if self.items.is_empty() && self.allowed.is_empty() => Cow::default(),
+            None => {
+                let places = self.items.iter().chain(&self.allowed).flat_map(|item| &item.diagnostic.labels);
+                Cow::Owned(Cover::near(self.sources, self.hidden, places.map(|label| label.span).collect()))
+            }
         }
     }
 }

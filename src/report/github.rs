@@ -7,7 +7,7 @@ use crate::lint::{Confidence, Level};
 use crate::secrecy::Cover;
 
 use super::format::{Format, Report};
-use super::{Item, Summary, path_in_repository, plain, worst_first};
+use super::{Item, Summary, plain, worst_first};
 
 pub(super) const FORMAT: Format = Format {
     name: "github",
@@ -52,7 +52,8 @@ fn command(report: &Report<'_>, cover: &Cover, item: &Item<'_>, out: &mut String
         let (line, column) = source.line_column(span.start);
         let (end_line, end_column) = source.line_column(span.end);
         let path = source.path().as_str();
-        let _ = write!(out, "file={},line={line},endLine={end_line},col={column}", property(path_in_repository(path)));
+        let _ =
+            write!(out, "file={},line={line},endLine={end_line},col={column}", property(&report.in_repository(path)));
         if line == end_line {
             let _ = write!(out, ",endColumn={end_column}");
         }

@@ -4,9 +4,9 @@ use serde::Serialize;
 
 use crate::lint::Level;
 
+use super::clean;
 use super::fingerprint::Fingerprints;
 use super::format::{Format, Report};
-use super::{clean, path_in_repository};
 
 pub(super) const FORMAT: Format = Format {
     name: "gitlab",
@@ -22,12 +22,12 @@ struct Violation<'a> {
     check_name: &'a str,
     fingerprint: String,
     severity: &'static str,
-    location: Location<'a>,
+    location: Location,
 }
 
 #[derive(Serialize)]
-struct Location<'a> {
-    path: &'a str,
+struct Location {
+    path: String,
     lines: Lines,
 }
 
@@ -61,7 +61,7 @@ fn write(report: &Report<'_>) -> String {
                 Level::Warning => "major",
                 Level::Advice => "minor",
             },
-            location: Location { path: path_in_repository(path), lines: Lines { begin } },
+            location: Location { path: report.in_repository(path), lines: Lines { begin } },
         }
     };
     let violations: Vec<Violation<'_>> = report.items.iter().map(violation).collect();

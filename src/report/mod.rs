@@ -28,7 +28,7 @@ pub use diff::{diff, diff_of};
 pub use difference::{Compared, consequences, difference_json, difference_markdown, difference_text, told as change};
 pub use dot::dot;
 pub use explain::{explain, rule_list, summary};
-pub use format::{FORMATS, Format, Judged, Report, format};
+pub use format::{Checkout, FORMATS, Format, Judged, Report, format};
 pub use json::{Json, json};
 pub use language::{
     language_hover, language_index, language_json, language_list, language_markdown, language_pages, language_text,
@@ -47,7 +47,7 @@ use rustc_hash::FxHashSet;
 use crate::diagnostic::Diagnostic;
 use crate::lint::{Allowed, Confidence, Finding, Fix, Level};
 use crate::secrecy::Cover;
-use crate::source::{SourceMap, Spanned};
+use crate::source::{SourceMap, Span, Spanned};
 
 /// One thing to render: an error of any phase, or a finding.
 #[derive(Clone, Copy, Debug)]
@@ -153,11 +153,6 @@ impl Summary {
     }
 }
 
-/// A path as services for code reviews need it: from the top of the repository, if hacc was started there.
-fn path_in_repository(path: &str) -> &str {
-    path.trim_start_matches("./")
-}
-
 /// Whether a fix can be shown: with hidden values it would write something else.
 fn may_show(cover: &Cover, fix: &Fix) -> bool {
     let mut texts = std::iter::once(&fix.title).chain(fix.edits.iter().map(|(_, text)| text));
@@ -176,10 +171,14 @@ fn count(n: usize, one: &str, many: &str) -> Option<String> {
 /// phases may find one mistake. The first of them stays.
 #[must_use]
 pub fn distinct<'a>(sources: &SourceMap, mut items: Vec<Item<'a>>) -> Vec<Item<'a>> {
-    let mut seen = FxHashSet::default();
+    let mut paths = FxHashSet::default();
+    // If no file was read twice, offsets tell places apart, and lines need not be counted.
+    let has_copies = !sources.iter().all(|(_, source)| paths.insert(source.path()));
+    let place = |span: Span| if has_copies { (sources.place_of(span), 0) } else { (None, span.start) };
+    let mut seen = FxHashSet::with_capacity_and_hasher(items.len(), rustc_hash::FxBuildHasher);
     items.retain(|item| {
         let Diagnostic { code, message, labels, .. } = item.diagnostic;
-        let places: Vec<_> = labels.iter().map(|label| sources.place_of(label.span)).collect();
+        let places: Vec<_> = labels.iter().map(|label| place(label.span)).collect();
         // Two items without a place cannot be distinguished.
         places.is_empty() || seen.insert((*code, message.as_str(), places))
     });

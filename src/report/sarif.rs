@@ -10,7 +10,7 @@ use crate::source::{SourceMap, Span};
 
 use super::fingerprint::Fingerprints;
 use super::format::{Format, Report};
-use super::{Item, explain, explain::summary, may_show, path_in_repository};
+use super::{Item, explain, explain::summary, may_show};
 
 /// What paths are relative to: the folder in which hacc was started, for code scanning the top of the repository.
 const BASE: &str = "%SRCROOT%";
@@ -162,7 +162,8 @@ fn change(map: &SourceMap, fix: &Fix) -> Value {
 
 /// A file as a URI: relative, as its path is, or absolute.
 fn artifact(path: &str) -> Value {
-    let encoded: String = path_in_repository(path)
+    let encoded: String = path
+        .trim_start_matches("./")
         .bytes()
         .map(|byte| match byte {
             b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' | b'/' => char::from(byte).to_string(),

@@ -1,3 +1,4 @@
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::fmt::{self, Write};
 
@@ -72,7 +73,7 @@ impl Default for Style {
 #[derive(Debug)]
 pub struct Text<'a> {
     map: &'a SourceMap,
-    cover: Cover,
+    cover: Cow<'a, Cover>,
     style: Style,
     handler: GraphicalReportHandler,
     /// The arguments with which `hacc lint` shows everything.
@@ -84,10 +85,12 @@ impl<'a> Text<'a> {
     /// prints, and in messages.
     #[must_use]
     pub fn new(map: &'a SourceMap, hidden: &[Span], style: Style) -> Self {
-        Self::covered(map, Cover::new(map, hidden), style)
+        Self::covered(map, Cow::Owned(Cover::new(map, hidden)), style)
     }
 
-    fn covered(map: &'a SourceMap, cover: Cover, style: Style) -> Self {
+    /// The same with the cover of these texts.
+    #[must_use]
+    pub fn covered(map: &'a SourceMap, cover: Cow<'a, Cover>, style: Style) -> Self {
         let theme = GraphicalTheme {
             characters: if style.unicode { ThemeCharacters::unicode() } else { ThemeCharacters::ascii() },
             styles: if style.color { ThemeStyles::ansi() } else { ThemeStyles::none() },
@@ -103,7 +106,7 @@ impl<'a> Text<'a> {
     }
 
     /// What hides secrets in its texts.
-    pub(super) const fn cover(&self) -> &Cover {
+    pub(super) fn cover(&self) -> &Cover {
         &self.cover
     }
 

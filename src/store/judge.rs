@@ -95,7 +95,8 @@ impl<'a> Judgement<'a> {
             |walk, prints, artifact| bench.judge_planned(walk, prints, artifact),
             bench.root,
         );
-        verdicts.sort_unstable_by(|a, b| a.path.cmp(b.path));
+        // Two sorted runs, which a stable sort only merges.
+        verdicts.sort_by_key(|verdict| verdict.path);
         if problems.is_empty() { Ok(Self { verdicts }) } else { Err(problems) }
     }
 
@@ -134,6 +135,7 @@ fn collect<'a, 'l, T: Sync>(
         lot.iter().map(|one| judge(walk.as_mut(), &mut prints, one)).collect::<Vec<_>>()
     };
     let judged = if list.len() <= LOT { vec![lot(list)] } else { list.par_chunks(LOT).map(lot).collect() };
+    verdicts.reserve(list.len());
     for one in judged.into_iter().flatten() {
         match one {
             Ok(verdict) => verdicts.push(verdict),
@@ -148,9 +150,17 @@ impl<'a> Bench<'a> {
         if self.standing.past.states().next().is_none() {
             return Vec::new();
         }
-        let planned: FxHashSet<&str> = self.tree.iter().map(|artifact| artifact.path().as_str()).collect();
-        let known = self.standing.past.states().flat_map(|state| &state.entries).map(|entry| entry.path.as_str());
-        let mut stale: Vec<&str> = known.filter(|path| !planned.contains(path)).collect();
+        let mut stale = Vec::new();
+        for state in self.standing.past.states() {
+            // Both lists are sorted.
+            let mut planned = self.tree.iter().map(|artifact| artifact.path().as_str()).peekable();
+            for path in state.entries.iter().map(|entry| entry.path.as_str()) {
+                while planned.next_if(|other| *other < path).is_some() {}
+                if planned.next_if_eq(&path).is_none() {
+                    stale.push(path);
+                }
+            }
+        }
         stale.sort_unstable();
         stale.dedup();
         stale
@@ -190,6 +200,9 @@ impl<'a> Bench<'a> {
         artifact: &'a Artifact,
     ) -> Result<Verdict<'a>, Problem> {
         let path = artifact.path().as_str();
+        if artifact.kept {
+            return self.judge_kept(artifact);
+        }
         let print = prints.of(artifact, self.standing.key.as_ref());
         let verdict = |change, deed| Verdict {
             path,
@@ -229,6 +242,16 @@ impl<'a> Bench<'a> {
             Bytes::Edited if self.options.overwrite_edited => Ok(verdict(Change::Replaced, Deed::Write)),
             Bytes::Edited => Ok(self.edited(path, Some(artifact), print)),
         }
+    }
+
+    /// A file without a text stays as it is: [`Standing::keeps`] has looked at it.
+    fn judge_kept(&self, artifact: &'a Artifact) -> Result<Verdict<'a>, Problem> {
+        let path = artifact.path().as_str();
+        let (_, entry) =
+            self.known(path).next().ok_or_else(|| Problem::Io(path.to_owned(), io::ErrorKind::NotFound.into()))?;
+        let change = Some(if entry.keep == Keep::Seeded { Change::Seeded } else { Change::Unchanged });
+        let entry = Some(entry.clone());
+        Ok(Verdict { path, artifact: Some(artifact), change, deed: Deed::Nothing, over_folder: false, entry })
     }
 
     /// The decision on a file that hacc wrote and that was changed since.
@@ -323,6 +346,13 @@ impl<'a> Bench<'a> {
 }
 
 impl Entry {
+    /// Whether it records all that is known of a file without its text.
+    pub(super) fn is_of(&self, artifact: &Artifact) -> bool {
+        let is_secret = matches!(self.print, Print::Keyed(_));
+        (self.stamp, self.mode, self.keep, self.apply, is_secret, &self.from)
+            == (artifact.stamp, artifact.mode, artifact.keep, artifact.apply, artifact.secret, &artifact.from)
+    }
+
     fn of(artifact: &Artifact, print: Print) -> Self {
         Self {
             path: artifact.path().as_str().to_owned(),
@@ -332,6 +362,7 @@ impl Entry {
             print,
             keep: artifact.keep,
             apply: artifact.apply,
+            stamp: artifact.stamp,
             edited: false,
         }
     }

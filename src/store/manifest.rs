@@ -9,8 +9,8 @@ use serde::Deserialize;
 
 use super::Facts;
 use super::print::{Print, unhex};
-use crate::plan::{Apply, Keep};
-use crate::secrets::hex;
+use crate::plan::{Apply, Keep, Stamp};
+use crate::secrets::push_hex;
 
 /// The version of the format.
 const FORMAT: u32 = 1;
@@ -35,6 +35,7 @@ pub(super) struct Entry {
     pub(super) print: Print,
     pub(super) keep: Keep,
     pub(super) apply: Apply,
+    pub(super) stamp: Option<Stamp>,
     /// The file on disk was edited, and kept. The entry records what hacc wrote last.
     pub(super) edited: bool,
 }
@@ -57,7 +58,7 @@ impl Manifest {
 
     /// The bytes of the file.
     pub(super) fn render(&self) -> String {
-        let mut out = String::with_capacity(256 + self.entries.len() * 256);
+        let mut out = String::with_capacity(256 + self.entries.len() * 320 + self.facts.said.len() * 3 / 2);
         // Writing into a String cannot fail.
         let _ = write!(out, "{{\n  \"format\": {FORMAT},\n");
         for (name, value) in [
@@ -88,9 +89,15 @@ impl Manifest {
                 Print::Plain(bytes) => ("sha256", bytes),
                 Print::Keyed(bytes) => ("hmac-sha256", bytes),
             };
-            let _ =
-                write!(out, ",\"mode\":\"{:04o}\",\"size\":{},\"{name}\":\"{}\"", entry.mode, entry.size, hex(bytes));
-            let _ = write!(out, ",\"keep\":\"{}\",\"apply\":\"{}\"", entry.keep.word(), entry.apply.word());
+            let _ = write!(out, ",\"mode\":\"{:04o}\",\"size\":{}", entry.mode, entry.size);
+            out.extend([",\"", name, "\":\""]);
+            push_hex(&mut out, bytes);
+            out.extend(["\",\"keep\":\"", entry.keep.word(), "\",\"apply\":\"", entry.apply.word(), "\""]);
+            if let Some(Stamp(bytes)) = &entry.stamp {
+                out.push_str(",\"stamp\":\"");
+                push_hex(&mut out, bytes);
+                out.push('"');
+            }
             out.push_str(if entry.edited { ",\"edited\":true}" } else { "}" });
         }
         out.push_str(if self.entries.is_empty() { "]" } else { "\n  ]" });
@@ -169,6 +176,8 @@ struct RawEntry<'a> {
     keep: Cow<'a, str>,
     #[serde(borrow)]
     apply: Cow<'a, str>,
+    #[serde(borrow, default)]
+    stamp: Option<&'a str>,
     #[serde(default)]
     edited: bool,
 }
@@ -190,6 +199,8 @@ impl RawEntry<'_> {
             print: print.ok_or_else(|| broken("the hash"))?,
             keep: Keep::from_word(&self.keep).ok_or_else(|| broken("`keep`"))?,
             apply: Apply::from_word(&self.apply).ok_or_else(|| broken("`apply`"))?,
+            // Without one, the file is made again.
+            stamp: self.stamp.and_then(unhex).map(Stamp),
             edited: self.edited,
             path: self.path.into_owned(),
             from: self.from.into_owned(),
@@ -248,6 +259,7 @@ mod tests {
             print: Print::plain(path.as_bytes()),
             keep: Keep::Managed,
             apply: Apply::Reload,
+            stamp: None,
             edited: false,
         }
     }
@@ -297,8 +309,9 @@ mod tests {
             names in proptest::collection::btree_set("[^/\\\\\\p{Cc}.]{1,20}", 0..9),
             from in any::<String>(),
             size in any::<u64>(),
+            stamp in any::<Option<[u8; 16]>>(),
         ) {
-            let entries = names.iter().map(|name| Entry { from: from.clone(), size, ..entry(&format!("h/{name}")) });
+            let entries = names.iter().map(|name| Entry { from: from.clone(), size, stamp: stamp.map(Stamp), ..entry(&format!("h/{name}")) });
             let before = manifest(entries.collect());
             prop_assert_eq!(Manifest::parse(before.render().as_bytes()), Ok(before));
         }

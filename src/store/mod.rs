@@ -5,6 +5,7 @@
 //! 1. [`Standing::open`] locks the folder and reads `manifest.json`: what hacc wrote there last.
 //! 2. [`Standing::is_current`] checks, with one look at each file's inode, whether all files are unchanged and were
 //!    made from the same input. Then there is nothing to plan and nothing to write, not even to a read-only folder.
+//!    Otherwise [`Standing::stamps`] and [`Standing::keeps`] tell which files need not be made again.
 //! 3. [`Standing::write`] decides on every path before it changes one. Edited files are kept. Files that hacc did not
 //!    write are never changed, and if one is in the way, nothing is written at all.
 //!

@@ -53,15 +53,15 @@ impl<'a> Prints<'a> {
     }
 }
 
-/// 32 bytes from 64 lower-case hexadecimal digits.
-pub(super) fn unhex(text: &str) -> Option<[u8; 32]> {
+/// Bytes from twice as many lower-case hexadecimal digits.
+pub(super) fn unhex<const N: usize>(text: &str) -> Option<[u8; N]> {
     let digit = |byte: u8| match byte {
         b'0'..=b'9' => Some(byte - b'0'),
         b'a'..=b'f' => Some(byte - b'a' + 10),
         _ => None,
     };
-    let text: &[u8; 64] = text.as_bytes().try_into().ok()?;
-    let mut bytes = [0; 32];
+    let text = Some(text.as_bytes()).filter(|text| text.len() == 2 * N)?;
+    let mut bytes = [0; N];
     for (byte, pair) in bytes.iter_mut().zip(text.chunks_exact(2)) {
         *byte = digit(pair[0])? << 4 | digit(pair[1])?;
     }
@@ -90,9 +90,9 @@ mod tests {
     #[test]
     fn what_is_not_64_digits_is_no_print() {
         let good = "0".repeat(64);
-        assert!(unhex(&good).is_some());
+        assert!(unhex::<32>(&good).is_some());
         for bad in ["", &good[1..], &format!("{good}0"), &good.replacen('0', "g", 1), &good.replacen('0', "A", 1)] {
-            assert_eq!(unhex(bad), None, "{bad}");
+            assert_eq!(unhex::<32>(bad), None, "{bad}");
         }
     }
 }

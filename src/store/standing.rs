@@ -2,7 +2,7 @@ use std::io;
 
 use camino::{Utf8Path, Utf8PathBuf};
 use rayon::prelude::*;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use super::commit::{self, Commit};
 use super::folder::{Folder, Look, Watch, Writer, parent_of};
@@ -11,7 +11,7 @@ use super::manifest::{Entry, Manifest, Unfit};
 use super::walk::{Walk, split};
 use super::{Facts, MANIFEST, Options, Outcome, Run, Writing, foreign, trouble};
 use crate::diagnostic::Diagnostic;
-use crate::plan::{Keep, Tree};
+use crate::plan::{Artifact, Keep, Stamp, Tree};
 use crate::secrets::FingerprintKey;
 
 /// Files a thread looks at before it takes the next lot; below this, threads are not worth their start.
@@ -127,6 +127,33 @@ impl Standing {
         };
         let entries = &written.manifest.entries;
         if entries.len() <= LOT { lot_stands(entries) } else { entries.par_chunks(LOT).all(lot_stands) }
+    }
+
+    /// The stamps of the files that this generator wrote here, if its last build finished.
+    pub fn stamps(&self, generator: &str) -> FxHashSet<Stamp> {
+        let manifest = self.past.manifest.as_ref().map(|written| &written.manifest);
+        let manifest = manifest.filter(|of| of.facts.generator == generator && self.past.leftovers.is_empty());
+        let entries = manifest.map_or(&[][..], |manifest| &manifest.entries);
+        let mut stamps = FxHashSet::with_capacity_and_hasher(entries.len(), FxBuildHasher);
+        stamps.extend(entries.iter().filter(|entry| !entry.edited).filter_map(|entry| entry.stamp));
+        stamps
+    }
+
+    /// Whether all [kept](Artifact::kept) files of a tree are in the folder, unchanged as for [`Standing::is_current`]. Only then
+    /// the tree can be written.
+    pub fn keeps(&self, tree: &Tree) -> bool {
+        let (Some(root), Some(written)) = (&self.root, &self.past.manifest) else {
+            return !tree.iter().any(|artifact| artifact.kept);
+        };
+        let lot_stands = |lot: &[Artifact]| {
+            let mut walk = Walk::new(root);
+            lot.iter().filter(|artifact| artifact.kept).all(|artifact| {
+                let entry = written.manifest.get(artifact.path().as_str()).filter(|entry| entry.is_of(artifact));
+                entry.and_then(|entry| self.stands(&mut walk, written, entry)).unwrap_or(false)
+            })
+        };
+        let all = tree.as_slice();
+        if all.len() <= LOT { lot_stands(all) } else { all.par_chunks(LOT).all(lot_stands) }
     }
 
     /// The result of [`Standing::write`] if [`Standing::is_current`] is true; with other files only on request, since

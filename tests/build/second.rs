@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::os::unix::process::CommandExt as _;
+use std::thread;
+use std::time::Duration;
 
 use crate::site::{Site, Tree, changed, copy, inodes, is_root, said, tree};
 
@@ -265,4 +267,40 @@ fn a_copy_of_everything_is_built_already() {
     assert_eq!(done.code, Some(0), "{}", done.err);
     assert_eq!(changed(&before, &after), [""; 0]);
     assert!(same, "nothing is written twice");
+}
+
+/// Files whose stamp is the same are not made again: the folder is that of a first build all the same.
+#[test]
+fn a_build_after_an_edit_equals_a_first_one() {
+    let site = Site::srm();
+    site.build();
+    for (from, to) in [
+        ("balance=\"leastconn\"", "balance=\"roundrobin\""),
+        ("172.30.8.100", "172.30.8.101"),
+        ("port=15673", "port=15679"),
+    ] {
+        site.edit(from, to);
+        let second = site.build();
+        fs::remove_dir_all(site.path("out")).unwrap();
+        assert_eq!(changed(&second, &site.build()), [""; 0], "{to}");
+    }
+    // Nor does a stamp hide that a file is gone, or has another mode.
+    let whole = site.build();
+    fs::remove_file(site.path("out/vm/mq2/start")).unwrap();
+    site.chmod("out/vm/mq3/start", 0o600);
+    assert_eq!(changed(&whole, &site.build()), [""; 0]);
+}
+
+#[test]
+fn only_files_with_a_new_stamp_are_made() {
+    let site = Site::srm();
+    site.build();
+    // With another hash in the manifest, a file that is made again gets its own back.
+    let manifest = site.read("out/manifest.json");
+    let line = manifest.lines().find(|line| line.contains("\"vm/mq2/start\"")).unwrap();
+    let (hash, other) = (&line.split_once("\"sha256\":\"").unwrap().1[..64], "0".repeat(64));
+    thread::sleep(Duration::from_millis(20));
+    site.write("out/manifest.json", &manifest.replace(hash, &other));
+    site.edit("port=15673", "port=15679");
+    assert!(site.build()["manifest.json"].text.contains(&other));
 }

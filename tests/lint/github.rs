@@ -62,6 +62,14 @@ fn a_path_is_what_git_calls_it() {
     let folder = Folder::new(&[("sub/topo.kdl", WARNS)]);
     let (commands, _) = commands(&folder.lint(&["./sub/topo.kdl", "--format", "github"]).out);
     assert_eq!(commands[0].1["file"], "sub/topo.kdl");
+    for (format, top, path) in [
+        ("github", "GITHUB_WORKSPACE", "file=sub/topo.kdl,"),
+        ("gitlab", "CI_PROJECT_DIR", "\"path\": \"sub/topo.kdl\""),
+    ] {
+        let mut command = folder.command(&["lint", "../sub/topo.kdl", "--format", format]);
+        let out = said(command.current_dir(folder.path("sub")).env(top, folder.path("")), "").out;
+        assert!(out.contains(path), "{out}");
+    }
 }
 
 #[test]

@@ -140,3 +140,57 @@ fn a_password_in_a_check_stays_hidden() {
         assert!(out.contains("the check") && !out.contains("Hunter2pw") && !out.contains("Pw2secret"), "{out}");
     }
 }
+
+/// What was not tried is not proven.
+#[test]
+fn a_search_that_was_cut_proves_nothing() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("topo.kdl");
+    let each = |line: &dyn Fn(usize) -> String| (1..=5).map(line).collect::<String>();
+    let hosts = each(&|n| format!("host \"m{n}\" address=\"192.168.10.1{n}\"\n"));
+    let nodes = |name: &str| each(&|n| format!("node \"{name}{n}\" on=\"m{n}\"\n"));
+    let (servers, balancers) = (nodes("web"), nodes("lb"));
+    let text = format!(
+        r#"topology "shop"
+        {hosts}
+        network "lan" subnet="192.168.10.0/24"
+        service "web" image="traefik/whoami:v1.10.0" {{
+            attach "lan"
+            {servers}
+            port "http" 8080
+        }}
+        haproxy "lb" version="3.2.26" {{
+            attach "lan"
+            {balancers}
+            listen "http" port=80 to="web/http"
+            vip "entry" "192.168.10.100"
+        }}
+        "#
+    );
+    let run = |text: &str, more: &[&str]| {
+        fs::write(&path, text).unwrap();
+        hacc(&[&[path.to_str().unwrap(), "--failures", "2"], more].concat())
+    };
+    let (code, out, err) = run(&text, &[]);
+    assert_eq!((code, err.as_str()), (Some(0), ""), "{out}");
+    let (code, out, err) = run(&text, &["--sets", "3"]);
+    assert_eq!(code, Some(1));
+    has(&out, &["none found"]);
+    has(&err, &["ended after 3 sets", "--sets"]);
+    has(&run(&text, &["--sets", "3", "--format", "json"]).1, &["\"complete\": false"]);
+
+    let expecting = format!("{text}expect \"lb/entry\" survives=\"any 2\"\n");
+    assert_eq!(run(&expecting, &[]).0, Some(0));
+    let (code, out, _) = run(&expecting, &["--sets", "3"]);
+    assert_eq!(code, Some(1));
+    has(&out, &["hacc cannot prove what is expected of `lb/entry`"]);
+}
+
+#[test]
+fn a_cluster_without_an_entry_proves_nothing() {
+    let dir = tempfile::tempdir().unwrap();
+    fs::write(dir.path().join("keepalived.conf"), "").unwrap();
+    let (code, _, err) = hacc(&[dir.path().to_str().unwrap()]);
+    assert_eq!(code, Some(1));
+    has(&err, &["clients have no entry"]);
+}

@@ -22,7 +22,8 @@ fn is_hand_written(world: &dyn World, path: &Utf8Path, map: &[Mapping]) -> bool 
     if path == "-" {
         return false;
     }
-    let bytes = match world.start(path, TEXT) {
+    let is_kdl = path.extension() == Some("kdl");
+    let bytes = match world.start(path, if is_kdl { 1 } else { TEXT }) {
         Ok(bytes) => bytes,
         Err(error) => return error.kind() == std::io::ErrorKind::IsADirectory,
     };
@@ -32,7 +33,7 @@ fn is_hand_written(world: &dyn World, path: &Utf8Path, map: &[Mapping]) -> bool 
         // A topology may have any name.
         Kind::of(path, &text).is_some() && !(text.contains("topology") && is_topology(world, path))
     };
-    map.iter().any(said) || (path.extension() != Some("kdl") && known())
+    map.iter().any(said) || (!is_kdl && known())
 }
 
 fn is_topology(world: &dyn World, path: &Utf8Path) -> bool {
@@ -113,7 +114,7 @@ pub(super) fn explain(adopted: &Adopted) -> String {
     for (file, users) in folder.files.iter().zip(&users) {
         let _ = writeln!(text, "{}: {} ({})", shown(&file.path), file.kind.word(), file.why);
         match users.as_slice() {
-            [] => text.push_str("    no member uses it by itself\n"),
+            [] => text.push_str("    no member uses it directly\n"),
             users => {
                 for user in users {
                     let _ = writeln!(text, "    used by {}", user.escape_debug());

@@ -15,7 +15,7 @@ pub(crate) use service::Service;
 pub(super) use service::{Dependency, ExtraHost, Healthcheck, Log, ServiceNetwork, Sysctl, Variable, Watched};
 
 use super::Planner;
-use super::draft::{Draft, Provenance};
+use super::draft::Draft;
 use crate::values::is_in;
 
 /// The template of compose files.
@@ -72,7 +72,7 @@ impl Planner<'_> {
     /// The compose file and the project's name of one host.
     pub(super) fn compose(&self, host: Id<Host>, services: &[Service]) -> Vec<Draft> {
         let name = &self.system.hosts[host].name;
-        let from = Provenance { path: format!("host/{}", name.value), span: name.span };
+        let from = self.of_host(name);
         let file = File {
             services,
             networks: self.networks_of(host),

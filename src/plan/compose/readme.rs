@@ -10,7 +10,7 @@ use crate::values::Follow;
 
 use super::super::Planner;
 use super::super::application::Deployed;
-use super::super::draft::{Draft, Provenance};
+use super::super::draft::Draft;
 use super::super::rabbitmq::OwnFile;
 use super::outside::Outside;
 
@@ -224,7 +224,7 @@ impl Planner<'_> {
             }
         }
         (readme.vips, readme.by_hand) = self.vips(host);
-        let from = Provenance { path: format!("host/{}", name.value), span: name.span };
+        let from = self.of_host(name);
         let packages = self.packaged.contains(name.value.as_str());
         let template = if packages { "packages/README.txt" } else { "host/README.txt" };
         Draft::new(format!("{}/README.txt", name.value), template, &readme, &from)

@@ -107,7 +107,7 @@ impl Planner<'_> {
             if with_recipe.insert(host) && self.own_of(component).is_none_or(|own| own.recipe.is_none()) {
                 let host = &self.system.hosts[host].name.value;
                 let recipe = Recipe { base_image: base_image.clone(), vrrp };
-                let of = Provenance { path: format!("haproxy/{image}"), span: name.span };
+                let of = Provenance { path: format!("haproxy/{image}"), span: name.span, stamps: self.stamps };
                 let path = format!("{host}/images/{image}/Dockerfile");
                 drafts.push(Draft::new(path, "haproxy/Dockerfile", &recipe, &of));
             }
@@ -167,7 +167,7 @@ impl Planner<'_> {
     }
 
     /// One script for each VIP of the unit.
-    fn fallbacks(&self, unit: Id<Unit>, seats: &[Seat], folder: &str, from: &Provenance) -> Vec<Draft> {
+    fn fallbacks(&self, unit: Id<Unit>, seats: &[Seat], folder: &str, from: &Provenance<'_>) -> Vec<Draft> {
         let mut drafts = Vec::new();
         let claims = self.vrrps_of.get(&unit).map_or(&[][..], Vec::as_slice);
         for claim in claims.iter().map(|claim| &self.system.vrrps[*claim]) {

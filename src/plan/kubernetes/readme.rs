@@ -68,8 +68,12 @@ fn differences_of(tables: &Tables<'_>, id: Id<Component>) -> Vec<String> {
     }
     let Some(claim) = tables.application_of.get(&id) else { return found };
     let own = &claim.own;
+    let container =
+        component.units.first().and_then(|unit| tables.container_of.get(unit)).map(|id| &tables.system.containers[*id]);
     let unused = [
         ("cpus=", own.cpus.is_some()),
+        ("open-files=", container.is_some_and(|of| of.open_files.is_written())),
+        ("stop-grace=", container.is_some_and(|of| of.stop_grace.is_written())),
         ("env", !claim.env.is_empty() || !own.told.is_empty()),
         ("files", !own.files.is_empty()),
         ("volume", !own.volumes.is_empty()),

@@ -198,7 +198,12 @@ fn environment(templates: &[Template]) -> Environment<'static> {
     let mut environment = Environment::new();
     environment.set_undefined_behavior(UndefinedBehavior::Strict);
     environment.set_auto_escape_callback(|_| minijinja::AutoEscape::None);
-    environment.set_formatter(write::write);
+    match *templates {
+        [Template { grammar, .. }] => {
+            environment.set_formatter(move |out, _, value| write::write_in(grammar, out, value));
+        }
+        _ => environment.set_formatter(write::write),
+    }
     // Blocks on their own lines leave no empty lines.
     let syntax = SyntaxConfig::builder().trim_blocks(true).lstrip_blocks(true).keep_trailing_newline(true).build();
     // The builder refuses nothing but odd delimiters, and these are the usual ones.

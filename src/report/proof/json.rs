@@ -87,12 +87,12 @@ struct Assumption<'a> {
 /// The answer as JSON, with a final line end.
 #[must_use]
 pub fn json(answer: &Answer<'_>) -> String {
-    let cover = Cover::new(answer.sources, answer.hidden);
+    let cover = answer.cover;
     let report = Report {
         version: 1,
         failures: answer.failures,
-        entries: answer.proof.entries.iter().map(|proved| of(answer, &cover, proved)).collect(),
-        missed: answer.missed.iter().map(|told| entry(answer.sources, &cover, &Item::from(told))).collect(),
+        entries: answer.proof.entries.iter().map(|proved| of(answer, cover, proved)).collect(),
+        missed: answer.missed.iter().map(|told| entry(answer.sources, cover, &Item::from(told))).collect(),
         assumptions: answer
             .proof
             .assumptions

@@ -1,7 +1,6 @@
 use std::fmt::Write as _;
 
 use crate::report::difference::cell;
-use crate::secrecy::Cover;
 
 use super::{Answer, cells};
 
@@ -11,7 +10,7 @@ const SHOWN: usize = 100;
 /// The answer for a wiki, or for a comment on a pull request.
 #[must_use]
 pub fn markdown(answer: &Answer<'_>) -> String {
-    let cover = Cover::new(answer.sources, answer.hidden);
+    let cover = answer.cover;
     let cell = |text: &str| cell(&cover.text(text));
     let mut out = format!(
         "| entry | address | survives {}? | away at most | can lose |\n|---|---|---|---|---|\n",

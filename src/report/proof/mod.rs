@@ -15,7 +15,8 @@ use rustc_hash::FxHashSet;
 use crate::diagnostic::Diagnostic;
 use crate::lint::Level;
 use crate::prove::{Breaking, Proof, Proved, seconds};
-use crate::source::{SourceMap, Span};
+use crate::secrecy::Cover;
+use crate::source::SourceMap;
 use crate::system::System;
 
 use super::Item;
@@ -25,8 +26,8 @@ use super::Item;
 pub struct Answer<'a> {
     /// All texts.
     pub sources: &'a SourceMap,
-    /// Places of secrets in plain text.
-    pub hidden: &'a [Span],
+    /// What hides secrets in them.
+    pub cover: &'a Cover,
     /// The cluster.
     pub system: &'a System,
     /// How many failures at once were asked for.

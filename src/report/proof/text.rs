@@ -1,3 +1,4 @@
+use std::borrow::Cow;
 use std::fmt::Write as _;
 
 use crate::prove::seconds;
@@ -15,7 +16,7 @@ const SHOWN: usize = 100;
 pub fn text(answer: &Answer<'_>, style: Style) -> String {
     let mut out = String::new();
     table(answer, style, &mut out);
-    let text = Text::new(answer.sources, answer.hidden, style);
+    let text = Text::covered(answer.sources, Cow::Borrowed(answer.cover), style);
     for diagnostic in answer.missed {
         text.render(Item::from(diagnostic), &mut out);
     }

@@ -81,6 +81,13 @@ pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (T
     (topology, lowering.found)
 }
 
+/// A list without spare room: its items take kilobytes each, and most such lists have one or two.
+fn exact<T>(items: impl Iterator<Item = T>) -> Vec<T> {
+    let mut list: Vec<T> = items.collect();
+    list.shrink_to_fit();
+    list
+}
+
 impl Lowering<'_> {
     fn top(&mut self, topology: &mut Topology, node: Node<'_>) {
         let Some(shape) = self.schema.child(self.schema.document(), node.name()) else { return };
