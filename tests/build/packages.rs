@@ -282,3 +282,13 @@ fn brokers_with_an_older_erlang_accept_a_shared_certificate() {
         assert_eq!(options.matches("{verify, verify_peer}").count(), 2, "{options}");
     }
 }
+
+/// A broker imports its file at each start: an old one would bring back a deleted user.
+#[test]
+fn every_machine_gets_new_definitions() {
+    let site = site();
+    site.build();
+    site.edit("configure=\".*\"", "configure=\"^orders\"");
+    let said = site.run(&["diff", "out", "topo.kdl"]).out;
+    assert!((1..=3).all(|n| said.contains(&format!("./install mq{n}"))), "{said}");
+}

@@ -2,7 +2,7 @@
 
 use hacc::diff::impact::Step;
 
-use crate::pairs::{Place, compared};
+use crate::pairs::{Place, compared, said};
 
 const STORE: &str = r#"topology "shop"
 host "vm" address="192.168.10.10"
@@ -94,4 +94,38 @@ fn servers_in_a_circle_still_change_before_their_balancers() {
     let (steps, _) = impact(old, &old.replace("1GiB", "2GiB").replace("\"3.2.26\"", "\"3.2.26\" open-files=20000"));
     let changed: Vec<&str> = steps.iter().filter_map(|step| step.split([' ', ';']).nth(1)).collect();
     assert_eq!(changed, ["cache1", "cache2", "cache3", "lb2", "lb1"]);
+}
+
+#[test]
+fn data_that_no_node_gets_are_told() {
+    let (steps, outages) = impact(STORE, &STORE.replace("\"db", "\"sql").replace("\"sqlctl", "\"dbctl"));
+    let left =
+        "no new node gets the data of `db`, which remain in these volumes: shop-db1-data, shop-db2-data, shop-db3-data";
+    assert_eq!(outages, [left]);
+    // No node becomes healthy alone.
+    let waits: Vec<usize> = steps.iter().map(|step| step.matches("; shop-sql").count()).collect();
+    assert_eq!(waits.into_iter().filter(|count| *count > 0).collect::<Vec<_>>(), [3], "{steps:#?}");
+
+    let alone = STORE.replace(" needs=2", "");
+    let (_, outages) = impact(&alone, &alone.replace("\"db3\"", "\"db4\""));
+    assert_eq!(outages, ["no new node gets the data of `db`, which remain in these volumes: shop-db3-data"]);
+}
+
+#[test]
+fn addresses_that_members_store_are_told() {
+    let (_, outages) = impact(STORE, &STORE.replace("172.30.8.", "172.30.9."));
+    assert!(outages.iter().any(|told| told.contains("give it the new ones of db1, db2, db3")), "{outages:?}");
+}
+
+#[test]
+fn no_password_of_a_command_is_shown() {
+    for line in [
+        r#"command "redis-server" "--requirepass" "@""#,
+        r#"health "redis-cli -a @ ping""#,
+        r#"env "DB_PASSWORD" own="@{name}""#,
+    ] {
+        let with = |password: &str| STORE.replace("health \"dbctl\" \"ready\"", &line.replace('@', password));
+        let said = said(Place::of(&with("OLDsecret123")), Place::of(&with("NEWsecret123"))).unwrap().concat();
+        assert!(said.contains("(not shown, changed)") && !said.contains("secret123"), "{said}");
+    }
 }

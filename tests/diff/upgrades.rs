@@ -258,7 +258,7 @@ fn a_queue_that_exists_keeps_its_type() {
         })
         .unwrap()
     };
-    let kept = "RabbitMQ does not change an existing queue: delete it first (`rabbitmqctl delete_queue -p / jobs`)";
+    let kept = "RabbitMQ does not change an existing queue: delete it first (`rabbitmqctl delete_queue -p / jobs`, which deletes its messages)";
     let stays = Some(("classic".to_owned(), "quorum".to_owned(), kept.to_owned()));
     assert_eq!(told(("3.12.14", ""), ("3.13.7", "")), stays);
     assert_eq!(told(("3.12.14", ""), ("3.12.14", " type=\"quorum\"")), stays);

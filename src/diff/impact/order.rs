@@ -102,6 +102,7 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
 
     let (mut way, mut swapping) = make_room(old, &services, way);
     leave_out_vain_waits(&rollout, &mut way);
+    own_services::wait_together(&rollout, &mut way);
     let impossible = [switched, stuck].map(|reasons| reasons([&old.checked.system, system])).concat();
     let refused = upgrades.iter().any(Upgrade::is_refused) || !impossible.is_empty();
     if refused {
@@ -240,10 +241,10 @@ fn changes<'a>(
     let system = &rollout.new.checked.system;
     let (mut way, mut late, mut told) = (Vec::new(), Vec::new(), BTreeSet::new());
     let mut turned = BTreeSet::new();
-    // One broker imports for all; each has certificates of its own.
+    // One broker imports for all; each has certificates of its own. A machine has its new file only after `install`.
     let mut imported = BTreeSet::new();
     let mut imports = |service: &Service<'_>| {
-        let component = service.unit.map(|unit| system.units[unit].component);
+        let component = service.unit.filter(|unit| !system.is_packaged(*unit)).map(|unit| system.units[unit].component);
         let broker = component.filter(|id| system.components[*id].program == Program::Rabbitmq);
         service.class != Class::Reload || service.certificates || broker.is_none_or(|id| imported.insert(id))
     };

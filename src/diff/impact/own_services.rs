@@ -1,12 +1,14 @@
 //! Changes of a `service`: hacc knows how many nodes it needs, but not what its program stores, or how it counts them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 
-use crate::system::{ApplicationClaim, Component, Program, System};
+use crate::system::{ApplicationClaim, Component, Id, Program, System, Unit};
 
 use super::order::Done;
 use super::outages::{Up, listed};
 use super::rollout::Rollout;
+use super::task::Task;
 use super::{Class, Side};
 
 /// A service on one side of a change.
@@ -27,6 +29,23 @@ impl<'a> Declared<'a> {
         units.map(move |unit| (self.system.hosts[unit.host].name.value.as_str(), unit.name.value.as_str()))
     }
 
+    /// Its nodes, each with its addresses.
+    fn addresses(self) -> impl Iterator<Item = (&'a str, Vec<IpAddr>)> {
+        self.component().units.iter().map(move |unit| {
+            let unit = &self.system.units[*unit];
+            let addresses = unit.addresses.iter().filter_map(|claim| self.system.addresses[*claim].ip.known());
+            // Nodes on other hosts reach it through a published port.
+            let host = self.system.hosts[unit.host].address.known().filter(|_| self.is_spread());
+            (unit.name.value.as_str(), addresses.chain(host).copied().collect())
+        })
+    }
+
+    /// Whether its first and last nodes are on different hosts.
+    fn is_spread(self) -> bool {
+        let host = |unit: &Id<Unit>| self.system.units[*unit].host;
+        self.component().units.first().map(host) != self.component().units.last().map(host)
+    }
+
     fn needs(self) -> usize {
         self.claim.own.needs.and_then(|needs| usize::try_from(needs.value).ok()).unwrap_or(1)
     }
@@ -45,13 +64,15 @@ impl<'a> Declared<'a> {
     }
 }
 
+/// The services of a side, by name.
+fn declared(side: &Side) -> impl Iterator<Item = (&str, Declared<'_>)> {
+    let system = &side.checked.system;
+    let all = system.applications.values().map(move |claim| Declared { system, claim });
+    all.filter(|of| of.component().program == Program::Service).map(|of| (of.component().name.value.as_str(), of))
+}
+
 /// Services of which a node stays, with the old side and the new one.
 fn staying<'a>(old: &'a Side, new: &'a Side) -> Vec<(&'a str, Declared<'a>, Declared<'a>)> {
-    let declared = |side: &'a Side| {
-        let system = &side.checked.system;
-        let all = system.applications.values().map(move |claim| Declared { system, claim });
-        all.filter(|of| of.component().program == Program::Service).map(|of| (of.component().name.value.as_str(), of))
-    };
     // With another name of the topology, all volumes are new.
     if old.checked.system.name.value != new.checked.system.name.value {
         return Vec::new();
@@ -77,8 +98,73 @@ pub(super) fn outages(rollout: &Rollout<'_, '_>, done: &Done<'_>, up: &Up<'_>) -
         outages.extend(role_leaves(name, was, is));
         outages.extend(secrets(rollout.new, name, was, is));
         outages.extend(volumes(name, was, is));
+        outages.extend(addresses(name, was, is));
     }
+    outages.extend(abandoned(rollout));
     outages
+}
+
+/// The nodes of a new service that needs several of them become healthy together: only the last start waits, for all.
+pub(super) fn wait_together<'a>(rollout: &Rollout<'a, '_>, way: &mut [Task<'a>]) {
+    let new = declared(rollout.new).filter(|(name, is)| is.needs() > 1 && !rollout.majorities.contains(name));
+    let service_of: BTreeMap<&str, &str> =
+        new.flat_map(|(name, is)| is.nodes().map(move |(_, node)| (node, name))).collect();
+    let mut waits: BTreeMap<&str, (usize, Vec<&'a str>)> = BTreeMap::new();
+    for (n, task) in way.iter().enumerate() {
+        for (node, service) in task.healthy.iter().filter_map(|node| Some((*node, *service_of.get(node)?))) {
+            let (last, nodes) = waits.entry(service).or_default();
+            *last = n;
+            nodes.push(node);
+        }
+    }
+    for (n, task) in way.iter_mut().enumerate() {
+        task.healthy.retain(|node| service_of.get(node).is_none_or(|service| waits[service].0 == n));
+    }
+    for (last, nodes) in waits.into_values() {
+        let there: BTreeSet<&str> = way[last].healthy.iter().copied().collect();
+        way[last].healthy.splice(0..0, nodes.into_iter().filter(|node| !there.contains(node)));
+    }
+}
+
+/// Data in the volumes of nodes that leave, of which no other node has a copy.
+fn abandoned(rollout: &Rollout<'_, '_>) -> Vec<String> {
+    let is = &rollout.new.checked.system;
+    // Where a node keeps its name, or tells the old one, its effect says what happens to the data.
+    let known: BTreeSet<&str> = is
+        .units
+        .values()
+        .flat_map(|unit| std::iter::once(&unit.name).chain(&unit.was))
+        .map(|name| name.value.as_str())
+        .collect();
+    let without_copies = declared(rollout.old).filter(|(name, _)| !rollout.majorities.contains(name));
+    let told = without_copies.filter_map(|(name, was)| {
+        let topology = &was.system.name.value;
+        let gone = was.nodes().filter(|(_, node)| !known.contains(node));
+        let volumes: Vec<String> = gone
+            .flat_map(|(_, node)| {
+                was.claim.own.volumes.iter().map(move |(of, _)| format!("{topology}-{node}-{}", of.value))
+            })
+            .collect();
+        (!volumes.is_empty()).then(|| {
+            format!("no new node gets the data of `{name}`, which remain in these volumes: {}", listed(volumes))
+        })
+    });
+    told.collect()
+}
+
+/// Addresses that the nodes may have stored of each other.
+fn addresses(name: &str, was: Declared<'_>, is: Declared<'_>) -> Option<String> {
+    let before: BTreeMap<&str, Vec<IpAddr>> = was.addresses().collect();
+    let moved =
+        is.addresses().filter(|(node, now)| before.get(node).is_some_and(|old| old.iter().any(|ip| !now.contains(ip))));
+    let moved: Vec<&str> = moved.map(|(node, _)| node).collect();
+    (is.needs() > 1 && !is.claim.own.volumes.is_empty() && !moved.is_empty()).then(|| {
+        format!(
+            "`{name}` can stay down if its program stores the addresses of its members, as etcd, MongoDB and Sentinel do: \
+             give it the new ones of {} (`etcdctl member update`, `rs.reconfig()`, `SENTINEL MONITOR`)",
+            listed(moved)
+        )
+    })
 }
 
 /// What happens while the nodes restart one after the other.

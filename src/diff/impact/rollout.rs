@@ -78,7 +78,11 @@ impl<'a, 's> Rollout<'a, 's> {
         let register = self.register(service);
         let unregistered = register.is_some();
         let aim = match service.class {
-            Class::Reload => return Some(Task::new(host, &[name], Aim::Reload(name), self.reload(service))),
+            Class::Reload => {
+                // `install --healthy` asks the program. Docker would only repeat what it saw before the reload.
+                let healthy = if self.services.packaged.has(host) { self.healthy(host, &[name]) } else { Vec::new() };
+                return Some(Task { healthy, ..Task::new(host, &[name], Aim::Reload(name), self.reload(service)) });
+            }
             Class::Restart => Aim::Restart { service: name, unregistered },
             Class::Recreate => Aim::Recreate { service: name, unregistered, series: self.newer_series(service) },
             _ => return None,

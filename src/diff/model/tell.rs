@@ -80,9 +80,12 @@ impl<'a> Teller<'a, '_> {
             before: vec![was.1],
             after: vec![is.1],
         };
+        let packaged = new.checked.system.hosts.values().filter(|host| host.packages.is_some());
+        let packaged: rustc_hash::FxHashSet<&str> = packaged.map(|host| host.name.value.as_str()).collect();
         for [was, is] in &old.renamed_hosts {
             let mut change = renamed(format!("host {}", is.value), (&was.value, was.span), (&is.value, is.span));
-            change.means = Some(format!("its files are in {}/ now, and all its containers are recreated", is.value));
+            let then = if packaged.contains(is.value.as_str()) { "" } else { ", and all its containers are recreated" };
+            change.means = Some(format!("its files are in {}/ now{then}", is.value));
             self.found.push(((0, 0, Kind::Host), change));
         }
         let (was, is) = (&old.checked.system.name, &new.checked.system.name);

@@ -187,7 +187,7 @@ impl<'a> Objects<'a> {
         refresh.into_iter().chain(self.deletion(what, self.gone.iter().copied()))
     }
 
-    /// An object, after the bindings that the operator would not declare again by itself.
+    /// An object, after the bindings that the operator would not declare again automatically.
     fn with_bindings(&self, object: &'a Object) -> impl Iterator<Item = &'a Object> {
         let kind = match object.kind.as_str() {
             "Queue" => "queue",

@@ -62,7 +62,9 @@ pub(super) fn of(draft: &RawChange<'_, '_>, packaged: bool) -> Option<String> {
         (Sort::Removed, _) => kept(thing),
         (_, Kind::Shovel | Kind::Upstream) => Some(link::changed(thing, draft.sort, what)),
         (Sort::Moved, Kind::Component(program)) => moved(program, draft),
-        (Sort::Changed, Kind::Queue) => Some(unchanged("queue", &delete_queue(thing))),
+        (Sort::Changed, Kind::Queue) => {
+            Some(unchanged("queue", &format!("{}, which deletes its messages", delete_queue(thing))))
+        }
         (Sort::Changed, Kind::Exchange) => Some(unchanged("exchange", "in the management interface")),
         (Sort::Changed, Kind::Component(Program::Rabbitmq)) => match (what, draft.old, draft.new) {
             ("version", Some(FactValue::Version(old)), Some(FactValue::Version(new))) => {
