@@ -217,3 +217,31 @@ fn the_old_program_runs_again_if_the_new_one_does_not_start() {
     assert!(machine.has("etc/keepalived/keepalived.conf"));
     assert!(fs::read_to_string(machine.path(HAPROXY)).unwrap().contains("bind :5600"));
 }
+
+/// The files on a machine are those with which its services run.
+#[test]
+fn only_the_files_of_what_did_not_start_come_back() {
+    let machine = Machine::new();
+    good(&machine.install(&[]));
+    let read = |path: &str| fs::read_to_string(machine.path(path)).unwrap();
+    let (broker, balancer) = (read("etc/rabbitmq/rabbitmq.conf"), read(DROP_IN));
+    machine.site.edit("memory=\"2GiB\"", "memory=\"3GiB\"");
+    machine.site.edit("haproxy \"lb\"", "haproxy \"lb\" memory=\"1GiB\"");
+    fs::write(machine.path("state/broken haproxy"), "").unwrap();
+    let failed = machine.install(&[]);
+    assert!(failed.code == Some(1) && failed.out.contains("restart rabbitmq-server"), "{failed:?}");
+    assert_eq!(read(DROP_IN), balancer);
+    assert_ne!(read("etc/rabbitmq/rabbitmq.conf"), broker);
+}
+
+#[test]
+fn a_file_that_install_did_not_write_is_saved_once() {
+    let machine = Machine::new();
+    fs::create_dir_all(machine.path("etc/haproxy")).unwrap();
+    fs::write(machine.path(HAPROXY), "mine\n").unwrap();
+    good(&machine.install(&[]));
+    machine.site.edit("port=5600", "port=5601");
+    good(&machine.install(&[]));
+    assert_eq!(machine.site.read(&format!("root/var/lib/hacc/before/{HAPROXY}")), "mine\n");
+    assert!(!machine.has("var/lib/hacc/needs"));
+}

@@ -6,7 +6,7 @@ use rustc_hash::FxHashSet;
 use crate::derive::PortUse;
 use crate::lint::members::{Places, few, list, names, place};
 use crate::lint::proxies::program;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::{Host, Id, SegmentKind, System, Unit};
 use crate::values::ANY_ADDRESS;
 
@@ -114,6 +114,24 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         }
     }
     crowds(system, together, sink);
+    ssh(context, sink);
+}
+
+/// A machine with packages is installed through ssh.
+fn ssh(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    let hosts = system.hosts.iter().filter(|(_, host)| host.packages.is_some());
+    let uses = hosts.filter_map(|(host, _)| context.derived.host_ports.get(&(host, 22))).flatten();
+    let places: BTreeSet<_> = uses.map(|used| place(&system.listens[used.listen].port, system.units[used.unit].name.span)).collect();
+    for at in places {
+        sink.finding("port 22 of a machine is usually that of ssh")
+            .level(Level::Warning)
+            .confidence(Confidence::Likely)
+            .label(at, "a port of the machine itself")
+            .note("the program does not start while sshd has the port; if it starts first, you cannot log in")
+            .help("choose another port; or allow it, if sshd listens elsewhere")
+            .emit();
+    }
 }
 
 /// Nodes of one component that use the network of one host, with the ports that all of them need.
