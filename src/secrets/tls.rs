@@ -91,6 +91,9 @@ fn page(file: &Spanned<String>, base: &Utf8Path, world: &dyn World) -> Result<St
             "make it smaller: pictures and styles can be on a server that is up",
         ));
     }
+    if memchr::memmem::find(&bytes, b"PRIVATE KEY-----").is_some() {
+        return Err(wrong("holds a private key, which every client would get".to_owned(), name));
+    }
     let bytes = without_headers(&bytes).to_vec();
     let text =
         String::from_utf8(bytes).ok().filter(|text| !text.contains(|c: char| c.is_control() && !c.is_whitespace()));

@@ -61,3 +61,9 @@ fn a_program_that_begins_to_reload_is_recreated() {
     let said = site.run(&["diff", "out", "topo.kdl"]);
     assert!(said.out.contains("reload at /srv/src") && said.out.contains("up -d"), "{}{}", said.out, said.err);
 }
+
+#[test]
+fn the_folder_keeps_its_name_in_the_container() {
+    let tree = shop("start=\"x\" { instance \"web1\" port=8080; reload watch=\"app/src/\"; }").build();
+    assert!(tree["vm/docker-compose.yml"].text.contains("\"../../app/src:/srv/src:ro\""));
+}

@@ -109,6 +109,7 @@ fn mistakes_are_errors_with_a_place() {
     let tls = format!("{{ tls {{ {TLS}; }}; }}");
     for (site, why) in [
         (pair("", ""), "but not `mode=`"),
+        (nginx("    http \"a\" port=80 to=\"web\" server-name=\" \""), "`server-name=` is empty"),
         (pair("", &format!("mode=\"http\" {tls}")), "but not `tls`"),
         (pair("", "mode=\"http\" maxconn=5"), "but not `maxconn=`"),
         (haproxy("    listen \"a\" port=80 to=\"web\" server-name=\"https://a.example/\""), "is not a host name"),
@@ -123,7 +124,11 @@ fn mistakes_are_errors_with_a_place() {
     ] {
         site.refuses(why);
     }
-    for (page, why) in [("x".repeat(15_361), "more than the 15,360"), ("\u{1b}[0m".to_owned(), "is not text")] {
+    for (page, why) in [
+        ("x".repeat(15_361), "more than the 15,360"),
+        (include_str!("../data/tls/shop.key").to_owned(), "holds a private key"),
+        ("\u{1b}[0m".to_owned(), "is not text"),
+    ] {
         let site = haproxy("    listen \"a\" port=80 to=\"web\"");
         site.write("down.html", &page);
         let said = site.run(&["build", "topo.kdl"]);

@@ -3,7 +3,7 @@ use rustc_hash::FxHashMap;
 use crate::lint::proxies::proxies;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::system::{Component, Id, RoleClaim};
-use crate::values::CheckKind;
+use crate::values::{CheckKind, STANDBY};
 
 /// A port of a service says which nodes may get connections, and a proxy does not ask them.
 pub const RULE: Rule = Rule {
@@ -25,7 +25,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let component = system.units[target.unit].component;
         let Some(role) = roles.get(&(component, target.name.as_str())) else { continue };
         let name = &system.listens[proxy.listen].name;
+        let is_spread = role.single && proxy.balance.is_written() && proxy.balance.known().is_some_and(|of| of != STANDBY);
         let (why, help) = match &proxy.check {
+            Some(_) if is_spread => ("balances between the nodes", "leave balance= out: HAProxy then sends all connections to one node"),
             // A check that is written here takes the place of the role.
             Some(check) if role.checked => {
                 if check.kind.known() != Some(&CheckKind::Tcp) || !check.asks.steps.is_empty() {
@@ -40,7 +42,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         sink.finding(format!("`{name}` sends connections to {several} of `{}`", system.components[component].name.value))
             .label(forward.to.span, why)
             .label(role.port.span, "only some nodes may get connections here")
-            .note("clients write to a replica, or to a node that has not joined yet: they get errors, or what they write is lost")
+            .note(if is_spread {
+                "clients write to several nodes at once: transactions that change the same rows fail with deadlocks"
+            } else {
+                "clients write to a replica, or to a node that has not joined yet: they get errors, or what they write is lost"
+            })
             .help(help)
             .emit();
     }

@@ -104,6 +104,7 @@ impl<'a> Builder<'a> {
             forwards: FxHashMap::default(),
         };
         links.federated = federated(links.vhosts.values().copied());
+        let declared = self.system.users.len();
         for (rabbitmq, cluster) in clusters {
             for vhost in &rabbitmq.vhosts {
                 let Some(vhost) = links.vhosts.get(&(cluster, vhost.name.value.as_str())).copied() else { continue };
@@ -112,6 +113,7 @@ impl<'a> Builder<'a> {
                 vhost.1.upstreams.iter().for_each(|upstream| self.upstream(&mut links, home, upstream));
             }
         }
+        self.problems.extend(super::link_logins::taken(self.system.users.values().as_slice(), declared));
     }
 
     fn leads(&self) -> FxHashMap<Id<ListenClaim>, Step> {
@@ -147,6 +149,10 @@ impl<'a> Builder<'a> {
         } else {
             (takes(&shovel.queue.value), gives(&there.value))
         };
+        // Older releases ask for no permission to configure.
+        let needs = [String::new(), far[1].clone(), far[2].clone()];
+        self.problems
+            .extend(other.as_ref().and_then(|of| links.logins.forbidden(&shovel.far, of.cluster, of.vhost.1, &needs)));
         let own = (user.as_str(), &password);
         self.link_user(home.cluster, home.vhost.0, own, here, shovel.span);
         let login = self.written_login(&shovel.far).unwrap_or_else(|| {
@@ -189,6 +195,8 @@ impl<'a> Builder<'a> {
             .filter_map(|name| links.federated.get(&(home.vhost.0, name)));
         let read = std::iter::once(own.clone()).chain(named.flatten().map(|pattern| format!("(?:{pattern})")));
         let may = [own.clone(), own, read.collect::<Vec<_>>().join("|")];
+        self.problems
+            .extend(other.as_ref().and_then(|of| links.logins.forbidden(&upstream.far, of.cluster, of.vhost.1, &may)));
         let login = self.written_login(&upstream.far).unwrap_or_else(|| {
             let user = format!("upstream-{}-{}", home.rabbitmq.name.value, upstream.name.value);
             let (user, password) = self.login(user, &upstream.name);

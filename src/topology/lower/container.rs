@@ -159,7 +159,7 @@ impl Lowering<'_> {
                         .label(at.span, "not an absolute path, or with `:`, `.`, `..` or an empty part")
                         .help("write the whole path, such as at=\"/var/lib/data\""),
                 );
-            } else if path == "/etc/hacc" || path.starts_with("/etc/hacc/") && path != FILES {
+            } else if path == "/etc/hacc" || path.starts_with("/etc/hacc/") && (is_volume || path != FILES) {
                 self.found.push(
                     Diagnostic::new("invalid-value", "`/etc/hacc` holds the files of hacc in every container")
                         .label(at.span, "would hide them")

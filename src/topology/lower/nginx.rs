@@ -13,6 +13,8 @@ impl Lowering<'_> {
         let (streams, https) = (at.children("stream"), at.children("http"));
         let (streams, https): (_, Vec<Http>) = (streams.filter_map(stream).collect(), https.filter_map(http).collect());
         for http in &https {
+            let names = http.server_name.as_ref().filter(|names| !names.value.is_empty());
+            self.not_blank(names, "`server-name=`", "write a host name, or leave it out");
             if let Some(tls) = &http.tls {
                 self.tls_is_complete(tls, &tls.files, &format!("`{}`", http.name.value), true);
             }

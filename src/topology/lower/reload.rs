@@ -1,7 +1,9 @@
+use camino::Utf8Path;
 use rustc_hash::FxHashSet;
 
 use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
+use crate::world::plain;
 
 use super::super::Reload;
 use super::{At, Lowering};
@@ -9,8 +11,24 @@ use super::{At, Lowering};
 /// The folders in the container that `reload` mounts, each once; without those that it reports itself.
 pub(super) fn mounted(application: At<'_>) -> Vec<Spanned<String>> {
     let mut seen = FxHashSet::default();
-    let folders = application.children("reload").filter_map(|at| at.prop("at").path());
+    let folders = application.children("reload").filter_map(inside);
     folders.filter(|at| can_be_mounted(&at.value) && seen.insert(at.value.trim_end_matches('/').to_owned())).collect()
+}
+
+/// The folder in the container: by default one with the name of the watched folder, below `/srv`.
+fn inside(reload: At<'_>) -> Option<Spanned<String>> {
+    if reload.prop("at").is_written() {
+        return reload.prop("at").path();
+    }
+    let watch = reload.prop("watch").path()?;
+    let name = Utf8Path::new(&watch.value).file_name().filter(|name| !name.contains(':')).unwrap_or("src");
+    Some(Spanned::new(format!("/srv/{name}"), watch.span))
+}
+
+/// Whether a folder is that of the topology, one above it, or in the usual output folder.
+fn has_secrets(folder: &str) -> bool {
+    let folder = plain(Utf8Path::new(folder));
+    folder.starts_with("out") || folder.iter().all(|part| matches!(part, "." | ".."))
 }
 
 fn can_be_mounted(folder: &str) -> bool {
@@ -23,7 +41,7 @@ impl Lowering<'_> {
     pub(super) fn reloads(&mut self, at: At<'_>, start: bool) -> Vec<Reload> {
         let mut reloads: Vec<Reload> = Vec::new();
         for at in at.children("reload") {
-            let (Some(watch), Some(inside)) = (at.prop("watch").path(), at.prop("at").path()) else { continue };
+            let (Some(watch), Some(inside)) = (at.prop("watch").path(), inside(at)) else { continue };
             let wrong = |message: String, span: Span, label: &str, help: &str| {
                 Diagnostic::new("reload-folder", message).label(span, label).help(help)
             };
@@ -50,6 +68,13 @@ impl Lowering<'_> {
                     watch.span,
                     "`:` ends the path",
                     "give the folder another name",
+                ))
+            } else if has_secrets(&watch.value) {
+                Some(wrong(
+                    format!("the application would get the secrets of the cluster with `{}`", watch.value),
+                    watch.span,
+                    "holds the file of secrets, or the built files",
+                    "move the files of the application into a folder of their own, and name it: watch=\"src\"",
                 ))
             } else {
                 reloads.iter().find(|other| other.at.value.trim_end_matches('/') == folder).map(|other| {
