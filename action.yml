@@ -6,7 +6,7 @@ inputs:
     description: The wheel of hacc, as a path or an address
     required: true
   args:
-    description: The command and its options
+    description: The command and its options, with blanks or line ends between them; quotes have no meaning
     default: lint
   working-directory:
     description: The folder in which hacc runs
@@ -26,5 +26,5 @@ runs:
         ARGS: ${{ inputs.args }}
       # Split into words, but neither expanded nor run by the shell.
       run: |
-        read -ra words <<< "$ARGS"
+        read -d '' -ra words <<< "$ARGS" || true
         hacc "${words[@]}"

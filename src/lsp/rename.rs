@@ -90,6 +90,7 @@ pub(super) fn rename(
         };
         edits.push(edit);
         edits.extend(kept_choices(analysis, other));
+        edits.extend(kept_vrids(analysis, other));
     }
     works(files, analysis, &edits)?;
     Ok(changes(files, &analysis.sources, &edits))
@@ -132,4 +133,21 @@ fn kept_choices(analysis: &Analysis, mention: &Mention<'_>) -> Option<(Span, Str
     let kept = analysis.lock.addresses.keys().any(|key| key.split_once('/').is_some_and(|(_, node)| node == name))
         || analysis.lock.ports.keys().any(|key| key.split('/').next() == Some(name));
     (kept && !named).then(|| (Span::new(mention.value.end, mention.value.end), format!(" was={}", quoted(name))))
+}
+
+/// The VRID of a VIP that was built is in the lock under the names of the VIP and its balancer. With another number, members with
+/// old and new files would ignore each other.
+fn kept_vrids(analysis: &Analysis, mention: &Mention<'_>) -> Vec<(Span, String)> {
+    let Some(renamed) = mention.declared else { return Vec::new() };
+    let balancers =
+        analysis.documents().iter().flat_map(syntax::Document::nodes).filter(|node| node.name() == "haproxy");
+    let vips = balancers.flat_map(|of| of.children().filter(|node| node.name() == "vip").map(move |vip| (of, vip)));
+    let written = vips
+        .filter(|(of, vip)| [of.span(), vip.span()].contains(&renamed) && vip.prop("vrid").is_none())
+        .filter_map(|(of, vip)| {
+            let vrid = analysis.lock.vrids.get(&format!("{}/{}", of.arg(0)?.as_str()?, vip.arg(0)?.as_str()?))?;
+            let end = vip.args().last()?.span().end;
+            Some((Span::new(end, end), format!(" vrid={vrid}")))
+        });
+    written.collect()
 }

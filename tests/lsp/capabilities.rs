@@ -107,13 +107,17 @@ fn a_new_name_goes_everywhere() {
 
 #[test]
 fn a_node_that_was_built_keeps_its_address() {
-    const LOCK: &str = "hacc-lock 1\naddress \"front/lb2\" \"172.30.8.77\"\nsecret \"cookie\"\n";
+    const LOCK: &str = "hacc-lock 1\naddress \"front/lb2\" \"172.30.8.77\"\nvrid \"lb/entry\" 140\nsecret \"cookie\"\n";
     let mut editor = Editor::new(plain(), &[("topo.kdl", SHOP), ("parts/mq.kdl", MQ), ("topo.lock", LOCK)]);
     editor.open_file("topo.kdl");
     let hover = editor.at("textDocument/hover", "topo.kdl", 7, 11);
     assert!(hover["contents"]["value"].as_str().unwrap().contains("172.30.8.77"), "{hover}");
     let [topo, _] = renamed(&mut editor, "prefer=\"lb2", "second").unwrap();
     assert!(topo.contains("node \"second\" was=\"lb2\"\n") && topo.contains("prefer=\"second\""), "{topo}");
+    for place in ["via=\"entry", "to=\"lb"] {
+        let [topo, _] = renamed(&mut editor, place, "other").unwrap();
+        assert!(topo.contains("\"172.30.8.100\" vrid=140 prefer="), "{topo}");
+    }
     // The store has the value of the secret under this name.
     editor.open("parts/mq.kdl", MQ);
     let mut params = editor.place("parts/mq.kdl", 0, 10);
