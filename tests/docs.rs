@@ -189,7 +189,11 @@ fn copy(from: &Path, to: &Path) {
         let target = to.join(entry.file_name());
         if entry.file_type().unwrap().is_dir() {
             copy(&entry.path(), &target);
-        } else if entry.path().extension().is_some_and(|end| end == "kdl" || end == "j2") {
+        } else if entry
+            .path()
+            .extension()
+            .is_some_and(|end| ["kdl", "j2", "html", "php"].iter().any(|known| end == *known))
+        {
             fs::copy(entry.path(), target).unwrap();
         }
     }
@@ -309,6 +313,22 @@ fn every_link_leads_to_a_file() {
     assert!(wrong.is_empty(), "{wrong}");
 }
 
+#[test]
+fn every_example_builds_without_findings() {
+    let (page, mut wrong) = (fs::read_to_string("docs/examples.md").unwrap(), String::new());
+    let folder = Folder::new();
+    for site in ["shop", "blog"] {
+        folder.write(&format!("examples/web/certs/{site}.pem"), include_str!("data/tls/shop.pem"));
+        folder.write(&format!("examples/web/certs/{site}.key"), include_str!("data/tls/shop.key"));
+    }
+    for entry in fs::read_dir("examples").unwrap() {
+        let path = format!("{}/topo.kdl", entry.unwrap().path().display());
+        assert!(page.contains(&path), "docs/examples.md does not list {path}");
+        wrong += &folder.run(&format!("hacc fmt --diff {path} && hacc lint {path} && hacc build {path} -o {path}.out"));
+    }
+    assert!(wrong.is_empty(), "{wrong}");
+}
+
 /// The examples of JSON, against the schemas that their pages name.
 #[test]
 fn every_example_of_json_is_valid() {
@@ -327,7 +347,8 @@ fn every_example_of_json_is_valid() {
 }
 
 /// Words that hide who acts, or what is configured (`CONTRIBUTING.md`, "Texts").
-const VAGUE: [&str; 12] = [
+const VAGUE: [&str; 13] = [
+    "by itself",
     "whoever",
     "nobody",
     "somebody",

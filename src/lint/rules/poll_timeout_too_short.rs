@@ -13,7 +13,7 @@ pub const RULE: Rule = Rule {
     check: Check::Both(check),
 };
 
-/// Seconds after which Consul answers by itself: 5 minutes, and up to a sixteenth more
+/// Seconds after which Consul answers without a change: 5 minutes, and up to a sixteenth more
 /// (<https://developer.hashicorp.com/consul/api-docs/features/blocking>). The nginx that hacc configures asks for an earlier answer.
 const HOLD: u64 = 319;
 

@@ -22,7 +22,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .label(group.span, "the group")
             .note(
                 "after a failure, the VIPs of the group can be on different machines: keepalived ignores the name, and \
-                 moves that VIP by itself",
+                 moves that VIP alone",
             )
             .help_in_files("write the name of the `vrrp_instance` exactly as it is defined")
             .emit();
