@@ -8,7 +8,7 @@ use hacc::system::{Program, System};
 use super::{answer, entry, file};
 
 /// What fails in a scenario: programs, and how each fails.
-const SCENARIOS: [(&str, &[(Program, &str)]); 10] = [
+const SCENARIOS: [(&str, &[(Program, &str)]); 15] = [
     ("kill-haproxy", &[(Program::Haproxy, "exits")]),
     ("stop-container", &[(Program::Haproxy, "exits")]),
     ("kill-broker", &[(Program::Rabbitmq, "exits")]),
@@ -19,6 +19,11 @@ const SCENARIOS: [(&str, &[(Program, &str)]); 10] = [
     ("kill-both", &[(Program::Haproxy, "stops"), (Program::Rabbitmq, "exits")]),
     ("cut-broker", &[(Program::Rabbitmq, "disconnected")]),
     ("lost-disk", &[(Program::Rabbitmq, "disk-lost")]),
+    ("rolling-restart", &[(Program::Rabbitmq, "exits")]),
+    ("change-setting", &[(Program::Rabbitmq, "exits")]),
+    ("change-removed", &[(Program::Rabbitmq, "exits")]),
+    ("change-renamed", &[(Program::Rabbitmq, "exits")]),
+    ("change-edge", &[(Program::Nginx, "exits")]),
 ];
 
 /// The time after these failures.
@@ -58,7 +63,7 @@ fn outages_of_the_lab_follow_from_the_timers() {
         let times = [of(0), of(1)];
         let cells: Vec<&str> = row(format!("| `{scenario}` | ")).split('|').map(str::trim).collect();
         for (release, cell) in ["3.8.9", "3.10.8", "4.0.5", "4.3.6"].into_iter().zip(&cells[2..6]) {
-            for (n, seen) in cell.split(" / ").enumerate() {
+            for (n, seen) in cell.split(" / ").enumerate().filter(|(_, seen)| *seen != "–") {
                 // The first message of a new channel gets no confirm before 3.8.10 (docs/rules/confirm-never-comes.md): the
                 // publisher's time-out decides.
                 let is_known = release == "3.8.9" && n == 0 && matches!(scenario, "kill-broker" | "kill-both");
@@ -71,6 +76,13 @@ fn outages_of_the_lab_follow_from_the_timers() {
         let line = format!("| `{scenario}` | {} | {} |", words(times[0]), words(times[1]));
         if !page.contains(&line) {
             wrong.push(format!("docs/lab.md has another line than {line}"));
+        }
+    }
+    let (results, rest) = page.split_once("### Predicted outages").unwrap();
+    let predictions = rest.split_once("\n## ").unwrap().0;
+    for scenario in results.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next()) {
+        if !predictions.contains(&format!("`{scenario}`")) {
+            wrong.push(format!("docs/lab.md has no prediction for {scenario}"));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
