@@ -49,36 +49,30 @@ pub struct Understood {
     pub built: Option<Built>,
     /// Places of secrets in plain text.
     pub hidden: Vec<Span>,
+    /// As in [`Judged`].
+    pub cover: Option<Cover>,
 }
 
 /// Reads and checks the topology at `path`, as far as possible. Its texts are added to `sources`.
 pub fn judge(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> Judged {
-    let is_first = !sources.iter().any(|(_, source)| source.kind() == Kind::Topology);
-    let read = topology::read(world, path, sources);
-    let hidden = read.topology.as_ref().map(secrecy::literals).unwrap_or_default();
-    let sources = &*sources;
-    let (judged, cover) = Cover::beside(sources, is_first.then_some(hidden.as_slice()), || {
-        claims(read, hidden.clone(), world, path, lock, sources).judge(sources)
-    });
-    Judged { cover, ..judged }
+    let understood = understand(world, path, lock, sources);
+    let judged = understood.judge(sources);
+    Judged { cover: understood.cover, ..judged }
 }
 
 /// Reads the topology at `path`, as far as possible. Its texts are added to `sources`.
 pub fn understand(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> Understood {
+    let is_first = !sources.iter().any(|(_, source)| source.kind() == Kind::Topology);
     let read = topology::read(world, path, sources);
     let hidden = read.topology.as_ref().map(secrecy::literals).unwrap_or_default();
-    claims(read, hidden, world, path, lock, sources)
+    let sources = &*sources;
+    let (understood, cover) =
+        Cover::beside(sources, is_first.then_some(hidden.as_slice()), || claims(read, world, path, lock, sources));
+    Understood { hidden, cover, ..understood }
 }
 
 /// The claims of the valid part of what was read.
-fn claims(
-    read: Read,
-    hidden: Vec<Span>,
-    world: &dyn World,
-    path: &Utf8Path,
-    lock: &Lock,
-    sources: &SourceMap,
-) -> Understood {
+fn claims(read: Read, world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &SourceMap) -> Understood {
     let Read { topology, mut errors, nodes, unclear } = read;
     let Some(mut topology) = topology else { return Understood { errors, ..Understood::default() } };
     let mut part = Part { nodes, broken: Vec::new() };
@@ -109,7 +103,7 @@ fn claims(
         let base = path.parent().unwrap_or(Utf8Path::new(""));
         built.system.certificates = certificate_names(&topology, base, world);
     }
-    Understood { errors: topology::at_their_use(errors, sources), built, hidden }
+    Understood { errors: topology::at_their_use(errors, sources), built, ..Understood::default() }
 }
 
 impl Understood {

@@ -1,5 +1,6 @@
 //! What is known of one cluster, as its files are now.
 
+use std::borrow::Cow;
 use std::cell::OnceCell;
 
 use camino::{Utf8Path, Utf8PathBuf};
@@ -90,13 +91,16 @@ impl Analysis {
     }
 
     /// What `hacc lint` shows, and what hides secrets in it.
-    pub(super) fn items(&self) -> (Vec<Item<'_>>, Cover) {
+    pub(super) fn items(&self) -> (Vec<Item<'_>>, Cow<'_, Cover>) {
         let judged = self.judged();
         let items = judged.errors.iter().map(Item::from).chain(judged.findings.likely().map(Item::from)).collect();
         let items = report::distinct(&self.sources, items);
-        let places = items.iter().flat_map(|item| &item.diagnostic.labels).map(|label| label.span).collect();
-        let cover =
-            if items.is_empty() { Cover::default() } else { Cover::near(&self.sources, &judged.hidden, places) };
+        let places = || items.iter().flat_map(|item| &item.diagnostic.labels).map(|label| label.span).collect();
+        let cover = match self.understood.as_ref().and_then(|found| found.cover.as_ref()) {
+            Some(cover) => Cow::Borrowed(cover),
+            None if items.is_empty() => Cow::default(),
+            None => Cow::Owned(Cover::near(&self.sources, &judged.hidden, places())),
+        };
         (items, cover)
     }
 

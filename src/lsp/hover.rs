@@ -4,10 +4,9 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use camino::Utf8Path;
-use gen_lsp_types::{Code, Hover, MarkupContent, MarkupKind, Position};
+use gen_lsp_types::{Hover, MarkupContent, MarkupKind, Position};
 
 use super::analysis::Analysis;
-use super::diagnostics::shown;
 use super::files::Files;
 use crate::diff::model::chosen;
 use crate::lint;
@@ -33,16 +32,15 @@ pub(super) fn hover(files: &Files, analysis: &Analysis, path: &Utf8Path, positio
             range = Some(files.range(source, word)).filter(|_| !pages.is_empty());
         }
     }
-    let mut rules = BTreeSet::new();
-    for shown in shown(files, analysis).iter().filter(|shown| shown.path == path) {
-        let place = shown.diagnostic.range;
-        if place.start <= position
-            && position <= place.end
-            && let Some(Code::String(code)) = &shown.diagnostic.code
-        {
-            rules.extend(lint::rule(code).map(|rule| rule.page));
-        }
-    }
+    // Each finding is shown at its first place in a file.
+    let is_here = |span: Span| source.span().covers(span);
+    let rules = analysis.judged().findings.likely().filter_map(|finding| {
+        let label = finding.diagnostic.labels.iter().find(|label| is_here(label.span))?;
+        let place = label.span.start - source.base()..=label.span.end - source.base();
+        let rule = place.contains(&u32::try_from(at).ok()?).then(|| lint::rule(finding.diagnostic.code));
+        Some(rule??.page)
+    });
+    let rules: BTreeSet<&str> = rules.collect();
     pages.extend(rules.into_iter().map(str::to_owned));
     let value = pages.join("\n\n---\n\n");
     let contents = MarkupContent { kind: MarkupKind::Markdown, value: value.clone() };
@@ -71,10 +69,10 @@ fn choices(analysis: &Analysis, word: Span) -> Option<String> {
     /// A member of a large cluster is found at its own node.
     const MEMBERS: usize = 8;
     let system = analysis.system()?;
-    let mention = analysis.mentions().into_iter().find(|mention| word.covers(mention.span));
-    let declared = mention.and_then(|mention| {
-        analysis.mentions().into_iter().find(|other| other.thing == mention.thing && other.declared.is_some())
-    });
+    let mentions = analysis.mentions();
+    let mention = mentions.iter().find(|mention| word.covers(mention.span));
+    let declared = mention
+        .and_then(|mention| mentions.iter().find(|other| other.thing == mention.thing && other.declared.is_some()));
     let (node, name) = if let Some(declared) = declared {
         (declared.declared?, declared.value)
     } else {
