@@ -478,7 +478,17 @@ fn no_password_of_a_check_is_repeated() {
         let world = Memory::new().file("lb/keepalived.conf", keepalived).file("lb/haproxy.cfg", haproxy);
         let Outcome { imported, left_out, changes, .. } = outcome(&world, "lb");
         let shown = format!("{} {:?} {left_out:?} {changes:?}", imported.text, imported.remarks);
-        assert!(shown.contains("ops:(not shown)") && !shown.contains("Hunter2pw"), "{shown}");
+        assert!(shown.contains("ops:(not shown) http") && !shown.contains("Hunter2pw"), "{shown}");
+        assert!(!shown.contains("shown) shown)"), "{shown}");
+    }
+    for line in ["Authorization: Basic Hunter2pw", "HELLO 3 AUTH default Hunter2pw", "a1 LOGIN bob Hunter2pw"] {
+        let haproxy = format!(
+            "global\n setenv DBPASS Hunter2pw\nlisten db\n bind :6379\n option tcp-check\n tcp-check send \"{line}\\r\\n\"\n \
+             tcp-check expect string OK\n server a 192.168.10.21:6379 check\n"
+        );
+        let Outcome { imported, left_out, changes, .. } = outcome(&Memory::new().file("lb/haproxy.cfg", haproxy), "lb");
+        let shown = format!("{} {:?} {left_out:?} {changes:?}", imported.text, imported.remarks);
+        assert!(shown.contains("setenv DBPASS") && !shown.contains("Hunter2pw"), "{shown}");
     }
 }
 

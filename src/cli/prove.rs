@@ -43,7 +43,7 @@ pub(super) struct Arguments {
     /// After which time clients close an idle connection, and connect again [default: 10s]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     client: Option<u64>,
-    /// How many sets of failures of one size are tried for an entry at most [default: 50000]
+    /// How many sets of two or of three failures are tried for an entry at most [default: 50000]
     #[arg(long, value_name = "N")]
     sets: Option<NonZeroUsize>,
     /// Correct what a file is, as with `hacc lint`
@@ -117,7 +117,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     }
     if proof.entries.iter().any(|proved| !proved.complete) {
         let sets = inputs.sets;
-        output::say(&format!("hacc: the search ended after {sets} sets of failures; `--sets N` tries more\n"));
+        output::say(&format!("hacc: not all sets of failures were tried (limit: {sets}); raise it with `--sets N`\n"));
     }
     let answer = Answer { sources: &sources, cover, system, failures, proof: &proof, missed: &missed };
     match arguments.format {

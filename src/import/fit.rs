@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use camino::Utf8Path;
 
-use super::left::without_secrets;
+use super::left::{secrets_in, without_secrets};
 use super::read_files;
 use super::shorten::without;
 use crate::check::{Checked, check};
@@ -88,6 +88,14 @@ fn in_clear(document: &Document) -> Vec<Diagnostic> {
     let checks = document.all_nodes().filter(|node| matches!(node.name(), "check" | "track"));
     let values = checks.flat_map(Node::props).map(syntax::Prop::value);
     let open = values.filter(|value| value.as_str().is_some_and(|text| !passwords_in(text).is_empty()));
+    let sends = document.all_nodes().filter(|node| node.name() == "send" && node.prop("secret").is_none());
+    let has_login = |text: &str| {
+        // As in Redis and IMAP; the last word is no command.
+        let mut commands = text.split_whitespace().rev().skip(1);
+        commands.any(|word| ["auth", "login"].iter().any(|login| word.eq_ignore_ascii_case(login)))
+            || secrets_in(&format!("header {text}")).iter().any(|range| !range.is_empty())
+    };
+    let open = open.chain(sends.flat_map(Node::args).filter(|value| value.as_str().is_some_and(has_login)));
     open.map(|value| Diagnostic::new("secret-literal", "it has a password in plain text").label(value.span(), ""))
         .collect()
 }

@@ -71,16 +71,31 @@ pub(super) fn without_secrets(text: &str) -> String {
 /// A sentence without the passwords of the commands and addresses that it quotes.
 pub(super) fn without_passwords(text: &str) -> String {
     let quoted = |(n, part): (usize, &str)| {
-        let passwords = if n % 2 == 1 { passwords_in(part) } else { Vec::new() };
+        let passwords = if n % 2 == 1 && !part.contains(NOT_SHOWN) { passwords_in(part) } else { Vec::new() };
         hidden(part, |n| passwords.iter().any(|range| range.contains(&n)))
     };
     text.split('`').enumerate().map(quoted).collect::<Vec<_>>().join("`")
 }
 
-fn secrets_in(text: &str) -> Vec<Range<usize>> {
+/// The places of what may be a secret in a statement.
+pub(super) fn secrets_in(text: &str) -> Vec<Range<usize>> {
     let mut passwords = passwords_in(text);
-    passwords.extend(behind_header(text).map(|from| from..text.len()));
+    passwords.extend(behind_header(text).into_iter().chain(behind_open_word(text)).map(|from| from..text.len()));
     passwords
+}
+
+/// Where the text begins that a check sends, or the value of a variable: a login can have any form there.
+fn behind_open_word(text: &str) -> Option<usize> {
+    if text.starts_with("send ") {
+        return Some("send ".len());
+    }
+    let mut words = text.split_whitespace();
+    let is_open = match (words.next()?, words.next()?) {
+        ("tcp-check", second) => second.starts_with("send"),
+        (first, _) => matches!(first, "setenv" | "presetenv"),
+    };
+    let rest = text.trim_start().split_once(char::is_whitespace)?.1.trim_start().split_once(char::is_whitespace)?.1;
+    is_open.then(|| text.len() - rest.len())
 }
 
 /// The text with a mark in place of the characters at some offsets.

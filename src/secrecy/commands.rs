@@ -4,24 +4,26 @@ use std::ops::Range;
 
 use super::within::secrets_within;
 
-/// Options for a password whose names do not show that, each with a word that the command must have.
-const OPTIONS: [(&str, &str); 7] = [
-    ("-encrypt", ""),
-    ("-setcookie", ""),
+/// Options for a password whose names do not show that, each with a part of the name of its program.
+const OPTIONS: [(&str, &str); 10] = [
     ("--masterauth", ""),
     ("--requirepass", ""),
+    ("-encrypt", ""),
+    ("-setcookie", ""),
+    ("-P", "ipmitool"),
     ("-a", "redis-"),
     ("-a", "valkey-"),
     ("-p", "mongo"),
+    ("-p", "rabbitmqadmin"),
+    ("-p", "sshpass"),
 ];
 
 /// The places of the passwords in a command line: in order, and apart from each other.
 #[must_use]
 pub fn passwords_in(line: &str) -> Vec<Range<usize>> {
     let mut found = secrets_within(line);
-    let options: Vec<&str> =
-        OPTIONS.iter().filter(|(_, program)| line.contains(program)).map(|(option, _)| *option).collect();
-    let of_mysql = line.contains("mysql") || line.contains("mariadb");
+    // What the words of the present command have named so far.
+    let (mut named, mut of_mysql) = ([false; OPTIONS.len()], false);
     let (mut at, mut follows) = (0, false);
     for piece in line.split_inclusive(char::is_whitespace) {
         let (start, word) = (at, piece.trim_end());
@@ -29,12 +31,18 @@ pub fn passwords_in(line: &str) -> Vec<Range<usize>> {
         if word.is_empty() {
             continue;
         }
-        let joined =
-            word.split_once('=').filter(|(option, _)| options.contains(option)).map(|(option, _)| option.len() + 1);
+        for (named, (_, program)) in named.iter_mut().zip(OPTIONS) {
+            *named |= word.contains(program);
+        }
+        of_mysql |= word.contains("mysql") || word.contains("mariadb");
+        let is_option = |word: &str| OPTIONS.iter().zip(named).any(|((option, _), named)| named && *option == word);
+        let joined = word.split_once('=').filter(|(option, _)| is_option(option)).map(|(option, _)| option.len() + 1);
         let joined = joined.or_else(|| (of_mysql && word.starts_with("-p")).then_some(2));
-        let Some(from) = std::mem::replace(&mut follows, options.contains(&word)).then_some(0).or(joined) else {
-            continue;
-        };
+        let from = std::mem::replace(&mut follows, is_option(word)).then_some(0).or(joined);
+        if matches!(word, "&&" | "||" | "|") || word.ends_with(';') {
+            (named, of_mysql) = ([false; OPTIONS.len()], false);
+        }
+        let Some(from) = from else { continue };
         let (from, rest) = (start + from, &line[start + from..]);
         found.push(match rest.chars().next().filter(|quote| matches!(quote, '"' | '\'')) {
             Some(quote) => from + 1..rest[1..].find(quote).map_or(line.len(), |end| from + 1 + end),
@@ -56,4 +64,23 @@ pub fn passwords_in(line: &str) -> Vec<Range<usize>> {
 fn is_variable(word: &str) -> bool {
     let is_part = |c: char| c.is_ascii_uppercase() || c.is_ascii_digit() || c == '_';
     word.strip_prefix('$').is_some_and(|name| name.starts_with(['{', '(']) || name.chars().all(is_part))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_option_belongs_to_its_own_command() {
+        for (line, password) in [
+            ("mkdir -p /data/db && exec mongod", None),
+            ("cp -a seed data; redis-cli ping && cp -a data seed", None),
+            ("mysql -e x | mkdir -pv y", None),
+            ("cp -a seed data && redis-cli -a tulip ping", Some("tulip")),
+            ("/usr/bin/rabbitmqadmin -u admin -p tulip list queues", Some("tulip")),
+        ] {
+            let found: Vec<&str> = passwords_in(line).into_iter().map(|range| &line[range]).collect();
+            assert_eq!(found, Vec::from_iter(password), "{line}");
+        }
+    }
 }

@@ -176,7 +176,7 @@ fn a_search_that_was_cut_proves_nothing() {
     let (code, out, err) = run(&text, &["--sets", "3"]);
     assert_eq!(code, Some(1));
     has(&out, &["none found"]);
-    has(&err, &["ended after 3 sets", "--sets"]);
+    has(&err, &["(limit: 3)", "--sets"]);
     has(&run(&text, &["--sets", "3", "--format", "json"]).1, &["\"complete\": false"]);
 
     let expecting = format!("{text}expect \"lb/entry\" survives=\"any 2\"\n");

@@ -1,6 +1,7 @@
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::schema::clipped;
-use crate::secrecy::{has_password, in_commands, is_secret_itself, names_secret};
+use crate::secrecy::{has_password, in_commands, is_secret_itself, names_secret, passwords_in};
+use crate::system::{Fact, Program};
 use crate::values::SecretSource;
 
 /// A secret in plain text in the topology.
@@ -20,11 +21,16 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .help("write generate=24, env=\"NAME\" or file=\"PATH\" instead, and replace the value that was published")
             .emit();
     }
-    for (at, _) in context.system.applications.values().flat_map(|claim| in_commands(&claim.own)) {
+    let system = context.system;
+    let services = system.applications.values().filter(|of| system.components[of.application].program == Program::Service);
+    // A script of several lines also writes settings, whose names look like those of passwords.
+    let has_one = |start: &&Fact<String>| start.known().is_some_and(|line| !line.contains('\n') && !passwords_in(line).is_empty());
+    let starts = services.map(|claim| &claim.start).filter(has_one).map(Fact::span);
+    for at in system.applications.values().flat_map(|claim| in_commands(&claim.own)).map(|(at, _)| at).chain(starts) {
         sink.finding("a command contains a password")
             .confidence(Confidence::Likely)
             .label(at, "in plain text")
-            .note("anyone who can read the topology, its Git history or the generated docker-compose.yml can see it")
+            .note("anyone who can read the topology, its Git history or the generated files can see it")
             .help("write env \"PASSWORD\" secret=\"…\", let a shell read \"$PASSWORD\", and replace the password that was published")
             .emit();
     }
