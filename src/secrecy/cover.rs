@@ -43,11 +43,13 @@ impl Cover {
     }
 
     /// The result of `work`, and the cover of `map`, which another thread reads in the meantime. There is none without `hidden`, and
-    /// for short texts, where a thread costs more time than it saves.
+    /// for short texts or on one processor, where a thread costs more time than it saves.
     pub fn beside<T>(map: &SourceMap, hidden: Option<&[Span]>, work: impl FnOnce() -> T) -> (T, Option<Self>) {
         const WORTH_THREAD: usize = 64 << 10;
         let size: usize = map.iter().map(|(_, source)| source.text().len()).sum();
-        let Some(hidden) = hidden.filter(|_| size >= WORTH_THREAD) else { return (work(), None) };
+        let Some(hidden) = hidden.filter(|_| size >= WORTH_THREAD && rayon::current_num_threads() > 1) else {
+            return (work(), None);
+        };
         std::thread::scope(|scope| {
             let thread = std::thread::Builder::new().spawn_scoped(scope, || Self::new(map, hidden));
             (work(), thread.ok().and_then(|thread| thread.join().ok()))
