@@ -218,6 +218,11 @@ impl<'c> Server<'c> {
         Some(self.analysis(&target))
     }
 
+    /// Whether a file is a topology, or a part of one.
+    fn is_topology(&mut self, path: &Utf8Path) -> bool {
+        matches!(self.targets.of(&self.files, &self.client.folders, path), Some(Target::Topology(_)))
+    }
+
     /// Checks the next cluster; after the last one, shows what was found.
     fn check(&mut self) {
         let targets = self.open_targets();
@@ -377,12 +382,15 @@ impl<'c> Server<'c> {
             }),
             "textDocument/documentSymbol" => self.on::<lsp::DocumentSymbolRequest>(id, params, |server, params| {
                 let path = path_of(&params.text_document.uri);
-                Ok(server.of(&path).and_then(|of| symbols::symbols(&server.files, &of, &path)).map(Into::into))
+                Ok(if server.is_topology(&path) {
+                    symbols::symbols(&server.files, &path).map(Into::into)
+                } else {
+                    None
+                })
             }),
             "textDocument/formatting" => self.on::<lsp::DocumentFormattingRequest>(id, params, |server, params| {
                 let path = path_of(&params.text_document.uri);
-                let topology = server.of(&path).is_some_and(|of| of.topology().is_some());
-                Ok(if topology { format::format(&server.files, &path) } else { None })
+                Ok(if server.is_topology(&path) { format::format(&server.files, &path) } else { None })
             }),
             "textDocument/codeAction" => self.on::<lsp::CodeActionRequest>(id, params, |server, params| {
                 let path = path_of(&params.text_document.uri);

@@ -3,29 +3,24 @@
 use camino::Utf8Path;
 use gen_lsp_types::{DocumentSymbol, SymbolKind};
 
-use super::analysis::Analysis;
 use super::files::Files;
 use crate::schema::{RefKind, Schema, Shape, Type};
-use crate::syntax::{Node, Value};
+use crate::source::{Source, SourceMap};
+use crate::syntax::{self, Node, Value};
 
 /// The nodes of one file that have a name, as a tree.
 #[allow(deprecated)] // a field of the protocol that every symbol still has
-pub(super) fn symbols(files: &Files, analysis: &Analysis, path: &Utf8Path) -> Option<Vec<DocumentSymbol>> {
-    let source = analysis.source(path)?;
-    let document = analysis.documents().iter().find(|document| document.base() == source.base())?;
+pub(super) fn symbols(files: &Files, path: &Utf8Path) -> Option<Vec<DocumentSymbol>> {
+    let mut sources = SourceMap::new();
+    let source = sources.add(path, &*files.text(path)?).map(|id| sources.get(id))?;
+    let (document, _) = syntax::read(source);
     let schema = Schema::builtin();
-    let of = |node| symbol(files, analysis, schema, schema.document(), node);
+    let of = |node| symbol(files, source, schema, schema.document(), node);
     Some(document.nodes().filter_map(of).collect())
 }
 
 /// The calls are as deep as the schema.
-fn symbol(
-    files: &Files,
-    analysis: &Analysis,
-    schema: &Schema,
-    parent: &Shape,
-    node: Node<'_>,
-) -> Option<DocumentSymbol> {
+fn symbol(files: &Files, source: &Source, schema: &Schema, parent: &Shape, node: Node<'_>) -> Option<DocumentSymbol> {
     let shape = schema.child(parent, node.name())?;
     // Nodes without a name are settings of the node around them.
     let first = shape
@@ -34,8 +29,7 @@ fn symbol(
         .filter(|slot| matches!(slot.ty, Type::Name | Type::Ref(_) | Type::Path) || slot.name == "name")?;
     let value = node.arg(0)?;
     let name = Value::as_str(value).filter(|name| !name.is_empty() && !first.may_hold_secret())?;
-    let (_, source) = analysis.sources.source_of(node.span())?;
-    let inner = node.children().filter_map(|child| symbol(files, analysis, schema, shape, child));
+    let inner = node.children().filter_map(|child| symbol(files, source, schema, shape, child));
     let children: Vec<DocumentSymbol> = inner.collect();
     Some(DocumentSymbol {
         name: name.to_owned(),
