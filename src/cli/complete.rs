@@ -5,6 +5,7 @@ use clap_complete::engine::{ArgValueCandidates, ArgValueCompleter, CompletionCan
 use crate::lint::rules;
 use crate::report::summary;
 use crate::schema::{LANGUAGE, Schema, Topic};
+use crate::system::Program;
 
 /// Files that can be topologies, and folders.
 pub(super) fn topologies() -> ArgValueCompleter {
@@ -20,6 +21,11 @@ pub(super) fn folders() -> ArgValueCompleter {
 /// Names of rules, each with what it finds.
 pub(super) fn rules() -> ArgValueCandidates {
     ArgValueCandidates::new(|| rules::ALL.iter().map(|rule| candidate(rule.name, &summary(rule))).collect())
+}
+
+/// The kinds of components, each with the `=` after which its value follows.
+pub(super) fn programs(programs: &'static [Program]) -> ArgValueCandidates {
+    ArgValueCandidates::new(|| programs.iter().map(|of| CompletionCandidate::new(format!("{}=", of.word()))).collect())
 }
 
 /// Everything that `hacc explain` explains.

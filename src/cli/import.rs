@@ -28,7 +28,7 @@ pub(super) struct Arguments {
     #[arg(short, long, default_value = super::TOPOLOGY, value_name = "TOPOLOGY", value_parser = file_name(), add = complete::topologies())]
     out: Utf8PathBuf,
     /// The release of a program that the files do not tell: `rabbitmq=3.10.8`
-    #[arg(long, value_name = "PROGRAM=RELEASE", value_parser = release)]
+    #[arg(long, value_name = "PROGRAM=RELEASE", value_parser = release, add = complete::programs(&PROGRAMS))]
     release: Vec<(Program, Version)>,
 }
 
@@ -94,7 +94,8 @@ fn write(
     world: &dyn World,
     sources: &mut SourceMap,
 ) -> Result<(), Vec<Diagnostic>> {
-    let refused = |message: String, help: &str| vec![Diagnostic::new("import-unwritten", message).help(help)];
+    let refused =
+        |message: String, help: &str| vec![Diagnostic::new("import-unwritten", message).help(help.to_owned())];
     if out.symlink_metadata().is_ok() {
         let message = format!("`{out}` exists already, and nothing was written");
         return Err(refused(message, "name another file with `-o`, or print the topology with `-o -`"));

@@ -15,14 +15,14 @@ use crate::schema::value::amount;
 use crate::secrecy::{self, Cover};
 use crate::source::SourceMap;
 use crate::store::LockFile;
-use crate::system::System;
+use crate::system::{Program, System};
 use crate::topology;
 use crate::world::World;
 
-use super::Exit;
 use super::exit::leave;
 use super::lint::files;
 use super::output::{self, Output, Results};
+use super::{Exit, complete};
 
 /// Find out which failures a cluster survives, for how long it is away, and what is lost.
 #[derive(Debug, clap::Args)]
@@ -38,7 +38,7 @@ pub(super) struct Arguments {
     #[arg(long, value_enum, default_value_t)]
     format: Format,
     /// How long a program needs from its start until it serves: `rabbitmq=40s`
-    #[arg(long, value_name = "PROGRAM=TIME", value_parser = boot)]
+    #[arg(long, value_name = "PROGRAM=TIME", value_parser = boot, add = complete::programs(&Program::ALL))]
     boot: Vec<(String, u64)>,
     /// After which time clients close an idle connection, and connect again [default: 10s]
     #[arg(long, value_name = "TIME", value_parser = duration)]

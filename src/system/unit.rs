@@ -108,6 +108,10 @@ pub enum Program {
 }
 
 impl Program {
+    /// Every program.
+    pub const ALL: [Self; 6] =
+        [Self::Rabbitmq, Self::Haproxy, Self::Nginx, Self::Consul, Self::Application, Self::Service];
+
     /// The word that declares it, also the name of its image and of its folder in the standard library.
     pub const fn word(self) -> &'static str {
         match self {

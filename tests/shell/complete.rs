@@ -20,6 +20,8 @@ fn commands_options_rules_words_and_topologies_are_offered() {
     assert_eq!(offered(&["lint", "--select", "vrid-mis"]), ["vrid-mismatch"]);
     assert_eq!(offered(&["lint", "--ignore", "auth-weak,vrid-mis"]), ["auth-weak,vrid-mismatch"]);
     assert_eq!(offered(&["lint", "--format", "git"]), ["github", "gitlab"]);
+    assert_eq!(offered(&["prove", "--boot", "ha"]), ["haproxy="]);
+    assert_eq!(offered(&["import", "--release", ""]), ["rabbitmq=", "haproxy=", "nginx=", "consul="]);
     assert_eq!(offered(&["explain", "rabbitmq.heartb"]), ["rabbitmq.heartbeat"]);
     assert_eq!(
         offered(&["build", ""]).iter().filter(|word| !word.starts_with('-')).collect::<Vec<_>>(),
