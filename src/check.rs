@@ -1,5 +1,7 @@
 //! The first phases of every command: from a topology on disk to claims and findings.
 
+use std::sync::Arc;
+
 use camino::Utf8Path;
 use rustc_hash::FxHashSet;
 use sha2::{Digest as _, Sha256};
@@ -13,6 +15,7 @@ use crate::secrets::{certificate_names, hex};
 use crate::source::{SourceMap, Span};
 use crate::system::Secret;
 use crate::system::{Lock, System};
+use crate::threads;
 use crate::topology::{self, Topology};
 use crate::values::SecretSource;
 use crate::world::World;
@@ -24,7 +27,7 @@ pub use files::{judge_files, judge_mapped};
 pub use part::{Judged, Understood, judge, understand};
 
 /// With less text than this, in bytes, threads cost more time than they save.
-const WORTH_THREADS: usize = 256 << 10;
+const WORTH_THREADS: usize = 64 << 10;
 
 /// A topology without errors, with everything that follows from it.
 #[derive(Clone, Debug)]
@@ -40,7 +43,7 @@ pub struct Checked {
     /// The new content of the lock.
     pub lock: Lock,
     /// The topology as one text ([`topology::said`]), without secrets that are written in it.
-    pub said: String,
+    pub said: Arc<str>,
     /// SHA-256, in hexadecimal, of the topology without the values of secrets; comments and formatting do not change
     /// it.
     pub model: String,
@@ -64,7 +67,7 @@ pub fn check(
     let say = || {
         let said = topology::said(sources, first, &hidden);
         let model = model_hash(&topology, &hidden, sources, &said);
-        (said, model)
+        (Arc::from(said), model)
     };
     let certificates = certificate_names(&topology, path.parent().unwrap_or(Utf8Path::new("")), world);
     let judge = || {
@@ -75,14 +78,20 @@ pub fn check(
             (built, derived, findings)
         })
     };
-    let size: usize = sources.iter().skip(first).map(|(_, source)| source.text().len()).sum();
-    let ((said, model), judged) = if size < WORTH_THREADS { (say(), judge()) } else { rayon::join(say, judge) };
+    let shared = threads::pay(size(sources, first), WORTH_THREADS);
+    let (judged, (said, model)) = threads::both(shared, judge, say);
+    threads::free(shared, topology);
     let (built, derived, mut findings) = judged.map_err(|found| topology::at_their_use(found, sources))?;
     lint::fix::settle(sources, &mut findings.findings);
     if !findings.errors.is_empty() {
         return Err(findings.errors);
     }
     Ok(Checked { system: built.system, derived, findings, hidden, lock: built.lock, said, model })
+}
+
+/// The bytes of all texts from number `first` on.
+fn size(sources: &SourceMap, first: usize) -> usize {
+    sources.iter().skip(first).map(|(_, source)| source.text().len()).sum()
 }
 
 /// Hash of the topology. Values of declared secrets are left out, because they could be guessed from a hash: the keyed

@@ -1,6 +1,11 @@
 //! A report on an input: an error of any phase, or the body of a finding.
 
+use std::borrow::Cow;
+
 use crate::source::Span;
+
+/// An effect or a way out. Most are the same text for thousands of findings.
+pub type Sentence = Cow<'static, str>;
 
 /// One report, with every place that it concerns.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -12,9 +17,9 @@ pub struct Diagnostic {
     /// The places; the first one is the main one. Empty if no text is involved (for example an output folder).
     pub labels: Vec<Label>,
     /// The effect in production, or more about the cause.
-    pub note: Option<String>,
+    pub note: Option<Sentence>,
     /// What to do.
-    pub help: Option<String>,
+    pub help: Option<Sentence>,
     /// Data that few diagnostics have.
     pub more: Option<Box<More>>,
 }
@@ -48,6 +53,8 @@ impl Diagnostic {
     #[must_use]
     pub fn label(mut self, span: Span, text: impl Into<String>) -> Self {
         if span.is_some() {
+            // Most have one place.
+            self.labels.reserve_exact(usize::from(self.labels.is_empty()));
             self.labels.push(Label { span, text: text.into() });
         }
         self
@@ -55,14 +62,14 @@ impl Diagnostic {
 
     /// Adds the effect.
     #[must_use]
-    pub fn note(mut self, note: impl Into<String>) -> Self {
+    pub fn note(mut self, note: impl Into<Sentence>) -> Self {
         self.note = Some(note.into());
         self
     }
 
     /// Adds what to do.
     #[must_use]
-    pub fn help(mut self, help: impl Into<String>) -> Self {
+    pub fn help(mut self, help: impl Into<Sentence>) -> Self {
         self.help = Some(help.into());
         self
     }
@@ -84,7 +91,7 @@ impl Diagnostic {
     /// Adds what to do, if anything.
     #[must_use]
     pub fn maybe_help(mut self, help: Option<String>) -> Self {
-        self.help = self.help.or(help);
+        self.help = self.help.or(help.map(Cow::Owned));
         self
     }
 }

@@ -14,6 +14,7 @@
 pub mod diagnostic;
 pub mod source;
 mod suggest;
+mod threads;
 pub mod values;
 
 mod releases;

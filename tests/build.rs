@@ -30,6 +30,8 @@ mod install;
 mod keepalived;
 #[path = "build/killed.rs"]
 mod killed;
+#[path = "build/large.rs"]
+mod large;
 #[path = "build/members.rs"]
 mod members;
 #[path = "build/options.rs"]

@@ -14,9 +14,11 @@ use crate::secrecy::{self, Cover};
 use crate::secrets::certificate_names;
 use crate::source::{Kind, SourceMap, Span};
 use crate::system::{Coverage, Lock};
-use crate::topology::Built;
-use crate::topology::{self, Read, Topology};
+use crate::threads;
+use crate::topology::{self, Built, Read, Topology};
 use crate::world::World;
+
+use super::{WORTH_THREADS, size};
 
 /// The longest chain of references to a broken node: host, network, brokers, balancers, proxy, and a margin.
 const ROUNDS: usize = 12;
@@ -103,6 +105,7 @@ fn claims(read: Read, world: &dyn World, path: &Utf8Path, lock: &Lock, sources: 
         let base = path.parent().unwrap_or(Utf8Path::new(""));
         built.system.certificates = certificate_names(&topology, base, world);
     }
+    threads::free(threads::pay(size(sources, 0), WORTH_THREADS), topology);
     Understood { errors: topology::at_their_use(errors, sources), built, ..Understood::default() }
 }
 

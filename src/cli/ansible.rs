@@ -56,7 +56,7 @@ impl<'a> Playbook<'a> {
             topology: format!("{}{FOR_ANSIBLE}", system.name.value),
             model: hex(&texts.finalize()),
             // Only that something is there: the hosts' folder has the topology.
-            said: format!("topology \"{}\"\n", system.name.value),
+            said: format!("topology \"{}\"\n", system.name.value).into(),
             ..Facts::default()
         };
         let folder = Out { path: folder, option: "--ansible" };

@@ -6,12 +6,14 @@ use crate::diagnostic::Diagnostic;
 use crate::diff::{Half, compare, sides};
 use crate::lint::Level;
 use crate::plan::Tree;
+use crate::plan::templates::Templates;
 use crate::ready::{Asked, GENERATOR, Ready, Target};
 use crate::report::{self, Compared};
 use crate::secrecy::Cover;
 use crate::secrets::Need;
 use crate::source::SourceMap;
 use crate::store::{self, Change, LockFile, Options, Outcome, Run, Standing};
+use crate::threads;
 use crate::world::{Overlay, World, plain};
 
 use super::ansible::Playbook;
@@ -111,6 +113,7 @@ impl Written {
 }
 
 pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> Exit {
+    threads::ahead(Templates::parse_usual);
     let (exit, left) = once(arguments, world, output);
     leave(left);
     exit

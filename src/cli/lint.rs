@@ -16,6 +16,7 @@ use crate::store::LockFile;
 use crate::system::{Form, Lock};
 use crate::world::{Piped, World};
 
+use super::exit::leave;
 use super::fix::{Fixer, Fixing, Origin};
 use super::output::{self, Output};
 use super::select::{Selection, Shown};
@@ -194,6 +195,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
         };
         output.write(format, &report, beside);
     }
+    leave(judged);
     match (failed, stands && !arguments.exit_zero) {
         (true, _) => Exit::Failed,
         (false, true) => Exit::Findings,

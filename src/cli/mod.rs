@@ -35,6 +35,8 @@ use clap_complete::CompleteEnv;
 
 pub use exit::Exit;
 
+use crate::schema::Schema;
+use crate::threads;
 use crate::world::{Disk, World};
 use output::Output;
 
@@ -200,6 +202,7 @@ fn resolved(path: &Utf8Path) -> Utf8PathBuf {
 pub fn run() -> ExitCode {
     // A shell that asks for completions gets them, and the process ends.
     CompleteEnv::with_factory(Arguments::command).complete();
+    threads::ahead(|| _ = Schema::builtin());
     let arguments = match Arguments::try_parse() {
         Ok(arguments) => arguments,
         Err(error) => {

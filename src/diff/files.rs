@@ -65,7 +65,7 @@ pub fn changes(old: &Side, new: &Side) -> Vec<FileChange> {
             (_, None) => Planned::Removed,
             // Files that belong to a program after its start are not written again.
             (Some(a), Some(b)) if a.keep == Keep::Seeded && b.keep == Keep::Seeded => return None,
-            (Some(a), Some(b)) if !Arc::ptr_eq(&a.body, &b.body) && a.body != b.body => Planned::Changed,
+            (Some(a), Some(b)) if a.body != b.body => Planned::Changed,
             (Some(a), Some(b)) if a.mode != b.mode => Planned::Mode,
             _ => return None,
         };

@@ -268,7 +268,7 @@ fn as_it_stands(standing: &Standing, tree: Tree, touched: &BTreeSet<&str>) -> io
         if !artifact.secret
             && !standing.held_secret(path)
             && !touched.contains(path)
-            && standing.wrote(path, &artifact.body) == Some(false)
+            && standing.wrote(path, &artifact.body.bytes()) == Some(false)
         {
             artifact.body = standing.text(path)?.into();
         }

@@ -30,11 +30,9 @@ impl<'a> Built<'a> {
         let own = tree.iter().filter(|file| !matches!(file.template, "docker/files" | "docker/image"));
         let world = own.fold(Memory::new(), |world, file| {
             // A start script copies the files of a broker from the mounted folder to their place.
-            let text = || {
-                String::from_utf8_lossy(&file.body).replace("= /etc/rabbitmq/definitions", "= /etc/hacc/definitions")
-            };
+            let text = || file.text().replace("= /etc/rabbitmq/definitions", "= /etc/hacc/definitions");
             let is_conf = file.path().file_name() == Some("rabbitmq.conf");
-            world.file(file.path(), if is_conf { text().into_bytes() } else { file.body.to_vec() })
+            world.file(file.path(), if is_conf { text().into_bytes() } else { file.body.bytes().into_owned() })
         });
         let beside = Beside { here: Utf8Path::new("/"), topology: Utf8Path::new("") };
         // A folder such as `old` or `test` is read only if it is named, and hosts and nodes can have such names.

@@ -187,12 +187,12 @@ impl Writer<'_> {
 
 /// Whether hacc publishes the port automatically, because another host needs it.
 fn is_automatic(claim: &PublishClaim) -> bool {
-    matches!(claim.port.origin, Origin::Chosen { .. })
+    matches!(claim.port.origin, Origin::Chosen(_))
 }
 
 /// The address of a published port. Docker's default is every address, and hacc's is none but the host's own.
 fn bind(claim: &PublishClaim) -> String {
-    let stated = claim.bind.known().filter(|_| !matches!(claim.bind.origin, Origin::Chosen { .. }));
+    let stated = claim.bind.known().filter(|_| !matches!(claim.bind.origin, Origin::Chosen(_)));
     stated.map(ToString::to_string).unwrap_or_default()
 }
 

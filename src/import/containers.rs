@@ -79,7 +79,7 @@ pub(super) fn carry(adopted: &Adopted, paths: &Paths<'_>, system: &mut System, r
         if system.components[*id].program.is_foreign() {
             // The image with which a Dockerfile begins is not that of the container.
             if first.service.build.is_some() {
-                system.components[*id].release.image = Fact::absent("image", "image");
+                system.components[*id].release.image = Fact::absent();
             }
             replicate(system, first.unit, count(first.service));
         }
@@ -199,10 +199,7 @@ fn claim(application: Id<Component>, group: &Group<'_, '_>) -> ApplicationClaim 
     };
     ApplicationClaim {
         application,
-        start: setup
-            .start
-            .clone()
-            .map_or_else(|| Fact::absent("docker", "command"), |line| Fact::written(line, Span::NONE)),
+        start: setup.start.clone().map_or_else(Fact::absent, |line| Fact::written(line, Span::NONE)),
         env: Vec::new(),
         init: None,
         reloads: Vec::new(),

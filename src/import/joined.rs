@@ -58,7 +58,7 @@ pub(super) fn joined(system: &System, derived: &Derived) -> System {
         // Only balancers have VIPs in a topology.
         let balances = system.components[system.units[unit].component].program == Program::Haproxy;
         if balances && !own.into_iter().any(|own| own == segment) {
-            let ip = Fact::absent("host", "address");
+            let ip = Fact::absent();
             let claim = system.addresses.push(AddressClaim { unit, segment, ip });
             system.units[unit].addresses.push(claim);
         }

@@ -58,7 +58,7 @@ pub(super) fn adjust(adopted: &Adopted, system: &mut System) {
         let is_replaced =
             |script: &Fact<String>| script.known().is_none_or(|line| only_finds_haproxy(line) || needs_files(line));
         if let Some(check) = claim.check.as_mut().filter(|check| is_replaced(&check.script)) {
-            check.script = Fact::absent("keepalived", "script");
+            check.script = Fact::absent();
         }
         // A process cannot be tracked in a container, and hacc's check takes its place.
         claim.tracks.retain(|track| match track.what {
@@ -67,7 +67,7 @@ pub(super) fn adjust(adopted: &Adopted, system: &mut System) {
             _ => true,
         });
         if is_replaced(&claim.settings.notify) {
-            claim.settings.notify = Fact::absent("keepalived", "notify");
+            claim.settings.notify = Fact::absent();
         }
     }
 }
@@ -75,7 +75,7 @@ pub(super) fn adjust(adopted: &Adopted, system: &mut System) {
 /// Where hacc would choose something else than a program does by default, and clients would notice, the default is written.
 fn defaults(folder: &Folder, system: &mut System) {
     fn written<T: Clone>(fact: &mut Fact<T>, usual: T) {
-        if matches!(fact.origin, Origin::Default { .. }) {
+        if matches!(fact.origin, Origin::Default) {
             *fact = Fact::written(fact.known().cloned().unwrap_or(usual), Span::NONE);
         }
     }
@@ -127,5 +127,5 @@ fn official(program: Program, release: &mut ReleaseClaim) {
     if let Some(version) = last {
         release.version.value = Value::Known(version);
     }
-    release.image = Fact::absent("image", "image");
+    release.image = Fact::absent();
 }

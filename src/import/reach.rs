@@ -57,7 +57,7 @@ pub(super) fn brokers(system: &mut System) {
         }
     }
     for unit in moved.iter().copied() {
-        let claim = AddressClaim { unit, segment: lan, ip: Fact::absent("host", "address") };
+        let claim = AddressClaim { unit, segment: lan, ip: Fact::absent() };
         // Claims cannot be removed, and must not keep a bridge in use.
         for old in std::mem::take(&mut system.units[unit].addresses) {
             system.addresses[old] = claim.clone();

@@ -29,7 +29,7 @@ pub(super) fn replicate(system: &mut System, first: Id<Unit>, count: u32) {
         let unit = system.units.push(Unit { name, addresses: Vec::new(), listens: Vec::new(), ..original.clone() });
         system.components[original.component].units.push(unit);
         for claim in &original.addresses {
-            let (segment, ip) = (system.addresses[*claim].segment, Fact::absent("docker", "ipv4_address"));
+            let (segment, ip) = (system.addresses[*claim].segment, Fact::absent());
             let claim = system.addresses.push(AddressClaim { unit, segment, ip });
             system.units[unit].addresses.push(claim);
         }

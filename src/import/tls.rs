@@ -24,9 +24,9 @@ pub(super) fn node(word: &str, claim: &TlsClaim) -> Node {
 pub(super) fn files(word: &str, claim: &TlsClaim) -> Node {
     let bare = TlsClaim {
         files: claim.files.clone(),
-        verify: crate::system::Fact::absent("tls", "verify"),
-        minimum: crate::system::Fact::absent("tls", "minimum"),
-        inter_node: crate::system::Fact::absent("tls", "inter-node"),
+        verify: crate::system::Fact::absent(),
+        minimum: crate::system::Fact::absent(),
+        inter_node: crate::system::Fact::absent(),
         span: claim.span,
     };
     node(word, &bare)

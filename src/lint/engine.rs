@@ -5,6 +5,7 @@ use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
 use crate::source::Spanned;
 use crate::system::{Allow, Coverage, Form, System};
+use crate::threads;
 
 use super::allow::Allows;
 use super::rule::{Check, Context, Rule, Sink};
@@ -77,7 +78,7 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
         }
         sink
     };
-    let sinks: Vec<Sink> = if system.units.len() >= WORTH_THREADS && rayon::current_num_threads() > 1 {
+    let sinks: Vec<Sink> = if threads::pay(system.units.len(), WORTH_THREADS) {
         rules::ALL.par_iter().with_max_len(1).map(judge).collect()
     } else {
         rules::ALL.iter().map(judge).collect()

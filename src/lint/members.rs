@@ -35,8 +35,8 @@ impl How {
     pub(super) const fn of<T>(fact: &Fact<T>) -> Self {
         match fact.origin {
             Origin::Written(_) | Origin::Inferred { .. } => Self::Written,
-            Origin::Chosen { .. } | Origin::Allocated { .. } => Self::Chosen,
-            Origin::Default { .. } => Self::Default,
+            Origin::Chosen(_) | Origin::Allocated(_) => Self::Chosen,
+            Origin::Default => Self::Default,
         }
     }
 

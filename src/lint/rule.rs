@@ -1,5 +1,5 @@
 use crate::derive::{Derived, Group};
-use crate::diagnostic::Diagnostic;
+use crate::diagnostic::{Diagnostic, Sentence};
 use crate::source::Span;
 use crate::system::{Allow, Form, System, VrrpClaim};
 
@@ -133,22 +133,22 @@ impl Draft<'_> {
     }
 
     /// Adds the effect in production.
-    pub fn note(mut self, note: impl Into<String>) -> Self {
+    pub fn note(mut self, note: impl Into<Sentence>) -> Self {
         self.finding.diagnostic.note = Some(note.into());
         self
     }
 
     /// Adds what to write instead, in a topology.
-    pub fn help(self, help: impl Into<String>) -> Self {
+    pub fn help(self, help: impl Into<Sentence>) -> Self {
         self.help_for(Form::Topology, help)
     }
 
     /// Adds what to write instead, in the files of the programs.
-    pub fn help_in_files(self, help: impl Into<String>) -> Self {
+    pub fn help_in_files(self, help: impl Into<Sentence>) -> Self {
         self.help_for(Form::Files, help)
     }
 
-    fn help_for(mut self, form: Form, help: impl Into<String>) -> Self {
+    fn help_for(mut self, form: Form, help: impl Into<Sentence>) -> Self {
         if self.sink.form == form {
             self.finding.diagnostic.help = Some(help.into());
         }

@@ -1,16 +1,17 @@
+use std::borrow::Cow;
 use std::fmt;
 use std::sync::Arc;
 
-use camino::{Utf8Path, Utf8PathBuf};
+use camino::Utf8Path;
 
-use super::{Apply, Stamp};
+use super::{Apply, Body, Stamp};
 
 /// One file to write, with everything that the store needs.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Artifact {
-    path: Utf8PathBuf,
-    /// The bytes; files with the same bytes may share them.
-    pub body: Arc<[u8]>,
+    path: Arc<str>,
+    /// The bytes.
+    pub body: Body,
     /// Permission bits, exact for any umask: 0o644, 0o755 or 0o600.
     pub mode: u32,
     /// Whether the body holds the value of a secret: the manifest then has a keyed fingerprint instead of a hash, and
@@ -23,7 +24,7 @@ pub struct Artifact {
     /// The template that it was made from, a name of the catalogue; empty: none.
     pub template: &'static str,
     /// The node of the topology that the file comes from, such as `rabbitmq/mq/mq3`.
-    pub from: String,
+    pub from: Arc<str>,
     /// What its text is made from; `None`: not recorded.
     pub stamp: Option<Stamp>,
     /// Whether the output folder has a file with its stamp. The body is empty then.
@@ -56,48 +57,16 @@ pub enum PathError {
     Reserved,
 }
 
-/// Bytes of a file, from any type that holds some.
-pub struct Body(Arc<[u8]>);
-
-impl From<Arc<[u8]>> for Body {
-    fn from(bytes: Arc<[u8]>) -> Self {
-        Self(bytes)
-    }
-}
-
-impl From<Vec<u8>> for Body {
-    fn from(bytes: Vec<u8>) -> Self {
-        Self(bytes.into())
-    }
-}
-
-impl From<&str> for Body {
-    fn from(text: &str) -> Self {
-        Self(text.as_bytes().into())
-    }
-}
-
-impl From<String> for Body {
-    fn from(text: String) -> Self {
-        Self(text.into_bytes().into())
-    }
-}
-
 impl Artifact {
     /// A managed file without secrets, mode 0644, that needs a restart.
     ///
     /// # Errors
     /// If `path` is not a relative path of normal components, so that no file can leave the output folder.
-    pub fn new(
-        path: impl Into<Utf8PathBuf>,
-        body: impl Into<Body>,
-        from: impl Into<String>,
-    ) -> Result<Self, PathError> {
-        let path = path.into();
-        check(&path)?;
+    pub fn new(path: impl AsRef<str>, body: impl Into<Body>, from: impl Into<Arc<str>>) -> Result<Self, PathError> {
+        check(path.as_ref().into())?;
         Ok(Self {
-            path,
-            body: body.into().0,
+            path: path.as_ref().into(),
+            body: body.into(),
             mode: 0o644,
             secret: false,
             keep: Keep::Managed,
@@ -146,13 +115,21 @@ impl Artifact {
     }
 
     /// The text; invalid characters are replaced.
-    pub fn text(&self) -> std::borrow::Cow<'_, str> {
-        String::from_utf8_lossy(&self.body)
+    pub fn text(&self) -> Cow<'_, str> {
+        match self.body.bytes() {
+            Cow::Borrowed(bytes) => String::from_utf8_lossy(bytes),
+            Cow::Owned(bytes) => String::from_utf8_lossy(&bytes).into_owned().into(),
+        }
     }
 
     /// Its path, relative to the output folder.
     pub fn path(&self) -> &Utf8Path {
-        &self.path
+        Utf8Path::new(&*self.path)
+    }
+
+    /// The same for a list that outlives it, without a copy.
+    pub fn shared_path(&self) -> Arc<str> {
+        Arc::clone(&self.path)
     }
 }
 
@@ -160,10 +137,11 @@ impl fmt::Debug for Artifact {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut out = f.debug_struct("Artifact");
         out.field("path", &self.path).field("mode", &format_args!("{:04o}", self.mode));
-        match std::str::from_utf8(&self.body) {
+        let bytes = self.body.bytes();
+        match std::str::from_utf8(&bytes) {
             _ if self.secret => out.field("body", &"(secret)"),
             Ok(text) => out.field("body", &text),
-            Err(_) => out.field("body", &self.body),
+            Err(_) => out.field("body", &bytes),
         };
         out.field("keep", &self.keep).field("apply", &self.apply).field("template", &self.template);
         out.field("from", &self.from).finish_non_exhaustive()
@@ -210,12 +188,13 @@ pub(crate) fn check(path: &Utf8Path) -> Result<(), PathError> {
     if path.eq_ignore_ascii_case("manifest.json") {
         return Err(PathError::Reserved);
     }
+    let is_plain = path.bytes().fold(true, |plain, byte| plain & matches!(byte, b' '..=b'[' | b']'..=b'~'));
     path.split('/').try_for_each(|component| {
         if component.is_empty() {
             Err(PathError::Empty)
         } else if component == "." || component == ".." {
             Err(PathError::Dots)
-        } else if component.chars().any(|c| c.is_control() || c == '\\') {
+        } else if !is_plain && component.chars().any(|c| c.is_control() || c == '\\') {
             Err(PathError::Character)
         } else if component.len() > 255 {
             Err(PathError::TooLong)

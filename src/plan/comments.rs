@@ -36,7 +36,8 @@ impl Grammar {
 #[must_use]
 pub fn only_comments_differ(before: &Artifact, after: &Artifact) -> bool {
     let comments = find(after.template).and_then(|template| template.grammar.comments());
-    let [old, new] = [before, after].map(|artifact| std::str::from_utf8(&artifact.body));
+    let bytes = [before, after].map(|artifact| artifact.body.bytes());
+    let [old, new] = bytes.each_ref().map(|bytes| std::str::from_utf8(bytes));
     match (comments, old, new) {
         (Some(comments), Ok(old), Ok(new)) if before.template == after.template && before.mode == after.mode => {
             old != new && comments.without(old).is_some_and(|old| comments.without(new) == Some(old))

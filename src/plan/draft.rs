@@ -1,3 +1,5 @@
+use std::sync::Arc;
+
 use minijinja::Value;
 use serde::Serialize;
 
@@ -24,7 +26,7 @@ pub(super) struct Draft {
     /// What makes the program use a new version.
     pub apply: Apply,
     /// The node of the topology it comes from.
-    pub from: String,
+    pub from: Arc<str>,
     /// The place of that node.
     pub span: Span,
 }
@@ -78,7 +80,7 @@ impl Draft {
 /// The declaration that a file comes from.
 pub(super) struct Provenance<'a> {
     /// As in the manifest: `rabbitmq/mq/mq3`.
-    pub path: String,
+    pub path: Arc<str>,
     /// Its place in the topology.
     pub span: Span,
     /// What makes the stamps of its files.

@@ -62,6 +62,8 @@ pub(super) fn plan<T: Sync>(
     };
     let mut all = Made::default();
     let lots: Vec<Made> = if list.len() <= LOT { vec![lot(list)] } else { list.par_chunks(LOT).map(lot).collect() };
+    all.artifacts.reserve(lots.iter().map(|made| made.artifacts.len() + LOT).sum());
+    all.services.reserve(lots.iter().map(|made| made.services.len()).sum());
     for made in lots {
         all.add(made);
     }
@@ -86,6 +88,11 @@ impl Made {
             }
         }
         found
+    }
+
+    /// How many files it has.
+    pub(super) const fn files(&self) -> usize {
+        self.artifacts.len()
     }
 
     /// Adds files that no template makes.

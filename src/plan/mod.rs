@@ -10,6 +10,7 @@ mod ansible;
 mod application;
 mod apply;
 mod artifact;
+mod body;
 mod comments;
 mod compose;
 mod consul;
@@ -33,7 +34,8 @@ mod yaml;
 pub use ansible::ansible;
 pub use apply::{Apply, Rule, rule};
 pub(crate) use artifact::check as check_path;
-pub use artifact::{Artifact, Body, Keep, PathError};
+pub use artifact::{Artifact, Keep, PathError};
+pub use body::Body;
 pub(crate) use comments::only_comments_differ;
 pub(crate) use compose::{COMPOSE, Service};
 pub use kubernetes::kubernetes;
@@ -56,6 +58,7 @@ use crate::system::{
     Component, Fact, ForwardClaim, Host, Id, ListenClaim, MEMBER_PORT, OPEN_FILES, Program, ProxyClaim, System,
     Transport, Unit,
 };
+use crate::threads;
 use crate::values::{ErrorPage, Restart, Version};
 
 use compose::{Log, ServiceNetwork};
@@ -131,8 +134,10 @@ fn planned_with(input: &Input<'_>, stamps: Option<&Stamps>) -> Result<Planned, V
         drafts.push(planner.readme(*host));
     }));
     made.copies(own::artifacts(input.system, input.files)?);
-    let services = hosts.into_iter().flat_map(|(_, services)| services).collect();
-    Ok(Planned { tree: made.tree()?, services, objects: Vec::new() })
+    // A build, which has stamps, needs only the files.
+    let services = || hosts.into_iter().flat_map(|(_, services)| services).filter(|_| stamps.is_none()).collect();
+    let (tree, services) = threads::both(threads::pay(made.files(), tree::WORTH_THREADS), || made.tree(), services);
+    Ok(Planned { tree: tree?, services, objects: Vec::new() })
 }
 
 /// The errors of [`plan`] that need neither the values of secrets nor templates, found without writing a file.
@@ -246,11 +251,11 @@ impl<'a> Planner<'a> {
         } else {
             format!("{program}/{component}/{}", unit.name.value)
         };
-        Provenance { path, span: unit.name.span, stamps: self.stamps }
+        Provenance { path: path.into(), span: unit.name.span, stamps: self.stamps }
     }
 
     fn of_host(&self, name: &Spanned<String>) -> Provenance<'a> {
-        Provenance { path: format!("host/{}", name.value), span: name.span, stamps: self.stamps }
+        Provenance { path: format!("host/{}", name.value).into(), span: name.span, stamps: self.stamps }
     }
 
     /// `HOST/UNIT`, the folder of a unit's files.

@@ -6,28 +6,28 @@ use crate::diagnostic::Diagnostic;
 
 use super::draft::Draft;
 use super::templates::Templates;
-use super::{Artifact, Clash};
+use super::{Artifact, Body, Clash};
 
 /// Fills the templates of drafts, one after the other.
 pub(super) struct Renderer<'a> {
     templates: &'a Templates,
-    /// The last text of each template: most are equal for several nodes, and then kept once.
-    last: FxHashMap<&'static str, Arc<[u8]>>,
+    /// The last texts of each template that were like no other: the next ones are mostly like one of them.
+    bases: FxHashMap<&'static str, Vec<Arc<[u8]>>>,
 }
 
 impl<'a> Renderer<'a> {
     pub(super) fn new(templates: &'a Templates) -> Self {
-        Self { templates, last: FxHashMap::default() }
+        Self { templates, bases: FxHashMap::default() }
     }
 
     /// The file of a draft.
     pub(super) fn render(&mut self, draft: Draft) -> Result<Artifact, Diagnostic> {
         let body = match &draft.context {
-            Some(context) => self.shared(draft.template, self.templates.render(draft.template, context, draft.span)?),
-            None => Arc::default(),
+            Some(context) => self.shared(draft.template, &self.templates.render(draft.template, context, draft.span)?),
+            None => Body::default(),
         };
-        let path = draft.path.clone();
-        let mut artifact = Artifact::new(draft.path, body, draft.from).map_err(|error| {
+        let path = draft.path;
+        let mut artifact = Artifact::new(&path, body, draft.from).map_err(|error| {
             Diagnostic::new("path-refused", format!("`{path}` cannot be a path: {error}"))
                 .label(draft.span, "for this node")
                 .help("choose another name")
@@ -42,15 +42,18 @@ impl<'a> Renderer<'a> {
         Ok(artifact)
     }
 
-    fn shared(&mut self, template: &'static str, text: String) -> Arc<[u8]> {
-        match self.last.get(template) {
-            Some(last) if **last == *text.as_bytes() => Arc::clone(last),
-            _ => {
-                let body: Arc<[u8]> = text.into_bytes().into();
-                self.last.insert(template, Arc::clone(&body));
-                body
+    fn shared(&mut self, template: &'static str, text: &str) -> Body {
+        /// The first member of a cluster has other files than the others.
+        const BASES: usize = 3;
+        let bases = self.bases.entry(template).or_default();
+        bases.iter().rev().find_map(|base| Body::like(base, text.as_bytes())).unwrap_or_else(|| {
+            if bases.len() == BASES {
+                bases.remove(0);
             }
-        }
+            let base: Arc<[u8]> = text.as_bytes().into();
+            bases.push(Arc::clone(&base));
+            base.into()
+        })
     }
 }
 

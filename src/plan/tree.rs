@@ -2,9 +2,14 @@ use std::borrow::Cow;
 use std::collections::hash_map::Entry;
 
 use camino::{Utf8Path, Utf8PathBuf};
-use rustc_hash::{FxBuildHasher, FxHashMap};
+use rayon::slice::ParallelSliceMut as _;
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::Artifact;
+use crate::threads;
+
+/// With fewer files, threads cost more time than they save.
+pub(super) const WORTH_THREADS: usize = 2000;
 
 /// All files of one build, in the order of their paths (bytewise). No two have the same path, none has the path of
 /// another's folder, and no two names differ only in case, so that the tree fits every file system.
@@ -40,7 +45,12 @@ impl Tree {
     /// # Errors
     /// Every pair that cannot be in one tree.
     pub fn new(mut artifacts: Vec<Artifact>) -> Result<Self, Vec<Clash>> {
-        artifacts.sort_by(|a, b| a.path().as_str().cmp(b.path().as_str()));
+        let order = |a: &Artifact, b: &Artifact| a.path().as_str().cmp(b.path().as_str());
+        if threads::pay(artifacts.len(), WORTH_THREADS) {
+            artifacts.par_sort_by(order);
+        } else {
+            artifacts.sort_by(order);
+        }
         let clashes = clashes(&artifacts);
         if clashes.is_empty() { Ok(Self { artifacts }) } else { Err(clashes) }
     }
@@ -87,14 +97,29 @@ impl<'a> IntoIterator for &'a Tree {
 }
 
 fn clashes(artifacts: &[Artifact]) -> Vec<Clash> {
+    fn top(artifact: &Artifact) -> &str {
+        let path = artifact.path().as_str();
+        memchr::memchr(b'/', path.as_bytes()).map_or(path, |at| &path[..at])
+    }
+    // Files of different hosts can clash only if the names of the hosts do.
+    let hosts: Vec<&[Artifact]> = artifacts.chunk_by(|a, b| top(a) == top(b)).collect();
+    let names: FxHashSet<Cow<'_, str>> = hosts.iter().map(|files| fold(top(&files[0]))).collect();
+    if names.len() == hosts.len() { hosts.into_iter().flat_map(among).collect() } else { among(artifacts) }
+}
+
+fn among(artifacts: &[Artifact]) -> Vec<Clash> {
     let mut found = Vec::new();
     let mut names: FxHashMap<Cow<'_, str>, Taken<'_>> =
         FxHashMap::with_capacity_and_hasher(artifacts.len() * 5 / 4, FxBuildHasher);
+    // The folder of the last file, with its slash, if nothing was wrong with that file.
+    let mut known = None;
     for artifact in artifacts {
         let path = artifact.path().as_str();
+        let folder = memchr::memrchr(b'/', path.as_bytes()).map(|at| &path[..=at]);
+        let parts = if std::mem::replace(&mut known, folder) == folder { 1 } else { usize::MAX };
         // Longest first: if a folder is known in this spelling, so are those above it.
         let ends = std::iter::once((path.len(), false)).chain(path.rmatch_indices('/').map(|(at, _)| (at, true)));
-        for (end, folder) in ends {
+        for (end, folder) in ends.take(parts) {
             let here = Taken { path: &path[..end], folder, from: &artifact.from };
             let there = match names.entry(fold(here.path)) {
                 Entry::Occupied(there) => *there.get(),
@@ -106,6 +131,7 @@ fn clashes(artifacts: &[Artifact]) -> Vec<Clash> {
             if here.folder && there.folder && here.path == there.path {
                 break;
             }
+            known = None;
             found.push(Clash {
                 first: there.path.into(),
                 first_from: there.from.to_owned(),
@@ -119,7 +145,7 @@ fn clashes(artifacts: &[Artifact]) -> Vec<Clash> {
 }
 
 fn fold(path: &str) -> Cow<'_, str> {
-    let is_folded = path.bytes().all(|byte| byte.is_ascii() && !byte.is_ascii_uppercase());
+    let is_folded = path.bytes().fold(true, |all, byte| all & byte.is_ascii() & !byte.is_ascii_uppercase());
     if is_folded { path.into() } else { path.to_lowercase().into() }
 }
 
@@ -136,7 +162,7 @@ mod tests {
         let tree = tree(&["b/c", "a", "b-c", "b/a/x"]).unwrap();
         let paths: Vec<&str> = tree.iter().map(|a| a.path().as_str()).collect();
         assert_eq!(paths, ["a", "b-c", "b/a/x", "b/c"]);
-        assert_eq!(tree.get("b/c".into()).unwrap().from, "b/c");
+        assert_eq!(tree.get("b/c".into()).unwrap().from.as_ref(), "b/c");
         assert_eq!(tree.get("b".into()), None);
     }
 
@@ -148,6 +174,7 @@ mod tests {
             (&["a/É", "a/é"], "a/É", "a/é"),
             (&["a/b", "a/b/c"], "a/b", "a/b"),
             (&["a/b/c/d", "a/b"], "a/b", "a/b"),
+            (&["vm", "vm-2/a", "vm/a"], "vm", "vm"),
             (&["VM/a", "vm/b"], "VM", "vm"),
             (&["x/VM/a/y", "x/vm/b/z"], "x/VM", "x/vm"),
         ] {

@@ -50,8 +50,8 @@ fn write(report: &Report<'_>) -> String {
         let (path, begin) =
             place.map_or((somewhere, 1), |(source, span)| (source.path().as_str(), source.line_column(span.start).0));
         // GitLab shows them as one paragraph.
-        let parts = [Some(&diagnostic.message), diagnostic.note.as_ref(), diagnostic.help.as_ref()];
-        let description = parts.into_iter().flatten().map(String::as_str).collect::<Vec<_>>().join("; ");
+        let parts = [Some(diagnostic.message.as_str()), diagnostic.note.as_deref(), diagnostic.help.as_deref()];
+        let description = parts.into_iter().flatten().collect::<Vec<_>>().join("; ");
         Violation {
             description: clean::line(&description, false).into_owned(),
             check_name: item.diagnostic.code,

@@ -40,9 +40,8 @@ pub use text::{Style, Text};
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use crate::diagnostic::Diagnostic;
 use crate::lint::{Allowed, Confidence, Finding, Fix, Level};
@@ -175,8 +174,18 @@ pub fn distinct<'a>(sources: &SourceMap, mut items: Vec<Item<'a>>) -> Vec<Item<'
     // If no file was read twice, offsets tell places apart, and lines need not be counted.
     let has_copies = !sources.iter().all(|(_, source)| paths.insert(source.path()));
     let place = |span: Span| if has_copies { (sources.place_of(span), 0) } else { (None, span.start) };
-    let mut seen = FxHashSet::with_capacity_and_hasher(items.len(), rustc_hash::FxBuildHasher);
+    // Few items share their code and main place: only those are compared as a whole.
+    let main = |of: &Diagnostic| (of.code, of.labels.first().map(|label| place(label.span)));
+    let mut shared = FxHashMap::with_capacity_and_hasher(items.len(), FxBuildHasher);
+    for item in &items {
+        shared.entry(main(item.diagnostic)).and_modify(|shared| *shared = true).or_insert(false);
+    }
+    shared.retain(|_, shared| *shared);
+    let mut seen = FxHashSet::default();
     items.retain(|item| {
+        if shared.is_empty() || !shared.contains_key(&main(item.diagnostic)) {
+            return true;
+        }
         let Diagnostic { code, message, labels, .. } = item.diagnostic;
         let places: Vec<_> = labels.iter().map(|label| place(label.span)).collect();
         // Two items without a place cannot be distinguished.
@@ -188,7 +197,7 @@ pub fn distinct<'a>(sources: &SourceMap, mut items: Vec<Item<'a>>) -> Vec<Item<'
 /// The most severe first; those of one level in their order. If there are more than `most`, which are all that is
 /// shown, the first one of each code comes before those that repeat it.
 fn worst_first<'i, 'a>(items: &'i [Item<'a>], most: usize) -> Vec<&'i Item<'a>> {
-    let mut seen = BTreeSet::new();
+    let mut seen = FxHashSet::default();
     let mut sorted: Vec<(bool, &Item<'_>)> = items
         .iter()
         .map(|item| (!seen.insert((item.level, item.diagnostic.code)) && items.len() > most, item))

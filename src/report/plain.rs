@@ -21,7 +21,7 @@ pub(super) fn lines(sources: &SourceMap, cover: &Cover, item: &Item<'_>) -> Stri
         }
     }
     let fix = item.fix.map(|fix| format!("fix: {}", cover.text(&fix.title)));
-    for part in [&diagnostic.note, &diagnostic.help, &fix].into_iter().flatten() {
+    for part in [diagnostic.note.as_deref(), diagnostic.help.as_deref(), fix.as_deref()].into_iter().flatten() {
         let _ = write!(text, "\n{part}");
     }
     clean::lines(&text, false).into_owned()

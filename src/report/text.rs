@@ -7,6 +7,7 @@ use miette::{GraphicalReportHandler, GraphicalTheme, LabeledSpan, Severity, Them
 use crate::lint::{Confidence, Level};
 use crate::secrecy::Cover;
 use crate::source::{SourceMap, Span};
+use crate::threads;
 
 use super::format::{Format, Report as Whole};
 use super::snippet::Snippets;
@@ -121,12 +122,19 @@ impl<'a> Text<'a> {
     /// by level. The last line counts all of them.
     #[must_use]
     pub fn report(&self, items: &[Item<'_>], summary: Summary) -> String {
-        let mut out = String::new();
         let items = worst_first(items, SHOWN);
         let (shown, rest) = items.split_at(items.len().min(SHOWN));
-        for item in shown {
-            self.render(**item, &mut out);
-        }
+        let rendered = |items: &[&Item<'_>]| {
+            let mut out = String::new();
+            for item in items {
+                self.render(**item, &mut out);
+            }
+            out
+        };
+        let (first, second) = shown.split_at(shown.len() / 2);
+        let (mut out, second) =
+            threads::both(threads::pay(shown.len(), SHOWN), || rendered(first), || rendered(second));
+        out.push_str(&second);
         if !rest.is_empty() {
             let left_out = Summary::of(rest.iter().copied(), 0).levels();
             let topologies = &self.topologies;

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use crate::diagnostic::{Diagnostic, Label};
 use crate::source::{Kind, Source, SourceMap, Span};
+use crate::threads;
 
 use super::files::Lines;
 use super::first_tried::is_tried_first;
@@ -47,7 +48,7 @@ impl Cover {
     pub fn beside<T>(map: &SourceMap, hidden: Option<&[Span]>, work: impl FnOnce() -> T) -> (T, Option<Self>) {
         const WORTH_THREAD: usize = 64 << 10;
         let size: usize = map.iter().map(|(_, source)| source.text().len()).sum();
-        let Some(hidden) = hidden.filter(|_| size >= WORTH_THREAD && rayon::current_num_threads() > 1) else {
+        let Some(hidden) = hidden.filter(|_| threads::pay(size, WORTH_THREAD)) else {
             return (work(), None);
         };
         std::thread::scope(|scope| {
@@ -151,18 +152,19 @@ impl Cover {
 
     fn covered<'d>(&self, diagnostic: &'d Diagnostic) -> Cow<'d, Diagnostic> {
         let Diagnostic { code, message, labels, note, help, .. } = diagnostic;
-        let texts = std::iter::once(message).chain(labels.iter().map(|label| &label.text)).chain(note).chain(help);
-        if texts.into_iter().all(|text| matches!(self.text(text), Cow::Borrowed(_))) {
+        let texts = std::iter::once(message).chain(labels.iter().map(|label| &label.text));
+        let mut texts = texts.map(String::as_str).chain(note.as_deref()).chain(help.as_deref());
+        if texts.all(|text| matches!(self.text(text), Cow::Borrowed(_))) {
             return Cow::Borrowed(diagnostic);
         }
         let label = |label: &Label| Label { span: label.span, text: self.text(&label.text).into_owned() };
-        let text = |text: &String| self.text(text).into_owned();
+        let text = |text: &str| self.text(text).into_owned();
         Cow::Owned(Diagnostic {
             code,
             message: text(message),
             labels: labels.iter().map(label).collect(),
-            note: note.as_ref().map(text),
-            help: help.as_ref().map(text),
+            note: note.as_deref().map(|note| text(note).into()),
+            help: help.as_deref().map(|help| text(help).into()),
             more: diagnostic.more.clone(),
         })
     }

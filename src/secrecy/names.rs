@@ -177,6 +177,9 @@ fn resembles_secret(name: &str) -> bool {
 /// Whether a text may contain an address with a user or a password, even if a character of it is missing: everything
 /// that begins like an address, except addresses without a login.
 pub fn may_have_login(text: &str) -> bool {
+    if !text.bytes().any(|byte| matches!(byte, b'@' | b'/')) {
+        return false;
+    }
     text.split(|c: char| c.is_whitespace() || "\"'`<>,;".contains(c)).any(|word| {
         let login = word.rsplit_once('@').is_some_and(|(login, host)| {
             login.contains([':', '/']) && !host.starts_with("sha256:") && !login.ends_with('/')

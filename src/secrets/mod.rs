@@ -27,8 +27,11 @@ pub(crate) fn hex(bytes: &[u8]) -> String {
 /// The same at the end of a text.
 pub(crate) fn push_hex(text: &mut String, bytes: &[u8]) {
     const DIGITS: &[u8; 16] = b"0123456789abcdef";
-    for byte in bytes {
-        text.push(char::from(DIGITS[usize::from(byte >> 4)]));
-        text.push(char::from(DIGITS[usize::from(byte & 15)]));
+    let mut digits = [[0; 2]; 32];
+    for part in bytes.chunks(digits.len()) {
+        for (pair, byte) in digits.iter_mut().zip(part) {
+            *pair = [DIGITS[usize::from(byte >> 4)], DIGITS[usize::from(byte & 15)]];
+        }
+        text.push_str(std::str::from_utf8(digits[..part.len()].as_flattened()).unwrap_or_default());
     }
 }

@@ -78,7 +78,9 @@ fn page(file: &Spanned<String>, base: &Utf8Path, world: &dyn World) -> Result<St
     let place = base.join(&file.value);
     let wrong = |what: String, help: &str| {
         let message = format!("`{place}` {what}");
-        Box::new(Diagnostic::new("error-page-file", message).label(file.span, "the page for an error").help(help))
+        Box::new(
+            Diagnostic::new("error-page-file", message).label(file.span, "the page for an error").help(help.to_owned()),
+        )
     };
     let name = "name an HTML file; paths are relative to the folder of the topology";
     let bytes = world.read(&place).map_err(|error| match error.kind() {
@@ -158,7 +160,9 @@ fn read(part: Part, file: &Spanned<String>, base: &Utf8Path, world: &dyn World) 
     let wrong = |what: &str, help: &str| {
         let message = format!("`{place}` {what}");
         Box::new(
-            Diagnostic::new("tls-file", message).label(file.span, format!("the {} of TLS", part.word())).help(help),
+            Diagnostic::new("tls-file", message)
+                .label(file.span, format!("the {} of TLS", part.word()))
+                .help(help.to_owned()),
         )
     };
     let paths = "name a PEM file; paths are relative to the folder of the topology";

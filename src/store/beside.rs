@@ -98,7 +98,7 @@ impl Beside {
         let found = self
             .trouble("merge-conflict", &format!("has an unresolved merge conflict (line {line})"))
             .note("nothing was written, and the file is unchanged")
-            .help(help);
+            .help(help.to_owned());
         let at = text.lines().take(line - 1).map(|line| line.len() + 1).sum();
         Some((at, found))
     }

@@ -1,7 +1,9 @@
 //! The writing, in two phases; see the [module above](super).
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::io;
+use std::sync::Arc;
 
 use rayon::prelude::*;
 use rustc_hash::FxHashSet;
@@ -9,6 +11,7 @@ use rustc_hash::FxHashSet;
 use super::MANIFEST;
 use super::folder::{Folder, Modes, Writer};
 use super::judge::{Deed, Judgement, Verdict};
+use super::manifest::Manifest;
 use super::standing::{LOT, Past};
 use super::walk::{Stop, Walk, split};
 use super::{Out, trouble};
@@ -51,9 +54,9 @@ pub(super) struct Failure {
 struct Job<'a> {
     artifact: &'a Artifact,
     /// The folder in which it is written, from the root.
-    folder: String,
+    folder: Arc<str>,
     /// The name under which it is written there.
-    name: String,
+    name: Cow<'a, str>,
     /// Its final name, if that is another one; `None` in a stage.
     last: Option<&'a str>,
 }
@@ -63,7 +66,7 @@ pub(super) struct Commit<'a> {
     root: &'a Folder,
     writer: Writer<'a>,
     past: &'a Past,
-    manifest: &'a [u8],
+    manifest: &'a Manifest,
     pending: String,
     jobs: Vec<Job<'a>>,
     /// Folders of the top that are written beside their place: stage and name.
@@ -88,7 +91,7 @@ impl<'a> Commit<'a> {
         writer: Writer<'a>,
         judgement: &'a Judgement<'a>,
         past: &'a Past,
-        manifest: &'a [u8],
+        manifest: &'a Manifest,
     ) -> Self {
         let number =
             past.leftovers.iter().filter_map(|name| pending_number(name)).max().map_or(1, |n| n.saturating_add(1));
@@ -110,7 +113,7 @@ impl<'a> Commit<'a> {
         };
         commit.sort_out(&judgement.verdicts);
         if !past.leftovers.is_empty() {
-            let known = past.states().flat_map(|state| &state.entries).map(|entry| entry.path.as_str());
+            let known = past.states().flat_map(|state| &state.entries).map(|entry| &*entry.path);
             commit.littered = known.map(|path| split(path).0).collect();
         }
         commit
@@ -122,6 +125,7 @@ impl<'a> Commit<'a> {
         let removes = verdicts.iter().any(|v| v.deed == Deed::Remove);
         let written: FxHashSet<&str> = if removes { written.collect() } else { FxHashSet::default() };
         let folders: FxHashSet<&str> = written.iter().flat_map(|path| ancestors(path)).collect();
+        self.jobs.reserve(verdicts.iter().filter(|v| v.deed == Deed::Write).count());
         for verdict in verdicts {
             match (verdict.deed, verdict.artifact) {
                 (Deed::Write, Some(artifact)) => self.add_job(artifact),
@@ -145,6 +149,12 @@ impl<'a> Commit<'a> {
     fn add_job(&mut self, artifact: &'a Artifact) {
         let path = artifact.path().as_str();
         let (folder, name) = split(path);
+        if let Some(before) = self.jobs.last().filter(|job| job.last.is_none())
+            && split(before.artifact.path().as_str()).0 == folder
+        {
+            self.jobs.push(Job { artifact, folder: Arc::clone(&before.folder), name: name.into(), last: None });
+            return;
+        }
         if let Some((top, rest)) = path.split_once('/') {
             // Paths come sorted, so all that have one top come together.
             if self.top.is_none_or(|(last, _)| last != top) {
@@ -157,12 +167,12 @@ impl<'a> Commit<'a> {
             if let (Some((_, true)), Some((stage, _))) = (self.top, self.stages.last()) {
                 let inner = split(rest).0;
                 let folder = if inner.is_empty() { stage.clone() } else { format!("{stage}/{inner}") };
-                self.jobs.push(Job { artifact, folder, name: name.to_owned(), last: None });
+                self.jobs.push(Job { artifact, folder: folder.into(), name: name.into(), last: None });
                 return;
             }
         }
         let temporary = format!("{TEMPORARY}{}", self.jobs.len());
-        self.jobs.push(Job { artifact, folder: folder.to_owned(), name: temporary, last: Some(name) });
+        self.jobs.push(Job { artifact, folder: folder.into(), name: temporary.into(), last: Some(name) });
     }
 
     /// New folders of the top: they hold only what this build wrote.
@@ -208,7 +218,8 @@ impl<'a> Commit<'a> {
     /// The first phase: everything is written, nothing is in its place yet.
     fn prepare(&self, made: &mut Vec<String>) -> Result<(), Trouble> {
         let temporary = format!("{TEMPORARY}pending");
-        self.writer.create(self.root, &temporary, 0o644, Modes::Set, self.manifest).map_err(at_path(MANIFEST))?;
+        let manifest = |file: &mut dyn io::Write| self.manifest.write(file);
+        self.writer.create(self.root, &temporary, 0o644, Modes::Set, &manifest).map_err(at_path(MANIFEST))?;
         self.writer.rename(self.root, &temporary, &self.pending).map_err(at_path(MANIFEST))?;
         self.writer.sync(self.root).map_err(at_path(""))?;
         self.make_room()?;
@@ -228,7 +239,9 @@ impl<'a> Commit<'a> {
                 (walk.folder(&job.folder), Modes::Set)
             };
             self.writer
-                .create(folder.map_err(Stop::trouble)?, &job.name, artifact.mode, modes, &artifact.body)
+                .create(folder.map_err(Stop::trouble)?, &job.name, artifact.mode, modes, &|file| {
+                    file.write_all(&artifact.body.bytes())
+                })
                 .map_err(at_path(artifact.path().as_str()))
         })?;
         if self.writer.durable { self.sync_folders() } else { Ok(()) }
@@ -238,7 +251,7 @@ impl<'a> Commit<'a> {
     /// other user may write there in between.
     fn make_folders(&self, made: &mut Vec<String>, of_stages: Modes) -> Result<(), Trouble> {
         let now = self.jobs.iter().filter(|job| job.last.is_some() || of_stages == Modes::Set);
-        let mut folders: Vec<&str> = now.flat_map(|job| ancestors(&job.folder).chain([job.folder.as_str()])).collect();
+        let mut folders: Vec<&str> = now.flat_map(|job| ancestors(&job.folder).chain([&*job.folder])).collect();
         folders.sort_unstable();
         folders.dedup();
         let mut walk = Walk::new(self.root);
@@ -350,7 +363,7 @@ impl<'a> Commit<'a> {
     fn sync_folders(&self) -> Result<(), Trouble> {
         let mut folders: BTreeSet<&str> = BTreeSet::from([""]);
         for job in &self.jobs {
-            folders.extend(ancestors(&job.folder).chain([job.folder.as_str()]));
+            folders.extend(ancestors(&job.folder).chain([&*job.folder]));
             folders.extend(ancestors(job.artifact.path().as_str()));
         }
         folders.extend(self.emptied.iter().copied());

@@ -51,7 +51,7 @@ impl Standing {
             let mut found = Vec::new();
             for entry in lot {
                 let look = self.look_at(&mut walk, written, entry)?;
-                found.extend((look != Look::Same).then(|| (entry.path.clone(), look)));
+                found.extend((look != Look::Same).then(|| (entry.path.to_string(), look)));
             }
             Ok(found)
         };
@@ -91,7 +91,7 @@ impl Standing {
                 _ => false,
             }
         };
-        entries.filter(is_copy).filter_map(|entry| Some((entry.path.clone(), self.text(&entry.path).ok()?)))
+        entries.filter(is_copy).filter_map(|entry| Some((entry.path.to_string(), self.text(&entry.path).ok()?)))
     }
 
     /// Whether these are the bytes that hacc wrote there. `None`: hacc wrote no such file, or its keyed fingerprint

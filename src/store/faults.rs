@@ -147,8 +147,10 @@ fn assert_whole(out: &Utf8Path, trees: &[&Tree], when: &str) {
     for (path, file) in snapshot(out) {
         let hidden = path.as_str().split('/').any(|component| component.starts_with(".hacc-"));
         if let (false, Some((text, mode))) = (hidden || path == "manifest.json", file) {
-            let whole =
-                trees.iter().filter_map(|tree| tree.get(&path)).any(|a| *a.body == *text.as_bytes() && a.mode == mode);
+            let whole = trees
+                .iter()
+                .filter_map(|tree| tree.get(&path))
+                .any(|a| *a.body.bytes() == *text.as_bytes() && a.mode == mode);
             assert!(whole, "{when}: {path} holds {text:?}, mode {mode:o}");
         }
     }

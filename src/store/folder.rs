@@ -43,6 +43,9 @@ pub(super) enum Act {
 /// Called before each act; its error replaces that of the system. Only tests have one.
 pub(super) type Watch<'w> = dyn Fn(Act) -> io::Result<()> + Sync + 'w;
 
+/// Writes the bytes of a new file.
+pub(super) type Fill<'f> = dyn Fn(&mut dyn Write) -> io::Result<()> + 'f;
+
 /// How new files and folders get exactly the wanted permissions and owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Modes {
@@ -212,7 +215,7 @@ impl Writer<'_> {
 
     /// Writes a new file with exactly these permissions; it never had wider ones. An existing name, be it a link, is
     /// an error.
-    pub(super) fn create(&self, at: &Folder, name: &str, mode: u32, modes: Modes, body: &[u8]) -> io::Result<()> {
+    pub(super) fn create(&self, at: &Folder, name: &str, mode: u32, modes: Modes, fill: &Fill<'_>) -> io::Result<()> {
         self.announce(Act::Create)?;
         let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::EXCL | OFlags::NOFOLLOW | OFlags::CLOEXEC;
         let first = if modes == Modes::Given { mode } else { mode & 0o600 };
@@ -222,10 +225,12 @@ impl Writer<'_> {
         }
         if let Err(error) = self.announce(Act::Write) {
             // What a full disk or a kill leaves behind.
+            let mut body = Vec::new();
+            fill(&mut body)?;
             file.write_all(&body[..body.len() / 2])?;
             return Err(error);
         }
-        file.write_all(body)?;
+        fill(&mut file)?;
         if modes == Modes::Set {
             // A umask may have removed even the owner's bits.
             rustix::fs::fchmod(&file, Mode::from_raw_mode(mode))?;

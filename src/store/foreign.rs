@@ -77,5 +77,5 @@ fn list_lot(root: &Folder, ours: &[&str], folders: &[String]) -> Listed {
 /// The result for a file that is as planned.
 pub(super) fn standing(entry: &Entry) -> FileOutcome {
     let change = if entry.keep == Keep::Seeded { Change::Seeded } else { Change::Unchanged };
-    FileOutcome { path: entry.path.as_str().into(), change }
+    FileOutcome { path: (*entry.path).into(), change }
 }

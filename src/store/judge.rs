@@ -47,13 +47,16 @@ pub(super) struct Verdict<'a> {
     pub(super) deed: Deed,
     /// There is a folder now; it will be empty by then.
     pub(super) over_folder: bool,
-    entry: Option<Entry>,
+    /// Its line of the new manifest, until the judgement takes it.
+    entry: Option<Box<Entry>>,
 }
 
 /// The decisions on all paths, sorted.
 #[derive(Debug)]
 pub(super) struct Judgement<'a> {
     pub(super) verdicts: Vec<Verdict<'a>>,
+    /// The entries of the new manifest.
+    pub(super) entries: Vec<Entry>,
 }
 
 /// Everything that a decision depends on.
@@ -83,21 +86,24 @@ impl<'a> Judgement<'a> {
     /// Decides on every planned path and every path of earlier builds.
     pub(super) fn of(bench: &Bench<'a>) -> Result<Self, Vec<Problem>> {
         let mut problems = Vec::new();
-        let mut verdicts = Vec::new();
+        let mut all = Self { verdicts: Vec::new(), entries: Vec::new() };
         let stale = bench.stale();
-        collect(&stale, &mut verdicts, &mut problems, |walk, _, path| bench.judge_stale(walk, path), bench.root);
-        let removed = verdicts.iter().filter(|v| v.deed == Deed::Remove).map(|v| v.path).collect();
+        collect(&stale, &mut all, &mut problems, |walk, _, path| bench.judge_stale(walk, path), bench.root);
+        let removed = all.verdicts.iter().filter(|v| v.deed == Deed::Remove).map(|v| v.path).collect();
         let bench = Bench { removed, ..*bench };
         collect(
             bench.tree.as_slice(),
-            &mut verdicts,
+            &mut all,
             &mut problems,
             |walk, prints, artifact| bench.judge_planned(walk, prints, artifact),
             bench.root,
         );
-        // Two sorted runs, which a stable sort only merges.
-        verdicts.sort_by_key(|verdict| verdict.path);
-        if problems.is_empty() { Ok(Self { verdicts }) } else { Err(problems) }
+        if !stale.is_empty() {
+            // Two sorted runs, which a stable sort only merges.
+            all.verdicts.sort_by_key(|verdict| verdict.path);
+            all.entries.sort_by(|a, b| a.path.cmp(&b.path));
+        }
+        if problems.is_empty() { Ok(all) } else { Err(problems) }
     }
 
     /// Whether any file has to change.
@@ -105,15 +111,12 @@ impl<'a> Judgement<'a> {
         self.verdicts.iter().any(|verdict| verdict.deed != Deed::Nothing)
     }
 
-    /// Takes the entries of the new manifest out of the decisions.
-    pub(super) fn take_entries(&mut self) -> Vec<Entry> {
-        self.verdicts.iter_mut().filter_map(|verdict| verdict.entry.take()).collect()
-    }
-
     /// What to report.
     pub(super) fn files(&self) -> Vec<FileOutcome> {
-        let told = self.verdicts.iter().filter_map(|verdict| Some((verdict.path, verdict.change?)));
-        told.map(|(path, change)| FileOutcome { path: path.into(), change }).collect()
+        let told = |verdict: &Verdict<'_>| Some(FileOutcome { path: verdict.path.into(), change: verdict.change? });
+        let mut files = Vec::with_capacity(self.verdicts.len());
+        files.extend(self.verdicts.iter().filter_map(told));
+        files
     }
 
     /// All known paths, with those that belong to a program; sorted.
@@ -125,7 +128,7 @@ impl<'a> Judgement<'a> {
 /// Decides on a list in order; a long list is split into lots.
 fn collect<'a, 'l, T: Sync>(
     list: &'l [T],
-    verdicts: &mut Vec<Verdict<'a>>,
+    all: &mut Judgement<'a>,
     problems: &mut Vec<Problem>,
     judge: impl Fn(Option<&mut Walk<'_>>, &mut Prints<'a>, &'l T) -> Result<Verdict<'a>, Problem> + Sync,
     root: Option<&Folder>,
@@ -134,11 +137,18 @@ fn collect<'a, 'l, T: Sync>(
         let (mut walk, mut prints) = (root.map(Walk::new), Prints::default());
         lot.iter().map(|one| judge(walk.as_mut(), &mut prints, one)).collect::<Vec<_>>()
     };
-    let judged = if list.len() <= LOT { vec![lot(list)] } else { list.par_chunks(LOT).map(lot).collect() };
-    verdicts.reserve(list.len());
-    for one in judged.into_iter().flatten() {
+    // A part at a time, so that the decisions are not in memory twice.
+    let judged = list
+        .chunks(64 * LOT)
+        .flat_map(|part| if part.len() <= LOT { vec![lot(part)] } else { part.par_chunks(LOT).map(lot).collect() });
+    all.verdicts.reserve(list.len());
+    all.entries.reserve(list.len());
+    for one in judged.flatten() {
         match one {
-            Ok(verdict) => verdicts.push(verdict),
+            Ok(mut verdict) => {
+                all.entries.extend(verdict.entry.take().map(|entry| *entry));
+                all.verdicts.push(verdict);
+            }
             Err(problem) => problems.push(problem),
         }
     }
@@ -154,7 +164,7 @@ impl<'a> Bench<'a> {
         for state in self.standing.past.states() {
             // Both lists are sorted.
             let mut planned = self.tree.iter().map(|artifact| artifact.path().as_str()).peekable();
-            for path in state.entries.iter().map(|entry| entry.path.as_str()) {
+            for path in state.entries.iter().map(|entry| &*entry.path) {
                 while planned.next_if(|other| *other < path).is_some() {}
                 if planned.next_if_eq(&path).is_none() {
                     stale.push(path);
@@ -210,7 +220,7 @@ impl<'a> Bench<'a> {
             change: Some(change),
             deed,
             over_folder: false,
-            entry: print.map(|print| Entry::of(artifact, print)),
+            entry: print.map(|print| Box::new(Entry::of(artifact, print))),
         };
         if artifact.keep == Keep::Foreign {
             return Ok(Verdict { entry: None, ..verdict(Change::Foreign, Deed::Nothing) });
@@ -250,7 +260,7 @@ impl<'a> Bench<'a> {
         let (_, entry) =
             self.known(path).next().ok_or_else(|| Problem::Io(path.to_owned(), io::ErrorKind::NotFound.into()))?;
         let change = Some(if entry.keep == Keep::Seeded { Change::Seeded } else { Change::Unchanged });
-        let entry = Some(entry.clone());
+        let entry = Some(Box::new(entry.clone()));
         Ok(Verdict { path, artifact: Some(artifact), change, deed: Deed::Nothing, over_folder: false, entry })
     }
 
@@ -263,7 +273,7 @@ impl<'a> Bench<'a> {
             (None, _) => artifact.is_none(),
         });
         let change = Some(if behind { Change::Behind } else { Change::Edited });
-        let entry = last.map(|(_, entry)| Entry { edited: true, ..entry.clone() });
+        let entry = last.map(|(_, entry)| Box::new(Entry { edited: true, ..entry.clone() }));
         Verdict { path, artifact, change, deed: Deed::Nothing, over_folder: false, entry }
     }
 
@@ -298,14 +308,14 @@ impl<'a> Bench<'a> {
             }
             _ => {}
         }
-        let same_size = planned.is_some_and(|(artifact, _)| artifact.body.len() as u64 == look.size);
+        let same_size = planned.is_some_and(|(artifact, _)| artifact.body.size() as u64 == look.size);
         let may_be_ours = untouched.is_some() || self.known(path).any(|(_, entry)| entry.size == look.size);
         if !same_size && !may_be_ours {
             return Ok(Bytes::Edited);
         }
         let (_, name) = split(path);
         let bytes = folder.read(name).map_err(|error| Problem::Io(path.to_owned(), error))?;
-        if planned.is_some_and(|(artifact, _)| *artifact.body == *bytes) {
+        if planned.is_some_and(|(artifact, _)| *artifact.body.bytes() == *bytes) {
             return Ok(Bytes::Planned);
         }
         let fits = |(state, entry): (&Manifest, &Entry)| {
@@ -355,10 +365,10 @@ impl Entry {
 
     fn of(artifact: &Artifact, print: Print) -> Self {
         Self {
-            path: artifact.path().as_str().to_owned(),
+            path: artifact.shared_path(),
             from: artifact.from.clone(),
             mode: artifact.mode,
-            size: artifact.body.len() as u64,
+            size: artifact.body.size() as u64,
             print,
             keep: artifact.keep,
             apply: artifact.apply,

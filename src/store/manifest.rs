@@ -3,6 +3,8 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
+use std::io;
+use std::sync::Arc;
 
 use camino::Utf8Path;
 use serde::Deserialize;
@@ -28,8 +30,8 @@ pub(super) struct Manifest {
 /// One file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Entry {
-    pub(super) path: String,
-    pub(super) from: String,
+    pub(super) path: Arc<str>,
+    pub(super) from: Arc<str>,
     pub(super) mode: u32,
     pub(super) size: u64,
     pub(super) print: Print,
@@ -52,13 +54,13 @@ pub(super) enum Unfit {
 impl Manifest {
     /// The entry of a path.
     pub(super) fn get(&self, path: &str) -> Option<&Entry> {
-        let index = self.entries.binary_search_by(|entry| entry.path.as_str().cmp(path)).ok()?;
+        let index = self.entries.binary_search_by(|entry| (*entry.path).cmp(path)).ok()?;
         self.entries.get(index)
     }
 
-    /// The bytes of the file.
-    pub(super) fn render(&self) -> String {
-        let mut out = String::with_capacity(256 + self.entries.len() * 320 + self.facts.said.len() * 3 / 2);
+    /// Writes the file, piece by piece: that of a large cluster has more than 100 MB.
+    pub(super) fn write(&self, file: &mut dyn io::Write) -> io::Result<()> {
+        let mut out = String::new();
         // Writing into a String cannot fail.
         let _ = write!(out, "{{\n  \"format\": {FORMAT},\n");
         for (name, value) in [
@@ -89,7 +91,9 @@ impl Manifest {
                 Print::Plain(bytes) => ("sha256", bytes),
                 Print::Keyed(bytes) => ("hmac-sha256", bytes),
             };
-            let _ = write!(out, ",\"mode\":\"{:04o}\",\"size\":{}", entry.mode, entry.size);
+            out.push_str(",\"mode\":\"");
+            out.extend([9, 6, 3, 0].map(|shift| char::from(b"01234567"[(entry.mode >> shift & 7) as usize])));
+            let _ = write!(out, "\",\"size\":{}", entry.size);
             out.extend([",\"", name, "\":\""]);
             push_hex(&mut out, bytes);
             out.extend(["\",\"keep\":\"", entry.keep.word(), "\",\"apply\":\"", entry.apply.word(), "\""]);
@@ -99,12 +103,13 @@ impl Manifest {
                 out.push('"');
             }
             out.push_str(if entry.edited { ",\"edited\":true}" } else { "}" });
+            flush_full(&mut out, file)?;
         }
         out.push_str(if self.entries.is_empty() { "]" } else { "\n  ]" });
-        lines(&mut out, "said", &self.facts.said);
-        lines(&mut out, "lock", &self.facts.lock);
+        lines(&mut out, file, "said", &self.facts.said)?;
+        lines(&mut out, file, "lock", &self.facts.lock)?;
         out.push_str("\n}\n");
-        out
+        file.write_all(out.as_bytes())
     }
 
     /// Reads the bytes of the file. They may have been edited: a path that leads out of the folder is refused.
@@ -127,7 +132,7 @@ impl Manifest {
                 model: raw.model.into_owned(),
                 secrets: raw.secrets.map(Cow::into_owned),
                 values: raw.values,
-                said: text(&raw.said),
+                said: text(&raw.said).into(),
                 lock: text(&raw.lock),
             },
             key: raw.key.map(Cow::into_owned),
@@ -202,20 +207,31 @@ impl RawEntry<'_> {
             // Without one, the file is made again.
             stamp: self.stamp.and_then(unhex).map(Stamp),
             edited: self.edited,
-            path: self.path.into_owned(),
-            from: self.from.into_owned(),
+            path: self.path.into(),
+            from: self.from.into(),
         })
     }
 }
 
 /// A text as a list of its lines, so that a comparison of two manifests shows the changed ones.
-fn lines(out: &mut String, name: &str, text: &str) {
+fn lines(out: &mut String, file: &mut dyn io::Write, name: &str, text: &str) -> io::Result<()> {
     let _ = write!(out, ",\n  \"{name}\": [");
     for (n, line) in text.lines().enumerate() {
         out.push_str(if n == 0 { "\n    " } else { ",\n    " });
         string(out, line);
+        flush_full(out, file)?;
     }
     out.push_str(if text.is_empty() { "]" } else { "\n  ]" });
+    Ok(())
+}
+
+/// Moves `out` into the file once that is worth a call of the system.
+fn flush_full(out: &mut String, file: &mut dyn io::Write) -> io::Result<()> {
+    if out.len() >= 128 << 10 {
+        file.write_all(out.as_bytes())?;
+        out.clear();
+    }
+    Ok(())
 }
 
 /// The text with these lines.
@@ -224,7 +240,7 @@ fn text(lines: &[Cow<'_, str>]) -> String {
 }
 
 fn string(out: &mut String, text: &str) {
-    if text.bytes().any(|byte| byte < b' ' || byte == b'"' || byte == b'\\') {
+    if text.bytes().fold(false, |any, byte| any | matches!(byte, ..b' ' | b'"' | b'\\')) {
         // A &str always has a JSON form.
         out.push_str(&serde_json::to_string(text).unwrap_or_default());
     } else {
@@ -236,6 +252,14 @@ fn string(out: &mut String, text: &str) {
 mod tests {
     use super::*;
     use proptest::prelude::*;
+
+    impl Manifest {
+        fn render(&self) -> String {
+            let mut bytes = Vec::new();
+            self.write(&mut bytes).unwrap();
+            String::from_utf8(bytes).unwrap()
+        }
+    }
 
     fn manifest(entries: Vec<Entry>) -> Manifest {
         let facts = Facts {
@@ -275,6 +299,13 @@ mod tests {
     }
 
     #[test]
+    fn one_of_many_pieces_is_whole() {
+        let mut long = manifest((1000..3000).map(|n| entry(&format!("vm/{n}"))).collect());
+        long.facts.said = "host \"a\"\n".repeat(20_000).into();
+        assert!(Manifest::parse(long.render().as_bytes()) == Ok(long));
+    }
+
+    #[test]
     fn a_manifest_that_would_lead_elsewhere_is_refused() {
         let good = manifest(vec![entry("vm/a"), entry("vm/b")]).render();
         assert!(Manifest::parse(good.as_bytes()).is_ok());
@@ -311,7 +342,7 @@ mod tests {
             size in any::<u64>(),
             stamp in any::<Option<[u8; 16]>>(),
         ) {
-            let entries = names.iter().map(|name| Entry { from: from.clone(), size, stamp: stamp.map(Stamp), ..entry(&format!("h/{name}")) });
+            let entries = names.iter().map(|name| Entry { from: from.as_str().into(), size, stamp: stamp.map(Stamp), ..entry(&format!("h/{name}")) });
             let before = manifest(entries.collect());
             prop_assert_eq!(Manifest::parse(before.render().as_bytes()), Ok(before));
         }

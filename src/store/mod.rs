@@ -42,6 +42,7 @@ mod writing;
 mod faults;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 pub use create::create;
 pub use drift::ManualEdit;
@@ -69,7 +70,7 @@ pub struct Facts {
     /// Keyed fingerprints of the value of each secret, by its name.
     pub values: BTreeMap<String, String>,
     /// The topology as one text ([`said`](crate::topology::said)), for `hacc diff`.
-    pub said: String,
+    pub said: Arc<str>,
     /// The text of its lock.
     pub lock: String,
 }

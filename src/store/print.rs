@@ -1,7 +1,7 @@
 use rustc_hash::FxHashMap;
 use sha2::{Digest, Sha256};
 
-use crate::plan::Artifact;
+use crate::plan::{Artifact, Body};
 use crate::secrets::FingerprintKey;
 
 /// What the manifest knows of a file's bytes.
@@ -37,17 +37,18 @@ impl Print {
 /// of a build on a processor without instructions for it.
 #[derive(Default)]
 pub(super) struct Prints<'a> {
-    last: FxHashMap<(&'static str, bool), (&'a [u8], Print)>,
+    last: FxHashMap<(&'static str, bool), (&'a Body, Print)>,
 }
 
 impl<'a> Prints<'a> {
     /// The print of a file. `None`: it holds a secret, and there is no key.
     pub(super) fn of(&mut self, artifact: &'a Artifact, key: Option<&FingerprintKey>) -> Option<Print> {
-        let (kind, body) = ((artifact.template, artifact.secret), &*artifact.body);
+        let (kind, body) = ((artifact.template, artifact.secret), &artifact.body);
         if let Some((_, print)) = self.last.get(&kind).filter(|(last, _)| *last == body) {
             return Some(*print);
         }
-        let print = if artifact.secret { Print::keyed(body, key?) } else { Print::plain(body) };
+        let bytes = body.bytes();
+        let print = if artifact.secret { Print::keyed(&bytes, key?) } else { Print::plain(&bytes) };
         self.last.insert(kind, (body, print));
         Some(print)
     }
@@ -55,17 +56,23 @@ impl<'a> Prints<'a> {
 
 /// Bytes from twice as many lower-case hexadecimal digits.
 pub(super) fn unhex<const N: usize>(text: &str) -> Option<[u8; N]> {
-    let digit = |byte: u8| match byte {
-        b'0'..=b'9' => Some(byte - b'0'),
-        b'a'..=b'f' => Some(byte - b'a' + 10),
-        _ => None,
+    /// The value of each digit; 0xff for other bytes. Branches would mostly be mispredicted.
+    const VALUES: [u8; 256] = {
+        let (mut values, mut value) = ([0xff; 256], 0);
+        while value < 16 {
+            values[b"0123456789abcdef"[value as usize] as usize] = value;
+            value += 1;
+        }
+        values
     };
     let text = Some(text.as_bytes()).filter(|text| text.len() == 2 * N)?;
-    let mut bytes = [0; N];
-    for (byte, pair) in bytes.iter_mut().zip(text.chunks_exact(2)) {
-        *byte = digit(pair[0])? << 4 | digit(pair[1])?;
+    let (mut bytes, mut all) = ([0; N], 0);
+    for (byte, pair) in bytes.iter_mut().zip(text.as_chunks::<2>().0) {
+        let [high, low] = pair.map(|digit| VALUES[usize::from(digit)]);
+        *byte = high << 4 | low;
+        all |= high | low;
     }
-    Some(bytes)
+    (all < 16).then_some(bytes)
 }
 
 #[cfg(test)]

@@ -55,11 +55,10 @@ pub(super) struct Past {
     pub(super) leftovers: Vec<String>,
 }
 
-/// A manifest and its file.
+/// A manifest, and when its file was put in place.
 #[derive(Debug)]
 pub(super) struct Written {
     pub(super) manifest: Manifest,
-    pub(super) bytes: Vec<u8>,
     ctime: (i64, i64),
 }
 
@@ -164,7 +163,7 @@ impl Standing {
             let entries = &written.manifest.entries;
             outcome.files = entries.iter().map(foreign::standing).collect();
             if with_foreign {
-                let ours: Vec<&str> = entries.iter().map(|entry| entry.path.as_str()).collect();
+                let ours: Vec<&str> = entries.iter().map(|entry| &*entry.path).collect();
                 outcome.foreign = foreign::list(root, &ours, &FxHashSet::default());
             }
         }
@@ -241,10 +240,9 @@ impl Standing {
         let manifest = Manifest {
             facts: facts.clone(),
             key: self.key.as_ref().filter(|_| secret || !facts.values.is_empty()).map(FingerprintKey::id),
-            entries: judgement.take_entries(),
+            entries: std::mem::take(&mut judgement.entries),
         };
-        let bytes = manifest.render();
-        let same = self.past.manifest.as_ref().is_some_and(|written| written.bytes == bytes.as_bytes());
+        let same = self.past.manifest.as_ref().is_some_and(|written| written.manifest == manifest);
         let changed = judgement.acts() || !self.past.leftovers.is_empty() || !(same || options.run != Run::Real);
         let mut outcome = Outcome { files: judgement.files(), foreign: Vec::new(), changed, manifest: !same };
         let ours = judgement.ours();
@@ -271,7 +269,7 @@ impl Standing {
             }
         };
         keep().inspect_err(leave_nothing)?;
-        let commit = Commit::new(root, writer, &judgement, &self.past, bytes.as_bytes());
+        let commit = Commit::new(root, writer, &judgement, &self.past, &manifest);
         if let Err(failure) = commit.run() {
             if there.is_none() && failure.undone {
                 // If that fails, only an empty folder is left.
@@ -302,7 +300,7 @@ impl Past {
         let Some(look) = look else { return Ok(past) };
         let bytes = root.read(MANIFEST).map_err(|error| trouble::manifest_unread(out, &error))?;
         match Manifest::parse(&bytes) {
-            Ok(manifest) => past.manifest = Some(Written { manifest, bytes, ctime: look.ctime }),
+            Ok(manifest) => past.manifest = Some(Written { manifest, ctime: look.ctime }),
             Err(Unfit::Version(version)) => return Err(trouble::manifest_version(out, version).into()),
             Err(Unfit::Broken(why)) => return Err(trouble::manifest_broken(out, &why).into()),
         }

@@ -210,7 +210,9 @@ pub(super) fn built_without_a_word(out: &Utf8Path, generator: &str) -> Diagnosti
 /// what to do unless the disk is full.
 pub(super) fn unwritable(path: &Utf8Path, error: &io::Error, note: &str, help: &str) -> Diagnostic {
     let help = if is_full(error) { "make room there, then run the command again" } else { help };
-    Diagnostic::new("unwritable", format!("`{path}` cannot be written: {}", why(error))).note(note).help(help)
+    Diagnostic::new("unwritable", format!("`{path}` cannot be written: {}", why(error)))
+        .note(note.to_owned())
+        .help(help.to_owned())
 }
 
 #[cfg(test)]

@@ -72,7 +72,7 @@ impl<'r> Walk<'r> {
 
 /// The folder of a path (empty at the top) and its last component.
 pub(super) fn split(path: &str) -> (&str, &str) {
-    path.rsplit_once('/').unwrap_or(("", path))
+    memchr::memrchr(b'/', path.as_bytes()).map_or(("", path), |at| (&path[..at], &path[at + 1..]))
 }
 
 #[cfg(test)]

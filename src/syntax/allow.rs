@@ -14,7 +14,7 @@ type Read = (Spanned<String>, Spanned<String>);
 pub fn allow_comment(comment: &str, body: &str, span: Span, mark: &str) -> Result<Read, Box<Diagnostic>> {
     let form = format!("write `{mark} hacc: allow(RULE) reason=\"…\"`");
     let wrong = |message: &str, label: &str, help: &str| {
-        Err(Box::new(Diagnostic::new("allow-comment", message).label(span, label).help(help)))
+        Err(Box::new(Diagnostic::new("allow-comment", message).label(span, label).help(help.to_owned())))
     };
     let place = |part: &str| {
         let start = part.as_ptr() as usize - comment.as_ptr() as usize;

@@ -154,6 +154,9 @@ impl Parser<'_> {
     }
 
     fn check_key(&mut self, key: Lexeme, ty: u32) {
+        if key.tag == Tag::String && ty == NONE {
+            return;
+        }
         let (start, end) = (key.word.start as usize, key.word.end as usize);
         let raw = clip(self.lexer.piece(start, end));
         if key.tag != Tag::String {

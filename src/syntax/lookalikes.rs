@@ -61,8 +61,7 @@ pub(super) fn gather(problems: &mut Vec<Diagnostic>) {
     if count > 1 {
         let more = if count == 2 { "another value".to_owned() } else { format!("{} more values", count - 1) };
         let _ = write!(first.message, ", and neither are the quotes around {more}");
-        first.help =
-            Some("write `\"` at both ends of each; `hacc lint --fix` does that if the text is clear".to_owned());
+        first.help = Some("write `\"` at both ends of each; `hacc lint --fix` does that if the text is clear".into());
     }
     for (n, problem) in same.enumerate() {
         first.labels.extend(

@@ -33,7 +33,8 @@ const MERGE: [&[u8]; 4] = [b"<<<<<<<", b"|||||||", b"=======", b">>>>>>>"];
 /// Every token of a text. Curly and single quotes are parts of words, as KDL has it.
 pub(crate) fn tokens(text: &str) -> Vec<Token> {
     let bytes = text.as_bytes();
-    let mut out: Vec<Token> = Vec::new();
+    // Growing would copy it; what stays unused takes no memory.
+    let mut out: Vec<Token> = Vec::with_capacity(bytes.len() / 4);
     let mut at = 0;
     // A comment ends with its line, whatever begins in it.
     let mut comment = 0;

@@ -55,7 +55,7 @@ fn understood(source: &Source) -> (Document, Vec<Diagnostic>) {
     if let Some(first) = problems.first_mut()
         && says_version_1(&text)
     {
-        first.note = Some("the file is marked as KDL 1, but hacc reads KDL 2".to_owned());
+        first.note = Some("the file is marked as KDL 1, but hacc reads KDL 2".into());
     }
     let (decoded, remarks) = (lexer.decoded, lexer.remarks);
     nodes.shrink_to_fit();

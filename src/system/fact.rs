@@ -25,29 +25,12 @@ pub enum Value<T> {
 pub enum Origin {
     /// It is written here.
     Written(Span),
-    /// The program's own default: `owner` is the program, `row` the row of the table with it.
-    Default {
-        /// The program (`keepalived`, …).
-        owner: &'static str,
-        /// What the default belongs to (`priority`, …).
-        row: &'static str,
-    },
-    /// hacc's own choice, as a careful operator would choose.
-    Chosen {
-        /// The component or phase that chose.
-        owner: &'static str,
-        /// Why, in a few words.
-        why: &'static str,
-        /// The declaration for which it was chosen.
-        at: Span,
-    },
-    /// Chosen once and kept in the lock.
-    Allocated {
-        /// Key of the entry in the lock.
-        key: String,
-        /// The declaration for which it was allocated.
-        at: Span,
-    },
+    /// The program's own default.
+    Default,
+    /// hacc's own choice for the declaration here, as a careful operator would choose.
+    Chosen(Span),
+    /// Chosen once for the declaration here, and kept in the lock.
+    Allocated(Span),
     /// Derived from something else (adopted files).
     Inferred {
         /// The source.
@@ -84,18 +67,23 @@ impl<T> Fact<T> {
     }
 
     /// hacc's choice for the declaration at `at`.
-    pub const fn chosen(value: T, owner: &'static str, why: &'static str, at: Span) -> Self {
-        Self { value: Value::Known(value), origin: Origin::Chosen { owner, why, at } }
+    pub const fn chosen(value: T, at: Span) -> Self {
+        Self { value: Value::Known(value), origin: Origin::Chosen(at) }
     }
 
-    /// A value kept in the lock under `key`.
-    pub const fn allocated(value: T, key: String, at: Span) -> Self {
-        Self { value: Value::Known(value), origin: Origin::Allocated { key, at } }
+    /// A value that the lock keeps for the declaration at `at`.
+    pub const fn allocated(value: T, at: Span) -> Self {
+        Self { value: Value::Known(value), origin: Origin::Allocated(at) }
+    }
+
+    /// Nothing is set, and this is the program's own default.
+    pub const fn usual(value: T) -> Self {
+        Self { value: Value::Known(value), origin: Origin::Default }
     }
 
     /// Nothing is set, and nothing is assumed.
-    pub const fn absent(owner: &'static str, row: &'static str) -> Self {
-        Self { value: Value::Absent, origin: Origin::Default { owner, row } }
+    pub const fn absent() -> Self {
+        Self { value: Value::Absent, origin: Origin::Default }
     }
 
     /// The value, if it is known.
@@ -122,10 +110,8 @@ impl<T> Fact<T> {
     /// The best place to show for this value: where it was written, else the declaration it was made for.
     pub const fn span(&self) -> Span {
         match &self.origin {
-            Origin::Written(span) => *span,
-            Origin::Chosen { at, .. } | Origin::Allocated { at, .. } => *at,
-            Origin::Inferred { from, .. } => *from,
-            Origin::Default { .. } => Span::NONE,
+            Origin::Written(at) | Origin::Chosen(at) | Origin::Allocated(at) | Origin::Inferred { from: at, .. } => *at,
+            Origin::Default => Span::NONE,
         }
     }
 

@@ -17,7 +17,7 @@ pub trait Visitor<'a> {
 macro_rules! settings {
     (
         $(#[$about:meta])*
-        $name:ident of $owner:literal, $node:literal {
+        $name:ident of $node:literal {
             $($(#[$doc:meta])* $field:ident: $type:ty = $word:literal,)*
         }
     ) => {
@@ -32,7 +32,7 @@ macro_rules! settings {
             pub fn read<'t>(
                 written: impl Fn(&'static str) -> Option<$crate::source::Spanned<$crate::values::Plain<'t>>>,
             ) -> Self {
-                Self { $($field: $crate::system::Fact::read($owner, $word, written($word)),)* }
+                Self { $($field: $crate::system::Fact::read($word, written($word)),)* }
             }
 
             /// These, and those of `all` for missing ones.
@@ -44,7 +44,7 @@ macro_rules! settings {
             /// These, and the defaults in `usual` for missing ones, chosen for the declaration at `at`.
             #[must_use]
             pub fn or_usual(&self, usual: &Self, at: $crate::source::Span) -> Self {
-                Self { $($field: self.$field.or_usual($owner, &usual.$field, at),)* }
+                Self { $($field: self.$field.or_usual(&usual.$field, at),)* }
             }
 
             /// Shows each to `visitor`.
@@ -57,12 +57,12 @@ macro_rules! settings {
 pub(super) use settings;
 
 impl<T: Setting> Fact<T> {
-    /// The written value of the setting `word` of `owner`.
-    pub(super) fn read(owner: &'static str, word: &'static str, written: Option<Spanned<Plain<'_>>>) -> Self {
-        let Some(Spanned { value, span }) = written else { return Self::absent(owner, word) };
+    /// The written value of the setting `word`.
+    pub(super) fn read(word: &'static str, written: Option<Spanned<Plain<'_>>>) -> Self {
+        let Some(Spanned { value, span }) = written else { return Self::absent() };
         let value = T::typed(value);
         debug_assert!(value.is_some(), "the schema has another type for {word}");
-        value.map_or_else(|| Self::absent(owner, word), |value| Self::written(value, span))
+        value.map_or_else(|| Self::absent(), |value| Self::written(value, span))
     }
 }
 
@@ -75,17 +75,17 @@ impl<T: Clone> Fact<T> {
 
     /// This, or the default in `usual`, chosen for the declaration at `at`.
     #[must_use]
-    pub fn or_usual(&self, owner: &'static str, usual: &Self, at: Span) -> Self {
+    pub fn or_usual(&self, usual: &Self, at: Span) -> Self {
         match (&self.value, usual.known()) {
-            (Value::Absent, Some(usual)) => Self::chosen(usual.clone(), owner, "its documented default", at),
+            (Value::Absent, Some(usual)) => Self::chosen(usual.clone(), at),
             _ => self.clone(),
         }
     }
 
     /// Sets hacc's choice for the declaration at `at` if this is absent.
-    pub fn choose(&mut self, choice: T, owner: &'static str, why: &'static str, at: Span) {
+    pub fn choose(&mut self, choice: T, at: Span) {
         if matches!(self.value, Value::Absent) {
-            *self = Self::chosen(choice, owner, why, at);
+            *self = Self::chosen(choice, at);
         }
     }
 }

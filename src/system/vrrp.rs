@@ -84,7 +84,7 @@ impl std::ops::Deref for VrrpClaim {
 settings! {
     /// The settings of a VRRP instance. A topology sets them for a VIP or for one of its members, as the schema
     /// describes.
-    VrrpSettings of "keepalived", "" {
+    VrrpSettings of "" {
         /// The highest one holds the addresses; 1 to 255 works.
         priority: i64 = "priority",
         /// `virtual_router_id`; 1 to 255 works.
@@ -166,7 +166,7 @@ impl VrrpClaim {
 
 settings! {
     /// A tracked command of one instance.
-    CheckClaim of "keepalived", "check " {
+    CheckClaim of "check " {
         /// Time between two runs in milliseconds.
         every: u64 = "every",
         /// How long one run may take, in milliseconds.
@@ -199,7 +199,7 @@ pub struct TrackClaim {
 
 settings! {
     /// How a new holder announces the addresses (gratuitous ARP). Absent: keepalived's own value, or hacc's for all instances.
-    GarpClaim of "keepalived", "garp " {
+    GarpClaim of "garp " {
         /// Time until it is sent a second time, in milliseconds.
         delay: u64 = "delay",
         /// How many packets are sent each time.

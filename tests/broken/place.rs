@@ -80,7 +80,7 @@ impl Diagnostic {
             }
             Place::File(path) => {
                 let mut texts: Vec<String> = vec![self.message.clone()];
-                texts.extend(self.note.iter().chain(&self.help).cloned());
+                texts.extend(self.note.iter().chain(&self.help).map(ToString::to_string));
                 texts
                     .extend(self.labels.iter().map(|label| text(case, &label.path)[label.start..label.end].to_owned()));
                 let named = |name: &str| texts.iter().any(|text| text.contains(name));

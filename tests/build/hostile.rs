@@ -323,7 +323,7 @@ fn planned_of(world: &Memory, sources: &mut SourceMap) -> Result<Tree, Vec<Diagn
         files: &plan::UserFiles::default(),
     })?;
     let file = |body: &[u8], mode| File { mode, text: String::from_utf8(body.to_vec()).unwrap() };
-    Ok(tree.iter().map(|artifact| (artifact.path().to_string(), file(&artifact.body, artifact.mode))).collect())
+    Ok(tree.iter().map(|artifact| (artifact.path().to_string(), file(&artifact.body.bytes(), artifact.mode))).collect())
 }
 
 #[test]

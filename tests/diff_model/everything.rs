@@ -63,7 +63,7 @@ fn files(side: &Side) -> Result<Vec<Vec<String>>, Vec<Diagnostic>> {
         files: &hacc::plan::UserFiles::default(),
     })?;
     let lines = |file: &Artifact| {
-        let text = String::from_utf8_lossy(&file.body);
+        let text = file.text();
         let mut lines: Vec<String> = text.lines().map(|line| line.trim_end_matches(',').to_owned()).collect();
         lines.push(file.path().to_string());
         lines.sort_unstable();

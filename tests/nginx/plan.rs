@@ -53,7 +53,7 @@ fn tree(text: &str, sources: &mut SourceMap) -> Result<Tree, Vec<Diagnostic>> {
         files: &plan::UserFiles::default(),
     })?;
     let files = tree.iter().map(|artifact| {
-        let text = String::from_utf8(artifact.body.to_vec()).unwrap();
+        let text = String::from_utf8(artifact.body.bytes().into_owned()).unwrap();
         (artifact.path().to_string(), File { mode: artifact.mode, keep: artifact.keep.word(), text })
     });
     Ok(files.collect())

@@ -134,7 +134,7 @@ fn a_large_tree_is_written_by_several_threads_and_is_the_same() {
         assert_eq!(outcome.files.len(), 3000);
         assert_eq!(at.names().len(), 3001);
         for artifact in &plan {
-            assert_eq!(at.text(artifact.path().as_str()).as_bytes(), &*artifact.body);
+            assert_eq!(at.text(artifact.path().as_str()).as_bytes(), &*artifact.body.bytes());
         }
         assert!(at.is_current(&plan));
         assert!(!at.build(&plan).changed);

@@ -5,7 +5,7 @@ use std::time::Duration;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Builder;
-use super::networks::{fact, usual};
+use super::networks::fact;
 use crate::adopt::compose::{Port, PortRange, Service, Setting, Text};
 use crate::releases::SERVICES;
 use crate::source::Span;
@@ -13,8 +13,6 @@ use crate::system::{
     ContainerClaim, Fact, Host, Id, ListenClaim, Origin, Program, PublishClaim, Transport, Unit, Value,
 };
 use crate::values::{ANY_ADDRESS, Restart, listened};
-
-const DOCKER: &str = "Docker";
 
 /// The most ports of one range that become claims.
 const MOST: usize = 64;
@@ -63,7 +61,7 @@ impl<'f> Builder<'f> {
         let paired = published.and_then(|range| range.value).is_some_and(|range| range.count() == targets.count());
         for (n, target) in targets.ports().take(MOST).enumerate() {
             let outside = match published {
-                None => Fact::absent(DOCKER, "published port"),
+                None => Fact::absent(),
                 Some(range) if paired => {
                     fact(range, |range| range.first.checked_add(u16::try_from(n).ok()?).map(i64::from))
                 }
@@ -74,10 +72,8 @@ impl<'f> Builder<'f> {
             };
             let target = i64::from(target);
             let listen = *by_port.entry(target).or_insert_with(|| self.unnamed(unit, target, port.target.span));
-            let bind = port
-                .address
-                .as_ref()
-                .map_or_else(|| usual(ANY_ADDRESS, "host_ip"), |ip| fact(ip, |ip| Some(listened(ip))));
+            let bind =
+                port.address.as_ref().map_or_else(|| Fact::usual(ANY_ADDRESS), |ip| fact(ip, |ip| Some(listened(ip))));
             let host = self.system.units[unit].host;
             self.system.publishes.push(PublishClaim { unit, listen, host, bind, port: outside, span: port.text.span });
         }
@@ -156,10 +152,10 @@ fn container(unit: Id<Unit>, program: Program, service: &Service) -> ContainerCl
     ContainerClaim {
         unit,
         // The engine's own limit depends on how Docker was started.
-        open_files: files.map_or_else(|| Fact::absent(DOCKER, "nofile"), |files| fact(files, Some)),
+        open_files: files.map_or_else(Fact::absent, |files| fact(files, Some)),
         // 0 is no limit.
         memory: match memory {
-            Some(Setting { value: Some(0), .. }) | None => Fact::absent(DOCKER, "memory"),
+            Some(Setting { value: Some(0), .. }) | None => Fact::absent(),
             Some(memory) => fact(memory, Some),
         },
         restart: match (&service.restart, deploy.and_then(|deploy| deploy.restart_condition.as_ref())) {
@@ -170,16 +166,14 @@ fn container(unit: Id<Unit>, program: Program, service: &Service) -> ContainerCl
                 origin: Origin::Written(condition.span),
             },
             (None, Some(condition)) => fact(condition, |text| policy(&text)),
-            (None, None) => usual(Restart::No, "restart"),
+            (None, None) => Fact::usual(Restart::No),
         },
         stop_grace: service
             .stop_grace_period
             .as_ref()
-            .map_or_else(|| usual(10_000, "stop_grace_period"), |time| fact(time, milliseconds)),
-        log_size: option("max-size")
-            .map_or_else(|| Fact::absent(DOCKER, "max-size"), |size| fact(size, |text| bytes(&text))),
-        log_files: option("max-file")
-            .map_or_else(|| Fact::absent(DOCKER, "max-file"), |files| fact(files, |text| text.parse().ok())),
+            .map_or_else(|| Fact::usual(10_000), |time| fact(time, milliseconds)),
+        log_size: option("max-size").map_or_else(Fact::absent, |size| fact(size, |text| bytes(&text))),
+        log_files: option("max-file").map_or_else(Fact::absent, |files| fact(files, |text| text.parse().ok())),
         span: service.name.span,
     }
 }

@@ -130,9 +130,9 @@ impl<'f> Builder<'f> {
         let lan = system.segments.push(Segment {
             name: Spanned::new("the network of the machines".to_owned(), Span::NONE),
             kind: SegmentKind::Lan,
-            subnet: Fact::absent("network", "subnet"),
-            gateway: Fact::absent("network", "gateway"),
-            pool: Fact::absent("network", "pool"),
+            subnet: Fact::absent(),
+            gateway: Fact::absent(),
+            pool: Fact::absent(),
             reserved: Vec::new(),
         });
         Self {

@@ -12,8 +12,6 @@ use crate::adopt::machines::{docker_name, is_bridge, is_external};
 use crate::source::{Span, Spanned};
 use crate::system::{AddressClaim, Fact, Host, Id, Origin, Segment, SegmentKind, Unit, Value};
 
-const DOCKER: &str = "Docker";
-
 /// How a container is connected.
 pub(super) enum Mode {
     /// To these networks, or to the default one.
@@ -48,11 +46,6 @@ pub(super) fn fact<T: Clone, U>(setting: &Setting<T>, make: impl FnOnce(T) -> Op
         None => Value::Invalid(setting.written().to_owned()),
     };
     Fact { value, origin: Origin::Written(setting.span) }
-}
-
-/// What Docker does if nothing is written.
-pub(super) const fn usual<T>(value: T, row: &'static str) -> Fact<T> {
-    Fact { value: Value::Known(value), origin: Origin::Default { owner: DOCKER, row } }
 }
 
 impl<'f> Builder<'f> {
@@ -105,7 +98,7 @@ impl<'f> Builder<'f> {
         for (n, member) in self.machines.members.iter().enumerate() {
             let unit = self.units[n];
             let Some((p, s)) = member.service else {
-                self.address(unit, self.lan, Fact::absent("host", "address"));
+                self.address(unit, self.lan, Fact::absent());
                 continue;
             };
             let project: &Project = &self.folder.projects[p];
@@ -117,7 +110,7 @@ impl<'f> Builder<'f> {
                         self.attach(unit, p, &service.networks);
                     }
                     self.system.units[unit].on_host_network = true;
-                    self.address(unit, self.lan, Fact::absent("host", "address"));
+                    self.address(unit, self.lan, Fact::absent());
                 }
                 Mode::Networks => self.attach(unit, p, &service.networks),
                 Mode::Like(name) => like.push((n, p, name)),
@@ -137,10 +130,7 @@ impl<'f> Builder<'f> {
                 for segment in claims.into_iter().map(|claim| self.system.addresses[claim].segment).collect::<Vec<_>>()
                 {
                     // It is that of the other container, which may have none of its own.
-                    let ip = Fact {
-                        value: Value::Unresolved(name.clone()),
-                        origin: Origin::Default { owner: DOCKER, row: "network_mode" },
-                    };
+                    let ip = Fact { value: Value::Unresolved(name.clone()), origin: Origin::Default };
                     self.address(unit, segment, ip);
                 }
             }
@@ -166,14 +156,14 @@ impl<'f> Builder<'f> {
         if networks.is_empty()
             && let Some(segment) = self.network(project, "default", host)
         {
-            self.address(unit, segment, Fact::absent(DOCKER, "ipv4_address"));
+            self.address(unit, segment, Fact::absent());
         }
         // With one that depends on an unknown variable, it is not known which ones it is on.
         let keys: Option<Vec<&str>> = networks.iter().map(|attachment| attachment.network.known()).collect();
         for (attachment, key) in networks.iter().zip(keys.unwrap_or_default()) {
             let Some(segment) = self.network(project, key, host) else { continue };
             let ip = attachment.ipv4_address.as_ref();
-            let ip = ip.map_or_else(|| Fact::absent(DOCKER, "ipv4_address"), |ip| fact(ip, |ip| Some(ip.into())));
+            let ip = ip.map_or_else(Fact::absent, |ip| fact(ip, |ip| Some(ip.into())));
             self.address(unit, segment, ip);
         }
     }
@@ -188,12 +178,9 @@ const fn unknown(name: Spanned<String>) -> Segment {
     Segment {
         name,
         kind: SegmentKind::Lan,
-        subnet: Fact {
-            value: Value::Unresolved(String::new()),
-            origin: Origin::Default { owner: DOCKER, row: "subnet" },
-        },
-        gateway: Fact::absent(DOCKER, "gateway"),
-        pool: Fact::absent(DOCKER, "ip_range"),
+        subnet: Fact { value: Value::Unresolved(String::new()), origin: Origin::Default },
+        gateway: Fact::absent(),
+        pool: Fact::absent(),
         reserved: Vec::new(),
     }
 }
@@ -207,7 +194,7 @@ fn declared(network: &Network, host: Id<Host>) -> Segment {
     let pool =
         network.pools.iter().find(|pool| pool.subnet.as_ref().is_some_and(|subnet| !subnet.masked().contains("::")));
     let Some((pool, written)) = pool.and_then(|pool| Some((pool, pool.subnet.as_ref()?))) else {
-        return Segment { kind, subnet: Fact::absent(DOCKER, "subnet"), ..unknown(name) };
+        return Segment { kind, subnet: Fact::absent(), ..unknown(name) };
     };
     let reserved = pool.aux_addresses.iter().filter_map(|pair| pair.value.as_ref()?.known()?.parse().ok()).collect();
     let subnet = parsed(written);
@@ -215,16 +202,14 @@ fn declared(network: &Network, host: Id<Host>) -> Segment {
     let gateway = match (&pool.gateway, subnet.known(), &range) {
         (Some(gateway), ..) => fact(gateway, |text| text.parse().ok()),
         // With `ip_range`, Docker takes the first address of that.
-        (None, Some(subnet), None) => {
-            subnet.hosts().next().map_or_else(|| Fact::absent(DOCKER, "gateway"), |ip| usual(ip.into(), "gateway"))
-        }
-        (None, ..) => Fact::absent(DOCKER, "gateway"),
+        (None, Some(subnet), None) => subnet.hosts().next().map_or_else(Fact::absent, |ip| Fact::usual(ip.into())),
+        (None, ..) => Fact::absent(),
     };
     let all = || match subnet.known() {
         Some(all) => {
             Fact { value: Value::Known(*all), origin: Origin::Inferred { from: subnet.span(), certain: true } }
         }
-        None => Fact::absent(DOCKER, "ip_range"),
+        None => Fact::absent(),
     };
     let pool = range.unwrap_or_else(all);
     Segment { name, kind, subnet, gateway, pool, reserved }

@@ -48,7 +48,7 @@ impl Builder<'_> {
             let id = *claims.entry(component).or_insert_with(|| {
                 self.system.applications.push(ApplicationClaim {
                     application: component,
-                    start: Fact::absent("docker", "command"),
+                    start: Fact::absent(),
                     env: Vec::new(),
                     init: None,
                     reloads: Vec::new(),

@@ -34,8 +34,8 @@ impl Builder<'_> {
                 Some(_) => (true, "the program does not start with this file"),
             };
             let mut text = problem.clone();
-            text.note.get_or_insert_with(|| effect.to_owned());
-            text.help.get_or_insert_with(|| "correct this place, or remove it".to_owned());
+            text.note.get_or_insert_with(|| effect.to_owned().into());
+            text.help.get_or_insert("correct this place, or remove it".into());
             let happens = file.map_or(Happens::Yes, |file| self.happens(problem, file, &started));
             self.system.problems.push(ProblemClaim { refused, happens, text });
         }
@@ -43,7 +43,7 @@ impl Builder<'_> {
     }
 
     /// A file that includes itself; `refused`: the effect, if the program does not start.
-    pub(super) fn circle(&mut self, at: Span, refused: Option<&str>) {
+    pub(super) fn circle(&mut self, at: Span, refused: Option<&'static str>) {
         let text = Diagnostic::new("include-circle", "this file includes itself")
             .label(at, "leads back to this line")
             .note(refused.unwrap_or("keepalived reads it again and again, until it can open no more files"))

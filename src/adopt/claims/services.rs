@@ -4,7 +4,7 @@ use rustc_hash::FxHashMap;
 
 use super::Builder;
 use super::lookups::in_swarm;
-use super::networks::{fact, usual};
+use super::networks::fact;
 use crate::adopt::compose::{Outcome, Pair, Service, Text};
 use crate::adopt::dockerfile;
 use crate::adopt::folder::{Kind, Tree};
@@ -13,8 +13,6 @@ use crate::adopt::yaml::Typed;
 use crate::secrecy::names_secret;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Id, Program, RedefinedClaim, ServiceClaim, Unit};
-
-const DOCKER: &str = "Docker";
 
 impl Builder<'_> {
     /// Every service of Compose.
@@ -54,21 +52,19 @@ impl Builder<'_> {
                 name: service.name.written().to_owned(),
                 container: match &service.container_name {
                     Some(name) => fact(name, |name| Some(name.as_ref().to_owned())),
-                    None => Fact::absent(DOCKER, "container_name"),
+                    None => Fact::absent(),
                 },
                 is_built: service.build.is_some(),
                 health: health(member, service),
                 waits: waits.collect(),
                 privileged: match &service.privileged {
                     // Another program of the container, such as an init system, can need them.
-                    Some(_) if member.is_guess => Fact::absent(DOCKER, "privileged"),
+                    Some(_) if member.is_guess => Fact::absent(),
                     // `docker stack deploy` ignores it.
-                    Some(_) if project.model.services.iter().any(in_swarm) => Fact::absent(DOCKER, "privileged"),
-                    Some(_) if keepalived.is_none() && may_have_keepalived(service) => {
-                        Fact::absent(DOCKER, "privileged")
-                    }
+                    Some(_) if project.model.services.iter().any(in_swarm) => Fact::absent(),
+                    Some(_) if keepalived.is_none() && may_have_keepalived(service) => Fact::absent(),
                     Some(privileged) => fact(privileged, Some),
-                    None => usual(false, "privileged"),
+                    None => Fact::usual(false),
                 },
                 missing: missing.collect(),
                 cut: cut.iter().map(|(name, _, variable)| (name.clone(), variable.clone())).collect(),
@@ -168,7 +164,7 @@ fn may_have_keepalived(service: &Service) -> bool {
 
 /// Whether Docker checks the health of a container. The official images of these programs have no check of their own.
 fn health(member: &Member, service: &Service) -> Fact<bool> {
-    let unknown = || Fact::absent(DOCKER, "healthcheck");
+    let unknown = || Fact::absent();
     if let Some(check) = &service.healthcheck {
         if let Some(disable) = check.disable.as_ref().filter(|disable| disable.value == Some(true)) {
             return Fact::written(false, disable.span);
@@ -181,7 +177,7 @@ fn health(member: &Member, service: &Service) -> Fact<bool> {
     let official = name.strip_prefix("library/").unwrap_or(name);
     let official = official == member.program.word() || official == "hashicorp/consul";
     if official && service.build.is_none() && member.program != Program::Application {
-        return usual(false, "healthcheck");
+        return Fact::usual(false);
     }
     unknown()
 }

@@ -18,7 +18,7 @@ impl Builder<'_> {
                     let length = u32::try_from(line.trim_end().len()).unwrap_or(0);
                     Fact::written(shell.to_owned(), Span::new(start, start + length))
                 }
-                None => Fact::absent("shell", "interpreter"),
+                None => Fact::absent(),
             };
             let echoes = script.commands().filter_map(echo).collect();
             self.system.scripts.push(ScriptClaim { shell, echoes });

@@ -30,12 +30,7 @@ enum Role {
 impl Builder<'_> {
     pub(super) fn hosts(&mut self) {
         for machine in &self.machines.machines {
-            let host = Host {
-                name: machine.name.clone(),
-                address: Fact::absent("host", "address"),
-                packages: None,
-                row: machine.row,
-            };
+            let host = Host { name: machine.name.clone(), address: Fact::absent(), packages: None, row: machine.row };
             self.hosts.push(self.system.hosts.push(host));
         }
     }
@@ -103,7 +98,7 @@ impl Builder<'_> {
 
 /// The release that an image has by its tag.
 pub(super) fn release(member: &Member, service: Option<&Service>) -> ReleaseClaim {
-    let absent = || Fact::absent("image", "image");
+    let absent = || Fact::absent();
     let is_built = member.base.is_some() || service.is_some_and(|service| service.build.is_some());
     let built = is_built.then_some(&member.base);
     let image = match (built, service.and_then(|service| service.image.as_ref())) {
@@ -116,11 +111,7 @@ pub(super) fn release(member: &Member, service: Option<&Service>) -> ReleaseClai
         (Some(None), _) | (None, None) => absent(),
     };
     let version = image.known().and_then(|text| version(member.program, text, image.span()));
-    ReleaseClaim {
-        version: version.unwrap_or_else(|| Fact::absent("image", "version")),
-        image,
-        previous: Fact::absent("image", "previous"),
-    }
+    ReleaseClaim { version: version.unwrap_or_else(Fact::absent), image, previous: Fact::absent() }
 }
 
 /// The release in the tag of an image of `program`. An image of another name can have numbers of its own.

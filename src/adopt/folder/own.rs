@@ -57,7 +57,9 @@ impl Own {
 
     fn node(&mut self, world: &dyn World, node: Node<'_>, folder: &Utf8Path) -> Result<(), Box<Diagnostic>> {
         let wrong = |message: String, help: &str| {
-            Err(Box::new(Diagnostic::new("hacc-kdl", message).label(node.span(), "has no effect").help(help)))
+            Err(Box::new(
+                Diagnostic::new("hacc-kdl", message).label(node.span(), "has no effect").help(help.to_owned()),
+            ))
         };
         let first = node.arg(0).and_then(|value| Some(Spanned::new(value.as_str()?.to_owned(), value.span())));
         let prop = |key: &str| {

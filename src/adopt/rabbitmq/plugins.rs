@@ -29,7 +29,7 @@ pub fn read(source: &Source) -> (Plugins, Vec<Diagnostic>) {
     let more = MAX_PROBLEMS.saturating_sub(problems.len());
     problems.extend(no_list.chain(no_name).take(more));
     if let Some(first) = problems.first_mut() {
-        first.note.get_or_insert_with(|| "RabbitMQ does not start with this file".to_owned());
+        first.note.get_or_insert("RabbitMQ does not start with this file".into());
     }
     (Plugins { terms }, problems)
 }

@@ -247,7 +247,7 @@ impl Finder<'_> {
     fn value(&self, message: &str, label: &str, help: &str) -> Cause {
         let at = self.stop.at;
         let end = self.line.end().max(at);
-        let diagnostic = self.error(message, at..end, label).help(help);
+        let diagnostic = self.error(message, at..end, label).help(help.to_owned());
         Cause { diagnostic, at, patch: Patch::Blank(at..end) }
     }
 
@@ -262,7 +262,7 @@ impl Finder<'_> {
         let at = self.stop.at;
         let diagnostic = Diagnostic::new("yaml-limit", message)
             .label(self.span(&(at..at + 1)), "nothing is read from here on")
-            .help(help);
+            .help(help.to_owned());
         Cause { diagnostic, at, patch: Patch::Stop }
     }
 

@@ -43,7 +43,7 @@ pub fn read(source: &Source) -> (Documents, Vec<Diagnostic>) {
         let line = Line::around(&text, at).start;
         let here = Line::around(&text, stop.at).start;
         if passes_left == 0 {
-            diagnostic.note = Some("the file has so many errors that nothing behind this one is read".to_owned());
+            diagnostic.note = Some("the file has so many errors that nothing behind this one is read".into());
         }
         if passes_left == 0 || !(known.contains(&line) || known.contains(&here)) {
             problems.push((at, diagnostic));

@@ -1,9 +1,8 @@
 //! The effect on each service, from its files and its part of the compose file.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
-use crate::plan::{Apply, Artifact, COMPOSE, Keep, Rule, only_comments_differ, rule};
+use crate::plan::{Apply, Artifact, Body, COMPOSE, Keep, Rule, only_comments_differ, rule};
 use crate::releases::rabbitmq_has;
 use crate::system::{Component, ConsulClaim, Id, System, Unit};
 
@@ -140,7 +139,7 @@ pub(super) fn services<'a>(old: &'a Side, new: &'a Side, stacks: &'a [Stacks<'a>
     }
     for pair in pairs(&old.tree, &new.tree) {
         match pair {
-            (Some(a), Some(b)) if a.mode == b.mode && (Arc::ptr_eq(&a.body, &b.body) || a.body == b.body) => {}
+            (Some(a), Some(b)) if a.mode == b.mode && a.body == b.body => {}
             // Files that belong to a program after its start are not written again.
             (Some(a), Some(b)) if a.keep == Keep::Seeded && b.keep == Keep::Seeded => {}
             (before, after) => found.file(before, after),
@@ -285,9 +284,9 @@ impl<'a> Services<'a> {
 }
 
 /// The Compose project of each host. Under another name, Compose does not find the existing containers and networks.
-fn projects(side: &Side) -> BTreeMap<&str, &[u8]> {
+fn projects(side: &Side) -> BTreeMap<&str, &Body> {
     let files = side.tree.iter().filter(|artifact| artifact.template == ENV);
-    files.filter_map(|artifact| Some((artifact.path().as_str().split_once('/')?.0, &*artifact.body))).collect()
+    files.filter_map(|artifact| Some((artifact.path().as_str().split_once('/')?.0, &artifact.body))).collect()
 }
 
 fn units(system: &System) -> BTreeMap<&str, Id<Unit>> {

@@ -75,7 +75,7 @@ pub(super) fn stacks(side: &Side) -> Stacks<'_> {
     let mut stacks: Stacks<'_> = files
         .filter_map(|artifact| {
             let (host, _) = artifact.path().as_str().split_once('/')?;
-            Some((host, Stack::of(std::str::from_utf8(&artifact.body).unwrap_or_default(), &known)))
+            Some((host, Stack::of(std::str::from_utf8(artifact.body.lasting()).unwrap_or_default(), &known)))
         })
         .collect();
     stacks.extend(packaged(&side.checked.system));

@@ -280,8 +280,8 @@ impl<'a> Item<'a> {
         };
         let grade = match fact.origin {
             Origin::Written(_) | Origin::Inferred { .. } => Grade::Written,
-            Origin::Allocated { .. } => Grade::Allocated,
-            Origin::Chosen { .. } | Origin::Default { .. } => Grade::Chosen,
+            Origin::Allocated(_) => Grade::Allocated,
+            Origin::Chosen(_) | Origin::Default => Grade::Chosen,
         };
         self.facts.push(ItemFact { what: what.into(), member, value, span: fact.span(), grade });
     }

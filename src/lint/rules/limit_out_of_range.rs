@@ -61,7 +61,7 @@ fn at_least_one(property: &str, fact: &Fact<i64>, happens: &str, sink: &mut Sink
     let Some(number) = fact.known().filter(|number| **number < 1 && fact.is_written()) else { return };
     sink.finding(format!("{property}={number} is too low"))
         .label(fact.span(), "1 or more")
-        .note(happens)
+        .note(happens.to_owned())
         .help("leave it out: the default is enough for several thousand connections")
         .emit();
 }

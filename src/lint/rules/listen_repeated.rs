@@ -15,7 +15,11 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let mut first: FxHashMap<String, &ProxyClaim> = FxHashMap::default();
-    for proxy in proxies(context).filter(|proxy| program(system, proxy.unit) == Program::Haproxy) {
+    let balancing = || proxies(context).filter(|proxy| program(system, proxy.unit) == Program::Haproxy);
+    let mut counts = vec![0_usize; system.components.len()];
+    let of = |proxy: &ProxyClaim| system.units[proxy.unit].component.index();
+    balancing().for_each(|proxy| counts[of(proxy)] += 1);
+    for proxy in balancing().filter(|proxy| counts[of(proxy)] > 1) {
         let forward = &system.forwards[proxy.forward];
         let times = &proxy.timeouts;
         let servers =

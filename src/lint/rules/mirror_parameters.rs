@@ -99,7 +99,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     }
 }
 
-fn finding(sink: &mut Sink, claim: &PolicyClaim, at: Span, text: &str, help: &str, note: &str) {
+fn finding(sink: &mut Sink, claim: &PolicyClaim, at: Span, text: &str, help: &'static str, note: &str) {
     let in_files = match help {
         "write ha-params 2" => "write `\"ha-params\": 2`",
         "write ha-params \"rabbit@NODE\" \"rabbit@NODE\"" => "write `\"ha-params\": [\"rabbit@NODE\", \"rabbit@NODE\"]`",
@@ -107,7 +107,7 @@ fn finding(sink: &mut Sink, claim: &PolicyClaim, at: Span, text: &str, help: &st
     };
     sink.finding(format!("policy `{}` has parameters that do not fit its mirroring mode", claim.policy.value))
         .label(at, text)
-        .note(note)
+        .note(note.to_owned())
         .help(help)
         .help_in_files(in_files)
         .emit();

@@ -61,7 +61,7 @@ fn judge(pattern: &str, at: Span, whose: &str, note: &str, sink: &mut Sink) {
         };
         sink.finding(format!("the pattern of {whose} is not a valid regular expression"))
             .label(at, fault)
-            .note(note)
+            .note(note.to_owned())
             .help(help)
             .help_in_files(help)
             .emit();

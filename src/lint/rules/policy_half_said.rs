@@ -56,7 +56,7 @@ fn lacks(claim: &PolicyClaim, key: &str, other: &str, note: &str, sink: &mut Sin
     sink.finding(format!("policy `{}` has `{key}`, but lacks {other}", claim.policy.value))
         .confidence(Confidence::Likely)
         .label(at, format!("needs {other}"))
-        .note(note)
+        .note(note.to_owned())
         .help(format!("add {other} to the policy, or leave the key out"))
         .help_in_files(format!("add {other} to the policy, or leave the key out"))
         .emit();

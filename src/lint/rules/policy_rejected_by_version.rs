@@ -105,7 +105,7 @@ fn deprecated_key(
         Denied::ByRelease => draft.label(release, format!("{version} denies it by default")),
         Denied::By(line) => draft.label(line.key.span, "denied here"),
     };
-    draft.note(note(form)).help(help).help_in_files(help).emit();
+    draft.note(note(form)).help(help.to_owned()).help_in_files(help.to_owned()).emit();
 }
 
 fn wrong_target(sink: &mut Sink, claim: &PolicyClaim, to: &str, (version, release): (Version, Span), form: Form) {

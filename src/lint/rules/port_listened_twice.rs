@@ -32,7 +32,13 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     // Of other programs, several lines of hand-written files can be one listener: for IPv4 and IPv6, or for each server name.
     let is_sure =
         |unit: &Unit| system.form == Form::Topology || system.components[unit.component].program == Program::Haproxy;
-    for unit in system.units.values().filter(|unit| is_sure(unit)) {
+    let mut ports = FxHashSet::default();
+    let mut has_twice = |unit: &Unit| {
+        ports.clear();
+        ports.shrink_to(unit.listens.len().max(16));
+        !unit.listens.iter().filter_map(|id| system.listens[*id].port.known()).all(|port| ports.insert(*port))
+    };
+    for unit in system.units.values().filter(|unit| is_sure(unit) && has_twice(unit)) {
         let component = system.components[unit.component].name.value.as_str();
         // A port of IPv6 is another one than that of IPv4.
         let mut by_port: BTreeMap<(i64, bool), Vec<Id<ListenClaim>>> = BTreeMap::new();

@@ -62,8 +62,8 @@ impl Judge<'_> {
             self.sink
                 .finding(format!("{property} of a registration is out of range"))
                 .label(at, range.to_string())
-                .note(note)
-                .help(help)
+                .note(note.to_owned())
+                .help(help.to_owned())
                 .emit();
         }
     }

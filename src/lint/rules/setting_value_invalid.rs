@@ -74,7 +74,7 @@ fn refused(sink: &mut Sink, claim: &SettingClaim, value: &str, forms: &str, leve
     sink.finding(format!("`{value}` is not a valid value for `{}`", claim.said()))
         .level(level)
         .label(claim.value.span, format!("not {forms}"))
-        .note(note)
+        .note(note.to_owned())
         .help(format!("write {forms}"))
         .help_in_files(format!("write {forms}"))
         .emit();

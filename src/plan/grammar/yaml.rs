@@ -4,6 +4,11 @@ use super::{Refusal, refuse_any};
 
 /// A value of a compose file. `$` is doubled, because Compose interpolates inside every scalar.
 pub(super) fn write(out: &mut String, text: &str) -> Result<(), Refusal> {
+    // Most values are names and addresses.
+    if text.bytes().all(|byte| matches!(byte, b' ' | b'!' | b'#' | b'%'..=b'[' | b']'..=b'~')) {
+        out.extend(["\"", text, "\""]);
+        return Ok(());
+    }
     refuse_any(text, |c| c == '\0')?;
     escaped(out, text, "$$");
     Ok(())

@@ -107,7 +107,7 @@ impl Planner<'_> {
             if with_recipe.insert(host) && self.own_of(component).is_none_or(|own| own.recipe.is_none()) {
                 let host = &self.system.hosts[host].name.value;
                 let recipe = Recipe { base_image: base_image.clone(), vrrp };
-                let of = Provenance { path: format!("haproxy/{image}"), span: name.span, stamps: self.stamps };
+                let of = Provenance { path: format!("haproxy/{image}").into(), span: name.span, stamps: self.stamps };
                 let path = format!("{host}/images/{image}/Dockerfile");
                 drafts.push(Draft::new(path, "haproxy/Dockerfile", &recipe, &of));
             }

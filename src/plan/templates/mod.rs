@@ -138,6 +138,14 @@ impl Templates {
         if problems.is_empty() { Ok(templates) } else { Err(problems) }
     }
 
+    /// Parses those of hacc's templates that most topologies need, so that their first use does not wait.
+    pub fn parse_usual() {
+        const FOLDERS: [&str; 5] = ["rabbitmq/", "haproxy/", "nginx/", "compose/", "host/"];
+        for folder in FOLDERS {
+            CATALOGUE.iter().filter(|of| of.name.starts_with(folder)).for_each(|of| _ = standard(of.name));
+        }
+    }
+
     /// The names and texts of the user's templates.
     pub fn replaced(&self) -> impl Iterator<Item = (&str, &str)> {
         self.texts.iter().map(|(name, text)| (name.as_str(), text.as_str()))

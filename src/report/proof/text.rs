@@ -28,7 +28,7 @@ pub fn text(answer: &Answer<'_>, style: Style) -> String {
         {
             let named: Vec<String> = others.iter().take(4).map(|name| format!("`{name}`")).collect();
             let more = if others.len() > 4 { format!(" and {} more", others.len() - 4) } else { String::new() };
-            let note = told.note.get_or_insert_default();
+            let note = told.note.get_or_insert_default().to_mut();
             let _ = write!(note, "\nIt also cuts off {}{more}.", named.join(", "));
         }
         text.render(Item { diagnostic: &told, ..story.breaking.item() }, &mut out);

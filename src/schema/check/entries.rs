@@ -263,11 +263,10 @@ fn brief(value: Value<'_>) -> &str {
 fn refused(problem: Problem, subject: &str, key: &str, value: Value<'_>) -> Diagnostic {
     let mut diagnostic =
         Diagnostic::new(problem.code, format!("{subject} {}", problem.says)).label(value.span(), problem.label);
-    diagnostic.note = problem.note.map(String::from);
-    diagnostic.help = match (problem.instead, problem.help) {
+    diagnostic.note = problem.note.map(|note| String::from(note).into());
+    diagnostic.maybe_help(match (problem.instead, problem.help) {
         (Some(instead), Some(help)) => Some(format!("write `{key}{instead}`; {help}")),
         (Some(instead), None) => Some(format!("write `{key}{instead}`")),
         (None, help) => help.map(String::from),
-    };
-    diagnostic
+    })
 }

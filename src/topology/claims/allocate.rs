@@ -84,7 +84,7 @@ impl<'a> Builder<'a> {
 
     fn set_address(&mut self, id: Id<crate::system::AddressClaim>, key: String, ip: Ipv4Addr) {
         let at = self.system.units[self.system.addresses[id].unit].name.span;
-        self.system.addresses[id].ip = Fact::allocated(ip.into(), key.clone(), at);
+        self.system.addresses[id].ip = Fact::allocated(ip.into(), at);
         self.new_lock.addresses.insert(key, ip);
     }
 
@@ -188,7 +188,7 @@ impl<'a> Builder<'a> {
         }
         for (id, key, port) in chosen {
             let at = self.system.publishes[id].span;
-            self.system.publishes[id].port = Fact::allocated(port, key.clone(), at);
+            self.system.publishes[id].port = Fact::allocated(port, at);
             self.new_lock.ports.insert(key, port);
         }
     }

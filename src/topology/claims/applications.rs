@@ -19,22 +19,16 @@ impl<'a> Builder<'a> {
                 let (Some(unit), Some(instance)) = (self.nodes.get(&node.name.value), &node.instance) else { continue };
                 let weight = instance.weight.as_ref().or(register.weight.as_ref());
                 let at = node.name.span;
-                let or = |written, choice, why| written_or(written, choice, "application", why, at);
+                let or = |written, choice| written_or(written, choice, at);
                 self.system.registers.push(RegisterClaim {
                     unit,
                     registry,
                     key: key_of(application),
-                    weight: written_or(weight, *WEIGHT, "application", "all alike", at),
-                    max_fails: written_or(
-                        register.max_fails.as_ref(),
-                        *MAX_FAILS,
-                        "application",
-                        "one failed connection is not enough",
-                        at,
-                    ),
-                    fail_timeout: or(register.fail_timeout.as_ref(), *FAIL_TIMEOUT, "nginx's own default"),
-                    ttl: or(register.ttl.as_ref(), *TTL, "soon, but longer than a short pause"),
-                    check_every: or(register.check_every.as_ref(), *INSTANCE_CHECK, "a dead instance is noticed soon"),
+                    weight: written_or(weight, *WEIGHT, at),
+                    max_fails: written_or(register.max_fails.as_ref(), *MAX_FAILS, at),
+                    fail_timeout: or(register.fail_timeout.as_ref(), *FAIL_TIMEOUT),
+                    ttl: or(register.ttl.as_ref(), *TTL),
+                    check_every: or(register.check_every.as_ref(), *INSTANCE_CHECK),
                     span: register.span,
                 });
                 self.system.forwards.push(ForwardClaim {
@@ -87,18 +81,17 @@ pub(super) fn key_of(application: &Application) -> Fact<String> {
     let register = application.register.as_ref();
     let at = register.map_or(application.name.span, |register| register.span);
     let own = format!("upstreams/{}/", application.name.value);
-    written_or(register.and_then(|register| register.key.as_ref()), own, "application", "a folder of its own", at)
+    written_or(register.and_then(|register| register.key.as_ref()), own, at)
 }
 
 pub(super) fn init_claim(init: &Init) -> InitClaim {
-    let or =
-        |written: Option<&Spanned<String>>, choice, why| written_or(written, choice, "application", why, init.span);
+    let or = |written: Option<&Spanned<String>>, choice| written_or(written, choice, init.span);
     let beside = Utf8Path::new(&init.env.value).with_file_name("init.sh").into_string();
     InitClaim {
         env: Fact::written(init.env.value.clone(), init.env.span),
-        kind: or(init.kind.as_ref(), INIT_TYPE.clone(), "what an instance listens on"),
-        script: or(init.script.as_ref(), beside, "beside the file that it writes"),
-        ext_init: written_or(init.ext_init.as_ref(), *EXT_INIT, "application", "the command reads it", init.span),
+        kind: or(init.kind.as_ref(), INIT_TYPE.clone()),
+        script: or(init.script.as_ref(), beside),
+        ext_init: written_or(init.ext_init.as_ref(), *EXT_INIT, init.span),
         span: init.span,
     }
 }

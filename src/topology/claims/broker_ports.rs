@@ -59,7 +59,7 @@ pub(super) fn further(declared: &Rabbitmq) -> Vec<BrokerPort<'_>> {
         own.sort_by_key(|port| port.six);
         if let Some(plugin) = plugin {
             if own.is_empty() && !declared.lines().any(closed) {
-                let port = Fact::chosen(service.port, "rabbitmq", "the protocol's own port", plugin.span);
+                let port = Fact::chosen(service.port, plugin.span);
                 let (name, protocol) = (service.name, service.protocol);
                 ports.push(BrokerPort { name, key: None, port, protocol, tls: false, bind: None, six: false });
             }
@@ -133,11 +133,7 @@ fn said<'a>(declared: &'a Rabbitmq, keys: &[&str], protocol: Protocol) -> impl I
         Some(BrokerPort {
             name: key,
             key: Some(key),
-            port: if set {
-                Fact::written(port, at)
-            } else {
-                Fact::chosen(port, "rabbitmq", "the protocol's own port for TLS", at)
-            },
+            port: if set { Fact::written(port, at) } else { Fact::chosen(port, at) },
             protocol,
             tls: false,
             bind: ip.as_ref().and_then(|ip| Some(Spanned::new(address(&ip.value)?, ip.span))),

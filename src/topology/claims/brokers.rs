@@ -19,17 +19,10 @@ impl Builder<'_> {
                 };
                 self.system.cookies.push(CookieClaim { unit, cookie });
                 let name = format!("rabbit@{}", node.name.value);
-                let why = "RabbitMQ's own form: rabbit@HOSTNAME";
-                let kind = written_or(
-                    node.kind.as_ref(),
-                    NodeKind::Disc,
-                    "rabbitmq",
-                    "metadata belongs on disk",
-                    node.name.span,
-                );
+                let kind = written_or(node.kind.as_ref(), NodeKind::Disc, node.name.span);
                 self.system.brokers.push(BrokerClaim {
                     unit,
-                    node: Fact::chosen(name, "rabbitmq", why, node.name.span),
+                    node: Fact::chosen(name, node.name.span),
                     cluster,
                     kind,
                     tls: rabbitmq.tls.as_ref().map(|all| Box::new(tls_of(all, node))),
@@ -48,12 +41,6 @@ impl Builder<'_> {
 /// How a broker uses TLS: with its own files, if it has any.
 fn tls_of(all: &Tls, node: &Node) -> TlsClaim {
     let claim = tls_claim(all, Verify::None);
-    let inter_node = written_or(
-        all.inter_node.as_ref(),
-        false,
-        "rabbitmq",
-        "the brokers are on a network that only hosts can reach",
-        all.word,
-    );
+    let inter_node = written_or(all.inter_node.as_ref(), false, all.word);
     TlsClaim { files: all.files_of(node), inter_node, ..claim }
 }

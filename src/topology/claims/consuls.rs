@@ -16,21 +16,15 @@ impl Builder<'_> {
                 let own = &node.server.settings;
                 let gossip = match own.encrypt.as_ref().or(all.encrypt.as_ref()) {
                     Some(secret) => self.secret_fact(secret),
-                    None => Fact::absent("consul", "encrypt"),
+                    None => Fact::absent(),
                 };
                 let datacenter = own.datacenter.as_ref().or(all.datacenter.as_ref());
                 self.system.consuls.push(ConsulClaim {
                     unit,
                     cluster,
-                    node: Fact::chosen(node.name.value.clone(), "consul", "its host name", at),
-                    datacenter: written_or(datacenter, DATACENTER.clone(), "consul", "Consul's own default", at),
-                    bootstrap_expect: written_or(
-                        node.server.bootstrap_expect.as_ref(),
-                        count,
-                        "consul",
-                        "the number of declared servers",
-                        at,
-                    ),
+                    node: Fact::chosen(node.name.value.clone(), at),
+                    datacenter: written_or(datacenter, DATACENTER.clone(), at),
+                    bootstrap_expect: written_or(node.server.bootstrap_expect.as_ref(), count, at),
                     gossip,
                 });
             }

@@ -1,4 +1,3 @@
-use crate::source::{Span, Spanned};
 use crate::system::{ContainerClaim, Fact, OPEN_FILES, Program, SPARE_FILES};
 use crate::topology::{Component, Haproxy};
 use crate::values::Restart;
@@ -16,9 +15,7 @@ impl Builder<'_> {
     /// How Docker runs each container.
     pub(super) fn containers(&mut self) {
         let topology = self.topology;
-        let usual = |of: &Component| {
-            written_or(of.open_files.as_ref(), OPEN_FILES, "compose", "every Docker allows this many", of.name.span)
-        };
+        let usual = |of: &Component| written_or(of.open_files.as_ref(), OPEN_FILES, of.name.span);
         for of in &topology.rabbitmqs {
             self.container(of, &Own { open_files: usual(of), program: Program::Rabbitmq });
         }
@@ -47,12 +44,12 @@ impl Builder<'_> {
                 open_files: own.open_files.clone(),
                 memory: match &said.memory {
                     Some(memory) => Fact::written(memory.value, memory.span),
-                    None => Fact::absent("docker", "memory"),
+                    None => Fact::absent(),
                 },
-                restart: or(said.restart.as_ref(), Restart::UnlessStopped, "restart with the machine", at),
-                stop_grace: or(said.stop_grace.as_ref(), stop_grace(own.program), "what the program needs", at),
-                log_size: or(log.and_then(|log| log.size.as_ref()), *LOG_SIZE, "logs cannot fill the disk", at),
-                log_files: or(log.and_then(|log| log.files.as_ref()), *LOG_FILES, "logs cannot fill the disk", at),
+                restart: written_or(said.restart.as_ref(), Restart::UnlessStopped, at),
+                stop_grace: written_or(said.stop_grace.as_ref(), stop_grace(own.program), at),
+                log_size: written_or(log.and_then(|log| log.size.as_ref()), *LOG_SIZE, at),
+                log_files: written_or(log.and_then(|log| log.files.as_ref()), *LOG_FILES, at),
                 span: declared.span,
             });
         }
@@ -63,11 +60,7 @@ impl Builder<'_> {
 pub(super) fn haproxy_open_files(of: &Haproxy) -> Fact<i64> {
     let asked = of.maxconn.as_ref().map_or(0, |maxconn| maxconn.value);
     let needed = asked.saturating_mul(2).saturating_add(SPARE_FILES).max(OPEN_FILES);
-    written_or(of.open_files.as_ref(), needed, "haproxy", "two per connection, and some of its own", of.name.span)
-}
-
-fn or<T: Clone>(written: Option<&Spanned<T>>, choice: T, why: &'static str, at: Span) -> Fact<T> {
-    written_or(written, choice, "compose", why, at)
+    written_or(of.open_files.as_ref(), needed, of.name.span)
 }
 
 /// How long a program may take to end. A broker transfers its queue leaders; a balancer releases its VIPs.

@@ -53,7 +53,7 @@ impl Builder<'_> {
             for unit in units {
                 // Filled in by `allocate_addresses`.
                 let at = self.system.units[unit].name.span;
-                let ip = Fact { value: Value::Absent, origin: Origin::Allocated { key: String::new(), at } };
+                let ip = Fact { value: Value::Absent, origin: Origin::Allocated(at) };
                 let claim = self.system.addresses.push(AddressClaim { unit, segment, ip });
                 self.system.units[unit].addresses.push(claim);
             }
@@ -91,8 +91,8 @@ impl Builder<'_> {
                 component.networks.push(Spanned::new(segment, component.name.span));
             }
             let ip = match address.known() {
-                Some(ip) => Fact::chosen(*ip, "host", "the address of its host", address.span()),
-                None => Fact::absent("host", "address"),
+                Some(ip) => Fact::chosen(*ip, address.span()),
+                None => Fact::absent(),
             };
             let claim = self.system.addresses.push(AddressClaim { unit: id, segment, ip });
             self.system.units[id].addresses.push(claim);
@@ -101,14 +101,13 @@ impl Builder<'_> {
 
     fn default_segment(&mut self, host: Id<Host>, name: String, subnet: Ipv4Net) -> Id<Segment> {
         let declared = &self.system.hosts[host].name;
-        let (key, at) = (declared.value.clone(), declared.span);
-        let why = "as of a declared network";
+        let at = declared.span;
         self.system.segments.push(Segment {
             name: Spanned::new(name, at),
             kind: SegmentKind::Default(host),
-            subnet: Fact::allocated(subnet, key, at),
-            gateway: Fact::chosen(allocate::first_address(subnet).into(), "network", why, at),
-            pool: Fact::chosen(allocate::upper_half(subnet), "network", why, at),
+            subnet: Fact::allocated(subnet, at),
+            gateway: Fact::chosen(allocate::first_address(subnet).into(), at),
+            pool: Fact::chosen(allocate::upper_half(subnet), at),
             reserved: Vec::new(),
         })
     }

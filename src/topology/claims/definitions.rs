@@ -29,11 +29,11 @@ impl Builder<'_> {
     fn user(&mut self, user: &User, cluster: Id<Component>, vhost: Option<Id<VhostClaim>>) {
         let password = match &user.password {
             Some(password) => self.secret_fact(password),
-            None => Fact::absent("rabbitmq", "password"),
+            None => Fact::absent(),
         };
         let tags = match &user.tags {
             Some(tags) => Fact::written(tags.value.clone(), tags.span),
-            None => Fact::absent("rabbitmq", "tags"),
+            None => Fact::absent(),
         };
         let (name, permission) = (user.name.clone(), user.permission.clone());
         self.system.users.push(UserClaim { cluster, name, password, tags, vhost, permission, span: user.span });
@@ -64,7 +64,7 @@ impl Builder<'_> {
 
 /// What is written, else the default of this kind.
 fn or<T: Clone>(written: Option<&Spanned<T>>, default: &T, at: Span) -> Fact<T> {
-    written_or(written, default.clone(), "rabbitmq", "what most need", at)
+    written_or(written, default.clone(), at)
 }
 
 fn policy(of: &Policy, cluster: Id<Component>, vhost: Id<VhostClaim>) -> PolicyClaim {
@@ -87,7 +87,7 @@ fn queue(of: &Queue, cluster: Id<Component>, vhost: Id<VhostClaim>) -> QueueClai
         name: of.name.clone(),
         kind: match of.kind {
             Some(kind) => Fact::written(kind.value, kind.span),
-            None => Fact::absent("rabbitmq", "x-queue-type"),
+            None => Fact::absent(),
         },
         durable: or(of.durable.as_ref(), &defaults::QUEUE_DURABLE, of.name.span),
         auto_delete: or(of.auto_delete.as_ref(), &defaults::QUEUE_AUTO_DELETE, of.name.span),

@@ -116,13 +116,7 @@ impl<'a> Builder<'a> {
             );
             return;
         };
-        let method = written_or(
-            followed.method.as_ref(),
-            Follow::Upsync,
-            "nginx",
-            "the key-value store is where it registers",
-            span,
-        );
+        let method = written_or(followed.method.as_ref(), Follow::Upsync, span);
         let port = if method.known() == Some(&Follow::Dns) { "dns" } else { HTTP };
         let targets = self.registry_targets(registry, port);
         let key = match &followed.key {
@@ -131,18 +125,14 @@ impl<'a> Builder<'a> {
         };
         for unit in self.system.components[component].units.clone() {
             let Some(listen) = self.listen_named(unit, listen) else { continue };
-            let or = |written, choice, why| written_or(written, choice, "nginx", why, span);
+            let or = |written, choice| written_or(written, choice, span);
             self.system.follows.push(FollowClaim {
                 unit,
                 declared: Some(DeclaredFollow { listen, of, registry, through: followed.through.span }),
                 key: key.clone(),
                 method: method.clone(),
-                interval: or(
-                    followed.interval.as_ref(),
-                    *FOLLOW_INTERVAL,
-                    "changes are seen soon, with little load on Consul",
-                ),
-                wait: or(followed.wait.as_ref(), *FOLLOW_WAIT, "the module's own, longer than Consul holds a request"),
+                interval: or(followed.interval.as_ref(), *FOLLOW_INTERVAL),
+                wait: or(followed.wait.as_ref(), *FOLLOW_WAIT),
                 beside: Vec::new(),
                 span,
             });

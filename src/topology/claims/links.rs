@@ -304,8 +304,7 @@ impl<'a> Builder<'a> {
                 span: at.span,
             })
         });
-        let why = "only the two clusters use it";
-        let origin = Origin::Chosen { owner: "rabbitmq", why, at: at.span };
+        let origin = Origin::Chosen(at.span);
         (name, Fact { value: Value::Opaque(secret), origin })
     }
 
@@ -329,7 +328,7 @@ impl<'a> Builder<'a> {
             cluster,
             name: Spanned::new(name.to_owned(), span),
             password: password.clone(),
-            tags: Fact::absent("rabbitmq", "tags"),
+            tags: Fact::absent(),
             vhost: Some(vhost),
             permission: Some(Permission { configure, write, read }),
             span,

@@ -146,20 +146,8 @@ impl<'a> Builder<'a> {
             let name = network.name.clone();
             let segment = match &network.on {
                 Some(on) => Segment {
-                    gateway: written_or(
-                        network.gateway.as_ref(),
-                        allocate::first_address(subnet).into(),
-                        "network",
-                        "the first address of the subnet, as Docker has it",
-                        at,
-                    ),
-                    pool: written_or(
-                        network.pool.as_ref(),
-                        allocate::upper_half(subnet),
-                        "network",
-                        "the upper half of the subnet, without static addresses",
-                        at,
-                    ),
+                    gateway: written_or(network.gateway.as_ref(), allocate::first_address(subnet).into(), at),
+                    pool: written_or(network.pool.as_ref(), allocate::upper_half(subnet), at),
                     ..segment(name, SegmentKind::Bridge(self.host(on)), Fact::written(subnet, at))
                 },
                 None => segment(name, SegmentKind::Lan, Fact::written(subnet, at)),
@@ -178,7 +166,7 @@ impl<'a> Builder<'a> {
     fn host(&mut self, reference: &crate::topology::Ref) -> Id<Host> {
         let found = self.hosts.resolve(reference, &mut self.problems);
         found.unwrap_or_else(|| {
-            let address = Fact::absent("host", "unknown");
+            let address = Fact::absent();
             self.system.hosts.push(Host { name: reference.clone(), address, packages: None, row: 0 })
         })
     }
@@ -187,7 +175,7 @@ impl<'a> Builder<'a> {
     fn network(&mut self, reference: &crate::topology::Ref) -> Id<Segment> {
         let found = self.networks.resolve(reference, &mut self.problems);
         found.unwrap_or_else(|| {
-            let segment = segment(reference.clone(), SegmentKind::Lan, Fact::absent("network", "unknown"));
+            let segment = segment(reference.clone(), SegmentKind::Lan, Fact::absent());
             self.system.segments.push(segment)
         })
     }
@@ -204,33 +192,20 @@ impl<'a> Builder<'a> {
     fn secret_fact(&mut self, reference: &crate::topology::Ref) -> Fact<String> {
         match self.secrets.resolve(reference, &mut self.problems) {
             Some(id) => system::secret_fact(id, reference.span),
-            None => Fact::absent("secret", "unknown"),
+            None => Fact::absent(),
         }
     }
 }
 
 /// A segment that Docker does not create.
 const fn segment(name: Spanned<String>, kind: SegmentKind, subnet: Fact<Ipv4Net>) -> Segment {
-    Segment {
-        name,
-        kind,
-        subnet,
-        gateway: Fact::absent("network", "gateway"),
-        pool: Fact::absent("network", "pool"),
-        reserved: Vec::new(),
-    }
+    Segment { name, kind, subnet, gateway: Fact::absent(), pool: Fact::absent(), reserved: Vec::new() }
 }
 
 /// A written value where there is one, else hacc's choice.
-fn written_or<T: Clone>(
-    written: Option<&Spanned<T>>,
-    choice: T,
-    owner: &'static str,
-    why: &'static str,
-    at: Span,
-) -> Fact<T> {
+fn written_or<T: Clone>(written: Option<&Spanned<T>>, choice: T, at: Span) -> Fact<T> {
     match written {
         Some(written) => Fact::written(written.value.clone(), written.span),
-        None => Fact::chosen(choice, owner, why, at),
+        None => Fact::chosen(choice, at),
     }
 }

@@ -35,7 +35,7 @@ impl<'a> Builder<'a> {
                 application: component,
                 start: match application.and_then(|of| of.start.as_ref()) {
                     Some(start) => Fact::written(start.value.clone(), start.span),
-                    None => Fact::absent("application", "start"),
+                    None => Fact::absent(),
                 },
                 env,
                 init: application.and_then(|of| of.init.as_ref()).map(init_claim),

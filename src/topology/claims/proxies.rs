@@ -43,7 +43,7 @@ impl<'a> Builder<'a> {
                     let password = role.and_then(|role| role.password.as_ref());
                     let password = match password {
                         Some(password) => builder.secret_fact(password),
-                        None => Fact::absent("haproxy", "password"),
+                        None => Fact::absent(),
                     };
                     let Some(id) = builder.listen_named(unit, &listen.name.value) else { continue };
                     let Some(forward) = forwards.get(&id).copied() else { continue };
@@ -54,8 +54,7 @@ impl<'a> Builder<'a> {
                     let mut claim = listen_claim(haproxy, listen, (unit, id, forward), check, servers);
                     let single = port.and_then(|port| port.single.as_ref()).filter(|single| single.value);
                     if let Some(single) = single.filter(|_| listen.balance.is_none()) {
-                        let why = "only one node may get connections";
-                        claim.balance = Fact::chosen(STANDBY.to_owned(), "haproxy", why, single.span);
+                        claim.balance = Fact::chosen(STANDBY.to_owned(), single.span);
                     }
                     claim.redirect = builder.redirect_of(unit, listen.tls.as_ref());
                     builder.system.proxies.push(claim);
@@ -107,11 +106,10 @@ impl<'a> Builder<'a> {
     fn haproxy_process(&mut self, haproxy: &Haproxy, unit: Id<Unit>) {
         let files = haproxy_open_files(haproxy).known().copied().unwrap_or_default();
         let fits = (files.saturating_sub(SPARE_FILES) / 2).max(1);
-        let why = "what its open files allow";
-        let connections = written_or(haproxy.maxconn.as_ref(), fits, "haproxy", why, haproxy.name.span);
-        let workers = Fact::chosen(1, "haproxy", "one process with many threads", haproxy.name.span);
+        let connections = written_or(haproxy.maxconn.as_ref(), fits, haproxy.name.span);
+        let workers = Fact::chosen(1, haproxy.name.span);
         let at = haproxy.name.span;
-        let drain = written_or(haproxy.drain.as_ref(), *DRAIN, "haproxy", "time for sessions to end", at);
+        let drain = written_or(haproxy.drain.as_ref(), *DRAIN, at);
         let timeouts = timeouts(&[&haproxy.timeouts], at);
         let error_pages = haproxy.error_pages.clone();
         self.system.processes.push(ProcessClaim { unit, connections, workers, drain, timeouts, error_pages });
@@ -122,13 +120,13 @@ impl<'a> Builder<'a> {
         let Some(listen) = self.listen_named(unit, "stats") else { return };
         let password = match &stats.password {
             Some(password) => self.secret_fact(password),
-            None => Fact::absent("haproxy", "password"),
+            None => Fact::absent(),
         };
         self.system.stats.push(StatsClaim {
             unit,
             listen,
-            path: written_or(stats.path.as_ref(), STATS_PATH.clone(), "haproxy", "the shortest path", stats.span),
-            user: written_or_absent(stats.user.as_ref(), "haproxy", "user"),
+            path: written_or(stats.path.as_ref(), STATS_PATH.clone(), stats.span),
+            user: written_or_absent(stats.user.as_ref()),
             password,
             span: stats.span,
         });
@@ -138,11 +136,10 @@ impl<'a> Builder<'a> {
         // Two per session, and some files for the worker itself.
         let files = nginx.open_files.as_ref().map_or(OPEN_FILES, |files| files.value);
         let half = (files / 2).max(1);
-        let connections =
-            written_or(nginx.connections.as_ref(), half, "nginx", "half of its open files", nginx.name.span);
-        let workers = written_or_absent(nginx.workers.as_ref(), "nginx", "worker_processes");
-        let drain = Fact::absent("nginx", "worker_shutdown_timeout");
-        let none = || Fact::absent("nginx", "timeout");
+        let connections = written_or(nginx.connections.as_ref(), half, nginx.name.span);
+        let workers = written_or_absent(nginx.workers.as_ref());
+        let drain = Fact::absent();
+        let none = || Fact::absent();
         let timeouts = TimeoutClaims { connect: none(), client: none(), server: none(), idle: none() };
         let error_pages = nginx.error_pages.clone();
         self.system.processes.push(ProcessClaim { unit, connections, workers, drain, timeouts, error_pages });
@@ -236,12 +233,12 @@ impl<'a> Builder<'a> {
             );
         }
         let claim = |server: Option<&ServerSettings>| ServerClaim {
-            weight: written_or_absent(server.and_then(|server| server.weight.as_ref()), "proxy", "weight"),
+            weight: written_or_absent(server.and_then(|server| server.weight.as_ref())),
             backup: match server.and_then(|server| server.backup.as_ref()) {
                 Some(backup) => Fact::written(backup.value, backup.span),
-                None => Fact::chosen(false, "proxy", "all servers serve", way.to.span),
+                None => Fact::chosen(false, way.to.span),
             },
-            maxconn: written_or_absent(server.and_then(|server| server.maxconn.as_ref()), "proxy", "maxconn"),
+            maxconn: written_or_absent(server.and_then(|server| server.maxconn.as_ref())),
             span: server.map_or(Span::NONE, |server| server.span),
         };
         let nodes = units.iter().map(|unit| of.get(unit).copied());
@@ -277,7 +274,7 @@ fn listen_claim(
     servers: Vec<ServerClaim>,
 ) -> ProxyClaim {
     let at = listen.name.span;
-    let mode = written_or(listen.mode.as_ref(), Mode::Tcp, "haproxy", "AMQP is not HTTP", at);
+    let mode = written_or(listen.mode.as_ref(), Mode::Tcp, at);
     let usual = if mode.known() == Some(&Mode::Http) { "roundrobin" } else { "leastconn" };
     ProxyClaim {
         unit,
@@ -285,14 +282,14 @@ fn listen_claim(
         forward,
         mode,
         // Sessions last for hours: the one with the fewest takes the next.
-        balance: written_or(listen.balance.as_ref(), usual.to_owned(), "haproxy", "sessions last for hours", at),
-        maxconn: written_or_absent(listen.maxconn.as_ref(), "haproxy", "maxconn"),
+        balance: written_or(listen.balance.as_ref(), usual.to_owned(), at),
+        maxconn: written_or_absent(listen.maxconn.as_ref()),
         accept_proxy: flag(listen.accept_proxy.as_ref(), at),
         send_proxy: flag(listen.send_proxy.as_ref(), at),
         tls: listen.tls.as_ref().map(|tls| tls_claim(tls, Verify::None)),
         send_tls: listen.send_tls.as_ref().map(|tls| tls_claim(tls, Verify::Required)),
-        max_body: Fact::absent("haproxy", "max-body"),
-        server_name: written_or_absent(listen.server_name.as_ref(), "haproxy", "server_name"),
+        max_body: Fact::absent(),
+        server_name: written_or_absent(listen.server_name.as_ref()),
         redirect: None,
         timeouts: timeouts(&[&listen.timeouts, &haproxy.timeouts], at),
         check,
@@ -304,7 +301,7 @@ fn listen_claim(
 /// How long HAProxy waits: the first of these values that is set, else hacc's choice.
 fn timeouts(said: &[&Timeouts], at: Span) -> TimeoutClaims {
     let timeout = |of: fn(&Timeouts) -> Option<&Spanned<u64>>, choice| {
-        written_or(said.iter().find_map(|said| of(said)), choice, "haproxy", "far above any heartbeat", at)
+        written_or(said.iter().find_map(|said| of(said)), choice, at)
     };
     TimeoutClaims {
         connect: timeout(|of| of.connect.as_ref(), *CONNECT),
@@ -327,55 +324,53 @@ fn probe(listen: &Listen, kind: CheckKind, role: Option<&Role>) -> ProbeClaim {
     let written = listen.check.clone().unwrap_or_default();
     let at = written.span.unwrap_or(listen.name.span);
     let every = written.every.as_ref().map_or(*CHECK_EVERY, |every| every.value);
-    let or = |written: Option<&Spanned<u64>>, choice, why| written_or(written, choice, "haproxy", why, at);
-    let count = |written: Option<&Spanned<i64>>, choice| {
-        written_or(written, choice, "haproxy", "a single answer may be an exception", at)
-    };
+    let or = |written: Option<&Spanned<u64>>, choice| written_or(written, choice, at);
+    let count = |written: Option<&Spanned<i64>>, choice| written_or(written, choice, at);
     let role = role.cloned().unwrap_or_default();
     let kind = match &role.kind {
         Some(kind) => Fact::written(kind.value, kind.span),
-        None => Fact::chosen(kind, "haproxy", "the check that such a server supports", at),
+        None => Fact::chosen(kind, at),
     };
     ProbeClaim {
         kind,
-        every: or(written.every.as_ref(), *CHECK_EVERY, "failures are seen soon, with little load"),
+        every: or(written.every.as_ref(), *CHECK_EVERY),
         // HAProxy checks a server more often while its state changes, and a dead one not less often.
-        fast: or(written.fast.as_ref(), every.min(1_000), "a change is confirmed soon"),
-        down: or(written.down.as_ref(), every.min(2_000), "a recovered server is used soon"),
+        fast: or(written.fast.as_ref(), every.min(1_000)),
+        down: or(written.down.as_ref(), every.min(2_000)),
         // A check must end before the next one starts.
-        timeout: or(written.timeout.as_ref(), every.min(*CHECK_TIMEOUT), "less than the interval of the checks"),
+        timeout: or(written.timeout.as_ref(), every.min(*CHECK_TIMEOUT)),
         rise: count(written.rise.as_ref(), *CHECK_RISE),
         fall: count(written.fall.as_ref(), *CHECK_FALL),
-        path: written_or(role.path.as_ref(), CHECK_PATH.clone(), "haproxy", "every server has one", at),
-        host: written_or(role.host.as_ref(), listen.name.value.clone(), "haproxy", "the name of the listen", at),
-        user: written_or_absent(role.user.as_ref(), "haproxy", "user"),
-        password: Fact::absent("haproxy", "password"),
+        path: written_or(role.path.as_ref(), CHECK_PATH.clone(), at),
+        host: written_or(role.host.as_ref(), listen.name.value.clone(), at),
+        user: written_or_absent(role.user.as_ref()),
+        password: Fact::absent(),
         asks: AskClaim::default(),
     }
 }
 
 fn stream_claim(stream: &Stream, (unit, listen, forward): Place, servers: Vec<ServerClaim>) -> ProxyClaim {
     let at = stream.name.span;
-    let or = |written: Option<&Spanned<u64>>, choice, why| written_or(written, choice, "nginx", why, at);
+    let or = |written: Option<&Spanned<u64>>, choice| written_or(written, choice, at);
     ProxyClaim {
         unit,
         listen,
         forward,
-        mode: Fact::chosen(Mode::Tcp, "nginx", "a stream", at),
+        mode: Fact::chosen(Mode::Tcp, at),
         balance: balance(stream.balance.as_ref(), at),
-        maxconn: Fact::absent("nginx", "maxconn"),
+        maxconn: Fact::absent(),
         accept_proxy: flag(stream.accept_proxy.as_ref(), at),
         send_proxy: flag(stream.send_proxy.as_ref(), at),
         tls: None,
         send_tls: None,
-        max_body: Fact::absent("nginx", "client_max_body_size"),
-        server_name: Fact::absent("nginx", "server_name"),
+        max_body: Fact::absent(),
+        server_name: Fact::absent(),
         redirect: None,
         timeouts: TimeoutClaims {
-            connect: or(stream.timeouts.connect.as_ref(), *STREAM_CONNECT, "clients wait this long for a dead server"),
-            client: Fact::absent("nginx", "client"),
-            server: Fact::absent("nginx", "server"),
-            idle: or(stream.timeouts.client.as_ref(), *STREAM_IDLE, "far above any heartbeat"),
+            connect: or(stream.timeouts.connect.as_ref(), *STREAM_CONNECT),
+            client: Fact::absent(),
+            server: Fact::absent(),
+            idle: or(stream.timeouts.client.as_ref(), *STREAM_IDLE),
         },
         check: None,
         servers,
@@ -385,27 +380,27 @@ fn stream_claim(stream: &Stream, (unit, listen, forward): Place, servers: Vec<Se
 
 fn http_claim(http: &Http, (unit, listen, forward): Place, servers: Vec<ServerClaim>) -> ProxyClaim {
     let at = http.name.span;
-    let or = |written: Option<&Spanned<u64>>, choice, why| written_or(written, choice, "nginx", why, at);
+    let or = |written: Option<&Spanned<u64>>, choice| written_or(written, choice, at);
     let named = http.server_name.as_ref().filter(|name| name.value != "_");
     ProxyClaim {
         unit,
         listen,
         forward,
-        mode: Fact::chosen(Mode::Http, "nginx", "a web service", at),
+        mode: Fact::chosen(Mode::Http, at),
         balance: balance(http.balance.as_ref(), at),
-        maxconn: Fact::absent("nginx", "maxconn"),
+        maxconn: Fact::absent(),
         accept_proxy: flag(None, at),
         send_proxy: flag(None, at),
         tls: http.tls.as_ref().map(|tls| tls_claim(tls, Verify::None)),
         send_tls: None,
-        max_body: written_or(http.max_body.as_ref(), *MAX_BODY, "nginx", "room for an upload", at),
-        server_name: written_or_absent(named, "nginx", "server_name"),
+        max_body: written_or(http.max_body.as_ref(), *MAX_BODY, at),
+        server_name: written_or_absent(named),
         redirect: None,
         timeouts: TimeoutClaims {
-            connect: or(http.timeouts.connect.as_ref(), *HTTP_CONNECT, "clients wait this long for a dead server"),
-            client: or(http.timeouts.client.as_ref(), *HTTP_CLIENT, "nginx's own default"),
-            server: or(http.timeouts.server.as_ref(), *HTTP_SERVER, "nginx's own default"),
-            idle: Fact::absent("nginx", "idle"),
+            connect: or(http.timeouts.connect.as_ref(), *HTTP_CONNECT),
+            client: or(http.timeouts.client.as_ref(), *HTTP_CLIENT),
+            server: or(http.timeouts.server.as_ref(), *HTTP_SERVER),
+            idle: Fact::absent(),
         },
         check: None,
         servers,
@@ -415,11 +410,11 @@ fn http_claim(http: &Http, (unit, listen, forward): Place, servers: Vec<ServerCl
 
 fn balance(written: Option<&Spanned<Balance>>, at: Span) -> Fact<String> {
     let written = written.map(|balance| Spanned::new(balance.value.word().to_owned(), balance.span));
-    written_or(written.as_ref(), "leastconn".to_owned(), "nginx", "the number of servers is not known", at)
+    written_or(written.as_ref(), "leastconn".to_owned(), at)
 }
 
 fn flag(written: Option<&Spanned<bool>>, at: Span) -> Fact<bool> {
-    written_or(written, false, "proxy", "no PROXY protocol", at)
+    written_or(written, false, at)
 }
 
 /// The settings of `tls` or `send-tls`; `usual`: whether the other side has to show a certificate by default.
@@ -427,16 +422,16 @@ pub(super) fn tls_claim(tls: &Tls, usual: Verify) -> TlsClaim {
     let at = tls.word;
     TlsClaim {
         files: tls.files.clone(),
-        verify: written_or(tls.verify.as_ref(), usual, "tls", "servers have certificates, clients rarely do", at),
-        minimum: written_or(tls.minimum.as_ref(), TlsVersion::V12, "tls", "the oldest version that is safe", at),
-        inter_node: Fact::absent("tls", "inter-node"),
+        verify: written_or(tls.verify.as_ref(), usual, at),
+        minimum: written_or(tls.minimum.as_ref(), TlsVersion::V12, at),
+        inter_node: Fact::absent(),
         span: at,
     }
 }
 
-fn written_or_absent<T: Clone>(written: Option<&Spanned<T>>, owner: &'static str, row: &'static str) -> Fact<T> {
+fn written_or_absent<T: Clone>(written: Option<&Spanned<T>>) -> Fact<T> {
     match written {
         Some(written) => Fact::written(written.value.clone(), written.span),
-        None => Fact::absent(owner, row),
+        None => Fact::absent(),
     }
 }

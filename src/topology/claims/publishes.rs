@@ -90,10 +90,10 @@ impl<'a> Builder<'a> {
         };
         let at = publish.span;
         let local = LOOPBACK;
-        let bind = written_or(publish.bind.as_ref(), local, "publish", "ports are private by default", at);
+        let bind = written_or(publish.bind.as_ref(), local, at);
         let port = match &publish.port {
             Some(port) => Fact::written(port.value, port.span),
-            None => Fact { value: Value::Absent, origin: Origin::Allocated { key: String::new(), at } },
+            None => Fact { value: Value::Absent, origin: Origin::Allocated(at) },
         };
         let is_open = publish.port.is_none();
         let host = self.system.units[unit].host;
@@ -129,13 +129,12 @@ impl<'a> Builder<'a> {
             let unit = &self.system.units[claim.unit];
             let at = claim.port.span();
             let Some(port) = claim.port.known().copied() else { continue };
-            let why = "an nginx on another host forwards to it";
             self.system.publishes.push(PublishClaim {
                 unit: claim.unit,
                 listen,
                 host: unit.host,
-                bind: Fact::chosen(ANY_ADDRESS, "application", why, at),
-                port: Fact::chosen(port, "application", why, at),
+                bind: Fact::chosen(ANY_ADDRESS, at),
+                port: Fact::chosen(port, at),
                 span: at,
             });
         }

@@ -19,13 +19,11 @@ impl Builder<'_> {
                 self.system.settings.push(SettingClaim { cluster, key, value, property: Some("tls"), unit: None });
             }
             if rabbitmq.storage.is_some() || rabbitmq.storage_class.is_some() {
-                let size = rabbitmq
-                    .storage
-                    .map_or_else(|| Fact::absent("kubernetes", "storage"), |size| Fact::written(size.value, size.span));
-                let class = rabbitmq.storage_class.as_ref().map_or_else(
-                    || Fact::absent("kubernetes", "storage-class"),
-                    |class| Fact::written(class.value.clone(), class.span),
-                );
+                let size = rabbitmq.storage.map_or_else(Fact::absent, |size| Fact::written(size.value, size.span));
+                let class = rabbitmq
+                    .storage_class
+                    .as_ref()
+                    .map_or_else(Fact::absent, |class| Fact::written(class.value.clone(), class.span));
                 self.system.volumes.push(VolumeClaim { cluster, size, class });
             }
             for setting in &rabbitmq.settings {

@@ -22,13 +22,7 @@ impl VipLayers<'_> {
     pub fn checked(self) -> Fact<bool> {
         // A member with settings for the check has the check, whatever is set for all.
         let own = self.own.and_then(|own| own.switch.or_else(|| Some(Spanned::new(true, how(&own.check)?))));
-        written_or(
-            own.as_ref().or(self.all.switch.as_ref()),
-            *CHECKED,
-            "keepalived",
-            "a dead HAProxy must not hold the VIP",
-            self.at,
-        )
+        written_or(own.as_ref().or(self.all.switch.as_ref()), *CHECKED, self.at)
     }
 
     /// The check of HAProxy, piece by piece.
@@ -43,7 +37,7 @@ impl VipLayers<'_> {
         let list = if own.is_empty() { &self.all.tracks } else { own };
         let claim = |track: &Track| {
             let name = Fact::written(track.name.value.clone(), track.name.span);
-            let weight = track.check.weight.or_usual("keepalived", &TRACK.weight, self.at);
+            let weight = track.check.weight.or_usual(&TRACK.weight, self.at);
             let tried = || {
                 let said = CheckClaim { script: name.clone(), weight: weight.clone(), ..track.check.clone() };
                 complete(&said, &TRACK, track.span)
@@ -66,7 +60,7 @@ fn how(check: &CheckClaim) -> Option<Span> {
 fn complete(said: &CheckClaim, usual: &CheckClaim, at: Span) -> CheckClaim {
     let mut check = said.or_usual(usual, at);
     if let Some(every) = check.every.known().copied() {
-        check.timeout.choose(every, "keepalived", "each check ends before the next one", at);
+        check.timeout.choose(every, at);
     }
     check
 }

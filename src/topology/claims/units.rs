@@ -44,11 +44,9 @@ impl<'a> Declared<'a> {
     fn release(&self) -> ReleaseClaim {
         let version = match self.version {
             // It is written where the distribution is.
-            Some(version) if self.is_packaged(version) => {
-                Fact::chosen(version.value, self.program.word(), "the release of the distribution", version.span)
-            }
+            Some(version) if self.is_packaged(version) => Fact::chosen(version.value, version.span),
             Some(version) => Fact::written(version.value, version.span),
-            None => Fact::absent("application", "version"),
+            None => Fact::absent(),
         };
         let recipe = self.component.container.recipe.as_ref();
         let image = match (&self.component.image, self.version) {
@@ -57,19 +55,14 @@ impl<'a> Declared<'a> {
                 let at = recipe.map_or(self.component.name.span, |recipe| recipe.span);
                 let tag = version.map_or_else(|| "built".to_owned(), |version| version.value.to_string());
                 let name = format!("{}/{}:{tag}", self.topology.name.value, self.component.name.value);
-                Fact::chosen(name, self.program.word(), "built on each host", at)
+                Fact::chosen(name, at)
             }
-            (None, Some(version)) => Fact::chosen(
-                official_image(self.program, version.value),
-                self.program.word(),
-                "the official image of this version",
-                version.span,
-            ),
-            (None, None) => Fact::absent("application", "image"),
+            (None, Some(version)) => Fact::chosen(official_image(self.program, version.value), version.span),
+            (None, None) => Fact::absent(),
         };
         let previous = match self.previous {
             Some(previous) => Fact::written(previous.value, previous.span),
-            None => Fact::absent(self.program.word(), "upgrade-from"),
+            None => Fact::absent(),
         };
         ReleaseClaim { version, image, previous }
     }
@@ -170,10 +163,7 @@ impl<'a> Builder<'a> {
             Some(address) => Fact::written(address.value, address.span),
             None if lan => self.host_address(unit, segment),
             // Filled in by `allocate_addresses`.
-            None => Fact {
-                value: Value::Absent,
-                origin: Origin::Allocated { key: String::new(), at: self.system.units[unit].name.span },
-            },
+            None => Fact { value: Value::Absent, origin: Origin::Allocated(self.system.units[unit].name.span) },
         };
         let claim = self.system.addresses.push(AddressClaim { unit, segment, ip });
         self.system.units[unit].addresses.push(claim);
@@ -184,7 +174,7 @@ impl<'a> Builder<'a> {
         let host = &self.system.hosts[self.system.units[unit].host];
         let (unit, network) = (&self.system.units[unit].name, &self.system.segments[segment]);
         let (Some(ip), Some(subnet)) = (host.address.known(), network.subnet.known()) else {
-            return Fact::absent("host", "address");
+            return Fact::absent();
         };
         if is_outside(subnet, ip) {
             let (network, host_name) = (&network.name, &host.name.value);
@@ -207,7 +197,7 @@ impl<'a> Builder<'a> {
                 )),
             );
         }
-        Fact::chosen(*ip, "host", "the address of its host", host.address.span())
+        Fact::chosen(*ip, host.address.span())
     }
 
     /// The ports on which each unit listens.
@@ -215,15 +205,16 @@ impl<'a> Builder<'a> {
         for rabbitmq in &self.topology.rabbitmqs {
             let Some(component) = self.components.get(&rabbitmq.name.value) else { continue };
             let metrics = broker_ports::moved_metrics(rabbitmq);
+            let binds: Vec<_> = BROKER_PORTS.iter().map(|(name, ..)| broker_ports::bound(rabbitmq, name)).collect();
             for unit in self.system.components[component].units.clone() {
                 let at = self.system.units[unit].name.span;
-                for (name, port, protocol) in BROKER_PORTS {
+                for ((name, port, protocol), bind) in BROKER_PORTS.iter().zip(&binds) {
                     let moved = metrics.clone().filter(|_| *name == "prometheus");
-                    let own = || Fact::chosen(*port, "rabbitmq", "the protocol's own port", at);
+                    let own = || Fact::chosen(*port, at);
                     let claim = self.listen(unit, name, moved.unwrap_or_else(own), Transport::Tcp);
                     let claim = &mut self.system.listens[claim];
                     claim.protocol = Some(*protocol);
-                    claim.bind = broker_ports::bound(rabbitmq, name);
+                    claim.bind = *bind;
                 }
                 for further in broker_ports::further(rabbitmq) {
                     let id = self.listen(unit, further.name, further.port, Transport::Tcp);
@@ -274,7 +265,7 @@ impl<'a> Builder<'a> {
             for unit in self.system.components[component].units.clone() {
                 for (name, port, transport) in CONSUL_PORTS {
                     let at = self.system.units[unit].name.span;
-                    self.listen(unit, name, Fact::chosen(*port, "consul", "Consul's own port", at), *transport);
+                    self.listen(unit, name, Fact::chosen(*port, at), *transport);
                 }
             }
         }

@@ -59,7 +59,7 @@ impl<'a> Builder<'a> {
         let written = written.and_then(|prefer| Some((self.member_unit(haproxy, prefer, &units)?, prefer.span)));
         let prefer = match (written, units.first()) {
             (Some((unit, span)), _) => Fact::written(unit, span),
-            (None, Some(first)) => Fact::chosen(*first, "keepalived", "the first node", vip.name.span),
+            (None, Some(first)) => Fact::chosen(*first, vip.name.span),
             (None, None) => return,
         };
         let preferred = prefer.known().copied();
@@ -132,7 +132,7 @@ impl<'a> Builder<'a> {
             checked,
             tracks: said.tracks(),
             garp: own.map_or_else(|| vip.settings.garp.clone(), |own| own.garp.or(&vip.settings.garp)),
-            as_root: Fact::chosen(true, "keepalived", "its commands read the socket of HAProxy", vip.name.span),
+            as_root: Fact::chosen(true, vip.name.span),
         }
     }
 
@@ -141,34 +141,25 @@ impl<'a> Builder<'a> {
     fn vrrp_settings(&mut self, vip: &Vip, declared: Id<system::Vip>, of: &Member<'_>) -> VrrpSettings {
         let (all, at) = (&vip.settings.vrrp, vip.name.span);
         let mut said = of.declared.map_or_else(|| all.clone(), |member| member.settings.vrrp.or(all));
-        let owner = "keepalived";
         said.auth = self.secret(&said.auth);
-        said.priority.choose(of.rank_priority, owner, "distinct and high, in the order of preference", at);
+        said.priority.choose(of.rank_priority, at);
         let name = format!("VI_{}", self.system.vips[declared].path.replace('/', "_"));
-        said.instance.choose(name, owner, "one name for all members", at);
-        let (waits, why) = if takes_back(vip) {
-            (false, "a state, a priority or a delay asks for preemption")
-        } else {
-            (true, "a recovery causes no second outage")
-        };
-        said.nopreempt.choose(waits, owner, why, at);
+        said.instance.choose(name, at);
+        // Without preemption, a recovery causes no second outage.
+        said.nopreempt.choose(!takes_back(vip), at);
         if let Some(address) = of.address {
-            said.source.choose(address, owner, "the member's own address there", at);
+            said.source.choose(address, at);
         }
         let lan = self.is_lan(of.segment);
-        said.unicast.choose(lan, owner, "many networks between hosts drop multicast", at);
+        // Many networks between hosts drop multicast.
+        said.unicast.choose(lan, at);
         let name = self.system.units[of.unit].name.value.clone();
-        said.router_id.choose(name, owner, "the member's own name", at);
+        said.router_id.choose(name, at);
         if let Some(subnet) = self.system.segments[of.segment].subnet.known() {
             // With the prefix of the subnet, removing the VIP could remove the machine's own address as well: that
             // becomes secondary if it is configured again in the meantime.
             let prefix = if lan { 32 } else { i64::from(subnet.prefix_len()) };
-            said.prefix.choose(
-                prefix,
-                owner,
-                "the prefix of the member's own address; on a machine's interface a single address",
-                at,
-            );
+            said.prefix.choose(prefix, at);
         }
         said.or_usual(&VRRP, at)
     }
@@ -266,7 +257,7 @@ impl<'a> Builder<'a> {
         for (key, claims, vrid) in chosen {
             for claim in claims {
                 let at = self.system.vrrps[claim].span;
-                self.system.vrrps[claim].settings.vrid = Fact::allocated(vrid, key.clone(), at);
+                self.system.vrrps[claim].settings.vrid = Fact::allocated(vrid, at);
             }
             self.new_lock.vrids.insert(key, vrid);
         }
@@ -297,8 +288,7 @@ fn peers(of: &Member<'_>, unicast: &Fact<bool>) -> Vec<Fact<IpAddr>> {
         return Vec::new();
     }
     let others = of.addresses.iter().flatten().filter(|address| Some(**address) != of.address);
-    let why = "the other members' addresses on the VIP's network";
-    others.map(|peer| Fact::chosen(*peer, "keepalived", why, unicast.span())).collect()
+    others.map(|peer| Fact::chosen(*peer, unicast.span())).collect()
 }
 
 /// FNV-1a over the names, reduced to 0..=254. Part of what makes output reproducible: never change it.

@@ -79,7 +79,7 @@ impl Lowering<'_> {
     pub(super) fn not_blank(&mut self, text: Option<&Spanned<String>>, what: &str, help: &str) {
         if let Some(text) = text.filter(|text| text.value.trim().is_empty()) {
             let found = Diagnostic::new("invalid-value", format!("{what} is empty"));
-            self.found.push(found.label(text.span, "has no word in it").help(help));
+            self.found.push(found.label(text.span, "has no word in it").help(help.to_owned()));
         }
     }
 

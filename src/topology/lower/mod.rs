@@ -31,12 +31,17 @@ use crate::diagnostic::Diagnostic;
 use crate::schema::{Hosts, Schema};
 use crate::source::{Span, Spanned};
 use crate::syntax::Node;
+use crate::threads;
 use crate::values::Distribution;
 
 use super::Topology;
 use at::At;
 
+/// With fewer nodes at the top level, threads cost more time than they save.
+pub(super) const WORTH_THREADS: usize = 300;
+
 /// What is found while nodes are read.
+#[derive(Clone)]
 struct Lowering<'s> {
     schema: &'s Schema,
     /// Hosts whose programs run as packages.
@@ -54,23 +59,14 @@ struct Lowering<'s> {
 pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (Topology, Vec<Diagnostic>) {
     let distributions = packages::distributions(schema, nodes);
     let mut lowering = Lowering { schema, hosts: Hosts::of(nodes), distributions, found: Vec::new(), faults };
-    let mut topology = Topology {
-        name: Spanned::new(String::new(), Span::NONE),
-        hosts: Vec::new(),
-        networks: Vec::new(),
-        secrets: Vec::new(),
-        rabbitmqs: Vec::new(),
-        haproxies: Vec::new(),
-        nginxes: Vec::new(),
-        consuls: Vec::new(),
-        applications: Vec::new(),
-        allows: Vec::new(),
-        expects: Vec::new(),
-        templates: None,
-        span: Span::NONE,
-    };
-    for node in nodes {
-        lowering.top(&mut topology, *node);
+    let shared = threads::pay(nodes.len(), WORTH_THREADS);
+    let (first, second) = nodes.split_at(if shared { nodes.len() / 2 } else { nodes.len() });
+    let mut other = shared.then(|| lowering.clone());
+    let (mut topology, rest) =
+        threads::both(shared, || lowering.tops(first), || other.as_mut().map(|other| other.tops(second)));
+    if let Some((rest, other)) = rest.zip(other) {
+        topology.append(rest);
+        lowering.found.extend(other.found);
     }
     lowering.allows(&mut topology, nodes);
     places::settle(&mut topology, &mut lowering);
@@ -83,12 +79,76 @@ pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (T
 
 /// A list without spare room: its items take kilobytes each, and most such lists have one or two.
 fn exact<T>(items: impl Iterator<Item = T>) -> Vec<T> {
-    let mut list: Vec<T> = items.collect();
+    let mut list = Vec::new();
+    for item in items {
+        if list.len() < 4 {
+            list.reserve_exact(1);
+        }
+        list.push(item);
+    }
     list.shrink_to_fit();
     list
 }
 
+impl Topology {
+    /// Adds what the nodes after its own declare.
+    fn append(&mut self, rest: Self) {
+        let Self {
+            name,
+            hosts,
+            networks,
+            secrets,
+            rabbitmqs,
+            haproxies,
+            nginxes,
+            consuls,
+            applications,
+            allows,
+            expects,
+            templates,
+            span,
+        } = rest;
+        if !self.span.is_some() {
+            (self.name, self.span) = (name, span);
+        }
+        self.templates = self.templates.take().or(templates);
+        self.hosts.extend(hosts);
+        self.networks.extend(networks);
+        self.secrets.extend(secrets);
+        self.rabbitmqs.extend(rabbitmqs);
+        self.haproxies.extend(haproxies);
+        self.nginxes.extend(nginxes);
+        self.consuls.extend(consuls);
+        self.applications.extend(applications);
+        self.allows.extend(allows);
+        self.expects.extend(expects);
+    }
+}
+
 impl Lowering<'_> {
+    /// What these nodes of the top level declare.
+    fn tops(&mut self, nodes: &[Node<'_>]) -> Topology {
+        let mut topology = Topology {
+            name: Spanned::new(String::new(), Span::NONE),
+            hosts: Vec::new(),
+            networks: Vec::new(),
+            secrets: Vec::new(),
+            rabbitmqs: Vec::new(),
+            haproxies: Vec::new(),
+            nginxes: Vec::new(),
+            consuls: Vec::new(),
+            applications: Vec::new(),
+            allows: Vec::new(),
+            expects: Vec::new(),
+            templates: None,
+            span: Span::NONE,
+        };
+        for node in nodes {
+            self.top(&mut topology, *node);
+        }
+        topology
+    }
+
     fn top(&mut self, topology: &mut Topology, node: Node<'_>) {
         let Some(shape) = self.schema.child(self.schema.document(), node.name()) else { return };
         let at = At { schema: self.schema, shape, node };

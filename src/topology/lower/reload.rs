@@ -43,7 +43,7 @@ impl Lowering<'_> {
         for at in at.children("reload") {
             let (Some(watch), Some(inside)) = (at.prop("watch").path(), inside(at)) else { continue };
             let wrong = |message: String, span: Span, label: &str, help: &str| {
-                Diagnostic::new("reload-folder", message).label(span, label).help(help)
+                Diagnostic::new("reload-folder", message).label(span, label).help(help.to_owned())
             };
             let folder = inside.value.trim_end_matches('/');
             let problem = if !start {

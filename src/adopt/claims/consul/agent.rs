@@ -9,8 +9,6 @@ use crate::adopt::machines::Member;
 use crate::source::{SourceMap, Span};
 use crate::system::{Fact, Origin, Value};
 
-use super::OWNER;
-
 /// Options of `consul agent` without a value.
 const FLAGS: [&str; 13] = [
     "bootstrap",
@@ -154,8 +152,8 @@ impl<'f> Agent<'f> {
     }
 
     /// A setting that is not written: unknown if there may be other sources of settings.
-    pub(super) fn absent(&self, key: &'static str) -> Fact<String> {
-        let fact = Fact::absent(OWNER, key);
+    pub(super) fn absent(&self) -> Fact<String> {
+        let fact = Fact::absent();
         if self.open { Fact { value: Value::Unresolved(LOCAL.to_owned()), ..fact } } else { fact }
     }
 

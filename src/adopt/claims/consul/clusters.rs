@@ -44,7 +44,7 @@ impl<'f> Builder<'f> {
             client.cluster = self.system.units[self.units[find(&mut leader, *server)]].component;
             // A file with it may be missing.
             if !client.datacenter.is_written() {
-                client.datacenter = Fact::absent(super::OWNER, "datacenter");
+                client.datacenter = Fact::absent();
             }
             self.system.consul_clients.push(client);
         }

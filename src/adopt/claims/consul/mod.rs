@@ -14,8 +14,6 @@ use crate::system::{ConsulClaim, Fact, Id, ListenClaim, Origin, Program, Transpo
 use crate::values::{ANY_ADDRESS, LOOPBACK, listened};
 use agent::Agent;
 
-const OWNER: &str = "consul";
-
 /// Ports by name: the key under `ports`, the option, the default, the key of the address on which it listens, and the transport.
 const PORTS: [(&str, &str, &str, i64, &str, Transport); 6] = [
     ("http", "http", "http-port", 8500, "client_addr", Transport::Tcp),
@@ -36,7 +34,7 @@ impl<'f> Builder<'f> {
             if !server && matches!(name, "server" | "serf-wan") {
                 continue;
             }
-            let port = agent.port(key, option).unwrap_or_else(|| usual(default, "ports"));
+            let port = agent.port(key, option).unwrap_or_else(|| Fact::usual(default));
             // -1 closes it.
             if port.known().is_some_and(|port| *port < 0) {
                 continue;
@@ -58,22 +56,20 @@ impl<'f> Builder<'f> {
                 self.secret(&key, at)
             }
             Some(unknown) => unknown,
-            None => agent.absent("encrypt"),
+            None => agent.absent(),
         };
         let claim = ConsulClaim {
             unit,
             // Servers that join each other are put together when all are known.
             cluster: self.system.units[unit].component,
-            node: agent.text("node_name").unwrap_or_else(|| agent.absent("node_name")),
-            datacenter: agent.text("datacenter").unwrap_or_else(|| match agent.absent("datacenter") {
-                Fact { value: Value::Absent, .. } => usual("dc1".to_owned(), "datacenter"),
+            node: agent.text("node_name").unwrap_or_else(|| agent.absent()),
+            datacenter: agent.text("datacenter").unwrap_or_else(|| match agent.absent() {
+                Fact { value: Value::Absent, .. } => Fact::usual("dc1".to_owned()),
                 unknown => unknown,
             }),
-            bootstrap_expect: agent.number("bootstrap_expect").unwrap_or_else(|| {
-                match agent.absent("bootstrap_expect") {
-                    Fact { value: Value::Absent, .. } => usual(0, "bootstrap_expect"),
-                    Fact { origin, .. } => Fact { value: Value::Unresolved(String::new()), origin },
-                }
+            bootstrap_expect: agent.number("bootstrap_expect").unwrap_or_else(|| match agent.absent() {
+                Fact { value: Value::Absent, .. } => Fact::usual(0),
+                Fact { origin, .. } => Fact { value: Value::Unresolved(String::new()), origin },
             }),
             gossip,
         };
@@ -83,11 +79,6 @@ impl<'f> Builder<'f> {
             self.system.consul_clients.push(claim);
         }
     }
-}
-
-/// What Consul has if nothing is written.
-const fn usual<T>(value: T, row: &'static str) -> Fact<T> {
-    Fact { value: Value::Known(value), origin: Origin::Default { owner: OWNER, row } }
 }
 
 /// The address on which a port listens; `None` if only the running program knows it. A default has no place.

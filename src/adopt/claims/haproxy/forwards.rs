@@ -7,7 +7,7 @@ use super::config::{Config, Proxy, Server as Entry, address_at};
 use super::options::Opt;
 use super::probe::probe;
 use super::settings::Key;
-use super::values::{absent, part, read, text, usual};
+use super::values::{part, read, text};
 use super::web;
 use crate::adopt::claims::Builder;
 use crate::adopt::claims::servers::{Server, Wanted};
@@ -94,7 +94,7 @@ impl Builder<'_> {
         let Some(listen) = listen.filter(|_| is_sure) else { return };
         let path = || match proxy.settings.word(Key::StatsUri, 2) {
             Some((line, word)) => read(line, word, |text| Some(text.to_owned())),
-            None => usual("/haproxy?stats".to_owned(), "stats uri"),
+            None => Fact::usual("/haproxy?stats".to_owned()),
         };
         let users = proxy.stats.iter().filter(|line| line.starts_with(&["stats", "auth"]));
         let mut open = true;
@@ -104,13 +104,13 @@ impl Builder<'_> {
             let value = word.value();
             let Some((user, password)) = value.split_once(':') else { continue };
             let secret = part(word, &value, user.len() + 1, value.len());
-            let password = if word.is_dynamic() { absent("password") } else { self.secret(password, secret.span) };
+            let password = if word.is_dynamic() { Fact::absent() } else { self.secret(password, secret.span) };
             let name = part(word, &value, 0, user.len());
             let user = Fact::written(name.value, name.span);
             self.system.stats.push(StatsClaim { unit, listen, path: path(), user, password, span: line.span() });
         }
         if open {
-            let (user, password) = (absent("stats auth"), absent("stats auth"));
+            let (user, password) = (Fact::absent(), Fact::absent());
             self.system.stats.push(StatsClaim { unit, listen, path: path(), user, password, span: at });
         }
     }
@@ -149,17 +149,14 @@ impl Builder<'_> {
             unit,
             listen,
             forward,
-            mode: front.settings.value_or(Key::Mode, "mode", Mode::Tcp, mode),
-            balance: back
-                .settings
-                .value(Key::Balance, |text| Some(text.to_owned()))
-                .unwrap_or_else(|| absent("balance")),
+            mode: front.settings.value_or(Key::Mode, Mode::Tcp, mode),
+            balance: back.settings.value(Key::Balance, |text| Some(text.to_owned())).unwrap_or_else(Fact::absent),
             maxconn: limit(front.settings.value(Key::Maxconn, |text| text.parse().ok())),
             accept_proxy: accept_proxy(front, port),
             send_proxy: send_proxy(back),
             tls: port.line.flag("ssl").map(|word| certificate(port, word)),
             send_tls: send_tls(back),
-            max_body: absent("max_body"),
+            max_body: Fact::absent(),
             server_name: way.names.clone(),
             timeouts,
             check,
@@ -171,7 +168,7 @@ impl Builder<'_> {
         let backup = |server: &Server| server.claim.backup.known() == Some(&true);
         if back.settings.line(Key::Allbackups).is_some() && servers.iter().all(backup) {
             for server in &mut servers {
-                server.claim.backup = usual(false, "option allbackups");
+                server.claim.backup = Fact::usual(false);
             }
         }
         // The servers of a template are not known, so nothing is said of those that are written either.
@@ -188,7 +185,7 @@ fn ways<'c, 'a>(config: &'c Config<'a>, n: usize, used: &mut [usize], whole: boo
         return ways;
     }
     if !proxy.servers.is_empty() || !proxy.complete {
-        ways.push(Way { servers: proxy, at: own, names: absent("server_name") });
+        ways.push(Way { servers: proxy, at: own, names: Fact::absent() });
     }
     let last = proxy.settings.word(Key::Backend, 1);
     let mut seen = FxHashSet::default();
@@ -221,7 +218,7 @@ fn mode(text: &str) -> Option<Mode> {
 
 /// Zero is no limit.
 fn limit(fact: Option<Fact<i64>>) -> Fact<i64> {
-    fact.filter(|fact| fact.known() != Some(&0)).unwrap_or_else(|| absent("maxconn"))
+    fact.filter(|fact| fact.known() != Some(&0)).unwrap_or_else(Fact::absent)
 }
 
 fn accept_proxy(front: &Proxy<'_>, port: &Port<'_>) -> Fact<bool> {
@@ -230,7 +227,7 @@ fn accept_proxy(front: &Proxy<'_>, port: &Port<'_>) -> Fact<bool> {
     }
     match front.settings.line(Key::ExpectProxy) {
         Some(line) => Fact { value: Value::Unresolved(String::new()), origin: Origin::Written(line.span()) },
-        None => usual(false, "accept-proxy"),
+        None => Fact::usual(false),
     }
 }
 
@@ -238,7 +235,7 @@ fn accept_proxy(front: &Proxy<'_>, port: &Port<'_>) -> Fact<bool> {
 fn send_proxy(back: &Proxy<'_>) -> Fact<bool> {
     let words: Vec<Word<'_>> = back.servers.iter().filter_map(|server| server.options.word(Opt::SendProxy)).collect();
     match words.first() {
-        None => usual(false, "send-proxy"),
+        None => Fact::usual(false),
         Some(word) if words.len() == back.servers.len() => Fact::written(true, word.span()),
         Some(word) => Fact { value: Value::Unresolved("some".to_owned()), origin: Origin::Written(word.span()) },
     }
@@ -253,8 +250,8 @@ fn send_tls(back: &Proxy<'_>) -> Option<TlsClaim> {
     Some(TlsClaim {
         files: TlsFiles { certificate: file(Opt::Certificate), key: None, authority: file(Opt::Authority) },
         verify: verified(verify, Verify::Required),
-        minimum: absent("ssl-min-ver"),
-        inter_node: absent("inter-node"),
+        minimum: Fact::absent(),
+        inter_node: Fact::absent(),
         span: word.span(),
     })
 }
@@ -276,8 +273,8 @@ fn certificate(port: &Port<'_>, word: Word<'_>) -> TlsClaim {
     TlsClaim {
         files: TlsFiles { certificate: file("crt"), key: None, authority: file("ca-file") },
         verify: verified(line.value_of("verify").map(|word| text(line, word)), Verify::None),
-        minimum: minimum.unwrap_or_else(|| absent("ssl-min-ver")),
-        inter_node: absent("inter-node"),
+        minimum: minimum.unwrap_or_else(Fact::absent),
+        inter_node: Fact::absent(),
         span: word.span(),
     }
 }
@@ -287,7 +284,7 @@ fn named(word: Word<'_>) -> Spanned<String> {
 }
 
 fn verified(fact: Option<Fact<String>>, value: Verify) -> Fact<Verify> {
-    let Some(fact) = fact else { return usual(value, "verify") };
+    let Some(fact) = fact else { return Fact::usual(value) };
     let value = match fact.value {
         Value::Known(text) => match text.as_str() {
             "none" => Value::Known(Verify::None),
@@ -304,14 +301,14 @@ fn verified(fact: Option<Fact<String>>, value: Verify) -> Fact<Verify> {
 fn server(entry: &Entry<'_>, from: &Fact<i64>) -> Server {
     let (line, options) = (entry.line, &entry.options);
     let claim = ServerClaim {
-        weight: options.number(line, Opt::Weight, "weight"),
-        backup: options.flag(Opt::Backup, "backup"),
-        maxconn: limit(Some(options.number(line, Opt::Maxconn, "maxconn"))),
+        weight: options.number(line, Opt::Weight),
+        backup: options.flag(Opt::Backup),
+        maxconn: limit(Some(options.number(line, Opt::Maxconn))),
         span: line.span(),
     };
     let name = line.word(1).map_or_else(|| Spanned::new(String::new(), line.span()), named);
     let (host, port) =
-        line.word(address_at(line)).map_or_else(|| (name.clone(), absent("port")), |word| address(word, from));
+        line.word(address_at(line)).map_or_else(|| (name.clone(), Fact::absent()), |word| address(word, from));
     Server { name, host, port, claim }
 }
 
@@ -323,7 +320,7 @@ fn address(word: Word<'_>, from: &Fact<i64>) -> (Spanned<String>, Fact<i64>) {
     let rest = &value[start..];
     // A socket in the file system, or an inherited one.
     if rest.starts_with('/') || (rest.contains('@') && !word.is_dynamic()) {
-        return (named(word), absent("port"));
+        return (named(word), Fact::absent());
     }
     let same = || Fact { value: from.value.clone(), origin: Origin::Inferred { from: word.span(), certain: true } };
     let Some((host, port)) = rest.rsplit_once(':') else { return (part(word, &value, start, value.len()), same()) };

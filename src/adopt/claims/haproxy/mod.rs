@@ -26,7 +26,7 @@ pub(in crate::adopt) use config::{Config, Proxy, address_at, is_template};
 pub(in crate::adopt) use options::has_value;
 pub(super) use release::Releases;
 pub(in crate::adopt) use values::milliseconds;
-use values::{absent, read, usual};
+use values::read;
 pub(in crate::adopt) use web::{is_stock_page, names, tests, to_https};
 
 use super::Builder;
@@ -73,20 +73,17 @@ impl<'f> Builder<'f> {
     fn haproxy_process(&mut self, unit: Id<Unit>, config: &Config<'_>) {
         let last = |name| config.globals.iter().filter_map(|global| global.last_of(&[name])).next_back();
         let word = |name| last(name).and_then(|line| Some((line, line.word(1)?)));
-        let none = || absent("timeout");
+        let none = || Fact::absent();
         self.system.processes.push(ProcessClaim {
             error_pages: web::error_pages(config),
             unit,
             // HAProxy calculates its own from the limit of open files.
-            connections: word("maxconn").map_or_else(
-                || absent("maxconn"),
-                |(line, word)| read(line, word, |text| text.parse().ok().filter(|most| *most > 0)),
-            ),
-            workers: usual(1, "nbproc"),
-            drain: word("hard-stop-after").map_or_else(
-                || -> Fact<u64> { absent("hard-stop-after") },
-                |(line, word)| read(line, word, milliseconds),
-            ),
+            connections: word("maxconn").map_or_else(Fact::absent, |(line, word)| {
+                read(line, word, |text| text.parse().ok().filter(|most| *most > 0))
+            }),
+            workers: Fact::usual(1),
+            drain: word("hard-stop-after")
+                .map_or_else(|| -> Fact<u64> { Fact::absent() }, |(line, word)| read(line, word, milliseconds)),
             // `defaults` apply to sections, and each port has what applies to it.
             timeouts: TimeoutClaims { connect: none(), client: none(), server: none(), idle: none() },
         });

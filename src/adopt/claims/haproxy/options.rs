@@ -1,6 +1,6 @@
 //! The options of servers: those of their own line, after those of `default-server`.
 
-use super::values::{absent, milliseconds, read, usual};
+use super::values::{milliseconds, read};
 use crate::adopt::haproxy::{Line, Word};
 use crate::system::Fact;
 
@@ -162,14 +162,14 @@ impl<'a> Options<'a> {
     }
 
     /// Whether an option without a value is set.
-    pub fn flag(&self, option: Opt, row: &'static str) -> Fact<bool> {
-        self.word(option).map_or_else(|| usual(false, row), |word| Fact::written(true, word.span()))
+    pub fn flag(&self, option: Opt) -> Fact<bool> {
+        self.word(option).map_or_else(|| Fact::usual(false), |word| Fact::written(true, word.span()))
     }
 
     /// The number after an option.
-    pub fn number(&self, line: Line<'a>, option: Opt, row: &'static str) -> Fact<i64> {
+    pub fn number(&self, line: Line<'a>, option: Opt) -> Fact<i64> {
         let line = self.unsure.unwrap_or(line);
-        self.word(option).map_or_else(|| absent(row), |word| read(line, word, |text| text.parse().ok()))
+        self.word(option).map_or_else(Fact::absent, |word| read(line, word, |text| text.parse().ok()))
     }
 
     /// The time after an option, in milliseconds.

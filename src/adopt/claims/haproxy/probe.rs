@@ -3,7 +3,7 @@
 use super::config::Proxy;
 use super::options::Opt;
 use super::settings::{Key, Settings};
-use super::values::{absent, part, text, usual};
+use super::values::{part, text};
 use crate::adopt::haproxy::{Line, Word};
 use crate::source::Spanned;
 use crate::system::{AskClaim, Fact, Origin, ProbeClaim, StepClaim, Value};
@@ -16,7 +16,7 @@ pub(super) fn probe(backend: &Proxy<'_>, whole: bool) -> Option<ProbeClaim> {
     let settings = &backend.settings;
     let server = backend.servers.iter().find(|server| server.options.word(Opt::Check).is_some())?;
     let (line, options) = (server.line, &server.options);
-    let every = options.time(line, Opt::Inter).unwrap_or_else(|| usual(2_000, "inter"));
+    let every = options.time(line, Opt::Inter).unwrap_or_else(|| Fact::usual(2_000));
     let pace = |option| options.time(line, option).unwrap_or_else(|| inherited(&every));
     // A check of another port or address tests something else.
     let elsewhere = options.word(Opt::Port).or(options.word(Opt::Addr));
@@ -35,13 +35,13 @@ pub(super) fn probe(backend: &Proxy<'_>, whole: bool) -> Option<ProbeClaim> {
             Some(_) => settings.timeout(Key::CheckTimeout),
             None => inherited(&every),
         },
-        rise: count(options.number(line, Opt::Rise, "rise"), 2),
-        fall: count(options.number(line, Opt::Fall, "fall"), 3),
+        rise: count(options.number(line, Opt::Rise), 2),
+        fall: count(options.number(line, Opt::Fall), 3),
         every,
         path,
         host,
         user,
-        password: absent("password"),
+        password: Fact::absent(),
         asks: if whole { AskClaim { port, ..asks(backend) } } else { AskClaim::default() },
     })
 }
@@ -98,15 +98,15 @@ pub(super) fn login(line: &str) -> Option<(&str, &str)> {
 
 /// The value of a time that is not written: that of `inter`, but not as something that is written.
 fn inherited(every: &Fact<u64>) -> Fact<u64> {
-    Fact { value: every.value.clone(), origin: Origin::Default { owner: "haproxy", row: "inter" } }
+    Fact { value: every.value.clone(), origin: Origin::Default }
 }
 
 fn count(fact: Fact<i64>, value: i64) -> Fact<i64> {
-    if fact.stated().is_some() { fact } else { usual(value, "rise and fall") }
+    if fact.stated().is_some() { fact } else { Fact::usual(value) }
 }
 
 fn kind(settings: &Settings<'_>) -> Fact<CheckKind> {
-    let Some((line, word)) = settings.word(Key::Check, 1) else { return usual(CheckKind::Tcp, "check") };
+    let Some((line, word)) = settings.word(Key::Check, 1) else { return Fact::usual(CheckKind::Tcp) };
     let value = match word.value().as_ref() {
         _ if line.branch().is_some() => Value::Unresolved(word.value().into_owned()),
         "httpchk" => Value::Known(CheckKind::Http),
@@ -119,13 +119,13 @@ fn kind(settings: &Settings<'_>) -> Fact<CheckKind> {
 
 /// The path, the host name and the user of the request.
 fn request(settings: &Settings<'_>) -> (Fact<String>, Fact<String>, Fact<String>) {
-    let (mut path, mut host, mut user) = (absent("path"), absent("host"), absent("user"));
+    let (mut path, mut host, mut user) = (Fact::absent(), Fact::absent(), Fact::absent());
     // Without `option httpchk`, HAProxy ignores it.
     if let Some((line, _)) = settings.word(Key::CheckRule, 1) {
         path = Fact::written(String::new(), line.span());
     }
     if let Some(line) = settings.line(Key::Check).filter(|line| line.starts_with(&["option", "httpchk"])) {
-        path = usual("/".to_owned(), "option httpchk");
+        path = Fact::usual("/".to_owned());
         // One argument is the path, and with several ones, the first is the method.
         let arguments: Vec<Word<'_>> = line.words().skip(2).collect();
         if let Some(word) = arguments.get(1).or(arguments.first()) {

@@ -1,7 +1,7 @@
 //! What a section sets, with what it takes over from `defaults`: of each setting the last line counts.
 
 use super::options::Options;
-use super::values::{milliseconds, read, usual};
+use super::values::{milliseconds, read};
 use crate::adopt::haproxy::{Line, Section, Word};
 use crate::system::Fact;
 
@@ -103,7 +103,7 @@ impl<'a> Settings<'a> {
     pub fn timeout(&self, key: Key) -> Fact<u64> {
         match self.word(key, 2) {
             Some((line, word)) => read(line, word, milliseconds),
-            None => super::values::absent("timeout"),
+            None => Fact::absent(),
         }
     }
 
@@ -113,7 +113,7 @@ impl<'a> Settings<'a> {
     }
 
     /// The same for a setting that has a default.
-    pub fn value_or<T>(&self, key: Key, row: &'static str, value: T, parse: fn(&str) -> Option<T>) -> Fact<T> {
-        self.value(key, parse).unwrap_or_else(|| usual(value, row))
+    pub fn value_or<T>(&self, key: Key, value: T, parse: fn(&str) -> Option<T>) -> Fact<T> {
+        self.value(key, parse).unwrap_or_else(|| Fact::usual(value))
     }
 }

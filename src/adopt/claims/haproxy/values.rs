@@ -4,18 +4,6 @@ use crate::adopt::haproxy::{Line, Word};
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Origin, Value};
 
-const OWNER: &str = "haproxy";
-
-/// What HAProxy has if nothing is written.
-pub(super) const fn usual<T>(value: T, row: &'static str) -> Fact<T> {
-    Fact { value: Value::Known(value), origin: Origin::Default { owner: OWNER, row } }
-}
-
-/// Nothing is written, and HAProxy then has no such thing, or another one in each release.
-pub(super) const fn absent<T>(row: &'static str) -> Fact<T> {
-    Fact::absent(OWNER, row)
-}
-
 /// What a word says. It is unresolved if it contains a variable, and in a branch of an `.if`, which HAProxy may ignore.
 pub(super) fn read<T>(line: Line<'_>, word: Word<'_>, parse: impl FnOnce(&str) -> Option<T>) -> Fact<T> {
     let text = word.value();

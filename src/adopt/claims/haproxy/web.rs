@@ -3,7 +3,6 @@
 use rustc_hash::FxHashMap;
 
 use super::config::{Config, Proxy};
-use super::values::absent;
 use crate::adopt::claims::web::add_page;
 use crate::adopt::haproxy::{Line, Word};
 use crate::source::Spanned;
@@ -110,7 +109,7 @@ pub(in crate::adopt) fn names(tests: &Tests, line: Line<'_>) -> Fact<String> {
     match (found, condition.first()) {
         (Some(names), Some(first)) if !names.is_empty() => Fact::written(names.join(" "), first.span()),
         (_, Some(first)) => Fact { value: Value::Unresolved("if".to_owned()), origin: Origin::Written(first.span()) },
-        _ => absent("server_name"),
+        _ => Fact::absent(),
     }
 }
 

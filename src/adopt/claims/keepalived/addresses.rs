@@ -7,7 +7,7 @@ use ipnet::IpNet;
 use super::config::{Config, Entry};
 use super::machine::{Instance, Machine};
 use crate::adopt::keepalived::Directive;
-use crate::system::{Fact, Origin, Value, VrrpSettings};
+use crate::system::{Fact, VrrpSettings};
 
 /// The prefix that keepalived adds to an IPv4 address without one (`parse_ipaddress` in `vrrp_ipaddress.c`).
 const ALONE: i64 = 32;
@@ -54,15 +54,13 @@ impl Addresses {
         let excluded = excluded.entries.iter().filter(|entry| is_ipv6(entry) == are_ipv6);
         let mut vips: Vec<Fact<IpAddr>> = entries().filter_map(|entry| address(config, entry)).collect();
         if !list.is_complete {
-            vips.push(list.unwritten(None, "virtual_ipaddress"));
+            vips.push(list.unwritten(None));
         }
         Self {
             are_ipv6,
             vips,
             excluded: excluded.filter_map(|entry| address(config, entry.directive)).collect(),
-            prefix: entries()
-                .next()
-                .map_or_else(|| Fact::absent(super::OWNER, "prefix"), |entry| prefix(config, entry)),
+            prefix: entries().next().map_or_else(Fact::absent, |entry| prefix(config, entry)),
             first,
         }
     }
@@ -95,7 +93,7 @@ fn address(config: &Config<'_>, entry: Directive<'_>) -> Option<Fact<IpAddr>> {
 fn prefix(config: &Config<'_>, entry: Directive<'_>) -> Fact<i64> {
     let ipv6 = entry.name().contains(':');
     let alone = if ipv6 { ALONE_IPV6 } else { ALONE };
-    let usual = || Fact { value: Value::Known(alone), origin: Origin::Default { owner: super::OWNER, row: "prefix" } };
+    let usual = || Fact::usual(alone);
     let Some(word) = entry.words().next() else { return usual() };
     let (text, certain) = config.value(word);
     if certain && !text.contains('/') {

@@ -5,7 +5,6 @@ use std::cell::Cell;
 
 use rustc_hash::FxHashMap;
 
-use super::OWNER;
 use super::includes::{Includes, is_include};
 use crate::adopt::keepalived::{Directive, Directives, File, Word};
 use crate::source::Spanned;
@@ -176,13 +175,13 @@ impl<'c> Block<'c> {
     }
 
     /// What keepalived uses if nothing is written; unknown if a part of the block is not in the folder.
-    pub(super) fn unwritten<T>(&self, usual: Option<T>, row: &'static str) -> Fact<T> {
+    pub(super) fn unwritten<T>(&self, usual: Option<T>) -> Fact<T> {
         let value = match usual {
             _ if !self.is_complete => Value::Unresolved("in a file that is not here".to_owned()),
             Some(usual) => Value::Known(usual),
             None => Value::Absent,
         };
-        Fact { value, origin: Origin::Default { owner: OWNER, row } }
+        Fact { value, origin: Origin::Default }
     }
 
     /// Replaces each keyword that is no keyword by the one that was probably meant.

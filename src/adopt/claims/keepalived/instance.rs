@@ -3,12 +3,12 @@
 use camino::Utf8Path;
 use rustc_hash::FxHashMap;
 
+use super::Builder;
 use super::addresses::Addresses;
 use super::config::millis;
 use super::machine::{Instance, Machine};
 use super::networks::Speaker;
 use super::tracks::Found;
-use super::{Builder, OWNER};
 use crate::adopt::keepalived::{Directive, Word};
 use crate::source::Span;
 use crate::system::{
@@ -48,28 +48,28 @@ impl<'f> Builder<'f> {
         let (config, block, globals) = (machine.config, &instance.block, &machine.globals);
         let text = |name: &'static str| match block.word(&[name]) {
             Some(word) => config.fact(word, |text| Some(text.to_owned())),
-            None => block.unwritten(None, name),
+            None => block.unwritten(None),
         };
         let number = |name: &'static str, usual: Option<i64>| match block.word(&[name]) {
             Some(word) => config.fact(word, |text| text.parse().ok()),
-            None => block.unwritten(usual, name),
+            None => block.unwritten(usual),
         };
         let time = |name: &'static str, usual: Option<u64>| match block.word(&[name]) {
             Some(word) => config.fact(word, millis),
-            None => block.unwritten(usual, name),
+            None => block.unwritten(usual),
         };
         let written_priority = number("priority", None);
         let state = state(machine, instance, written_priority.known() == Some(&255));
         let priority = match (written_priority.stated(), &state.value) {
             (Some(_), _) => written_priority,
             // `vrrp_complete_instance`: without a priority, MASTER is taken for the owner of the address.
-            (None, Value::Known(state)) => block.unwritten(Some(if state == "MASTER" { 255 } else { 100 }), "priority"),
-            (None, _) => block.unwritten(None, "priority"),
+            (None, Value::Known(state)) => block.unwritten(Some(if state == "MASTER" { 255 } else { 100 })),
+            (None, _) => block.unwritten(None),
         };
         let version = match (block.word(&["version"]), globals.word(&["vrrp_version"])) {
             (Some(word), _) | (None, Some(word)) => config.fact(word, |text| text.parse().ok()),
             // keepalived.conf(5): instances for IPv6 use version 3.
-            (None, None) => globals.unwritten(Some(if addresses.are_ipv6 { 3 } else { 2 }), "vrrp_version"),
+            (None, None) => globals.unwritten(Some(if addresses.are_ipv6 { 3 } else { 2 })),
         };
         let unicast = block.last(&["unicast_peer", "unicast_src_ip"]);
         let router_id = globals.word(&["router_id"]);
@@ -77,38 +77,35 @@ impl<'f> Builder<'f> {
             vrid: number("virtual_router_id", None),
             nopreempt: match block.last(&["nopreempt", "preempt"]) {
                 Some(last) => Fact::written(last.is("nopreempt"), last.span()),
-                None => block.unwritten(Some(false), "nopreempt"),
+                None => block.unwritten(Some(false)),
             },
             preempt_delay: time("preempt_delay", Some(0)),
             advert: time("advert_int", Some(1_000)),
             strict: strict(machine, instance, version.known()),
             version,
             auth: self.password(machine, instance),
-            auth_type: authentication(machine, instance, "auth_type").map_or_else(
-                || Fact::absent(OWNER, "auth_type"),
-                |word| {
-                    config.fact(word, |text| {
-                        if text == "AH" { Some(AuthType::Ah) } else { (text == "PASS").then_some(AuthType::Pass) }
-                    })
-                },
-            ),
+            auth_type: authentication(machine, instance, "auth_type").map_or_else(Fact::absent, |word| {
+                config.fact(word, |text| {
+                    if text == "AH" { Some(AuthType::Ah) } else { (text == "PASS").then_some(AuthType::Pass) }
+                })
+            }),
             unicast: match unicast {
                 Some(unicast) => Fact::written(true, unicast.words().next().map_or(Span::NONE, Word::span)),
-                None => block.unwritten(Some(false), "unicast_peer"),
+                None => block.unwritten(Some(false)),
             },
             unicast_ttl: number("unicast_ttl", None),
             source: match block.word(&["unicast_src_ip", "mcast_src_ip"]) {
                 Some(word) => config.fact(word, |text| text.parse().ok()),
-                None => block.unwritten(None, "mcast_src_ip"),
+                None => block.unwritten(None),
             },
             interface: text("interface"),
             instance: match instance.entry.directive.arg(0) {
                 Some(word) => config.fact(word, |text| Some(text.to_owned())),
-                None => Fact::absent(OWNER, "vrrp_instance"),
+                None => Fact::absent(),
             },
             router_id: match router_id {
                 Some(word) => config.fact(word, |text| Some(text.to_owned())),
-                None => globals.unwritten(None, "router_id"),
+                None => globals.unwritten(None),
             },
             prefix: addresses.prefix.clone(),
             notify: command(machine, block.last(&["notify"])),
@@ -122,7 +119,7 @@ impl<'f> Builder<'f> {
         let kind = authentication(machine, instance, "auth_type").map(|word| machine.config.value(word).0);
         let word = authentication(machine, instance, "auth_pass");
         let (Some(word), Some("PASS" | "AH")) = (word, kind.as_deref()) else {
-            return instance.block.unwritten(None, "auth_pass");
+            return instance.block.unwritten(None);
         };
         match machine.config.value(word) {
             (value, true) => self.secret(&value, word.span()),
@@ -142,7 +139,7 @@ fn state(machine: &Machine<'_, '_>, instance: &Instance<'_>, is_owner: bool) -> 
     let states = || instance.block.all("state").filter_map(|entry| entry.directive.arg(0));
     match states().find(|word| word.is("MASTER")).or_else(|| states().next_back()) {
         Some(word) => machine.config.fact(word, |text| Some(text.to_owned())),
-        None => instance.block.unwritten(Some(if is_owner { "MASTER" } else { "BACKUP" }.to_owned()), "state"),
+        None => instance.block.unwritten(Some(if is_owner { "MASTER" } else { "BACKUP" }.to_owned())),
     }
 }
 
@@ -161,10 +158,10 @@ fn strict(machine: &Machine<'_, '_>, instance: &Instance<'_>, version: Option<&i
     };
     let accepts = version == Some(&3) && instance.block.last(&["accept"]).is_some();
     match (instance.block.last(&["strict_mode"]), machine.globals.last(&["vrrp_strict"])) {
-        _ if accepts => Fact::absent(OWNER, "vrrp_strict"),
+        _ if accepts => Fact::absent(),
         (Some(own), _) => flag(own),
         (None, Some(global)) => flag(global),
-        (None, None) => machine.globals.unwritten(Some(false), "vrrp_strict"),
+        (None, None) => machine.globals.unwritten(Some(false)),
     }
 }
 
@@ -173,7 +170,7 @@ pub(super) fn command(machine: &Machine<'_, '_>, directive: Option<Directive<'_>
     let words = || directive.into_iter().flat_map(Directive::args);
     let span = words().fold(Span::NONE, |span, word| span.to(word.span()));
     if span == Span::NONE {
-        return Fact::absent(OWNER, "script");
+        return Fact::absent();
     }
     let values: Vec<_> = words().map(|word| machine.config.value(word)).collect();
     let text = values.iter().map(|(value, _)| &**value).collect::<Vec<_>>().join(" ");
@@ -193,7 +190,7 @@ fn claim(
     let (config, block, globals) = (machine.config, &instance.block, &machine.globals);
     let garp = |own: &'static str, global: &str, usual: u64| match (block.word(&[own]), globals.word(&[global])) {
         (Some(word), _) | (None, Some(word)) => config.fact(word, |text| text.parse::<u64>().ok()),
-        (None, None) => block.unwritten(Some(usual), own),
+        (None, None) => block.unwritten(Some(usual)),
     };
     let millis = |fact: Fact<u64>| Fact {
         value: match fact.value {
@@ -204,7 +201,7 @@ fn claim(
     };
     let repeat = match (block.word(&["garp_master_repeat"]), globals.word(&["vrrp_garp_master_repeat"])) {
         (Some(word), _) | (None, Some(word)) => config.fact(word, |text| text.parse().ok()),
-        (None, None) => block.unwritten(Some(5), "garp_master_repeat"),
+        (None, None) => block.unwritten(Some(5)),
     };
     let peers = config.inside(block.all("unicast_peer"));
     let mut own_peers: Vec<_> = peers
@@ -214,7 +211,7 @@ fn claim(
         .map(|word| config.fact(word, |text| text.parse().ok()))
         .collect();
     if !peers.is_complete {
-        own_peers.push(peers.unwritten(None, "unicast_peer"));
+        own_peers.push(peers.unwritten(None));
     }
     let words = instance.entry.directive.words();
     VrrpClaim {

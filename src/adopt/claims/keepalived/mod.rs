@@ -31,9 +31,6 @@ use machine::Machine;
 pub(super) use networks::Speaker;
 pub(super) use scripts::Scripts;
 
-/// The program in the facts.
-const OWNER: &str = "keepalived";
-
 impl<'f> Builder<'f> {
     /// Every VRRP instance of a member.
     pub(super) fn keepalived(&mut self, member: &'f Member, unit: Id<Unit>) {
@@ -80,12 +77,8 @@ impl<'f> Builder<'f> {
         let row = self.system.hosts[self.system.units[unit].host].row;
         for (id, span) in ids {
             let name = Spanned::new((*id).to_owned(), *span);
-            let host = self.system.hosts.push(Host {
-                name: name.clone(),
-                address: Fact::absent("host", "address"),
-                packages: None,
-                row,
-            });
+            let host =
+                self.system.hosts.push(Host { name: name.clone(), address: Fact::absent(), packages: None, row });
             let component = self.system.units[unit].component;
             let unit = self.system.units.push(Unit {
                 name,

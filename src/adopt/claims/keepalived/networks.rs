@@ -74,9 +74,9 @@ impl Builder<'_> {
                 self.system.segments.push(Segment {
                     name: Spanned::new(name, Span::NONE),
                     kind: SegmentKind::Lan,
-                    subnet: Fact::absent("network", "subnet"),
-                    gateway: Fact::absent("network", "gateway"),
-                    pool: Fact::absent("network", "pool"),
+                    subnet: Fact::absent(),
+                    gateway: Fact::absent(),
+                    pool: Fact::absent(),
                     reserved: Vec::new(),
                 })
             });

@@ -5,7 +5,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::config::{Block, millis};
 use super::instance::command;
 use super::machine::{Machine, Named, Script};
-use super::{Builder, OWNER, Scripts};
+use super::{Builder, Scripts};
 use crate::adopt::keepalived::Directive;
 use crate::source::{Span, Spanned};
 use crate::system::{CheckClaim, Fact, Ignored, Origin, REVERSED, TrackClaim, Value};
@@ -141,12 +141,12 @@ impl<'r, 'c> Reader<'r, '_, 'c> {
     fn found(&mut self, block: &Block<'_>, at: usize, without_weights: bool) -> Found {
         let (machine, config) = (self.machine, self.machine.config);
         let mut found = Found {
-            checked: Fact::absent(OWNER, "track_script"),
+            checked: Fact::absent(),
             check: None,
             tracks: Vec::new(),
             unchecked: false,
             untracked: Vec::new(),
-            as_root: Fact::absent(OWNER, "script_user"),
+            as_root: Fact::absent(),
             synced: None,
         };
         let weigh = |fact: Fact<i64>, at: Span| {
@@ -164,15 +164,14 @@ impl<'r, 'c> Reader<'r, '_, 'c> {
             };
             let own = match script.block.last(&["weight"]) {
                 Some(weight) => weight.arg(0).map_or_else(|| unknown(weight.span()), |word| self.number(word, weight)),
-                None => script.block.unwritten(Some(0), "weight"),
+                None => script.block.unwritten(Some(0)),
             };
             let weight = weigh(self.weight(entry.directive, own), word.span());
             let check = self.check(script, weight.clone());
             let user = script.block.word(&["user"]).or_else(|| machine.globals.word(&["script_user"]));
-            found.as_root = found.as_root.or(&user.map_or_else(
-                || Fact::absent(OWNER, "script_user"),
-                |user| config.fact(user, |user| Some(user == "root")),
-            ));
+            found.as_root = found
+                .as_root
+                .or(&user.map_or_else(Fact::absent, |user| config.fact(user, |user| Some(user == "root"))));
             if found.check.is_none() && self.scripts.check_haproxy(&script.name.value, &check.script) {
                 found.checked = Fact::written(true, word.span());
                 found.check = Some(check);
@@ -191,7 +190,7 @@ impl<'r, 'c> Reader<'r, '_, 'c> {
         }
         for entry in config.inside(block.all("track_interface")).entries {
             let Some(word) = entry.directive.words().next() else { continue };
-            let weight = self.weight(entry.directive, Fact::absent(OWNER, "weight").or(&usual(0)));
+            let weight = self.weight(entry.directive, Fact::absent().or(&usual(0)));
             let name = config.fact(word, |name| Some(name.to_owned()));
             found.tracks.push(TrackClaim {
                 what: Tracked::Interface,
@@ -234,7 +233,7 @@ impl<'r, 'c> Reader<'r, '_, 'c> {
                 (true, false) => Value::Absent,
                 (false, _) => Value::Unresolved("not by a script of this file".to_owned()),
             };
-            found.checked = Fact { value, origin: Origin::Default { owner: OWNER, row: "track_script" } };
+            found.checked = Fact { value, origin: Origin::Default };
         }
         found
     }
@@ -273,11 +272,11 @@ impl<'r, 'c> Reader<'r, '_, 'c> {
         let (config, block) = (self.machine.config, &script.block);
         let time = |name: &'static str, usual: u64| match block.word(&[name]) {
             Some(word) => config.fact(word, millis),
-            None => block.unwritten(Some(usual), name),
+            None => block.unwritten(Some(usual)),
         };
         let count = |name: &'static str| match block.word(&[name]) {
             Some(word) => config.fact(word, |text| text.parse().ok()),
-            None => block.unwritten(Some(1), name),
+            None => block.unwritten(Some(1)),
         };
         let every = time("interval", 1_000);
         CheckClaim {
@@ -306,7 +305,7 @@ impl<'r, 'c> Reader<'r, '_, 'c> {
 }
 
 fn usual(weight: i64) -> Fact<i64> {
-    Fact { value: Value::Known(weight), origin: Origin::Default { owner: OWNER, row: "weight" } }
+    Fact::usual(weight)
 }
 
 fn unknown(at: Span) -> Fact<i64> {

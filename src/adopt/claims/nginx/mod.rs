@@ -22,7 +22,7 @@ use crate::system::{Fact, Id, NginxClaim, Origin, ProcessClaim, Program, Timeout
 pub(in crate::adopt) use config::Config;
 pub(in crate::adopt) use http::{is_root, is_sole};
 pub(in crate::adopt) use pages::is_redirect;
-use value::{OWNER, flag, number, read, text, usual};
+use value::{flag, number, read, text};
 pub(in crate::adopt) use value::{size, time};
 
 impl<'f> Builder<'f> {
@@ -54,22 +54,22 @@ impl<'f> Builder<'f> {
     fn nginx_process(&mut self, unit: Id<Unit>, config: &Config<'f>, main: &[Directive<'f>]) {
         let events = last(main, "events").map(|events| config.children(events)).unwrap_or_default();
         let connections = last(&events, "worker_connections").and_then(|directive| directive.arg(0));
-        let none = || Fact::absent(OWNER, "timeout");
+        let none = || Fact::absent();
         self.system.processes.push(ProcessClaim {
             error_pages: pages::error_pages(config),
             unit,
-            connections: connections.map_or_else(|| usual(512, "worker_connections"), number),
+            connections: connections.map_or_else(|| Fact::usual(512), number),
             workers: match last(main, "worker_processes").and_then(|directive| directive.arg(0)) {
                 // One for each processor.
                 Some(word) if word.value() == "auto" => {
                     Fact { value: Value::Unresolved("auto".to_owned()), origin: Origin::Written(word.span()) }
                 }
                 Some(word) => number(word),
-                None => usual(1, "worker_processes"),
+                None => Fact::usual(1),
             },
             drain: last(main, "worker_shutdown_timeout")
                 .and_then(|directive| directive.arg(0))
-                .map_or_else(|| Fact::absent(OWNER, "worker_shutdown_timeout"), |word| read(word, time)),
+                .map_or_else(Fact::absent, |word| read(word, time)),
             timeouts: TimeoutClaims { connect: none(), client: none(), server: none(), idle: none() },
         });
     }
@@ -85,9 +85,9 @@ fn needs(unit: Id<Unit>, main: &[Directive<'_>], build: Option<build::Build>) ->
     let adds_users = build.as_ref().is_some_and(|build| build.adds_users);
     NginxClaim {
         unit,
-        user: one("user").filter(|_| !adds_users).map_or_else(|| Fact::absent(OWNER, "user"), text),
-        daemon: one("daemon").map_or_else(|| usual(true, "daemon"), flag),
-        open_files: one("worker_rlimit_nofile").map_or_else(|| Fact::absent(OWNER, "worker_rlimit_nofile"), number),
+        user: one("user").filter(|_| !adds_users).map_or_else(Fact::absent, text),
+        daemon: one("daemon").map_or_else(|| Fact::usual(true), flag),
+        open_files: one("worker_rlimit_nofile").map_or_else(Fact::absent, number),
         stream: last(main, "stream").and_then(|stream| Some(stream.words().next()?.span())),
         loads_modules: main.iter().any(loads),
         missing: Vec::new(),

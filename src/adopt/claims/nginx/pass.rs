@@ -3,7 +3,7 @@
 use super::ports::Port;
 use super::scope::Scope;
 use super::upstream::{Upstreams, alone, balance, server, servers};
-use super::value::{OWNER, flag, read, size, usual};
+use super::value::{flag, read, size};
 use crate::adopt::claims::Builder;
 use crate::adopt::claims::servers::{Server, Wanted};
 use crate::adopt::nginx::{Directive, Word};
@@ -61,25 +61,22 @@ impl Builder<'_> {
             unit,
             listen: port.listen,
             forward,
-            mode: usual(mode, "mode"),
+            mode: Fact::usual(mode),
             balance: upstream.map_or_else(
-                || usual("roundrobin".to_owned(), "upstream"),
+                || Fact::usual("roundrobin".to_owned()),
                 |upstream| balance(upstream, scope.get("set_real_ip_from").is_some()),
             ),
-            maxconn: Fact::absent(OWNER, "maxconn"),
+            maxconn: Fact::absent(),
             accept_proxy: port.accepts_proxy(),
-            send_proxy: scope.get("proxy_protocol").map_or_else(|| usual(false, "proxy_protocol"), flag),
+            send_proxy: scope.get("proxy_protocol").map_or_else(|| Fact::usual(false), flag),
             tls: port.tls.map(|at| server_tls(&scope, at)),
             send_tls: encrypted.map(|at| client_tls(&scope, at)),
             max_body: match scope.get("client_max_body_size") {
-                _ if !web => Fact::absent(OWNER, "client_max_body_size"),
+                _ if !web => Fact::absent(),
                 Some(word) => read(word, size),
-                None => usual(1 << 20, "client_max_body_size"),
+                None => Fact::usual(1 << 20),
             },
-            server_name: server_name
-                .filter(|_| web)
-                .and_then(names)
-                .unwrap_or_else(|| Fact::absent(OWNER, "server_name")),
+            server_name: server_name.filter(|_| web).and_then(names).unwrap_or_else(Fact::absent),
             timeouts: timeouts(&scope, directive, web),
             check: None,
             servers: Vec::new(),
@@ -112,25 +109,24 @@ fn timeouts(scope: &Scope<'_>, directive: Directive<'_>, web: bool) -> TimeoutCl
     };
     // FastCGI and others have their own directives.
     let known = !web || directive.is("grpc_pass") || directive.is("proxy_pass");
-    let none = |row| Fact::absent(OWNER, row);
     TimeoutClaims {
-        connect: if known { scope.time(connect, 60_000) } else { none("connect") },
-        client: if web { scope.time("client_body_timeout", 60_000) } else { none("client") },
-        server: if web && known { scope.time(server, 60_000) } else { none("server") },
-        idle: if web { none("idle") } else { scope.time("proxy_timeout", 600_000) },
+        connect: if known { scope.time(connect, 60_000) } else { Fact::absent() },
+        client: if web { scope.time("client_body_timeout", 60_000) } else { Fact::absent() },
+        server: if web && known { scope.time(server, 60_000) } else { Fact::absent() },
+        idle: if web { Fact::absent() } else { scope.time("proxy_timeout", 600_000) },
     }
 }
 
 fn server_tls(scope: &Scope<'_>, at: Span) -> TlsClaim {
     let verify = match scope.get("ssl_client_certificate") {
         Some(word) => Fact::written(Verify::Required, word.span()),
-        None => usual(Verify::None, "ssl_verify_client"),
+        None => Fact::usual(Verify::None),
     };
     TlsClaim {
         files: files(scope, ["ssl_certificate", "ssl_certificate_key", "ssl_client_certificate"]),
         verify,
         minimum: minimum(scope.directive("ssl_protocols")),
-        inter_node: Fact::absent(OWNER, "inter-node"),
+        inter_node: Fact::absent(),
         span: at,
     }
 }
@@ -139,13 +135,13 @@ fn client_tls(scope: &Scope<'_>, at: Span) -> TlsClaim {
     let verify = match scope.get("proxy_ssl_verify") {
         Some(word) if word.value() == "on" => Fact::written(Verify::Required, word.span()),
         Some(word) => Fact::written(Verify::None, word.span()),
-        None => usual(Verify::None, "proxy_ssl_verify"),
+        None => Fact::usual(Verify::None),
     };
     TlsClaim {
         files: files(scope, ["proxy_ssl_certificate", "proxy_ssl_certificate_key", "proxy_ssl_trusted_certificate"]),
         verify,
         minimum: minimum(scope.directive("proxy_ssl_protocols")),
-        inter_node: Fact::absent(OWNER, "inter-node"),
+        inter_node: Fact::absent(),
         span: at,
     }
 }
@@ -166,7 +162,7 @@ fn minimum(protocols: Option<Directive<'_>>) -> Fact<TlsVersion> {
         _ => 2,
     };
     let oldest = protocols.and_then(|protocols| protocols.args().min_by_key(rank));
-    let Some(word) = oldest else { return Fact::absent(OWNER, "ssl_protocols") };
+    let Some(word) = oldest else { return Fact::absent() };
     let value = match rank(&word) {
         0 => Value::Invalid(word.value().into_owned()),
         1 => Value::Known(TlsVersion::V12),

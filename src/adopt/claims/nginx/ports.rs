@@ -4,7 +4,6 @@ use std::net::IpAddr;
 
 use rustc_hash::FxHashMap;
 
-use super::value::{OWNER, usual};
 use crate::adopt::claims::Builder;
 use crate::adopt::nginx::{Directive, Word};
 use crate::source::{Span, Spanned};
@@ -106,7 +105,7 @@ impl Builder<'_> {
         }
         let claim = ListenClaim {
             unit,
-            name: number.map_or_else(|| OWNER.to_owned(), |number| number.to_string()),
+            name: number.map_or_else(|| "nginx".to_owned(), |number| number.to_string()),
             port,
             bind,
             transport: Transport::Tcp,
@@ -125,6 +124,6 @@ impl Builder<'_> {
 impl Port {
     /// Whether connections begin with a line of the PROXY protocol.
     pub(super) fn accepts_proxy(self) -> Fact<bool> {
-        self.accept_proxy.map_or_else(|| usual(false, "proxy_protocol"), |at| Fact::written(true, at))
+        self.accept_proxy.map_or_else(|| Fact::usual(false), |at| Fact::written(true, at))
     }
 }

@@ -3,7 +3,7 @@
 use crate::adopt::nginx::{Directive, Word};
 use crate::system::Fact;
 
-use super::value::{OWNER, read, text, time, usual};
+use super::value::{read, text, time};
 
 const NAMES: [&str; 19] = [
     "client_body_timeout",
@@ -54,12 +54,12 @@ impl<'a> Scope<'a> {
 
     /// A time in milliseconds; without the directive, what nginx has by default.
     pub(super) fn time(&self, name: &'static str, default: u64) -> Fact<u64> {
-        self.get(name).map_or_else(|| usual(default, name), |word| read(word, time))
+        self.get(name).map_or_else(|| Fact::usual(default), |word| read(word, time))
     }
 
     /// The first argument as a text, or nothing.
     pub(super) fn text(&self, name: &'static str) -> Fact<String> {
-        self.get(name).map_or_else(|| Fact::absent(OWNER, name), text)
+        self.get(name).map_or_else(Fact::absent, text)
     }
 }
 

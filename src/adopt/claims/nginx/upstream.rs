@@ -6,7 +6,6 @@ use std::net::IpAddr;
 use rustc_hash::FxHashMap;
 
 use super::config::Config;
-use super::value::{OWNER, usual};
 use crate::adopt::claims::servers::Server;
 use crate::adopt::nginx::{Address, Directive, Word};
 use crate::source::{Span, Spanned};
@@ -37,7 +36,7 @@ pub(super) fn balance(upstream: &[Directive<'_>], real: bool) -> Fact<String> {
         };
         Some(Fact::written(word.to_owned(), directive.words().next()?.span()))
     });
-    method.unwrap_or_else(|| usual("roundrobin".to_owned(), "upstream"))
+    method.unwrap_or_else(|| Fact::usual("roundrobin".to_owned()))
 }
 
 /// The servers of an upstream that are in use; `port`: the one of a server without any.
@@ -51,13 +50,11 @@ pub(super) fn servers(upstream: &[Directive<'_>], port: Option<i64>) -> Vec<Serv
             let word = line.arg(0)?;
             let option = |name: &'static str| match line.option(name) {
                 Some(value) => number_at(Spanned::new(&*value.value, value.span)),
-                None => Fact::absent(OWNER, name),
+                None => Fact::absent(),
             };
             let claim = ServerClaim {
                 weight: option("weight"),
-                backup: line
-                    .flag("backup")
-                    .map_or_else(|| usual(false, "backup"), |word| Fact::written(true, word.span())),
+                backup: line.flag("backup").map_or_else(|| Fact::usual(false), |word| Fact::written(true, word.span())),
                 maxconn: option("max_conns"),
                 span: line.span(),
             };
@@ -74,7 +71,7 @@ pub(super) fn server(word: Word<'_>, address: Address<'_>, port: Option<i64>, cl
         (None, Some(usual)) => {
             Fact { value: Value::Known(usual), origin: Origin::Inferred { from: host.span, certain: true } }
         }
-        (None, None) => Fact::absent(OWNER, "port"),
+        (None, None) => Fact::absent(),
     };
     let end = if port.is_written() { port.span() } else { host.span };
     Some(Server {
@@ -99,10 +96,5 @@ pub(super) fn is_local(word: Word<'_>) -> bool {
 
 /// The settings of a server that is no part of an upstream.
 pub(super) fn alone(at: Span) -> ServerClaim {
-    ServerClaim {
-        weight: Fact::absent(OWNER, "weight"),
-        backup: usual(false, "backup"),
-        maxconn: Fact::absent(OWNER, "max_conns"),
-        span: at,
-    }
+    ServerClaim { weight: Fact::absent(), backup: Fact::usual(false), maxconn: Fact::absent(), span: at }
 }

@@ -8,7 +8,7 @@ use rustc_hash::FxHashSet;
 
 use super::config::Config;
 use super::upstream::is_local;
-use super::value::{OWNER, text, time, usual};
+use super::value::{text, time};
 use crate::adopt::claims::Builder;
 use crate::adopt::nginx::{Address, Directive, Word};
 use crate::source::Span;
@@ -28,10 +28,10 @@ impl<'f> Builder<'f> {
                 self.system.follows.push(FollowClaim {
                     unit,
                     declared: None,
-                    key: Fact::absent(OWNER, "key"),
+                    key: Fact::absent(),
                     method: Fact::written(Follow::Dns, resolve.span()),
-                    interval: Fact::absent(OWNER, "valid"),
-                    wait: Fact::absent(OWNER, "resolver_timeout"),
+                    interval: Fact::absent(),
+                    wait: Fact::absent(),
                     beside: Vec::new(),
                     span: resolve.span(),
                 });
@@ -51,7 +51,7 @@ impl<'f> Builder<'f> {
                 let read = time(&value.value).map_or_else(|| Value::Invalid(value.value.into_owned()), Value::Known);
                 Fact { value: read, origin: Origin::Written(value.span) }
             }
-            None => usual(default, name),
+            None => Fact::usual(default),
         };
         let address = word.address();
         let wait = duration("upsync_timeout", 360_000);
@@ -94,7 +94,7 @@ fn source(line: Directive<'_>) -> Option<Word<'_>> {
 fn key(word: Word<'_>, address: Address<'_>) -> Fact<String> {
     const STORE: &str = "/v1/kv/";
     let Some((path, key)) = address.path.and_then(|path| Some((path, path.value.strip_prefix(STORE)?))) else {
-        return Fact::absent(OWNER, "key");
+        return Fact::absent();
     };
     if word.is_dynamic() {
         return text(word);

@@ -3,14 +3,6 @@
 use crate::adopt::nginx::Word;
 use crate::system::{Fact, Origin, Value};
 
-/// The program, for values that it has by default.
-pub(super) const OWNER: &str = "nginx";
-
-/// What nginx has if nothing is written.
-pub(super) const fn usual<T>(value: T, row: &'static str) -> Fact<T> {
-    Fact { value: Value::Known(value), origin: Origin::Default { owner: OWNER, row } }
-}
-
 /// A word as it is.
 pub(super) fn text(word: Word<'_>) -> Fact<String> {
     read(word, |text| Some(text.to_owned()))

@@ -83,7 +83,7 @@ impl<'f> Broker<'f> {
             service,
             image: service.and_then(|(_, service)| Image::of(service)),
             release: release(member, service.map(|(_, service)| service)).version,
-            node: Fact::absent("rabbitmq", "node name"),
+            node: Fact::absent(),
             lines: files.iter().flat_map(|(file, _)| lines::of(file)).collect(),
             files,
             known: Known { settings: false, plugins: false, first_user: false },

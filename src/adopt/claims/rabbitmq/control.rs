@@ -6,7 +6,6 @@ use super::calls::{Arg, Call, Tool};
 use super::cluster::Brokers;
 use super::definitions::{Definer, default_vhost, queue_kind};
 use super::places;
-use super::{OWNER, usual};
 use crate::source::{Span, Spanned};
 use crate::system::{ExchangeClaim, Fact, Origin, PluginClaim, PolicyClaim, QueueClaim, UserClaim, Value};
 use crate::values::Permission;
@@ -40,7 +39,7 @@ impl<'f> Definer<'_, 'f> {
             ("add_vhost", Some(name)) => {
                 self.vhost(name, call.span);
             }
-            ("add_user", Some(name)) => self.user(name, text(2), Fact::absent(OWNER, "tags"), call.span),
+            ("add_user", Some(name)) => self.user(name, text(2), Fact::absent(), call.span),
             ("set_user_tags", Some(name)) => {
                 let tags: Vec<&str> = call.words[2..].iter().flatten().map(|word| word.text.value.as_str()).collect();
                 let at = text(2).map_or(call.span, |first| first.span);
@@ -71,7 +70,7 @@ impl<'f> Definer<'_, 'f> {
     fn user(&mut self, name: Spanned<String>, password: Option<Spanned<String>>, tags: Fact<String>, span: Span) {
         let password = match password {
             Some(password) => self.builder.password_of(&password.value, password.span, Some(&name.value)),
-            None => Fact::absent(OWNER, "password"),
+            None => Fact::absent(),
         };
         let (cluster, users) = (self.cluster, &mut self.builder.system.users);
         users.push(UserClaim { cluster, name, password, tags, vhost: None, permission: None, span });
@@ -96,10 +95,10 @@ impl<'f> Definer<'_, 'f> {
             vhost: self.inside(vhost.map(|vhost| vhost.value.as_str())),
             policy: name.text.clone(),
             pattern: written(&pattern.text),
-            apply_to: apply_to.map_or_else(|| usual("all".to_owned(), "apply-to"), written),
+            apply_to: apply_to.map_or_else(|| Fact::usual("all".to_owned()), written),
             priority: priority
                 .and_then(|text| Some(Fact::written(text.value.parse().ok()?, text.span)))
-                .unwrap_or_else(|| usual(0, "priority")),
+                .unwrap_or_else(|| Fact::usual(0)),
             definition: places.pairs(tree.root()),
             span,
         };
@@ -118,7 +117,7 @@ impl<'f> Definer<'_, 'f> {
         let Some(name) = text("name").or_else(|| text("user")) else { return };
         let flag = |key: &'static str, default: bool| match text(key) {
             Some(on) => Fact::written(on.value == "true", on.span),
-            None => usual(default, key),
+            None => Fact::usual(default),
         };
         let inside = vhost.as_ref().map(|vhost| vhost.value.as_str());
         let arguments = given.get("arguments").and_then(places::read);
@@ -128,8 +127,7 @@ impl<'f> Definer<'_, 'f> {
                 self.vhost(name, call.span);
             }
             "user" => {
-                let tags = text("tags")
-                    .map_or_else(|| Fact::absent(OWNER, "tags"), |tags| Fact::written(tags.value, tags.span));
+                let tags = text("tags").map_or_else(Fact::absent, |tags| Fact::written(tags.value, tags.span));
                 self.user(name, text("password"), tags, call.span);
             }
             "permission" => {
@@ -151,7 +149,7 @@ impl<'f> Definer<'_, 'f> {
                     cluster: self.cluster,
                     vhost: self.inside(inside),
                     name,
-                    kind: kind.unwrap_or_else(|| Fact::absent(OWNER, "x-queue-type")),
+                    kind: kind.unwrap_or_else(Fact::absent),
                     durable: flag("durable", true),
                     auto_delete: flag("auto_delete", false),
                     arguments: pairs().into_iter().filter(|(key, _)| key.value != "x-queue-type").collect(),
@@ -165,7 +163,7 @@ impl<'f> Definer<'_, 'f> {
                     cluster: self.cluster,
                     vhost: self.inside(inside),
                     name,
-                    kind: kind.unwrap_or_else(|| Fact::absent(OWNER, "type")),
+                    kind: kind.unwrap_or_else(Fact::absent),
                     durable: flag("durable", true),
                     auto_delete: flag("auto_delete", false),
                     internal: flag("internal", false),
@@ -192,12 +190,12 @@ impl<'f> Definer<'_, 'f> {
         let name = user.map_or_else(|| Spanned::new("guest".to_owned(), Span::NONE), |line| line.value.clone());
         let known = cluster.iter().all(|number| brokers.all[*number].known.settings);
         let password = match line("default_pass") {
-            None if !known => Fact::absent(OWNER, "default_pass"),
+            None if !known => Fact::absent(),
             Some(line) if line.is_open => {
                 Fact { value: Value::Unresolved(line.value.value.clone()), origin: Origin::Written(line.value.span) }
             }
             Some(line) => self.builder.password_of(&line.value.value, line.value.span, Some(&name.value)),
-            None => usual("guest".to_owned(), "default_pass"),
+            None => Fact::usual("guest".to_owned()),
         };
         let all = || Spanned::new(".*".to_owned(), Span::NONE);
         let permission = Permission { configure: all(), write: all(), read: all() };
@@ -206,7 +204,7 @@ impl<'f> Definer<'_, 'f> {
             span: name.span,
             name,
             password,
-            tags: usual("administrator".to_owned(), "default_user_tags"),
+            tags: Fact::usual("administrator".to_owned()),
             vhost: Some(match vhost {
                 Some(vhost) => self.vhost(vhost.value.clone(), vhost.value.span),
                 None => self.inside(None),

@@ -2,9 +2,9 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::Builder;
 use super::cluster::Brokers;
 use super::places::Places;
-use super::{Builder, OWNER, usual};
 use crate::adopt::folder::{File, Tree};
 use crate::adopt::json::Value as Json;
 use crate::source::{Span, Spanned};
@@ -95,7 +95,7 @@ impl<'b, 'f> Definer<'b, 'f> {
             (None, Some(hash)) => {
                 Fact { value: Value::Unresolved("a hash".to_owned()), origin: Origin::Written(hash.span()) }
             }
-            (None, None) => Fact::absent(OWNER, "password"),
+            (None, None) => Fact::absent(),
         };
         let tags = user.get("tags").map(|tags| {
             let all: Vec<&str> = tags.items().map(Json::text).collect();
@@ -108,7 +108,7 @@ impl<'b, 'f> Definer<'b, 'f> {
             cluster: self.cluster,
             name: Places::Same.text(name),
             password,
-            tags: tags.unwrap_or_else(|| Fact::absent(OWNER, "tags")),
+            tags: tags.unwrap_or_else(Fact::absent),
             vhost: None,
             permission: None,
             span: user.span(),
@@ -131,8 +131,8 @@ impl<'b, 'f> Definer<'b, 'f> {
         self.builder.system.users.push(UserClaim {
             cluster: self.cluster,
             name,
-            password: Fact::absent(OWNER, "password"),
-            tags: Fact::absent(OWNER, "tags"),
+            password: Fact::absent(),
+            tags: Fact::absent(),
             vhost,
             permission: Some(permission),
             span,
@@ -153,8 +153,8 @@ impl<'b, 'f> Definer<'b, 'f> {
             vhost,
             policy: Places::Same.text(name),
             pattern: Fact::written(pattern.text().to_owned(), pattern.span()),
-            apply_to: apply_to.unwrap_or_else(|| usual("all".to_owned(), "apply-to")),
-            priority: priority.unwrap_or_else(|| usual(0, "priority")),
+            apply_to: apply_to.unwrap_or_else(|| Fact::usual("all".to_owned())),
+            priority: priority.unwrap_or_else(|| Fact::usual(0)),
             definition: Places::Same.pairs(definition),
             span: policy.span(),
         });
@@ -168,7 +168,7 @@ impl<'b, 'f> Definer<'b, 'f> {
             cluster: self.cluster,
             vhost: self.inside(queue.get("vhost").and_then(Json::as_str)),
             name: Places::Same.text(name),
-            kind: kind.map_or_else(|| Fact::absent(OWNER, "x-queue-type"), |kind| queue_kind(kind.text(), kind.span())),
+            kind: kind.map_or_else(Fact::absent, |kind| queue_kind(kind.text(), kind.span())),
             durable: flag(queue, "durable", true),
             auto_delete: flag(queue, "auto_delete", false),
             arguments: arguments.into_iter().filter(|(key, _)| key.value != "x-queue-type").collect(),
@@ -203,10 +203,7 @@ impl<'b, 'f> Definer<'b, 'f> {
             vhost: self.inside(binding.get("vhost").and_then(Json::as_str)),
             from: Places::Same.text(from),
             to: if is_exchange { BindingTarget::Exchange(to) } else { BindingTarget::Queue(to) },
-            key: key.map_or_else(
-                || usual(String::new(), "routing_key"),
-                |key| Fact::written(key.text().to_owned(), key.span()),
-            ),
+            key: key.map_or_else(|| Fact::usual(String::new()), |key| Fact::written(key.text().to_owned(), key.span())),
             span: binding.span(),
         };
         self.builder.system.bindings.push(claim);
@@ -256,6 +253,6 @@ pub(super) fn queue_kind(word: &str, span: Span) -> Fact<QueueKind> {
 fn flag(of: Json<'_>, key: &'static str, default: bool) -> Fact<bool> {
     match of.get(key).and_then(|value| Some((value.as_bool()?, value.span()))) {
         Some((on, span)) => Fact::written(on, span),
-        None => usual(default, key),
+        None => Fact::usual(default),
     }
 }

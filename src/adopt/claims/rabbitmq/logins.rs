@@ -3,8 +3,8 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::Builder;
 use super::cluster::Brokers;
-use super::{Builder, OWNER};
 use crate::adopt::compose::{PLACEHOLDER, Pair, Service, Text};
 use crate::adopt::machines::Member;
 use crate::source::Span;
@@ -65,7 +65,7 @@ impl<'f> Builder<'f> {
                         pairs.find(|other| stem(other, ends) == Some(before))?.value.as_ref()
                     };
                     let said = |text: Option<&Text>| {
-                        text.map_or_else(|| Fact::absent(OWNER, "login"), |text| part(Some(text.masked()), text.span))
+                        text.map_or_else(Fact::absent, |text| part(Some(text.masked()), text.span))
                     };
                     let password = match beside(&PASSWORDS) {
                         Some(text) if text.known().is_some() => {
@@ -114,7 +114,7 @@ fn stem<'p>(pair: &'p Pair, ends: &[&str]) -> Option<&'p str> {
 /// A part of an address; absent if it is not there.
 fn part(text: Option<&str>, span: Span) -> Fact<String> {
     match text {
-        None => Fact::absent(OWNER, "login"),
+        None => Fact::absent(),
         Some(text) if text.contains(PLACEHOLDER) => {
             Fact { value: Value::Unresolved(text.to_owned()), origin: Origin::Written(span) }
         }

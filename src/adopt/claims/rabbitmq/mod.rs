@@ -35,14 +35,6 @@ use crate::system::{
 };
 use crate::values::{NodeKind, PolicyValue};
 
-/// The program whose defaults are meant.
-const OWNER: &str = "rabbitmq";
-
-/// What RabbitMQ has if nothing is written.
-const fn usual<T>(value: T, row: &'static str) -> Fact<T> {
-    Fact { value: Value::Known(value), origin: Origin::Default { owner: OWNER, row } }
-}
-
 impl<'f> Builder<'f> {
     /// What all brokers claim; their default ports too if they have no file.
     pub(super) fn brokers(&mut self, brokers: &Brokers<'f>) {
@@ -108,10 +100,7 @@ impl<'f> Builder<'f> {
             Some(line) => {
                 Fact { value: Value::Invalid(line.value.value.clone()), origin: Origin::Written(line.value.span) }
             }
-            None => ram.map_or_else(
-                || usual(NodeKind::Disc, "cluster_formation.node_type"),
-                |ram| Fact::written(NodeKind::Ram, ram),
-            ),
+            None => ram.map_or_else(|| Fact::usual(NodeKind::Disc), |ram| Fact::written(NodeKind::Ram, ram)),
         };
         self.system.brokers.push(BrokerClaim {
             unit,

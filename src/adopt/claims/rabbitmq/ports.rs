@@ -4,9 +4,9 @@ use std::net::IpAddr;
 
 use rustc_hash::FxHashSet;
 
+use super::Builder;
 use super::broker::Broker;
 use super::lines::Line;
-use super::{Builder, usual};
 use crate::releases::{Protocol, SERVICES, Service};
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Id, ListenClaim, Origin, Transport, Unit, Value};
@@ -72,16 +72,16 @@ impl<'f> Builder<'f> {
             if is_on && !has_plain && !closed {
                 let port = match node_port.filter(|_| service.name == "amqp") {
                     Some((port, span)) => Fact::written(port, span),
-                    None => usual(service.port, service.name),
+                    None => Fact::usual(service.port),
                 };
                 self.broker_port(unit, service.name, port, None, service.protocol, false, None);
             }
         }
-        self.broker_port(unit, "epmd", usual(EPMD, "epmd"), None, Protocol::Erlang, false, None);
+        self.broker_port(unit, "epmd", Fact::usual(EPMD), None, Protocol::Erlang, false, None);
         let distribution = match (own("RABBITMQ_DIST_PORT"), node_port) {
             (Some((port, span)), _) => Fact::written(port, span),
             (None, Some((port, span))) => Fact::written(port.saturating_add(ABOVE), span),
-            (None, None) => usual(DISTRIBUTION, "distribution"),
+            (None, None) => Fact::usual(DISTRIBUTION),
         };
         self.broker_port(unit, "dist", distribution, None, Protocol::Erlang, false, None);
     }

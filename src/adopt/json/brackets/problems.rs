@@ -40,7 +40,7 @@ impl Problems {
             list.push(more.help(format!("check that this file is {format}")));
         }
         if let Some(first) = list.first_mut() {
-            first.note.get_or_insert_with(|| effect.to_owned());
+            first.note.get_or_insert_with(|| effect.to_owned().into());
         }
         list
     }

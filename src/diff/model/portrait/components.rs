@@ -73,8 +73,8 @@ impl<'a> Painter<'a, '_> {
             }
             let shared = component.networks.iter().any(|of_all| of_all.value == claim.segment);
             let grade = match claim.ip.origin {
-                Origin::Chosen { .. } if shared => Grade::Chosen,
-                Origin::Allocated { .. } if self.common.moved_networks.contains(network) => Grade::Chosen,
+                Origin::Chosen(_) if shared => Grade::Chosen,
+                Origin::Allocated(_) if self.common.moved_networks.contains(network) => Grade::Chosen,
                 // The network of the component is reported elsewhere; these are the addresses on it.
                 _ if shared => Grade::Allocated,
                 _ => Grade::Written,

@@ -201,7 +201,7 @@ impl<'a> Painter<'a, '_> {
         let Some(first) = claims.first() else { return };
         let at = |claim: &&PublishClaim| Some(format!("{}:{}", claim.bind.known()?, claim.port.known()?));
         // Ports that hacc publishes for an nginx on another host follow from it.
-        let chosen = claims.iter().all(|claim| matches!(claim.port.origin, Origin::Chosen { .. }));
+        let chosen = claims.iter().all(|claim| matches!(claim.port.origin, Origin::Chosen(_)));
         thing.facts.push(ItemFact {
             what,
             member: self.names.of(self.system, first.unit),

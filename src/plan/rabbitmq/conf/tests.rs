@@ -78,7 +78,7 @@ fn confs(text: &str) -> BTreeMap<String, Vec<(String, String)>> {
         let lines = text.lines().filter(|line| !line.starts_with('#'));
         lines.map(|line| line.split_once(" = ").unwrap()).map(|(k, v)| (k.to_owned(), v.to_owned())).collect()
     };
-    confs.map(|artifact| (artifact.path().to_string(), lines(&artifact.body))).collect()
+    confs.map(|artifact| (artifact.path().to_string(), lines(&artifact.body.bytes()))).collect()
 }
 
 /// Every checked release, and those between and after them.
