@@ -196,6 +196,20 @@ mod tests {
     }
 
     #[test]
+    fn a_value_without_quotes_is_covered_beyond_the_signs_in_it() {
+        for value in ["ab;tulip", "a{tulip}", "a//tulip", "a(b)tulip"] {
+            let text = format!("secret \"x\" literal={value} // rose\n");
+            let mut map = SourceMap::new();
+            let id = map.add("topo.kdl", text.as_str()).unwrap();
+            let cover = Cover::new(&map, &[]);
+            let hides = |word| cover.hides(map.get(id).base() + u32::try_from(text.find(word).unwrap()).unwrap());
+            assert!(hides("tulip") && !hides("rose"), "{value}");
+            // No message repeats a comment.
+            assert!(value.contains("//") || cover.text("`tulip`") == "`(not shown)`", "{value}");
+        }
+    }
+
+    #[test]
     fn names_of_users_and_known_passwords_stay_in_messages() {
         let text = "default_user = shop\ndefault_pass = shop\n\nstats auth ops:guest\nkey_pass = tulip\n";
         let mut map = SourceMap::new();

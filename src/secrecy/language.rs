@@ -8,7 +8,7 @@ use crate::schema::{RefKind, Schema, Shape, Slot, Type};
 
 /// What a place may hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Place {
+pub(super) enum Content {
     /// Names, paths, words to choose from: errors mostly concern these.
     Open,
     /// Numbers, addresses, units.
@@ -23,7 +23,7 @@ pub(super) enum Place {
     Secret,
 }
 
-impl Place {
+impl Content {
     fn of(slot: &Slot) -> Self {
         match slot.ty {
             Type::Ref(RefKind::Secret) => Self::SecretName,
@@ -49,7 +49,7 @@ pub(super) struct Language {
     /// Nodes by their word, at any place.
     nodes: FxHashMap<&'static str, Vec<&'static Shape>>,
     /// The kind of value after a key: the most secret one of all nodes with this key.
-    keys: FxHashMap<&'static str, Place>,
+    keys: FxHashMap<&'static str, Content>,
     /// Nodes that can contain nodes of any name.
     open: FxHashSet<&'static str>,
     /// Values to choose from.
@@ -60,7 +60,7 @@ pub(super) static LANGUAGE: LazyLock<Language> = LazyLock::new(|| {
     let schema = Schema::builtin();
     let mut language = Language::default();
     // No word of the language, but a parameter of each piece of hacc.
-    language.keys.insert("network", Place::Open);
+    language.keys.insert("network", Content::Open);
     for shape in schema.shapes() {
         if shape.word == "*" {
             language.open.insert(&schema.get(shape.parent).word);
@@ -68,8 +68,8 @@ pub(super) static LANGUAGE: LazyLock<Language> = LazyLock::new(|| {
             language.nodes.entry(&shape.word).or_default().push(shape);
         }
         for slot in &shape.props {
-            let place = language.keys.entry(&slot.name).or_insert(Place::Open);
-            *place = Place::of(slot).max(*place);
+            let place = language.keys.entry(&slot.name).or_insert(Content::Open);
+            *place = Content::of(slot).max(*place);
         }
         let slots = shape.args.iter().chain(&shape.props);
         language.values.extend(slots.flat_map(|slot| &slot.values).map(|choice| choice.text.as_str()));
@@ -109,17 +109,17 @@ impl Language {
     }
 
     /// The kind of value after this key.
-    pub(super) fn key(&self, key: &str) -> Option<Place> {
+    pub(super) fn key(&self, key: &str) -> Option<Content> {
         self.keys.get(key).copied()
     }
 
     /// What this argument of a node is, and whether more of its kind may follow; `None` if the node has no such
     /// argument.
-    pub(super) fn argument(&self, node: &str, index: usize) -> Option<Place> {
+    pub(super) fn argument(&self, node: &str, index: usize) -> Option<Content> {
         let slot = |shape: &&'static Shape| {
             let last = shape.args.last().filter(|slot| slot.many);
             shape.args.get(index).or(last)
         };
-        self.nodes.get(node)?.iter().filter_map(slot).map(Place::of).max()
+        self.nodes.get(node)?.iter().filter_map(slot).map(Content::of).max()
     }
 }

@@ -9,7 +9,7 @@ use crate::suggest::closest_within;
 use super::fitting::Fitting;
 use super::harmless::{doubtful, is_harmless, is_mixed, is_number, is_plain, odd, suspect};
 use super::known::KnownValues;
-use super::language::{LANGUAGE, Place};
+use super::language::{Content, LANGUAGE};
 use super::names::{behind_name, is_swapped, may_be_secret, may_have_login};
 use super::within::{secrets_in_commands, secrets_within};
 use crate::syntax::loose::{Kind, Token};
@@ -73,12 +73,12 @@ impl<'t> Node<'t, '_> {
     }
 
     /// The places of the values after its keys.
-    fn places(&self) -> impl Iterator<Item = Place> {
+    fn places(&self) -> impl Iterator<Item = Content> {
         (0..self.tokens.len()).filter(|n| self.is_key(*n)).filter_map(|n| LANGUAGE.key(self.bare(n)))
     }
 
     fn has_open_key(&self) -> bool {
-        self.places().any(|place| place <= Place::Number)
+        self.places().any(|place| place <= Content::Number)
     }
 
     /// A comment that accepts findings: names of rules, and a reason.
@@ -92,7 +92,7 @@ impl<'t> Node<'t, '_> {
         !quotes
             && !self.around.unfinished
             && !matches!(self.word, Some("env" | "set" | "secret"))
-            && !self.places().any(|place| place >= Place::Named)
+            && !self.places().any(|place| place >= Content::Named)
             && (self.around.comment || (self.word.is_none() && !self.has_properties()))
     }
 }
@@ -149,7 +149,7 @@ impl<'t> Reader<'t> {
                 }
             }
             if pair[1].kind == Kind::Equals
-                && LANGUAGE.key(word_text) == Some(Place::SecretName)
+                && LANGUAGE.key(word_text) == Some(Content::SecretName)
                 && let Some(value) = tokens.get(n + 2)
             {
                 self.referred.insert(bare(&text[value.start..value.end]));
@@ -350,6 +350,14 @@ impl<'t> Reader<'t> {
         if self.is_known(text) {
             return true;
         }
+        // Such as `value "…"` after a secret without a source, or in its braces.
+        let Around { parent, unfinished, .. } = node.around;
+        let is_stray = |parent: &Shape| Schema::builtin().child(parent, node.first).is_none();
+        if parent.is_some_and(|parent| {
+            (unfinished || parent.word == "secret" || node.word == Some("values")) && is_stray(parent)
+        }) {
+            return false;
+        }
         // If the end of a text is missing, the rest of the line belongs to it.
         let next_is_glued = node.tokens.get(at + 1).is_some_and(|next| next.glued);
         let broken = next_is_glued || runs_on(&node.text[token.start..token.end]);
@@ -360,7 +368,7 @@ impl<'t> Reader<'t> {
         let place = match node.word {
             None if node.around.open => return !may_be_secret(node.first, text),
             // A component that hacc does not support, by its properties.
-            None => (index == 0 && node.has_open_key()).then_some(Place::Words),
+            None => (index == 0 && node.has_open_key()).then_some(Content::Words),
             Some(word) => LANGUAGE.argument(word, index),
         };
         // The name of a variable or a setting, unless it may be the value: the other one is missing, or they are swapped.
@@ -370,12 +378,12 @@ impl<'t> Reader<'t> {
             && value(1).map_or(!node.has_properties(), |other| is_swapped(text, other));
         !swapped
             && match place {
-                Some(Place::Open) => true,
-                Some(Place::Number) => is_number(text),
-                Some(Place::Words) => token.kind == Kind::Quoted || is_plain(text),
-                Some(Place::Named) => arguments.len() == 2 && !may_be_secret(value(0).unwrap_or_default(), text),
-                Some(Place::SecretName) => self.secrets.contains(text),
-                Some(Place::Secret) | None => false,
+                Some(Content::Open) => true,
+                Some(Content::Number) => is_number(text),
+                Some(Content::Words) => token.kind == Kind::Quoted || is_plain(text),
+                Some(Content::Named) => arguments.len() == 2 && !may_be_secret(value(0).unwrap_or_default(), text),
+                Some(Content::SecretName) => self.secrets.contains(text),
+                Some(Content::Secret) | None => false,
             }
     }
 
@@ -384,7 +392,7 @@ impl<'t> Reader<'t> {
         let mut keys = text.match_indices('=').map(|(at, _)| text.split_at(at));
         let behind_key = keys.any(|(before, behind)| {
             let key = before.rsplit(|c: char| c.is_whitespace() || c == '"').next().unwrap_or_default();
-            behind.len() > 1 && LANGUAGE.key(key).is_none_or(|place| place >= Place::Named)
+            behind.len() > 1 && LANGUAGE.key(key).is_none_or(|place| place >= Content::Named)
         });
         behind_key || !doubtful(text, |word| self.is_known(word)).is_empty()
     }
@@ -394,8 +402,8 @@ impl<'t> Reader<'t> {
         let text = source.text();
         let value = bare(&text[token.start..token.end]);
         let shown = match LANGUAGE.key(key) {
-            Some(Place::Open | Place::Number) => true,
-            Some(Place::Words) => {
+            Some(Content::Open | Content::Number) => true,
+            Some(Content::Words) => {
                 // Within the quotes.
                 let start = token.start + text[token.start..token.end].find(value).unwrap_or_default();
                 for range in doubtful(value, |word| self.is_known(word)) {
@@ -403,8 +411,8 @@ impl<'t> Reader<'t> {
                 }
                 true
             }
-            Some(Place::SecretName) => self.secrets.contains(value),
-            Some(Place::Named | Place::Secret) => false,
+            Some(Content::SecretName) => self.secrets.contains(value),
+            Some(Content::Named | Content::Secret) => false,
             None => !may_be_secret(key, value) && self.is_known(value),
         };
         if !shown {
@@ -450,6 +458,23 @@ impl<'t> Reader<'t> {
     }
 
     fn hide(&mut self, source: &Source, from: usize, to: usize, comment: bool) {
+        /// Bytes after a value that can still belong to it.
+        const LONGEST: usize = 64;
+        self.hide_word(source, from, to, comment);
+        let text = source.text();
+        if !text[..from].ends_with('=') || text[from..].starts_with(['"', '#']) {
+            return;
+        }
+        // `literal=ab;cd`: without quotes, a sign of the language ends the value too early.
+        let rest = &text[to..text.floor_char_boundary(to + LONGEST)];
+        let mut at = to;
+        for word in rest.split(char::is_whitespace).next().unwrap_or_default().split([';', '{', '}', '(', ')', '/']) {
+            self.hide_word(source, at, at + word.len(), comment);
+            at += word.len() + 1;
+        }
+    }
+
+    fn hide_word(&mut self, source: &Source, from: usize, to: usize, comment: bool) {
         let offset = |local: usize| source.base().saturating_add(u32::try_from(local).unwrap_or(u32::MAX));
         if from < to {
             self.found.push(Span::new(offset(from), offset(to)));

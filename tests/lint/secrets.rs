@@ -139,6 +139,8 @@ fn no_output_has_what_stands_where_a_secret_belongs() {
         "haproxy \"x\" version=\"2.6.12\" on=\"vm\" { attach \"n\"; node \"x1\"; stats port=8100 user=\"a\" password=\"S3cr3t\"; }",
         "haproxy \"x\" version=\"2.6.12\" on=\"vm\" { attach \"n\"; node \"x1\"; stats port=8100 user=\"a\" \"S3cr3t\"; }",
         "secret \"x\" \"S3cr3t\"",
+        "secret \"x\" {\n    value \"S3cr3t\"\n}",
+        "secret \"x\"\nValues \"S3cr3t\"",
         "secret \"x\"\n    literal=\"S3cr3t\"",
     ];
     let cases = (cookies.iter().map(|cookie| Case { cookie, ..SOUND }))
