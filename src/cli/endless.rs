@@ -18,7 +18,8 @@ impl Deadline {
     pub(super) fn start(containers: usize) -> Self {
         let (done, over) = mpsc::channel::<()>();
         let limit = Duration::from_secs(10 + containers as u64 / 200);
-        thread::spawn(move || {
+        // Without a thread, there is only the limit of steps.
+        let _ = thread::Builder::new().spawn(move || {
             if over.recv_timeout(limit) == Err(RecvTimeoutError::Timeout) {
                 output::say(&format!(
                     "hacc: one of your templates does not end; hacc stopped after {} s, and nothing was written.\n\

@@ -1,6 +1,7 @@
 //! Ctrl-C and `kill`: files that are being written are finished first, and a message reports what was written.
 
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc;
 use std::thread;
 use std::time::Duration;
 
@@ -20,9 +21,9 @@ const PATIENCE: Duration = Duration::from_millis(300);
 /// Handles the signals from now on. Only for commands that write: for others there is nothing to report.
 pub(super) fn listen() {
     works(true);
-    // Without a handler, the signals end the process at once, as by default.
-    let Ok(mut signals) = Signals::new([SIGINT, SIGTERM]) else { return };
-    thread::spawn(move || {
+    let (sender, handler) = mpsc::channel::<Signals>();
+    let thread = thread::Builder::new().spawn(move || {
+        let Ok(mut signals) = handler.recv() else { return };
         let Some(signal) = signals.forever().next() else { return };
         let mut written = store::end(PATIENCE);
         if written.is_none() {
@@ -37,6 +38,10 @@ pub(super) fn listen() {
         // As the shell expects it: the process ends by the signal.
         let _ = emulate_default_handler(signal);
     });
+    // Without a thread or a handler, the signals end the process at once, as by default.
+    if let Ok(signals) = thread.and_then(|_| Signals::new([SIGINT, SIGTERM])) {
+        let _ = sender.send(signals);
+    }
 }
 
 /// Whether there is work from now on that a signal interrupts.

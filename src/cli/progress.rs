@@ -23,15 +23,13 @@ pub(super) fn show(what: &str) {
     let is_shown = *THREAD.get_or_init(|| {
         let dumb = std::env::var_os("TERM").is_none_or(|term| term == "dumb");
         let terminal = !dumb && io::stderr().is_terminal();
-        if terminal {
-            thread::spawn(|| {
-                loop {
-                    thread::sleep(Duration::from_millis(200));
-                    line().draw();
-                }
-            });
-        }
-        terminal
+        let draw = || {
+            loop {
+                thread::sleep(Duration::from_millis(200));
+                line().draw();
+            }
+        };
+        terminal && thread::Builder::new().spawn(draw).is_ok()
     });
     if is_shown {
         let mut line = line();

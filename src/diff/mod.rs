@@ -32,6 +32,7 @@ use crate::ready::Target;
 use crate::source::Spanned;
 use crate::store::ManualEdit;
 use crate::system::System;
+use crate::threads;
 
 /// One of the two clusters that are compared.
 pub struct Side {
@@ -170,9 +171,10 @@ pub fn compare_models<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
 /// Compares two sides.
 #[must_use]
 pub fn compare<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
-    let ((mut model, impact), (files, findings)) = rayon::join(
-        || rayon::join(|| model::changes(old, new), || impact::impact(old, new)),
-        || rayon::join(|| files::changes(old, new), || findings::findings(old, new)),
+    let ((mut model, impact), (files, findings)) = threads::both(
+        threads::exist(),
+        || threads::both(threads::exist(), || model::changes(old, new), || impact::impact(old, new)),
+        || threads::both(threads::exist(), || files::changes(old, new), || findings::findings(old, new)),
     );
     hidden::tell(old, new, &mut model);
     if new.target == Target::Kubernetes {

@@ -16,6 +16,7 @@ use crate::secrets::{FingerprintKey, Need, SecretValues};
 use crate::source::SourceMap;
 use crate::store::{Facts, LockFile, ManualEdit, Standing};
 use crate::syntax::print::HIDDEN;
+use crate::threads;
 use crate::world::{World, why};
 
 use super::hidden::{ANOTHER, hide_clear};
@@ -174,7 +175,8 @@ pub fn sides(old: Half, new: Half) -> Result<(Side, Side), Vec<Diagnostic>> {
     // Reading them takes as long as filling them, so only if neither side has any.
     let standard = std::sync::LazyLock::new(Templates::standard);
     let (here, there) = (old.templates().or(new.templates()), new.templates().or(old.templates()));
-    let (old_plan, new_plan) = rayon::join(
+    let (old_plan, new_plan) = threads::both(
+        threads::exist(),
         || old.plan(target, here.unwrap_or_else(|| &*standard), &BTreeSet::new()),
         || new.plan(target, there.unwrap_or_else(|| &*standard), &changed),
     );

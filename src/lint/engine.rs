@@ -1,4 +1,3 @@
-use rayon::prelude::*;
 use rustc_hash::FxHashSet;
 
 use crate::derive::Derived;
@@ -79,7 +78,7 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
         sink
     };
     let sinks: Vec<Sink> = if threads::pay(system.units.len(), WORTH_THREADS) {
-        rules::ALL.par_iter().with_max_len(1).map(judge).collect()
+        threads::lots(rules::ALL, 1, |rule| judge(&rule[0]))
     } else {
         rules::ALL.iter().map(judge).collect()
     };

@@ -4,9 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use rayon::prelude::*;
-
 use crate::diagnostic::Diagnostic;
+use crate::threads;
 
 use super::draft::Draft;
 use super::packages::Installed;
@@ -61,7 +60,7 @@ pub(super) fn plan<T: Sync>(
         made
     };
     let mut all = Made::default();
-    let lots: Vec<Made> = if list.len() <= LOT { vec![lot(list)] } else { list.par_chunks(LOT).map(lot).collect() };
+    let lots: Vec<Made> = threads::lots(list, LOT, lot);
     all.artifacts.reserve(lots.iter().map(|made| made.artifacts.len() + LOT).sum());
     all.services.reserve(lots.iter().map(|made| made.services.len()).sum());
     for made in lots {

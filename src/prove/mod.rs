@@ -28,6 +28,7 @@ use crate::derive::availability::Availability;
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
 use crate::system::{Component, Id, System};
+use crate::threads;
 use crate::values::FailureKind;
 
 pub use away::{Away, Inputs};
@@ -131,8 +132,13 @@ pub fn prove(system: &System, derived: &Derived, question: &Question) -> Proof {
     let availability = Availability::of(system, derived);
     let entries = entries(system, derived);
     let times = Times::of(system, question.inputs);
-    let proved = entries.into_par_iter().map(|entry| Search::new(&availability, &times, &entry, question).run(entry));
-    let proved: Vec<Proved> = proved.collect();
+    let prove = |entry| Search::new(&availability, &times, &entry, question).run(entry);
+    let proved: Vec<_> = if threads::exist() {
+        entries.into_par_iter().map(prove).collect()
+    } else {
+        entries.into_iter().map(prove).collect()
+    };
+    let proved: Vec<Proved> = proved;
     let assumptions = assumptions(system, question, &proved);
     Proof { entries: proved, assumptions }
 }

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
 
-use rayon::prelude::*;
 use rustc_hash::FxHashSet;
 
 use super::MANIFEST;
@@ -17,6 +16,7 @@ use super::walk::{Stop, Walk, split};
 use super::{Out, trouble};
 use crate::diagnostic::Diagnostic;
 use crate::plan::Artifact;
+use crate::threads;
 
 const TEMPORARY: &str = ".hacc-tmp-";
 const STAGE: &str = ".hacc-stage-";
@@ -318,6 +318,7 @@ impl<'a> Commit<'a> {
             self.sync_folders()?;
         }
         self.writer.rename(self.root, &self.pending, MANIFEST).map_err(at_path(MANIFEST))?;
+        self.root.seal(MANIFEST);
         self.writer.sync(self.root).map_err(at_path(""))?;
         for name in self.past.leftovers.iter().filter(|name| pending_number(name).is_some()) {
             self.writer.unlink(self.root, name).map_err(at_path(name))?;
@@ -410,9 +411,5 @@ fn in_lots<T: Sync>(
         let mut walk = Walk::new(root);
         lot.iter().try_for_each(|one| act(&mut walk, one))
     };
-    if list.len() <= LOT {
-        return lot(list);
-    }
-    let done: Vec<Result<(), Trouble>> = list.par_chunks(LOT).map(lot).collect();
-    done.into_iter().collect()
+    threads::lots(list, LOT, lot).into_iter().collect()
 }

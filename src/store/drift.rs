@@ -2,8 +2,6 @@
 
 use std::io;
 
-use rayon::prelude::*;
-
 use super::manifest::Entry;
 use super::print::Print;
 use super::standing::{LOT, Standing, Written};
@@ -11,6 +9,7 @@ use super::walk::{Walk, split};
 use super::{Facts, trouble};
 use crate::diagnostic::Diagnostic;
 use crate::plan::Keep;
+use crate::threads;
 
 /// How a file differs from what hacc wrote there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,11 +55,7 @@ impl Standing {
             Ok(found)
         };
         let entries = &written.manifest.entries;
-        let found = if entries.len() <= LOT {
-            lot(entries)?
-        } else {
-            entries.par_chunks(LOT).map(lot).collect::<io::Result<Vec<_>>>()?.concat()
-        };
+        let found = threads::lots(entries, LOT, lot).into_iter().collect::<io::Result<Vec<_>>>()?.concat();
         // In a copy of a folder all files are new, so their age proves nothing.
         let is_copy = found.iter().any(|(_, look)| *look == Look::SameButYounger);
         let hand = |(path, look): (String, Look)| match look {

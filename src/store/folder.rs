@@ -7,10 +7,11 @@ use std::mem::MaybeUninit;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 
 use camino::{Utf8Path, Utf8PathBuf};
-use rustix::fs::{AtFlags, FileType, FlockOperation, Mode, OFlags, RawDir, SeekFrom, Stat};
+use rustix::fs::{AtFlags, FileType, FlockOperation, Mode, OFlags, RawDir, SeekFrom, Stat, Timespec, Timestamps};
 use rustix::io::Errno;
 
 use super::owner::Owner;
+use super::sealed::{Time, marked};
 use crate::world::{LIMIT, read_regular};
 
 /// A folder held open.
@@ -24,7 +25,9 @@ pub(super) struct Look {
     pub(super) mode: u32,
     pub(super) size: u64,
     /// Time of the last change of the inode, in seconds and nanoseconds: no program can set it at will.
-    pub(super) ctime: (i64, i64),
+    pub(super) ctime: Time,
+    /// Time of the last change of the text, unless a program has set another.
+    pub(super) mtime: Time,
 }
 
 /// What the store is about to do to the disk. Tests let it fail here.
@@ -91,6 +94,15 @@ impl Folder {
         }
     }
 
+    /// Gives a file the [marked] time of its last change. If that fails, the next build reads all files.
+    pub(super) fn seal(&self, name: &str) {
+        let Ok(Some(look)) = self.look(name) else { return };
+        let (tv_sec, tv_nsec) = marked(look.ctime);
+        let time = Timespec { tv_sec, tv_nsec };
+        let times = Timestamps { last_access: time, last_modification: time };
+        let _ = rustix::fs::utimensat(&self.0, name, &times, AtFlags::SYMLINK_NOFOLLOW);
+    }
+
     /// Reads a regular file; a link is not followed.
     pub(super) fn read(&self, name: &str) -> io::Result<Vec<u8>> {
         let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::NOCTTY | OFlags::CLOEXEC;
@@ -147,6 +159,7 @@ impl Look {
             mode: stat.st_mode & 0o7777,
             size: u64::try_from(stat.st_size).unwrap_or(0),
             ctime: (stat.st_ctime, i64::try_from(stat.st_ctime_nsec).unwrap_or(0)),
+            mtime: (stat.st_mtime, i64::try_from(stat.st_mtime_nsec).unwrap_or(0)),
         }
     }
 

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use rayon::prelude::*;
 use rustc_hash::FxHashSet;
 use rustix::fs::FileType;
 
@@ -11,6 +10,7 @@ use super::manifest::Entry;
 use super::walk::Walk;
 use super::{Change, FileOutcome};
 use crate::plan::Keep;
+use crate::threads;
 
 /// Folders that a thread lists before it takes the next ones.
 const LOT: usize = 64;
@@ -25,8 +25,7 @@ pub(super) fn list(root: &Folder, ours: &[&str], fresh: &FxHashSet<&str>) -> Vec
     let mut open: Vec<String> = tops.into_iter().map(str::to_owned).collect();
     while !open.is_empty() {
         let lot = |lot: &[String]| list_lot(root, ours, lot);
-        let listed: Vec<Listed> =
-            if open.len() <= LOT { vec![lot(&open)] } else { open.par_chunks(LOT).map(lot).collect() };
+        let listed: Vec<Listed> = threads::lots(&open, LOT, lot);
         open = Vec::new();
         for lot in listed {
             found.extend(lot.found);

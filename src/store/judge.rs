@@ -2,7 +2,6 @@
 
 use std::io;
 
-use rayon::prelude::*;
 use rustc_hash::FxHashSet;
 
 use super::commit::is_leftover;
@@ -13,6 +12,7 @@ use super::standing::{LOT, Standing};
 use super::walk::{Stop, Walk, split};
 use super::{Change, FileOutcome, Options, Run};
 use crate::plan::{Artifact, Keep, Tree};
+use crate::threads;
 
 /// What is in the way.
 #[derive(Debug)]
@@ -138,9 +138,7 @@ fn collect<'a, 'l, T: Sync>(
         lot.iter().map(|one| judge(walk.as_mut(), &mut prints, one)).collect::<Vec<_>>()
     };
     // A part at a time, so that the decisions are not in memory twice.
-    let judged = list
-        .chunks(64 * LOT)
-        .flat_map(|part| if part.len() <= LOT { vec![lot(part)] } else { part.par_chunks(LOT).map(lot).collect() });
+    let judged = list.chunks(64 * LOT).flat_map(|part| threads::lots(part, LOT, lot));
     all.verdicts.reserve(list.len());
     all.entries.reserve(list.len());
     for one in judged.flatten() {

@@ -32,6 +32,7 @@ mod owner;
 mod print;
 mod replace;
 mod rewrite;
+mod sealed;
 mod secrets;
 mod standing;
 mod trouble;

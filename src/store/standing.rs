@@ -1,7 +1,6 @@
 use std::io;
 
 use camino::{Utf8Path, Utf8PathBuf};
-use rayon::prelude::*;
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use super::commit::{self, Commit};
@@ -9,10 +8,11 @@ use super::folder::{Folder, Look, Watch, Writer, parent_of};
 use super::judge::{Bench, Judgement};
 use super::manifest::{Entry, Manifest, Unfit};
 use super::walk::{Walk, split};
-use super::{Facts, MANIFEST, Options, Outcome, Run, Writing, foreign, trouble};
+use super::{Facts, MANIFEST, Options, Outcome, Run, Writing, foreign, sealed, trouble};
 use crate::diagnostic::Diagnostic;
 use crate::plan::{Artifact, Keep, Stamp, Tree};
 use crate::secrets::FingerprintKey;
+use crate::threads;
 
 /// Files a thread looks at before it takes the next lot; below this, threads are not worth their start.
 pub(super) const LOT: usize = 512;
@@ -55,11 +55,11 @@ pub(super) struct Past {
     pub(super) leftovers: Vec<String>,
 }
 
-/// A manifest, and when its file was put in place.
+/// A manifest and its file.
 #[derive(Debug)]
 pub(super) struct Written {
     pub(super) manifest: Manifest,
-    ctime: (i64, i64),
+    look: Look,
 }
 
 impl Standing {
@@ -125,7 +125,7 @@ impl Standing {
             lot.iter().all(|entry| self.stands(&mut walk, written, entry).unwrap_or(false))
         };
         let entries = &written.manifest.entries;
-        if entries.len() <= LOT { lot_stands(entries) } else { entries.par_chunks(LOT).all(lot_stands) }
+        !threads::lots(entries, LOT, lot_stands).contains(&false)
     }
 
     /// The stamps of the files that this generator wrote here, if its last build finished.
@@ -152,7 +152,7 @@ impl Standing {
             })
         };
         let all = tree.as_slice();
-        if all.len() <= LOT { lot_stands(all) } else { all.par_chunks(LOT).all(lot_stands) }
+        !threads::lots(all, LOT, lot_stands).contains(&false)
     }
 
     /// The result of [`Standing::write`] if [`Standing::is_current`] is true; with other files only on request, since
@@ -300,7 +300,7 @@ impl Past {
         let Some(look) = look else { return Ok(past) };
         let bytes = root.read(MANIFEST).map_err(|error| trouble::manifest_unread(out, &error))?;
         match Manifest::parse(&bytes) {
-            Ok(manifest) => past.manifest = Some(Written { manifest, ctime: look.ctime }),
+            Ok(manifest) => past.manifest = Some(Written { manifest, look }),
             Err(Unfit::Version(version)) => return Err(trouble::manifest_version(out, version).into()),
             Err(Unfit::Broken(why)) => return Err(trouble::manifest_broken(out, &why).into()),
         }
@@ -317,12 +317,12 @@ impl Written {
     /// Whether an inode was last changed before the manifest was put in place. The same time does not count as before:
     /// the clock of a file system is coarse.
     pub(super) fn is_older(&self, look: &Look) -> bool {
-        look.ctime < self.ctime
+        sealed::is_marked(self.look.mtime) && look.ctime < self.look.mtime
     }
 
     /// Whether an inode was last changed when the manifest was put in place, or before: the best check if the text
     /// cannot be compared.
     pub(super) fn is_no_younger(&self, look: &Look) -> bool {
-        look.ctime <= self.ctime
+        look.ctime <= self.look.ctime
     }
 }

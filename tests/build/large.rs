@@ -49,3 +49,13 @@ fn threads_change_no_report() {
         assert!(one == run(&site, "3", &["lint", "topo.kdl", "--pedantic"]), "{code}");
     }
 }
+
+/// No thread gets a stack of this size, so none can be started.
+#[test]
+fn without_threads_everything_works() {
+    let site = Site::srm();
+    for arguments in [&["build", "topo.kdl", "-o", "out"][..], &["diff", "topo.kdl", "out"], &["prove", "topo.kdl"]] {
+        let said = said(site.command(arguments).env("RUST_MIN_STACK", (1_u64 << 60).to_string()));
+        assert!(matches!(said.code, Some(0 | 1)) && said.err.is_empty(), "{arguments:?}: {}", said.err);
+    }
+}

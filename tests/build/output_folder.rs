@@ -229,3 +229,29 @@ fn two_builds_at_once_do_not_mix() {
     let expected = Site::srm().build();
     assert_eq!(changed(&expected, &site.build()), [""; 0]);
 }
+
+/// The edit keeps the size of the file, so only its time shows it.
+#[test]
+fn an_edit_is_kept_whatever_happened_to_the_manifest_since() {
+    for touch in
+        ["touch out/manifest.json", "chmod 644 out/manifest.json", "cp out/manifest.json m; mv m out/manifest.json"]
+    {
+        let site = Site::srm();
+        site.build();
+        let cfg = site.read("out/vm/lb2/haproxy.cfg").replace("balance", "BALANCE");
+        site.write("out/vm/lb2/haproxy.cfg", &cfg);
+        let script = format!("sleep 0.05; {touch}");
+        assert!(
+            std::process::Command::new("sh")
+                .args(["-c", &script])
+                .current_dir(site.path("."))
+                .status()
+                .unwrap()
+                .success()
+        );
+        site.edit("rise=2", "rise=3");
+        let said = site.run(&["build", "topo.kdl", "-o", "out"]);
+        assert!(said.out.contains("edited by hand and kept"), "{touch}: {}{}", said.out, said.err);
+        assert_eq!(site.read("out/vm/lb2/haproxy.cfg"), cfg);
+    }
+}

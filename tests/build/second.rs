@@ -299,8 +299,10 @@ fn only_files_with_a_new_stamp_are_made() {
     let manifest = site.read("out/manifest.json");
     let line = manifest.lines().find(|line| line.contains("\"vm/mq2/start\"")).unwrap();
     let (hash, other) = (&line.split_once("\"sha256\":\"").unwrap().1[..64], "0".repeat(64));
-    thread::sleep(Duration::from_millis(20));
+    let time = site.path("out/manifest.json").metadata().unwrap().modified().unwrap();
     site.write("out/manifest.json", &manifest.replace(hash, &other));
+    // Clearly after all files, and with the mark of hacc in its nanoseconds: else they would be read.
+    std::fs::File::open(site.path("out/manifest.json")).unwrap().set_modified(time + Duration::from_secs(1)).unwrap();
     site.edit("port=15673", "port=15679");
     assert!(site.build()["manifest.json"].text.contains(&other));
 }
