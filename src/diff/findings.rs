@@ -1,9 +1,14 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use rustc_hash::FxHashSet;
+
+use crate::check::Checked;
 use crate::diagnostic::Label;
-use crate::lint::{Finding, Outcome};
+use crate::lint::{self, Finding, Outcome};
+use crate::secrecy::NOT_SHOWN;
 use crate::source::Span;
+use crate::values::SecretSource;
 
 use super::Side;
 use super::impact::retyped;
@@ -33,6 +38,9 @@ pub(super) fn findings<'a>(old: &'a Side, new: &'a Side) -> Findings<'a> {
     if old.secrets.withheld != new.secrets.withheld {
         // A finding about a value that only one side has is not new.
         for (side, list) in [(new, &mut findings.new), (old, &mut findings.gone)] {
+            if !list.is_empty() && !side.secrets.withheld && new.secrets.changed.is_empty() {
+                without_literals(side, list);
+            }
             let values = &side.checked.hidden;
             let of_value = |label: &Label| {
                 values.iter().any(|value| value.start <= label.span.start && label.span.start < value.end)
@@ -44,6 +52,25 @@ pub(super) fn findings<'a>(old: &'a Side, new: &'a Side) -> Findings<'a> {
         list.sort_by_key(|finding| Reverse(finding.level));
     }
     findings
+}
+
+/// Leaves the findings that do not depend on the values of `literal=`.
+fn without_literals(side: &Side, list: &mut Vec<&Finding>) {
+    let Checked { system, derived, .. } = &side.checked;
+    let literals = system.secrets.iter().filter(|(_, secret)| matches!(secret.source, SecretSource::Literal(_)));
+    let literals: Vec<_> = literals.map(|(id, _)| id).collect();
+    if literals.is_empty() {
+        return;
+    }
+    let mut system = system.clone();
+    for id in literals {
+        if let SecretSource::Literal(value) = &mut system.secrets[id].source {
+            NOT_SHOWN.clone_into(&mut value.value);
+        }
+    }
+    let outcome = lint::run(&system, derived);
+    let stay: FxHashSet<&str> = outcome.findings.iter().map(|finding| finding.diagnostic.message.as_str()).collect();
+    list.retain(|finding| stay.contains(finding.diagnostic.message.as_str()));
 }
 
 /// The findings that are not among `others`; equal ones are counted.

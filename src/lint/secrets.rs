@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::secrecy::NOT_SHOWN;
 use crate::system::{Fact, Secret, SecretId, Value};
 use crate::values::SecretSource;
 
@@ -29,7 +30,8 @@ impl Identity {
         match &fact.value {
             Value::Known(value) => Some(cut(value)),
             Value::Opaque(id) => Some(match &context.system.secrets[*id].source {
-                SecretSource::Literal(value) => cut(&value.value),
+                // An output folder keeps its topology without the values.
+                SecretSource::Literal(value) if value.value != NOT_SHOWN => cut(&value.value),
                 _ => Self::Declared(*id),
             }),
             Value::Absent | Value::Unresolved(_) | Value::Invalid(_) => None,

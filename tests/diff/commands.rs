@@ -412,3 +412,30 @@ fn a_folder_that_nobody_may_read() {
         site.chmod(path, if path.ends_with("json") { 0o644 } else { 0o755 });
     }
 }
+
+/// An output folder does not keep the values of `literal=`: that makes them neither equal nor different.
+#[test]
+fn findings_about_equal_literals_change_only_with_the_values() {
+    const OTHER: &str = "Hx4tRb8nQe5uHx4tRb8nQe5u";
+    const COOKIE: &str = "Zq7kWx9Lm2PvZq7kWx9Lm2Pv";
+    let cluster = |name: &str, cookie: &str| {
+        format!(
+            "secret \"{name}\" literal=\"{cookie}\"\n\
+             rabbitmq \"{name}\" version=\"4.1.2\" cookie=\"{name}\" {{ node \"{name}1\"; }}\n"
+        )
+    };
+    let site = Site::of(&format!(
+        "topology \"t\"\nhost \"vm\" address=\"192.168.10.10\"\n{}{}",
+        cluster("a", COOKIE),
+        cluster("b", OTHER)
+    ));
+    let diff = || site.run(&["diff", "topo.kdl", "out"]);
+    for is_equal in [false, true] {
+        if is_equal {
+            site.edit(OTHER, COOKIE);
+            assert!(diff().out.contains("cookie-shared"), "{}", diff().out);
+        }
+        assert_eq!(site.run(&["build", "topo.kdl", "-o", "out"]).code, Some(0));
+        assert_eq!(diff().code, Some(0), "{}", diff().out);
+    }
+}

@@ -12,7 +12,7 @@ use super::portrait::{ADDRESS, BACKUP, PUBLISHED, WEIGHT};
 use super::{Change, Sort, means, words};
 
 /// The order of changes: by what they are about, by component, by kind, then as they were found.
-type Place = (u8, usize, Kind);
+type Rank = (u8, usize, Kind);
 
 struct Teller<'a, 'c> {
     systems: [&'a System; 2],
@@ -24,7 +24,7 @@ struct Teller<'a, 'c> {
     units: FxHashMap<&'a str, Program>,
     /// Components of the new side with a node that runs as a package.
     packaged: FxHashSet<&'a str>,
-    found: Vec<(Place, Change)>,
+    found: Vec<(Rank, Change)>,
 }
 
 pub(super) fn tell<'a>(
