@@ -1,4 +1,4 @@
-use camino::Utf8PathBuf;
+use camino::{Utf8Path, Utf8PathBuf};
 use clap::CommandFactory as _;
 
 use super::{Exit, complete, file_name, output};
@@ -16,7 +16,9 @@ pub(super) struct Arguments {
 pub(super) fn run(arguments: &Arguments) -> Exit {
     let dir = &arguments.dir;
     let writing = Writing::begin();
-    match clap_mangen::generate_to(super::Arguments::command(), dir) {
+    let mut all = super::Arguments::command().disable_help_subcommand(true);
+    all.build();
+    match all.get_subcommands().chain([&all]).try_for_each(|command| write(command, dir)) {
         Ok(()) => {
             writing.done(dir);
             output::result(&format!("manual pages written to {}\n", dir.as_str().escape_debug()));
@@ -28,4 +30,22 @@ pub(super) fn run(arguments: &Arguments) -> Exit {
             Exit::Failed
         }
     }
+}
+
+const EXIT_STATUS: &str = ".SH \"EXIT STATUS\"\n.TP\n0\nDone, without findings or differences.\n.TP\n1\n\
+    Done or refused, with findings or differences.\n.TP\n2\nNot possible, or the result could not be written.\n";
+
+/// Writes the page of one command.
+fn write(command: &clap::Command, dir: &Utf8Path) -> std::io::Result<()> {
+    let man = clap_mangen::Man::new(command.clone());
+    let mut page = Vec::new();
+    man.render(&mut page)?;
+    let mut page = String::from_utf8_lossy(&page).into_owned();
+    // The synopsis of the library has options without their values, and no `--`.
+    let usage = command.clone().render_usage().to_string();
+    let usage = usage.trim_start_matches("Usage: ").replace('-', r"\-");
+    if let Some((from, to)) = page.find(".SH SYNOPSIS").zip(page.find(".SH DESCRIPTION")) {
+        page.replace_range(from..to, &format!(".SH SYNOPSIS\n{usage}\n"));
+    }
+    std::fs::write(dir.join(man.get_filename()), page + EXIT_STATUS)
 }

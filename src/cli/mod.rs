@@ -1,6 +1,7 @@
 //! The command line.
 
 mod ansible;
+mod bash;
 mod build;
 mod built;
 mod complete;
@@ -31,7 +32,7 @@ use std::process::ExitCode;
 use camino::{Utf8Path, Utf8PathBuf};
 use clap::builder::{NonEmptyStringValueParser, TypedValueParser};
 use clap::{CommandFactory as _, Parser, Subcommand, ValueEnum};
-use clap_complete::CompleteEnv;
+use clap_complete::env::{CompleteEnv, Elvish, Fish, Powershell, Shells, Zsh};
 
 pub use exit::Exit;
 
@@ -201,7 +202,8 @@ fn resolved(path: &Utf8Path) -> Utf8PathBuf {
 /// Runs the command that the process was started with.
 pub fn run() -> ExitCode {
     // A shell that asks for completions gets them, and the process ends.
-    CompleteEnv::with_factory(Arguments::command).complete();
+    let shells = Shells(&[&bash::Bash, &Elvish, &Fish, &Powershell, &Zsh]);
+    CompleteEnv::with_factory(Arguments::command).shells(shells).complete();
     threads::ahead(|| _ = Schema::builtin());
     let arguments = match Arguments::try_parse() {
         Ok(arguments) => arguments,

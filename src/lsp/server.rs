@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 use super::analysis::Analysis;
 use super::client::Client;
 use super::files::Files;
-use super::targets::{Target, Targets};
+use super::targets::{Target, Targets, names_files};
 use super::uri::path_of;
 use super::{actions, completion, diagnostics, edits, format, hover, names, rename, symbols};
 use crate::source::Unit;
@@ -325,8 +325,7 @@ impl<'c> Server<'c> {
             "textDocument/didChange" => {
                 let Some(params) = read::<lsp::DidChangeTextDocumentNotification>(params) else { return };
                 let path = path_of(&params.text_document.text_document_identifier.uri);
-                let includes =
-                    |server: &Self| server.files.get(&path).is_some_and(|open| open.text.contains("include"));
+                let includes = |server: &Self| server.files.get(&path).is_some_and(|open| names_files(&open.text));
                 let before = includes(self);
                 self.files.change(params);
                 let after = includes(self);

@@ -4,7 +4,7 @@ use camino::Utf8Path;
 use gen_lsp_types::{DocumentSymbol, SymbolKind};
 
 use super::files::Files;
-use crate::schema::{RefKind, Schema, Shape, Type};
+use crate::schema::{RefKind, Schema, Shape, Slot, Type};
 use crate::source::{Source, SourceMap};
 use crate::syntax::{self, Node, Value};
 
@@ -23,11 +23,12 @@ pub(super) fn symbols(files: &Files, path: &Utf8Path) -> Option<Vec<DocumentSymb
 fn symbol(files: &Files, source: &Source, schema: &Schema, parent: &Shape, node: Node<'_>) -> Option<DocumentSymbol> {
     let shape = schema.child(parent, node.name())?;
     // Nodes without a name are settings of the node around them.
-    let first = shape
-        .args
-        .first()
-        .filter(|slot| matches!(slot.ty, Type::Name | Type::Ref(_) | Type::Path) || slot.name == "name")?;
-    let value = node.arg(0)?;
+    let (first, value) = if node.name() == "use" {
+        (shape.prop("name")?, node.prop("name")?.value())
+    } else {
+        let is_name = |slot: &&Slot| matches!(slot.ty, Type::Name | Type::Ref(_) | Type::Path) || slot.name == "name";
+        (shape.args.first().filter(is_name)?, node.arg(0)?)
+    };
     let name = Value::as_str(value).filter(|name| !name.is_empty() && !first.may_hold_secret())?;
     let inner = node.children().filter_map(|child| symbol(files, source, schema, shape, child));
     let children: Vec<DocumentSymbol> = inner.collect();
@@ -53,6 +54,7 @@ fn kind(shape: &Shape) -> SymbolKind {
         Some(RefKind::Component) => SymbolKind::Module,
         Some(RefKind::Node) => SymbolKind::Object,
         Some(RefKind::Port | RefKind::Vip) => SymbolKind::Event,
+        _ if shape.word == "use" => SymbolKind::Module,
         _ => SymbolKind::Property,
     }
 }

@@ -90,11 +90,16 @@ impl Targets {
         all.sort_unstable();
         all.dedup();
         let includes = |other: &&&Utf8PathBuf| {
-            files.text(other).is_some_and(|text| text.contains("include") && is_topology(&text))
+            files.text(other).is_some_and(|text| names_files(&text) && is_topology(&text))
                 && topology::files(&files.world, other).iter().any(|file| plain(file) == path)
         };
         all.iter().find(includes).map(|found| (*found).clone())
     }
+}
+
+/// Whether a text may bring in other files, by `include` or as pieces.
+pub(super) fn names_files(text: &str) -> bool {
+    text.contains("include") || text.contains(".kdl")
 }
 
 /// Whether a text has a `topology` node.

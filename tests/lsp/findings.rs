@@ -64,6 +64,22 @@ fn errors_are_in_the_file_that_has_them_and_unsaved_texts_count() {
 }
 
 #[test]
+fn a_piece_belongs_to_the_topology_that_uses_it() {
+    let topology = "topology \"t\"\nhost \"vm\" address=\"10.0.0.1\"\nuse \"key.kdl\" name=\"mails\"\n";
+    let piece = "piece \"A key.\"\nsecret \"{{name}}\" generat=32\n";
+    let mut editor = Editor::new(plain(), &[("topo.kdl", topology), ("key.kdl", piece)]);
+    editor.open_file("key.kdl");
+    assert_eq!(codes(&editor.diagnostics("key.kdl")), ["unknown-property"]);
+    editor.open("topo.kdl", topology);
+    let document =
+        json!({ "textDocument": { "uri": editor.uri("topo.kdl") }, "options": { "tabSize": 4, "insertSpaces": true } });
+    assert_eq!(editor.ask("textDocument/documentSymbol", document.clone()).unwrap()[2]["name"], "mails");
+    editor.change("topo.kdl", None, &format!("/* a\rb */\n  {topology}"));
+    assert_eq!(editor.ask("textDocument/formatting", document), Ok(Value::Null), "its lines are counted otherwise");
+    editor.close();
+}
+
+#[test]
 fn other_kdl_files_are_left_alone() {
     let mut editor = Editor::new(plain(), &[("zellij.kdl", "")]);
     editor.open("zellij.kdl", "keybinds { normal true }\nhost 1 2 3 {\n");

@@ -29,6 +29,25 @@ fn commands_options_rules_words_and_topologies_are_offered() {
     );
 }
 
+/// The words are those that bash makes of the line; the second argument is what it will replace.
+#[test]
+fn bash_completes_after_an_equals_sign_and_a_blank() {
+    let folder = Folder::new(&[("my dir/topo.kdl", CLEAN)]);
+    let script = said(folder.command(&[]).env("COMPLETE", "bash"), "").out;
+    for (words, last, offered) in [
+        ("lint --select = vrid-mis", "vrid-mis", "vrid-mismatch"),
+        ("build --target =", "", "docker kubernetes"),
+        (r"build 'my\ dir/t'", r"my\ dir/t", "my dir/topo.kdl"),
+    ] {
+        let ask = format!(
+            "COMP_WORDS=(hacc {words}); COMP_CWORD=$((${{#COMP_WORDS[@]}} - 1)); _clap_complete_hacc hacc '{last}'; echo \"${{COMPREPLY[@]}}\""
+        );
+        let mut bash = std::process::Command::new("bash");
+        let said = said(bash.args(["-c", &format!("{script}\n{ask}")]).current_dir(folder.path(".")), "");
+        assert_eq!(said.out.trim_end(), offered, "{said:?}");
+    }
+}
+
 #[test]
 fn each_shell_gets_a_script_that_asks_hacc() {
     let folder = Folder::new(&[]);
@@ -58,6 +77,7 @@ fn every_command_has_a_page_with_its_options() {
             assert!(page.contains(option), "{name}: {option}");
         }
     }
+    assert!(page("hacc-watch").contains("hacc watch [OPTIONS] [PATH]... [-- <OPTION>...]"));
     assert!(page("hacc").contains("hacc-build(1)"));
     let said = folder.run(&["man", "no/such/folder"]);
     assert_eq!(said.code, Some(2));
