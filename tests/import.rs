@@ -1,5 +1,8 @@
 //! The way back: from the claims of a topology to a topology with the same claims.
 
+#[path = "import/lost.rs"]
+mod lost;
+
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 

@@ -11,7 +11,7 @@ use crate::adopt::statements::{Concern, Keys, Reading};
 use crate::diff::LeftOut;
 use crate::secrecy::{Cover, NOT_SHOWN, names_secret, passwords_in};
 use crate::source::{SourceMap, Span};
-use crate::system::System;
+use crate::system::{Program, System};
 
 /// The most characters of a statement that are shown.
 const LONGEST: usize = 120;
@@ -38,9 +38,15 @@ pub(super) fn left_out(
     let missing = sheet.statements.into_iter().filter(|statement| statement.is_missing(&keys));
     let mut left: Vec<Left> =
         missing.map(|of| Left { concern: of.concern, at: of.at, said: of.said, note: of.note }).collect();
-    for used in files.dropped.iter().flat_map(|member| &member.files) {
-        let (at, said) = (adopted.folder.files[used.file].span, Some("the whole file".to_owned()));
-        left.push(Left { concern: Concern::Traffic, at, said, note: "this nginx forwards nothing: keep it as it is" });
+    for member in &files.dropped {
+        let note = match member.program {
+            Program::Consul => "a topology has only the servers of Consul: keep this client as it is",
+            _ => "this nginx forwards nothing: keep it as it is",
+        };
+        for used in &member.files {
+            let (at, said) = (adopted.folder.files[used.file].span, Some("the whole file".to_owned()));
+            left.push(Left { concern: Concern::Traffic, at, said, note });
+        }
     }
     left.sort_by_key(|of| (of.concern, of.at, of.note.is_empty()));
     let mut seen = FxHashSet::default();

@@ -3,9 +3,10 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::adopt::Adopted;
+use crate::adopt::claims::is_consul_client;
 use crate::adopt::folder::{Folder, Tree};
 use crate::adopt::machines::{Machines, Member};
-use crate::adopt::statements::{only_finds_haproxy, plugins_of, queue_types};
+use crate::adopt::statements::{only_finds_haproxy, plugins_of, process_of, queue_types};
 use crate::releases::newest;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Origin, PluginClaim, Program, ReleaseClaim, System, Value};
@@ -14,13 +15,16 @@ use crate::values::{QueueKind, Tracked, Version};
 /// No series has a higher minor number.
 const LAST_MINOR: u32 = 40;
 
-/// An `nginx` of a topology only forwards. In a container, another one is a program like any other; those of machines are returned.
+/// An `nginx` of a topology only forwards, and a `consul` has only servers. In a container, another one is a program like any other; those of machines are returned.
 pub(super) fn sort_out(folder: &Folder, machines: &mut Machines, foreign: &FxHashSet<&str>) -> Vec<Member> {
     let mut dropped = Vec::new();
     for mut member in std::mem::take(&mut machines.members) {
         let mut trees = member.files.iter().map(|used| &folder.files[used.file].tree);
         let forwards = trees.any(|tree| matches!(tree, Tree::Nginx(file) if file.named("proxy_pass").next().is_some()));
-        if (member.program == Program::Nginx && !forwards) || foreign.contains(member.name.value.as_str()) {
+        if (member.program == Program::Nginx && !forwards)
+            || is_consul_client(folder, &member)
+            || foreign.contains(member.name.value.as_str())
+        {
             if member.service.is_none() {
                 dropped.push(member);
                 continue;
@@ -55,8 +59,12 @@ pub(super) fn adjust(adopted: &Adopted, system: &mut System) {
     defaults(&adopted.folder, system);
     for id in system.vrrps.iter().map(|(id, _)| id).collect::<Vec<_>>() {
         let claim = &mut system.vrrps[id];
-        let is_replaced =
-            |script: &Fact<String>| script.known().is_none_or(|line| only_finds_haproxy(line) || needs_files(line));
+        // The container has no other process than HAProxy.
+        let is_replaced = |script: &Fact<String>| {
+            script
+                .known()
+                .is_none_or(|line| only_finds_haproxy(line) || needs_files(line) || process_of(line).is_some())
+        };
         if let Some(check) = claim.check.as_mut().filter(|check| is_replaced(&check.script)) {
             check.script = Fact::absent();
         }

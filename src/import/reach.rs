@@ -101,8 +101,11 @@ pub(super) fn declare(system: &mut System) {
 fn lan(system: &mut System) {
     let Some(lan) = between_machines(system) else { return };
     let hosts = system.units.values().filter(|unit| unit.on_host_network).map(|unit| &system.hosts[unit.host].address);
+    // A subnet that no file has must also hold the VIPs.
+    let is_guess = !system.segments[lan].subnet.span().is_some();
+    let vips = system.vrrps.values().filter(|claim| is_guess && claim.segment == lan).flat_map(|claim| &claim.vips);
     let known: Vec<Ipv4Addr> =
-        hosts.filter_map(|ip| if let IpAddr::V4(ip) = ip.known()? { Some(*ip) } else { None }).collect();
+        hosts.chain(vips).filter_map(|ip| if let IpAddr::V4(ip) = ip.known()? { Some(*ip) } else { None }).collect();
     // Else from RFC 5737, as the placeholders of hosts.
     let first = known.first().copied().unwrap_or(Ipv4Addr::new(192, 0, 2, 0));
     let subnet = system.segments[lan].subnet.known().copied().or_else(|| Ipv4Net::new(first, 24).ok());

@@ -95,11 +95,15 @@ impl Builder<'_> {
         }
         // A balancer that forwards a port to the same port elsewhere is not its own server.
         let mut not: FxHashSet<(IpAddr, Id<Host>)> = FxHashSet::default();
+        let published = self.system.publishes.values();
+        let published: FxHashSet<_> = published.map(|claim| (Some(claim.listen), claim.port.known())).collect();
         for wanted in &self.wanted {
             let forward = &self.system.forwards[wanted.forward];
             let own = forward.listen.and_then(|listen| self.system.listens[listen].port.known());
             let unit = &self.system.units[forward.unit];
-            for server in wanted.servers.iter().filter(|server| unit.on_host_network && server.port.known() == own) {
+            let is_own =
+                |port| if unit.on_host_network { port == own } else { published.contains(&(forward.listen, port)) };
+            for server in wanted.servers.iter().filter(|server| is_own(server.port.known())) {
                 not.extend(server.host.value.parse().map(|ip: IpAddr| (ip, unit.host)));
             }
         }

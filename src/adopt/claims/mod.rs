@@ -28,6 +28,8 @@ mod tests;
 mod units;
 mod web;
 
+pub use consul::is_consul_client;
+
 use std::net::IpAddr;
 
 use rustc_hash::FxHashMap;

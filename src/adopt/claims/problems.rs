@@ -4,6 +4,7 @@ use rustc_hash::FxHashSet;
 
 use super::Builder;
 use super::scripts::started;
+use crate::adopt::compose::NO_VARIABLE;
 use crate::adopt::folder::{File, HARMLESS, Kind, UNREADABLE};
 use crate::adopt::haproxy::NO_LINE_FEED;
 use crate::diagnostic::Diagnostic;
@@ -28,6 +29,7 @@ impl Builder<'_> {
                 Some(Kind::Keepalived | Kind::Hosts | Kind::Hostname) => {
                     (problem.code == UNREADABLE, "the program ignores this part of the file")
                 }
+                _ if problem.code == NO_VARIABLE => (false, ""),
                 Some(Kind::Dockerfile) => (true, "Docker does not build the image"),
                 Some(Kind::Shell) => (true, "the shell stops here"),
                 Some(Kind::Compose) | None => (true, "Docker Compose refuses the file: no container of it starts"),

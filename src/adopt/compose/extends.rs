@@ -17,7 +17,7 @@ use crate::source::{Span, limits};
 
 /// A file in which services extend each other.
 #[derive(Clone)]
-struct Place {
+struct Declaration {
     /// Number of the file as it is read here.
     context: u32,
     table: Arc<Table>,
@@ -34,7 +34,7 @@ impl Loader<'_> {
         if !self.out.reader.contexts[context as usize].documents.text().contains("extends") {
             return;
         }
-        let place = Place { context, table: Arc::new(services.clone()), setup: setup.clone() };
+        let place = Declaration { context, table: Arc::new(services.clone()), setup: setup.clone() };
         for row in &mut services.rows {
             let inherited = self.inherited(&place, row, &mut Chain::new());
             if !inherited.is_empty() {
@@ -45,7 +45,7 @@ impl Loader<'_> {
     }
 
     /// The layers that a service takes from others.
-    fn inherited(&mut self, place: &Place, row: &Field, chain: &mut Chain) -> Vec<Layer> {
+    fn inherited(&mut self, place: &Declaration, row: &Field, chain: &mut Chain) -> Vec<Layer> {
         let name = row.key.written();
         // What an included file extends was resolved there.
         let own: Vec<_> = row.layers.iter().copied().filter(|layer| layer.context == place.context).collect();
@@ -106,7 +106,7 @@ impl Loader<'_> {
     }
 
     /// The services of another file. Its relative paths begin at its own folder, but the variables are those of the project.
-    fn base(&mut self, file: &Text, setup: &Setup) -> Option<Place> {
+    fn base(&mut self, file: &Text, setup: &Setup) -> Option<Declaration> {
         let written = file.known()?;
         if is_remote(written) {
             self.used(Utf8Path::new(written), Role::Extends, file.span, false);
@@ -117,11 +117,11 @@ impl Loader<'_> {
         let setup = Setup { folder, ..setup.clone() };
         let key = (path, Arc::as_ptr(&setup.environment) as usize);
         if let Some(known) = self.bases.get(&key) {
-            return known.clone().map(|(context, table)| Place { context, table, setup });
+            return known.clone().map(|(context, table)| Declaration { context, table, setup });
         }
         let found = self.services(&key.0, file.span, &setup);
         self.bases.insert(key, found.clone());
-        found.map(|(context, table)| Place { context, table, setup })
+        found.map(|(context, table)| Declaration { context, table, setup })
     }
 
     fn services(&mut self, path: &Utf8Path, span: Span, setup: &Setup) -> Option<Base> {

@@ -49,6 +49,6 @@ pub use parts::{Build, Dependency, EnvFile, FileMount, Logging};
 pub use ports::{Port, PortRange};
 pub use project::{Project, ProjectFile, Volume, read};
 pub use running::{Deploy, Healthcheck, Limits, Ulimit};
-pub use service::Service;
+pub use service::{NO_VARIABLE, Service};
 pub use setting::{Origin, Setting, Text};
 pub use variables::{Outcome, PLACEHOLDER, Use};

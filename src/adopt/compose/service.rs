@@ -4,6 +4,7 @@ use super::command::Command;
 use super::env_files::EnvFiles;
 use super::keys::Level;
 use super::layers::Layer;
+use super::layers::Reader;
 use super::map::{Map, Pair, pairs, unique};
 use super::mounts::{Mount, mounts};
 use super::networks::{Attachment, attachments};
@@ -14,6 +15,10 @@ use super::ports::{Port, ports};
 use super::running::{Deploy, Healthcheck, Limits, Ulimit, deploy, healthcheck, limits, ulimits};
 use super::setting::{Origin, Setting, Text};
 use super::units::duration;
+use crate::diagnostic::Diagnostic;
+
+/// The code of a problem with which Compose goes on.
+pub const NO_VARIABLE: &str = "no-variable";
 
 /// A service: one or more equal containers.
 #[derive(Clone, Debug, PartialEq)]
@@ -92,6 +97,18 @@ pub struct Service {
     pub labels: Vec<Pair>,
 }
 
+/// Whether an item of `environment` is one. `- NAME:value` names a variable of the caller, which does not exist.
+fn is_variable(reader: &Reader, Pair { name, value }: &Pair) -> bool {
+    let Some(end) = name.masked().find([':', ' ']).filter(|_| value.is_none()) else { return true };
+    reader.report(
+        Diagnostic::new(NO_VARIABLE, "this item of `environment` has no `=`")
+            .label(name.part(0, end).span, "not set")
+            .note("Compose takes the whole item for the name of a variable: the container gets none")
+            .help("write `- NAME=value`"),
+    );
+    false
+}
+
 impl Service {
     /// Whether it runs when these profiles are active.
     #[must_use]
@@ -104,7 +121,9 @@ impl Service {
     pub(super) fn read(name: Text, last: Layer, mut map: Map<'_>, known: &mut EnvFiles<'_>) -> Self {
         let files = env_files(&mut map);
         let own = map.take("environment");
-        let environment = known.merged(&files, pairs(map.reader, &own, "environment", &['=']), last.context);
+        let mut own = pairs(map.reader, &own, "environment", &['=']);
+        own.retain(|pair| is_variable(map.reader, pair));
+        let environment = known.merged(&files, own, last.context);
         let hosts = map.take("extra_hosts");
         let hosts = pairs(map.reader, &hosts, "extra_hosts", &['=', ':']);
         map.take("extends");

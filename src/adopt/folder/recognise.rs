@@ -292,7 +292,11 @@ fn json(path: &Utf8Path, text: &str, whole: bool) -> Verdict {
     }
     let consul =
         count(&["bind_addr", "bootstrap_expect", "client_addr", "data_dir", "datacenter", "node_name", "retry_join"]);
-    if consul >= 2 || (in_consul(path) && consul + count(&["check", "checks", "encrypt", "service", "services"]) > 0) {
+    let is_agent = has("datacenter") && has("server") && count(&["acl", "connect", "encrypt", "ui_config"]) > 0;
+    if consul >= 2
+        || is_agent
+        || (in_consul(path) && consul + count(&["check", "checks", "encrypt", "service", "services"]) > 0)
+    {
         return Is(Kind::Consul, "has settings of Consul");
     }
     // The export of a broker may begin with its bindings or queues.

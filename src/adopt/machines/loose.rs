@@ -15,7 +15,7 @@ use camino::Utf8Path;
 use rustc_hash::FxHashSet;
 
 use super::base::{base, tree, word};
-use super::place::{Alike, Loose, PARTS, Place, is_main, members};
+use super::place::{Alike, FolderFiles, Loose, PARTS, is_main, members};
 use super::taken::Taken;
 use super::{Machines, copies, stem};
 use crate::adopt::folder::{File, Folder, Kind, Tree};
@@ -26,7 +26,7 @@ pub(super) fn add(folder: &Folder, out: &mut Machines) {
     let mut used: FxHashSet<usize> =
         out.members.iter().flat_map(|member| &member.files).map(|used| used.file).collect();
     used.extend(copies::unread(folder, out, &used));
-    let mut places: BTreeMap<&Utf8Path, Place<'_>> = BTreeMap::new();
+    let mut places: BTreeMap<&Utf8Path, FolderFiles<'_>> = BTreeMap::new();
     for (number, file) in folder.files.iter().enumerate().filter(|(number, _)| !used.contains(number)) {
         let Some(program) = program(file.kind) else { continue };
         let parent = file.path.parent().unwrap_or(Utf8Path::new(""));
@@ -46,7 +46,7 @@ pub(super) fn add(folder: &Folder, out: &mut Machines) {
             place.others.push((number, file.kind));
         }
     }
-    places.values_mut().for_each(Place::drop_copies);
+    places.values_mut().for_each(FolderFiles::drop_copies);
     join_programs(&mut places);
     share(&mut places);
     hand_down(&mut places);
@@ -74,7 +74,7 @@ pub(super) fn add(folder: &Folder, out: &mut Machines) {
 }
 
 /// Moves the files of `keepalived/lb1` to those of `haproxy/lb1` or `nginx/lb1`.
-fn join_programs(places: &mut BTreeMap<&Utf8Path, Place<'_>>) {
+fn join_programs(places: &mut BTreeMap<&Utf8Path, FolderFiles<'_>>) {
     let below = |base: &&Utf8Path| base.parent().and_then(Utf8Path::file_name) == Some("keepalived");
     let bases: Vec<&Utf8Path> = places.keys().copied().filter(below).collect();
     for base in bases {
@@ -89,7 +89,7 @@ fn join_programs(places: &mut BTreeMap<&Utf8Path, Place<'_>>) {
 }
 
 /// Gives the files of a folder such as `common` to the machines beside it that run their program, and have no such file.
-fn share(places: &mut BTreeMap<&Utf8Path, Place<'_>>) {
+fn share(places: &mut BTreeMap<&Utf8Path, FolderFiles<'_>>) {
     let is_common = |base: &Utf8Path| matches!(base.file_name(), Some("all" | "common" | "shared"));
     let common = places.iter().filter(|(base, _)| is_common(base));
     let common: BTreeMap<_, _> = common.map(|(base, place)| (base.parent(), place.files.clone())).collect();
@@ -112,7 +112,7 @@ fn share(places: &mut BTreeMap<&Utf8Path, Place<'_>>) {
 }
 
 /// Gives the only configuration of a proxy in a folder to the balancers below it that have nothing but keepalived.
-fn hand_down<'f>(places: &mut BTreeMap<&'f Utf8Path, Place<'f>>) {
+fn hand_down<'f>(places: &mut BTreeMap<&'f Utf8Path, FolderFiles<'f>>) {
     let proxies = places.iter().filter_map(|(base, place)| {
         let mut own = place.files.iter().filter(|file| matches!(file.program, Program::Haproxy | Program::Nginx));
         let only = own.next().filter(|only| only.file.kind != Kind::Keepalived && own.next().is_none())?;

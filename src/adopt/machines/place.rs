@@ -69,7 +69,7 @@ pub(super) struct Loose<'f> {
 
 /// The files of one machine's folder.
 #[derive(Default)]
-pub(super) struct Place<'f> {
+pub(super) struct FolderFiles<'f> {
     pub files: Vec<Loose<'f>>,
     /// Other files of the machine: names of hosts, scripts.
     pub others: Vec<(usize, Kind)>,
@@ -100,7 +100,7 @@ impl Loose<'_> {
     }
 }
 
-impl<'f> Place<'f> {
+impl<'f> FolderFiles<'f> {
     /// Leaves out copies, such as `haproxy.cfg.bak`, beside another file of their kind.
     pub fn drop_copies(&mut self) {
         let has_master = self.files.iter().any(|file| matches!(&*file.word, "active" | "main" | "master" | "primary"));

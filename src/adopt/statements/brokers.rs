@@ -28,7 +28,7 @@ const OF_HACC: [&str; 6] =
 
 /// The same for Consul.
 pub(super) const OF_CONSUL: &str = "advertise advertise_addr bind bind_addr client client_addr config_dir config_file data_dir join log_level \
-    node node_name retry_join start_join";
+    disable_host_node_id node node_name retry_interval retry_join retry_max start_join";
 
 impl<'a> Reader<'a> {
     pub(super) fn brokers(&self, member: &'a Member, unit: Id<Unit>, sheet: &mut Sheet) {

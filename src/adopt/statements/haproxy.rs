@@ -5,7 +5,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::haproxy_lines::{Role, Use, concern, is_for, keys, name, of_global, options, text};
 use super::{Concern, Reader, Sheet, among, compose, host_names};
 use crate::adopt::claims::haproxy::{
-    Config, Port, Proxy, address_at, configurations, is_template, names, ports, tests, to_https,
+    Config, Port, Proxy, address_at, addresses_at, configurations, is_template, names, ports, tests, to_https,
 };
 use crate::adopt::folder::Tree;
 use crate::adopt::haproxy::{File, Line, Section, Word};
@@ -118,7 +118,7 @@ impl<'a> Whole<'_, 'a> {
             let key = format!("{number}|address {}", address.value);
             sheet.add(line.span(), Concern::Access, key).note("the topology does not limit the port to this address");
         }
-        for option in options(line, 2) {
+        for option in options(line, addresses_at(line) + 1) {
             sheet.add(option.at, option.concern, format!("{number}|bind {}", option.key)).within(&open);
         }
         let is_plain = line.flag("ssl").is_none();
@@ -211,7 +211,18 @@ impl<'a> Whole<'_, 'a> {
                     let mut all = usual.clone();
                     all.extend(options(line, address_at(line) + 1).into_iter().map(|of| (of.name.clone(), of)));
                     for option in all.into_values().filter(|option| usage.checks || !option.is_of_check()) {
-                        sheet.of_server(option.at, option.concern, way, &names, &option.key).within(way);
+                        let statement = sheet.of_server(option.at, option.concern, way, &names, &option.key);
+                        // A server that is missing stands for its options.
+                        match &names[..] {
+                            [only] => statement.within(&format!("{way}|server {only} ")),
+                            _ => statement.within(way),
+                        };
+                    }
+                }
+                // A `backend` can have the statistics page of the ports that lead to it.
+                "stats" => {
+                    for key in keys(line, usage) {
+                        sheet.add(line.span(), concern(line), format!("{port}|{key}")).within(way);
                     }
                 }
                 _ if is_for(line, Role::Servers) && !to_https(line) => {

@@ -18,13 +18,18 @@ const USUAL: [&str; 6] =
 /// Whether a command only finds out whether HAProxy runs: hacc's own check does that.
 #[must_use]
 pub fn only_finds_haproxy(command: &str) -> bool {
+    command == "/usr/local/sbin/hacc-check" || matches!(process_of(command), Some("haproxy" | "haproxy.service"))
+}
+
+/// The process or service of which a command only finds out whether it runs.
+#[must_use]
+pub fn process_of(command: &str) -> Option<&str> {
     const PROGRAMS: &str = "killall pgrep pidof pkill service systemctl";
     const WORDS: &str = "-0 -f -q -s -x --quiet 0 2>&1 > >/dev/null /dev/null is-active status";
     let mut words = command.split_whitespace().map(|word| word.trim_matches(['\'', '"']));
-    let is_known =
-        words.next().and_then(|program| program.rsplit('/').next()).is_some_and(|name| among(PROGRAMS, name));
-    let rest: Vec<&str> = words.filter(|word| !among(WORDS, word)).collect();
-    command == "/usr/local/sbin/hacc-check" || (is_known && matches!(rest[..], ["haproxy" | "haproxy.service"]))
+    words.next()?.rsplit('/').next().filter(|name| among(PROGRAMS, name))?;
+    let mut rest = words.filter(|word| !among(WORDS, word));
+    rest.next().filter(|_| rest.next().is_none())
 }
 
 impl<'a> Reader<'a> {

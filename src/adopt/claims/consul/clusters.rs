@@ -12,7 +12,7 @@ use crate::adopt::machines::{Member, base};
 use crate::system::{ConsulClaim, Fact, Id, Unit};
 
 /// Where an address or a name is valid: an address everywhere, a name in its project or folder.
-type Place<'f> = (Option<usize>, &'f str, Cow<'f, str>);
+type ScopedName<'f> = (Option<usize>, &'f str, Cow<'f, str>);
 
 impl<'f> Builder<'f> {
     /// Puts servers into one cluster that join each other, and clients into that of their servers.
@@ -20,7 +20,7 @@ impl<'f> Builder<'f> {
         let claims: FxHashMap<Id<Unit>, Id<ConsulClaim>> =
             self.system.consuls.iter().map(|(id, claim)| (claim.unit, id)).collect();
         let mut leader: Vec<usize> = (0..self.units.len()).collect();
-        let mut at: FxHashMap<Place<'f>, usize> = FxHashMap::default();
+        let mut at: FxHashMap<ScopedName<'f>, usize> = FxHashMap::default();
         for (n, (unit, member)) in self.units.iter().zip(&self.machines.members).enumerate() {
             if !claims.contains_key(unit) {
                 continue;
@@ -51,7 +51,7 @@ impl<'f> Builder<'f> {
     }
 
     /// The addresses and names of a server, and those that it joins.
-    fn places(&self, member: &'f Member) -> Vec<Place<'f>> {
+    fn places(&self, member: &'f Member) -> Vec<ScopedName<'f>> {
         let Some(agent) = Agent::of(self.folder, member) else { return Vec::new() };
         let mut names: Vec<Cow<'f, str>> = agent.joins().into_iter().map(host).collect();
         let addresses = ["advertise_addr", "bind_addr"].into_iter().filter_map(|key| agent.text(key)?.known().cloned());

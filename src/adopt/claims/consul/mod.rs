@@ -8,6 +8,7 @@ mod clusters;
 use std::net::IpAddr;
 
 use super::Builder;
+use crate::adopt::folder::Folder;
 use crate::adopt::machines::Member;
 use crate::source::{Span, Spanned};
 use crate::system::{ConsulClaim, Fact, Id, ListenClaim, Origin, Program, Transport, Unit, Value};
@@ -79,6 +80,13 @@ impl<'f> Builder<'f> {
             self.system.consul_clients.push(claim);
         }
     }
+}
+
+/// Whether a member is certainly an agent that joins servers, and none itself.
+#[must_use]
+pub fn is_consul_client(folder: &Folder, member: &Member) -> bool {
+    let agent = Agent::of(folder, member).filter(|_| member.program == Program::Consul);
+    agent.is_some_and(|agent| !agent.is_server() && !agent.joins().is_empty() && agent.absent().stated().is_none())
 }
 
 /// The address on which a port listens; `None` if only the running program knows it. A default has no place.

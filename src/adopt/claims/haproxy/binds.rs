@@ -36,7 +36,7 @@ enum Address {
 pub(in crate::adopt) fn ports<'a>(lines: &[Line<'a>]) -> Vec<Port<'a>> {
     let (mut ports, mut dual): (Vec<Port<'a>>, Vec<Port<'a>>) = (Vec::new(), Vec::new());
     for line in lines.iter().copied() {
-        let Some(word) = line.word(1) else { continue };
+        let Some(word) = line.word(addresses_at(line)) else { continue };
         let value = word.value();
         let mut start = 0;
         for entry in value.split(',') {
@@ -77,6 +77,11 @@ pub(in crate::adopt) fn ports<'a>(lines: &[Line<'a>]) -> Vec<Port<'a>> {
         None => true,
     });
     ports
+}
+
+/// The number of the word with the addresses: in the first line of a section, its name comes before them.
+pub(in crate::adopt) fn addresses_at(line: Line<'_>) -> usize {
+    if line.keyword() == "bind" { 1 } else { 2 }
 }
 
 /// The address and the ports of an entry; `None`: not a TCP port.

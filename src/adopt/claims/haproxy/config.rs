@@ -106,6 +106,9 @@ impl<'a> Proxy<'a> {
             uses: Vec::new(),
             stats: Vec::new(),
         };
+        // `listen NAME ADDRESS:PORT`, before 1.6.
+        let has_address = |header: &Line<'_>| header.word(2).is_some_and(|word| word.value().contains(':'));
+        proxy.binds.extend(Some(section.header()).filter(has_address));
         for line in section.lines() {
             match line.keyword() {
                 "bind" => proxy.binds.push(line),

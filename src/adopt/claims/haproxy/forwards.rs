@@ -49,6 +49,11 @@ impl Builder<'_> {
             let listens: Vec<Id<ListenClaim>> =
                 ports.iter().map(|port| self.haproxy_port(unit, &name, proxy, port)).collect();
             self.haproxy_statistics(unit, proxy, listens.first().copied(), at);
+            for way in
+                ways.iter().filter(|way| !self.whole && way.servers.section.keyword() == "backend").collect::<Vec<_>>()
+            {
+                self.haproxy_statistics(unit, way.servers, listens.first().copied(), way.servers.name().1);
+            }
             if web::redirects(proxy) {
                 let plain = ports.iter().zip(&listens).filter(|(port, _)| port.line.flag("ssl").is_none());
                 redirects.extend(plain.map(|(_, listen)| Redirect { listen: *listen, names: Vec::new() }));

@@ -8,8 +8,9 @@ use crate::adopt::claims::Builder;
 use crate::adopt::compose::{Service, Text};
 use crate::adopt::haproxy::{Line, Word};
 use crate::adopt::machines::Member;
+use crate::diagnostic::Diagnostic;
 use crate::source::Span;
-use crate::system::{Effect, Id, LineClaim, Unit};
+use crate::system::{Effect, Happens, Id, LineClaim, ProblemClaim, Unit};
 use crate::values::Version;
 
 /// Settings that a `frontend` cannot have (`warnifnotcap` in `src/cfgparse-listen.c`, and `src/proxy.c` for timeouts).
@@ -51,6 +52,11 @@ impl<'f> Builder<'f> {
             in_container(service, config, self.haproxy_release(member, unit), &mut found);
         }
         for proxy in config.proxies.iter().filter(|proxy| !proxy.is_unsure()) {
+            if let Some(address) =
+                proxy.binds.first().filter(|line| line.keyword() != "bind").and_then(|line| line.word(2))
+            {
+                self.address_in_header(address.span(), self.haproxy_release(member, unit));
+            }
             misplaced(proxy, &mut found);
             without_unit(proxy, &mut found);
             unchecked(proxy, &mut found);
@@ -66,6 +72,18 @@ impl<'f> Builder<'f> {
         for (effect, at, others) in found {
             self.system.lines.push(LineClaim { unit, effect, at, others });
         }
+    }
+
+    /// An address after the name of a section: `cfg_parse_listen` reads it up to 1.5.
+    fn address_in_header(&mut self, at: Span, release: Option<Version>) {
+        let text =
+            Diagnostic::new("address-in-header", "HAProxy 1.6 and newer refuse an address after the name of a section")
+                .label(at, "the form of HAProxy 1.5")
+                .note("these releases do not start with this file")
+                .help("write the address in a line of its own, after `bind`");
+        let happens =
+            if release.is_some_and(|release| release.at_least(1, 6, 0)) { Happens::Yes } else { Happens::Later };
+        self.system.problems.push(ProblemClaim { refused: true, happens, text });
     }
 }
 

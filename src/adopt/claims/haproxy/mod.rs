@@ -21,7 +21,7 @@ mod settings;
 mod values;
 mod web;
 
-pub(in crate::adopt) use binds::{Port, ports};
+pub(in crate::adopt) use binds::{Port, addresses_at, ports};
 pub(in crate::adopt) use config::{Config, Proxy, address_at, is_template};
 pub(in crate::adopt) use options::has_value;
 pub(super) use release::Releases;
@@ -82,8 +82,7 @@ impl<'f> Builder<'f> {
                 read(line, word, |text| text.parse().ok().filter(|most| *most > 0))
             }),
             workers: Fact::usual(1),
-            drain: word("hard-stop-after")
-                .map_or_else(|| -> Fact<u64> { Fact::absent() }, |(line, word)| read(line, word, milliseconds)),
+            drain: word("hard-stop-after").map_or_else(Fact::absent, |(line, word)| read(line, word, milliseconds)),
             // `defaults` apply to sections, and each port has what applies to it.
             timeouts: TimeoutClaims { connect: none(), client: none(), server: none(), idle: none() },
         });

@@ -30,7 +30,7 @@ pub(in crate::adopt::claims) struct Speaker<'f> {
 }
 
 /// What all members of a VIP have in common: the folder that contains their files, their network, and the tag of its VLAN.
-type Place<'f> = (&'f Utf8Path, IpNet, String);
+type SharedNetwork<'f> = (&'f Utf8Path, IpNet, String);
 
 /// Members of a VIP, by their numbers, and the folder that contains the files of all of them, if it has several.
 type Group<'f> = (Vec<usize>, Option<&'f Utf8Path>);
@@ -51,7 +51,7 @@ impl Builder<'_> {
         let unclear = unclear(&self.system, &speakers);
         // Most folders describe one network: it is that of the machines.
         let mut lan = Some(self.lan);
-        let mut known: FxHashMap<Place<'_>, Id<Segment>> = FxHashMap::default();
+        let mut known: FxHashMap<SharedNetwork<'_>, Id<Segment>> = FxHashMap::default();
         let copied = copied(&self.system, &speakers, &groups);
         let mut partners = Partners::default();
         // An instance without a second member may belong to one of the others.
@@ -181,7 +181,12 @@ fn copied(system: &System, speakers: &[Speaker<'_>], groups: &[Group<'_>]) -> Fx
 }
 
 /// Where a group is, if all of its members agree.
-fn place<'f>(system: &System, speakers: &[Speaker<'f>], members: &[usize], folder: &'f Utf8Path) -> Option<Place<'f>> {
+fn place<'f>(
+    system: &System,
+    speakers: &[Speaker<'f>],
+    members: &[usize],
+    folder: &'f Utf8Path,
+) -> Option<SharedNetwork<'f>> {
     let tag = |claim: &VrrpClaim| {
         let interface = claim.interface.known().map_or("", String::as_str);
         interface

@@ -30,7 +30,7 @@ pub(super) struct Names<'f>(FxHashMap<(Scope<'f>, String), Slot>);
 
 impl<'f> Names<'f> {
     /// Adds a name of a broker, or of its cluster.
-    pub fn add(&mut self, place: Place<'f>, name: &str, broker: usize) {
+    pub fn add(&mut self, place: Surroundings<'f>, name: &str, broker: usize) {
         for scope in place.scopes().chain(place.folder.ancestors().map(Scope::Scripts)) {
             let slot = self.0.entry((scope, name.to_owned())).or_insert(Slot::One(broker));
             if *slot != Slot::One(broker) {
@@ -50,7 +50,7 @@ impl<'f> Names<'f> {
 
 /// Where something is described.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Place<'f> {
+pub(super) struct Surroundings<'f> {
     pub folder: &'f Utf8Path,
     /// The project, if it is a container.
     pub project: Option<usize>,
@@ -58,7 +58,7 @@ pub(super) struct Place<'f> {
     pub is_outward: bool,
 }
 
-impl<'f> Place<'f> {
+impl<'f> Surroundings<'f> {
     pub fn of(folder: &'f Folder, broker: &Broker<'f>) -> Self {
         let project = broker.service.map(|(project, _)| project);
         let folder = match project {

@@ -11,7 +11,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::broker::{Broker, uses_host};
 use super::calls::{Call, all};
 use super::lines::NODES;
-use super::names::{Names, Place};
+use super::names::{Names, Surroundings};
 use super::project::Project;
 use crate::adopt::folder::Folder;
 use crate::adopt::machines::{Machines, Member, stem};
@@ -114,7 +114,7 @@ impl<'f> Brokers<'f> {
         let (mut nodes, mut hosts) = (Names::default(), Names::default());
         let mut scripts: FxHashMap<SourceId, Vec<usize>> = FxHashMap::default();
         for (number, broker) in self.all.iter().enumerate() {
-            let place = Place::of(self.folder, broker);
+            let place = Surroundings::of(self.folder, broker);
             if let Some(node) = broker.node.known() {
                 nodes.add(place, node, number);
             }
@@ -259,7 +259,7 @@ impl<'f> Brokers<'f> {
 
     /// What the name of a node leads to for a broker.
     fn lead(&self, index: &Index<'f>, from: usize, name: &str) -> Found {
-        let place = Place::of(self.folder, &self.all[from]);
+        let place = Surroundings::of(self.folder, &self.all[from]);
         if let Some(broker) = index.nodes.find(place.scopes(), name) {
             return Found::To(broker);
         }

@@ -4,7 +4,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::super::broker::Broker;
 use super::super::calls::{Call, Tool};
-use super::super::names::{Names, Place, of_script};
+use super::super::names::{Names, Surroundings, of_script};
 use super::{Brokers, Found, Index, Join};
 
 impl<'f> Brokers<'f> {
@@ -91,7 +91,7 @@ impl<'f> Brokers<'f> {
     pub(super) fn assign(&mut self, index: &Index<'f>) {
         let mut near = Names::default();
         for (number, broker) in self.all.iter().enumerate() {
-            near.add(Place::of(self.folder, broker), "", self.roots[number]);
+            near.add(Surroundings::of(self.folder, broker), "", self.roots[number]);
         }
         for number in 0..self.calls.len() {
             let call = &self.calls[number];

@@ -1,0 +1,76 @@
+//! What an import cannot keep, it names; and it never makes something else of it.
+
+use hacc::import::Outcome;
+use hacc::world::Memory;
+
+use super::outcome;
+
+const DEFAULTS: &str = "defaults\n mode http\n timeout connect 3s\n timeout client 1m\n timeout server 1m\n";
+const SERVERS: &str = " server a 10.0.0.1:80 check\n server b 10.0.0.2:80 check\n";
+
+fn of(files: &[(&str, &str)]) -> Outcome {
+    outcome(&files.iter().fold(Memory::new(), |world, (path, text)| world.file(format!("c/{path}"), *text)), "c")
+}
+
+fn left(outcome: &Outcome) -> Vec<&str> {
+    outcome.left_out.iter().map(|of| of.text.as_str()).collect()
+}
+
+#[test]
+fn an_address_after_the_name_of_a_section_is_a_port() {
+    let outcome = of(&[("lb/haproxy.cfg", &format!("{DEFAULTS}listen web 0.0.0.0:8080\n{SERVERS}"))]);
+    assert!(outcome.imported.text.contains("port=8080") && outcome.is_same(), "{outcome:?}");
+}
+
+#[test]
+fn statistics_in_a_backend_are_listed() {
+    let stats = "frontend f\n bind :80\n default_backend b\nbackend b\n stats enable\n stats auth ops:Hunter2pw\n";
+    let outcome = of(&[("lb/haproxy.cfg", &format!("{DEFAULTS}{stats}{SERVERS}"))]);
+    assert_eq!(left(&outcome).len(), 2, "{outcome:?}");
+    assert_eq!(outcome.left_out[0].concern, "access");
+    assert!(!format!("{outcome:?}").contains("Hunter2pw"));
+}
+
+#[test]
+fn a_missing_server_stands_for_its_options() {
+    let outcome =
+        of(&[("lb/haproxy.cfg", &format!("{DEFAULTS}listen web\n bind :80\n server a api:80 check rise 3\n"))]);
+    assert_eq!(left(&outcome), ["server a api:80 check rise 3"]);
+}
+
+#[test]
+fn a_check_for_another_process_is_left_out_and_the_subnet_has_the_vip() {
+    let conf = "vrrp_script web {\n script \"pidof nginx\"\n}\nvrrp_instance v {\n interface eth0\n virtual_router_id 5\n priority 100\n \
+                unicast_src_ip 192.168.100.11\n unicast_peer {\n 192.168.100.12\n }\n \
+                virtual_ipaddress {\n 192.168.101.100\n }\n track_script {\n web\n }\n}\n";
+    let outcome = of(&[("lb/keepalived.conf", conf)]);
+    assert_eq!(left(&outcome), ["script \"pidof nginx\""]);
+    assert!(outcome.imported.text.contains("subnet=\"192.168.100.0/23\""), "{}", outcome.imported.text);
+}
+
+#[test]
+fn a_client_of_consul_becomes_no_server() {
+    let compose = "services:\n  kv:\n    image: hashicorp/consul:1.20.6\n    command: agent -server -bootstrap-expect=1\n  \
+                   agent:\n    image: hashicorp/consul:1.20.6\n    command: agent -retry-join=kv\n";
+    let text = of(&[("compose.yml", compose)]).imported.text;
+    assert!(text.contains("service \"agent\"") && text.matches("\nconsul ").count() == 1, "{text}");
+}
+
+#[test]
+fn a_server_with_the_published_ports_of_its_proxy_is_another_machine() {
+    let compose = "services:\n  lb:\n    image: haproxy:3.2.26\n    ports: ['80:80', '443:443']\n    \
+                   volumes: ['./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro']\n";
+    let cfg = "listen a\n bind :80\n server a 10.0.0.1:80 check\nlisten b\n bind :443\n server a 10.0.0.1:443 check\n";
+    let outcome = of(&[("compose.yml", compose), ("haproxy.cfg", &format!("{DEFAULTS}{cfg}"))]);
+    assert!(outcome.is_same() && !outcome.imported.text.contains("address=\"10.0.0.1\""), "{outcome:?}");
+}
+
+#[test]
+fn a_variable_with_a_colon_for_its_equals_sign_shows_no_password() {
+    let compose = "services:\n  db:\n    image: mysql:8.0.36\n    environment:\n      - MYSQL_PASSWORD:Hunter2pw\n";
+    let outcome = of(&[("compose.yml", compose)]);
+    assert!(
+        outcome.imported.text.contains("mysql:8.0.36") && !format!("{outcome:?}").contains("Hunter2pw"),
+        "{outcome:?}"
+    );
+}
