@@ -26,7 +26,7 @@ pub(super) fn text(arguments: &Arguments, sources: &SourceMap, built: &Built, ou
     items.extend(built.errors.iter().map(Item::from));
     if !items.is_empty() {
         let cover = built.cover.as_ref().map_or_else(|| Cow::Owned(Cover::new(sources, &hidden)), Cow::Borrowed);
-        output.report_covered(sources, cover, &items, allowed);
+        output.report_covered(sources, cover, arguments.topology.file().as_str(), &items, allowed);
     }
     match &built.written.outcome {
         Some(outcome) => {

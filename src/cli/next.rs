@@ -8,7 +8,8 @@ use camino::{Utf8Path, Utf8PathBuf};
 use crate::check::Checked;
 use crate::derive::BrokerConf;
 use crate::plan::OwnFile;
-use crate::system::Host;
+use crate::system::{Host, Secret};
+use crate::values::SecretSource;
 
 /// With more hosts, only the first ones are listed.
 const SHOWN: usize = 8;
@@ -44,7 +45,13 @@ pub(super) fn after_first_build(checked: &Checked, out: &Utf8Path, secrets: Opti
         }
     }
     if let Some(secrets) = secrets {
-        let _ = writeln!(text, "  passwords are in {}: back it up, never commit it", secrets.as_str().escape_debug());
+        let is_kept = |secret: &Secret| matches!(secret.source, SecretSource::Generate(_));
+        let kept = if checked.system.secrets.values().any(is_kept) {
+            "passwords are"
+        } else {
+            "the key of the fingerprints is"
+        };
+        let _ = writeln!(text, "  {kept} in {}: back it up, never commit it", secrets.as_str().escape_debug());
     }
     let _ = writeln!(text, "  addresses for clients, and further steps: README.txt in the folder of each host");
     text

@@ -26,19 +26,20 @@ impl Output {
 
     /// Diagnostics and findings for people, with a line that counts them.
     pub(super) fn report(&self, sources: &SourceMap, hidden: &[Span], items: &[Item<'_>], allowed: usize) {
-        self.report_covered(sources, Cow::Owned(Cover::new(sources, hidden)), items, allowed);
+        self.report_covered(sources, Cow::Owned(Cover::new(sources, hidden)), "", items, allowed);
     }
 
-    /// The same with the cover of `sources`.
+    /// The same with the cover of `sources`, and the path of the topology.
     pub(super) fn report_covered(
         &self,
         sources: &SourceMap,
         cover: Cow<'_, Cover>,
+        topology: &str,
         items: &[Item<'_>],
         allowed: usize,
     ) {
         let items = distinct(sources, items.to_vec());
-        say(&Text::covered(sources, cover, self.style).report(&items, Summary::of(&items, allowed)));
+        say(&Text::covered(sources, cover, self.style).of(topology).report(&items, Summary::of(&items, allowed)));
     }
 
     /// A report in one of its forms, as a result; as a message if `beside` another result.

@@ -282,7 +282,7 @@ impl<'a> Planner<'a> {
             command: None,
             stop_signal: None,
             restart: kept.and_then(|kept| kept.restart.known()).copied().unwrap_or(Restart::UnlessStopped).word(),
-            stop_grace_period: milliseconds(kept.and_then(|kept| kept.stop_grace.known()).copied().unwrap_or(10_000)),
+            stop_grace_period: milliseconds(kept.and_then(|kept| kept.stop_grace.known()).copied().unwrap_or_default()),
             cap_drop: vec!["ALL"],
             cap_add: self.low_ports(id),
             sysctls: Vec::new(),

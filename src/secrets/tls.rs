@@ -7,7 +7,7 @@ use std::io;
 use camino::Utf8Path;
 
 use crate::diagnostic::Diagnostic;
-use crate::source::Spanned;
+use crate::source::{Encoding, Spanned};
 use crate::topology::Topology;
 use crate::values::{ErrorPage, Part, TlsFiles};
 use crate::world::{World, why};
@@ -174,7 +174,9 @@ fn read(part: Part, file: &Spanned<String>, base: &Utf8Path, world: &dyn World) 
         return Err(wrong("has more than 1 MiB", "name a file with only the needed certificates"));
     }
     // Text outside of the blocks does not matter.
-    pem::take(&String::from_utf8_lossy(&bytes), part).map_err(|(what, help)| wrong(what, help))
+    let text =
+        Encoding::decode(bytes.clone()).map_or_else(|_| String::from_utf8_lossy(&bytes).into_owned(), |(text, _)| text);
+    pem::take(&text, part).map_err(|(what, help)| wrong(what, help))
 }
 
 impl SecretValues {

@@ -287,6 +287,9 @@ fn text(world: &dyn World, path: &Utf8Path) -> Result<String, Unread> {
         std::io::ErrorKind::NotFound => ABSENT.into(),
         std::io::ErrorKind::IsADirectory => FOLDER.into(),
         std::io::ErrorKind::PermissionDenied => NOT_ALLOWED.into(),
+        std::io::ErrorKind::FileTooLarge => {
+            format!("it is larger than {} MiB, the most that is read", limits::TEXT >> 20).as_str().into()
+        }
         _ => Unread::from(error.to_string().as_str()),
     })?;
     if bytes.len() > limits::TEXT {

@@ -6,7 +6,8 @@ use rustc_hash::FxHashMap;
 use crate::lint::members::place;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
-use crate::system::{Form, Host, Id};
+use crate::system::{Form, Host, Id, Segment, System, Unit};
+use crate::values::is_in;
 
 /// A port published on an address that the host does not have, or not always: that of another host, or a VIP.
 pub const RULE: Rule = Rule {
@@ -15,6 +16,13 @@ pub const RULE: Rule = Rule {
     page: include_str!("../../../docs/rules/publish-on-foreign-address.md"),
     check: Check::Both(check),
 };
+
+/// The bridge of a unit that has an address. Of its addresses, the host has only the gateway.
+fn of_containers(system: &System, unit: Id<Unit>, ip: IpAddr) -> Option<&Segment> {
+    let segments = system.units[unit].addresses.iter().map(|id| &system.segments[system.addresses[*id].segment]);
+    let mut bridges = segments.filter(|of| of.host().is_some() && of.gateway.known() != Some(&ip));
+    bridges.find(|of| of.subnet.known().is_some_and(|subnet| is_in(subnet, &ip)))
+}
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
@@ -64,6 +72,13 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .label(place(&owner.address, owner.name.span), format!("the address of `{}`", owner.name.value))
             .note("the container does not start: Docker reports \"cannot assign requested address\"")
             .help("write the address of the host on which it runs, or bind=\"0.0.0.0\" for all its addresses")
+        } else if let Some(bridge) = of_containers(system, publish.unit, *bind).filter(|_| !in_files) {
+            sink.finding(format!("`{unit}` is published on {bind}, which is an address for containers"))
+                .level(Level::Warning)
+                .label(at, format!("host `{here}` does not have it"))
+                .label(place(&bridge.subnet, bridge.name.span), format!("network `{}`", bridge.name.value))
+                .note("the container does not start: Docker reports \"cannot assign requested address\"")
+                .help("write the address of the host, or bind=\"0.0.0.0\"; containers on this network need no `publish`")
         } else {
             continue;
         };

@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use rustc_hash::FxHashMap;
 use serde::Serialize;
 
+use crate::schema::default;
 use crate::system::{FollowClaim, Id, ProxyClaim, Unit, key_folder};
 use crate::values::{Follow, Mode};
 
@@ -13,6 +14,9 @@ use super::super::key_path::escaped;
 use super::super::{Planner, milliseconds};
 use super::relay::Relay;
 use super::upstream::Server;
+
+/// The node whose defaults apply to an instance without one.
+const REGISTER: &str = "application/register";
 
 /// How an upstream follows a folder of Consul's store with nginx-upsync-module.
 #[derive(Serialize)]
@@ -97,12 +101,16 @@ impl Planner<'_> {
             let claim = self.registers_of.get(unit).map(|claim| &self.system.registers[*claim]);
             Some(Server {
                 address: format!("{ip}:{port}"),
-                weight: Some(claim.and_then(|claim| claim.weight.known().copied()).unwrap_or(1)),
-                max_fails: Some(claim.and_then(|claim| claim.max_fails.known().copied()).unwrap_or(2)),
+                weight: claim.and_then(|claim| claim.weight.known().copied()).or_else(|| default(REGISTER, "weight")),
+                max_fails: claim
+                    .and_then(|claim| claim.max_fails.known().copied())
+                    .or_else(|| default(REGISTER, "max-fails")),
                 fail_timeout: {
-                    let ms = claim.and_then(|claim| claim.fail_timeout.known().copied()).unwrap_or(10_000);
+                    let ms = claim
+                        .and_then(|claim| claim.fail_timeout.known().copied())
+                        .or_else(|| default(REGISTER, "fail-timeout"));
                     // Whole seconds, as in the value that is registered.
-                    Some(format!("{}s", ms.div_ceil(1000)))
+                    ms.map(|ms| format!("{}s", ms.div_ceil(1000)))
                 },
                 max_conns: None,
                 backup: false,

@@ -318,7 +318,7 @@ impl Planner<'_> {
         let port = port.clone().find(|listen| listen.name == "health").and_then(|listen| listen.port.known());
         let size = cluster.units.len();
         Gate {
-            port: port.copied().unwrap_or(15_693),
+            port: port.copied().unwrap_or(crate::system::MEMBER_PORT),
             bind: bind.join(" "),
             nodes: cluster.names.join(" "),
             members: availability::majority(size),

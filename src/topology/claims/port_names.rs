@@ -24,11 +24,11 @@ pub(super) fn meant<'a>(wanted: &str, ports: &[&'a str]) -> Meant<'a> {
     });
     let plain = match wanted.as_str() {
         "https" => Some("management"),
-        "streams" => Some("stream"),
         // Without the name of a service: AMQP.
         "tls" | "ssl" | "5671" => Some("amqp"),
         line if line.starts_with("listeners.ssl") => Some("amqp"),
-        _ => plain,
+        // As with `amqps`.
+        other => plain.or_else(|| other.strip_suffix('s').filter(|of| encrypted().any(|(_, plain)| plain == *of))),
     };
     let service = plain.and_then(|plain| closest(plain, encrypted().map(|(_, service)| service)));
     let tls = match service {
@@ -73,6 +73,8 @@ mod tests {
     fn a_name_for_tls_never_leads_to_plain_text() {
         for (wanted, meant) in [
             ("amqps", "amqps for amqp"),
+            ("managements", "management-tls for management"),
+            ("web-mqtts", "web-mqtt-tls for web-mqtt"),
             ("AMQPS", "amqps for amqp"),
             ("amqsp", "amqps for amqp"),
             ("ampqs", "amqps for amqp"),
