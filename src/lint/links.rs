@@ -10,7 +10,7 @@ use crate::values::PolicyValue;
 use super::patterns::NameSet;
 
 /// A virtual host: the cluster, and its name.
-pub(super) type Place<'a> = (Id<Component>, &'a str);
+pub(super) type VhostName<'a> = (Id<Component>, &'a str);
 
 /// What policies federate.
 #[derive(Clone, Debug, Default)]
@@ -21,8 +21,8 @@ pub(super) struct Federated {
 
 /// What one virtual host gets from another.
 pub(super) struct Federation<'a> {
-    pub(super) home: Place<'a>,
-    pub(super) other: Place<'a>,
+    pub(super) home: VhostName<'a>,
+    pub(super) other: VhostName<'a>,
     /// The first upstream between them.
     pub(super) upstream: &'a ParameterClaim,
     pub(super) what: Federated,
@@ -32,7 +32,7 @@ pub(super) struct Federation<'a> {
 const ALL: &str = "all";
 
 /// What is federated from each upstream, by its name, and from [`ALL`] of them.
-pub(super) fn federated(system: &System) -> FxHashMap<(Place<'_>, &str), Federated> {
+pub(super) fn federated(system: &System) -> FxHashMap<(VhostName<'_>, &str), Federated> {
     let mut found: FxHashMap<_, Federated> = FxHashMap::default();
     for policy in system.policies.values() {
         let named = policy.definition.iter().find_map(|(key, value)| match (key.value.as_str(), &value.value) {
@@ -59,7 +59,7 @@ pub(super) fn federated(system: &System) -> FxHashMap<(Place<'_>, &str), Federat
 /// Every pair of declared virtual hosts of which one gets something from the other.
 pub(super) fn federations(system: &System) -> Vec<Federation<'_>> {
     let federated = federated(system);
-    let mut pairs: BTreeMap<(Place<'_>, Place<'_>), Federation<'_>> = BTreeMap::new();
+    let mut pairs: BTreeMap<(VhostName<'_>, VhostName<'_>), Federation<'_>> = BTreeMap::new();
     for upstream in system.parameters.values().filter(|claim| claim.component.value == UPSTREAM) {
         let home = (upstream.cluster, upstream.vhost.value.as_str());
         let Some(link) = upstream.link.as_deref() else { continue };
@@ -77,7 +77,7 @@ pub(super) fn federations(system: &System) -> Vec<Federation<'_>> {
 }
 
 /// Whether a policy uses an upstream.
-pub(super) fn is_used(federated: &FxHashMap<(Place<'_>, &str), Federated>, upstream: &ParameterClaim) -> bool {
+pub(super) fn is_used(federated: &FxHashMap<(VhostName<'_>, &str), Federated>, upstream: &ParameterClaim) -> bool {
     let home = (upstream.cluster, upstream.vhost.value.as_str());
     federated.contains_key(&(home, upstream.name.value.as_str())) || federated.contains_key(&(home, ALL))
 }

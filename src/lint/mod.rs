@@ -36,7 +36,7 @@ pub use catalogue::Entry;
 pub use engine::{Allowed, Outcome, run};
 pub use finding::{Confidence, Finding, Fix, Level};
 pub(crate) use proxies::{time, unnoticed};
-pub use rule::{Check, Context, Draft, Rule, Sink};
+pub use rule::{Check, Context, FindingBuilder, Rule, Sink};
 
 /// The rule with this name.
 #[must_use]

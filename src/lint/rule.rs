@@ -95,27 +95,27 @@ impl Sink {
         self.findings
     }
 
-    /// Begins a finding; nothing is reported before [`Draft::emit`].
-    pub fn finding(&mut self, message: impl Into<String>) -> Draft<'_> {
+    /// Begins a finding; nothing is reported before [`FindingBuilder::emit`].
+    pub fn finding(&mut self, message: impl Into<String>) -> FindingBuilder<'_> {
         let finding = Finding {
             level: self.rule.level,
             confidence: Confidence::Certain,
             diagnostic: Diagnostic::new(self.rule.name, message),
             fix: None,
         };
-        Draft { sink: self, finding }
+        FindingBuilder { sink: self, finding }
     }
 }
 
 /// A finding that is being built.
 #[must_use = "a finding is reported by `emit`"]
 #[derive(Debug)]
-pub struct Draft<'s> {
+pub struct FindingBuilder<'s> {
     sink: &'s mut Sink,
     finding: Finding,
 }
 
-impl Draft<'_> {
+impl FindingBuilder<'_> {
     /// Adds a place; the first one is the main one. Places outside of the text, and repeated ones, are left out.
     pub fn label(mut self, span: Span, text: impl Into<String>) -> Self {
         if !self.finding.diagnostic.labels.iter().any(|label| label.span == span) {

@@ -85,7 +85,7 @@ pub(super) fn reason(search: &Search<'_, '_>, trial: &Trial<'_, '_>, set: &[Fail
 
 /// What is said of a reason.
 #[derive(Default)]
-pub(super) struct Said {
+pub(super) struct Explanation {
     /// What happens, step by step, after the failures.
     pub steps: Vec<String>,
     pub labels: Vec<(Span, String)>,
@@ -139,7 +139,7 @@ pub(super) fn story(
     Breaking { size: things.len(), what, things, story: story.note(note).help(said.help) }
 }
 
-fn said(search: &Search<'_, '_>, entry: &Entry, set: &[Failed], reason: Reason, broken: &Broken) -> Said {
+fn said(search: &Search<'_, '_>, entry: &Entry, set: &[Failed], reason: Reason, broken: &Broken) -> Explanation {
     let refused = format!("clients of `{}` cannot connect", entry.name);
     match reason {
         Reason::Entry => {
@@ -154,7 +154,7 @@ fn said(search: &Search<'_, '_>, entry: &Entry, set: &[Failed], reason: Reason, 
         Reason::Blind(_, holder) => blind(search.system(), &search.system().vrrps[holder], refused),
         Reason::Minority(cluster) => minority(search, cluster, set, refused),
         Reason::Queue => search.queue(set).map(queue).unwrap_or_default(),
-        Reason::Between => Said {
+        Reason::Between => Explanation {
             steps: vec!["nothing else leads from the entry to what is behind it".to_owned(), refused],
             labels: Vec::new(),
             help: "add another node, on another host, for each part on the way".to_owned(),
@@ -162,7 +162,7 @@ fn said(search: &Search<'_, '_>, entry: &Entry, set: &[Failed], reason: Reason, 
     }
 }
 
-fn entry_lost(search: &Search<'_, '_>, set: &[Failed]) -> Said {
+fn entry_lost(search: &Search<'_, '_>, set: &[Failed]) -> Explanation {
     let system = search.system();
     let first = search.touched.first.first().map(|id| system.units[system.listens[*id].unit].component);
     let name = first.map_or("", |component| &system.components[component].name.value);
@@ -174,10 +174,10 @@ fn entry_lost(search: &Search<'_, '_>, set: &[Failed]) -> Said {
             "add another node to `{name}`, on another host, and let clients try both addresses; or let them connect to a VIP"
         ),
     };
-    Said { help, ..Said::default() }
+    Explanation { help, ..Explanation::default() }
 }
 
-fn unheld(search: &Search<'_, '_>, group: usize, set: &[Failed], refused: String) -> Said {
+fn unheld(search: &Search<'_, '_>, group: usize, set: &[Failed], refused: String) -> Explanation {
     let system = search.system();
     let members = search.of.elections[group].members();
     let names: Vec<&str> = members.iter().map(|member| name(system, member.claim)).collect();
@@ -191,7 +191,7 @@ fn unheld(search: &Search<'_, '_>, group: usize, set: &[Failed], refused: String
         ),
     };
     let steps = vec!["no member is left that can hold the VIP".to_owned(), refused];
-    Said { steps, labels: vec![(at, label)], help: help.to_owned() }
+    Explanation { steps, labels: vec![(at, label)], help: help.to_owned() }
 }
 
 /// The help for a network of Docker that fails.
@@ -202,20 +202,20 @@ fn loses_network(set: &[Failed]) -> bool {
     set.iter().any(|(thing, _)| matches!(thing, Thing::Segment(_)))
 }
 
-fn unbound(system: &System, entry: &Entry, own: &VrrpClaim, refused: String) -> Said {
+fn unbound(system: &System, entry: &Entry, own: &VrrpClaim, refused: String) -> Explanation {
     let address = entry.addresses.first().map_or("", String::as_str);
     let is_meant =
         |port: Option<&i64>| matches!(entry.ways[..], [availability::Entry::Vip(.., own)] if port == Some(&own));
     let listens = system.units[own.unit].listens.iter().map(|id| &system.listens[*id]);
     let binds = listens.filter(|listen| is_meant(listen.port.known())).filter_map(|listen| listen.bind);
-    Said {
+    Explanation {
         steps: vec![format!("`{}` holds the VIP, but does not listen on {address}", name(system, own)), refused],
         labels: binds.map(|bind| (bind.span, "only on this address".to_owned())).collect(),
         help: "let each member listen on this port of all addresses, or of the VIP".to_owned(),
     }
 }
 
-fn blind(system: &System, own: &VrrpClaim, refused: String) -> Said {
+fn blind(system: &System, own: &VrrpClaim, refused: String) -> Explanation {
     let name = name(system, own);
     let keeps = format!("`{name}` keeps the VIP: its check asks whether HAProxy answers, not what HAProxy can reach");
     let help = if system.form == Form::Files {
@@ -225,10 +225,10 @@ fn blind(system: &System, own: &VrrpClaim, refused: String) -> Said {
          servers to one network"
     };
     let labels = vec![(own.span, format!("`{name}` holds it"))];
-    Said { steps: vec![keeps, refused], labels, help: help.to_owned() }
+    Explanation { steps: vec![keeps, refused], labels, help: help.to_owned() }
 }
 
-fn queue(copies: &Copies) -> Said {
+fn queue(copies: &Copies) -> Explanation {
     let (copy, brokers) = match copies.count {
         1 => ("one copy of its messages".to_owned(), "one broker"),
         count => (format!("{count} copies of its messages"), "too few brokers"),
@@ -238,16 +238,17 @@ fn queue(copies: &Copies) -> Said {
         "clients that use it wait until the broker is back".to_owned(),
     ];
     let help = "make it a quorum queue (`type=\"quorum\"`), with more replicas if more brokers may fail";
-    Said { steps, labels: vec![(copies.at, copy)], help: help.to_owned() }
+    Explanation { steps, labels: vec![(copies.at, copy)], help: help.to_owned() }
 }
 
-fn split(search: &Search<'_, '_>, group: usize, broken: &Broken) -> Said {
+fn split(search: &Search<'_, '_>, group: usize, broken: &Broken) -> Explanation {
     let system = search.system();
     let holders: Vec<&VrrpClaim> =
         broken.after.get(&group).into_iter().flatten().map(|id| &system.vrrps[*id]).collect();
     let names: Vec<&str> = holders.iter().map(|claim| name(system, claim)).collect();
     let mut steps = vec![format!("{} hold the VIP at the same time", few(&names))];
-    let mut said = Said { help: "give all members of the VIP the same settings".to_owned(), ..Said::default() };
+    let mut said =
+        Explanation { help: "give all members of the VIP the same settings".to_owned(), ..Explanation::default() };
     if let [one, other, ..] = holders.as_slice()
         && let Some(found) = difference(one, other)
     {
@@ -257,10 +258,10 @@ fn split(search: &Search<'_, '_>, group: usize, broken: &Broken) -> Said {
         said.help = format!("give all members of the VIP the same {}", found.what);
     }
     steps.push("packets of one connection reach different balancers, and connections break".to_owned());
-    Said { steps, ..said }
+    Explanation { steps, ..said }
 }
 
-fn minority(search: &Search<'_, '_>, cluster: Id<Component>, set: &[Failed], refused: String) -> Said {
+fn minority(search: &Search<'_, '_>, cluster: Id<Component>, set: &[Failed], refused: String) -> Explanation {
     let system = search.system();
     let component = &system.components[cluster];
     let (name, size) = (&component.name.value, component.units.len());
@@ -289,7 +290,7 @@ fn minority(search: &Search<'_, '_>, cluster: Id<Component>, set: &[Failed], ref
         format!("add {members}: {more}")
     };
     let label = format!("{size} {}", if size == 1 { members.trim_end_matches('s') } else { members });
-    Said { steps: vec![step, refused], labels: vec![(component.name.span, label)], help }
+    Explanation { steps: vec![step, refused], labels: vec![(component.name.span, label)], help }
 }
 
 /// The name of the unit with this instance.

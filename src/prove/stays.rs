@@ -4,7 +4,7 @@ use crate::derive::availability::{Member, Notices, is_reversed};
 use crate::source::Span;
 use crate::system::{Fact, Form, Id, System, VrrpClaim};
 
-use super::cause::{Said, name};
+use super::cause::{Explanation, name};
 use super::fault::{Fault, Thing};
 use super::search::{Failed, Search};
 
@@ -18,11 +18,13 @@ pub(super) fn stays(
     holder: Id<VrrpClaim>,
     set: &[Failed],
     refused: String,
-) -> Said {
+) -> Explanation {
     let system = search.system();
     let own = &system.vrrps[holder];
     let members = search.of.elections[group].members();
-    let Some(member) = members.iter().find(|member| std::ptr::eq(member.claim, own)) else { return Said::default() };
+    let Some(member) = members.iter().find(|member| std::ptr::eq(member.claim, own)) else {
+        return Explanation::default();
+    };
     let best = members.iter().filter(|other| !std::ptr::eq(other.claim, own)).max_by_key(|other| other.well());
     // The story tells of the first fault of each thing.
     let told = set.iter().find(|(thing, _)| *thing == Thing::Unit(own.unit)).map(|(_, fault)| *fault);
@@ -40,7 +42,7 @@ pub(super) fn stays(
         },
     };
     let keeps = format!("`{}` keeps the VIP: {why}", name(system, own));
-    let mut said = Said { steps: vec![keeps], labels: vec![label], help: help.to_owned() };
+    let mut said = Explanation { steps: vec![keeps], labels: vec![label], help: help.to_owned() };
     // A better check alone would not help.
     let is_light =
         |weight: i64| weight != 0 && best.is_some_and(|best| best.waits || best.well() <= member.without(weight));

@@ -64,14 +64,14 @@ pub(super) struct Entry<'a> {
 #[derive(Serialize)]
 struct Label<'a> {
     #[serde(flatten)]
-    place: Place<'a>,
+    place: Region<'a>,
     text: Cow<'a, str>,
 }
 
 /// A range of a file: `start` and `end` are offsets in bytes from the file's first; lines and columns count from 1,
 /// columns in Unicode scalar values; the end is exclusive.
 #[derive(Serialize)]
-pub(super) struct Place<'a> {
+pub(super) struct Region<'a> {
     path: &'a str,
     start: u32,
     end: u32,
@@ -93,7 +93,7 @@ struct Fix<'a> {
 #[derive(Serialize)]
 struct Edit<'a> {
     #[serde(flatten)]
-    place: Place<'a>,
+    place: Region<'a>,
     /// What to write there.
     text: &'a str,
 }
@@ -167,11 +167,11 @@ pub(super) fn entry<'a>(map: &'a SourceMap, cover: &Cover, item: &Item<'a>) -> E
 }
 
 /// A place, as programs read it.
-pub(super) fn place(map: &SourceMap, span: Span) -> Option<Place<'_>> {
+pub(super) fn place(map: &SourceMap, span: Span) -> Option<Region<'_>> {
     let (_, source) = map.source_of(span)?;
     let (line, column) = source.line_column(span.start);
     let (end_line, end_column) = source.line_column(span.end);
-    Some(Place {
+    Some(Region {
         path: source.path().as_str(),
         start: span.start - source.base(),
         end: span.end - source.base(),

@@ -16,11 +16,11 @@ pub const RULE: Rule = Rule {
 };
 
 /// The network and the place of an address, and the address.
-type Place = (Id<Segment>, Span, IpAddr);
+type WrittenAddress = (Id<Segment>, Span, IpAddr);
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let mut outside: BTreeMap<Place, (&'static str, Vec<&str>)> = BTreeMap::new();
+    let mut outside: BTreeMap<WrittenAddress, (&'static str, Vec<&str>)> = BTreeMap::new();
     let strange = |segment: Id<Segment>, ip: &IpAddr| {
         system.segments[segment].subnet.known().is_some_and(|subnet| is_outside(subnet, ip))
     };

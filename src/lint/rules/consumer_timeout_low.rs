@@ -1,6 +1,6 @@
 use crate::lint::brokers::{clusters, release};
 use crate::lint::settings::Settings;
-use crate::lint::{Check, Confidence, Context, Draft, Level, Rule, Sink};
+use crate::lint::{Check, Confidence, Context, FindingBuilder, Level, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::source::Spanned;
 use crate::system::{Component, Id};
@@ -44,7 +44,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
 fn judge(value: &Spanned<PolicyValue>, closes: bool, sink: &mut Sink) {
     // What is no number above 0 does not get that far.
     let Some(is) = value.value.whole().filter(|is| (1..GOOD).contains(is)) else { return };
-    let draft: Draft<'_> = sink.finding(format!("consumers have only {} to acknowledge a message", time(is)));
+    let draft: FindingBuilder<'_> = sink.finding(format!("consumers have only {} to acknowledge a message", time(is)));
     let draft = if is < LEAST {
         draft.label(value.span, "milliseconds; less than a minute is not supported")
     } else {

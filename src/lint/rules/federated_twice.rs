@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashMap;
 
-use crate::lint::links::{Place, federations};
+use crate::lint::links::{VhostName, federations};
 use crate::lint::{Check, Context, Level, Rule, Sink};
 
 /// Messages that reach a cluster directly, and again through a third one.
@@ -16,7 +16,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let all = federations(system);
-    let mut from: FxHashMap<Place<'_>, BTreeMap<Place<'_>, usize>> = FxHashMap::default();
+    let mut from: FxHashMap<VhostName<'_>, BTreeMap<VhostName<'_>, usize>> = FxHashMap::default();
     for (n, link) in all.iter().enumerate().filter(|(_, link)| !link.what.exchanges.is_empty()) {
         from.entry(link.home).or_default().insert(link.other, n);
     }
@@ -28,7 +28,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         else {
             continue;
         };
-        let name = |place: Place<'_>| &system.components[place.0].name.value;
+        let name = |place: VhostName<'_>| &system.components[place.0].name.value;
         let (home, through, origin) = (name(link.home), name(link.other), name(*origin));
         sink.finding(format!("`{home}` gets messages of `{origin}` twice"))
             .label(hops.span, format!("also those that `{through}` got from `{origin}`"))

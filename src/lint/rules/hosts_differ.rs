@@ -17,7 +17,7 @@ pub const RULE: Rule = Rule {
 };
 
 /// A broker, and the address that it has for a name.
-type Said = (Id<Unit>, Spanned<IpAddr>);
+type HostEntry = (Id<Unit>, Spanned<IpAddr>);
 
 /// What the brokers of a cluster know of each other.
 #[derive(Default)]
@@ -25,11 +25,11 @@ struct Cluster<'a> {
     /// The brokers by the host names of their nodes.
     nodes: FxHashMap<&'a str, Id<Unit>>,
     /// The lists that have another broker, each with the place of one.
-    lists: Vec<Said>,
+    lists: Vec<HostEntry>,
     /// For each broker with its name, what the brokers have for it.
-    said: BTreeMap<(Id<Unit>, &'a str), Vec<Said>>,
+    said: BTreeMap<(Id<Unit>, &'a str), Vec<HostEntry>>,
     /// The addresses of the servers that proxies call like a broker.
-    servers: FxHashMap<&'a str, Vec<Said>>,
+    servers: FxHashMap<&'a str, Vec<HostEntry>>,
 }
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
@@ -95,8 +95,8 @@ impl<'a> Cluster<'a> {
 }
 
 /// Different addresses on one network. On different networks, a machine can have several.
-fn other_address<'s>(system: &System, name: &str, said: impl Iterator<Item = &'s Said>, sink: &mut Sink) {
-    let mut camps: BTreeMap<IpAddr, Vec<&Said>> = BTreeMap::new();
+fn other_address<'s>(system: &System, name: &str, said: impl Iterator<Item = &'s HostEntry>, sink: &mut Sink) {
+    let mut camps: BTreeMap<IpAddr, Vec<&HostEntry>> = BTreeMap::new();
     for one in said {
         camps.entry(one.1.value).or_default().push(one);
     }
@@ -106,7 +106,7 @@ fn other_address<'s>(system: &System, name: &str, said: impl Iterator<Item = &'s
         IpAddr::V6(ip) => ip.to_bits() >> 64,
     };
     let odd = camps.iter().filter(|(ip, _)| *ip != usual && (ip.is_loopback() || network(ip) == network(usual)));
-    let label = |(unit, ip): &&Said| (ip.span, format!("`{}`: {}", system.units[*unit].name.value, ip.value));
+    let label = |(unit, ip): &&HostEntry| (ip.span, format!("`{}`: {}", system.units[*unit].name.value, ip.value));
     let mut labels: Vec<_> = odd.flat_map(|(_, camp)| camp.iter().map(label)).collect();
     if labels.is_empty() {
         return;

@@ -1,7 +1,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::derive::BrokerConf;
-use crate::lint::links::{Federation, Place, federations};
+use crate::lint::links::{Federation, VhostName, federations};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::{Component, ExchangeClaim, Id, QueueClaim, QueuePlace, System};
 
@@ -15,8 +15,8 @@ pub const RULE: Rule = Rule {
 
 /// Everything that is declared, by its place and name.
 struct Declared<'a> {
-    exchanges: FxHashMap<Place<'a>, FxHashMap<&'a str, &'a ExchangeClaim>>,
-    queues: FxHashMap<Place<'a>, FxHashMap<&'a str, &'a QueueClaim>>,
+    exchanges: FxHashMap<VhostName<'a>, FxHashMap<&'a str, &'a ExchangeClaim>>,
+    queues: FxHashMap<VhostName<'a>, FxHashMap<&'a str, &'a QueueClaim>>,
     /// The type of queues that name none.
     types: FxHashMap<Id<Component>, &'a str>,
 }

@@ -18,7 +18,7 @@ pub const RULE: Rule = Rule {
 const RANGE: std::ops::RangeInclusive<i64> = 32_768..=60_999;
 
 /// A host; in a topology also the port. In files, there is one finding for each host.
-type Place = (Id<Host>, Option<Span>);
+type HostPort = (Id<Host>, Option<Span>);
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
@@ -26,7 +26,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let containers: BTreeSet<Id<Unit>> = system.services.values().map(|claim| claim.unit).collect();
     let mut seen = BTreeSet::new();
     let mut installed = BTreeSet::new();
-    let mut found: BTreeMap<Place, Vec<(Span, i64)>> = BTreeMap::new();
+    let mut found: BTreeMap<HostPort, Vec<(Span, i64)>> = BTreeMap::new();
     for ((host, port), uses) in context.derived.host_ports.iter().filter(|((_, port), _)| RANGE.contains(port)) {
         for used in uses {
             let fact = used.publish.map_or(&system.listens[used.listen].port, |id| &system.publishes[id].port);

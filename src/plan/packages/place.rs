@@ -6,7 +6,7 @@ use rustc_hash::FxHashMap;
 
 /// The place of the files of one template.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Place {
+pub(super) struct Destination {
     /// The path on the machine, without `/` at the beginning; `*` stands for the file's own name.
     path: &'static str,
     /// Owner and group: `root:root`.
@@ -17,22 +17,22 @@ pub(super) struct Place {
     pub(super) action: &'static str,
 }
 
-static TABLE: LazyLock<FxHashMap<&str, Place>> = LazyLock::new(|| {
+static TABLE: LazyLock<FxHashMap<&str, Destination>> = LazyLock::new(|| {
     let rows = include_str!("../../../stdlib/machine.tsv").lines().filter(|line| !line.starts_with('#'));
     rows.filter_map(|row| {
         let mut fields = row.split('\t');
         let (template, path, owner) = (fields.next()?, fields.next()?, fields.next()?);
-        Some((template, Place { path, owner, service: fields.next()?, action: fields.next()? }))
+        Some((template, Destination { path, owner, service: fields.next()?, action: fields.next()? }))
     })
     .collect()
 });
 
 /// The place of a template's files; `None`: they are for containers.
-pub(super) fn place(template: &str) -> Option<Place> {
+pub(super) fn place(template: &str) -> Option<Destination> {
     TABLE.get(template).copied()
 }
 
-impl Place {
+impl Destination {
     /// The path of the file with this name.
     pub(super) fn of(self, file: &str) -> String {
         self.path.replace('*', file)

@@ -37,7 +37,7 @@ struct LeftOut<'a> {
     concern: &'static str,
     text: &'a str,
     means: Option<&'static str>,
-    place: Place,
+    place: Location,
 }
 
 #[derive(Serialize)]
@@ -50,12 +50,12 @@ struct Change<'a> {
     old: Option<&'a str>,
     new: Option<&'a str>,
     means: Option<&'a str>,
-    before: Vec<Place>,
-    after: Vec<Place>,
+    before: Vec<Location>,
+    after: Vec<Location>,
 }
 
 #[derive(Serialize)]
-struct Place {
+struct Location {
     path: String,
     line: u32,
     column: u32,
@@ -181,7 +181,7 @@ pub fn json(compared: &Compared<'_>) -> String {
         concern: left.concern,
         text: &left.text,
         means: left.means,
-        place: Place { path: left.place.path.to_string(), line: left.place.line, column: left.place.column },
+        place: Location { path: left.place.path.to_string(), line: left.place.line, column: left.place.column },
     });
     let report = Report {
         version: 1,
@@ -215,7 +215,7 @@ fn found<'a>(compared: &Compared<'a>, findings: &[&'a Finding]) -> Vec<Found<'a>
     findings.iter().map(of).collect()
 }
 
-fn place(sources: &SourceMap, span: Span) -> Option<Place> {
+fn place(sources: &SourceMap, span: Span) -> Option<Location> {
     let place = sources.place_of(span)?;
-    Some(Place { path: place.path.into_string(), line: place.line, column: place.column })
+    Some(Location { path: place.path.into_string(), line: place.line, column: place.column })
 }

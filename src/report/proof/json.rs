@@ -5,7 +5,7 @@ use serde::Serialize;
 use crate::lint::Level;
 use crate::prove::{Away, Proved, Thing};
 use crate::report::Item;
-use crate::report::json::{Entry as Told, Place, entry, place};
+use crate::report::json::{Entry as Told, Region, entry, place};
 use crate::secrecy::Cover;
 use crate::source::{SourceMap, Span};
 use crate::system::System;
@@ -27,7 +27,7 @@ struct Report<'a> {
 struct Entry<'a> {
     name: &'a str,
     addresses: &'a [String],
-    place: Option<Place<'a>>,
+    place: Option<Region<'a>>,
     /// How many failures it survives; null: it does not work without any.
     survives: Option<usize>,
     /// Whether every set of failures was tried.
@@ -66,7 +66,7 @@ struct Named<'a> {
 struct Loss<'a> {
     what: Cow<'a, str>,
     after: Cow<'a, str>,
-    place: Option<Place<'a>>,
+    place: Option<Region<'a>>,
 }
 
 #[derive(Serialize)]
@@ -81,7 +81,7 @@ struct Case<'a> {
 #[derive(Serialize)]
 struct Assumption<'a> {
     text: Cow<'a, str>,
-    place: Option<Place<'a>>,
+    place: Option<Region<'a>>,
 }
 
 /// The answer as JSON, with a final line end.
@@ -160,6 +160,6 @@ const fn time(away: Away) -> Time {
     Time { usual: away.usual, most: away.most }
 }
 
-fn at_place(sources: &SourceMap, at: Span) -> Option<Place<'_>> {
+fn at_place(sources: &SourceMap, at: Span) -> Option<Region<'_>> {
     if at.is_some() { place(sources, at) } else { None }
 }

@@ -107,7 +107,7 @@ impl<'a> Reader<'a> {
 
     /// Reads a node up to its end, and the `;` that ends it.
     fn node(&mut self, leading: Vec<&'a str>) -> (Node<'a>, End<'a>) {
-        let mut draft = Draft { parts: leading.into_iter().map(Part::Comment).collect(), ..Draft::default() };
+        let mut draft = OpenNode { parts: leading.into_iter().map(Part::Comment).collect(), ..OpenNode::default() };
         let mut before = None;
         let mut semicolon = false;
         while let Some(token) = self.peek() {
@@ -188,7 +188,7 @@ struct End<'a> {
 
 /// A node in the making.
 #[derive(Default)]
-struct Draft<'a> {
+struct OpenNode<'a> {
     parts: Vec<Part<'a>>,
     name: Option<&'a str>,
     arguments: usize,
@@ -199,7 +199,7 @@ struct Draft<'a> {
     annotation: bool,
 }
 
-impl<'a> Draft<'a> {
+impl<'a> OpenNode<'a> {
     fn text(&mut self, token: Token, text: &'a str, before: Option<Token>) {
         let glued = match token {
             Token::RightParenthesis | Token::Equals => true,

@@ -26,7 +26,7 @@ use crate::syntax::{Document, Entry, Kind, Node, Nodes, Prop, Value};
 /// `format` changes when a reader of this form would have to change. New fields may be added without that.
 #[must_use]
 pub fn json(document: &Document, source: &Source) -> String {
-    let place = Place { source, last: Cell::new((0, 0, 1)) };
+    let place = LineCounter { source, last: Cell::new((0, 0, 1)) };
     let root = Root { format: 1, path: source.path().as_str(), nodes: Siblings(document.nodes(), &place) };
     // Nothing here can fail: all keys are strings.
     let mut text = serde_json::to_string_pretty(&root).unwrap_or_default();
@@ -36,12 +36,12 @@ pub fn json(document: &Document, source: &Source) -> String {
 
 /// Turns spans into places. They come nearly in order, so the column is counted from the place before: a file that
 /// is one long line stays linear.
-struct Place<'a> {
+struct LineCounter<'a> {
     source: &'a Source,
     last: Cell<(usize, u32, u32)>,
 }
 
-impl Place<'_> {
+impl LineCounter<'_> {
     fn span(&self, span: Span) -> JsonSpan {
         let base = self.source.base();
         let start = span.start.saturating_sub(base);
@@ -134,7 +134,7 @@ enum JsonValue<'a> {
 
 /// Serialized one after the other, so that only one branch of the tree exists in this form at a time.
 /// The depth of recursion is that of the document, which the reader limits.
-struct Siblings<'a>(Nodes<'a>, &'a Place<'a>);
+struct Siblings<'a>(Nodes<'a>, &'a LineCounter<'a>);
 
 impl Serialize for Siblings<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -142,7 +142,7 @@ impl Serialize for Siblings<'_> {
     }
 }
 
-fn json_node<'a>(node: Node<'a>, place: &'a Place<'a>) -> JsonNode<'a> {
+fn json_node<'a>(node: Node<'a>, place: &'a LineCounter<'a>) -> JsonNode<'a> {
     JsonNode {
         name: node.name(),
         name_span: place.span(node.name_span()),
@@ -155,11 +155,11 @@ fn json_node<'a>(node: Node<'a>, place: &'a Place<'a>) -> JsonNode<'a> {
     }
 }
 
-fn json_type<'a>(ty: Option<Spanned<&'a str>>, place: &Place<'_>) -> Option<JsonType<'a>> {
+fn json_type<'a>(ty: Option<Spanned<&'a str>>, place: &LineCounter<'_>) -> Option<JsonType<'a>> {
     ty.map(|ty| JsonType { name: ty.value, span: place.span(ty.span) })
 }
 
-fn json_entry<'a>(entry: Entry<'a>, place: &Place<'_>) -> JsonEntry<'a> {
+fn json_entry<'a>(entry: Entry<'a>, place: &LineCounter<'_>) -> JsonEntry<'a> {
     let (prop, value) = match entry {
         Entry::Arg(value) => (None, value),
         Entry::Prop(prop) => (Some(prop), prop.value()),

@@ -264,12 +264,12 @@ impl<'a> Builder<'a> {
     }
 }
 
-type Place = (Id<Unit>, Id<ListenClaim>, Id<ForwardClaim>);
+type ForwardingPort = (Id<Unit>, Id<ListenClaim>, Id<ForwardClaim>);
 
 fn listen_claim(
     haproxy: &Haproxy,
     listen: &Listen,
-    (unit, id, forward): Place,
+    (unit, id, forward): ForwardingPort,
     check: Option<ProbeClaim>,
     servers: Vec<ServerClaim>,
 ) -> ProxyClaim {
@@ -349,7 +349,7 @@ fn probe(listen: &Listen, kind: CheckKind, role: Option<&Role>) -> ProbeClaim {
     }
 }
 
-fn stream_claim(stream: &Stream, (unit, listen, forward): Place, servers: Vec<ServerClaim>) -> ProxyClaim {
+fn stream_claim(stream: &Stream, (unit, listen, forward): ForwardingPort, servers: Vec<ServerClaim>) -> ProxyClaim {
     let at = stream.name.span;
     let or = |written: Option<&Spanned<u64>>, choice| written_or(written, choice, at);
     ProxyClaim {
@@ -378,7 +378,7 @@ fn stream_claim(stream: &Stream, (unit, listen, forward): Place, servers: Vec<Se
     }
 }
 
-fn http_claim(http: &Http, (unit, listen, forward): Place, servers: Vec<ServerClaim>) -> ProxyClaim {
+fn http_claim(http: &Http, (unit, listen, forward): ForwardingPort, servers: Vec<ServerClaim>) -> ProxyClaim {
     let at = http.name.span;
     let or = |written: Option<&Spanned<u64>>, choice| written_or(written, choice, at);
     let named = http.server_name.as_ref().filter(|name| name.value != "_");
