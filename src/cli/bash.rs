@@ -13,7 +13,7 @@ const SCRIPT: &str = r#"_clap_complete_hacc() {
         [[ ${COMP_WORDS[n]} == = && ${COMP_WORDS[n - 1]} == --* ]] || words+=("${COMP_WORDS[n]}")
     done
     read -ra COMPREPLY < <(_CLAP_IFS=$IFS _CLAP_COMPLETE_INDEX=${#words[@]} COMPLETE="bash" HACC -- "${words[@]}" "${2//\\/}")
-    [[ ${COMPREPLY[*]} != *[\ \'\"\(\)\&\;\$]* ]] || compopt -o filenames 2>/dev/null
+    [[ ${COMPREPLY[*]} != *[^[:alnum:]$IFS./=,:@+_-]* ]] || compopt -o filenames 2>/dev/null
     [[ ${COMPREPLY-} != *[=/:] ]] || compopt -o nospace 2>/dev/null
     return 0
 }

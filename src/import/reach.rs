@@ -104,8 +104,11 @@ fn lan(system: &mut System) {
     // A subnet that no file has must also hold the VIPs.
     let is_guess = !system.segments[lan].subnet.span().is_some();
     let vips = system.vrrps.values().filter(|claim| is_guess && claim.segment == lan).flat_map(|claim| &claim.vips);
-    let known: Vec<Ipv4Addr> =
-        hosts.chain(vips).filter_map(|ip| if let IpAddr::V4(ip) = ip.known()? { Some(*ip) } else { None }).collect();
+    let ipv4 = |ip: &Fact<IpAddr>| if let IpAddr::V4(ip) = ip.known()? { Some(*ip) } else { None };
+    let mut known: Vec<Ipv4Addr> = hosts.filter_map(ipv4).collect();
+    // One that is far from the machines is a mistake, which a finding tells.
+    let near = known.first().and_then(|first| Ipv4Net::new(*first, 16).ok());
+    known.extend(vips.filter_map(ipv4).filter(|vip| near.is_none_or(|near| near.contains(vip))));
     // Else from RFC 5737, as the placeholders of hosts.
     let first = known.first().copied().unwrap_or(Ipv4Addr::new(192, 0, 2, 0));
     let subnet = system.segments[lan].subnet.known().copied().or_else(|| Ipv4Net::new(first, 24).ok());

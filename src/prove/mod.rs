@@ -138,7 +138,6 @@ pub fn prove(system: &System, derived: &Derived, question: &Question) -> Proof {
     } else {
         entries.into_iter().map(prove).collect()
     };
-    let proved: Vec<Proved> = proved;
     let assumptions = assumptions(system, question, &proved);
     Proof { entries: proved, assumptions }
 }

@@ -60,6 +60,10 @@ impl KnownValues {
     /// Adds a value that messages may repeat: as a whole, or a part of it that is not a word.
     pub(super) fn add_words(&mut self, value: &str) {
         self.insert(value.to_owned(), NOT_SHOWN, if is_plain(value) { Among::Quotes } else { Among::Anything });
+        if value.contains('\\') {
+            // As a help writes it within quotes.
+            self.insert(value.replace('\\', r"\\"), NOT_SHOWN, Among::Anything);
+        }
         let parts = value.split(|c: char| !c.is_alphanumeric() && !"-_.".contains(c));
         for part in parts.filter(|part| part.len() < value.len() && !is_plain(part) && !is_harmless(part)) {
             self.insert(part.to_owned(), NOT_SHOWN, Among::Anything);
@@ -187,7 +191,9 @@ mod tests {
         known.add_words("prod");
         known.add_words("dead");
         known.add_words("run the tulip");
+        known.add_words(r"ab\Tulip");
         let hide = |text: &str| known.hide(text).into_owned();
+        assert_eq!(hide(r#"write "ab\\Tulip""#), r#"write "(not shown)""#);
         assert_eq!(hide("in production: `production` is no prod"), "in production: `(not shown)` is no prod");
         assert_eq!(hide("`prod`, productions, S3cr3t-Horse9"), "`(not shown)`, productions, (not shown)");
         assert_eq!(hide("write \"run --in production -v\""), "write \"run --in (not shown) -v\"");

@@ -460,15 +460,16 @@ impl<'t> Reader<'t> {
     fn hide(&mut self, source: &Source, from: usize, to: usize, comment: bool) {
         /// Bytes after a value that can still belong to it.
         const LONGEST: usize = 64;
+        const SIGNS: [char; 6] = [';', '{', '}', '(', ')', '/'];
         self.hide_word(source, from, to, comment);
         let text = source.text();
-        if !text[..from].ends_with('=') || text[from..].starts_with(['"', '#']) {
+        if !text[..from].ends_with(['=', ' ', '\t']) || text[from..to].contains('"') || !text[to..].starts_with(SIGNS) {
             return;
         }
         // `literal=ab;cd`: without quotes, a sign of the language ends the value too early.
         let rest = &text[to..text.floor_char_boundary(to + LONGEST)];
         let mut at = to;
-        for word in rest.split(char::is_whitespace).next().unwrap_or_default().split([';', '{', '}', '(', ')', '/']) {
+        for word in rest.split(char::is_whitespace).next().unwrap_or_default().split(SIGNS) {
             self.hide_word(source, at, at + word.len(), comment);
             at += word.len() + 1;
         }

@@ -1,5 +1,5 @@
 //! When a build ended. That is the time of its manifest, but `touch`, an editor or a copy would move that behind an edit of a file.
-//! So hacc sets a time with a mark in its last digits, and trusts no other.
+//! So hacc sets a time with a mark in its last digits, and skips files only by such a time.
 
 /// Seconds and nanoseconds.
 pub(super) type Time = (i64, i64);

@@ -323,6 +323,8 @@ impl Written {
     /// Whether an inode was last changed when the manifest was put in place, or before: the best check if the text
     /// cannot be compared.
     pub(super) fn is_no_younger(&self, look: &Look) -> bool {
-        look.ctime <= self.look.ctime
+        // An older release did not mark its time.
+        let Look { ctime, mtime, .. } = self.look;
+        if sealed::is_marked(mtime) { sealed::marked(look.ctime) <= mtime } else { look.ctime <= ctime }
     }
 }

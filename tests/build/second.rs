@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::os::unix::process::CommandExt as _;
-use std::thread;
 use std::time::Duration;
 
 use crate::site::{Site, Tree, changed, copy, inodes, is_root, said, tree};

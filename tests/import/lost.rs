@@ -67,8 +67,9 @@ fn a_server_with_the_published_ports_of_its_proxy_is_another_machine() {
 
 #[test]
 fn a_variable_with_a_colon_for_its_equals_sign_shows_no_password() {
-    let compose = "services:\n  db:\n    image: mysql:8.0.36\n    environment:\n      - MYSQL_PASSWORD:Hunter2pw\n";
+    let compose = "services:\n  db:\n    image: mysql:8.0.36\n    environment:\n      - MYSQL_PASSWORD:Hunter2pw\n      - ROOT_PASSWORD:Hunter2pw==\n";
     let outcome = of(&[("compose.yml", compose)]);
+    assert_eq!(left(&outcome).len(), 2, "{outcome:?}");
     assert!(
         outcome.imported.text.contains("mysql:8.0.36") && !format!("{outcome:?}").contains("Hunter2pw"),
         "{outcome:?}"

@@ -29,7 +29,9 @@ impl Builder<'_> {
                 Some(Kind::Keepalived | Kind::Hosts | Kind::Hostname) => {
                     (problem.code == UNREADABLE, "the program ignores this part of the file")
                 }
-                _ if problem.code == NO_VARIABLE => (false, ""),
+                _ if problem.code == NO_VARIABLE => {
+                    (false, "Compose takes the value for a part of the name: the container lacks the variable")
+                }
                 Some(Kind::Dockerfile) => (true, "Docker does not build the image"),
                 Some(Kind::Shell) => (true, "the shell stops here"),
                 Some(Kind::Compose) | None => (true, "Docker Compose refuses the file: no container of it starts"),

@@ -16,6 +16,7 @@ use super::running::{Deploy, Healthcheck, Limits, Ulimit, deploy, healthcheck, l
 use super::setting::{Origin, Setting, Text};
 use super::units::duration;
 use crate::diagnostic::Diagnostic;
+use crate::secrecy::names_secret;
 
 /// The code of a problem with which Compose goes on.
 pub const NO_VARIABLE: &str = "no-variable";
@@ -97,13 +98,15 @@ pub struct Service {
     pub labels: Vec<Pair>,
 }
 
-/// Whether an item of `environment` is one. `- NAME:value` names a variable of the caller, which does not exist.
+/// Whether an item of `environment` sets a variable. `- NAME:value` names a variable of the caller, which does not exist.
 fn is_variable(reader: &Reader, Pair { name, value }: &Pair) -> bool {
-    let Some(end) = name.masked().find([':', ' ']).filter(|_| value.is_none()) else { return true };
+    // `Logging:Level=Debug` is a setting of .NET; in `DB_PASSWORD:abc==`, the `=` belongs to the password.
+    let is_password = |start: &str| start.contains('_') && !start.contains(char::is_lowercase) && names_secret(start);
+    let end = name.masked().find([':', ' ']).filter(|end| value.is_none() || is_password(&name.masked()[..*end]));
+    let Some(end) = end else { return true };
     reader.report(
-        Diagnostic::new(NO_VARIABLE, "this item of `environment` has no `=`")
+        Diagnostic::new(NO_VARIABLE, "this item of `environment` has no `=` after its name")
             .label(name.part(0, end).span, "not set")
-            .note("Compose takes the whole item for the name of a variable: the container gets none")
             .help("write `- NAME=value`"),
     );
     false

@@ -238,7 +238,7 @@ fn add(environment: &mut Environment<'static>, name: &str, text: String) -> Resu
     std::thread::scope(|scope| {
         let thread = std::thread::Builder::new().stack_size(stack).spawn_scoped(scope, parse);
         thread.ok().and_then(|thread| thread.join().ok()).unwrap_or_else(|| {
-            let detail = "there is not enough memory to parse it";
+            let detail = "the system has no memory or no thread left to parse it";
             Err(minijinja::Error::new(ErrorKind::SyntaxError, detail))
         })
     })

@@ -82,7 +82,7 @@ impl<'f> Builder<'f> {
     }
 }
 
-/// Whether a member is certainly an agent that joins servers, and none itself.
+/// Whether a member is certainly an agent that joins servers, and is not a server.
 #[must_use]
 pub fn is_consul_client(folder: &Folder, member: &Member) -> bool {
     let agent = Agent::of(folder, member).filter(|_| member.program == Program::Consul);

@@ -49,9 +49,9 @@ impl Builder<'_> {
             let listens: Vec<Id<ListenClaim>> =
                 ports.iter().map(|port| self.haproxy_port(unit, &name, proxy, port)).collect();
             self.haproxy_statistics(unit, proxy, listens.first().copied(), at);
-            for way in
-                ways.iter().filter(|way| !self.whole && way.servers.section.keyword() == "backend").collect::<Vec<_>>()
-            {
+            // An import lists such a page as left out.
+            let is_linted = !self.whole;
+            for way in ways.iter().filter(|way| is_linted && way.servers.section.keyword() == "backend") {
                 self.haproxy_statistics(unit, way.servers, listens.first().copied(), way.servers.name().1);
             }
             if web::redirects(proxy) {
