@@ -157,7 +157,7 @@ struct File<'a> {
 }
 
 fn files_of(outcome: &Outcome) -> Vec<File<'_>> {
-    outcome.files.iter().map(|file| File { path: file.path.as_str(), change: file.change.word() }).collect()
+    outcome.files.iter().map(|file| File { path: &file.path, change: file.change.word() }).collect()
 }
 
 pub(super) fn json(arguments: &Arguments, sources: &SourceMap, built: &Built) {

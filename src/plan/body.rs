@@ -24,17 +24,24 @@ struct Patch {
 }
 
 impl Body {
-    /// These bytes, if more than half of them are at the start and the end of `base`.
-    pub(super) fn like(base: &Arc<[u8]>, bytes: &[u8]) -> Option<Self> {
-        let head = same_start(base, bytes);
-        if head == bytes.len() && head == base.len() {
+    /// These bytes with the start and the end of the base that has most of them; `None` if that saves nothing.
+    pub(super) fn like(bases: &[Arc<[u8]>], bytes: &[u8]) -> Option<Self> {
+        if let Some(base) = bases.iter().find(|base| ***base == *bytes) {
             return Some(Arc::clone(base).into());
         }
-        let tail = same_end(&base[head..], &bytes[head..]);
+        let ends = bases.iter().map(|base| {
+            let head = same_start(base, bytes);
+            (base, head, same_end(&base[head..], &bytes[head..]))
+        });
+        let (base, head, tail) = ends.max_by_key(|(_, head, tail)| head + tail)?;
         let patch =
             || Box::new(Patch { head, middle: bytes[head..bytes.len() - tail].into(), tail, whole: OnceLock::new() });
-        let saved = (head + tail).saturating_sub(size_of::<Patch>());
-        (2 * saved > bytes.len()).then(|| Self { base: Arc::clone(base), patch: Some(patch()) })
+        (head + tail > size_of::<Patch>()).then(|| Self { base: Arc::clone(base), patch: Some(patch()) })
+    }
+
+    /// The number of bytes that it does not share with its base.
+    pub(super) fn own_size(&self) -> usize {
+        self.parts()[1].len()
     }
 
     /// The bytes in three parts, without a copy.
@@ -123,9 +130,10 @@ mod tests {
     #[test]
     fn a_script_with_another_address_keeps_only_that() {
         let script = |address: &str| format!("{}{address}{}", "# before\n".repeat(50), "# after\n".repeat(50));
-        let base = Arc::from(script("10.0.0.1").as_bytes());
+        let base =
+            [Arc::from(script("other").replace("after", "later").as_bytes()), Arc::from(script("10.0.0.1").as_bytes())];
         let body = Body::like(&base, script("10.0.0.200").as_bytes()).unwrap();
-        assert!(body.parts()[1].len() < 2 * BLOCK);
+        assert!(body.own_size() < 2 * BLOCK);
         assert!(body == script("10.0.0.200").into() && body != script("10.0.0.201").into());
         assert!(Body::like(&base, "other\n".repeat(100).as_bytes()).is_none());
     }
@@ -137,7 +145,7 @@ mod tests {
             head in "a{0,300}", tail in "a{0,300}b?", old in "[ab]{0,5}", one in "[ab]{0,5}", other in "[ab]{0,5}",
         ) {
             let [old, one, other] = [old, one, other].map(|middle| format!("{head}{middle}{tail}"));
-            let base = Arc::from(old.as_bytes());
+            let base = [Arc::from(old.as_bytes())];
             let body = |text: &str| Body::like(&base, text.as_bytes()).unwrap_or_else(|| text.into());
             prop_assert_eq!(body(&one).bytes().into_owned(), one.as_bytes());
             prop_assert_eq!(body(&one).lasting().to_vec(), one.as_bytes());

@@ -119,7 +119,9 @@ fn planned_with(input: &Input<'_>, stamps: Option<&Stamps>) -> Result<Planned, V
     let mut made = lots::plan(&components, &tables, input.templates, |planner, drafts, services, (id, program)| {
         planner.component(*id, *program, drafts, services);
     });
-    let mut services: Vec<Vec<Service>> = vec![Vec::new(); input.system.hosts.len()];
+    let mut counts = vec![0; input.system.hosts.len()];
+    made.services.iter().for_each(|(host, _)| counts[host.index()] += 1);
+    let mut services: Vec<Vec<Service>> = counts.into_iter().map(Vec::with_capacity).collect();
     for (host, service) in std::mem::take(&mut made.services) {
         services[host.index()].push(service);
     }

@@ -46,7 +46,8 @@ impl<'a> Renderer<'a> {
         /// The first member of a cluster has other files than the others.
         const BASES: usize = 3;
         let bases = self.bases.entry(template).or_default();
-        bases.iter().rev().find_map(|base| Body::like(base, text.as_bytes())).unwrap_or_else(|| {
+        let is_near = |body: &Body| bases.len() == BASES || 4 * body.own_size() <= text.len();
+        Body::like(bases, text.as_bytes()).filter(is_near).unwrap_or_else(|| {
             if bases.len() == BASES {
                 bases.remove(0);
             }

@@ -76,5 +76,5 @@ fn list_lot(root: &Folder, ours: &[&str], folders: &[String]) -> Listed {
 /// The result for a file that is as planned.
 pub(super) fn standing(entry: &Entry) -> FileOutcome {
     let change = if entry.keep == Keep::Seeded { Change::Seeded } else { Change::Unchanged };
-    FileOutcome { path: (*entry.path).into(), change }
+    FileOutcome { path: entry.path.clone(), change }
 }

@@ -113,7 +113,10 @@ impl<'a> Judgement<'a> {
 
     /// What to report.
     pub(super) fn files(&self) -> Vec<FileOutcome> {
-        let told = |verdict: &Verdict<'_>| Some(FileOutcome { path: verdict.path.into(), change: verdict.change? });
+        let told = |verdict: &Verdict<'_>| {
+            let path = verdict.artifact.map_or_else(|| verdict.path.into(), Artifact::shared_path);
+            Some(FileOutcome { path, change: verdict.change? })
+        };
         let mut files = Vec::with_capacity(self.verdicts.len());
         files.extend(self.verdicts.iter().filter_map(told));
         files

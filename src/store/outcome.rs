@@ -1,4 +1,6 @@
-use camino::Utf8PathBuf;
+use std::sync::Arc;
+
+use camino::Utf8Path;
 
 /// The result for every file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -19,7 +21,7 @@ pub struct Outcome {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FileOutcome {
     /// Relative to the output folder.
-    pub path: Utf8PathBuf,
+    pub path: Arc<str>,
     /// Its result.
     pub change: Change,
 }
@@ -73,7 +75,7 @@ impl Outcome {
     }
 
     /// The paths of the files with this result.
-    pub fn with(&self, change: Change) -> impl Iterator<Item = &camino::Utf8Path> {
-        self.files.iter().filter(move |file| file.change == change).map(|file| file.path.as_path())
+    pub fn with(&self, change: Change) -> impl Iterator<Item = &Utf8Path> {
+        self.files.iter().filter(move |file| file.change == change).map(|file| Utf8Path::new(&*file.path))
     }
 }

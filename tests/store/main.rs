@@ -98,5 +98,5 @@ fn only(errors: Result<Outcome, Vec<Diagnostic>>) -> Diagnostic {
 }
 
 fn changes(outcome: &Outcome) -> Vec<(&str, Change)> {
-    outcome.files.iter().map(|file| (file.path.as_str(), file.change)).collect()
+    outcome.files.iter().map(|file| (&*file.path, file.change)).collect()
 }
