@@ -1,6 +1,5 @@
 //! The writing, in two phases; see the [module above](super).
 
-use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
@@ -55,10 +54,15 @@ struct Job<'a> {
     artifact: &'a Artifact,
     /// The folder in which it is written, from the root.
     folder: Arc<str>,
-    /// The name under which it is written there.
-    name: Cow<'a, str>,
-    /// Its final name, if that is another one; `None` in a stage.
-    last: Option<&'a str>,
+    /// The name under which it is written there, if not its own; `None` in a stage.
+    temporary: Option<Box<str>>,
+}
+
+impl Job<'_> {
+    /// Its final name.
+    fn name(&self) -> &str {
+        split(self.artifact.path().as_str()).1
+    }
 }
 
 /// All that is to be done.
@@ -148,11 +152,11 @@ impl<'a> Commit<'a> {
 
     fn add_job(&mut self, artifact: &'a Artifact) {
         let path = artifact.path().as_str();
-        let (folder, name) = split(path);
-        if let Some(before) = self.jobs.last().filter(|job| job.last.is_none())
+        let (folder, _) = split(path);
+        if let Some(before) = self.jobs.last().filter(|job| job.temporary.is_none())
             && split(before.artifact.path().as_str()).0 == folder
         {
-            self.jobs.push(Job { artifact, folder: Arc::clone(&before.folder), name: name.into(), last: None });
+            self.jobs.push(Job { artifact, folder: Arc::clone(&before.folder), temporary: None });
             return;
         }
         if let Some((top, rest)) = path.split_once('/') {
@@ -167,12 +171,12 @@ impl<'a> Commit<'a> {
             if let (Some((_, true)), Some((stage, _))) = (self.top, self.stages.last()) {
                 let inner = split(rest).0;
                 let folder = if inner.is_empty() { stage.clone() } else { format!("{stage}/{inner}") };
-                self.jobs.push(Job { artifact, folder: folder.into(), name: name.into(), last: None });
+                self.jobs.push(Job { artifact, folder: folder.into(), temporary: None });
                 return;
             }
         }
         let temporary = format!("{TEMPORARY}{}", self.jobs.len());
-        self.jobs.push(Job { artifact, folder: folder.into(), name: temporary.into(), last: Some(name) });
+        self.jobs.push(Job { artifact, folder: folder.into(), temporary: Some(temporary.into()) });
     }
 
     /// New folders of the top: they hold only what this build wrote.
@@ -231,7 +235,7 @@ impl<'a> Commit<'a> {
         self.make_folders(made, modes)?;
         in_lots(&self.jobs, self.root, |walk, job| {
             let artifact = job.artifact;
-            let (folder, modes) = if job.last.is_none() && modes == Modes::Given {
+            let (folder, modes) = if job.temporary.is_none() && modes == Modes::Given {
                 // The first thread creates it; two lots may need the same folder.
                 let make = |at: &Folder, name: &str| self.writer.make_folder(at, name, modes).map(drop);
                 (walk.folder_after(&job.folder, make), modes)
@@ -239,9 +243,13 @@ impl<'a> Commit<'a> {
                 (walk.folder(&job.folder), Modes::Set)
             };
             self.writer
-                .create(folder.map_err(Stop::trouble)?, &job.name, artifact.mode, modes, &|file| {
-                    file.write_all(&artifact.body.bytes())
-                })
+                .create(
+                    folder.map_err(Stop::trouble)?,
+                    job.temporary.as_deref().unwrap_or_else(|| job.name()),
+                    artifact.mode,
+                    modes,
+                    &|file| file.write_all(&artifact.body.bytes()),
+                )
                 .map_err(at_path(artifact.path().as_str()))
         })?;
         if self.writer.durable { self.sync_folders() } else { Ok(()) }
@@ -250,7 +258,7 @@ impl<'a> Commit<'a> {
     /// Creates the folders for new files, except for those in stages that can wait: if permissions have to be set, no
     /// other user may write there in between.
     fn make_folders(&self, made: &mut Vec<String>, of_stages: Modes) -> Result<(), Trouble> {
-        let now = self.jobs.iter().filter(|job| job.last.is_some() || of_stages == Modes::Set);
+        let now = self.jobs.iter().filter(|job| job.temporary.is_some() || of_stages == Modes::Set);
         let mut folders: Vec<&str> = now.flat_map(|job| ancestors(&job.folder).chain([&*job.folder])).collect();
         folders.sort_unstable();
         folders.dedup();
@@ -273,9 +281,9 @@ impl<'a> Commit<'a> {
     /// Undoes the first phase.
     fn take_back(&self, made: &[String]) -> Result<(), Trouble> {
         let mut walk = Walk::new(self.root);
-        for job in self.jobs.iter().filter(|job| job.last.is_some()) {
+        for (job, temporary) in self.jobs.iter().filter_map(|job| Some((job, job.temporary.as_deref()?))) {
             match walk.folder(&job.folder) {
-                Ok(folder) => self.writer.unlink(folder, &job.name).map_err(at_path(&job.folder))?,
+                Ok(folder) => self.writer.unlink(folder, temporary).map_err(at_path(&job.folder))?,
                 Err(stop) if stop.is_absent() => {}
                 Err(stop) => return Err(stop.trouble()),
             }
@@ -297,9 +305,9 @@ impl<'a> Commit<'a> {
     /// The second phase: everything goes to its place, the manifest last.
     fn place(&self) -> Result<(), Trouble> {
         in_lots(&self.jobs, self.root, |walk, job| {
-            let Some(last) = job.last else { return Ok(()) };
+            let Some(temporary) = &job.temporary else { return Ok(()) };
             let folder = walk.folder(&job.folder).map_err(Stop::trouble)?;
-            self.writer.rename(folder, &job.name, last).map_err(at_path(job.artifact.path().as_str()))
+            self.writer.rename(folder, temporary, job.name()).map_err(at_path(job.artifact.path().as_str()))
         })?;
         for (stage, top) in &self.stages {
             self.writer.rename(self.root, stage, top).map_err(at_path(top))?;

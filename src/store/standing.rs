@@ -244,15 +244,15 @@ impl Standing {
         };
         let same = self.past.manifest.as_ref().is_some_and(|written| written.manifest == manifest);
         let changed = judgement.acts() || !self.past.leftovers.is_empty() || !(same || options.run != Run::Real);
-        let mut outcome = Outcome { files: judgement.files(), foreign: Vec::new(), changed, manifest: !same };
-        let ours = judgement.ours();
+        let outcome = |root: Option<&Folder>, fresh: &FxHashSet<&str>| {
+            let foreign = root.map_or_else(Vec::new, |root| foreign::list(root, &judgement.ours(), fresh));
+            Outcome { files: judgement.files(), foreign, changed, manifest: !same }
+        };
         if options.run != Run::Real || !changed {
             if options.run == Run::Real {
                 keep()?;
             }
-            outcome.foreign =
-                there.as_ref().map_or_else(Vec::new, |root| foreign::list(root, &ours, &FxHashSet::default()));
-            return Ok(outcome);
+            return Ok(outcome(there.as_ref(), &FxHashSet::default()));
         }
         let writing = Writing::begin();
         let writer = Writer { watch, durable: options.durable };
@@ -278,8 +278,9 @@ impl Standing {
             return Err(vec![trouble::failed(self.named(), &failure)]);
         }
         writing.done(&self.out);
-        outcome.foreign = foreign::list(root, &ours, &commit.fresh().collect());
-        Ok(outcome)
+        let fresh = commit.fresh().collect();
+        drop(commit);
+        Ok(outcome(Some(root), &fresh))
     }
 }
 
