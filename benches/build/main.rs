@@ -78,7 +78,7 @@ fn small(work: &Work) -> io::Result<()> {
         clean(&folder)?;
         empty.0.push(time(command("/bin/true", &[], &folder)));
         version.0.push(time(command(HACC, &["--version"], &folder)));
-        lint.0.push(time(command(HACC, &["lint", "topo.kdl"], &folder)));
+        lint.0.push(time(command(HACC, &["lint", "topo.kdl", "--exit-zero"], &folder)));
         first.0.push(time(command(HACC, &["build", "topo.kdl"], &folder)));
         again.0.push(time(command(HACC, &["build", "topo.kdl"], &folder)));
     }
@@ -114,7 +114,7 @@ fn large(work: &Work, brokers: usize, spread: Spread) -> io::Result<Row> {
         row.first.0.push(time(build()));
         row.again.0.push(time(build()));
         row.copy.0.push(time(command("cp", &["-r", "out", "copy"], &folder)));
-        row.lint.0.push(time(command(HACC, &["lint", "topo.kdl"], &folder)));
+        row.lint.0.push(time(command(HACC, &["lint", "topo.kdl", "--exit-zero"], &folder)));
     }
     row.again_peak = peak(build());
     row.files = count(&folder.join("out"))?;
