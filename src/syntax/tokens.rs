@@ -33,9 +33,8 @@ impl<'a> Tokens<'a> {
 
     /// Those after a token that ends at `at`.
     pub(super) fn behind(text: &'a str, at: usize) -> Self {
-        let mut tokens = Self::of(text);
-        tokens.lexer.pos = at;
-        tokens
+        // Without a search of the whole text for full-width signs: each fix that removes something comes here.
+        Self { lexer: Lexer { text, bytes: text.as_bytes(), pos: at, full_width: true, ..Lexer::new("", 0) } }
     }
 
     /// One past the last token.
