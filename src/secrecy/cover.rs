@@ -197,7 +197,7 @@ mod tests {
 
     #[test]
     fn a_value_without_quotes_is_covered_beyond_the_signs_in_it() {
-        for value in ["ab;tulip", "a{tulip}", "a//tulip", "a(b)tulip", " ab;tulip", "#ab;tulip"] {
+        for value in ["ab;tulip", "a{tulip}", "a//tulip", "a //tulip", "a(b)tulip", " ab;tulip", "#ab;tulip"] {
             let text = format!("secret \"x\" literal={value} // rose\n");
             let mut map = SourceMap::new();
             let id = map.add("topo.kdl", text.as_str()).unwrap();

@@ -463,6 +463,8 @@ impl<'t> Reader<'t> {
         const SIGNS: [char; 6] = [';', '{', '}', '(', ')', '/'];
         self.hide_word(source, from, to, comment);
         let text = source.text();
+        // `hacc fmt` makes `literal=ab //cd` of `literal=ab//cd`.
+        let to = to + usize::from(text[to..].starts_with(" //"));
         if !text[..from].ends_with(['=', ' ', '\t']) || text[from..to].contains('"') || !text[to..].starts_with(SIGNS) {
             return;
         }
