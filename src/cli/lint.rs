@@ -284,8 +284,9 @@ fn explain_inputs(arguments: &Arguments, world: &dyn World, adopted: &[Utf8PathB
     if adopted.is_empty() {
         return Exit::Fine;
     }
-    let (read, _) = judge_mapped(world, adopted, &arguments.map, &mut SourceMap::new());
-    output::result(&files::explain(&read));
+    let mut sources = SourceMap::new();
+    let (read, _) = judge_mapped(world, adopted, &arguments.map, &mut sources);
+    output::result(&files::explain(&read, &sources));
     let wrong = files::nothing_read(&arguments.map, &read, adopted);
     output::say(&wrong);
     if wrong.is_empty() { Exit::Fine } else { Exit::Failed }

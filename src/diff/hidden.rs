@@ -4,16 +4,13 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::plan::{Artifact, Tree};
-use crate::secrecy::{KnownValues, NOT_SHOWN, named_like_secrets};
+use crate::plan::Tree;
+use crate::secrecy::{KnownValues, NOT_SHOWN, named_like_secrets, without_values};
 use crate::source::Span;
 use crate::system::System;
 
 use super::Side;
 use super::model::{Change, Sort};
-
-/// Stands for a hidden value that differs from that of the old side.
-pub(super) const ANOTHER: &str = "(not shown, changed)";
 
 /// What is known of the secrets of both sides.
 #[derive(Clone, Debug, Default)]
@@ -83,73 +80,19 @@ pub(super) fn hide_clear(systems: [&System; 2], old: Tree, new: Tree) -> (Tree, 
     let mut hide = |tree: Tree, is_new: bool| {
         let mut artifacts = tree.into_artifacts();
         for artifact in &mut artifacts {
-            hide_lines(artifact, &names, |line| {
+            let hidden = without_values(&artifact.text(), &names, |line| {
                 if is_new {
                     return seen.contains(line);
                 }
                 seen.insert(line.to_owned());
                 true
             });
+            if let Some(text) = hidden {
+                artifact.body = text.into();
+            }
         }
         Tree::new(artifacts).unwrap_or_default()
     };
     let old = hide(old, false);
     (old, hide(new, true))
-}
-
-fn hide_lines(artifact: &mut Artifact, names: &BTreeSet<&str>, mut is_known: impl FnMut(&str) -> bool) {
-    let text = artifact.text();
-    let mut mask = |value: &str| if is_known(value.trim()) { NOT_SHOWN } else { ANOTHER };
-    let (mut out, mut hidden) = (String::with_capacity(text.len()), false);
-    for line in text.split_inclusive('\n') {
-        let before = out.len();
-        if line.trim_start().starts_with('{') {
-            hide_fields(line, names, &mut mask, &mut out);
-        } else if let Some((head, ..)) = split(line).filter(|(_, name, _)| names.contains(name)) {
-            out.extend([head, mask(line), "\n"]);
-        } else {
-            out.push_str(line);
-        }
-        hidden |= out[before..] != *line;
-    }
-    if hidden {
-        artifact.body = out.into_bytes().into();
-    }
-}
-
-/// An object on one line, as definitions.json has them.
-fn hide_fields(line: &str, names: &BTreeSet<&str>, mut mask: impl FnMut(&str) -> &'static str, out: &mut String) {
-    let mut done = 0;
-    for (at, between) in line.match_indices("\": ") {
-        let name = line[..at].rfind('"').map(|open| &line[open + 1..at]);
-        if at < done || !name.is_some_and(|name| names.contains(name)) {
-            continue;
-        }
-        let value = &line[at + between.len()..];
-        let length = match value.strip_prefix('"') {
-            Some(text) => {
-                let mut escaped = false;
-                let end = text.find(|c| {
-                    let before = std::mem::take(&mut escaped);
-                    escaped = c == '\\' && !before;
-                    c == '"' && !before
-                });
-                end.map(|end| end + 2)
-            }
-            None => value.find([',', '}', ']']),
-        };
-        let length = length.unwrap_or(value.len());
-        out.extend([&line[done..at + between.len()], mask(&value[..length])]);
-        done = at + between.len() + length;
-    }
-    out.push_str(&line[done..]);
-}
-
-/// A line `NAME: VALUE` or `NAME = VALUE`, the name with or without quotes: all up to the value, the name, and the value.
-pub(super) fn split(line: &str) -> Option<(&str, &str, &str)> {
-    let at = line.find([':', '='])?;
-    let name = line[..at].trim().trim_start_matches("- ").trim_matches('"');
-    let rest = &line[at + 1..];
-    let from = line.len() - rest.trim_start_matches([' ', '\t']).len();
-    (!name.is_empty() && !line[from..].trim().is_empty()).then(|| (&line[..from], name, &line[from..]))
 }

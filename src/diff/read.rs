@@ -11,7 +11,7 @@ use crate::diagnostic::Diagnostic;
 use crate::plan::templates::Templates;
 use crate::plan::{COMPOSE, Input, Planned, Tree, UserFiles, hashes, manifests, masks, planned};
 use crate::ready::{Asked, FOR_ANSIBLE, FOR_KUBERNETES, GENERATOR, Ready, Target};
-use crate::secrecy::{KnownValues, NOT_SHOWN, in_texts, instead_of_names};
+use crate::secrecy::{ANOTHER, KnownValues, NOT_SHOWN, in_texts, instead_of_names};
 use crate::secrets::{FingerprintKey, Need, SecretValues};
 use crate::source::SourceMap;
 use crate::store::{Facts, LockFile, ManualEdit, Standing};
@@ -19,7 +19,7 @@ use crate::syntax::print::HIDDEN;
 use crate::threads;
 use crate::world::{World, why};
 
-use super::hidden::{ANOTHER, hide_clear};
+use super::hidden::hide_clear;
 use super::machines::follow;
 use super::{ByHand, Secrecy, Side};
 

@@ -7,6 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::existing::{Beside, Existing};
 use super::names::Names;
+use super::outside;
 use crate::adopt::statements::{Keys, Part, Reading, container_key};
 use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
@@ -51,6 +52,16 @@ impl<'a> Built<'a> {
         let (adopted, system) = (&self.files.adopted, self.topology);
         let names = Names::of(&adopted.system);
         let mut keys = Reading { adopted, names: names.units(), addresses: &addresses(system) }.sheet().keys;
+        let is_outside = |value: &Fact<String>| {
+            value.secret().is_some_and(|id| matches!(system.secrets[id].source, SecretSource::Env(_)))
+        };
+        let cookies = system.cookies.values().filter(|claim| is_outside(&claim.cookie));
+        let cookies = cookies.flat_map(|claim| outside::COOKIES.map(|name| (claim.unit, name)));
+        let users = system.users.values().filter(|claim| is_outside(&claim.password));
+        let users = users.flat_map(|claim| &system.components[claim.cluster].units);
+        for (unit, name) in cookies.chain(users.map(|unit| (*unit, outside::PASSWORD))) {
+            keys.add(&system.units[unit].name.value, container_key(Part::Variable(name)));
+        }
         for claim in system.applications.values() {
             let (own, units) = (&claim.own, &system.components[claim.application].units);
             let starts = claim.start.known().is_some() || !own.command.is_empty();
@@ -58,9 +69,6 @@ impl<'a> Built<'a> {
                 [(starts, Part::Start), (own.health.is_some(), Part::Health), (own.recipe.is_some(), Part::Build)];
             let mut parts: Vec<Part<'_>> = parts.into_iter().filter_map(|(has, part)| has.then_some(part)).collect();
             parts.push(Part::Replicas(units.len()));
-            let is_outside = |value: &Fact<String>| {
-                value.secret().is_some_and(|id| matches!(system.secrets[id].source, SecretSource::Env(_)))
-            };
             parts.extend(
                 claim.env.iter().filter(|(_, value)| is_outside(value)).map(|(name, _)| Part::Variable(&name.value)),
             );
@@ -104,8 +112,16 @@ fn addresses(system: &System) -> FxHashMap<String, String> {
 pub(super) fn changes(files: &Existing, built: &Built<'_>, topology: &Checked) -> Result<Vec<Change>, Vec<Diagnostic>> {
     let side = |files: &Existing| files.described(topology).map(|of| Side::new(String::new(), of.checked));
     let mut changes = model::changes(&side(files)?, &side(&built.files)?);
-    changes.retain(is_said);
+    // hacc names ports that share a number after their host names; the statements compare where each of these leads.
+    let added: FxHashSet<String> = changes.iter().filter(|of| of.sort == Sort::Added).filter_map(port).collect();
+    changes.retain(|change| is_said(change) && port(change).is_none_or(|port| !added.contains(&port)));
     Ok(changes)
+}
+
+/// The number of a port of a proxy that is added or removed as a whole.
+fn port(change: &Change) -> Option<String> {
+    let summary = change.old.as_ref().or(change.new.as_ref()).filter(|_| change.fact.is_none())?;
+    Some(summary.strip_prefix("port ")?.split(' ').next()?.to_owned())
 }
 
 /// Whether the files that were read say something else. What this comparison cannot see is left to that of the statements.
@@ -113,7 +129,7 @@ fn is_said(change: &Change) -> bool {
     // Files have passwords, but no names for them: equal names are a coincidence.
     const SECRETS: [&str; 6] = ["auth", "cookie", "encrypt", "password", "check password", "check steps"];
     // hacc starts other programs by a script of its own, from images and with volumes under names of its own.
-    const FOREIGN: [&str; 4] = ["application ", "instance ", "service ", "secret "];
+    const FOREIGN: [&str; 5] = ["application ", "instance ", "node ", "service ", "secret "];
     let (Some(_), about) = (&change.old, &change.about) else { return false };
     let fact = change.fact.as_deref().unwrap_or_default();
     // hacc copies files of TLS, and pages for errors, into the folders of the containers.
@@ -124,5 +140,8 @@ fn is_said(change: &Change) -> bool {
     let is_server = fact == "to" || fact.starts_with("server ") || fact.contains("of server ");
     let is_cluster = change.sort == Sort::Removed && fact.is_empty() && about.starts_with("rabbitmq ");
     let is_foreign = FOREIGN.iter().any(|start| about.starts_with(start));
-    !(change.sort == Sort::Renamed || is_copied || is_secret || is_server || is_cluster || is_foreign)
+    let words = |text: &Option<String>| text.iter().flat_map(|of| of.split(' ')).map(str::to_owned).collect();
+    let [old, new]: [BTreeSet<String>; 2] = [&change.old, &change.new].map(words);
+    let is_renamed = change.sort == Sort::Renamed || (fact == "server-name" && old == new);
+    !(is_renamed || is_copied || is_secret || is_server || is_cluster || is_foreign)
 }

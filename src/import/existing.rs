@@ -7,7 +7,7 @@ use rustc_hash::FxHashSet;
 
 use super::built::{Built, changes};
 use super::setup::Paths;
-use super::{Imported, containers, fit, left, programs, shaped, shortest, topology};
+use super::{Imported, containers, fit, left, outside, programs, shaped, shortest, topology};
 use crate::adopt::folder::Folder;
 use crate::adopt::machines::{Machines, Member};
 use crate::adopt::{Adopted, claims};
@@ -18,6 +18,7 @@ use crate::diff::LeftOut;
 use crate::diff::model::Change;
 use crate::lint::Level;
 use crate::plan::Tree;
+use crate::secrecy::without_passwords;
 use crate::source::SourceMap;
 use crate::system::{Program, System};
 use crate::values::Version;
@@ -98,6 +99,7 @@ impl Existing {
         let mut system = adopted.system.clone();
         programs::adjust(&adopted, &mut system);
         containers::carry(&adopted, &Paths { world, beside }, &mut system, &mut remarks);
+        outside::carry(&adopted, &mut system);
         Self { adopted, dropped, system, remarks }
     }
 
@@ -113,7 +115,7 @@ impl Existing {
         let system = shaped(&self.system, None);
         let mut imported = shortest(&system, releases);
         let remarks = imported.remarks.iter().chain(&self.remarks);
-        imported.remarks = remarks.map(|remark| left::without_passwords(remark)).collect();
+        imported.remarks = remarks.map(|remark| without_passwords(remark)).collect();
         let made = fit::made(&imported.text, &imported.secrets);
         let built = made.as_ref().ok().map(|(checked, tree)| Built::read(tree, &checked.system));
         let left_out = left::left_out(self, &system, sources, built.iter().map(Built::keys));

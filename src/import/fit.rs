@@ -4,14 +4,13 @@ use std::collections::BTreeMap;
 
 use camino::Utf8Path;
 
-use super::left::{secrets_in, without_secrets};
 use super::read_files;
 use super::shorten::without;
 use crate::check::{Checked, check};
 use crate::diagnostic::Diagnostic;
 use crate::plan::Tree;
 use crate::ready::{Asked, Ready};
-use crate::secrecy::passwords_in;
+use crate::secrecy::{passwords_in, secrets_in, without_secrets};
 use crate::secrets::Need;
 use crate::source::{SourceMap, Span};
 use crate::store::{LockFile, SecretsFile};

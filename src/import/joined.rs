@@ -93,6 +93,27 @@ pub(super) fn services(system: &mut System, new: Option<&System>) {
     }
 }
 
+/// For a comparison with `new`: components get the release that their members have there, if the files tell none. Two components of
+/// one program are numbered in the order of the files, so one takes the name of its members there if its own name means others.
+pub(super) fn like(system: &mut System, new: &System) {
+    let homes: FxHashMap<&str, &Component> =
+        new.units.values().map(|unit| (unit.name.value.as_str(), &new.components[unit.component])).collect();
+    let taken: FxHashSet<&str> = new.components.values().map(|of| of.name.value.as_str()).collect();
+    let names = Names::of(system);
+    for id in system.components.iter().map(|(id, _)| id).collect::<Vec<_>>() {
+        let (component, name) = (&mut system.components[id], names.component(id));
+        let there = component.units.iter().filter_map(|unit| homes.get(names.unit(*unit)).copied());
+        let there: Vec<&Component> = there.filter(|home| home.program == component.program).collect();
+        let own = there.iter().find(|home| home.name.value == name);
+        let home = own.or(there.first()).filter(|_| !component.program.is_foreign());
+        if let Some(home) = home.filter(|_| component.release.version.known().is_none()) {
+            component.release.version = home.release.version.clone();
+        }
+        let name = home.filter(|_| taken.contains(name)).map_or(name, |home| &home.name.value);
+        name.clone_into(&mut component.name.value);
+    }
+}
+
 /// Makes a bridge of each network that was created by hand, if it only connects containers of one host.
 fn bridges(system: &mut System) {
     let open = |(_, of): &(Id<Segment>, &Segment)| of.kind == SegmentKind::Lan && of.subnet.known().is_none();

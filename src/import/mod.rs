@@ -5,7 +5,7 @@
 //!
 //! ```text
 //! existing     reads the files, and leads through these steps
-//! programs     what hacc runs in its own way            containers   variables, commands, volumes (setup, passwords, replicas)
+//! programs     what hacc runs in its own way            containers   variables, commands, volumes (setup, passwords, replicas, outside)
 //! joined       components across machines               reach        subnets and addresses that a topology has to name
 //! topology     the text                                 fit          without what cannot be built
 //! shorten      without what hacc chooses anyway         built, left  the test: which statements the built files lack
@@ -27,6 +27,7 @@ mod left;
 mod links;
 mod names;
 mod node;
+mod outside;
 mod own;
 mod passwords;
 mod programs;
@@ -89,6 +90,9 @@ fn shaped(system: &System, like: Option<&System>) -> System {
     let mut system = joined::joined(&system, &Derived::of(&system));
     if system.form == Form::Files {
         reach::declare(&mut system);
+    }
+    if let Some(like) = like {
+        joined::like(&mut system, like);
     }
     joined::services(&mut system, like);
     system

@@ -84,7 +84,7 @@ impl Names {
 /// The names of components. If two programs have one name, it does not depend on the order of the files which of them keeps it.
 fn components(system: &System) -> Vec<String> {
     let mut order: Vec<(usize, &Component)> = system.components.values().enumerate().collect();
-    order.sort_by_key(|(_, component)| component.program.min(Program::Application));
+    order.sort_by_key(|(_, component)| (component.units.is_empty(), component.program.min(Program::Application)));
     let (mut names, mut taken) = (vec![String::new(); order.len()], BTreeSet::new());
     for (n, component) in order {
         names[n] = free(&valid(&component.name.value, "service"), &mut taken);

@@ -11,12 +11,16 @@
 //!  names     secrets by the names and forms of values
 //!  within    secrets within longer texts
 //!  commands  passwords after the options of certain programs
+//!  emitted, edited  files of hacc in a comparison, as written and after an edit
+//!  statements   lines of other programs that an import lists
 //!  first_tried  passwords that are no secrets
 //! ```
 
 mod commands;
 mod cover;
 mod declared;
+mod edited;
+mod emitted;
 mod file_words;
 mod files;
 mod first_tried;
@@ -26,14 +30,18 @@ mod known;
 mod language;
 mod names;
 mod reader;
+mod statements;
 mod within;
 
 pub use commands::passwords_in;
 pub use cover::Cover;
 pub use declared::{in_commands, in_texts, instead_of_names, literals, named_like_secrets};
-pub use first_tried::is_tried_first;
+pub use edited::edited;
+pub use emitted::{ANOTHER, without_values};
+pub use first_tried::{is_tried_first, looks_generated};
 pub use known::KnownValues;
 pub use names::{is_secret_itself, may_be_secret, names_secret};
+pub use statements::{covered, secrets_in, without_passwords, without_secrets};
 pub use within::{has_password, secrets_within};
 
 pub use crate::syntax::print::HIDDEN as NOT_SHOWN;

@@ -75,3 +75,22 @@ fn a_variable_with_a_colon_for_its_equals_sign_shows_no_password() {
         "{outcome:?}"
     );
 }
+
+#[test]
+fn a_client_of_consul_that_joins_nothing_becomes_no_server() {
+    let outcome = of(&[
+        ("kv1/consul.json", r#"{"server": true, "bootstrap_expect": 1, "data_dir": "/var/lib/consul"}"#),
+        ("web1/consul.json", r#"{"server": false, "datacenter": "dc1", "data_dir": "/var/lib/consul"}"#),
+    ]);
+    assert!(!outcome.imported.text.contains("node \"web1\""), "{}", outcome.imported.text);
+    assert_eq!(left(&outcome), ["the whole file"]);
+}
+
+#[test]
+fn a_file_of_consul_that_no_container_gets_is_no_machine() {
+    let compose =
+        "services:\n  kv:\n    image: hashicorp/consul:1.20.6\n    command: agent -server -bootstrap-expect=1\n";
+    let unused = r#"{"server": true, "bootstrap_expect": 3, "data_dir": "/var/lib/consul"}"#;
+    let text = of(&[("compose.yml", compose), ("conf/consul_1.json", unused)]).imported.text;
+    assert_eq!(text.matches("\nhost ").count(), 1, "{text}");
+}

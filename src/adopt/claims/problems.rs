@@ -7,6 +7,7 @@ use super::scripts::started;
 use crate::adopt::compose::NO_VARIABLE;
 use crate::adopt::folder::{File, HARMLESS, Kind, UNREADABLE};
 use crate::adopt::haproxy::NO_LINE_FEED;
+use crate::adopt::json::REPEATED;
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
 use crate::system::{Coverage, Happens, ProblemClaim};
@@ -32,6 +33,7 @@ impl Builder<'_> {
                 _ if problem.code == NO_VARIABLE => {
                     (false, "Compose takes the value for a part of the name: the container lacks the variable")
                 }
+                _ if problem.code == REPEATED => (false, "the program takes only the last value"),
                 Some(Kind::Dockerfile) => (true, "Docker does not build the image"),
                 Some(Kind::Shell) => (true, "the shell stops here"),
                 Some(Kind::Compose) | None => (true, "Docker Compose refuses the file: no container of it starts"),

@@ -158,7 +158,8 @@ impl Builder<'_> {
 /// Whether keepalived may run in a container, although none of its configurations is in the folder: it needs rights of the host.
 fn may_have_keepalived(service: &Service) -> bool {
     let targets = service.volumes.iter().map(|mount| &mount.target);
-    let words = service.image.iter().chain(targets).chain([&service.name]);
+    let commands = [&service.entrypoint, &service.command].into_iter().flatten().flat_map(|of| &of.words);
+    let words = service.image.iter().chain(targets).chain(commands).chain([&service.name]);
     words.into_iter().any(|text| text.written().contains("keepalived"))
 }
 

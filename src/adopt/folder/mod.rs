@@ -111,7 +111,13 @@ impl Folder {
         self.files.get(after.checked_sub(1)?).filter(|file| place.end <= file.span.end)
     }
 
-    /// The same, with what the user says about the files.
+    /// The places that hacc does not understand. A line without a line feed at its end is understood.
+    pub fn unread(&self) -> impl Iterator<Item = Span> {
+        let problems = self.problems.iter().filter(|problem| problem.code != super::haproxy::NO_LINE_FEED);
+        problems.filter_map(|problem| Some(problem.labels.first()?.span))
+    }
+
+    /// As [`read`](Self::read), with what the user says about the files.
     pub fn read_as(world: &dyn World, paths: &[Utf8PathBuf], map: &[Mapping], sources: &mut SourceMap) -> Self {
         let mut folder = Self::default();
         let found = walk::files(world, paths, &mut folder.skipped);
@@ -169,7 +175,12 @@ impl Folder {
             return;
         };
         let (tree, problems) = Tree::read(kind, sources.get(source));
-        let is_unfilled = kind == Kind::Nginx && !problems.is_empty() && has_tags(sources.get(source).text());
+        let text = sources.get(source).text();
+        let is_unfilled = match kind {
+            Kind::Nginx => !problems.is_empty() && has_tags(text),
+            Kind::Keepalived => path.parent().is_some_and(|of| of.ends_with("templates")) && has_variables(text),
+            _ => false,
+        };
         if is_unfilled || problems.iter().any(is_template) {
             let why = "a template: hacc reads the file that is made from it".to_owned();
             self.skipped.push(Skipped { path, why, failed: false });
@@ -206,6 +217,12 @@ fn has_tags(text: &str) -> bool {
         let line = line.as_bytes();
         memchr::memchr2_iter(b'{', b'<', line).any(|at| placeholder(&line[at..]).is_some())
     })
+}
+
+/// Whether a `keepalived.conf` uses variables and defines none: a script fills them in.
+fn has_variables(text: &str) -> bool {
+    let lines = || text.lines().filter_map(|line| line.split(['#', '!']).next()).map(str::trim);
+    lines().any(|line| line.contains(" $")) && !lines().any(|line| line.starts_with('$') && line.contains('='))
 }
 
 /// What a file is, how hacc knows, and its text.

@@ -106,6 +106,9 @@ fn open(name: &str, path: &Utf8Path, text: &str, whole: bool) -> Verdict {
     if lines.iter().take(40).any(|line| line.strip_prefix("topology ").is_some_and(|rest| rest.contains('"'))) {
         return Not("a topology; name it to check it");
     }
+    if is_manual(&lines) {
+        return Not("a manual that quotes a configuration");
+    }
     if is_dockerfile(name, &lines) {
         return Is(Kind::Dockerfile, "has instructions of a Dockerfile");
     }
@@ -160,6 +163,13 @@ fn statements(text: &str, whole: bool) -> Vec<&str> {
 
 fn first_word(line: &str) -> &str {
     line.split(|c: char| c.is_whitespace() || c == '{').next().unwrap_or_default()
+}
+
+/// A manual page begins with `KEEPALIVED.CONF(5)`, and a summary of the syntax has `vrrp_instance <STRING>`.
+fn is_manual(lines: &[&str]) -> bool {
+    let is_title = |line: &&str| matches!(first_word(line).as_bytes(), [b'A'..=b'Z', .., b'(', b'1'..=b'8', b')']);
+    lines.first().is_some_and(is_title)
+        || lines.iter().any(|line| line.contains(" <STRING>") || line.starts_with("<BOOL>"))
 }
 
 fn is_dockerfile(name: &str, lines: &[&str]) -> bool {

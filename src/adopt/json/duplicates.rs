@@ -1,7 +1,11 @@
 use std::hash::{BuildHasher, RandomState};
 
 use super::Kind;
-use super::brackets::{Reader, error};
+use super::brackets::Reader;
+use crate::diagnostic::Diagnostic;
+
+/// The code of the problem. Consul and RabbitMQ accept such a file.
+pub(in crate::adopt) const REPEATED: &str = "key-repeated";
 
 /// Up to this number of keys, comparing each with each is faster than a table.
 const FEW: usize = 8;
@@ -39,7 +43,7 @@ pub(super) fn check(reader: &mut Reader<'_, Kind>, object: u32) {
         let name = reader.nodes.content(second);
         let name = if certain && is_plain(name) { format!("the key `{name}`") } else { "a key".to_owned() };
         reader.slip(|| {
-            error(format!("an object has {name} twice"))
+            Diagnostic::new(REPEATED, format!("an object has {name} twice"))
                 .label(span, "this one counts")
                 .label(before, "this one is ignored")
                 .help("keep one of them")

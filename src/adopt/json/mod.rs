@@ -18,6 +18,7 @@ mod tests;
 mod tree;
 
 pub use brackets::MAX_DEPTH;
+pub(in crate::adopt) use duplicates::REPEATED;
 pub(in crate::adopt) use errors::placeholder;
 pub(in crate::adopt) use parser::placeholder_end;
 pub use parser::read;

@@ -3,14 +3,14 @@
 //! | File | Why |
 //! |---|---|
 //! | `keepalived.conf` beside an equal `keepalived-master.conf` | it is a copy |
-//! | `rabbitmq.conf` beside the Compose file of a broker | the broker would have it if it were mounted |
+//! | `rabbitmq.conf` or `consul.json` beside the Compose file of that program | the container would have it if it were mounted |
 //! | `lb1/keepalived.conf` below a mounted `keepalived.conf` | the services of this machine use the other one |
 //! | `other.config` beside a Dockerfile that copies `rabbitmq.config` | the image does not have it |
 
 use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{Machines, base, loose};
+use super::{Machines, base, image, loose};
 use crate::adopt::dockerfile;
 use crate::adopt::folder::{File, Folder, Kind, Tree};
 use crate::adopt::names::clean;
@@ -92,14 +92,14 @@ fn beside_services(folder: &Folder, machines: &Machines, used: &FxHashSet<usize>
                 parent(file).ancestors().skip(1).any(|above| keepalived.contains(&above.join(name)))
             }
             _ if open.contains(&base) => false,
-            (_, Some(Program::Rabbitmq)) => programs.contains(&(base, Program::Rabbitmq)),
+            (_, Some(program @ (Program::Rabbitmq | Program::Consul))) => programs.contains(&(base, program)),
             (kind, Some(_)) => kinds.contains(&(base, kind)),
             (_, None) => false,
         }
     }
 }
 
-/// Configurations of RabbitMQ beside a Dockerfile that copies another one.
+/// Configurations of RabbitMQ beside a Dockerfile that does not copy them.
 fn not_in_image(folder: &Folder) -> impl Fn(&File) -> bool {
     let is_conf = |kind: Kind| matches!(kind, Kind::RabbitmqConf | Kind::RabbitmqTerms);
     let mut copied: FxHashSet<Utf8PathBuf> = FxHashSet::default();
@@ -111,5 +111,19 @@ fn not_in_image(folder: &Folder) -> impl Fn(&File) -> bool {
     }
     let chosen = folder.files.iter().filter(|file| is_conf(file.kind) && copied.contains(&clean(&file.path)));
     let chosen: FxHashSet<Utf8PathBuf> = chosen.map(|file| parent(file).to_owned()).collect();
-    move |file| is_conf(file.kind) && chosen.contains(parent(file)) && !copied.contains(&clean(&file.path))
+    // With Compose, a broker has only what its image or its mounts give it.
+    let images = folder.files.iter().filter(|file| !folder.projects.is_empty() && is_for_brokers(&file.tree));
+    let images: FxHashSet<Utf8PathBuf> = images.map(|file| parent(file).to_owned()).collect();
+    move |file| {
+        let path = clean(&file.path);
+        let is_beside = chosen.contains(parent(file)) && !copied.contains(&path);
+        let is_left = images.contains(base::base(parent(file))) && !path.ancestors().any(|of| copied.contains(of));
+        is_conf(file.kind) && (is_beside || is_left)
+    }
+}
+
+/// Whether this is the Dockerfile of a broker.
+fn is_for_brokers(tree: &Tree) -> bool {
+    let Tree::Dockerfile(recipe) = tree else { return false };
+    recipe.stages.last().is_some_and(|stage| image::of_image(&stage.image.text) == Some(Program::Rabbitmq))
 }

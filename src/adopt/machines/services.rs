@@ -111,7 +111,8 @@ fn local<'f>(folder: &'f Folder, project: &Project, service: &Service) -> Option
     let name = image.split(':').next().filter(|name| !name.contains(['/', '@']))?;
     // A name can have two programs: `haproxy-rabbitmq`.
     let of_service = || image::of_image(service.name.written()).filter(|program| name.contains(program.word()));
-    let program = image::of_image(name).or_else(of_service).filter(|program| program.word() != name)?;
+    let short = (name == "rabbit").then_some(Program::Rabbitmq);
+    let program = image::of_image(name).or(short).or_else(of_service).filter(|program| program.word() != name)?;
     let mut found = folder.files.iter().enumerate().filter_map(|(number, file)| {
         let Tree::Dockerfile(recipe) = &file.tree else { return None };
         // With several stages, it depends on the command which one is meant.
@@ -183,18 +184,26 @@ fn given(
     let mut mounts: Vec<&Mount> = service.volumes.iter().collect();
     mounts.sort_by_key(|mount| mount.target.masked().split('/').filter(|part| !part.is_empty()).count());
     for mount in mounts {
-        let Some(path) = &mount.path else { continue };
         let target = mount.target.masked();
-        if let Some(found) = paths.below(path) {
+        if let Some(found) = mount.path.as_ref().and_then(|path| paths.below(path)) {
             put(found, target, MOUNTED, mount.target.span);
-        } else if mount.source.as_ref().is_some_and(|source| source.masked().starts_with('/')) {
-            let found = beside(folder, paths, project, target, named).or_else(|| paths.copied(&project.folder, path));
+        } else if let Some(path) = on_the_host(mount) {
+            let found = beside(folder, paths, project, target, named).or_else(|| paths.copied(&project.folder, &path));
             if let Some(found) = found {
                 put(found, target, RESEMBLES, mount.target.span);
             }
         }
     }
     all.into_values().collect()
+}
+
+/// The path of a mount that does not depend on the folder of the project: `/srv/lb`, `~/lb`, `C:\lb`.
+fn on_the_host(mount: &Mount) -> Option<Utf8PathBuf> {
+    let source = mount.source.as_ref()?.known()?;
+    let on_drive =
+        source.split_once(':').filter(|(drive, _)| drive.len() == 1).map(|(_, path)| path.replace('\\', "/"));
+    let path = on_drive.unwrap_or_else(|| source.trim_start_matches('~').to_owned());
+    path.starts_with('/').then(|| clean(Utf8Path::new(&path)))
 }
 
 /// What the command reads from a mounted folder, if that lies beside the Compose file: `haproxy -f /haproxy/haproxy.cfg`.

@@ -241,8 +241,7 @@ impl Reading<'_> {
         sheet.member.clear();
         reader.projects(&mut sheet);
         reader.commands(&mut sheet);
-        for problem in folder.problems.iter().filter(|problem| problem.code != super::haproxy::NO_LINE_FEED) {
-            let Some(at) = problem.labels.first().map(|label| label.span) else { continue };
+        for at in folder.unread() {
             if folder.file_at(at).is_none_or(|file| !matches!(file.kind, Kind::Shell | Kind::Dockerfile)) {
                 sheet.alone(at, Concern::Setting).said("this line").note("hacc cannot read it: see `hacc lint`");
             }

@@ -44,8 +44,7 @@ fn is_topology(world: &dyn World, path: &Utf8Path) -> bool {
 /// One line: what was read, and how much of it was understood.
 pub(in crate::cli) fn summary(adopted: &Adopted, sources: &SourceMap, lists: &str) -> String {
     let folder = &adopted.folder;
-    let places = folder.problems.iter().filter_map(|problem| sources.place_of(problem.labels.first()?.span));
-    let bad: BTreeSet<(Utf8PathBuf, u32)> = places.map(|place| (place.path, place.line)).collect();
+    let bad = unread_lines(adopted, sources);
     let files = match folder.files.len() {
         1 => "1 file".to_owned(),
         n => format!("{n} files"),
@@ -56,6 +55,12 @@ pub(in crate::cli) fn summary(adopted: &Adopted, sources: &SourceMap, lists: &st
     };
     let read = format!("hacc: read {files} as one cluster, {understood}; `{lists}` lists them\n");
     read + &unread(adopted)
+}
+
+/// The lines that hacc does not understand, each with its file.
+fn unread_lines(adopted: &Adopted, sources: &SourceMap) -> BTreeSet<(Utf8PathBuf, u32)> {
+    let places = adopted.folder.unread().filter_map(|at| sources.place_of(at));
+    places.map(|place| (place.path, place.line)).collect()
 }
 
 /// Files that may belong to the cluster, but cannot be read: a line for each of the first ones.
@@ -100,7 +105,7 @@ fn unused(adopted: &Adopted, map: &[Mapping]) -> String {
 }
 
 /// Every file: as what it is taken, why, and who uses it; then what was left out.
-pub(super) fn explain(adopted: &Adopted) -> String {
+pub(super) fn explain(adopted: &Adopted, sources: &SourceMap) -> String {
     let Adopted { folder, machines, .. } = adopted;
     let mut users: Vec<Vec<String>> = vec![Vec::new(); folder.files.len()];
     for member in &machines.members {
@@ -122,8 +127,12 @@ pub(super) fn explain(adopted: &Adopted) -> String {
             }
         }
     }
-    if !folder.skipped.is_empty() {
+    let lines = unread_lines(adopted, sources);
+    if !folder.skipped.is_empty() || !lines.is_empty() {
         text.push_str("\nnot read:\n");
+    }
+    for (path, line) in &lines {
+        let _ = writeln!(text, "{}:{line}: hacc does not understand this line", shown(path));
     }
     for skipped in &folder.skipped {
         let _ = writeln!(text, "{}: {}", shown(&skipped.path), skipped.why.escape_debug());

@@ -5,6 +5,7 @@ use crate::lint::proxies::{proxies, time, unnoticed, written};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, ProxyClaim, Unit};
+use crate::values::CheckKind;
 
 /// How long a dead server still gets connections.
 pub const RULE: Rule = Rule {
@@ -32,6 +33,12 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let Some(probe) = &proxy.check else { continue };
         let known = (probe.every.known(), probe.fast.known(), probe.timeout.known(), probe.fall.known());
         let (Some(every), Some(fast), Some(timeout), Some(fall)) = known else { continue };
+        // `timeout check` limits the wait for an answer. With it, a check that only connects ends after `inter` or
+        // `timeout connect` (HAProxy's manual, "timeout check"). hacc always writes it.
+        let is_set = !files || probe.timeout.span() != probe.every.span() && probe.timeout.is_written();
+        let only_connects = probe.kind.known() == Some(&CheckKind::Tcp) && probe.asks.steps.is_empty();
+        let connect = proxy.timeouts.connect.known().map_or(every, |connect| connect.min(every));
+        let timeout = if is_set && only_connects { timeout.min(connect) } else { timeout };
         let name = &context.system.listens[proxy.listen].name;
         if unnoticed(*every, *fast, *timeout, *fall) > longest && *every > 0 {
             // Many ports of a file have the same times: one finding is enough.
@@ -56,7 +63,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let parts = [
             (written(&probe.every), format!("up to {} until the next check", time(every))),
             (written(&probe.fast), format!("{} until each further one", time(fast))),
-            (written(&probe.timeout), format!("each waits {} for an answer", time(timeout))),
+            (written(&probe.timeout).filter(|_| probe.timeout.known() == Some(&timeout)), format!("each waits {} for an answer", time(timeout))),
             (written(&probe.fall), format!("{fall} have to fail")),
         ];
         let mut who: Vec<&str> = same.iter().map(|proxy| context.system.listens[proxy.listen].name.as_str()).collect();

@@ -1,6 +1,7 @@
 use crate::lint::members::{few, names};
 use crate::lint::secrets::used_as_cookie;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::secrecy::looks_generated;
 use crate::system::Form;
 use crate::values::SecretSource;
 
@@ -33,11 +34,17 @@ const LEAST: usize = 16;
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     for (secret, brokers) in used_as_cookie(context) {
+        let mut confidence = Confidence::Certain;
         let (span, is, fix) = match &secret.source {
             SecretSource::Literal(value) if PUBLISHED.contains(&value.value.to_ascii_lowercase().as_str()) => {
                 (value.span, "published in documentation", None)
             }
-            SecretSource::Literal(value) if (1..LEAST).contains(&value.value.len()) => (value.span, "too short", None),
+            SecretSource::Literal(value) if (1..LEAST).contains(&value.value.len()) => {
+                if context.system.form == Form::Files && looks_generated(&value.value) {
+                    confidence = Confidence::Possible;
+                }
+                (value.span, "too short", None)
+            }
             SecretSource::Generate(length)
                 if usize::try_from(length.value).is_ok_and(|length| (1..LEAST).contains(&length)) =>
             {
@@ -60,6 +67,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         };
         let draft = places.into_iter().fold(sink.finding(message), |draft, (at, text)| draft.label(at, text));
         draft
+            .confidence(confidence)
             .note(
                 "anyone who knows the cookie and can reach port 25672 of a broker can run any program there; Erlang \
                  does not limit the number of attempts",

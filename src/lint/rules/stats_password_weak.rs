@@ -1,6 +1,7 @@
 use rustc_hash::FxHashSet;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::secrecy::looks_generated;
 use crate::system::Form;
 use crate::values::SecretSource;
 
@@ -36,7 +37,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             }
             _ => continue,
         };
+        let is_random = matches!(&secret.source, SecretSource::Literal(text) if looks_generated(&text.value));
+        let is_doubtful = is_random && system.form == Form::Files;
         sink.finding("the password of the statistics page can be guessed")
+            .confidence(if is_doubtful { Confidence::Possible } else { Confidence::Certain })
             .label(stats.password.span(), "shows every server and address")
             // In files, one secret stands for all places with the same password.
             .label(if system.form == Form::Files { stats.password.span() } else { span }, why)

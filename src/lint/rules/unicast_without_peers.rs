@@ -32,8 +32,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         sink.finding(format!("adverts of {} go by multicast, despite a setting for unicast", names(&who)))
             .label(span, label)
             .note(
-                "without peers, keepalived ignores settings for unicast: the adverts go to 224.0.0.18, where other \
-                 hosts can receive them",
+                "without peers, keepalived sends the adverts to 224.0.0.18, where other hosts can receive them",
             )
             .help(help)
             .help_in_files("list the addresses of all other members in `unicast_peer`")

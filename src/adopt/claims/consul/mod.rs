@@ -82,11 +82,11 @@ impl<'f> Builder<'f> {
     }
 }
 
-/// Whether a member is certainly an agent that joins servers, and is not a server.
+/// Whether a member is certainly a client, and not a server.
 #[must_use]
 pub fn is_consul_client(folder: &Folder, member: &Member) -> bool {
     let agent = Agent::of(folder, member).filter(|_| member.program == Program::Consul);
-    agent.is_some_and(|agent| !agent.is_server() && !agent.joins().is_empty() && agent.absent().stated().is_none())
+    agent.is_some_and(|agent| agent.is_client() && agent.absent().stated().is_none())
 }
 
 /// The address on which a port listens; `None` if only the running program knows it. A default has no place.

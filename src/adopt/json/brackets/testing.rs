@@ -54,7 +54,7 @@ pub(in crate::adopt) fn sound<K: Copy>(map: &SourceMap, nodes: &Nodes<K>, proble
 /// Checks that each message has a place in the text, and that its texts say something.
 pub(in crate::adopt) fn places(map: &SourceMap, problems: &[Diagnostic]) {
     for problem in problems {
-        assert_eq!(problem.code, "syntax");
+        assert!(["syntax", crate::adopt::json::REPEATED].contains(&problem.code), "{}", problem.code);
         assert!(!problem.labels.is_empty() && problem.help.is_some(), "{problem:?}");
         assert!(problem.labels.iter().all(|label| map.text_of(label.span).is_some()), "{problem:?}");
     }

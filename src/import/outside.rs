@@ -1,0 +1,52 @@
+//! Cookies and passwords of brokers that Compose takes from its environment: a topology takes them from there too.
+
+use rustc_hash::FxHashMap;
+
+use super::setup::{Variable, variables};
+use crate::adopt::Adopted;
+use crate::source::{Span, Spanned};
+use crate::system::{Fact, Program, Secret, SecretId, System, Value, secret_fact};
+use crate::values::{SecretForm, SecretSource};
+
+/// The variables for the cookie, in the official image and in Bitnami's.
+pub(super) const COOKIES: [&str; 2] = ["RABBITMQ_ERLANG_COOKIE", "RABBITMQ_ERL_COOKIE"];
+
+/// The variable for the password of the first user.
+pub(super) const PASSWORD: &str = "RABBITMQ_DEFAULT_PASS";
+
+/// Gives a secret with `env=` to each cookie and password whose value is one such variable.
+pub(super) fn carry(adopted: &Adopted, system: &mut System) {
+    let (mut cookies, mut passwords) = (FxHashMap::default(), FxHashMap::default());
+    for (member, (unit, of)) in adopted.machines.members.iter().zip(adopted.system.units.iter()) {
+        let Some((project, service)) = member.service.filter(|_| member.program == Program::Rabbitmq) else { continue };
+        for (name, value) in variables(&adopted.folder.projects[project].model.services[service]) {
+            match value {
+                Variable::Outside(from) if COOKIES.contains(&name.as_str()) => cookies.insert(unit, from),
+                Variable::Outside(from) if name == PASSWORD => passwords.insert(of.component, from),
+                _ => None,
+            };
+        }
+    }
+    let System { secrets, cookies: cookie_claims, users, .. } = system;
+    let mut made: FxHashMap<String, SecretId> = FxHashMap::default();
+    let mut take = |fact: &mut Fact<String>, from: Option<&String>| {
+        let Some(from) = from.filter(|_| matches!(fact.value, Value::Unresolved(_))) else { return };
+        let secret = made.entry(from.clone()).or_insert_with(|| {
+            secrets.push(Secret {
+                name: Spanned::new(String::new(), Span::NONE),
+                source: SecretSource::Env(Spanned::new(from.clone(), Span::NONE)),
+                form: Spanned::new(SecretForm::Text, Span::NONE),
+                span: Span::NONE,
+            })
+        });
+        *fact = secret_fact(*secret, fact.span());
+    };
+    for id in cookie_claims.iter().map(|(id, _)| id).collect::<Vec<_>>() {
+        let claim = &mut cookie_claims[id];
+        take(&mut claim.cookie, cookies.get(&claim.unit));
+    }
+    for id in users.iter().map(|(id, _)| id).collect::<Vec<_>>() {
+        let claim = &mut users[id];
+        take(&mut claim.password, passwords.get(&claim.cluster));
+    }
+}

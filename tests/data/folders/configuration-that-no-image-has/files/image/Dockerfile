@@ -1,0 +1,1 @@
+FROM rabbitmq:4.4.1

@@ -1,0 +1,12 @@
+services:
+  mq:
+    image: rabbitmq:4.4.1
+    hostname: mq
+    restart: always
+    environment:
+      RABBITMQ_ERLANG_COOKIE: kt71wzc5pJ938xe
+      RABBITMQ_DEFAULT_USER: shop
+      RABBITMQ_DEFAULT_PASS: wJ6mTq9ZsEr4KpVx
+    volumes: [data:/var/lib/rabbitmq]
+volumes:
+  data:

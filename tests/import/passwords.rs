@@ -1,0 +1,58 @@
+//! Passwords move to the secret store, and no report repeats them.
+
+use hacc::import::Outcome;
+use hacc::world::Memory;
+
+use super::{hacc, imported, outcome};
+
+/// Wherever a password is, it moves to the store, or is at least not repeated.
+#[test]
+fn no_password_stays_in_clear() {
+    let (dir, said) = imported("passwords");
+    let read = |path: &str| std::fs::read_to_string(dir.path().join(path)).unwrap();
+    let compared =
+        ["text", "json", "markdown"].map(|format| hacc(dir.path(), &["diff", "old", "topo.kdl", "--format", format]).1);
+    let (shown, store) = ([said, read("topo.kdl"), compared.concat()].concat(), read("topo.secrets"));
+    for n in 1..=9 {
+        assert!(!shown.contains(&format!("pw{n}-")), "password {n} is in\n{shown}");
+        // A topology has no arguments for a build.
+        assert_eq!(store.contains(&format!("pw{n}-")), n != 7, "password {n}");
+    }
+    let (code, built) = hacc(dir.path(), &["build"]);
+    assert_eq!(code, Some(0), "{built}");
+}
+
+/// The values of headers with keys are not repeated.
+#[test]
+fn a_statement_that_is_left_out_shows_no_key() {
+    let text = "events {}\nhttp { server { listen 80; location / {\nproxy_set_header Authorization \"Bearer tulip\";\n\
+                proxy_set_header X-Api-Key rose;\nproxy_pass http://10.0.0.1:80; } } }\n";
+    let left = outcome(&Memory::new().file("old/nginx.conf", text), "old").left_out;
+    let texts: Vec<&str> = left.iter().map(|statement| statement.text.as_str()).collect();
+    assert_eq!(texts, ["proxy_set_header Authorization (not shown)", "proxy_set_header X-Api-Key (not shown)"]);
+}
+
+#[test]
+fn no_password_of_a_check_is_repeated() {
+    for command in ["curl", "/usr/bin/curl"] {
+        let keepalived = format!(
+            "vrrp_script api {{\n script \"{command} -fs -u ops:Hunter2pw http://127.0.0.1:8404/\"\n}}\nvrrp_instance VI_1 {{\n \
+             interface eth0\n virtual_router_id 51\n virtual_ipaddress {{\n 192.168.10.100\n }}\n track_script {{\n api\n }}\n}}\n"
+        );
+        let haproxy = "listen web\n bind :80\n server a 192.168.10.21:80 check\n";
+        let world = Memory::new().file("lb/keepalived.conf", keepalived).file("lb/haproxy.cfg", haproxy);
+        let Outcome { imported, left_out, changes, .. } = outcome(&world, "lb");
+        let shown = format!("{} {:?} {left_out:?} {changes:?}", imported.text, imported.remarks);
+        assert!(shown.contains("ops:(not shown) http") && !shown.contains("Hunter2pw"), "{shown}");
+        assert!(!shown.contains("shown) shown)"), "{shown}");
+    }
+    for line in ["Authorization: Basic Hunter2pw", "HELLO 3 AUTH default Hunter2pw", "a1 LOGIN bob Hunter2pw"] {
+        let haproxy = format!(
+            "global\n setenv DBPASS Hunter2pw\nlisten db\n bind :6379\n option tcp-check\n tcp-check send \"{line}\\r\\n\"\n \
+             tcp-check expect string OK\n server a 192.168.10.21:6379 check\n"
+        );
+        let Outcome { imported, left_out, changes, .. } = outcome(&Memory::new().file("lb/haproxy.cfg", haproxy), "lb");
+        let shown = format!("{} {:?} {left_out:?} {changes:?}", imported.text, imported.remarks);
+        assert!(shown.contains("setenv DBPASS") && !shown.contains("Hunter2pw"), "{shown}");
+    }
+}
