@@ -89,6 +89,23 @@ pub fn check(
     Ok(Checked { system: built.system, derived, findings, hidden, lock: built.lock, said, model })
 }
 
+/// As [`check`], with only the claims and what follows from them: no rule runs, and the topology has neither text nor hash.
+///
+/// # Errors
+/// As for [`check`].
+pub fn claimed(
+    world: &dyn World,
+    path: &Utf8Path,
+    lock: &Lock,
+    sources: &mut SourceMap,
+) -> Result<Checked, Vec<Diagnostic>> {
+    let topology = topology::load(world, path, sources)?;
+    let topology::Built { system, lock } = topology::build(&topology, lock)?;
+    let (derived, hidden) = (Derived::of(&system), secrecy::literals(&topology));
+    threads::free(threads::pay(size(sources, 0), WORTH_THREADS), topology);
+    Ok(Checked { system, derived, findings: Outcome::default(), hidden, lock, said: "".into(), model: String::new() })
+}
+
 /// The bytes of all texts from number `first` on.
 fn size(sources: &SourceMap, first: usize) -> usize {
     sources.iter().skip(first).map(|(_, source)| source.text().len()).sum()

@@ -1,9 +1,11 @@
-use camino::{Utf8Path, Utf8PathBuf};
+use std::sync::Arc;
+
+use camino::Utf8PathBuf;
 use rustc_hash::FxHashSet;
 
 use crate::check::{Checked, check};
 use crate::diagnostic::Diagnostic;
-use crate::diff::{Half, compare, sides};
+use crate::diff::{Half, Side, effects, sides_near};
 use crate::lint::Level;
 use crate::plan::Tree;
 use crate::plan::templates::Templates;
@@ -14,7 +16,7 @@ use crate::secrets::Need;
 use crate::source::SourceMap;
 use crate::store::{self, Change, LockFile, Options, Outcome, Run, Standing};
 use crate::threads;
-use crate::world::{Overlay, World, plain};
+use crate::world::{World, plain};
 
 use super::ansible::Playbook;
 use super::endless::Deadline;
@@ -80,7 +82,7 @@ impl Arguments {
 #[derive(Default)]
 pub(super) struct Built {
     /// What was checked, as far as possible.
-    pub(super) checked: Option<Checked>,
+    pub(super) checked: Option<Arc<Checked>>,
     /// What hides secrets in its findings, if it is ready.
     pub(super) cover: Option<Cover>,
     /// What happened to the files.
@@ -102,6 +104,8 @@ pub(super) struct Written {
     pub(super) consequences: String,
     /// The files. They take long to free.
     tree: Option<Tree>,
+    /// The cluster before and after; the same.
+    sides: Option<(Side, Side)>,
 }
 
 impl Written {
@@ -149,7 +153,7 @@ fn build(
 ) -> Result<(), Vec<Diagnostic>> {
     let path = &arguments.topology.file();
     let lock = LockFile::read(world, sources, path)?;
-    let checked = result.checked.insert(check(world, path, &lock.lock, sources)?);
+    let checked = &*result.checked.insert(Arc::new(check(world, path, &lock.lock, sources)?));
     let refused = checked.findings.worst() == Some(Level::Error);
     if refused && !arguments.force {
         return Ok(());
@@ -157,10 +161,11 @@ fn build(
     progress::show(&format!("writing the files of {} containers", checked.system.units.len()));
     let deadline = checked.system.templates.is_some().then(|| Deadline::start(checked.system.units.len()));
     let need = if arguments.dry_run { Need::AtHand } else { Need::All };
-    let ready = Ready::of(world, path, checked, lock, Asked { need, new_secrets: arguments.new_secrets }, sources)?;
+    let asked = Asked { need, new_secrets: arguments.new_secrets };
+    let ready = Arc::new(Ready::of(world, path, checked, lock, asked, sources)?);
     let (sources, shows) = (&*sources, arguments.format == Format::Text && checked.findings.likely().next().is_some());
     let (written, cover) = Cover::beside(sources, shows.then_some(checked.hidden.as_slice()), || {
-        write(arguments, world, (checked, &ready), deadline, &mut result.written)
+        write(arguments, world, (checked, &ready, sources), deadline, &mut result.written)
     });
     result.cover = cover;
     written
@@ -170,12 +175,12 @@ fn build(
 fn write(
     arguments: &Arguments,
     world: &dyn World,
-    (checked, ready): (&Checked, &Ready),
+    (checked, ready, sources): (&Arc<Checked>, &Arc<Ready>, &SourceMap),
     deadline: Option<Deadline>,
     result: &mut Written,
 ) -> Result<(), Vec<Diagnostic>> {
     let path = &arguments.topology.file();
-    let Ready { lock, kept, values, .. } = ready;
+    let Ready { lock, kept, values, .. } = &**ready;
     let facts = ready.facts(checked, arguments.target);
     let key = values.key().cloned();
     let out = &arguments.out;
@@ -193,11 +198,20 @@ fn write(
         result.outcome = Some(standing.outcome(arguments.format == Format::Json));
         return Ok(());
     }
-    let tree = result.tree.insert(ready.tree_for(arguments.target, checked, standing.stamps(GENERATOR))?);
-    if !standing.keeps(tree) {
-        // A file was edited or removed since.
-        *tree = ready.tree_for(arguments.target, checked, FxHashSet::default())?;
-    }
+    let standing = Arc::new(standing);
+    let files = || {
+        let tree = ready.tree_for(arguments.target, checked, standing.stamps(GENERATOR))?;
+        // A file may have been edited or removed since.
+        if standing.keeps(&tree) { Ok(tree) } else { ready.tree_for(arguments.target, checked, FxHashSet::default()) }
+    };
+    let units = checked.system.units.len();
+    let tells = arguments.format == Format::Text && !arguments.check && units <= TOLD && standing.built().is_ok();
+    let before = || {
+        let mut sources = tells.then(|| sources.clone())?;
+        Some((Half::standing(world, out, Arc::clone(&standing), &mut sources).ok()?, sources))
+    };
+    let (tree, before) = threads::both(tells && threads::pay(units, WORTH_THREADS), files, before);
+    let tree = result.tree.insert(tree?);
     drop(deadline);
     let options = Options {
         run: match (arguments.writes_nothing(), values.are_known()) {
@@ -208,9 +222,14 @@ fn write(
         overwrite_edited: arguments.overwrite_edited,
         durable: arguments.durable,
     };
-    if arguments.format == Format::Text && !arguments.check && checked.system.units.len() <= TOLD {
+    if let Some((old, sources)) = before {
         // Before the folder changes.
-        result.consequences = consequences(world, path, out, ready).unwrap_or_default();
+        let new = Half::ready(world.name(path).into_string(), Arc::clone(checked), Arc::clone(ready));
+        result.sides = sides_near(old, new, &standing.touched(tree)).ok();
+        if let Some((old, new)) = &result.sides {
+            let compared = Compared { sources: &sources, old, new, difference: &effects(old, new), unfolded: false };
+            result.consequences = report::consequences(&compared, Results::detect().style());
+        }
     }
     if arguments.check {
         let beside = [("lock", lock.is_changed()), ("secrets", kept.is_changed())];
@@ -238,19 +257,8 @@ fn unchanged(world: &dyn World) -> Result<(), Vec<Diagnostic>> {
 /// `hacc diff` prints it on request.
 const TOLD: usize = 1000;
 
-/// The effect of this build on the cluster that was built in `out` before. `None`: unknown.
-fn consequences(world: &dyn World, path: &Utf8Path, out: &Utf8Path, ready: &Ready) -> Option<String> {
-    let mut sources = SourceMap::new();
-    let old = Half::folder(world, out, ready.values.key().cloned(), &mut sources).ok()?;
-    // With the secrets that were just generated, and are not written yet.
-    let mut world = Overlay::over(world);
-    world.put(ready.kept.path(), ready.kept.text());
-    let new = Half::topology(&world, path, &mut sources).ok()?.with_made(ready.kept.made());
-    let (old, new) = sides(old, new).ok()?;
-    let difference = compare(&old, &new);
-    let compared = Compared { sources: &sources, old: &old, new: &new, difference: &difference, unfolded: false };
-    Some(report::consequences(&compared, Results::detect().style()))
-}
+/// With fewer containers, threads cost more time than they save.
+const WORTH_THREADS: usize = 30;
 
 /// Spans that nothing may print.
 pub(super) fn hidden(result: &Built) -> Vec<crate::source::Span> {

@@ -130,7 +130,7 @@ fn between_files(files: &Files, world: &dyn World, sources: &mut SourceMap) -> R
     let ready = Ready::of(world, topology, &new, lock, Asked { need: Need::AtHand, new_secrets: false }, sources);
     let tree = ready.and_then(|ready| ready.tree(&new, &ready.values)).ok();
     let sides = (Side::new(folder.to_string(), old.checked.clone()), Side::new(topology.to_string(), new));
-    let built = tree.as_ref().map(|tree| (&sides.1.checked, tree));
+    let built = tree.as_ref().map(|tree| (&*sides.1.checked, tree));
     let left_out = existing.left_out(&files.sources, &old, built, !changes(&sides.0, &sides.1).is_empty());
     Ok((sides, left_out))
 }

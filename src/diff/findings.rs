@@ -56,7 +56,7 @@ pub(super) fn findings<'a>(old: &'a Side, new: &'a Side) -> Findings<'a> {
 
 /// Leaves the findings that do not depend on the values of `literal=`.
 fn without_literals(side: &Side, list: &mut Vec<&Finding>) {
-    let Checked { system, derived, .. } = &side.checked;
+    let Checked { system, derived, .. } = &*side.checked;
     let literals = system.secrets.iter().filter(|(_, secret)| matches!(secret.source, SecretSource::Literal(_)));
     let literals: Vec<_> = literals.map(|(id, _)| id).collect();
     if literals.is_empty() {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
+use std::sync::Arc;
 
 use crate::plan::{Artifact, Tree};
 use crate::source::Spanned;
@@ -17,7 +18,7 @@ pub(super) fn follow(old: &mut Side, new: &Side) {
     }
     let mut folders: BTreeMap<String, String> = BTreeMap::new();
     for (id, name) in renamed {
-        let host = &mut old.checked.system.hosts[id];
+        let host = &mut Arc::make_mut(&mut old.checked).system.hosts[id];
         folders.insert(host.name.value.clone(), name.value.clone());
         old.renamed_hosts.push([host.name.clone(), name.clone()]);
         host.name.value = name.value;

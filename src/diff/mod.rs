@@ -19,12 +19,14 @@ mod machines;
 pub mod model;
 mod pairs;
 mod read;
+mod scope;
 
 pub use findings::Findings;
 pub use hidden::Secrecy;
-pub use read::{Half, sides};
+pub use read::{Half, sides, sides_near};
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use crate::check::Checked;
 use crate::plan::{Object, Service, Tree};
@@ -39,7 +41,7 @@ pub struct Side {
     /// Its name: `topo.kdl`, `out`, `topo.kdl at origin/main`.
     pub name: String,
     /// The checked topology, and what follows from it.
-    pub checked: Checked,
+    pub checked: Arc<Checked>,
     /// Its files. They hold the names of secrets instead of the values.
     pub tree: Tree,
     /// What its files are for.
@@ -61,10 +63,10 @@ pub struct Side {
 impl Side {
     /// The model of a cluster, without its files.
     #[must_use]
-    pub fn new(name: String, checked: Checked) -> Self {
+    pub fn new(name: String, checked: impl Into<Arc<Checked>>) -> Self {
         Self {
             name,
-            checked,
+            checked: checked.into(),
             tree: Tree::default(),
             target: Target::Docker,
             services: Vec::new(),
@@ -171,11 +173,26 @@ pub fn compare_models<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
 /// Compares two sides.
 #[must_use]
 pub fn compare<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
-    let ((mut model, impact), (files, findings)) = threads::both(
-        threads::exist(),
-        || threads::both(threads::exist(), || model::changes(old, new), || impact::impact(old, new)),
-        || threads::both(threads::exist(), || files::changes(old, new), || findings::findings(old, new)),
+    let shared = is_large(&old.checked, &new.checked);
+    let (effects, (files, findings)) = threads::both(
+        shared,
+        || effects(old, new),
+        || threads::both(shared, || files::changes(old, new), || findings::findings(old, new)),
     );
+    Difference { by_hand: files::by_hand(old, new, &files), files, findings, ..effects }
+}
+
+/// Whether a comparison is worth threads.
+fn is_large(old: &Checked, new: &Checked) -> bool {
+    const UNITS: usize = 30;
+    threads::pay(old.system.units.len().max(new.system.units.len()), UNITS)
+}
+
+/// Only the changes of the model, and their effect on running containers.
+#[must_use]
+pub fn effects<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
+    let shared = is_large(&old.checked, &new.checked);
+    let (mut model, impact) = threads::both(shared, || model::changes(old, new), || impact::impact(old, new));
     hidden::tell(old, new, &mut model);
     if new.target == Target::Kubernetes {
         // Containers, volumes and addresses are others there; the effects tell what a change means.
@@ -183,6 +200,6 @@ pub fn compare<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
             change.means = None;
         }
     }
-    let by_hand = files::by_hand(old, new, &files);
-    Difference { model, impact, files, by_hand, findings, left_out: Vec::new() }
+    let findings = Findings::default();
+    Difference { model, impact, files: Vec::new(), by_hand: Vec::new(), findings, left_out: Vec::new() }
 }

@@ -6,29 +6,31 @@ use std::sync::Arc;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use crate::check::{Checked, check};
+use crate::check::{Checked, check, claimed};
 use crate::diagnostic::Diagnostic;
 use crate::plan::templates::Templates;
-use crate::plan::{COMPOSE, Input, Planned, Tree, UserFiles, hashes, manifests, masks, planned};
+use crate::plan::{COMPOSE, Hosts, Input, Planned, Tree, UserFiles, hashes, manifests, masks, planned};
 use crate::ready::{Asked, FOR_ANSIBLE, FOR_KUBERNETES, GENERATOR, Ready, Target};
 use crate::secrecy::{ANOTHER, KnownValues, NOT_SHOWN, in_texts, instead_of_names};
 use crate::secrets::{FingerprintKey, Need, SecretValues};
 use crate::source::SourceMap;
 use crate::store::{Facts, LockFile, ManualEdit, Standing};
 use crate::syntax::print::HIDDEN;
+use crate::system::Lock;
 use crate::threads;
 use crate::world::{World, why};
 
 use super::hidden::hide_clear;
 use super::machines::follow;
-use super::{ByHand, Secrecy, Side};
+use super::scope::near;
+use super::{ByHand, Secrecy, Side, is_large};
 
 /// A side that was read, before its files are created: only both sides together show which secrets changed.
 pub struct Half {
     name: String,
     /// Secrets that are known to have changed, whatever their fingerprints.
     made: BTreeSet<String>,
-    checked: Checked,
+    checked: Arc<Checked>,
     origin: Origin,
     /// What its files are for; a topology has files for both targets.
     target: Option<Target>,
@@ -37,9 +39,9 @@ pub struct Half {
 /// Where a side comes from.
 enum Origin {
     /// A topology with the files beside it.
-    Topology(Box<Ready>),
+    Topology(Arc<Ready>),
     /// An output folder.
-    Folder(Box<Standing>),
+    Folder(Arc<Standing>),
 }
 
 impl Half {
@@ -52,13 +54,14 @@ impl Half {
         let checked = check(world, path, &lock.lock, sources)?;
         let asked = Asked { need: Need::AtHand, new_secrets: false };
         let ready = Ready::of(world, path, &checked, lock, asked, sources)?;
-        Ok(Self {
-            name: world.name(path).into_string(),
-            made: BTreeSet::new(),
-            checked,
-            origin: Origin::Topology(Box::new(ready)),
-            target: None,
-        })
+        Ok(Self::ready(world.name(path).into_string(), Arc::new(checked), Arc::new(ready)))
+    }
+
+    /// A topology that was read before. Secrets that were generated again for it count as changed.
+    #[must_use]
+    pub fn ready(name: String, checked: Arc<Checked>, ready: Arc<Ready>) -> Self {
+        let made = ready.kept.made().map(str::to_owned).collect();
+        Self { name, made, checked, origin: Origin::Topology(ready), target: None }
     }
 
     /// The topology from which the output folder `out` was built. `key` is the key of the fingerprints there, if
@@ -72,7 +75,29 @@ impl Half {
         key: Option<FingerprintKey>,
         sources: &mut SourceMap,
     ) -> Result<Self, Vec<Diagnostic>> {
-        let standing = Standing::look(out, key)?;
+        Self::built(world, out, Arc::new(Standing::look(out, key)?), check, sources)
+    }
+
+    /// The same for a folder that is open, without findings.
+    ///
+    /// # Errors
+    /// As for [`Half::folder`].
+    pub fn standing(
+        world: &dyn World,
+        out: &Utf8Path,
+        standing: Arc<Standing>,
+        sources: &mut SourceMap,
+    ) -> Result<Self, Vec<Diagnostic>> {
+        Self::built(world, out, standing, claimed, sources)
+    }
+
+    fn built(
+        world: &dyn World,
+        out: &Utf8Path,
+        standing: Arc<Standing>,
+        check: impl Fn(&dyn World, &Utf8Path, &Lock, &mut SourceMap) -> Result<Checked, Vec<Diagnostic>>,
+        sources: &mut SourceMap,
+    ) -> Result<Self, Vec<Diagnostic>> {
         let (facts, _) = standing.built().map_err(|problem| vec![*problem])?;
         if facts.topology.ends_with(FOR_ANSIBLE) {
             return Err(vec![
@@ -86,15 +111,8 @@ impl Half {
         let lock = LockFile::read(&built, sources, &path)?;
         let checked = check(&built, &path, &lock.lock, sources)
             .map_err(|problems| not_understood(out, &facts.generator, problems))?;
-        let (name, origin) = (out.to_string(), Origin::Folder(Box::new(standing)));
-        Ok(Self { name, made: BTreeSet::new(), checked, origin, target: Some(target) })
-    }
-
-    /// The same after these secrets were generated again.
-    #[must_use]
-    pub fn with_made<'n>(mut self, names: impl Iterator<Item = &'n str>) -> Self {
-        self.made = names.map(str::to_owned).collect();
-        self
+        let (name, origin) = (out.to_string(), Origin::Folder(standing));
+        Ok(Self { name, made: BTreeSet::new(), checked: Arc::new(checked), origin, target: Some(target) })
     }
 
     /// The key of the fingerprints of its secrets.
@@ -129,8 +147,9 @@ impl Half {
         target: Target,
         templates: &Templates,
         changed: &BTreeSet<String>,
+        hosts: Hosts<'_>,
     ) -> Result<Planned, Vec<Diagnostic>> {
-        let checked = &self.checked;
+        let checked = &*self.checked;
         let secrets = masks(&checked.system, changed);
         let built;
         let files = match &self.origin {
@@ -143,7 +162,7 @@ impl Half {
         let Checked { system, derived, .. } = checked;
         let input = Input { system, derived, secrets: &secrets, templates, files };
         match target {
-            Target::Docker => planned(&input),
+            Target::Docker => planned(&input, hosts),
             Target::Kubernetes => manifests(&input),
         }
     }
@@ -154,6 +173,20 @@ impl Half {
 /// # Errors
 /// Values that a target grammar cannot hold, templates that fail, a folder that cannot be read.
 pub fn sides(old: Half, new: Half) -> Result<(Side, Side), Vec<Diagnostic>> {
+    sides_on(old, new, &|_| true)
+}
+
+/// The same where only the files of these hosts differ. The sides lack the files of hosts that have nothing to do with them.
+///
+/// # Errors
+/// As for [`sides`].
+pub fn sides_near(old: Half, new: Half, changed: &BTreeSet<&str>) -> Result<(Side, Side), Vec<Diagnostic>> {
+    let hosts = near(changed, [&old.checked.system, &new.checked.system]);
+    let has_hosts = old.target != Some(Target::Kubernetes);
+    sides_on(old, new, &|host| !has_hosts || hosts.contains(host))
+}
+
+fn sides_on(old: Half, new: Half, hosts: Hosts<'_>) -> Result<(Side, Side), Vec<Diagnostic>> {
     let target = old.target.or(new.target).unwrap_or_default();
     if new.target.is_some_and(|other| other != target) {
         let message =
@@ -176,9 +209,9 @@ pub fn sides(old: Half, new: Half) -> Result<(Side, Side), Vec<Diagnostic>> {
     let standard = std::sync::LazyLock::new(Templates::standard);
     let (here, there) = (old.templates().or(new.templates()), new.templates().or(old.templates()));
     let (old_plan, new_plan) = threads::both(
-        threads::exist(),
-        || old.plan(target, here.unwrap_or_else(|| &*standard), &BTreeSet::new()),
-        || new.plan(target, there.unwrap_or_else(|| &*standard), &changed),
+        is_large(&old.checked, &new.checked),
+        || old.plan(target, here.unwrap_or_else(|| &*standard), &BTreeSet::new(), hosts),
+        || new.plan(target, there.unwrap_or_else(|| &*standard), &changed, hosts),
     );
     let (old_plan, new_plan) = (old_plan?, new_plan?);
     let mut known = KnownValues::default();
@@ -189,8 +222,8 @@ pub fn sides(old: Half, new: Half) -> Result<(Side, Side), Vec<Diagnostic>> {
         in_texts(system).chain(instead_of_names(system)).for_each(|value| known.add(mask, value));
     }
     let known = Arc::new(known);
-    let mut old = old.complete(old_plan, Secrecy { known: Arc::clone(&known), ..Secrecy::default() })?;
-    let mut new = new.complete(new_plan, Secrecy { changed, known, withheld: false })?;
+    let mut old = old.complete(old_plan, Secrecy { known: Arc::clone(&known), ..Secrecy::default() }, hosts)?;
+    let mut new = new.complete(new_plan, Secrecy { changed, known, withheld: false }, hosts)?;
     (old.target, new.target) = (target, target);
     follow(&mut old, &new);
     let systems = [&old.checked.system, &new.checked.system];
@@ -212,7 +245,7 @@ impl Half {
         }
     }
 
-    fn complete(self, plan: Planned, mut secrets: Secrecy) -> Result<Side, Vec<Diagnostic>> {
+    fn complete(self, plan: Planned, mut secrets: Secrecy, hosts: Hosts<'_>) -> Result<Side, Vec<Diagnostic>> {
         let Self { name, checked, origin, .. } = self;
         let Planned { tree, services, objects } = plan;
         secrets.withheld = matches!(origin, Origin::Folder(_));
@@ -226,7 +259,7 @@ impl Half {
             Origin::Folder(standing) => {
                 let exact = |facts: &Facts| facts.generator == GENERATOR && !facts.said.contains(HIDDEN);
                 let exact = standing.built().is_ok_and(|(facts, _)| exact(facts));
-                as_written(&standing, &name, tree, exact && checked.system.templates.is_none())?
+                as_written(&standing, &name, tree, exact && checked.system.templates.is_none(), hosts)?
             }
         };
         Ok(Side { tree, services, objects, own_compose, by_hand, secrets, ..Side::new(name, checked) })
@@ -241,12 +274,13 @@ fn as_written(
     name: &str,
     tree: Tree,
     exact: bool,
+    hosts: Hosts<'_>,
 ) -> Result<(Tree, Vec<ByHand>), Vec<Diagnostic>> {
     let unreadable = |error: &io::Error| {
         let message = format!("`{name}` cannot be read: {}", why(error));
         vec![Diagnostic::new("out-unreadable", message).help("run hacc as a user that can read the whole folder")]
     };
-    let changed = standing.changed_by_hand().map_err(|error| unreadable(&error))?;
+    let changed = standing.changed_by_hand(hosts).map_err(|error| unreadable(&error))?;
     let touched: BTreeSet<&str> = changed.iter().map(|(path, _)| path.as_str()).collect();
     let tree = if exact { tree } else { as_it_stands(standing, tree, &touched).map_err(|error| unreadable(&error))? };
     let mut by_hand = Vec::with_capacity(changed.len());

@@ -8,11 +8,10 @@ use std::sync::{Arc, OnceLock};
 pub struct Body {
     /// All bytes, or those of a similar file.
     base: Arc<[u8]>,
-    patch: Option<Box<Patch>>,
+    patch: Option<Arc<Patch>>,
 }
 
 /// What a file has in the place of the middle of a similar one.
-#[derive(Clone)]
 struct Patch {
     /// How many bytes at the start are the same.
     head: usize,
@@ -35,7 +34,7 @@ impl Body {
         });
         let (base, head, tail) = ends.max_by_key(|(_, head, tail)| head + tail)?;
         let patch =
-            || Box::new(Patch { head, middle: bytes[head..bytes.len() - tail].into(), tail, whole: OnceLock::new() });
+            || Arc::new(Patch { head, middle: bytes[head..bytes.len() - tail].into(), tail, whole: OnceLock::new() });
         (head + tail > size_of::<Patch>()).then(|| Self { base: Arc::clone(base), patch: Some(patch()) })
     }
 

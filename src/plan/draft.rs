@@ -17,6 +17,8 @@ pub(super) struct Draft {
     pub context: Option<Value>,
     /// Its stamp, if the build keeps stamps.
     pub stamp: Option<Stamp>,
+    /// The same without its path: files with an equal one have the same text.
+    pub of_text: Option<Stamp>,
     /// Permission bits.
     pub mode: u32,
     /// Whether the text holds the value of a secret.
@@ -34,13 +36,14 @@ pub(super) struct Draft {
 impl Draft {
     /// A managed file, mode 0644.
     pub(super) fn new(path: String, template: &'static str, context: &impl Serialize, from: &Provenance<'_>) -> Self {
-        let stamp = from.stamps.and_then(|stamps| stamps.of(&path, template, context));
+        let (stamp, of_text) = from.stamps.and_then(|stamps| stamps.of(&path, template, context)).unzip();
         let is_built = from.stamps.zip(stamp).is_some_and(|(stamps, stamp)| stamps.is_built(stamp));
         Self {
             path,
             template,
             context: (!is_built).then(|| Value::from(minijinja::value::Serde(context))),
             stamp,
+            of_text,
             mode: 0o644,
             secret: false,
             keep: Keep::Managed,

@@ -45,6 +45,7 @@ pub use own::{UserFiles, private_files, private_name};
 pub use rabbitmq::salts;
 pub(crate) use rabbitmq::{OwnFile, hashes, limits};
 pub use stamp::{Stamp, Stamps};
+pub(crate) use tree::top;
 pub use tree::{Clash, Tree};
 
 use std::collections::BTreeSet;
@@ -87,7 +88,7 @@ pub struct Input<'a> {
 /// # Errors
 /// Values that a target grammar cannot hold, and templates that fail; all of them.
 pub fn plan(input: &Input<'_>) -> Result<Tree, Vec<Diagnostic>> {
-    planned(input).map(|planned| planned.tree)
+    planned(input, &|_| true).map(|planned| planned.tree)
 }
 
 /// The same with a stamp on each file. Those that `stamps` knows are [kept](Artifact::kept), and have no text.
@@ -95,7 +96,7 @@ pub fn plan(input: &Input<'_>) -> Result<Tree, Vec<Diagnostic>> {
 /// # Errors
 /// As for [`plan`].
 pub fn plan_stamped(input: &Input<'_>, stamps: &Stamps) -> Result<Tree, Vec<Diagnostic>> {
-    planned_with(input, Some(stamps)).map(|planned| planned.tree)
+    planned_with(input, Some(stamps), &|_| true).map(|planned| planned.tree)
 }
 
 /// The files of the machines, with data about the containers that they describe.
@@ -107,15 +108,19 @@ pub(crate) struct Planned {
     pub(crate) objects: Vec<Object>,
 }
 
-/// As [`plan`].
-pub(crate) fn planned(input: &Input<'_>) -> Result<Planned, Vec<Diagnostic>> {
-    planned_with(input, None)
+/// Whether the host with this name is wanted. A component has to be on wanted hosts as a whole, or not at all.
+pub(crate) type Hosts<'a> = &'a (dyn Fn(&str) -> bool + Sync);
+
+/// As [`plan`], for some hosts.
+pub(crate) fn planned(input: &Input<'_>, wanted: Hosts<'_>) -> Result<Planned, Vec<Diagnostic>> {
+    planned_with(input, None, wanted)
 }
 
-fn planned_with(input: &Input<'_>, stamps: Option<&Stamps>) -> Result<Planned, Vec<Diagnostic>> {
+fn planned_with(input: &Input<'_>, stamps: Option<&Stamps>, wanted: Hosts<'_>) -> Result<Planned, Vec<Diagnostic>> {
     let tables = Tables { stamps, ..Tables::new(input.system, input.derived, input.secrets) };
-    let components: Vec<(Id<Component>, Program)> =
-        input.system.components.iter().map(|(id, component)| (id, component.program)).collect();
+    let is_wanted = |unit: &Id<Unit>| wanted(&input.system.hosts[input.system.units[*unit].host].name.value);
+    let components = input.system.components.iter().filter(|(_, of)| of.units.first().is_none_or(is_wanted));
+    let components: Vec<(Id<Component>, Program)> = components.map(|(id, of)| (id, of.program)).collect();
     let mut made = lots::plan(&components, &tables, input.templates, |planner, drafts, services, (id, program)| {
         planner.component(*id, *program, drafts, services);
     });
@@ -135,7 +140,9 @@ fn planned_with(input: &Input<'_>, stamps: Option<&Stamps>) -> Result<Planned, V
         }
         drafts.push(planner.readme(*host));
     }));
-    made.copies(own::artifacts(input.system, input.files)?);
+    let mut copies = own::artifacts(input.system, input.files)?;
+    copies.retain(|copy| wanted(top(copy.path().as_str())));
+    made.copies(copies);
     // A build, which has stamps, needs only the files.
     let services = || hosts.into_iter().flat_map(|(_, services)| services).filter(|_| stamps.is_none()).collect();
     let (tree, services) = threads::both(threads::pay(made.files(), tree::WORTH_THREADS), || made.tree(), services);

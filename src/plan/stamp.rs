@@ -30,17 +30,18 @@ impl Stamps {
         Self { start, built }
     }
 
-    /// The stamp of a file; `None` if its variables have no form in JSON.
-    pub(super) fn of(&self, path: &str, template: &str, context: &impl Serialize) -> Option<Stamp> {
+    /// The stamp of a file, and one of its text alone; `None` if its variables have no form in JSON.
+    pub(super) fn of(&self, path: &str, template: &str, context: &impl Serialize) -> Option<(Stamp, Stamp)> {
         let mut text = Vec::with_capacity(1024);
         serde_json::to_writer(&mut text, context).ok()?;
-        Some(self.of_text(path, template, &text))
+        let of_text = self.of_parts([template.as_bytes(), &text]);
+        Some((self.of_parts([path.as_bytes(), &of_text.0]), of_text))
     }
 
-    fn of_text(&self, path: &str, template: &str, context: &[u8]) -> Stamp {
+    fn of_parts(&self, parts: [&[u8]; 2]) -> Stamp {
         let mut hash = self.start.clone();
-        // No part has a NUL.
-        for part in [path.as_bytes(), template.as_bytes(), context] {
+        // The first part has no NUL.
+        for part in parts {
             hash.update([0]);
             hash.update(part);
         }

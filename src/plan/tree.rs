@@ -96,14 +96,15 @@ impl<'a> IntoIterator for &'a Tree {
     }
 }
 
+/// The first part of a path: for the files of hosts, the name of the host.
+pub(crate) fn top(path: &str) -> &str {
+    memchr::memchr(b'/', path.as_bytes()).map_or(path, |at| &path[..at])
+}
+
 fn clashes(artifacts: &[Artifact]) -> Vec<Clash> {
-    fn top(artifact: &Artifact) -> &str {
-        let path = artifact.path().as_str();
-        memchr::memchr(b'/', path.as_bytes()).map_or(path, |at| &path[..at])
-    }
     // Files of different hosts can clash only if the names of the hosts do.
-    let hosts: Vec<&[Artifact]> = artifacts.chunk_by(|a, b| top(a) == top(b)).collect();
-    let names: FxHashSet<Cow<'_, str>> = hosts.iter().map(|files| fold(top(&files[0]))).collect();
+    let hosts: Vec<&[Artifact]> = artifacts.chunk_by(|a, b| top(a.path().as_str()) == top(b.path().as_str())).collect();
+    let names: FxHashSet<Cow<'_, str>> = hosts.iter().map(|files| fold(top(files[0].path().as_str()))).collect();
     if names.len() == hosts.len() { hosts.into_iter().flat_map(among).collect() } else { among(artifacts) }
 }
 

@@ -25,7 +25,7 @@ pub enum Kind {
 }
 
 /// One text: its path as the user would write it, its bytes, and where its lines start.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Source {
     path: Utf8PathBuf,
     kind: Kind,
@@ -59,7 +59,7 @@ pub struct Place {
 }
 
 /// Every text of a run, one after the other in a single space of offsets, with one byte between them.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct SourceMap {
     sources: Vec<Source>,
 }

@@ -1,5 +1,6 @@
 //! Changes to the files since the last build: for comparisons, which write nothing.
 
+use std::collections::BTreeSet;
 use std::io;
 
 use super::manifest::Entry;
@@ -8,7 +9,7 @@ use super::standing::{LOT, Standing, Written};
 use super::walk::{Walk, split};
 use super::{Facts, trouble};
 use crate::diagnostic::Diagnostic;
-use crate::plan::Keep;
+use crate::plan::{Hosts, Keep, Tree, top};
 use crate::threads;
 
 /// How a file differs from what hacc wrote there.
@@ -38,17 +39,17 @@ impl Standing {
         Ok((&manifest.facts, manifest.key.as_deref()))
     }
 
-    /// Every file that differs from what hacc wrote, sorted. Files that belong to a program count only if they were
+    /// Every file of these hosts that differs from what hacc wrote, sorted. Files that belong to a program count only if they were
     /// deleted.
     ///
     /// # Errors
     /// If the system refuses to read a file or folder.
-    pub fn changed_by_hand(&self) -> io::Result<Vec<(String, ManualEdit)>> {
+    pub(crate) fn changed_by_hand(&self, wanted: Hosts<'_>) -> io::Result<Vec<(String, ManualEdit)>> {
         let (Some(root), Some(written)) = (&self.root, &self.past.manifest) else { return Ok(Vec::new()) };
         let lot = |lot: &[Entry]| -> io::Result<Vec<(String, Look)>> {
             let mut walk = Walk::new(root);
             let mut found = Vec::new();
-            for entry in lot {
+            for entry in lot.iter().filter(|entry| wanted(top(&entry.path))) {
                 let look = self.look_at(&mut walk, written, entry)?;
                 found.extend((look != Look::Same).then(|| (entry.path.to_string(), look)));
             }
@@ -64,6 +65,22 @@ impl Standing {
             Look::Same | Look::SameButYounger | Look::Younger => None,
         };
         Ok(found.into_iter().filter_map(hand).collect())
+    }
+
+    /// The hosts whose files may change if this tree is written: one of them is not [kept](crate::plan::Artifact::kept), or is gone.
+    pub fn touched<'a>(&'a self, tree: &'a Tree) -> BTreeSet<&'a str> {
+        let mut touched = BTreeSet::new();
+        let mut entries = self.past.manifest.iter().flat_map(|written| &written.manifest.entries).peekable();
+        for artifact in tree {
+            let path = artifact.path().as_str();
+            // Both lists are sorted.
+            while let Some(entry) = entries.next_if(|entry| *entry.path <= *path) {
+                touched.extend((*entry.path != *path).then(|| top(&entry.path)));
+            }
+            touched.extend((!artifact.kept).then(|| top(path)));
+        }
+        touched.extend(entries.map(|entry| top(&entry.path)));
+        touched
     }
 
     /// The present text of a file.

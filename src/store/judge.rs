@@ -69,6 +69,14 @@ pub(super) struct Bench<'a> {
     removed: FxHashSet<&'a str>,
 }
 
+/// What one decision leaves for the next one.
+#[derive(Default)]
+struct Memo<'a> {
+    prints: Prints<'a>,
+    /// The number of the next entry of the manifest.
+    next: usize,
+}
+
 /// What the bytes on disk are.
 enum Bytes {
     Planned,
@@ -95,7 +103,7 @@ impl<'a> Judgement<'a> {
             bench.tree.as_slice(),
             &mut all,
             &mut problems,
-            |walk, prints, artifact| bench.judge_planned(walk, prints, artifact),
+            |walk, memo, artifact| bench.judge_planned(walk, memo, artifact),
             bench.root,
         );
         if !stale.is_empty() {
@@ -133,12 +141,12 @@ fn collect<'a, 'l, T: Sync>(
     list: &'l [T],
     all: &mut Judgement<'a>,
     problems: &mut Vec<Problem>,
-    judge: impl Fn(Option<&mut Walk<'_>>, &mut Prints<'a>, &'l T) -> Result<Verdict<'a>, Problem> + Sync,
+    judge: impl Fn(Option<&mut Walk<'_>>, &mut Memo<'a>, &'l T) -> Result<Verdict<'a>, Problem> + Sync,
     root: Option<&Folder>,
 ) {
     let lot = |lot: &'l [T]| {
-        let (mut walk, mut prints) = (root.map(Walk::new), Prints::default());
-        lot.iter().map(|one| judge(walk.as_mut(), &mut prints, one)).collect::<Vec<_>>()
+        let (mut walk, mut memo) = (root.map(Walk::new), Memo::default());
+        lot.iter().map(|one| judge(walk.as_mut(), &mut memo, one)).collect::<Vec<_>>()
     };
     // A part at a time, so that the decisions are not in memory twice.
     let judged = list.chunks(64 * LOT).flat_map(|part| threads::lots(part, LOT, lot));
@@ -207,14 +215,14 @@ impl<'a> Bench<'a> {
     fn judge_planned(
         &self,
         walk: Option<&mut Walk<'_>>,
-        prints: &mut Prints<'a>,
+        memo: &mut Memo<'a>,
         artifact: &'a Artifact,
     ) -> Result<Verdict<'a>, Problem> {
         let path = artifact.path().as_str();
         if artifact.kept {
-            return self.judge_kept(artifact);
+            return self.judge_kept(&mut memo.next, artifact);
         }
-        let print = prints.of(artifact, self.standing.key.as_ref());
+        let print = memo.prints.of(artifact, self.standing.key.as_ref());
         let verdict = |change, deed| Verdict {
             path,
             artifact: Some(artifact),
@@ -256,10 +264,10 @@ impl<'a> Bench<'a> {
     }
 
     /// A file without a text stays as it is: [`Standing::keeps`] has looked at it.
-    fn judge_kept(&self, artifact: &'a Artifact) -> Result<Verdict<'a>, Problem> {
+    fn judge_kept(&self, next: &mut usize, artifact: &'a Artifact) -> Result<Verdict<'a>, Problem> {
         let path = artifact.path().as_str();
-        let (_, entry) =
-            self.known(path).next().ok_or_else(|| Problem::Io(path.to_owned(), io::ErrorKind::NotFound.into()))?;
+        let entry = self.standing.past.states().next().and_then(|state| state.get_next(next, path));
+        let entry = entry.ok_or_else(|| Problem::Io(path.to_owned(), io::ErrorKind::NotFound.into()))?;
         let change = Some(if entry.keep == Keep::Seeded { Change::Seeded } else { Change::Unchanged });
         let entry = Some(Box::new(entry.clone()));
         Ok(Verdict { path, artifact: Some(artifact), change, deed: Deed::Nothing, over_folder: false, entry })

@@ -11,8 +11,10 @@ use serde::Deserialize;
 
 use super::Facts;
 use super::print::{Print, unhex};
+use super::standing::LOT;
 use crate::plan::{Apply, Keep, Stamp};
 use crate::secrets::push_hex;
+use crate::threads;
 
 /// The version of the format.
 const FORMAT: u32 = 1;
@@ -54,8 +56,16 @@ pub(super) enum Unfit {
 impl Manifest {
     /// The entry of a path.
     pub(super) fn get(&self, path: &str) -> Option<&Entry> {
-        let index = self.entries.binary_search_by(|entry| (*entry.path).cmp(path)).ok()?;
-        self.entries.get(index)
+        self.get_next(&mut 0, path)
+    }
+
+    /// The same for paths in their order: it is mostly the entry with the number `next`, which is counted on.
+    pub(super) fn get_next(&self, next: &mut usize, path: &str) -> Option<&Entry> {
+        if self.entries.get(*next).is_none_or(|entry| *entry.path != *path) {
+            *next = self.entries.binary_search_by(|entry| (*entry.path).cmp(path)).ok()?;
+        }
+        *next += 1;
+        self.entries.get(*next - 1)
     }
 
     /// Writes the file, piece by piece: that of a large cluster has more than 100 MB.
@@ -82,28 +92,18 @@ impl Manifest {
             let _ = writeln!(out, "  \"values\": {values},");
         }
         out.push_str("  \"files\": [");
-        for (n, entry) in self.entries.iter().enumerate() {
-            out.push_str(if n == 0 { "\n    {\"path\":" } else { ",\n    {\"path\":" });
-            string(&mut out, &entry.path);
-            out.push_str(",\"from\":");
-            string(&mut out, &entry.from);
-            let (name, bytes) = match &entry.print {
-                Print::Plain(bytes) => ("sha256", bytes),
-                Print::Keyed(bytes) => ("hmac-sha256", bytes),
-            };
-            out.push_str(",\"mode\":\"");
-            out.extend([9, 6, 3, 0].map(|shift| char::from(b"01234567"[(entry.mode >> shift & 7) as usize])));
-            let _ = write!(out, "\",\"size\":{}", entry.size);
-            out.extend([",\"", name, "\":\""]);
-            push_hex(&mut out, bytes);
-            out.extend(["\",\"keep\":\"", entry.keep.word(), "\",\"apply\":\"", entry.apply.word(), "\""]);
-            if let Some(Stamp(bytes)) = &entry.stamp {
-                out.push_str(",\"stamp\":\"");
-                push_hex(&mut out, bytes);
-                out.push('"');
+        file.write_all(std::mem::take(&mut out).as_bytes())?;
+        let lines_of = |lot: &[Entry]| {
+            let mut text = String::with_capacity(lot.len() * 320);
+            for entry in lot {
+                entry.write(&mut text);
             }
-            out.push_str(if entry.edited { ",\"edited\":true}" } else { "}" });
-            flush_full(&mut out, file)?;
+            text
+        };
+        let texts = self.entries.chunks(16 * LOT).flat_map(|part| threads::lots(part, LOT, lines_of));
+        for (n, text) in texts.enumerate() {
+            // No comma is before the first one.
+            file.write_all(&text.as_bytes()[usize::from(n == 0)..])?;
         }
         out.push_str(if self.entries.is_empty() { "]" } else { "\n  ]" });
         lines(&mut out, file, "said", &self.facts.said)?;
@@ -115,11 +115,17 @@ impl Manifest {
     /// Reads the bytes of the file. They may have been edited: a path that leads out of the folder is refused.
     pub(super) fn parse(bytes: &[u8]) -> Result<Self, Unfit> {
         let broken = |what: &dyn std::fmt::Display| Unfit::Broken(what.to_string());
-        let raw: Raw<'_> = serde_json::from_slice(bytes).map_err(|error| broken(&error))?;
+        // Checked at once, and not again in each string.
+        let whole = std::str::from_utf8(bytes).map_err(|error| broken(&error))?;
+        let raw: Raw<'_> = serde_json::from_str(whole).map_err(|error| broken(&error))?;
         if raw.format != FORMAT {
             return Err(Unfit::Version(raw.format));
         }
-        let entries: Vec<Entry> = raw.files.into_iter().map(RawEntry::check).collect::<Result<_, _>>()?;
+        let lots = threads::lots(&raw.files, LOT, |lot| lot.iter().map(RawEntry::check).collect::<Result<Vec<_>, _>>());
+        let mut entries = Vec::with_capacity(raw.files.len());
+        for lot in lots {
+            entries.extend(lot?);
+        }
         for pair in entries.windows(2) {
             if pair[0].path >= pair[1].path {
                 return Err(Unfit::Broken(format!("`{}` is there twice, or not in order", pair[1].path)));
@@ -138,6 +144,32 @@ impl Manifest {
             key: raw.key.map(Cow::into_owned),
             entries,
         })
+    }
+}
+
+impl Entry {
+    /// Adds its line, after a comma.
+    fn write(&self, out: &mut String) {
+        out.push_str(",\n    {\"path\":");
+        string(out, &self.path);
+        out.push_str(",\"from\":");
+        string(out, &self.from);
+        let (name, bytes) = match &self.print {
+            Print::Plain(bytes) => ("sha256", bytes),
+            Print::Keyed(bytes) => ("hmac-sha256", bytes),
+        };
+        out.push_str(",\"mode\":\"");
+        out.extend([9, 6, 3, 0].map(|shift| char::from(b"01234567"[(self.mode >> shift & 7) as usize])));
+        let _ = write!(out, "\",\"size\":{}", self.size);
+        out.extend([",\"", name, "\":\""]);
+        push_hex(out, bytes);
+        out.extend(["\",\"keep\":\"", self.keep.word(), "\",\"apply\":\"", self.apply.word(), "\""]);
+        if let Some(Stamp(bytes)) = &self.stamp {
+            out.push_str(",\"stamp\":\"");
+            push_hex(out, bytes);
+            out.push('"');
+        }
+        out.push_str(if self.edited { ",\"edited\":true}" } else { "}" });
     }
 }
 
@@ -170,17 +202,14 @@ struct RawEntry<'a> {
     path: Cow<'a, str>,
     #[serde(borrow)]
     from: Cow<'a, str>,
-    #[serde(borrow)]
-    mode: Cow<'a, str>,
+    mode: &'a str,
     size: u64,
     #[serde(borrow, default)]
-    sha256: Option<Cow<'a, str>>,
+    sha256: Option<&'a str>,
     #[serde(borrow, default, rename = "hmac-sha256")]
-    hmac: Option<Cow<'a, str>>,
-    #[serde(borrow)]
-    keep: Cow<'a, str>,
-    #[serde(borrow)]
-    apply: Cow<'a, str>,
+    hmac: Option<&'a str>,
+    keep: &'a str,
+    apply: &'a str,
     #[serde(borrow, default)]
     stamp: Option<&'a str>,
     #[serde(default)]
@@ -188,12 +217,12 @@ struct RawEntry<'a> {
 }
 
 impl RawEntry<'_> {
-    fn check(self) -> Result<Entry, Unfit> {
+    fn check(&self) -> Result<Entry, Unfit> {
         let broken = |what: &str| Unfit::Broken(format!("{what} of `{}`", self.path.escape_debug()));
         crate::plan::check_path(Utf8Path::new(&self.path))
             .map_err(|why| Unfit::Broken(format!("the path `{}`: {why}", self.path.escape_debug())))?;
-        let mode = u32::from_str_radix(&self.mode, 8).ok().filter(|mode| *mode <= 0o777);
-        let print = match (&self.sha256, &self.hmac) {
+        let mode = u32::from_str_radix(self.mode, 8).ok().filter(|mode| *mode <= 0o777);
+        let print = match (self.sha256, self.hmac) {
             (Some(plain), None) => unhex(plain).map(Print::Plain),
             (None, Some(keyed)) => unhex(keyed).map(Print::Keyed),
             _ => None,
@@ -202,13 +231,13 @@ impl RawEntry<'_> {
             mode: mode.ok_or_else(|| broken("the mode"))?,
             size: self.size,
             print: print.ok_or_else(|| broken("the hash"))?,
-            keep: Keep::from_word(&self.keep).ok_or_else(|| broken("`keep`"))?,
-            apply: Apply::from_word(&self.apply).ok_or_else(|| broken("`apply`"))?,
+            keep: Keep::from_word(self.keep).ok_or_else(|| broken("`keep`"))?,
+            apply: Apply::from_word(self.apply).ok_or_else(|| broken("`apply`"))?,
             // Without one, the file is made again.
             stamp: self.stamp.and_then(unhex).map(Stamp),
             edited: self.edited,
-            path: self.path.into(),
-            from: self.from.into(),
+            path: Arc::from(&*self.path),
+            from: Arc::from(&*self.from),
         })
     }
 }

@@ -145,9 +145,10 @@ impl Standing {
             return !tree.iter().any(|artifact| artifact.kept);
         };
         let lot_stands = |lot: &[Artifact]| {
-            let mut walk = Walk::new(root);
+            let (mut walk, mut next) = (Walk::new(root), 0);
             lot.iter().filter(|artifact| artifact.kept).all(|artifact| {
-                let entry = written.manifest.get(artifact.path().as_str()).filter(|entry| entry.is_of(artifact));
+                let entry = written.manifest.get_next(&mut next, artifact.path().as_str());
+                let entry = entry.filter(|entry| entry.is_of(artifact));
                 entry.and_then(|entry| self.stands(&mut walk, written, entry)).unwrap_or(false)
             })
         };
@@ -209,7 +210,7 @@ impl Standing {
     /// # Errors
     /// As for [`Standing::write`], and those of `keep`.
     pub fn write_after(
-        self,
+        &self,
         keep: impl FnOnce() -> Result<(), Vec<Diagnostic>>,
         tree: &Tree,
         facts: &Facts,
@@ -219,7 +220,7 @@ impl Standing {
     }
 
     pub(super) fn write_watched(
-        mut self,
+        &self,
         tree: &Tree,
         facts: &Facts,
         options: Options,
@@ -233,9 +234,9 @@ impl Standing {
         if secret && self.key.is_none() && options.run == Run::Real {
             return Err(vec![trouble::no_key()]);
         }
-        let there = self.root.take();
+        let there = self.root.as_ref();
         let made;
-        let mut judgement = Judgement::of(&Bench::new(there.as_ref(), &self, tree, options))
+        let mut judgement = Judgement::of(&Bench::new(there, self, tree, options))
             .map_err(|problems| trouble::in_the_way(self.named(), problems))?;
         let manifest = Manifest {
             facts: facts.clone(),
@@ -252,11 +253,11 @@ impl Standing {
             if options.run == Run::Real {
                 keep()?;
             }
-            return Ok(outcome(there.as_ref(), &FxHashSet::default()));
+            return Ok(outcome(there, &FxHashSet::default()));
         }
         let writing = Writing::begin();
         let writer = Writer { watch, durable: options.durable };
-        let root = if let Some(root) = &there {
+        let root = if let Some(root) = there {
             root
         } else {
             // Before `keep`: if the folder cannot be created, nothing is left behind.

@@ -63,6 +63,10 @@ impl<T> Arena<T> {
     pub fn push(&mut self, item: T) -> Id<T> {
         // Spans bound the number of declarations far below u32::MAX.
         let id = u32::try_from(self.items.len()).unwrap_or(u32::MAX);
+        // Large lists grow faster than a `Vec`: each copy touches new pages, and room that stays empty does not.
+        if self.items.len() == self.items.capacity() && self.items.len() >= 256 {
+            self.items.reserve_exact(3 * self.items.len());
+        }
         self.items.push(item);
         Id(id, PhantomData)
     }

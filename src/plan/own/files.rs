@@ -98,6 +98,9 @@ impl UserFiles {
 
     /// The files that an output folder has, by the paths below it.
     pub(crate) fn built(system: &System, written: impl Iterator<Item = (String, Vec<u8>)>) -> Self {
+        if system.applications.is_empty() {
+            return Self::default();
+        }
         let mut written: Vec<(String, Arc<[u8]>)> = written.map(|(path, text)| (path, text.into())).collect();
         written.sort_by(|a, b| a.0.cmp(&b.0));
         let mut found = Self::default();

@@ -60,7 +60,8 @@ pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (T
     let distributions = packages::distributions(schema, nodes);
     let mut lowering = Lowering { schema, hosts: Hosts::of(nodes), distributions, found: Vec::new(), faults };
     let shared = threads::pay(nodes.len(), WORTH_THREADS);
-    let (first, second) = nodes.split_at(if shared { nodes.len() / 2 } else { nodes.len() });
+    // The other thread checks all nodes first.
+    let (first, second) = nodes.split_at(if shared { nodes.len() * 7 / 10 } else { nodes.len() });
     let mut other = shared.then(|| lowering.clone());
     let (mut topology, rest) =
         threads::both(shared, || lowering.tops(first), || other.as_mut().map(|other| other.tops(second)));
