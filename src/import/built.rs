@@ -133,8 +133,9 @@ fn is_said(change: &Change) -> bool {
     let (Some(_), about) = (&change.old, &change.about) else { return false };
     let fact = change.fact.as_deref().unwrap_or_default();
     // hacc copies files of TLS, and pages for errors, into the folders of the containers.
-    let is_copied =
-        change.new.as_ref().is_some_and(|new| new.starts_with("/etc/hacc/tls") || new.contains(" /etc/hacc/error-"));
+    let is_copied = change.new.as_ref().is_some_and(|new| {
+        ["/etc/hacc/tls", "/etc/hacc/send-"].iter().any(|of| new.starts_with(of)) || new.contains(" /etc/hacc/error-")
+    });
     let is_secret = SECRETS.contains(&fact) || fact.starts_with("variable ");
     // Which containers are one component is a guess for built files too.
     let is_server = fact == "to" || fact.starts_with("server ") || fact.contains("of server ");

@@ -22,8 +22,9 @@ impl World for Disk {
 
     fn start(&self, path: &Utf8Path, most: usize) -> io::Result<Vec<u8>> {
         let file = open(path)?;
-        regular_size(&file)?;
-        let mut bytes = Vec::new();
+        let size = usize::try_from(regular_size(&file)?).unwrap_or(most);
+        // One byte more finds the end without a larger buffer.
+        let mut bytes = Vec::with_capacity(size.min(most) + 1);
         file.take(most as u64).read_to_end(&mut bytes)?;
         Ok(bytes)
     }

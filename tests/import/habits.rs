@@ -258,3 +258,25 @@ fn brokers_keep_their_management_port_and_their_variables() {
         assert!(text.contains(part), "{part}\n{text}");
     }
 }
+
+#[test]
+fn brokers_that_their_image_joins_are_one_cluster() {
+    const COMPOSE: &str = "services:
+  alpha: { image: shop/rabbitmq:4.1.2, hostname: alpha }
+  beta: { image: shop/rabbitmq:4.1.2, hostname: beta, environment: { CLUSTER_WITH: alpha } }
+  gamma: { image: shop/rabbitmq:4.1.2, hostname: gamma }
+";
+    // A file that no service mounts is no further broker.
+    let world = Memory::new().file("c/compose.yml", COMPOSE).file("c/config/gamma/rabbitmq.conf", "heartbeat = 9\n");
+    let text = outcome(&world, "c").imported.text;
+    assert!(text.contains("    node \"alpha\"\n    node \"beta\"\n"), "{text}");
+    assert_eq!(text.matches("\nrabbitmq ").count(), 2, "{text}");
+}
+
+#[test]
+fn a_copied_authority_for_servers_is_no_difference() {
+    let haproxy = "listen a\n    bind :81\n    server b 10.0.0.1:443 check ssl verify required ca-file /etc/ca.pem\n";
+    let outcome = outcome(&Memory::new().file("c/haproxy.cfg", haproxy), "c");
+    assert!(outcome.imported.text.contains("send-tls"), "{}", outcome.imported.text);
+    assert_eq!(outcome.changes.unwrap(), []);
+}

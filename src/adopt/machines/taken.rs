@@ -12,22 +12,27 @@ use crate::system::Program;
 /// over, or for an import by hand.
 pub(super) struct Taken<'f> {
     folders: BTreeSet<&'f Utf8Path>,
+    /// The names of these services.
+    names: BTreeSet<&'f str>,
 }
 
 impl<'f> Taken<'f> {
     pub fn of(folder: &'f Folder, machines: &Machines) -> Self {
-        let mut folders = BTreeSet::new();
+        let (mut folders, mut names) = (BTreeSet::new(), BTreeSet::new());
         for member in machines.members.iter().filter(|member| member.program == Program::Rabbitmq) {
             folders.extend(member.service.map(|(project, _)| folder.projects[project].folder.as_path()));
+            names.extend(member.service.map(|(p, s)| folder.projects[p].model.services[s].name.written()));
             let files = member.files.iter().map(|used| &folder.files[used.file]);
             let own = files.filter(|file| matches!(file.kind, Kind::RabbitmqConf | Kind::RabbitmqTerms));
             folders.extend(own.filter_map(|file| file.path.parent()));
         }
-        Self { folders }
+        Self { folders, names }
     }
 
-    /// Whether a configuration belongs to them: by the folder of its machine, or its own one.
+    /// Whether a configuration belongs to them: by the folder of its machine, its own one, or one with the name of such a service.
     pub fn has(&self, base: &Utf8Path, parent: &Utf8Path) -> bool {
-        self.folders.contains(base) || self.folders.contains(parent)
+        self.folders.contains(base)
+            || self.folders.contains(parent)
+            || base.file_name().is_some_and(|name| self.names.contains(name))
     }
 }

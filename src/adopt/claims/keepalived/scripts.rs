@@ -10,6 +10,8 @@ use crate::system::Fact;
 pub(in crate::adopt::claims) struct Scripts {
     /// The names of files that mention HAProxy.
     about_haproxy: FxHashSet<String>,
+    /// The names of scripts that stop keepalived.
+    stopping: FxHashSet<String>,
     /// Whether one adds the user with whose rights keepalived runs scripts by default.
     pub(super) add_user: bool,
 }
@@ -27,8 +29,17 @@ impl Scripts {
             if let Some(name) = file.path.file_name().filter(|_| text.contains("haproxy")) {
                 scripts.about_haproxy.insert(name.to_owned());
             }
+            if let Some(name) = file.path.file_name().filter(|_| text.lines().any(stops)) {
+                scripts.stopping.insert(name.to_owned());
+            }
         }
         scripts
+    }
+
+    /// Whether a command may stop keepalived: the VIP then moves, whatever the weight of the check is.
+    pub(super) fn stop_keepalived(&self, command: &Fact<String>) -> bool {
+        let mut words = command.known().into_iter().flat_map(|command| command.split_whitespace());
+        words.any(|word| self.stopping.contains(word.rsplit('/').next().unwrap_or(word)))
     }
 
     /// Whether a script with this name and command checks HAProxy.
@@ -42,4 +53,12 @@ impl Scripts {
         };
         is_about(name) || command.known().is_some_and(runs)
     }
+}
+
+/// Whether a line of a script is like `systemctl stop keepalived`, `/etc/init.d/keepalived stop` or `pkill keepalived`.
+fn stops(line: &str) -> bool {
+    let words = || line.split('#').next().unwrap_or_default().split([' ', '\t', ';', '/', '.']);
+    words().any(|word| word == "keepalived")
+        && words().any(|word| matches!(word, "stop" | "killall" | "pkill"))
+        && !words().any(|word| word == "-0")
 }

@@ -167,7 +167,11 @@ impl<'r, 'c> Reader<'r, '_, 'c> {
                 None => script.block.unwritten(Some(0)),
             };
             let weight = weigh(self.weight(entry.directive, own), word.span());
-            let check = self.check(script, weight.clone());
+            let mut check = self.check(script, weight);
+            if check.weight.known() != Some(&0) && self.scripts.stop_keepalived(&check.script) {
+                check.weight = unknown(word.span());
+            }
+            let weight = check.weight.clone();
             let user = script.block.word(&["user"]).or_else(|| machine.globals.word(&["script_user"]));
             found.as_root = found
                 .as_root

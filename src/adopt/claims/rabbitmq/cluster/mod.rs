@@ -1,6 +1,6 @@
 //! Which brokers form a cluster. Only what proves that they belong together joins them:
 //!
-//! * one lists the other as a member, or a script joins them;
+//! * one lists the other as a member, or a script or its image joins them;
 //! * machines with names such as `node1` and `node2` have the same list, and it has room for them;
 //! * services of one project with the same image, and the same cookie, the same discovery, or a number each in their names and a cookie.
 
@@ -18,6 +18,9 @@ use crate::adopt::machines::{Machines, Member, stem};
 use crate::source::SourceId;
 use crate::suggest::is_one_step;
 use crate::system::Program;
+
+/// Variables with the broker to join: in Bitnami's image, and in those after `bijukunjummen/rabbitmq-server`.
+const JOINS: [&str; 2] = ["RABBITMQ_CLUSTER_NODE_NAME", "CLUSTER_WITH"];
 
 /// All brokers of a folder, and their clusters.
 pub(in crate::adopt::claims) struct Brokers<'f> {
@@ -101,6 +104,7 @@ impl<'f> Brokers<'f> {
         found.find_misspelt();
         found.join_by_equal_lists();
         found.join_by_projects();
+        found.join_by_images(&index);
         found.join_by_scripts(&index);
         for broker in 0..found.roots.len() {
             found.roots[broker] = found.root(broker);
@@ -279,6 +283,18 @@ impl<'f> Brokers<'f> {
                 let service = self.all[from].service;
                 let lost = service.is_some_and(|(project, service)| index.projects[project].lacks(service, host));
                 if lost { Found::Nowhere } else { Found::Elsewhere }
+            }
+        }
+    }
+
+    /// Images of others than the official one join the broker that a variable names.
+    fn join_by_images(&mut self, index: &Index<'f>) {
+        for number in 0..self.all.len() {
+            let broker = &self.all[number];
+            let is_other = broker.image.is_some_and(|image| !image.is_official());
+            let name = JOINS.iter().find_map(|name| broker.variable(name)?.known()).filter(|_| is_other);
+            if let Some(other) = name.and_then(|name| self.lead(index, number, name).broker()) {
+                self.join(number, other);
             }
         }
     }

@@ -1,0 +1,2 @@
+#!/bin/sh
+pgrep mysqld || systemctl stop keepalived
