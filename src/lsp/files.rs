@@ -1,5 +1,6 @@
 //! The texts that the editor has open, over the files on the disk, and places as the editor counts them.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -18,6 +19,9 @@ pub(super) struct Open {
     /// How the editor calls it.
     pub uri: Uri,
     pub version: i32,
+    /// As the editor has it.
+    typed: String,
+    /// The same, [with line feeds](with_line_feeds).
     pub text: Arc<str>,
 }
 
@@ -36,9 +40,10 @@ impl Files {
 
     pub(super) fn open(&mut self, document: TextDocumentItem) -> Utf8PathBuf {
         let path = path_of(&document.uri);
-        let text: Arc<str> = document.text.into();
+        let text: Arc<str> = with_line_feeds(&document.text).into();
         self.world.put(&path, Arc::clone(&text));
-        self.open.insert(path.clone(), Open { uri: document.uri, version: document.version, text });
+        self.open
+            .insert(path.clone(), Open { uri: document.uri, version: document.version, typed: document.text, text });
         path
     }
 
@@ -53,19 +58,20 @@ impl Files {
     pub(super) fn change(&mut self, params: DidChangeTextDocumentParams) -> Utf8PathBuf {
         let path = path_of(&params.text_document.text_document_identifier.uri);
         let Some(open) = self.open.get_mut(&path) else { return path };
-        let mut text = String::from(&*open.text);
+        let text = &mut open.typed;
         for change in params.content_changes {
             match change {
-                TextDocumentContentChangeEvent::TextDocumentContentChangeWholeDocument(change) => text = change.text,
+                TextDocumentContentChangeEvent::TextDocumentContentChangeWholeDocument(change) => *text = change.text,
                 TextDocumentContentChangeEvent::TextDocumentContentChangePartial(change) => {
-                    let start = offset(&text, change.range.start, self.unit);
-                    let end = offset(&text, change.range.end, self.unit).max(start);
+                    let lines = with_line_feeds(text);
+                    let start = offset(&lines, change.range.start, self.unit);
+                    let end = offset(&lines, change.range.end, self.unit).max(start);
                     text.replace_range(start..end, &change.text);
                 }
             }
         }
         open.version = params.text_document.version;
-        open.text = text.into();
+        open.text = with_line_feeds(&open.typed).into();
         self.world.put(&path, Arc::clone(&open.text));
         path
     }
@@ -124,4 +130,13 @@ impl Files {
 
 fn offset(text: &str, position: Position, unit: Unit) -> usize {
     offset_at(text, source::Position { line: position.line, column: position.character }, unit)
+}
+
+/// Editors begin a line after a CR alone, and hacc only after a line feed. Each byte keeps its place.
+fn with_line_feeds(text: &str) -> Cow<'_, str> {
+    let mut ends = memchr::memchr_iter(b'\r', text.as_bytes());
+    if ends.all(|at| text.as_bytes().get(at + 1) == Some(&b'\n')) {
+        return text.into();
+    }
+    text.split("\r\n").map(|part| part.replace('\r', "\n")).collect::<Vec<_>>().join("\r\n").into()
 }

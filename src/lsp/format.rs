@@ -11,10 +11,6 @@ use crate::syntax::layout::layout;
 /// The changes that give an open topology its layout. `None` if it has errors of syntax. The editor keeps its own line ends.
 pub(super) fn format(files: &Files, path: &Utf8PathBuf) -> Option<Vec<TextEdit>> {
     let before = &files.get(path)?.text;
-    // Editors begin a line after a CR alone, and hacc does not: the changes would go to other lines.
-    if before.split('\r').skip(1).any(|rest| !rest.starts_with('\n')) {
-        return None;
-    }
     let mut sources = SourceMap::new();
     let after = layout(sources.add(path.clone(), &**before).map(|id| sources.get(id))?).ok()?;
     let after = if before.contains("\r\n") { after.replace("\r\n", "\n").replace('\n', "\r\n") } else { after };

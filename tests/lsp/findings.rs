@@ -71,11 +71,19 @@ fn a_piece_belongs_to_the_topology_that_uses_it() {
     editor.open_file("key.kdl");
     assert_eq!(codes(&editor.diagnostics("key.kdl")), ["unknown-property"]);
     editor.open("topo.kdl", topology);
-    let document =
-        json!({ "textDocument": { "uri": editor.uri("topo.kdl") }, "options": { "tabSize": 4, "insertSpaces": true } });
-    assert_eq!(editor.ask("textDocument/documentSymbol", document.clone()).unwrap()[2]["name"], "mails");
-    editor.change("topo.kdl", None, &format!("/* a\rb */\n  {topology}"));
-    assert_eq!(editor.ask("textDocument/formatting", document), Ok(Value::Null), "its lines are counted otherwise");
+    let document = json!({ "textDocument": { "uri": editor.uri("topo.kdl") } });
+    assert_eq!(editor.ask("textDocument/documentSymbol", document).unwrap()[2]["name"], "mails");
+    editor.close();
+}
+
+#[test]
+fn a_line_ends_at_a_carriage_return_alone() {
+    let topology = "/* a\rb */\ntopology \"t\"\nhost \"vm\" address=\"10.0.0.1\"\n";
+    let mut editor = Editor::new(plain(), &[("topo.kdl", topology)]);
+    editor.open("topo.kdl", topology);
+    editor.change("topo.kdl", Some([3, 10, 3, 10]), "colour=1 ");
+    let found = editor.diagnostics("topo.kdl");
+    assert_eq!(find(&found, "unknown-property")["range"]["start"], json!({ "line": 3, "character": 10 }));
     editor.close();
 }
 

@@ -22,8 +22,9 @@ fn afresh(text: &str) -> Value {
     found(&mut editor)
 }
 
-/// Line and column (in UTF-8) behind a text.
+/// Line and column (in UTF-8) behind a text. In the protocol, a line also ends at a CR alone.
 fn end(text: &str) -> (u32, u32) {
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
     let last = text.rsplit('\n').next().unwrap_or_default();
     (u32::try_from(text.matches('\n').count()).unwrap(), u32::try_from(last.len()).unwrap())
 }
@@ -46,7 +47,12 @@ fn type_and_delete(text: &str, step: usize) {
     for n in (0..ends.len()).rev() {
         let start = n.checked_sub(1).map_or(0, |before| ends[before]);
         let ((line, column), (end_line, end_column)) = (end(&text[..start]), end(&text[..ends[n]]));
-        editor.change("topo.kdl", Some([line, column, end_line, end_column]), "");
+        if text[..ends[n]].ends_with("\r\n") {
+            // No position is between CR and LF.
+            editor.change("topo.kdl", None, &text[..start]);
+        } else {
+            editor.change("topo.kdl", Some([line, column, end_line, end_column]), "");
+        }
         ask(&mut editor, &text[..start], n, step);
     }
     assert_eq!(found(&mut editor), afresh(""));
