@@ -89,11 +89,12 @@ pub fn check(
     Ok(Checked { system: built.system, derived, findings, hidden, lock: built.lock, said, model })
 }
 
-/// As [`check`], with only the claims and what follows from them: no rule runs, and the topology has neither text nor hash.
+/// As [`check`], with only the claims and what follows from them. No rule runs and no certificate is read, and the topology has neither
+/// text nor hash.
 ///
 /// # Errors
 /// As for [`check`].
-pub fn claimed(
+pub fn without_rules(
     world: &dyn World,
     path: &Utf8Path,
     lock: &Lock,
@@ -101,7 +102,8 @@ pub fn claimed(
 ) -> Result<Checked, Vec<Diagnostic>> {
     let topology = topology::load(world, path, sources)?;
     let topology::Built { system, lock } = topology::build(&topology, lock)?;
-    let (derived, hidden) = (Derived::of(&system), secrecy::literals(&topology));
+    let (derived, mut hidden) = (Derived::of(&system), secrecy::literals(&topology));
+    hidden.sort_unstable();
     threads::free(threads::pay(size(sources, 0), WORTH_THREADS), topology);
     Ok(Checked { system, derived, findings: Outcome::default(), hidden, lock, said: "".into(), model: String::new() })
 }

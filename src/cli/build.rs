@@ -5,7 +5,7 @@ use rustc_hash::FxHashSet;
 
 use crate::check::{Checked, check};
 use crate::diagnostic::Diagnostic;
-use crate::diff::{Half, Side, effects, sides_near};
+use crate::diff::{Half, Side, WORTH_THREADS, effects, sides_near};
 use crate::lint::Level;
 use crate::plan::Tree;
 use crate::plan::templates::Templates;
@@ -104,7 +104,7 @@ pub(super) struct Written {
     pub(super) consequences: String,
     /// The files. They take long to free.
     tree: Option<Tree>,
-    /// The cluster before and after; the same.
+    /// The cluster before and after. It takes long to free too.
     sides: Option<(Side, Side)>,
 }
 
@@ -256,9 +256,6 @@ fn unchanged(world: &dyn World) -> Result<(), Vec<Diagnostic>> {
 /// With more containers, a build does not print the effect of its changes: that takes as long as the build itself, and
 /// `hacc diff` prints it on request.
 const TOLD: usize = 1000;
-
-/// With fewer containers, threads cost more time than they save.
-const WORTH_THREADS: usize = 30;
 
 /// Spans that nothing may print.
 pub(super) fn hidden(result: &Built) -> Vec<crate::source::Span> {

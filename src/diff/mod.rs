@@ -182,13 +182,14 @@ pub fn compare<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
     Difference { by_hand: files::by_hand(old, new, &files), files, findings, ..effects }
 }
 
-/// Whether a comparison is worth threads.
+/// With fewer containers, threads cost a comparison more time than they save.
+pub(crate) const WORTH_THREADS: usize = 30;
+
 fn is_large(old: &Checked, new: &Checked) -> bool {
-    const UNITS: usize = 30;
-    threads::pay(old.system.units.len().max(new.system.units.len()), UNITS)
+    threads::pay(old.system.units.len().max(new.system.units.len()), WORTH_THREADS)
 }
 
-/// Only the changes of the model, and their effect on running containers.
+/// Only the changes of the model, and their effect on running containers. Files and findings are not compared: their lists are empty.
 #[must_use]
 pub fn effects<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
     let shared = is_large(&old.checked, &new.checked);

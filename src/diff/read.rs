@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use crate::check::{Checked, check, claimed};
+use crate::check::{Checked, check, without_rules};
 use crate::diagnostic::Diagnostic;
 use crate::plan::templates::Templates;
 use crate::plan::{COMPOSE, Hosts, Input, Planned, Tree, UserFiles, hashes, manifests, masks, planned};
@@ -88,14 +88,14 @@ impl Half {
         standing: Arc<Standing>,
         sources: &mut SourceMap,
     ) -> Result<Self, Vec<Diagnostic>> {
-        Self::built(world, out, standing, claimed, sources)
+        Self::built(world, out, standing, without_rules, sources)
     }
 
     fn built(
         world: &dyn World,
         out: &Utf8Path,
         standing: Arc<Standing>,
-        check: impl Fn(&dyn World, &Utf8Path, &Lock, &mut SourceMap) -> Result<Checked, Vec<Diagnostic>>,
+        read: impl Fn(&dyn World, &Utf8Path, &Lock, &mut SourceMap) -> Result<Checked, Vec<Diagnostic>>,
         sources: &mut SourceMap,
     ) -> Result<Self, Vec<Diagnostic>> {
         let (facts, _) = standing.built().map_err(|problem| vec![*problem])?;
@@ -109,7 +109,7 @@ impl Half {
         let built = Built { below: world, out, said: &facts.said, lock: &facts.lock };
         let path = out.join(SAID);
         let lock = LockFile::read(&built, sources, &path)?;
-        let checked = check(&built, &path, &lock.lock, sources)
+        let checked = read(&built, &path, &lock.lock, sources)
             .map_err(|problems| not_understood(out, &facts.generator, problems))?;
         let (name, origin) = (out.to_string(), Origin::Folder(standing));
         Ok(Self { name, made: BTreeSet::new(), checked: Arc::new(checked), origin, target: Some(target) })
@@ -176,14 +176,14 @@ pub fn sides(old: Half, new: Half) -> Result<(Side, Side), Vec<Diagnostic>> {
     sides_on(old, new, &|_| true)
 }
 
-/// The same where only the files of these hosts differ. The sides lack the files of hosts that have nothing to do with them.
+/// As [`sides`], if it is known on which hosts files have `changed`. The sides lack the files of hosts that have nothing to do with those.
 ///
 /// # Errors
 /// As for [`sides`].
 pub fn sides_near(old: Half, new: Half, changed: &BTreeSet<&str>) -> Result<(Side, Side), Vec<Diagnostic>> {
     let hosts = near(changed, [&old.checked.system, &new.checked.system]);
-    let has_hosts = old.target != Some(Target::Kubernetes);
-    sides_on(old, new, &|host| !has_hosts || hosts.contains(host))
+    let is_for_kubernetes = old.target == Some(Target::Kubernetes);
+    sides_on(old, new, &|host| is_for_kubernetes || hosts.contains(host))
 }
 
 fn sides_on(old: Half, new: Half, hosts: Hosts<'_>) -> Result<(Side, Side), Vec<Diagnostic>> {

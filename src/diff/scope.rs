@@ -7,15 +7,17 @@ use rustc_hash::FxHashMap;
 
 use crate::system::{Id, System, Unit};
 
-/// The hosts with `changed` files or another address, and all that share a component or a connection with them on either side.
+/// The hosts with `changed` files, another address or another distribution, and all that share a component or a connection with them on
+/// either side. Every effect in [`impact`](super::impact) needs one of these three causes.
 pub(super) fn near(changed: &BTreeSet<&str>, systems: [&System; 2]) -> BTreeSet<String> {
     let mut numbers: FxHashMap<&str, usize> = FxHashMap::default();
     let mut seeds: Vec<&str> = changed.iter().copied().collect();
-    let mut addresses = FxHashMap::default();
+    let mut machines = FxHashMap::default();
     for host in systems.iter().flat_map(|system| system.hosts.values()) {
         let (name, next) = (host.name.value.as_str(), numbers.len());
         numbers.entry(name).or_insert(next);
-        if addresses.insert(name, host.address.known()).is_some_and(|other| other != host.address.known()) {
+        let machine = (host.address.known(), host.packages.map(|distribution| distribution.value));
+        if machines.insert(name, machine).is_some_and(|other| other != machine) {
             seeds.push(name);
         }
     }

@@ -100,6 +100,7 @@ impl Existing {
         programs::adjust(&adopted, &mut system);
         containers::carry(&adopted, &Paths { world, beside }, &mut system, &mut remarks);
         outside::carry(&adopted, &mut system);
+        remarks.extend(outside::defaults(&adopted));
         Self { adopted, dropped, system, remarks }
     }
 

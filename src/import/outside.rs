@@ -1,9 +1,13 @@
 //! Cookies and passwords of brokers that Compose takes from its environment: a topology takes them from there too.
 
+use std::collections::BTreeSet;
+
 use rustc_hash::FxHashMap;
 
 use super::setup::{Variable, variables};
 use crate::adopt::Adopted;
+use crate::adopt::compose::Pair;
+use crate::secrecy::names_secret;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Program, Secret, SecretId, System, Value, secret_fact};
 use crate::values::{SecretForm, SecretSource};
@@ -20,11 +24,14 @@ pub(super) fn carry(adopted: &Adopted, system: &mut System) {
     for (member, (unit, of)) in adopted.machines.members.iter().zip(adopted.system.units.iter()) {
         let Some((project, service)) = member.service.filter(|_| member.program == Program::Rabbitmq) else { continue };
         for (name, value) in variables(&adopted.folder.projects[project].model.services[service]) {
-            match value {
-                Variable::Outside(from) if COOKIES.contains(&name.as_str()) => cookies.insert(unit, from),
-                Variable::Outside(from) if name == PASSWORD => passwords.insert(of.component, from),
-                _ => None,
-            };
+            let from = if let Variable::Outside(from) = value { Some(from) } else { None };
+            if COOKIES.contains(&name.as_str()) {
+                cookies.insert(unit, from);
+            } else if name == PASSWORD {
+                // A cluster has one first user: different passwords are left out.
+                let known = passwords.entry(of.component).or_insert_with(|| from.clone());
+                *known = from.filter(|from| known.as_ref() == Some(from));
+            }
         }
     }
     let System { secrets, cookies: cookie_claims, users, .. } = system;
@@ -43,10 +50,25 @@ pub(super) fn carry(adopted: &Adopted, system: &mut System) {
     };
     for id in cookie_claims.iter().map(|(id, _)| id).collect::<Vec<_>>() {
         let claim = &mut cookie_claims[id];
-        take(&mut claim.cookie, cookies.get(&claim.unit));
+        take(&mut claim.cookie, cookies.get(&claim.unit).and_then(Option::as_ref));
     }
     for id in users.iter().map(|(id, _)| id).collect::<Vec<_>>() {
         let claim = &mut users[id];
-        take(&mut claim.password, passwords.get(&claim.cluster));
+        take(&mut claim.password, passwords.get(&claim.cluster).and_then(Option::as_ref));
     }
+}
+
+/// A sentence for each secret with a default, such as `${PASSWORD:-shop}`: the files do not tell whether the variable is set.
+pub(super) fn defaults(adopted: &Adopted) -> BTreeSet<String> {
+    let services = adopted.folder.projects.iter().flat_map(|project| &project.model.services);
+    let variable = |pair: &Pair| {
+        let value = pair.value.as_ref().filter(|value| value.known().is_some() && names_secret(pair.name.masked()))?;
+        let (name, _) = value.written().strip_prefix("${")?.split_once('-')?;
+        let name = name.trim_end_matches(':');
+        name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_').then(|| name.to_owned())
+    };
+    let names = services.flat_map(|service| &service.environment).filter_map(variable);
+    names
+        .map(|name| format!("`{name}` has a default: if you set it outside of these files, write env= at its secret"))
+        .collect()
 }

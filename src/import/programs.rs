@@ -3,7 +3,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::adopt::Adopted;
-use crate::adopt::claims::is_consul_client;
+use crate::adopt::claims::is_consul_server;
 use crate::adopt::folder::{Folder, Tree};
 use crate::adopt::machines::{Machines, Member};
 use crate::adopt::statements::{only_finds_haproxy, plugins_of, process_of, queue_types};
@@ -22,7 +22,7 @@ pub(super) fn sort_out(folder: &Folder, machines: &mut Machines, foreign: &FxHas
         let mut trees = member.files.iter().map(|used| &folder.files[used.file].tree);
         let forwards = trees.any(|tree| matches!(tree, Tree::Nginx(file) if file.named("proxy_pass").next().is_some()));
         if (member.program == Program::Nginx && !forwards)
-            || is_consul_client(folder, &member)
+            || (member.program == Program::Consul && !is_consul_server(folder, &member))
             || foreign.contains(member.name.value.as_str())
         {
             if member.service.is_none() {

@@ -17,7 +17,7 @@ pub(super) struct Draft {
     pub context: Option<Value>,
     /// Its stamp, if the build keeps stamps.
     pub stamp: Option<Stamp>,
-    /// The same without its path: files with an equal one have the same text.
+    /// The stamp of its template and variables, without its path: files with an equal one have the same text.
     pub of_text: Option<Stamp>,
     /// Permission bits.
     pub mode: u32,

@@ -30,7 +30,7 @@ impl Stamps {
         Self { start, built }
     }
 
-    /// The stamp of a file, and one of its text alone; `None` if its variables have no form in JSON.
+    /// The stamp of a file, and one without its path; `None` if its variables have no form in JSON.
     pub(super) fn of(&self, path: &str, template: &str, context: &impl Serialize) -> Option<(Stamp, Stamp)> {
         let mut text = Vec::with_capacity(1024);
         serde_json::to_writer(&mut text, context).ok()?;

@@ -68,6 +68,7 @@ impl Standing {
     }
 
     /// The hosts whose files may change if this tree is written: one of them is not [kept](crate::plan::Artifact::kept), or is gone.
+    /// For a tree that was planned without stamps, these are all hosts.
     pub fn touched<'a>(&'a self, tree: &'a Tree) -> BTreeSet<&'a str> {
         let mut touched = BTreeSet::new();
         let mut entries = self.past.manifest.iter().flat_map(|written| &written.manifest.entries).peekable();

@@ -59,7 +59,7 @@ impl Manifest {
         self.get_next(&mut 0, path)
     }
 
-    /// The same for paths in their order: it is mostly the entry with the number `next`, which is counted on.
+    /// The same for paths in their order: it is mostly the entry with the number `next`, which is advanced.
     pub(super) fn get_next(&self, next: &mut usize, path: &str) -> Option<&Entry> {
         if self.entries.get(*next).is_none_or(|entry| *entry.path != *path) {
             *next = self.entries.binary_search_by(|entry| (*entry.path).cmp(path)).ok()?;
@@ -115,7 +115,7 @@ impl Manifest {
     /// Reads the bytes of the file. They may have been edited: a path that leads out of the folder is refused.
     pub(super) fn parse(bytes: &[u8]) -> Result<Self, Unfit> {
         let broken = |what: &dyn std::fmt::Display| Unfit::Broken(what.to_string());
-        // Checked at once, and not again in each string.
+        // UTF-8 is checked once, and not again in each string.
         let whole = std::str::from_utf8(bytes).map_err(|error| broken(&error))?;
         let raw: Raw<'_> = serde_json::from_str(whole).map_err(|error| broken(&error))?;
         if raw.format != FORMAT {
@@ -202,14 +202,17 @@ struct RawEntry<'a> {
     path: Cow<'a, str>,
     #[serde(borrow)]
     from: Cow<'a, str>,
-    mode: &'a str,
+    #[serde(borrow)]
+    mode: Cow<'a, str>,
     size: u64,
     #[serde(borrow, default)]
     sha256: Option<&'a str>,
     #[serde(borrow, default, rename = "hmac-sha256")]
     hmac: Option<&'a str>,
-    keep: &'a str,
-    apply: &'a str,
+    #[serde(borrow)]
+    keep: Cow<'a, str>,
+    #[serde(borrow)]
+    apply: Cow<'a, str>,
     #[serde(borrow, default)]
     stamp: Option<&'a str>,
     #[serde(default)]
@@ -221,7 +224,7 @@ impl RawEntry<'_> {
         let broken = |what: &str| Unfit::Broken(format!("{what} of `{}`", self.path.escape_debug()));
         crate::plan::check_path(Utf8Path::new(&self.path))
             .map_err(|why| Unfit::Broken(format!("the path `{}`: {why}", self.path.escape_debug())))?;
-        let mode = u32::from_str_radix(self.mode, 8).ok().filter(|mode| *mode <= 0o777);
+        let mode = u32::from_str_radix(&self.mode, 8).ok().filter(|mode| *mode <= 0o777);
         let print = match (self.sha256, self.hmac) {
             (Some(plain), None) => unhex(plain).map(Print::Plain),
             (None, Some(keyed)) => unhex(keyed).map(Print::Keyed),
@@ -231,8 +234,8 @@ impl RawEntry<'_> {
             mode: mode.ok_or_else(|| broken("the mode"))?,
             size: self.size,
             print: print.ok_or_else(|| broken("the hash"))?,
-            keep: Keep::from_word(self.keep).ok_or_else(|| broken("`keep`"))?,
-            apply: Apply::from_word(self.apply).ok_or_else(|| broken("`apply`"))?,
+            keep: Keep::from_word(&self.keep).ok_or_else(|| broken("`keep`"))?,
+            apply: Apply::from_word(&self.apply).ok_or_else(|| broken("`apply`"))?,
             // Without one, the file is made again.
             stamp: self.stamp.and_then(unhex).map(Stamp),
             edited: self.edited,

@@ -94,3 +94,25 @@ fn a_file_of_consul_that_no_container_gets_is_no_machine() {
     let text = of(&[("compose.yml", compose), ("conf/consul_1.json", unused)]).imported.text;
     assert_eq!(text.matches("\nhost ").count(), 1, "{text}");
 }
+
+#[test]
+fn an_agent_of_consul_that_is_not_known_as_a_server_stays_as_it_is() {
+    let compose = "services:\n  kv:\n    image: hashicorp/consul:1.20.6\n    command: agent -server -bootstrap-expect=1\n  \
+                   plain:\n    image: hashicorp/consul:1.20.6\n    command: agent\n";
+    let text = of(&[("compose.yml", compose)]).imported.text;
+    assert!(text.contains("service \"plain\"") && text.matches("\nconsul ").count() == 1, "{text}");
+}
+
+#[test]
+fn passwords_from_different_variables_and_defaults_are_named() {
+    let broker = |n: u8| {
+        format!(
+            "  mq{n}:\n    image: rabbitmq:4.1.2\n    hostname: mq{n}\n    environment:\n      \
+             - RABBITMQ_ERLANG_COOKIE=${{COOKIE:-oC3vNd8LqYx2RtKe}}\n      - RABBITMQ_DEFAULT_PASS=${{PW{n}}}\n"
+        )
+    };
+    let outcome = of(&[("compose.yml", &format!("services:\n{}{}", broker(1), broker(2)))]);
+    assert_eq!(left(&outcome), ["environment: RABBITMQ_DEFAULT_PASS"; 2]);
+    let remarks = outcome.imported.remarks.join("\n");
+    assert!(remarks.contains("`COOKIE` has a default") && !remarks.contains("oC3v"), "{remarks}");
+}

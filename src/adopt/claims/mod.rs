@@ -28,7 +28,7 @@ mod tests;
 mod units;
 mod web;
 
-pub use consul::is_consul_client;
+pub use consul::is_consul_server;
 
 use std::net::IpAddr;
 

@@ -33,12 +33,12 @@ impl Builder<'_> {
                 _ if problem.code == NO_VARIABLE => {
                     (false, "Compose takes the value for a part of the name: the container lacks the variable")
                 }
-                _ if problem.code == REPEATED => (false, "the program takes only the last value"),
                 Some(Kind::Dockerfile) => (true, "Docker does not build the image"),
                 Some(Kind::Shell) => (true, "the shell stops here"),
                 Some(Kind::Compose) | None => (true, "Docker Compose refuses the file: no container of it starts"),
                 Some(_) => (true, "the program does not start with this file"),
             };
+            let refused = refused && problem.code != REPEATED;
             let mut text = problem.clone();
             text.note.get_or_insert_with(|| effect.to_owned().into());
             text.help.get_or_insert("correct this place, or remove it".into());

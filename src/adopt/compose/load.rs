@@ -134,7 +134,13 @@ impl Loader<'_> {
             return known.clone();
         }
         let documents = self.files.open(path).map(|source| {
-            let (documents, problems) = yaml::read(source);
+            let (documents, mut problems) = yaml::read(source);
+            problems.extend(documents.explodes(2 * yaml::MAX_NODES as u64).map(|alias| {
+                Diagnostic::new("yaml-alias", "aliases of aliases stand for millions of values")
+                    .label(alias, "too many from here on")
+                    .note("Docker Compose refuses the file, or runs out of memory")
+                    .help("use fewer aliases that contain aliases")
+            }));
             self.out.reader.problems.borrow_mut().extend(problems);
             Arc::new(documents)
         });

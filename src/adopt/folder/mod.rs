@@ -23,7 +23,9 @@ use std::collections::BTreeSet;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
+use crate::adopt::haproxy::NO_LINE_FEED;
 use crate::adopt::haproxy::template::placeholder;
+use crate::adopt::json::REPEATED;
 use crate::diagnostic::Diagnostic;
 use crate::source::limits::{ADOPTED_FILES, ADOPTED_TEXT, TEXT};
 use crate::source::{Encoding, Kind as SourceKind, SourceId, SourceMap, Span};
@@ -94,6 +96,8 @@ pub struct Skipped {
 /// The text of a file, and how it is stored.
 type Text = (String, Encoding);
 
+const TEMPLATE: &str = "a template: hacc reads the file that is made from it";
+
 /// Bytes of a file by which most of them are recognised.
 const LOOK_AT: usize = 16 << 10;
 
@@ -111,9 +115,9 @@ impl Folder {
         self.files.get(after.checked_sub(1)?).filter(|file| place.end <= file.span.end)
     }
 
-    /// The places that hacc does not understand. A line without a line feed at its end is understood.
+    /// The places that hacc does not understand. A line without a line feed at its end is understood, and so is a repeated key.
     pub fn unread(&self) -> impl Iterator<Item = Span> {
-        let problems = self.problems.iter().filter(|problem| problem.code != super::haproxy::NO_LINE_FEED);
+        let problems = self.problems.iter().filter(|problem| ![NO_LINE_FEED, REPEATED].contains(&problem.code));
         problems.filter_map(|problem| Some(problem.labels.first()?.span))
     }
 
@@ -175,15 +179,9 @@ impl Folder {
             return;
         };
         let (tree, problems) = Tree::read(kind, sources.get(source));
-        let text = sources.get(source).text();
-        let is_unfilled = match kind {
-            Kind::Nginx => !problems.is_empty() && has_tags(text),
-            Kind::Keepalived => path.parent().is_some_and(|of| of.ends_with("templates")) && has_variables(text),
-            _ => false,
-        };
+        let is_unfilled = kind == Kind::Nginx && !problems.is_empty() && has_tags(sources.get(source).text());
         if is_unfilled || problems.iter().any(is_template) {
-            let why = "a template: hacc reads the file that is made from it".to_owned();
-            self.skipped.push(Skipped { path, why, failed: false });
+            self.skipped.push(Skipped { path, why: TEMPLATE.to_owned(), failed: false });
             return;
         }
         self.problems.extend(marks::problem(kind, sources.get(source), encoding));
@@ -219,10 +217,16 @@ fn has_tags(text: &str) -> bool {
     })
 }
 
-/// Whether a `keepalived.conf` uses variables and defines none: a script fills them in.
+fn in_templates(path: &Utf8Path) -> bool {
+    path.parent().is_some_and(|folder| folder.ends_with("templates"))
+}
+
+/// Whether a `keepalived.conf` has variables as values, such as `interface $interface`, and defines none: a script fills them in.
 fn has_variables(text: &str) -> bool {
-    let lines = || text.lines().filter_map(|line| line.split(['#', '!']).next()).map(str::trim);
-    lines().any(|line| line.contains(" $")) && !lines().any(|line| line.starts_with('$') && line.contains('='))
+    let lines = || text.lines().filter_map(|line| line.split(['#', '!', '"', '\'']).next()).map(str::trim);
+    let is_variable = |word: &str| word.strip_prefix('$').is_some_and(|name| name.starts_with(char::is_alphabetic));
+    lines().flat_map(str::split_whitespace).any(is_variable)
+        && !lines().any(|line| line.starts_with('$') && line.contains('='))
 }
 
 /// What a file is, how hacc knows, and its text.
@@ -263,7 +267,11 @@ fn taken(
         }
         let start = world.start(path, LOOK_AT).map_err(|error| (error.to_string(), true))?;
         let whole = start.len() < LOOK_AT;
-        match recognise(path, &beginning(start), whole) {
+        let start = beginning(start);
+        match recognise(path, &start, whole) {
+            Verdict::Is(Kind::Keepalived, _) if in_templates(path) && has_variables(&start) => {
+                return Err((TEMPLATE.to_owned(), false));
+            }
             Verdict::Not(why) => return Err((why.to_owned(), false)),
             Verdict::Is(kind, why) => return Ok((kind, why, text(world, path)?)),
             Verdict::More => {}
@@ -280,8 +288,10 @@ fn taken(
 
 /// The first bytes of a file as text: UTF-16 if it begins with its mark, and whatever can be read of others.
 fn beginning(mut bytes: Vec<u8>) -> String {
-    // No half character of UTF-16.
-    bytes.truncate(bytes.len() & !1);
+    if bytes.len() >= LOOK_AT || bytes.contains(&0) {
+        // No half character of UTF-16.
+        bytes.truncate(bytes.len() & !1);
+    }
     match Encoding::decode_with_others(bytes) {
         Ok((text, _)) => text,
         // Binary files have no lines that a program reads.

@@ -168,8 +168,9 @@ fn first_word(line: &str) -> &str {
 /// A manual page begins with `KEEPALIVED.CONF(5)`, and a summary of the syntax has `vrrp_instance <STRING>`.
 fn is_manual(lines: &[&str]) -> bool {
     let is_title = |line: &&str| matches!(first_word(line).as_bytes(), [b'A'..=b'Z', .., b'(', b'1'..=b'8', b')']);
-    lines.first().is_some_and(is_title)
-        || lines.iter().any(|line| line.contains(" <STRING>") || line.starts_with("<BOOL>"))
+    let is_syntax =
+        |line: &&str| line.strip_prefix("vrrp_instance").is_some_and(|rest| rest.trim_start().starts_with("<STRING>"));
+    lines.first().is_some_and(is_title) || lines.iter().any(is_syntax)
 }
 
 fn is_dockerfile(name: &str, lines: &[&str]) -> bool {

@@ -46,6 +46,7 @@ pub(super) fn check(reader: &mut Reader<'_, Kind>, object: u32) {
             Diagnostic::new(REPEATED, format!("an object has {name} twice"))
                 .label(span, "this one counts")
                 .label(before, "this one is ignored")
+                .note("the program takes only the last value")
                 .help("keep one of them")
         });
     }

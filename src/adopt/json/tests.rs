@@ -31,7 +31,8 @@ fn short(value: Value<'_>) -> String {
 fn mistake(text: &str) -> (String, Vec<String>, String) {
     let (tree, problems, map) = parse(text);
     assert_eq!(problems.len(), 1, "{text}: {:?}", messages(&problems));
-    assert!(problems[0].note.as_ref().unwrap().contains("refuse all of it"));
+    let effect = if problems[0].code == super::REPEATED { "only the last value" } else { "refuse all of it" };
+    assert!(problems[0].note.as_ref().unwrap().contains(effect));
     let labels = labels(&map, &problems[0]).into_iter().map(str::to_owned).collect();
     (problems[0].message.clone(), labels, short(tree.root()))
 }

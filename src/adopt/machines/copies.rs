@@ -112,7 +112,12 @@ fn not_in_image(folder: &Folder) -> impl Fn(&File) -> bool {
     let chosen = folder.files.iter().filter(|file| is_conf(file.kind) && copied.contains(&clean(&file.path)));
     let chosen: FxHashSet<Utf8PathBuf> = chosen.map(|file| parent(file).to_owned()).collect();
     // With Compose, a broker has only what its image or its mounts give it.
-    let images = folder.files.iter().filter(|file| !folder.projects.is_empty() && is_for_brokers(&file.tree));
+    let services = folder.projects.iter().flat_map(|project| &project.model.services);
+    let mut mounts = services.flat_map(|service| &service.volumes).filter_map(|mount| mount.source.as_ref());
+    let is_known = !folder.projects.is_empty()
+        && mounts.all(|source| source.known().is_some_and(|path| !path.starts_with(['/', '~'])))
+        && !copied.iter().any(|source| source.as_str().contains(['*', '?', '[', '$']));
+    let images = folder.files.iter().filter(|file| is_known && is_for_brokers(&file.tree));
     let images: FxHashSet<Utf8PathBuf> = images.map(|file| parent(file).to_owned()).collect();
     move |file| {
         let path = clean(&file.path);

@@ -6,6 +6,7 @@ use std::ops::Bound;
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::adopt::folder::Folder;
+use crate::adopt::names::fits;
 
 /// The files by their paths.
 pub(super) struct Paths<'f> {
@@ -34,6 +35,14 @@ impl<'f> Paths<'f> {
         let files = self.files.range::<Utf8Path, _>((Bound::Included(path), Bound::Unbounded));
         let files: Vec<_> = files.map_while(|(file, n)| Some((file.strip_prefix(path).ok()?, *n))).collect();
         (!files.is_empty()).then_some(Found { files })
+    }
+
+    /// The paths of the files whose names fit the end of a pattern, such as `conf/*.conf`. Another path is itself.
+    pub fn fitting(&self, pattern: Utf8PathBuf) -> Vec<Utf8PathBuf> {
+        let parts = pattern.parent().zip(pattern.file_name()).filter(|(_, name)| name.contains(['*', '?']));
+        let Some((folder, name)) = parts else { return vec![pattern] };
+        let files = self.below(folder).into_iter().flat_map(|found| found.files).map(|(rest, _)| rest.as_str());
+        files.filter(|rest| !rest.contains('/') && fits(name, rest)).map(|rest| folder.join(rest)).collect()
     }
 
     /// What an absolute path on the host means here, if the project in `folder` was copied from there: `/srv/lb/haproxy.cfg` is

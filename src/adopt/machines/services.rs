@@ -157,8 +157,9 @@ fn given(
                     folder = folder.join(&path.text);
                 }
                 let Some(copied) = instruction.copied().filter(|copied| copied.from.is_none()) else { continue };
-                for source in copied.sources.iter().filter(|source| source.is_known) {
-                    let source = clean(&context.join(source.text.trim_start_matches('/')));
+                let sources = copied.sources.iter().filter(|source| source.is_known);
+                let sources = sources.map(|source| clean(&context.join(source.text.trim_start_matches('/'))));
+                for source in sources.flat_map(|source| paths.fitting(source)) {
                     let Some(found) = paths.below(&source) else { continue };
                     let mut target = folder.join(&copied.target.text);
                     let is_file = found.files.iter().all(|(rest, _)| rest.as_str().is_empty());
@@ -197,13 +198,18 @@ fn given(
     all.into_values().collect()
 }
 
-/// The path of a mount that does not depend on the folder of the project: `/srv/lb`, `~/lb`, `C:\lb`.
+/// The path of a mount that is not one from the folder of the project: `/srv/lb`, `~/lb`, `${HOME}/lb`, and those of Windows.
 fn on_the_host(mount: &Mount) -> Option<Utf8PathBuf> {
-    let source = mount.source.as_ref()?.known()?;
-    let on_drive =
-        source.split_once(':').filter(|(drive, _)| drive.len() == 1).map(|(_, path)| path.replace('\\', "/"));
-    let path = on_drive.unwrap_or_else(|| source.trim_start_matches('~').to_owned());
-    path.starts_with('/').then(|| clean(Utf8Path::new(&path)))
+    let source = mount.source.as_ref()?;
+    let at_home = ["${HOME}/", "$HOME/"].iter().find_map(|home| source.written().strip_prefix(home));
+    let path = match at_home.filter(|rest| !rest.contains('$')) {
+        Some(rest) => format!("/{rest}"),
+        None => source.known()?.to_owned(),
+    };
+    let is_windows = path.contains('\\') || path.as_bytes().get(1) == Some(&b':');
+    let is_other = is_windows || path.starts_with(['/', '~']);
+    let path = path.replace('\\', "/");
+    is_other.then(|| path.find('/').map(|at| clean(Utf8Path::new(&path[at..])))).flatten()
 }
 
 /// What the command reads from a mounted folder, if that lies beside the Compose file: `haproxy -f /haproxy/haproxy.cfg`.

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use camino::Utf8Path;
 
 use super::Machines;
+use crate::adopt::compose::Service;
 use crate::adopt::folder::{Folder, Kind};
 use crate::system::Program;
 
@@ -21,7 +22,8 @@ impl<'f> Taken<'f> {
         let (mut folders, mut names) = (BTreeSet::new(), BTreeSet::new());
         for member in machines.members.iter().filter(|member| member.program == Program::Rabbitmq) {
             folders.extend(member.service.map(|(project, _)| folder.projects[project].folder.as_path()));
-            names.extend(member.service.map(|(p, s)| folder.projects[p].model.services[s].name.written()));
+            let service = member.service.map(|(p, s)| &folder.projects[p].model.services[s]);
+            names.extend(service.filter(|service| gets_nothing_else(service)).map(|service| service.name.written()));
             let files = member.files.iter().map(|used| &folder.files[used.file]);
             let own = files.filter(|file| matches!(file.kind, Kind::RabbitmqConf | Kind::RabbitmqTerms));
             folders.extend(own.filter_map(|file| file.path.parent()));
@@ -35,4 +37,10 @@ impl<'f> Taken<'f> {
             || self.folders.contains(parent)
             || base.file_name().is_some_and(|name| self.names.contains(name))
     }
+}
+
+/// Whether all files that a service gets are known.
+fn gets_nothing_else(service: &Service) -> bool {
+    let mut sources = service.volumes.iter().filter_map(|mount| mount.source.as_ref());
+    service.build.is_none() && sources.all(|source| source.known().is_some())
 }

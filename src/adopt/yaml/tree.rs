@@ -144,6 +144,24 @@ impl Documents {
         self.global(0, u32::try_from(self.text.len()).unwrap_or(NONE))
     }
 
+    /// The alias with which the text stands for more than `most` nodes, if there is one. Linear: nothing is expanded.
+    #[must_use]
+    pub fn explodes(&self, most: u64) -> Option<Span> {
+        // How many nodes those before each one stand for.
+        let (mut before, mut count) = (Vec::with_capacity(self.nodes.len() + 1), 0);
+        for node in &self.nodes {
+            before.push(count);
+            let target = self.nodes.get(node.content as usize).filter(|_| node.kind == Kind::Alias);
+            let size =
+                target.and_then(|target| Some(before.get(target.skip as usize)? - before[node.content as usize]));
+            count += size.unwrap_or(1);
+            if size.is_some() && count > most {
+                return Some(self.global(node.start, node.end));
+            }
+        }
+        None
+    }
+
     pub(super) fn global(&self, start: u32, end: u32) -> Span {
         Span::new(self.base + start, self.base + end)
     }

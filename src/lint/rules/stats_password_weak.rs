@@ -19,6 +19,8 @@ const SHORTEST: i64 = 12;
 /// The same for a random password: eight letters and digits are 47 bits.
 const GENERATED: i64 = 8;
 
+const OWN_NAME: &str = "the user's own name";
+
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     // The members of a balancer have one page.
@@ -30,7 +32,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 (length.span, format!("{} characters", length.value.max(0)))
             }
             SecretSource::Literal(text) if stats.user.known() == Some(&text.value) => {
-                (text.span, "the user's own name".to_owned())
+                (text.span, OWN_NAME.to_owned())
             }
             SecretSource::Literal(text) if is_short(&text.value) => {
                 (text.span, format!("fewer than {SHORTEST} different enough characters"))
@@ -38,7 +40,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             _ => continue,
         };
         let is_random = matches!(&secret.source, SecretSource::Literal(text) if looks_generated(&text.value));
-        let is_doubtful = is_random && system.form == Form::Files;
+        let is_doubtful = is_random && system.form == Form::Files && why != OWN_NAME;
         sink.finding("the password of the statistics page can be guessed")
             .confidence(if is_doubtful { Confidence::Possible } else { Confidence::Certain })
             .label(stats.password.span(), "shows every server and address")

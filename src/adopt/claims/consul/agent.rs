@@ -92,13 +92,6 @@ impl<'f> Agent<'f> {
         !set("dev") && (set("server") || file())
     }
 
-    /// Whether it is a client. Its main file must be there: the definition of a service alone says nothing about the agent.
-    pub(super) fn is_client(&self) -> bool {
-        let has_main_file = ["server", "data_dir"].into_iter().any(|key| self.value(&[key], |_| ()).is_some());
-        let is_alone = self.as_image || self.option("dev").is_some();
-        !self.is_server() && (!self.joins().is_empty() || (has_main_file && !is_alone))
-    }
-
     /// A text, under its key in the files.
     pub(super) fn text(&self, key: &'static str) -> Option<Fact<String>> {
         if let Some(option) = self.option(name(key).as_str()) {

@@ -82,11 +82,10 @@ impl<'f> Builder<'f> {
     }
 }
 
-/// Whether a member is certainly a client, and not a server.
+/// Whether the files show that a member is a server of Consul.
 #[must_use]
-pub fn is_consul_client(folder: &Folder, member: &Member) -> bool {
-    let agent = Agent::of(folder, member).filter(|_| member.program == Program::Consul);
-    agent.is_some_and(|agent| agent.is_client() && agent.absent().stated().is_none())
+pub fn is_consul_server(folder: &Folder, member: &Member) -> bool {
+    Agent::of(folder, member).is_some_and(|agent| agent.is_server())
 }
 
 /// The address on which a port listens; `None` if only the running program knows it. A default has no place.

@@ -1,8 +1,9 @@
 //! What the shell scripts of the folder do that concerns keepalived.
 
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::adopt::folder::{Folder, Tree};
+use crate::adopt::shell::Command;
 use crate::system::Fact;
 
 /// What the folder's scripts tell about the commands of keepalived.
@@ -10,8 +11,8 @@ use crate::system::Fact;
 pub(in crate::adopt::claims) struct Scripts {
     /// The names of files that mention HAProxy.
     about_haproxy: FxHashSet<String>,
-    /// The names of scripts that stop keepalived.
-    stopping: FxHashSet<String>,
+    /// Whether all scripts with a name stop keepalived.
+    stopping: FxHashMap<String, bool>,
     /// Whether one adds the user with whose rights keepalived runs scripts by default.
     pub(super) add_user: bool,
 }
@@ -29,8 +30,8 @@ impl Scripts {
             if let Some(name) = file.path.file_name().filter(|_| text.contains("haproxy")) {
                 scripts.about_haproxy.insert(name.to_owned());
             }
-            if let Some(name) = file.path.file_name().filter(|_| text.lines().any(stops)) {
-                scripts.stopping.insert(name.to_owned());
+            if let (Tree::Shell(script), Some(name)) = (&file.tree, file.path.file_name()) {
+                *scripts.stopping.entry(name.to_owned()).or_insert(true) &= script.commands().any(stops);
             }
         }
         scripts
@@ -39,7 +40,7 @@ impl Scripts {
     /// Whether a command may stop keepalived: the VIP then moves, whatever the weight of the check is.
     pub(super) fn stop_keepalived(&self, command: &Fact<String>) -> bool {
         let mut words = command.known().into_iter().flat_map(|command| command.split_whitespace());
-        words.any(|word| self.stopping.contains(word.rsplit('/').next().unwrap_or(word)))
+        words.any(|word| self.stopping.get(word.rsplit('/').next().unwrap_or(word)) == Some(&true))
     }
 
     /// Whether a script with this name and command checks HAProxy.
@@ -55,10 +56,43 @@ impl Scripts {
     }
 }
 
-/// Whether a line of a script is like `systemctl stop keepalived`, `/etc/init.d/keepalived stop` or `pkill keepalived`.
-fn stops(line: &str) -> bool {
-    let words = || line.split('#').next().unwrap_or_default().split([' ', '\t', ';', '/', '.']);
-    words().any(|word| word == "keepalived")
-        && words().any(|word| matches!(word, "stop" | "killall" | "pkill"))
-        && !words().any(|word| word == "-0")
+/// Whether a command is like `systemctl stop keepalived`, `/etc/init.d/keepalived stop` or `pkill keepalived`.
+fn stops(command: Command<'_>) -> bool {
+    let Some(call) = command.invocations().pop() else { return false };
+    let has = |text: &str| call.args.iter().any(|word| word.raw().contains(text));
+    // Other signals reload, or only ask.
+    let ends = || {
+        let mut options = call.args.iter().map(|word| word.raw()).filter(|word| word.starts_with('-'));
+        options.all(|option| matches!(option, "-9" | "-15" | "-KILL" | "-TERM" | "-f" | "-q" | "-x"))
+    };
+    match call.program.as_str() {
+        "keepalived" => has("stop"),
+        "systemctl" | "service" | "supervisorctl" => has("stop") && has("keepalived"),
+        "kill" | "killall" | "pkill" => has("keepalived") && ends(),
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::source::SourceMap;
+
+    #[test]
+    fn only_commands_that_end_keepalived_count() {
+        for (line, expected) in [
+            ("killall -0 haproxy || sudo systemctl stop keepalived", true),
+            ("pidof haproxy || kill $(cat /run/keepalived.pid)", true),
+            ("[ $# -eq 0 ] && /etc/init.d/keepalived stop", true),
+            ("killall -s 0 haproxy 2>> /var/log/keepalived.log", false),
+            ("systemctl stop haproxy >> /var/log/keepalived.log", false),
+            ("pkill -HUP keepalived", false),
+            ("echo \"do not stop keepalived\"", false),
+        ] {
+            let mut sources = SourceMap::new();
+            let id = sources.add("check.sh", line).unwrap();
+            let (script, _) = crate::adopt::shell::read(sources.get(id));
+            assert_eq!(script.commands().any(stops), expected, "{line}");
+        }
+    }
 }

@@ -65,7 +65,8 @@ fn an_alias_bomb_comes_to_an_end() {
         lists.concat()
     );
     let found = messages(&text);
-    assert!(found.len() == 1 && found[0].starts_with("the project has more than"), "{found:?}");
+    let said = |start: &str| found.iter().any(|message| message.starts_with(start));
+    assert!(found.len() == 2 && said("the project has more than") && said("aliases of aliases"), "{found:?}");
 }
 
 #[test]

@@ -1,0 +1,3 @@
+services:
+  mq:
+    build: mq

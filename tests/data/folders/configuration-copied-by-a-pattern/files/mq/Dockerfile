@@ -1,0 +1,2 @@
+FROM rabbitmq:4.4.1
+COPY *.conf /etc/rabbitmq/
