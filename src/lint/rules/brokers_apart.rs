@@ -30,6 +30,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             between_machines(system, &system.components[cluster].name.value, &brokers, &open, sink);
             continue;
         }
+        if system.form == Form::Files && meet_in_pairs(system, &brokers) {
+            continue;
+        }
         let Some(labels) = apart(system, &brokers) else { continue };
         let cluster = &system.components[cluster].name.value;
         sink.finding(format!("the brokers of `{cluster}` share no network"))
@@ -45,6 +48,16 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .help_in_files("attach all of them to one network")
             .emit();
     }
+}
+
+/// Whether each two of a few brokers share a network. That is enough if they find each other by names, as in hand-written files.
+fn meet_in_pairs(system: &System, brokers: &[Id<Unit>]) -> bool {
+    const FEW: usize = 16;
+    let networks = |unit: &Id<Unit>| -> FxHashSet<_> {
+        system.units[*unit].addresses.iter().map(|id| system.addresses[*id].segment).collect()
+    };
+    let all: Vec<_> = brokers.iter().take(FEW + 1).map(networks).collect();
+    all.len() <= FEW && all.iter().all(|one| all.iter().all(|other| !one.is_disjoint(other)))
 }
 
 /// In hand-written files, containers on the bridges of several machines can reach each other through published ports.
