@@ -12,7 +12,8 @@ const SCRIPT: &str = r#"_clap_complete_hacc() {
     for ((n = 0; n < COMP_CWORD; n++)); do
         [[ ${COMP_WORDS[n]} == = && ${COMP_WORDS[n - 1]} == --* ]] || words+=("${COMP_WORDS[n]}")
     done
-    read -ra COMPREPLY < <(_CLAP_IFS=$IFS _CLAP_COMPLETE_INDEX=${#words[@]} COMPLETE="bash" HACC -- "${words[@]}" "${2//\\/}")
+    # No process substitution: that needs /dev/fd.
+    read -ra COMPREPLY <<<"$(_CLAP_IFS=$IFS _CLAP_COMPLETE_INDEX=${#words[@]} COMPLETE="bash" HACC -- "${words[@]}" "${2//\\/}")"
     [[ ${COMPREPLY[*]} != *[^[:alnum:]$IFS./=,:@+_-]* ]] || compopt -o filenames 2>/dev/null
     [[ ${COMPREPLY-} != *[=/:] ]] || compopt -o nospace 2>/dev/null
     return 0

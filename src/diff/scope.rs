@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 use crate::system::{Id, System, Unit};
 
 /// The hosts with `changed` files, another address or another distribution, and all that share a component or a connection with them on
-/// either side. Every effect in [`impact`](super::impact) needs one of these three causes.
+/// either side. Every effect in [`impact`](super::impact) needs another file, address or distribution.
 pub(super) fn near(changed: &BTreeSet<&str>, systems: [&System; 2]) -> BTreeSet<String> {
     let mut numbers: FxHashMap<&str, usize> = FxHashMap::default();
     let mut seeds: Vec<&str> = changed.iter().copied().collect();

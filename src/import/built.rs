@@ -113,15 +113,16 @@ pub(super) fn changes(files: &Existing, built: &Built<'_>, topology: &Checked) -
     let side = |files: &Existing| files.described(topology).map(|of| Side::new(String::new(), of.checked));
     let mut changes = model::changes(&side(files)?, &side(&built.files)?);
     // hacc names ports that share a number after their host names; the statements compare where each of these leads.
-    let added: FxHashSet<String> = changes.iter().filter(|of| of.sort == Sort::Added).filter_map(port).collect();
+    let added: FxHashSet<_> = changes.iter().filter(|of| of.sort == Sort::Added).filter_map(port).collect();
     changes.retain(|change| is_said(change) && port(change).is_none_or(|port| !added.contains(&port)));
     Ok(changes)
 }
 
-/// The number of a port of a proxy that is added or removed as a whole.
-fn port(change: &Change) -> Option<String> {
+/// The number of a port that is added or removed as a whole, and the name of its proxy if there are several.
+fn port(change: &Change) -> Option<(String, String)> {
     let summary = change.old.as_ref().or(change.new.as_ref()).filter(|_| change.fact.is_none())?;
-    Some(summary.strip_prefix("port ")?.split(' ').next()?.to_owned())
+    let proxy = change.about.split_once(" of ").map_or("", |(_, proxy)| proxy);
+    Some((summary.strip_prefix("port ")?.split(' ').next()?.to_owned(), proxy.to_owned()))
 }
 
 /// Whether the files that were read say something else. What this comparison cannot see is left to that of the statements.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::setup::{Variable, variables};
 use crate::adopt::Adopted;
@@ -21,9 +21,14 @@ pub(super) const PASSWORD: &str = "RABBITMQ_DEFAULT_PASS";
 /// Gives a secret with `env=` to each cookie and password whose value is one such variable.
 pub(super) fn carry(adopted: &Adopted, system: &mut System) {
     let (mut cookies, mut passwords) = (FxHashMap::default(), FxHashMap::default());
+    // Other users have unknown passwords too: those with a hash.
+    let mut places = FxHashSet::default();
     for (member, (unit, of)) in adopted.machines.members.iter().zip(adopted.system.units.iter()) {
         let Some((project, service)) = member.service.filter(|_| member.program == Program::Rabbitmq) else { continue };
-        for (name, value) in variables(&adopted.folder.projects[project].model.services[service]) {
+        let service = &adopted.folder.projects[project].model.services[service];
+        let own = service.environment.iter().filter(|pair| pair.name.known() == Some(PASSWORD));
+        places.extend(own.filter_map(|pair| Some(pair.value.as_ref()?.span)));
+        for (name, value) in variables(service) {
             let from = if let Variable::Outside(from) = value { Some(from) } else { None };
             if COOKIES.contains(&name.as_str()) {
                 cookies.insert(unit, from);
@@ -54,7 +59,8 @@ pub(super) fn carry(adopted: &Adopted, system: &mut System) {
     }
     for id in users.iter().map(|(id, _)| id).collect::<Vec<_>>() {
         let claim = &mut users[id];
-        take(&mut claim.password, passwords.get(&claim.cluster).and_then(Option::as_ref));
+        let from = passwords.get(&claim.cluster).filter(|_| places.contains(&claim.password.span()));
+        take(&mut claim.password, from.and_then(Option::as_ref));
     }
 }
 

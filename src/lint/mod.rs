@@ -35,7 +35,7 @@ mod widths;
 pub use catalogue::Entry;
 pub use engine::{Allowed, Outcome, run};
 pub use finding::{Confidence, Finding, Fix, Level};
-pub(crate) use proxies::{time, unnoticed};
+pub(crate) use proxies::{connecting, time, unnoticed};
 pub use rule::{Check, Context, FindingBuilder, Rule, Sink};
 
 /// The rule with this name.

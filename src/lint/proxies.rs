@@ -220,6 +220,12 @@ pub(crate) fn unnoticed(every: u64, fast: u64, timeout: u64, fall: i64) -> u64 {
     every.saturating_add(fast.saturating_mul(fall - 1)).saturating_add(timeout.saturating_mul(fall))
 }
 
+/// The time-out of a check that only connects. `timeout check` is for the answer, so a long one does not count: connecting ends after
+/// `inter` or `timeout connect` (HAProxy's manual, "timeout check").
+pub(crate) fn connecting(every: u64, timeout: u64, connect: Option<u64>) -> u64 {
+    timeout.min(every).min(connect.unwrap_or(every))
+}
+
 /// Milliseconds as a topology writes them: "3h", "90s".
 pub(crate) fn time(ms: u64) -> String {
     match ms {

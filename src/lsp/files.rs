@@ -25,6 +25,14 @@ pub(super) struct Open {
     pub text: Arc<str>,
 }
 
+impl Open {
+    /// The text that is checked. In KDL a CR ends a line too; for other programs, it is a mistake.
+    fn as_file(&self, path: &Utf8Path) -> Arc<str> {
+        let is_kdl = path.extension() == Some("kdl") || !path.is_absolute();
+        if is_kdl { Arc::clone(&self.text) } else { self.typed.as_str().into() }
+    }
+}
+
 /// All texts.
 pub(super) struct Files {
     /// The disk, with the open texts in the place of their files.
@@ -41,9 +49,9 @@ impl Files {
     pub(super) fn open(&mut self, document: TextDocumentItem) -> Utf8PathBuf {
         let path = path_of(&document.uri);
         let text: Arc<str> = with_line_feeds(&document.text).into();
-        self.world.put(&path, Arc::clone(&text));
-        self.open
-            .insert(path.clone(), Open { uri: document.uri, version: document.version, typed: document.text, text });
+        let open = Open { uri: document.uri, version: document.version, typed: document.text, text };
+        self.world.put(&path, open.as_file(&path));
+        self.open.insert(path.clone(), open);
         path
     }
 
@@ -72,7 +80,7 @@ impl Files {
         }
         open.version = params.text_document.version;
         open.text = with_line_feeds(&open.typed).into();
-        self.world.put(&path, Arc::clone(&open.text));
+        self.world.put(&path, open.as_file(&path));
         path
     }
 

@@ -20,10 +20,13 @@ pub fn looks_generated(password: &str) -> bool {
     let letter =
         |c: char| "0o1i3e4a5s7t".split_once(c).filter(|_| c.is_ascii_digit()).and_then(|(_, rest)| rest.chars().next());
     let spelt: String = password.chars().map(|c| letter(c).unwrap_or(c.to_ascii_lowercase())).collect();
+    // `ChangeMe12`
+    let capitals =
+        password.as_bytes().windows(2).filter(|two| two[0].is_ascii_uppercase() && two[1].is_ascii_lowercase());
     password.len() >= 10
         && password.bytes().all(|byte| byte.is_ascii_alphanumeric())
         && password.bytes().skip(1).any(|byte| byte.is_ascii_uppercase())
-        && turns(password) * 5 >= password.len() * 2
+        && (turns(password) - capitals.count()) * 5 >= password.len() * 2
         && !WORDS.iter().any(|word| spelt.contains(word))
 }
 
@@ -40,9 +43,18 @@ mod tests {
     #[test]
     fn what_people_think_of_is_not_random() {
         assert!(looks_generated("7kq205xWHB3") && looks_generated("kt71wzc5pJ938xe"));
-        for made_up in
-            ["P@ssw0rd123", "1q2w3e4r5t", "1Q2w3E4r5T", "1qaz2WSX3e", "Ha_Proxy_1", "R4bb1tMQx9", "Admin12345", "7kQ2x"]
-        {
+        for made_up in [
+            "P@ssw0rd123",
+            "1q2w3e4r5t",
+            "1Q2w3E4r5T",
+            "1qaz2WSX3e",
+            "Ha_Proxy_1",
+            "R4bb1tMQx9",
+            "Admin12345",
+            "ChangeMe12",
+            "LetMeIn123",
+            "7kQ2x",
+        ] {
             assert!(!looks_generated(made_up), "{made_up}");
         }
     }

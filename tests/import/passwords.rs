@@ -56,3 +56,14 @@ fn no_password_of_a_check_is_repeated() {
         assert!(shown.contains("setenv DBPASS") && !shown.contains("Hunter2pw"), "{shown}");
     }
 }
+
+#[test]
+fn users_with_hashes_do_not_get_the_password_of_the_first_user() {
+    let compose = "services:\n  mq:\n    image: rabbitmq:4.1.2\n    environment: [\"RABBITMQ_DEFAULT_PASS=${MQ_PASSWORD}\"]\n    \
+                   volumes: [./rabbitmq.conf:/etc/rabbitmq/rabbitmq.conf, ./definitions.json:/etc/rabbitmq/definitions.json]\n";
+    let users = r#"{"vhosts": [{"name": "/"}], "users": [{"name": "reader", "password_hash": "AAAA", "tags": ""}]}"#;
+    let world = Memory::new().file("c/compose.yml", compose).file("c/definitions.json", users);
+    let world = world.file("c/rabbitmq.conf", "load_definitions = /etc/rabbitmq/definitions.json\n");
+    let text = outcome(&world, "c").imported.text;
+    assert!(text.contains("user \"reader\"") && !text.contains("MQ_PASSWORD"), "{text}");
+}

@@ -85,6 +85,12 @@ fn a_line_ends_at_a_carriage_return_alone() {
     let found = editor.diagnostics("topo.kdl");
     assert_eq!(find(&found, "unknown-property")["range"]["start"], json!({ "line": 3, "character": 10 }));
     editor.close();
+
+    let conf = "vrrp_instance a {\r    interface eth0\r    virtual_router_id 5\r}\r";
+    let mut editor = Editor::new(plain(), &[("keepalived.conf", conf)]);
+    editor.open("keepalived.conf", conf);
+    assert!(codes(&editor.diagnostics("keepalived.conf")).contains(&"file-refused"));
+    editor.close();
 }
 
 #[test]

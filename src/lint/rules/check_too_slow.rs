@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::{names, place};
-use crate::lint::proxies::{proxies, time, unnoticed, written};
+use crate::lint::proxies::{connecting, proxies, time, unnoticed, written};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, ProxyClaim, Unit};
@@ -33,12 +33,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let Some(probe) = &proxy.check else { continue };
         let known = (probe.every.known(), probe.fast.known(), probe.timeout.known(), probe.fall.known());
         let (Some(every), Some(fast), Some(timeout), Some(fall)) = known else { continue };
-        // `timeout check` limits the wait for an answer. With it, a check that only connects ends after `inter` or
-        // `timeout connect` (HAProxy's manual, "timeout check"). hacc always writes it.
+        // hacc always writes `timeout check`.
         let is_set = !files || probe.timeout.span() != probe.every.span() && probe.timeout.is_written();
-        let only_connects = probe.kind.known() == Some(&CheckKind::Tcp) && probe.asks.steps.is_empty();
-        let connect = proxy.timeouts.connect.known().map_or(every, |connect| connect.min(every));
-        let timeout = if is_set && only_connects { timeout.min(connect) } else { timeout };
+        let only_connects = is_set && probe.kind.known() == Some(&CheckKind::Tcp) && probe.asks.steps.is_empty();
+        let connect = proxy.timeouts.connect.known().copied();
+        let timeout = &if only_connects { connecting(*every, *timeout, connect) } else { *timeout };
         let name = &context.system.listens[proxy.listen].name;
         if unnoticed(*every, *fast, *timeout, *fall) > longest && *every > 0 {
             // Many ports of a file have the same times: one finding is enough.

@@ -11,7 +11,7 @@ use crate::system::Fact;
 pub(in crate::adopt::claims) struct Scripts {
     /// The names of files that mention HAProxy.
     about_haproxy: FxHashSet<String>,
-    /// Whether all scripts with a name stop keepalived.
+    /// For each file name: whether every script with that name stops keepalived.
     stopping: FxHashMap<String, bool>,
     /// Whether one adds the user with whose rights keepalived runs scripts by default.
     pub(super) add_user: bool,

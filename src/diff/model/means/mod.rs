@@ -5,7 +5,7 @@ mod link;
 mod upgrade;
 
 use crate::diff::impact::data_folder;
-use crate::lint::unnoticed;
+use crate::lint::{connecting, unnoticed};
 use crate::system::{Program, System, Unit};
 
 use super::Sort;
@@ -214,6 +214,8 @@ fn dead_server(thing: &Item<'_>) -> Option<u64> {
     let time = |what| if let Some(FactValue::Time(ms)) = thing.get(what) { Some(*ms) } else { None };
     let Some(FactValue::Number(fall)) = thing.get("check fall") else { return None };
     let (every, fast, timeout) = (time("check every")?, time("check fast")?, time("check timeout")?);
+    let only_connects = thing.get("check kind") == Some(&FactValue::Text("tcp")) && thing.get("check steps").is_none();
+    let timeout = if only_connects { connecting(every, timeout, time("timeout connect")) } else { timeout };
     Some(unnoticed(every, fast, timeout, *fall))
 }
 

@@ -19,7 +19,7 @@ use crate::source::SourceId;
 use crate::suggest::is_one_step;
 use crate::system::Program;
 
-/// Variables with the broker to join: in Bitnami's image, and in those after `bijukunjummen/rabbitmq-server`.
+/// Variables with the broker to join: in Bitnami's image, and in those derived from `bijukunjummen/rabbitmq-server`.
 const JOINS: [&str; 2] = ["RABBITMQ_CLUSTER_NODE_NAME", "CLUSTER_WITH"];
 
 /// All brokers of a folder, and their clusters.
@@ -287,7 +287,7 @@ impl<'f> Brokers<'f> {
         }
     }
 
-    /// Images of others than the official one join the broker that a variable names.
+    /// Images other than the official one join the broker that a variable names.
     fn join_by_images(&mut self, index: &Index<'f>) {
         for number in 0..self.all.len() {
             let broker = &self.all[number];
