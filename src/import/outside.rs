@@ -69,7 +69,7 @@ pub(super) fn defaults(adopted: &Adopted) -> BTreeSet<String> {
     let services = adopted.folder.projects.iter().flat_map(|project| &project.model.services);
     let variable = |pair: &Pair| {
         let value = pair.value.as_ref().filter(|value| value.known().is_some() && names_secret(pair.name.masked()))?;
-        let (name, _) = value.written().strip_prefix("${")?.split_once('-')?;
+        let (name, _) = value.written().strip_prefix("${")?.strip_suffix('}')?.split_once('-')?;
         let name = name.trim_end_matches(':');
         name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_').then(|| name.to_owned())
     };

@@ -67,3 +67,10 @@ fn users_with_hashes_do_not_get_the_password_of_the_first_user() {
     let text = outcome(&world, "c").imported.text;
     assert!(text.contains("user \"reader\"") && !text.contains("MQ_PASSWORD"), "{text}");
 }
+
+#[test]
+fn a_value_that_only_begins_like_a_variable_is_in_no_remark() {
+    let compose = "services:\n  mq:\n    image: rabbitmq:4.1.2\n    environment:\n      - API_TOKEN=${Hunter2pw-x\n";
+    let remarks = outcome(&Memory::new().file("c/compose.yml", compose), "c").imported.remarks.join("\n");
+    assert!(!remarks.contains("Hunter2pw"), "{remarks}");
+}
