@@ -198,9 +198,17 @@ pub(super) fn begins_section(word: &str) -> bool {
     word.ends_with(':') || SECTIONS.contains(&word)
 }
 
+/// Whether a word is the name in `${NAME}` or `${NAME:-default}`. Without the closing brace, it is the rest of a value.
+pub(super) fn is_in_braces(text: &str, place: &Range<usize>) -> bool {
+    /// More than a name and its default need; lines can be very long.
+    const LONGEST: usize = 1024;
+    let mut line = text.as_bytes()[place.start..].iter().take(LONGEST).take_while(|byte| **byte != b'\n');
+    text[..place.start].ends_with("${") && line.any(|byte| *byte == b'}')
+}
+
 /// What a word of a doubtful line is.
 pub(super) fn meaning(text: &str, place: Range<usize>) -> Meaning {
-    let (before, word) = (&text[..place.start], &text[place]);
+    let word = &text[place.clone()];
     let name = bare(word);
     let lower = name.to_ascii_lowercase();
     let is_name = || {
@@ -217,7 +225,7 @@ pub(super) fn meaning(text: &str, place: Range<usize>) -> Meaning {
     let variable = word.strip_prefix('$').is_some_and(|name| {
         !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_uppercase() || byte.is_ascii_digit() || byte == b'_')
     });
-    if variable || before.ends_with("${") {
+    if variable || is_in_braces(text, &place) {
         Meaning::Elsewhere
     } else if STRUCTURE.binary_search(&lower.as_str()).is_ok() || is_name() {
         Meaning::Name

@@ -11,8 +11,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::source::{Source, Span};
 
 use super::file_words::{
-    Meaning, begins_section, behind_user, is_lone_setting, is_open_word, is_random, is_setting, is_variable_name,
-    joins_to_secret, may_name, meaning, names_for_certain, names_user, shows_stats,
+    Meaning, begins_section, behind_user, is_in_braces, is_lone_setting, is_open_word, is_random, is_setting,
+    is_variable_name, joins_to_secret, may_name, meaning, names_for_certain, names_user, shows_stats,
 };
 use super::first_tried::is_tried_first;
 use super::known::KnownValues;
@@ -193,7 +193,7 @@ impl<'t> Lines<'t> {
         (0..words.len()).rev().find(|n| {
             let (this, next) = (word(*n), &text[words[*n].end..]);
             // `${PASSWORD}` has its value elsewhere.
-            if this.starts_with('$') || text[..words[*n].start].ends_with("${") {
+            if this.starts_with('$') || is_in_braces(text, &words[*n]) {
                 return false;
             }
             // Where a name is expected, a misspelt one counts too.

@@ -96,7 +96,8 @@ pub fn is_secret_itself(value: &str) -> bool {
     const SWITCHES: [&str; 10] = ["", "0", "1", "false", "no", "none", "off", "on", "true", "yes"];
     let value = value.trim();
     let path = ["/", "./", "../", "~/"].iter().any(|start| value.starts_with(start)) && value[1..].contains(['/', '.']);
-    let variable = value.starts_with("${") || value.starts_with("$(");
+    let variable =
+        [("${", '}'), ("$(", ')')].iter().any(|(open, close)| value.starts_with(open) && value.contains(*close));
     let address = value.contains("://") && !value.contains('@');
     !SWITCHES.contains(&value.to_ascii_lowercase().as_str()) && !path && !variable && !address
 }
@@ -330,7 +331,8 @@ mod tests {
 
     #[test]
     fn what_only_leads_to_a_secret_is_none() {
-        for value in ["hunter2", "12345678", "a/b+c==", "/9j4AAQSkZJRg", "amqp://a:b@mq", "é"] {
+        for value in ["hunter2", "12345678", "a/b+c==", "/9j4AAQSkZJRg", "amqp://a:b@mq", "é", "${Tulip7", "$(Tulip7"]
+        {
             assert!(is_secret_itself(value), "{value}");
         }
         for value in ["", "yes", "FALSE", "/run/secrets/db", "./db.txt", "${DB_PASSWORD}", "http://auth:80/token", "/"]
