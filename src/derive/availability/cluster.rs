@@ -1,5 +1,7 @@
 //! How much a cluster serves its clients while some of its members are down.
 
+use std::ops::{Add, Div};
+
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::releases::rabbitmq_has;
@@ -37,14 +39,14 @@ const PARTITIONS: &str = "cluster_partition_handling";
 
 /// How many of `size` members are a majority.
 #[must_use]
-pub const fn majority(size: usize) -> usize {
-    size / 2 + 1
+pub fn majority<N: From<u8> + Add<Output = N> + Div<Output = N>>(size: N) -> N {
+    size / N::from(2) + N::from(1)
 }
 
 /// How many members of `size` a broker has to be connected with, itself included, before its membership check lets
 /// clients in. Of two, one is enough: [`Minority`] decides what it does alone.
 #[must_use]
-pub const fn enough(size: usize) -> usize {
+pub fn enough(size: usize) -> usize {
     if size == 2 { 1 } else { majority(size) }
 }
 

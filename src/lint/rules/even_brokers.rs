@@ -1,4 +1,4 @@
-use crate::derive::availability::{Clusters, Minority};
+use crate::derive::availability::{Clusters, Minority, majority};
 use crate::lint::brokers::{clusters, release};
 use crate::lint::settings::Settings;
 use crate::lint::{Check, Context, Level, Rule, Sink};
@@ -35,7 +35,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 .note(format!(
                     "a majority is {} brokers, so {} can fail, the same as with {}; and if the network splits in the \
                      middle, neither half serves clients",
-                    brokers / 2 + 1,
+                    majority(brokers),
                     brokers / 2 - 1,
                     brokers - 1
                 ))

@@ -1,3 +1,4 @@
+use crate::derive::availability::majority;
 use crate::lint::members::{How, few};
 use crate::lint::servers::{clusters, said};
 use crate::lint::{Check, Context, Level, Rule, Sink};
@@ -30,7 +31,7 @@ fn in_files(context: &Context<'_>, sink: &mut Sink) {
              instance can register"
                 .to_owned()
         } else {
-            format!("a leader needs {} servers, so no more can fail than with {}", servers / 2 + 1, servers - 1)
+            format!("a leader needs {} servers, so no more can fail than with {}", majority(servers), servers - 1)
         };
         sink.finding(format!("a Consul cluster of {servers} servers"))
             .labels(few(places.into_iter()))
@@ -66,7 +67,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 .note(format!(
                     "a leader needs {} servers, so {} can fail, the same as with {}; and if the network splits in the \
                      middle, neither half serves clients",
-                    servers / 2 + 1,
+                    majority(servers),
                     servers / 2 - 1,
                     servers - 1
                 ))

@@ -1,5 +1,6 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::derive::availability::majority;
 use crate::lint::brokers::{Cluster, clusters, release};
 use crate::lint::members::list;
 use crate::lint::policies::rejected;
@@ -135,8 +136,8 @@ fn exactly(sink: &mut Sink, claim: &PolicyClaim, (count, at): (i64, Span), clust
             .label(at, format!("more than {size}"))
             .label(cluster.span, format!("{size} brokers"))
             .note("the number does not limit anything: each broker has a copy, and each broker that you add gets one")
-            .help(format!("write ha-params {}", size / 2 + 1))
-            .help_in_files(format!("write `\"ha-params\": {}`", size / 2 + 1))
+            .help(format!("write ha-params {}", majority(size)))
+            .help_in_files(format!("write `\"ha-params\": {}`", majority(size)))
             .emit();
     }
 }

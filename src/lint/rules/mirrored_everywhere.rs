@@ -1,5 +1,6 @@
 use rustc_hash::FxHashMap;
 
+use crate::derive::availability::majority;
 use crate::lint::brokers::{clusters, release};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::releases::rabbitmq_has;
@@ -26,7 +27,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             continue;
         }
         let size = cluster.size();
-        let enough = size / 2 + 1;
+        let enough = majority(size);
         // With three brokers it is only one mirror more, which is often intended.
         let confidence = if size > 3 { Confidence::Likely } else { Confidence::Possible };
         let edits = vec![(value.span, format!("\"exactly\"; ha-params {enough}"))];

@@ -1,3 +1,4 @@
+use crate::derive::availability::majority;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 
 /// The number of nodes of a service does not fit the number that it needs.
@@ -22,8 +23,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 "if the network splits in the middle, both halves go on with {} nodes each, and their data differs",
                 nodes / 2
             );
-            (note, format!("write needs={}, if the program elects its leader by majority", nodes / 2 + 1))
-        } else if nodes % 2 == 0 && needed == nodes / 2 + 1 {
+            (note, format!("write needs={}, if the program elects its leader by majority", majority(nodes)))
+        } else if nodes % 2 == 0 && needed == majority(nodes) {
             let note = match nodes - needed {
                 0 => "the service stops as soon as one of them fails".to_owned(),
                 spare => format!("the service survives no more failures than with {} nodes: {spare}", nodes - 1),
