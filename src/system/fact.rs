@@ -12,11 +12,26 @@ pub enum Value<T> {
     /// It is not set, and the program has no default for it.
     Absent,
     /// An expression that only the running program resolves (for example a shell variable); its text.
-    Unresolved(String),
+    Unresolved(Spelling),
     /// Written, but not a value of this type; its text.
-    Invalid(String),
+    Invalid(Spelling),
     /// A secret: comparable by identity, never shown.
     Opaque(SecretId),
+}
+
+/// A text in the room of one number: few values have one, and a large topology has a million facts.
+type Spelling = Box<Box<str>>;
+
+impl<T> Value<T> {
+    /// [`Value::Unresolved`] with this text.
+    pub fn unresolved(text: impl Into<Box<str>>) -> Self {
+        Self::Unresolved(Box::new(text.into()))
+    }
+
+    /// [`Value::Invalid`] with this text.
+    pub fn invalid(text: impl Into<Box<str>>) -> Self {
+        Self::Invalid(Box::new(text.into()))
+    }
 }
 
 /// Where a value comes from. Only `Written` can be edited by a fix; a certain finding rests on `Written`, `Default`

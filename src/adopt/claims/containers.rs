@@ -66,9 +66,7 @@ impl<'f> Builder<'f> {
                     fact(range, |range| range.first.checked_add(u16::try_from(n).ok()?).map(i64::from))
                 }
                 // Docker takes one of them.
-                Some(range) => {
-                    Fact { value: Value::Unresolved(range.written().to_owned()), origin: Origin::Written(range.span) }
-                }
+                Some(range) => Fact { value: Value::unresolved(range.written()), origin: Origin::Written(range.span) },
             };
             let target = i64::from(target);
             let listen = *by_port.entry(target).or_insert_with(|| self.unnamed(unit, target, port.target.span));
@@ -161,10 +159,9 @@ fn container(unit: Id<Unit>, program: Program, service: &Service) -> ContainerCl
         restart: match (&service.restart, deploy.and_then(|deploy| deploy.restart_condition.as_ref())) {
             (Some(restart), _) => fact(restart, |text| policy(&text)),
             // Swarm starts the container on another machine, or after a reboot. Compose takes the same words for `restart`.
-            (None, Some(condition)) if condition.known() != Some("any") => Fact {
-                value: Value::Unresolved(condition.written().to_owned()),
-                origin: Origin::Written(condition.span),
-            },
+            (None, Some(condition)) if condition.known() != Some("any") => {
+                Fact { value: Value::unresolved(condition.written()), origin: Origin::Written(condition.span) }
+            }
             (None, Some(condition)) => fact(condition, |text| policy(&text)),
             (None, None) => Fact::usual(Restart::No),
         },

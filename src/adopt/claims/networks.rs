@@ -42,8 +42,8 @@ impl Mode {
 pub(super) fn fact<T: Clone, U>(setting: &Setting<T>, make: impl FnOnce(T) -> Option<U>) -> Fact<U> {
     let value = match setting.value.clone().and_then(make) {
         Some(value) => Value::Known(value),
-        None if setting.is_unresolved() => Value::Unresolved(setting.written().to_owned()),
-        None => Value::Invalid(setting.written().to_owned()),
+        None if setting.is_unresolved() => Value::unresolved(setting.written()),
+        None => Value::invalid(setting.written()),
     };
     Fact { value, origin: Origin::Written(setting.span) }
 }
@@ -130,7 +130,7 @@ impl<'f> Builder<'f> {
                 for segment in claims.into_iter().map(|claim| self.system.addresses[claim].segment).collect::<Vec<_>>()
                 {
                     // It is that of the other container, which may have none of its own.
-                    let ip = Fact { value: Value::Unresolved(name.clone()), origin: Origin::Default };
+                    let ip = Fact { value: Value::unresolved(name.clone()), origin: Origin::Default };
                     self.address(unit, segment, ip);
                 }
             }
@@ -174,11 +174,11 @@ impl<'f> Builder<'f> {
     }
 }
 
-const fn unknown(name: Spanned<String>) -> Segment {
+fn unknown(name: Spanned<String>) -> Segment {
     Segment {
         name,
         kind: SegmentKind::Lan,
-        subnet: Fact { value: Value::Unresolved(String::new()), origin: Origin::Default },
+        subnet: Fact { value: Value::unresolved(""), origin: Origin::Default },
         gateway: Fact::absent(),
         pool: Fact::absent(),
         reserved: Vec::new(),

@@ -104,7 +104,7 @@ pub(super) fn release(member: &Member, service: Option<&Service>) -> ReleaseClai
     let image = match (built, service.and_then(|service| service.image.as_ref())) {
         (Some(Some(base)), _) => {
             let text = base.text.clone();
-            let value = if base.is_known { Value::Known(text) } else { Value::Unresolved(text) };
+            let value = if base.is_known { Value::Known(text) } else { Value::unresolved(text) };
             Fact { value, origin: Origin::Written(base.span) }
         }
         (None, Some(image)) => fact(image, |image: std::sync::Arc<str>| Some(image.as_ref().to_owned())),

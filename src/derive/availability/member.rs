@@ -195,7 +195,7 @@ impl<'a> Member<'a> {
 /// Whether a weight is written with `reverse`.
 #[must_use]
 pub fn is_reversed(weight: &Fact<i64>) -> bool {
-    matches!(&weight.value, Value::Unresolved(text) if text == REVERSED)
+    matches!(&weight.value, Value::Unresolved(text) if ***text == *REVERSED)
 }
 
 /// A weight that keepalived accepts.

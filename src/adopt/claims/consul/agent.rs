@@ -154,7 +154,7 @@ impl<'f> Agent<'f> {
     /// A setting that is not written: unknown if there may be other sources of settings.
     pub(super) fn absent(&self) -> Fact<String> {
         let fact = Fact::absent();
-        if self.open { Fact { value: Value::Unresolved(LOCAL.to_owned()), ..fact } } else { fact }
+        if self.open { Fact { value: Value::unresolved(LOCAL), ..fact } } else { fact }
     }
 
     fn option(&self, name: &str) -> Option<&Argument<'f>> {
@@ -177,9 +177,9 @@ impl Argument<'_> {
     fn fact<T>(&self, parse: impl FnOnce(&str) -> Option<T>) -> Fact<T> {
         let text = self.value.unwrap_or_default();
         let value = match parse(text) {
-            _ if self.unresolved => Value::Unresolved(text.to_owned()),
+            _ if self.unresolved => Value::unresolved(text),
             Some(value) => Value::Known(value),
-            None => Value::Invalid(text.to_owned()),
+            None => Value::invalid(text),
         };
         Fact { value, origin: Origin::Written(self.span) }
     }
@@ -194,7 +194,7 @@ fn name(key: &str) -> String {
 }
 
 fn integer(value: Json<'_>) -> Value<i64> {
-    value.as_integer().map_or_else(|| Value::Invalid(value.text().to_owned()), Value::Known)
+    value.as_integer().map_or_else(|| Value::invalid(value.text()), Value::Known)
 }
 
 /// The options among the words after `agent`, as Go reads them: `-name=value`, `-name value`, `--name`.

@@ -70,7 +70,7 @@ impl<'f> Builder<'f> {
             }),
             bootstrap_expect: agent.number("bootstrap_expect").unwrap_or_else(|| match agent.absent() {
                 Fact { value: Value::Absent, .. } => Fact::usual(0),
-                Fact { origin, .. } => Fact { value: Value::Unresolved(String::new()), origin },
+                Fact { origin, .. } => Fact { value: Value::unresolved(""), origin },
             }),
             gossip,
         };

@@ -119,5 +119,5 @@ fn numbers(range: &str, at: Span, unsure: bool) -> Vec<Fact<i64>> {
 }
 
 fn unresolved(text: &str, at: Span) -> Fact<i64> {
-    Fact { value: Value::Unresolved(text.to_owned()), origin: Origin::Written(at) }
+    Fact { value: Value::unresolved(text), origin: Origin::Written(at) }
 }

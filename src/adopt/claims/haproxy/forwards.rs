@@ -78,7 +78,7 @@ impl Builder<'_> {
         if proxy.is_unsure()
             && let Value::Known(number) = fact.value
         {
-            fact.value = Value::Unresolved(number.to_string());
+            fact.value = Value::unresolved(number.to_string());
         }
         self.listen(ListenClaim {
             unit,
@@ -231,7 +231,7 @@ fn accept_proxy(front: &Proxy<'_>, port: &Port<'_>) -> Fact<bool> {
         return Fact::written(true, word.span());
     }
     match front.settings.line(Key::ExpectProxy) {
-        Some(line) => Fact { value: Value::Unresolved(String::new()), origin: Origin::Written(line.span()) },
+        Some(line) => Fact { value: Value::unresolved(""), origin: Origin::Written(line.span()) },
         None => Fact::usual(false),
     }
 }
@@ -242,7 +242,7 @@ fn send_proxy(back: &Proxy<'_>) -> Fact<bool> {
     match words.first() {
         None => Fact::usual(false),
         Some(word) if words.len() == back.servers.len() => Fact::written(true, word.span()),
-        Some(word) => Fact { value: Value::Unresolved("some".to_owned()), origin: Origin::Written(word.span()) },
+        Some(word) => Fact { value: Value::unresolved("some"), origin: Origin::Written(word.span()) },
     }
 }
 
@@ -269,8 +269,8 @@ fn certificate(port: &Port<'_>, word: Word<'_>) -> TlsClaim {
         value: match version.value {
             Value::Known(text) if text == "TLSv1.2" => Value::Known(TlsVersion::V12),
             Value::Known(text) if text == "TLSv1.3" => Value::Known(TlsVersion::V13),
-            Value::Known(text) => Value::Invalid(text),
-            _ => Value::Unresolved(String::new()),
+            Value::Known(text) => Value::invalid(text),
+            _ => Value::unresolved(""),
         },
         origin: version.origin,
     };
@@ -295,9 +295,9 @@ fn verified(fact: Option<Fact<String>>, value: Verify) -> Fact<Verify> {
             "none" => Value::Known(Verify::None),
             "optional" => Value::Known(Verify::Optional),
             "required" => Value::Known(Verify::Required),
-            _ => Value::Invalid(text),
+            _ => Value::invalid(text),
         },
-        _ => Value::Unresolved(String::new()),
+        _ => Value::unresolved(""),
     };
     Fact { value, origin: fact.origin }
 }
@@ -335,7 +335,7 @@ fn address(word: Word<'_>, from: &Fact<i64>) -> (Spanned<String>, Fact<i64>) {
         _ if port.is_empty() => same(),
         // `+1000` is counted from the client's port.
         Ok(number) if !port.starts_with(['+', '-']) => Fact::written(number, place.span),
-        _ => Fact { value: Value::Unresolved(place.value), origin: Origin::Written(place.span) },
+        _ => Fact { value: Value::unresolved(place.value), origin: Origin::Written(place.span) },
     };
     // All addresses: HAProxy connects to the one that the client wanted.
     if name.value == "0.0.0.0" {

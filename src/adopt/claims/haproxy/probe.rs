@@ -23,7 +23,7 @@ pub(super) fn probe(backend: &Proxy<'_>, whole: bool) -> Option<ProbeClaim> {
     let elsewhere = elsewhere.or_else(|| settings.word(Key::CheckElsewhere, 1).map(|(_, word)| word));
     let port = whole.then(|| checked_port(backend)).flatten();
     let kind = match elsewhere.filter(|_| port.is_none()) {
-        Some(word) => Fact { value: Value::Unresolved("elsewhere".to_owned()), origin: Origin::Written(word.span()) },
+        Some(word) => Fact { value: Value::unresolved("elsewhere"), origin: Origin::Written(word.span()) },
         None => kind(settings),
     };
     let (path, host, user) = request(settings);
@@ -108,11 +108,11 @@ fn count(fact: Fact<i64>, value: i64) -> Fact<i64> {
 fn kind(settings: &Settings<'_>) -> Fact<CheckKind> {
     let Some((line, word)) = settings.word(Key::Check, 1) else { return Fact::usual(CheckKind::Tcp) };
     let value = match word.value().as_ref() {
-        _ if line.branch().is_some() => Value::Unresolved(word.value().into_owned()),
+        _ if line.branch().is_some() => Value::unresolved(word.value().into_owned()),
         "httpchk" => Value::Known(CheckKind::Http),
         "tcp-check" => Value::Known(CheckKind::Tcp),
         // A protocol of its own.
-        other => Value::Unresolved(other.to_owned()),
+        other => Value::unresolved(other),
     };
     Fact { value, origin: Origin::Written(word.span()) }
 }
@@ -167,11 +167,11 @@ fn headers(line: Line<'_>, word: Word<'_>, host: &mut Fact<String>, user: &mut F
     let name = part(word, &value, from, from + length);
     *host = match text(line, word).value {
         Value::Known(_) => Fact::written(name.value, name.span),
-        _ => Fact { value: Value::Unresolved(name.value), origin: Origin::Written(name.span) },
+        _ => Fact { value: Value::unresolved(name.value), origin: Origin::Written(name.span) },
     };
 }
 
 /// The check logs in; who it is does not matter.
 fn hidden(word: Word<'_>) -> Fact<String> {
-    Fact { value: Value::Unresolved(String::new()), origin: Origin::Written(word.span()) }
+    Fact { value: Value::unresolved(""), origin: Origin::Written(word.span()) }
 }

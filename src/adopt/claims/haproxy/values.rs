@@ -8,9 +8,9 @@ use crate::system::{Fact, Origin, Value};
 pub(super) fn read<T>(line: Line<'_>, word: Word<'_>, parse: impl FnOnce(&str) -> Option<T>) -> Fact<T> {
     let text = word.value();
     let value = if line.branch().is_some() || word.is_dynamic() {
-        Value::Unresolved(text.into_owned())
+        Value::unresolved(text.into_owned())
     } else {
-        parse(&text).map_or_else(|| Value::Invalid(text.into_owned()), Value::Known)
+        parse(&text).map_or_else(|| Value::invalid(text.into_owned()), Value::Known)
     };
     Fact { value, origin: Origin::Written(word.span()) }
 }

@@ -108,7 +108,7 @@ pub(in crate::adopt) fn names(tests: &Tests, line: Line<'_>) -> Fact<String> {
     };
     match (found, condition.first()) {
         (Some(names), Some(first)) if !names.is_empty() => Fact::written(names.join(" "), first.span()),
-        (_, Some(first)) => Fact { value: Value::Unresolved("if".to_owned()), origin: Origin::Written(first.span()) },
+        (_, Some(first)) => Fact { value: Value::unresolved("if"), origin: Origin::Written(first.span()) },
         _ => Fact::absent(),
     }
 }

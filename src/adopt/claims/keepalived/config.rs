@@ -151,8 +151,8 @@ impl<'c> Config<'c> {
         let (text, certain) = self.value(word);
         let value = match parse(&text).filter(|_| certain) {
             Some(value) => Value::Known(value),
-            None if certain => Value::Invalid(text.into_owned()),
-            None => Value::Unresolved(text.into_owned()),
+            None if certain => Value::invalid(text.into_owned()),
+            None => Value::unresolved(text.into_owned()),
         };
         Fact { value, origin: Origin::Written(word.span()) }
     }
@@ -177,7 +177,7 @@ impl<'c> Block<'c> {
     /// What keepalived uses if nothing is written; unknown if a part of the block is not in the folder.
     pub(super) fn unwritten<T>(&self, usual: Option<T>) -> Fact<T> {
         let value = match usual {
-            _ if !self.is_complete => Value::Unresolved("in a file that is not here".to_owned()),
+            _ if !self.is_complete => Value::unresolved("in a file that is not here"),
             Some(usual) => Value::Known(usual),
             None => Value::Absent,
         };

@@ -124,7 +124,7 @@ impl<'f> Builder<'f> {
         match machine.config.value(word) {
             (value, true) => self.secret(&value, word.span()),
             (value, false) => {
-                Fact { value: Value::Unresolved(value.into_owned()), origin: Origin::Written(word.span()) }
+                Fact { value: Value::unresolved(value.into_owned()), origin: Origin::Written(word.span()) }
             }
         }
     }
@@ -174,7 +174,7 @@ pub(super) fn command(machine: &Machine<'_, '_>, directive: Option<Directive<'_>
     }
     let values: Vec<_> = words().map(|word| machine.config.value(word)).collect();
     let text = values.iter().map(|(value, _)| &**value).collect::<Vec<_>>().join(" ");
-    let value = if values.iter().all(|(_, certain)| *certain) { Value::Known(text) } else { Value::Unresolved(text) };
+    let value = if values.iter().all(|(_, certain)| *certain) { Value::Known(text) } else { Value::unresolved(text) };
     Fact { value, origin: Origin::Written(span) }
 }
 

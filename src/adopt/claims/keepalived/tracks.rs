@@ -158,7 +158,7 @@ impl<'r, 'c> Reader<'r, '_, 'c> {
             let Some((script, is_used)) = self.script(&name, word.span(), at, certain) else {
                 // Whether it checks HAProxy is not known.
                 found.checked =
-                    Fact { value: Value::Unresolved(name.into_owned()), origin: Origin::Written(word.span()) };
+                    Fact { value: Value::unresolved(name.into_owned()), origin: Origin::Written(word.span()) };
                 found.tracks.extend((!certain || !machine.is_complete).then(|| other(Tracked::Script, word.span())));
                 continue;
             };
@@ -235,7 +235,7 @@ impl<'r, 'c> Reader<'r, '_, 'c> {
             let value = match (machine.serves && block.is_complete, machine.has_proxy) {
                 (true, true) => Value::Known(false),
                 (true, false) => Value::Absent,
-                (false, _) => Value::Unresolved("not by a script of this file".to_owned()),
+                (false, _) => Value::unresolved("not by a script of this file"),
             };
             found.checked = Fact { value, origin: Origin::Default };
         }
@@ -302,7 +302,7 @@ impl<'r, 'c> Reader<'r, '_, 'c> {
     /// A weight.
     fn number(&self, word: crate::adopt::keepalived::Word<'_>, line: Directive<'_>) -> Fact<i64> {
         if line.flag("reverse").is_some() {
-            return Fact { value: Value::Unresolved(REVERSED.to_owned()), origin: Origin::Written(word.span()) };
+            return Fact { value: Value::unresolved(REVERSED), origin: Origin::Written(word.span()) };
         }
         self.machine.config.fact(word, |text| text.parse().ok())
     }
@@ -313,11 +313,11 @@ fn usual(weight: i64) -> Fact<i64> {
 }
 
 fn unknown(at: Span) -> Fact<i64> {
-    Fact { value: Value::Unresolved("decided while keepalived runs".to_owned()), origin: Origin::Written(at) }
+    Fact { value: Value::unresolved("decided while keepalived runs"), origin: Origin::Written(at) }
 }
 
 /// Something with an effect that the files do not tell.
 fn other(what: Tracked, at: Span) -> TrackClaim {
-    let name = Fact { value: Value::Unresolved(String::new()), origin: Origin::Written(at) };
+    let name = Fact { value: Value::unresolved(""), origin: Origin::Written(at) };
     TrackClaim { what, name, weight: unknown(at), tried: None, span: at }
 }

@@ -62,7 +62,7 @@ impl<'f> Builder<'f> {
             workers: match last(main, "worker_processes").and_then(|directive| directive.arg(0)) {
                 // One for each processor.
                 Some(word) if word.value() == "auto" => {
-                    Fact { value: Value::Unresolved("auto".to_owned()), origin: Origin::Written(word.span()) }
+                    Fact { value: Value::unresolved("auto"), origin: Origin::Written(word.span()) }
                 }
                 Some(word) => number(word),
                 None => Fact::usual(1),

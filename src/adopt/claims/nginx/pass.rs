@@ -164,7 +164,7 @@ fn minimum(protocols: Option<Directive<'_>>) -> Fact<TlsVersion> {
     let oldest = protocols.and_then(|protocols| protocols.args().min_by_key(rank));
     let Some(word) = oldest else { return Fact::absent() };
     let value = match rank(&word) {
-        0 => Value::Invalid(word.value().into_owned()),
+        0 => Value::invalid(word.value().into_owned()),
         1 => Value::Known(TlsVersion::V12),
         _ => Value::Known(TlsVersion::V13),
     };

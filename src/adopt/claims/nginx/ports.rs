@@ -64,12 +64,12 @@ impl Builder<'_> {
             }
             let port = match address.port {
                 Some(port) if word.is_dynamic() => {
-                    Fact { value: Value::Unresolved(port.value.to_owned()), origin: Origin::Written(port.span) }
+                    Fact { value: Value::unresolved(port.value), origin: Origin::Written(port.span) }
                 }
                 Some(port) if port.value.contains('-') => continue,
                 Some(port) => match port.value.parse() {
                     Ok(number) => Fact::written(number, port.span),
-                    Err(_) => Fact { value: Value::Invalid(port.value.to_owned()), origin: Origin::Written(port.span) },
+                    Err(_) => Fact { value: Value::invalid(port.value), origin: Origin::Written(port.span) },
                 },
                 None => Fact { value: Value::Known(80), origin: Origin::Inferred { from: word.span(), certain: true } },
             };

@@ -48,7 +48,7 @@ impl<'f> Builder<'f> {
     ) -> FollowClaim {
         let duration = |name: &'static str, default| match line.option(name) {
             Some(value) => {
-                let read = time(&value.value).map_or_else(|| Value::Invalid(value.value.into_owned()), Value::Known);
+                let read = time(&value.value).map_or_else(|| Value::invalid(value.value.into_owned()), Value::Known);
                 Fact { value: read, origin: Origin::Written(value.span) }
             }
             None => Fact::usual(default),
@@ -69,7 +69,7 @@ impl<'f> Builder<'f> {
                 line.words().find(|word| word.value() == "upsync").map_or(word.span(), Word::span),
             ),
             interval: duration("upsync_interval", 5_000),
-            wait: if relayed { Fact { value: Value::Unresolved(String::new()), ..wait } } else { wait },
+            wait: if relayed { Fact { value: Value::unresolved(""), ..wait } } else { wait },
             beside,
             span: line.span(),
         }

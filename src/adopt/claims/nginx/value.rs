@@ -26,9 +26,9 @@ pub(super) fn flag(word: Word<'_>) -> Fact<bool> {
 pub(super) fn read<T>(word: Word<'_>, parse: impl FnOnce(&str) -> Option<T>) -> Fact<T> {
     let text = word.value();
     let value = if word.is_dynamic() {
-        Value::Unresolved(text.into_owned())
+        Value::unresolved(text.into_owned())
     } else {
-        parse(&text).map_or_else(|| Value::Invalid(text.into_owned()), Value::Known)
+        parse(&text).map_or_else(|| Value::invalid(text.into_owned()), Value::Known)
     };
     Fact { value, origin: Origin::Written(word.span()) }
 }

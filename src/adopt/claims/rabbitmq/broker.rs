@@ -160,7 +160,7 @@ impl<'f> Broker<'f> {
         if own && !before.contains('$') {
             return self.host_node(before);
         }
-        let value = if open { Value::Unresolved(name) } else { Value::Known(name) };
+        let value = if open { Value::unresolved(name) } else { Value::Known(name) };
         Fact { value, origin: Origin::Written(span) }
     }
 
@@ -183,13 +183,9 @@ impl<'f> Broker<'f> {
             return match &service.hostname {
                 Some(name) => match name.known() {
                     Some(known) => Fact::written(short(known), name.span),
-                    None => {
-                        Fact { value: Value::Unresolved(name.written().to_owned()), origin: Origin::Written(name.span) }
-                    }
+                    None => Fact { value: Value::unresolved(name.written()), origin: Origin::Written(name.span) },
                 },
-                None => {
-                    Fact { value: Value::Unresolved("hostname".to_owned()), origin: Origin::Written(service.name.span) }
-                }
+                None => Fact { value: Value::unresolved("hostname"), origin: Origin::Written(service.name.span) },
             };
         }
         let written = self.files.iter().find_map(|(file, _)| match &file.tree {

@@ -192,7 +192,7 @@ impl<'f> Definer<'_, 'f> {
         let password = match line("default_pass") {
             None if !known => Fact::absent(),
             Some(line) if line.is_open => {
-                Fact { value: Value::Unresolved(line.value.value.clone()), origin: Origin::Written(line.value.span) }
+                Fact { value: Value::unresolved(line.value.value.clone()), origin: Origin::Written(line.value.span) }
             }
             Some(line) => self.builder.password_of(&line.value.value, line.value.span, Some(&name.value)),
             None => Fact::usual("guest".to_owned()),

@@ -92,9 +92,7 @@ impl<'b, 'f> Definer<'b, 'f> {
         let Some(name) = user.get("name") else { return };
         let password = match (user.get("password"), user.get("password_hash")) {
             (Some(password), _) => self.builder.password_of(password.text(), password.span(), Some(name.text())),
-            (None, Some(hash)) => {
-                Fact { value: Value::Unresolved("a hash".to_owned()), origin: Origin::Written(hash.span()) }
-            }
+            (None, Some(hash)) => Fact { value: Value::unresolved("a hash"), origin: Origin::Written(hash.span()) },
             (None, None) => Fact::absent(),
         };
         let tags = user.get("tags").map(|tags| {
@@ -245,7 +243,7 @@ pub(super) fn queue_kind(word: &str, span: Span) -> Fact<QueueKind> {
         "classic" => Value::Known(QueueKind::Classic),
         "quorum" => Value::Known(QueueKind::Quorum),
         "stream" => Value::Known(QueueKind::Stream),
-        other => Value::Unresolved(other.to_owned()),
+        other => Value::unresolved(other),
     };
     Fact { value, origin: Origin::Written(span) }
 }

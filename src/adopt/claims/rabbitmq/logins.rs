@@ -116,7 +116,7 @@ fn part(text: Option<&str>, span: Span) -> Fact<String> {
     match text {
         None => Fact::absent(),
         Some(text) if text.contains(PLACEHOLDER) => {
-            Fact { value: Value::Unresolved(text.to_owned()), origin: Origin::Written(span) }
+            Fact { value: Value::unresolved(text), origin: Origin::Written(span) }
         }
         Some(text) => Fact::written(decoded(text), span),
     }

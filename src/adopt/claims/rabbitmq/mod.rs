@@ -98,7 +98,7 @@ impl<'f> Builder<'f> {
                 Fact::written(NodeKind::Disc, line.value.span)
             }
             Some(line) => {
-                Fact { value: Value::Invalid(line.value.value.clone()), origin: Origin::Written(line.value.span) }
+                Fact { value: Value::invalid(line.value.value.clone()), origin: Origin::Written(line.value.span) }
             }
             None => ram.map_or_else(|| Fact::usual(NodeKind::Disc), |ram| Fact::written(NodeKind::Ram, ram)),
         };
@@ -113,7 +113,7 @@ impl<'f> Builder<'f> {
         });
         if let Some(cookie) = broker.cookie() {
             let cookie = if cookie.is_open {
-                Fact { value: Value::Unresolved(cookie.text.to_owned()), origin: Origin::Written(cookie.span) }
+                Fact { value: Value::unresolved(cookie.text), origin: Origin::Written(cookie.span) }
             } else {
                 self.secret(cookie.text, cookie.span)
             };

@@ -117,8 +117,8 @@ fn listener(line: &Line) -> (Fact<i64>, Option<Spanned<IpAddr>>) {
     let (ip, port) = text.rsplit_once(':').map_or((None, text), |(ip, port)| (Some(ip), port));
     let value = match port.parse() {
         Ok(port) => Value::Known(port),
-        Err(_) if line.is_open => Value::Unresolved(text.to_owned()),
-        Err(_) => Value::Invalid(text.to_owned()),
+        Err(_) if line.is_open => Value::unresolved(text),
+        Err(_) => Value::invalid(text),
     };
     let ip = ip.and_then(|ip| ip.parse().ok()).map(|ip| Spanned::new(listened(ip), span));
     (Fact { value, origin: Origin::Written(span) }, ip)
