@@ -157,6 +157,14 @@ impl Document {
         self.text.get(word.start as usize..word.end as usize).unwrap_or("")
     }
 
+    /// Whether a word exists and has this content.
+    #[inline]
+    pub(super) fn is(&self, word: Word, text: &str) -> bool {
+        let has_length = || (word.end - word.start) as usize == text.len() + 2 * word.content as usize;
+        word.start != NONE && (word.content & DECODED != 0 || has_length()) && self.content(word) == text
+    }
+
+    #[inline]
     pub(super) fn content(&self, word: Word) -> &str {
         if word.content & DECODED == 0 {
             self.text.get((word.start + word.content) as usize..(word.end - word.content) as usize).unwrap_or("")

@@ -16,6 +16,7 @@ mod cursor;
 mod document;
 mod entries;
 mod forbidden;
+mod halves;
 pub mod layout;
 mod lexer;
 mod lookalikes;

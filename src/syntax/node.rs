@@ -55,6 +55,12 @@ impl<'a> Node<'a> {
         self.document.content(self.data().name)
     }
 
+    /// Whether this is its name. Most names are ruled out by their length, without a look at the text.
+    #[must_use]
+    pub fn is(self, name: &str) -> bool {
+        self.document.is(self.data().name, name)
+    }
+
     /// The place of the name, with its quotes if it has any.
     #[must_use]
     pub fn name_span(self) -> Span {
@@ -120,7 +126,9 @@ impl<'a> Node<'a> {
     /// The last property with this key: the one that counts.
     #[must_use]
     pub fn prop(self, key: &str) -> Option<Prop<'a>> {
-        self.props().rev().find(|prop| prop.key() == key)
+        let (document, (from, to)) = (self.document, self.data().entries);
+        let at = document.entries[from as usize..to as usize].iter().rposition(|entry| document.is(entry.key, key))?;
+        Some(Prop { value: Value { document, index: from + u32::try_from(at).ok()? } })
     }
 
     /// The nodes in its children block, in order.

@@ -1,16 +1,18 @@
+use std::ops::Range;
+
 use super::document::{Document, EntryData, NONE, NodeData, Tag, TypeData, Word};
 use super::lexer::{Lexeme, Lexer, Role, offset};
 use super::node::NO_WORD;
 use super::problems::{Problems, clip, error};
-use super::{blocks, forbidden};
+use super::{blocks, forbidden, halves};
 use crate::diagnostic::Diagnostic;
 use crate::source::{Source, limits};
 
 use super::conflict::conflict;
 
 /// The size for an ordinary document; unused memory is freed.
-const BYTES_A_NODE: usize = 40;
-const BYTES_AN_ENTRY: usize = 20;
+const BYTES_A_NODE: usize = 32;
+const BYTES_AN_ENTRY: usize = 12;
 
 /// Reads a text. The document contains everything that could be read; without errors it is the whole text.
 ///
@@ -18,7 +20,10 @@ const BYTES_AN_ENTRY: usize = 20;
 /// their places, and one more if there are others.
 #[must_use]
 pub fn read(source: &Source) -> (Document, Vec<Diagnostic>) {
-    let (mut document, problems) = understood(source);
+    if let Some(document) = halves::read(source) {
+        return (document, Vec::new());
+    }
+    let (mut document, problems) = understood(source, 0..source.text().len());
     match (!problems.is_empty()).then(|| conflict(source.base(), source.text())).flatten() {
         Some(conflict) => {
             // The two sides of a conflict are not two nodes.
@@ -29,17 +34,19 @@ pub fn read(source: &Source) -> (Document, Vec<Diagnostic>) {
     }
 }
 
-/// The same where a merge left both sides: with the nodes of both.
-fn understood(source: &Source) -> (Document, Vec<Diagnostic>) {
+/// The same for whole lines of a text, and where a merge left both sides: with the nodes of both.
+pub(super) fn understood(source: &Source, part: Range<usize>) -> (Document, Vec<Diagnostic>) {
     let text = source.shared_text();
+    let mut lexer = Lexer::new(&text[..part.end], source.base());
+    if part.start > 0 {
+        (lexer.pos, lexer.line_start) = (part.start, part.start);
+    }
+    // The first part has room for those after it.
+    let rest = text.len() - part.start;
     let mut parser = Parser {
-        lexer: if source.is_past() {
-            Lexer::new(&text, source.base()).lenient()
-        } else {
-            Lexer::new(&text, source.base())
-        },
-        nodes: Vec::with_capacity(text.len() / BYTES_A_NODE),
-        entries: Vec::with_capacity(text.len() / BYTES_AN_ENTRY),
+        lexer: if source.is_past() { lexer.lenient() } else { lexer },
+        nodes: Vec::with_capacity(rest / BYTES_A_NODE),
+        entries: Vec::with_capacity(rest / BYTES_AN_ENTRY),
         types: Vec::new(),
         frames: Vec::new(),
         too_deep: None,
@@ -48,7 +55,7 @@ fn understood(source: &Source) -> (Document, Vec<Diagnostic>) {
         odd_node: None,
     };
     let mut invisible = Problems::new(source.base());
-    forbidden::check(&text, parser.lexer.pos, &mut invisible);
+    forbidden::check(&text[..part.end], parser.lexer.pos, &mut invisible);
     parser.document();
     let Parser { lexer, mut nodes, mut entries, types, .. } = parser;
     let mut problems = lexer.problems.finish(invisible);
@@ -58,8 +65,10 @@ fn understood(source: &Source) -> (Document, Vec<Diagnostic>) {
         first.note = Some("the file is marked as KDL 1, but hacc reads KDL 2".into());
     }
     let (decoded, remarks) = (lexer.decoded, lexer.remarks);
-    nodes.shrink_to_fit();
-    entries.shrink_to_fit();
+    if part == (0..text.len()) {
+        nodes.shrink_to_fit();
+        entries.shrink_to_fit();
+    }
     let document =
         Document { base: source.base(), past: source.is_past(), nodes, entries, types, decoded, remarks, text };
     (document, problems)
