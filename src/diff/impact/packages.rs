@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::system::{Program, System, Unit};
 
 use super::task::{Act, Request};
-use super::words::asked;
+use super::words::{asked, use_gossip_key};
 
 /// Hosts that run packages on one of the sides.
 pub(super) struct Packaged<'a> {
@@ -97,7 +97,8 @@ impl<'a> Packaged<'a> {
                 | Request::ImportDefinitions
                 | Request::CopyCertificates
                 | Request::ForgetCertificates => format!("./install {}", container.service()),
-                request => asked(*request).replace("/etc/hacc/consul.json", "/etc/consul.d/hacc.json"),
+                Request::UseGossipKey => use_gossip_key("/etc/consul.d/hacc.json"),
+                request => asked(*request),
             }),
             Act::Find(files) => {
                 let files: Vec<String> = files.iter().map(|(_, file)| format!("/etc/rabbitmq/own-{file}")).collect();

@@ -21,8 +21,9 @@ const TRANSIENT: &str = "sh -c 'rabbitmqctl -s list_vhosts | while read -r vhost
                          \\\"$vhost\\\" \\\"$name\\\"\"; done; done | { ! grep .; }'";
 
 /// Lets the running servers of Consul install and use the gossip key of the file.
-const GOSSIP_KEY: &str = "sh -c 'key=$(jq -r .encrypt /etc/hacc/consul.json) && consul keyring -install \"$key\" && \
-                          consul keyring -use \"$key\"'";
+pub(super) fn use_gossip_key(file: &str) -> String {
+    format!("sh -c 'key=$(jq -r .encrypt {file}) && consul keyring -install \"$key\" && consul keyring -use \"$key\"'")
+}
 
 /// Writes the steps from one side to the other.
 pub(super) fn written(old: &Side, new: &Side, packaged: &Packaged<'_>, tasks: &[Task<'_>]) -> Vec<Step> {
@@ -166,7 +167,7 @@ pub(super) fn asked(request: Request<'_>) -> String {
         Request::EnableFlags => "rabbitmqctl enable_feature_flag all",
         Request::FindTransientQueues => TRANSIENT,
         Request::Leave => "consul leave",
-        Request::UseGossipKey => GOSSIP_KEY,
+        Request::UseGossipKey => return use_gossip_key("/etc/hacc/consul.json"),
         Request::DropReplicas(broker) => return format!("rabbitmq-queues shrink rabbit@{broker}"),
         Request::DropStreams(broker) => return each_stream("delete_replica", broker),
         Request::AddReplicas(broker) => return format!("rabbitmq-queues grow rabbit@{broker} all"),
