@@ -13,6 +13,7 @@ use crate::lint::Outcome;
 use crate::secrecy;
 use crate::secrets::{certificate_names, hex};
 use crate::source::{SourceMap, Span};
+use crate::syntax::Document;
 use crate::system::Secret;
 use crate::system::{Lock, System};
 use crate::threads;
@@ -60,12 +61,25 @@ pub fn check(
     lock: &Lock,
     sources: &mut SourceMap,
 ) -> Result<Checked, Vec<Diagnostic>> {
+    check_documents(world, path, lock, sources).map(|(checked, _)| checked)
+}
+
+/// As [`check`], with the parsed texts.
+///
+/// # Errors
+/// As for [`check`].
+pub fn check_documents(
+    world: &dyn World,
+    path: &Utf8Path,
+    lock: &Lock,
+    sources: &mut SourceMap,
+) -> Result<(Checked, Vec<Document>), Vec<Diagnostic>> {
     let first = sources.iter().count();
-    let topology = topology::load(world, path, sources)?;
+    let (topology, documents) = topology::load_documents(world, path, sources)?;
     let mut hidden = secrecy::literals(&topology);
     hidden.sort_unstable();
     let say = || {
-        let said = topology::said(sources, first, &hidden);
+        let said = topology::said(&documents, &hidden);
         let model = model_hash(&topology, &hidden, sources, &said);
         (Arc::from(said), model)
     };
@@ -86,7 +100,7 @@ pub fn check(
     if !findings.errors.is_empty() {
         return Err(findings.errors);
     }
-    Ok(Checked { system: built.system, derived, findings, hidden, lock: built.lock, said, model })
+    Ok((Checked { system: built.system, derived, findings, hidden, lock: built.lock, said, model }, documents))
 }
 
 /// As [`check`], with only the claims and what follows from them. No rule runs and no certificate is read, and the topology has neither
@@ -100,11 +114,17 @@ pub fn without_rules(
     lock: &Lock,
     sources: &mut SourceMap,
 ) -> Result<Checked, Vec<Diagnostic>> {
-    let topology = topology::load(world, path, sources)?;
-    let topology::Built { system, lock } = topology::build(&topology, lock)?;
-    let (derived, mut hidden) = (Derived::of(&system), secrecy::literals(&topology));
+    claims_of(&topology::load(world, path, sources)?, lock)
+}
+
+/// As [`without_rules`], for a topology that was read.
+///
+/// # Errors
+/// Unknown names, circles and impossible allocations.
+pub fn claims_of(topology: &Topology, lock: &Lock) -> Result<Checked, Vec<Diagnostic>> {
+    let topology::Built { system, lock } = topology::build(topology, lock)?;
+    let (derived, mut hidden) = (Derived::of(&system), secrecy::literals(topology));
     hidden.sort_unstable();
-    threads::free(threads::pay(size(sources, 0), WORTH_THREADS), topology);
     Ok(Checked { system, derived, findings: Outcome::default(), hidden, lock, said: "".into(), model: String::new() })
 }
 

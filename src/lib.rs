@@ -12,6 +12,7 @@
 //! the only writer.
 
 pub mod diagnostic;
+mod huge_pages;
 pub mod source;
 mod suggest;
 mod threads;

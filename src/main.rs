@@ -1,17 +1,20 @@
 //! The `hacc` command.
 
-use std::process::ExitCode;
+use std::io::Write as _;
 
 /// A fifth of the time of a large topology goes to the system's allocator otherwise (docs/performance.md).
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-fn main() -> ExitCode {
+fn main() {
     // A release build does not unwind: a fault of hacc ends it with the usual code, and without a core dump that has secrets.
     let tell = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |fault| {
         tell(fault);
         std::process::exit(101);
     }));
-    hacc::cli::run()
+    let exit = hacc::cli::run();
+    let _ = std::io::stdout().flush();
+    // Without the clean-up of the allocator, which gives its memory back piece by piece.
+    signal_hook::low_level::exit(exit.code());
 }

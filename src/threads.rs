@@ -6,26 +6,38 @@ use std::thread;
 
 use rayon::prelude::*;
 use rayon::{ThreadBuilder, ThreadPoolBuilder};
+use rustix::thread::{sched_getaffinity, sched_getcpu, sched_setaffinity};
+
+use crate::huge_pages;
 
 /// The number of threads that share work. They start at its first use: as many of the wanted ones as the system allows.
 static THREADS: LazyLock<usize> = LazyLock::new(|| {
-    let named = std::env::var("RAYON_NUM_THREADS").ok().and_then(|number| number.parse().ok());
-    let wanted = named.or_else(|| thread::available_parallelism().ok()).map_or(1, NonZero::get);
+    // Work that is worth threads needs much memory.
+    huge_pages::allow();
+    let wanted = named().or_else(|| thread::available_parallelism().ok()).map_or(1, NonZero::get);
     if wanted == 1 {
         return 1;
     }
     // A pool that lacks one of its threads can never be used, so they are started first.
     let start = |_| {
         let (sender, work) = mpsc::channel::<ThreadBuilder>();
-        thread::Builder::new().spawn(move || work.recv().map(ThreadBuilder::run)).ok().map(|_| sender)
+        spawn(move || work.recv().map(ThreadBuilder::run)).then_some(sender)
     };
-    let started: Vec<_> = (0..wanted.min(rayon::max_num_threads())).map_while(start).collect();
+    // The main thread is one of them: to wake it after each step takes as long as a small step.
+    let own = usize::from(thread::current().name() == Some("main"));
+    let started: Vec<_> = (own..wanted.min(rayon::max_num_threads())).map_while(start).collect();
     let hand_over =
-        |work: ThreadBuilder| started[work.index()].send(work).map_err(|_| std::io::ErrorKind::Other.into());
-    let has_pool = started.len() > 1
-        && ThreadPoolBuilder::new().num_threads(started.len()).spawn_handler(hand_over).build_global().is_ok();
-    if has_pool { started.len() } else { 1 }
+        |work: ThreadBuilder| started[work.index() - own].send(work).map_err(|_| std::io::ErrorKind::Other.into());
+    let all = own + started.len();
+    let pool = ThreadPoolBuilder::new().num_threads(all);
+    let pool = if own == 1 { pool.use_current_thread() } else { pool };
+    if all > 1 && pool.spawn_handler(hand_over).build_global().is_ok() { all } else { 1 }
 });
+
+/// The number of threads that the user asks for.
+fn named() -> Option<NonZero<usize>> {
+    std::env::var("RAYON_NUM_THREADS").ok()?.parse().ok()
+}
 
 /// Whether there is more than one thread.
 pub(crate) fn exist() -> bool {
@@ -62,10 +74,45 @@ pub(crate) fn free(shared: bool, unused: impl Send + 'static) {
     }
 }
 
-/// Fills tables that are read on first use, on another processor. The process does not wait for that at its end.
-pub(crate) fn ahead(fill: fn()) {
-    if rustix::thread::sched_getaffinity(None).is_ok_and(|processors| processors.count() > 1) {
-        // Without the thread, the first use fills them.
-        let _ = thread::Builder::new().spawn(fill);
+/// Whether a thread of its own can run beside this one. It starts faster than the pool.
+pub(crate) fn has_second_processor() -> bool {
+    named().is_none_or(|number| number.get() > 1)
+        && sched_getaffinity(None).is_ok_and(|processors| processors.count() > 1)
+}
+
+/// The result of `work`, and that of `extra` if `is_wanted` and another processor can do it in the meantime.
+pub(crate) fn beside<A, B: Send>(
+    is_wanted: bool,
+    work: impl FnOnce() -> A,
+    extra: impl FnOnce() -> B + Send,
+) -> (A, Option<B>) {
+    if !(is_wanted && has_second_processor()) {
+        return (work(), None);
+    }
+    thread::scope(|scope| {
+        let thread = thread::Builder::new().spawn_scoped(scope, elsewhere(extra));
+        thread::yield_now();
+        (work(), thread.ok().and_then(|thread| thread.join().ok()))
+    })
+}
+
+/// Starts a thread that nothing waits for; `false` if the system refuses.
+pub(crate) fn spawn<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> bool {
+    let is_started = thread::Builder::new().spawn(elsewhere(work)).is_ok();
+    thread::yield_now();
+    is_started
+}
+
+/// Work for a new thread that first leaves the processor of this one. In a virtual machine, Linux can keep both on one processor for
+/// longer than a small build takes, while another is idle. This thread has to yield once, so that the new one can move.
+fn elsewhere<T>(work: impl FnOnce() -> T) -> impl FnOnce() -> T {
+    let taken = sched_getcpu();
+    move || {
+        if let Some(all) = sched_getaffinity(None).ok().filter(|all| all.count() > 1 && sched_getcpu() == taken) {
+            let mut others = all;
+            others.unset(taken);
+            let _ = sched_setaffinity(None, &others).and_then(|()| sched_setaffinity(None, &all));
+        }
+        work()
     }
 }

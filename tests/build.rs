@@ -58,6 +58,8 @@ mod second;
 mod shell;
 #[path = "build/site.rs"]
 mod site;
+#[path = "build/steps.rs"]
+mod steps;
 #[path = "build/stored.rs"]
 mod stored;
 #[path = "build/tls.rs"]

@@ -99,14 +99,14 @@ fn every_example_builds() {
 
 /// A topology of all examples of the top level, where this example stands in that of the node around it, and so on.
 fn complete(schema: &Schema, shape: &Shape) -> String {
-    let (mut text, mut at) = (shape.example.clone(), shape);
+    let (mut text, mut at) = (shape.example.to_string(), shape);
     while !schema.get(at.parent).is_document() {
         let parent = schema.get(at.parent);
         text = within(&parent.example, at, &text);
         at = parent;
     }
     let top = schema.children(schema.document());
-    top.map(|other| if other.id == at.id { text.as_str() } else { &other.example }).collect::<Vec<_>>().join("\n")
+    top.map(|other| if other.id == at.id { &*text } else { &other.example }).collect::<Vec<_>>().join("\n")
 }
 
 /// `outer`, a node, with `inner` in its block: in place of a node that cannot stand there beside it, else at the end.

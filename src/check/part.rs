@@ -57,25 +57,41 @@ pub struct Understood {
 
 /// Reads and checks the topology at `path`, as far as possible. Its texts are added to `sources`.
 pub fn judge(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> Judged {
-    let understood = understand(world, path, lock, sources);
-    let judged = understood.judge(sources);
-    Judged { cover: understood.cover, ..judged }
+    let (judged, cover) = covered(world, path, lock, sources, |understood, sources| {
+        let judged = understood.judge(sources);
+        threads::free(threads::pay(size(sources, 0), WORTH_THREADS), understood);
+        judged
+    });
+    Judged { cover, ..judged }
 }
 
 /// Reads the topology at `path`, as far as possible. Its texts are added to `sources`.
 pub fn understand(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> Understood {
+    let (understood, cover) = covered(world, path, lock, sources, |understood, _| understood);
+    Understood { cover, ..understood }
+}
+
+/// What `then` makes of the claims, and the cover of long texts, which is read meanwhile.
+fn covered<T>(
+    world: &dyn World,
+    path: &Utf8Path,
+    lock: &Lock,
+    sources: &mut SourceMap,
+    then: impl FnOnce(Understood, &SourceMap) -> T,
+) -> (T, Option<Cover>) {
     let is_first = !sources.iter().any(|(_, source)| source.kind() == Kind::Topology);
     let read = topology::read(world, path, sources);
     let hidden = read.topology.as_ref().map(secrecy::literals).unwrap_or_default();
     let sources = &*sources;
-    let (understood, cover) =
-        Cover::beside(sources, is_first.then_some(hidden.as_slice()), || claims(read, world, path, lock, sources));
-    Understood { hidden, cover, ..understood }
+    Cover::beside(sources, is_first.then_some(hidden.as_slice()), || {
+        then(Understood { hidden: hidden.clone(), ..claims(read, world, path, lock, sources) }, sources)
+    })
 }
 
 /// The claims of the valid part of what was read.
 fn claims(read: Read, world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &SourceMap) -> Understood {
-    let Read { topology, mut errors, nodes, unclear } = read;
+    let Read { topology, mut errors, nodes, unclear, documents } = read;
+    drop(documents);
     let Some(mut topology) = topology else { return Understood { errors, ..Understood::default() } };
     let mut part = Part { nodes, broken: Vec::new() };
     part.broken = part.nodes.iter().map(|node| unclear.iter().any(|text| covers(*text, node.start))).collect();

@@ -1,27 +1,25 @@
 use std::sync::Arc;
 
 use camino::Utf8PathBuf;
-use rustc_hash::FxHashSet;
 
-use crate::check::{Checked, check};
+use crate::check::{Checked, check_documents};
 use crate::diagnostic::Diagnostic;
-use crate::diff::{Half, Side, WORTH_THREADS, effects, sides_near};
+use crate::diff::{MOST_CONTAINERS, Rebuild, Side, Untold, effects};
 use crate::lint::Level;
 use crate::plan::Tree;
-use crate::plan::templates::Templates;
 use crate::ready::{Asked, GENERATOR, Ready, Target};
 use crate::report::{self, Compared};
-use crate::secrecy::Cover;
 use crate::secrets::Need;
 use crate::source::SourceMap;
 use crate::store::{self, Change, LockFile, Options, Outcome, Run, Standing};
+use crate::syntax::Document;
 use crate::threads;
 use crate::world::{World, plain};
 
 use super::ansible::Playbook;
 use super::endless::Deadline;
 use super::exit::leave;
-use super::output::{Output, Results, items};
+use super::output::{Output, Results};
 use super::{Exit, Format, Topology, built, complete, progress};
 
 /// The default output folder.
@@ -83,8 +81,8 @@ impl Arguments {
 pub(super) struct Built {
     /// What was checked, as far as possible.
     pub(super) checked: Option<Arc<Checked>>,
-    /// What hides secrets in its findings, if it is ready.
-    pub(super) cover: Option<Cover>,
+    /// Its findings for people, if they were put into words while the files were made.
+    pub(super) findings: Option<String>,
     /// What happened to the files.
     pub(super) written: Written,
     /// Errors.
@@ -117,7 +115,6 @@ impl Written {
 }
 
 pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> Exit {
-    threads::ahead(Templates::parse_usual);
     let (exit, left) = once(arguments, world, output);
     leave(left);
     exit
@@ -128,7 +125,7 @@ pub(super) fn once(arguments: &Arguments, world: &dyn World, output: &Output) ->
     progress::show("checking the topology");
     let mut sources = SourceMap::new();
     let mut result = Built::default();
-    if let Err(errors) = build(arguments, world, &mut sources, &mut result) {
+    if let Err(errors) = build(arguments, world, output, &mut sources, &mut result) {
         result.errors = errors;
     }
     match arguments.format {
@@ -148,12 +145,14 @@ pub(super) fn once(arguments: &Arguments, world: &dyn World, output: &Output) ->
 fn build(
     arguments: &Arguments,
     world: &dyn World,
+    output: &Output,
     sources: &mut SourceMap,
     result: &mut Built,
 ) -> Result<(), Vec<Diagnostic>> {
     let path = &arguments.topology.file();
     let lock = LockFile::read(world, sources, path)?;
-    let checked = &*result.checked.insert(Arc::new(check(world, path, &lock.lock, sources)?));
+    let (checked, documents) = check_documents(world, path, &lock.lock, sources)?;
+    let checked = &*result.checked.insert(Arc::new(checked));
     let refused = checked.findings.worst() == Some(Level::Error);
     if refused && !arguments.force {
         return Ok(());
@@ -164,10 +163,12 @@ fn build(
     let asked = Asked { need, new_secrets: arguments.new_secrets };
     let ready = Arc::new(Ready::of(world, path, checked, lock, asked, sources)?);
     let (sources, shows) = (&*sources, arguments.format == Format::Text && checked.findings.likely().next().is_some());
-    let (written, cover) = Cover::beside(sources, shows.then_some(checked.hidden.as_slice()), || {
-        write(arguments, world, (checked, &ready, sources), deadline, &mut result.written)
-    });
-    result.cover = cover;
+    let (written, findings) = threads::beside(
+        shows,
+        || write(arguments, world, (checked, &ready, sources), (documents, deadline), &mut result.written),
+        || built::report(arguments, sources, Some(checked), &[], output),
+    );
+    result.findings = findings;
     written
 }
 
@@ -176,7 +177,7 @@ fn write(
     arguments: &Arguments,
     world: &dyn World,
     (checked, ready, sources): (&Arc<Checked>, &Arc<Ready>, &SourceMap),
-    deadline: Option<Deadline>,
+    (documents, deadline): (Vec<Document>, Option<Deadline>),
     result: &mut Written,
 ) -> Result<(), Vec<Diagnostic>> {
     let path = &arguments.topology.file();
@@ -199,19 +200,15 @@ fn write(
         return Ok(());
     }
     let standing = Arc::new(standing);
-    let files = || {
-        let tree = ready.tree_for(arguments.target, checked, standing.stamps(GENERATOR))?;
-        // A file may have been edited or removed since.
-        if standing.keeps(&tree) { Ok(tree) } else { ready.tree_for(arguments.target, checked, FxHashSet::default()) }
-    };
-    let units = checked.system.units.len();
-    let tells = arguments.format == Format::Text && !arguments.check && units <= TOLD && standing.built().is_ok();
-    let before = || {
-        let mut sources = tells.then(|| sources.clone())?;
-        Some((Half::standing(world, out, Arc::clone(&standing), &mut sources).ok()?, sources))
-    };
-    let (tree, before) = threads::both(tells && threads::pay(units, WORTH_THREADS), files, before);
-    let tree = result.tree.insert(tree?);
+    let tells = arguments.format == Format::Text && !arguments.check && standing.built().is_ok();
+    let documents = tells.then_some(documents);
+    let mut tree = ready.tree_for(arguments.target, checked, standing.stamps(GENERATOR))?;
+    // A file may have the same text, and another mode or origin.
+    let misfits = standing.misfits(&tree);
+    if !misfits.is_empty() {
+        tree = ready.tree_for(arguments.target, checked, &standing.stamps(GENERATOR) - &misfits)?;
+    }
+    let tree = result.tree.insert(tree);
     drop(deadline);
     let options = Options {
         run: match (arguments.writes_nothing(), values.are_known()) {
@@ -222,13 +219,23 @@ fn write(
         overwrite_edited: arguments.overwrite_edited,
         durable: arguments.durable,
     };
-    if let Some((old, sources)) = before {
+    if let Some(documents) = &documents {
         // Before the folder changes.
-        let new = Half::ready(world.name(path).into_string(), Arc::clone(checked), Arc::clone(ready));
-        result.sides = sides_near(old, new, &standing.touched(tree)).ok();
-        if let Some((old, new)) = &result.sides {
-            let compared = Compared { sources: &sources, old, new, difference: &effects(old, new), unfolded: false };
-            result.consequences = report::consequences(&compared, Results::detect().style());
+        let (name, mut sources) = (world.name(path).into_string(), sources.clone());
+        let rebuild = Rebuild { out, standing: &standing, name, checked, documents, ready, facts: &facts, tree };
+        match rebuild.sides(world, &mut sources) {
+            Ok(sides) => {
+                let (old, new) = &*result.sides.insert(sides);
+                let compared =
+                    Compared { sources: &sources, old, new, difference: &effects(old, new), unfolded: false };
+                result.consequences = report::consequences(&compared, Results::detect().style());
+            }
+            Err(Untold::TooLarge) => {
+                result.consequences = format!(
+                    "no steps are shown: the change concerns more than {MOST_CONTAINERS} containers. `hacc diff` shows them before a build\n"
+                );
+            }
+            Err(Untold::Unreadable) => {}
         }
     }
     if arguments.check {
@@ -251,18 +258,4 @@ fn unchanged(world: &dyn World) -> Result<(), Vec<Diagnostic>> {
     let Some(changed) = world.changed().into_iter().next() else { return Ok(()) };
     let message = format!("`{changed}` changed while hacc read the topology");
     Err(vec![Diagnostic::new("changed-meanwhile", message).note("nothing was written")])
-}
-
-/// With more containers, a build does not print the effect of its changes: that takes as long as the build itself, and
-/// `hacc diff` prints it on request.
-const TOLD: usize = 1000;
-
-/// Spans that nothing may print.
-pub(super) fn hidden(result: &Built) -> Vec<crate::source::Span> {
-    result.checked.as_ref().map(|checked| checked.hidden.clone()).unwrap_or_default()
-}
-
-/// The findings of a build as items.
-pub(super) fn findings(result: &Built) -> Vec<report::Item<'_>> {
-    result.checked.as_ref().map(|checked| items(&checked.findings)).unwrap_or_default()
 }

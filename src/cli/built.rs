@@ -1,32 +1,50 @@
 //! What `hacc build` prints at its end.
 
-use std::borrow::Cow;
 use std::fmt::Write as _;
 
 use camino::{Utf8Path, Utf8PathBuf};
 use serde::Serialize;
 
+use crate::check::Checked;
+use crate::diagnostic::Diagnostic;
 use crate::ready::Target;
 use crate::report::{self, Item, Summary};
-use crate::secrecy::Cover;
 use crate::source::SourceMap;
 use crate::store::{Change, Outcome};
 
-use super::build::{Arguments, Built, findings, hidden};
+use super::build::{Arguments, Built};
 use super::next;
 use super::output::{self, Output};
 
 /// How many paths of one kind are named; the rest are counted.
 const SHOWN: usize = 10;
 
+/// The findings and errors for people; empty if there are none.
+pub(super) fn report(
+    arguments: &Arguments,
+    sources: &SourceMap,
+    checked: Option<&Checked>,
+    errors: &[Diagnostic],
+    output: &Output,
+) -> String {
+    let items = items(checked, errors);
+    if items.is_empty() {
+        return String::new();
+    }
+    let (hidden, allowed) = checked.map_or((&[][..], 0), |of| (&of.hidden, of.findings.allowed.len()));
+    output.rendered(sources, hidden, arguments.topology.file().as_str(), items, allowed)
+}
+
+fn items<'a>(checked: Option<&'a Checked>, errors: &'a [Diagnostic]) -> Vec<Item<'a>> {
+    let mut items = checked.map(|checked| output::items(&checked.findings)).unwrap_or_default();
+    items.extend(errors.iter().map(Item::from));
+    items
+}
+
 pub(super) fn text(arguments: &Arguments, sources: &SourceMap, built: &Built, output: &Output) {
-    let allowed = built.checked.as_ref().map_or(0, |checked| checked.findings.allowed.len());
-    let hidden = hidden(built);
-    let mut items = findings(built);
-    items.extend(built.errors.iter().map(Item::from));
-    if !items.is_empty() {
-        let cover = built.cover.as_ref().map_or_else(|| Cow::Owned(Cover::new(sources, &hidden)), Cow::Borrowed);
-        output.report_covered(sources, cover, arguments.topology.file().as_str(), &items, allowed);
+    match built.findings.as_ref().filter(|_| built.errors.is_empty()) {
+        Some(findings) => output::say(findings),
+        None => output::say(&report(arguments, sources, built.checked.as_deref(), &built.errors, output)),
     }
     match &built.written.outcome {
         Some(outcome) => {
@@ -162,9 +180,7 @@ fn files_of(outcome: &Outcome) -> Vec<File<'_>> {
 
 pub(super) fn json(arguments: &Arguments, sources: &SourceMap, built: &Built) {
     let allowed = built.checked.as_ref().map_or(0, |checked| checked.findings.allowed.len());
-    let mut items = findings(built);
-    items.extend(built.errors.iter().map(Item::from));
-    let items = report::distinct(sources, items);
+    let items = report::distinct(sources, items(built.checked.as_deref(), &built.errors));
     let outcome = built.written.outcome.as_ref();
     let report = Report {
         result: match outcome {

@@ -1,5 +1,3 @@
-use std::process::ExitCode;
-
 /// How a command ends; docs/commands.md has a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
@@ -17,12 +15,14 @@ pub(super) fn leave<T>(left: T) {
     std::mem::forget(left);
 }
 
-impl From<Exit> for ExitCode {
-    fn from(exit: Exit) -> Self {
-        match exit {
-            Exit::Fine => Self::SUCCESS,
-            Exit::Findings => Self::from(1),
-            Exit::Failed => Self::from(2),
+impl Exit {
+    /// The exit code of the process.
+    #[must_use]
+    pub const fn code(self) -> i32 {
+        match self {
+            Self::Fine => 0,
+            Self::Findings => 1,
+            Self::Failed => 2,
         }
     }
 }

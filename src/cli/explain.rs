@@ -7,7 +7,7 @@ use crate::topology;
 
 use super::{Exit, complete, output};
 
-/// Explain a rule, or a word of a topology: its meaning, its values, and an example.
+/// Explain a rule, or a word of a topology.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// A rule (`vrid-mismatch`), a node (`haproxy.listen`), a property (`rabbitmq.heartbeat`), or `language` for a list of all nodes;

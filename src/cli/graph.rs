@@ -10,7 +10,7 @@ use crate::world::World;
 use super::output::{self, Output};
 use super::{Exit, Topology};
 
-/// Draw a topology as a graph.
+/// Draw a topology as a graph: for Graphviz, as a Mermaid flowchart or as an SVG picture.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     #[command(flatten)]

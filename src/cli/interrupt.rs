@@ -2,7 +2,6 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc;
-use std::thread;
 use std::time::Duration;
 
 use signal_hook::consts::{SIGINT, SIGTERM};
@@ -10,7 +9,7 @@ use signal_hook::iterator::Signals;
 use signal_hook::low_level::emulate_default_handler;
 
 use super::output;
-use crate::store;
+use crate::{store, threads};
 
 /// Whether there is work that a signal interrupts.
 static WORKS: AtomicBool = AtomicBool::new(false);
@@ -18,30 +17,49 @@ static WORKS: AtomicBool = AtomicBool::new(false);
 /// After this time, a message asks for patience.
 const PATIENCE: Duration = Duration::from_millis(300);
 
-/// Handles the signals from now on. Only for commands that write: for others there is nothing to report.
-pub(super) fn listen() {
-    works(true);
-    let (sender, handler) = mpsc::channel::<Signals>();
-    let thread = thread::Builder::new().spawn(move || {
-        let Ok(mut signals) = handler.recv() else { return };
-        let Some(signal) = signals.forever().next() else { return };
-        let mut written = store::end(PATIENCE);
-        if written.is_none() {
-            output::say("hacc: finishing the files that are being written; press Ctrl-C again to stop at once\n");
-        }
-        while written.is_none() && signals.pending().next().is_none() {
-            written = store::end(Duration::from_millis(50));
-        }
-        if WORKS.load(Ordering::Relaxed) {
-            output::say(&told(written.as_deref()));
-        }
-        // As the shell expects it: the process ends by the signal.
-        let _ = emulate_default_handler(signal);
-    });
-    // Without a thread or a handler, the signals end the process at once, as by default.
-    if let Ok(signals) = thread.and_then(|_| Signals::new([SIGINT, SIGTERM])) {
-        let _ = sender.send(signals);
+/// The thread that waits for signals.
+pub(super) struct Listener(Option<mpsc::Sender<Signals>>);
+
+impl Listener {
+    /// Starts it. If it has a processor of its own, it calls `first` before: that saves another thread for tables that are read on first use.
+    pub(super) fn start(first: fn()) -> Self {
+        let (sender, handler) = mpsc::channel();
+        let is_started = threads::spawn(move || {
+            if threads::has_second_processor() {
+                first();
+            }
+            handler.recv().map(wait)
+        });
+        Self(is_started.then_some(sender))
     }
+
+    /// Handles the signals from now on. Only for commands that write: for others there is nothing to report.
+    pub(super) fn listen(self) {
+        works(true);
+        // Without a thread or a handler, the signals end the process at once, as by default.
+        if let Some(sender) = self.0
+            && let Ok(signals) = Signals::new([SIGINT, SIGTERM])
+        {
+            let _ = sender.send(signals);
+        }
+    }
+}
+
+/// Waits for a signal, then for what is being written, and ends the process.
+fn wait(mut signals: Signals) {
+    let Some(signal) = signals.forever().next() else { return };
+    let mut written = store::end(PATIENCE);
+    if written.is_none() {
+        output::say("hacc: finishing the files that are being written; press Ctrl-C again to stop at once\n");
+    }
+    while written.is_none() && signals.pending().next().is_none() {
+        written = store::end(Duration::from_millis(50));
+    }
+    if WORKS.load(Ordering::Relaxed) {
+        output::say(&told(written.as_deref()));
+    }
+    // As the shell expects it: the process ends by the signal.
+    let _ = emulate_default_handler(signal);
 }
 
 /// Whether there is work from now on that a signal interrupts.

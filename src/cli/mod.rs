@@ -27,8 +27,6 @@ mod prove;
 mod select;
 mod watch;
 
-use std::process::ExitCode;
-
 use camino::{Utf8Path, Utf8PathBuf};
 use clap::builder::{NonEmptyStringValueParser, TypedValueParser};
 use clap::{CommandFactory as _, Parser, Subcommand, ValueEnum};
@@ -36,9 +34,10 @@ use clap_complete::env::{CompleteEnv, Elvish, Fish, Powershell, Shells, Zsh};
 
 pub use exit::Exit;
 
-use crate::schema::Schema;
-use crate::threads;
+use crate::huge_pages;
+use crate::plan::templates::Templates;
 use crate::world::{Disk, World};
+use interrupt::Listener;
 use output::Output;
 
 /// A compiler and linter for high-availability clusters: from one KDL file, it writes all files that the machines need.
@@ -50,6 +49,7 @@ struct Arguments {
 }
 
 #[derive(Debug, Subcommand)]
+#[command(defer = true)]
 enum Command {
     /// Check a topology and write all files for its machines
     Build(build::Arguments),
@@ -200,28 +200,46 @@ fn resolved(path: &Utf8Path) -> Utf8PathBuf {
 }
 
 /// Runs the command that the process was started with.
-pub fn run() -> ExitCode {
+pub fn run() -> Exit {
+    huge_pages::forbid();
     // A shell that asks for completions gets them, and the process ends.
     let shells = Shells(&[&bash::Bash, &Elvish, &Fish, &Powershell, &Zsh]);
     CompleteEnv::with_factory(Arguments::command).shells(shells).complete();
-    threads::ahead(|| _ = Schema::builtin());
+    // Before the arguments are read: the templates take as long as all that comes before their use.
+    let builds = std::env::args_os().nth(1).is_some_and(|command| command == "build");
+    let listener = builds.then(|| Listener::start(Templates::parse_usual));
     let arguments = match Arguments::try_parse() {
         Ok(arguments) => arguments,
         Err(error) => {
             // From clap: help and version are successful, everything else is a wrong call.
             let _ = error.print();
-            return if error.use_stderr() { Exit::Failed.into() } else { Exit::Fine.into() };
+            return if error.use_stderr() { Exit::Failed } else { Exit::Fine };
         }
     };
     let output = Output::detect();
     let mut command = arguments.command;
     if let Err(exit) = command.settle() {
-        return exit.into();
+        return exit;
     }
     if command.writes() {
-        interrupt::listen();
+        listener.unwrap_or_else(|| Listener::start(|| ())).listen();
     }
     let exit = command.run(&Disk, &output);
     progress::end();
-    if output::is_lost() { Exit::Failed.into() } else { exit.into() }
+    if output::is_lost() { Exit::Failed } else { exit }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The arguments of a command are added only when it is used, and bring a first line of their own.
+    #[test]
+    fn the_help_of_a_command_begins_with_its_line_in_the_list() {
+        for listed in Arguments::command().get_subcommands() {
+            let mut used = listed.clone();
+            used.build();
+            assert_eq!(used.get_about(), listed.get_about(), "{}", listed.get_name());
+        }
+    }
 }

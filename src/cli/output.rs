@@ -1,4 +1,3 @@
-use std::borrow::Cow;
 use std::io::{self, IsTerminal as _, Write as _};
 use std::os::fd::AsFd;
 use std::process::{Command, Stdio};
@@ -7,7 +6,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use crate::diagnostic::Diagnostic;
 use crate::lint;
 use crate::report::{Format, Item, Report, Style, Summary, Text, distinct};
-use crate::secrecy::Cover;
 use crate::source::{SourceMap, Span};
 use crate::world::why;
 
@@ -26,20 +24,20 @@ impl Output {
 
     /// Diagnostics and findings for people, with a line that counts them.
     pub(super) fn report(&self, sources: &SourceMap, hidden: &[Span], items: &[Item<'_>], allowed: usize) {
-        self.report_covered(sources, Cow::Owned(Cover::new(sources, hidden)), "", items, allowed);
+        say(&self.rendered(sources, hidden, "", items.to_vec(), allowed));
     }
 
-    /// The same with the cover of `sources`, and the path of the topology.
-    pub(super) fn report_covered(
+    /// The text of that report, for the topology at this path.
+    pub(super) fn rendered(
         &self,
         sources: &SourceMap,
-        cover: Cow<'_, Cover>,
+        hidden: &[Span],
         topology: &str,
-        items: &[Item<'_>],
+        items: Vec<Item<'_>>,
         allowed: usize,
-    ) {
-        let items = distinct(sources, items.to_vec());
-        say(&Text::covered(sources, cover, self.style).of(topology).report(&items, Summary::of(&items, allowed)));
+    ) -> String {
+        let items = distinct(sources, items);
+        Text::new(sources, hidden, self.style).of(topology).report(&items, Summary::of(&items, allowed))
     }
 
     /// A report in one of its forms, as a result; as a message if `beside` another result.

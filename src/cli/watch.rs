@@ -11,7 +11,7 @@ use super::{Command, Exit, build, complete, file_name, interrupt, progress};
 use crate::store;
 use crate::world::{Followed, World as _};
 
-/// Check a topology again whenever it, or a file that it uses, changes. With -o, build it.
+/// Check, and with -o build, again whenever a file changes.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// What to check, as for `hacc lint`; with -o one topology [default: topo.kdl, or else this folder]

@@ -16,6 +16,9 @@ static HEARTBEAT: LazyLock<i64> =
 /// RabbitMQ's own default (rabbitmq.com/docs/heartbeats).
 const OWN_HEARTBEAT: i64 = 60;
 
+/// RabbitMQ's own type of a queue whose client names none.
+pub const QUEUE_TYPE: &str = "classic";
+
 /// Seconds without a message from another broker, plus or minus a quarter, after which it counts as down. RabbitMQ's
 /// default is 60; a publisher waits that long for a confirm from a hung or disconnected broker (docs/failures.md).
 /// Below 8, its manual warns of false alarms.
@@ -125,6 +128,6 @@ impl<'a> BrokerConf<'a> {
     pub fn queue_type_on(&self, version: Version) -> &'a str {
         let is_written =
             ["default-queue-type", "default-queue-type-of-vhost"].iter().any(|feature| rabbitmq_has(feature, version));
-        self.default_queue_type().filter(|_| is_written).unwrap_or("classic")
+        self.default_queue_type().filter(|_| is_written).unwrap_or(QUEUE_TYPE)
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::plan::Tree;
-use crate::secrecy::{KnownValues, NOT_SHOWN, named_like_secrets, without_values};
+use crate::secrecy::{ClearValues, KnownValues, NOT_SHOWN, named_like_secrets};
 use crate::source::Span;
 use crate::system::System;
 
@@ -72,22 +72,13 @@ pub(super) fn tell(old: &Side, new: &Side, changes: &mut Vec<Change>) {
 
 /// Removes possible secrets from the files of both sides; different ones still differ.
 pub(super) fn hide_clear(systems: [&System; 2], old: Tree, new: Tree) -> (Tree, Tree) {
-    let names: BTreeSet<&str> = systems.into_iter().flat_map(named_like_secrets).collect();
-    if names.is_empty() {
+    let Some(mut values) = ClearValues::of(systems.into_iter().flat_map(named_like_secrets).collect()) else {
         return (old, new);
-    }
-    let mut seen: BTreeSet<String> = BTreeSet::new();
+    };
     let mut hide = |tree: Tree, is_new: bool| {
         let mut artifacts = tree.into_artifacts();
         for artifact in &mut artifacts {
-            let hidden = without_values(&artifact.text(), &names, |line| {
-                if is_new {
-                    return seen.contains(line);
-                }
-                seen.insert(line.to_owned());
-                true
-            });
-            if let Some(text) = hidden {
+            if let Some(text) = values.hide(&artifact.text(), is_new) {
                 artifact.body = text.into();
             }
         }

@@ -19,11 +19,13 @@ mod machines;
 pub mod model;
 mod pairs;
 mod read;
+mod rebuild;
 mod scope;
 
 pub use findings::Findings;
 pub use hidden::Secrecy;
-pub use read::{Half, sides, sides_near};
+pub use read::{Half, sides};
+pub use rebuild::{MOST_CONTAINERS, Rebuild, Untold};
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -42,6 +44,8 @@ pub struct Side {
     pub name: String,
     /// The checked topology, and what follows from it.
     pub checked: Arc<Checked>,
+    /// The whole topology, if `checked` is only the part of it that a [build](Rebuild) concerns.
+    whole: Option<Arc<Checked>>,
     /// Its files. They hold the names of secrets instead of the values.
     pub tree: Tree,
     /// What its files are for.
@@ -67,6 +71,7 @@ impl Side {
         Self {
             name,
             checked: checked.into(),
+            whole: None,
             tree: Tree::default(),
             target: Target::Docker,
             services: Vec::new(),
@@ -76,6 +81,12 @@ impl Side {
             renamed_hosts: Vec::new(),
             secrets: Secrecy::default(),
         }
+    }
+
+    /// Its topology with the findings, and with the parts that were not compared.
+    #[must_use]
+    pub fn whole(&self) -> &Checked {
+        self.whole.as_ref().unwrap_or(&self.checked)
     }
 }
 
@@ -183,7 +194,7 @@ pub fn compare<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
 }
 
 /// With fewer containers, threads cost a comparison more time than they save.
-pub(crate) const WORTH_THREADS: usize = 30;
+const WORTH_THREADS: usize = 30;
 
 fn is_large(old: &Checked, new: &Checked) -> bool {
     threads::pay(old.system.units.len().max(new.system.units.len()), WORTH_THREADS)

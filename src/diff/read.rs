@@ -9,20 +9,19 @@ use camino::{Utf8Path, Utf8PathBuf};
 use crate::check::{Checked, check, without_rules};
 use crate::diagnostic::Diagnostic;
 use crate::plan::templates::Templates;
-use crate::plan::{COMPOSE, Hosts, Input, Planned, Tree, UserFiles, hashes, manifests, masks, planned};
+use crate::plan::{COMPOSE, Fill, Input, Planned, Tree, UserFiles, hashes, manifests, masks, planned, top};
 use crate::ready::{Asked, FOR_ANSIBLE, FOR_KUBERNETES, GENERATOR, Ready, Target};
-use crate::secrecy::{ANOTHER, KnownValues, NOT_SHOWN, in_texts, instead_of_names};
-use crate::secrets::{FingerprintKey, Need, SecretValues};
+use crate::secrecy::{ANOTHER, KnownValues, NOT_SHOWN, by_name, in_texts, instead_of_names};
+use crate::secrets::{FingerprintKey, Need};
 use crate::source::SourceMap;
 use crate::store::{Facts, LockFile, ManualEdit, Standing};
 use crate::syntax::print::HIDDEN;
-use crate::system::Lock;
+use crate::system::{Lock, System};
 use crate::threads;
 use crate::world::{World, why};
 
 use super::hidden::hide_clear;
 use super::machines::follow;
-use super::scope::near;
 use super::{ByHand, Secrecy, Side, is_large};
 
 /// A side that was read, before its files are created: only both sides together show which secrets changed.
@@ -31,10 +30,15 @@ pub struct Half {
     /// Secrets that are known to have changed, whatever their fingerprints.
     made: BTreeSet<String>,
     checked: Arc<Checked>,
+    /// The whole topology, if `checked` is a part of it.
+    whole: Option<Arc<Checked>>,
     origin: Origin,
     /// What its files are for; a topology has files for both targets.
     target: Option<Target>,
 }
+
+/// How a topology is read: with the rules or without.
+type Reading = fn(&dyn World, &Utf8Path, &Lock, &mut SourceMap) -> Result<Checked, Vec<Diagnostic>>;
 
 /// Where a side comes from.
 enum Origin {
@@ -61,7 +65,17 @@ impl Half {
     #[must_use]
     pub fn ready(name: String, checked: Arc<Checked>, ready: Arc<Ready>) -> Self {
         let made = ready.kept.made().map(str::to_owned).collect();
-        Self { name, made, checked, origin: Origin::Topology(ready), target: None }
+        Self { name, made, checked, whole: None, origin: Origin::Topology(ready), target: None }
+    }
+
+    /// The same, of which only this part is compared.
+    pub(super) fn only(self, part: Checked) -> Self {
+        Self { checked: Arc::new(part), whole: Some(self.checked), ..self }
+    }
+
+    /// All its claims. A secret in one part stays hidden in the others.
+    fn system(&self) -> &System {
+        &self.whole.as_ref().unwrap_or(&self.checked).system
     }
 
     /// The topology from which the output folder `out` was built. `key` is the key of the fingerprints there, if
@@ -75,27 +89,28 @@ impl Half {
         key: Option<FingerprintKey>,
         sources: &mut SourceMap,
     ) -> Result<Self, Vec<Diagnostic>> {
-        Self::built(world, out, Arc::new(Standing::look(out, key)?), check, sources)
+        Self::built(world, out, Arc::new(Standing::look(out, key)?), (None, check), sources)
     }
 
-    /// The same for a folder that is open, without findings.
+    /// The same for a folder that is open, without findings. `said` is its topology, or a part of it.
     ///
     /// # Errors
     /// As for [`Half::folder`].
-    pub fn standing(
+    pub(super) fn standing(
         world: &dyn World,
         out: &Utf8Path,
         standing: Arc<Standing>,
+        said: &str,
         sources: &mut SourceMap,
     ) -> Result<Self, Vec<Diagnostic>> {
-        Self::built(world, out, standing, without_rules, sources)
+        Self::built(world, out, standing, (Some(said), without_rules), sources)
     }
 
     fn built(
         world: &dyn World,
         out: &Utf8Path,
         standing: Arc<Standing>,
-        read: impl Fn(&dyn World, &Utf8Path, &Lock, &mut SourceMap) -> Result<Checked, Vec<Diagnostic>>,
+        (said, read): (Option<&str>, Reading),
         sources: &mut SourceMap,
     ) -> Result<Self, Vec<Diagnostic>> {
         let (facts, _) = standing.built().map_err(|problem| vec![*problem])?;
@@ -106,13 +121,13 @@ impl Half {
             ]);
         }
         let target = if facts.topology.ends_with(FOR_KUBERNETES) { Target::Kubernetes } else { Target::Docker };
-        let built = Built { below: world, out, said: &facts.said, lock: &facts.lock };
+        let built = Built { below: world, out, said: said.unwrap_or(&facts.said), lock: &facts.lock };
         let path = out.join(SAID);
         let lock = LockFile::read(&built, sources, &path)?;
         let checked = read(&built, &path, &lock.lock, sources)
             .map_err(|problems| not_understood(out, &facts.generator, problems))?;
         let (name, origin) = (out.to_string(), Origin::Folder(standing));
-        Ok(Self { name, made: BTreeSet::new(), checked: Arc::new(checked), origin, target: Some(target) })
+        Ok(Self { name, made: BTreeSet::new(), checked: Arc::new(checked), whole: None, origin, target: Some(target) })
     }
 
     /// The key of the fingerprints of its secrets.
@@ -147,7 +162,7 @@ impl Half {
         target: Target,
         templates: &Templates,
         changed: &BTreeSet<String>,
-        hosts: Hosts<'_>,
+        fill: Fill<'_>,
     ) -> Result<Planned, Vec<Diagnostic>> {
         let checked = &*self.checked;
         let secrets = masks(&checked.system, changed);
@@ -162,7 +177,7 @@ impl Half {
         let Checked { system, derived, .. } = checked;
         let input = Input { system, derived, secrets: &secrets, templates, files };
         match target {
-            Target::Docker => planned(&input, hosts),
+            Target::Docker => planned(&input, fill),
             Target::Kubernetes => manifests(&input),
         }
     }
@@ -173,80 +188,113 @@ impl Half {
 /// # Errors
 /// Values that a target grammar cannot hold, templates that fail, a folder that cannot be read.
 pub fn sides(old: Half, new: Half) -> Result<(Side, Side), Vec<Diagnostic>> {
-    sides_on(old, new, &|_| true)
+    Plans::of(old, new, None)?.sides()
 }
 
-/// As [`sides`], if it is known on which hosts files have `changed`. The sides lack the files of hosts that have nothing to do with those.
-///
-/// # Errors
-/// As for [`sides`].
-pub fn sides_near(old: Half, new: Half, changed: &BTreeSet<&str>) -> Result<(Side, Side), Vec<Diagnostic>> {
-    let hosts = near(changed, [&old.checked.system, &new.checked.system]);
-    let is_for_kubernetes = old.target == Some(Target::Kubernetes);
-    sides_on(old, new, &|host| is_for_kubernetes || hosts.contains(host))
+/// The paths of the only files that can differ between two sides.
+pub(super) type Touched<'a> = &'a BTreeSet<&'a str>;
+
+/// Two sides with their planned files.
+pub(super) struct Plans<'a> {
+    halves: [(Half, Planned); 2],
+    target: Target,
+    /// Secrets with another value.
+    changed: BTreeSet<String>,
+    touched: Option<Touched<'a>>,
 }
 
-fn sides_on(old: Half, new: Half, hosts: Hosts<'_>) -> Result<(Side, Side), Vec<Diagnostic>> {
-    let target = old.target.or(new.target).unwrap_or_default();
-    if new.target.is_some_and(|other| other != target) {
-        let message =
-            format!("one of `{}` and `{}` is for Kubernetes, and the other for hosts with Docker", old.name, new.name);
-        return Err(vec![
-            Diagnostic::new("targets-differ", message)
-                .note("they have no file in common")
-                .help("compare each of them with the topology"),
-        ]);
+impl<'a> Plans<'a> {
+    /// Plans both sides. If it is known which files are `touched`, the others get a text only if the [impact](super::impact) needs it.
+    pub(super) fn of(old: Half, new: Half, touched: Option<Touched<'a>>) -> Result<Self, Vec<Diagnostic>> {
+        let target = old.target.or(new.target).unwrap_or_default();
+        if new.target.is_some_and(|other| other != target) {
+            let message = format!(
+                "one of `{}` and `{}` is for Kubernetes, and the other for hosts with Docker",
+                old.name, new.name
+            );
+            return Err(vec![
+                Diagnostic::new("targets-differ", message)
+                    .note("they have no file in common")
+                    .help("compare each of them with the topology"),
+            ]);
+        }
+        // If nothing was generated yet there is no key; no fingerprint is shown or stored, so any key will do.
+        let key = old.key().or(new.key()).cloned().unwrap_or_else(|| FingerprintKey::new([0; 32]));
+        let ((old_id, before), (new_id, after)) = (old.prints(&key), new.prints(&key));
+        let differs =
+            |(name, print): (&String, &String)| before.get(name).is_some_and(|old| old != print).then(|| name.clone());
+        let mut changed: BTreeSet<String> =
+            if old_id == new_id { after.iter().filter_map(differs).collect() } else { BTreeSet::new() };
+        changed.extend(new.made.iter().filter(|name| before.contains_key(*name)).cloned());
+        // Reading them takes as long as filling them, so only if neither side has any.
+        let standard = std::sync::LazyLock::new(Templates::standard);
+        let (here, there) = (old.templates().or(new.templates()), new.templates().or(old.templates()));
+        // On a host with packages, a file gets its path after its text.
+        let hosts = [&old, &new].into_iter().flat_map(|half| half.checked.system.hosts.values());
+        let packaged: BTreeSet<&str> =
+            hosts.filter(|of| of.packages.is_some()).map(|of| of.name.value.as_str()).collect();
+        let may_differ =
+            |path: &str, _: &str| touched.is_none_or(|paths| paths.contains(path)) || packaged.contains(top(path));
+        let is_needed = |path: &str, template: &str| template == COMPOSE || may_differ(path, template);
+        let (old_plan, new_plan) = threads::both(
+            is_large(&old.checked, &new.checked),
+            || old.plan(target, here.unwrap_or_else(|| &*standard), &BTreeSet::new(), Fill::Only(&may_differ)),
+            || new.plan(target, there.unwrap_or_else(|| &*standard), &changed, Fill::Only(&is_needed)),
+        );
+        let (mut old_plan, new_plan) = (old_plan?, new_plan?);
+        if touched.is_some() {
+            old_plan.tree.take_kept(&new_plan.tree);
+        }
+        Ok(Self { halves: [(old, old_plan), (new, new_plan)], target, changed, touched })
     }
-    // If nothing was generated yet there is no key; no fingerprint is shown or stored, so any key will do.
-    let key = old.key().or(new.key()).cloned().unwrap_or_else(|| FingerprintKey::new([0; 32]));
-    let ((old_id, before), (new_id, after)) = (old.prints(&key), new.prints(&key));
-    let differs =
-        |(name, print): (&String, &String)| before.get(name).is_some_and(|old| old != print).then(|| name.clone());
-    let mut changed: BTreeSet<String> =
-        if old_id == new_id { after.iter().filter_map(differs).collect() } else { BTreeSet::new() };
-    changed.extend(new.made.iter().filter(|name| before.contains_key(*name)).cloned());
-    // Reading them takes as long as filling them, so only if neither side has any.
-    let standard = std::sync::LazyLock::new(Templates::standard);
-    let (here, there) = (old.templates().or(new.templates()), new.templates().or(old.templates()));
-    let (old_plan, new_plan) = threads::both(
-        is_large(&old.checked, &new.checked),
-        || old.plan(target, here.unwrap_or_else(|| &*standard), &BTreeSet::new(), hosts),
-        || new.plan(target, there.unwrap_or_else(|| &*standard), &changed, hosts),
-    );
-    let (old_plan, new_plan) = (old_plan?, new_plan?);
-    let mut known = KnownValues::default();
-    new.tell(&mut known, &changed);
-    old.tell(&mut known, &BTreeSet::new());
-    for (side, mask) in [(&old, NOT_SHOWN), (&new, ANOTHER)] {
-        let system = &side.checked.system;
-        in_texts(system).chain(instead_of_names(system)).for_each(|value| known.add(mask, value));
+
+    /// The files of the new side.
+    pub(super) const fn new_files(&self) -> &Tree {
+        &self.halves[1].1.tree
     }
-    let known = Arc::new(known);
-    let mut old = old.complete(old_plan, Secrecy { known: Arc::clone(&known), ..Secrecy::default() }, hosts)?;
-    let mut new = new.complete(new_plan, Secrecy { changed, known, withheld: false }, hosts)?;
-    (old.target, new.target) = (target, target);
-    follow(&mut old, &new);
-    let systems = [&old.checked.system, &new.checked.system];
-    (old.tree, new.tree) = hide_clear(systems, std::mem::take(&mut old.tree), std::mem::take(&mut new.tree));
-    Ok((old, new))
+
+    /// Both sides, complete.
+    pub(super) fn sides(self) -> Result<(Side, Side), Vec<Diagnostic>> {
+        let Self { halves: [(old, old_plan), (new, new_plan)], target, changed, touched } = self;
+        let mut known = KnownValues::default();
+        new.tell(&mut known, &changed);
+        old.tell(&mut known, &BTreeSet::new());
+        for (side, mask) in [(&old, NOT_SHOWN), (&new, ANOTHER)] {
+            let system = side.system();
+            in_texts(system).chain(instead_of_names(system)).for_each(|value| known.add(mask, value));
+        }
+        let known = Arc::new(known);
+        let mut old = old.complete(old_plan, Secrecy { known: Arc::clone(&known), ..Secrecy::default() }, touched)?;
+        let mut new = new.complete(new_plan, Secrecy { changed, known, withheld: false }, touched)?;
+        (old.target, new.target) = (target, target);
+        follow(&mut old, &new);
+        let systems = [&old.checked.system, &new.checked.system];
+        (old.tree, new.tree) = hide_clear(systems, std::mem::take(&mut old.tree), std::mem::take(&mut new.tree));
+        Ok((old, new))
+    }
 }
 
 impl Half {
     /// Adds the available values of secrets, in all forms that files hold, under their names.
     fn tell(&self, known: &mut KnownValues, changed: &BTreeSet<String>) {
         if let Origin::Topology(ready) = &self.origin {
-            let hashes = hashes(&self.checked.system, &ready.values);
+            let hashes = hashes(self.system(), &ready.values);
             let hashes: Vec<(String, String)> = hashes.map(|(name, hash)| (name.to_owned(), hash)).collect();
             let values = ready.values.known().chain(ready.kept.secrets.values());
             let hashes = hashes.iter().map(|(name, hash)| (name.as_str(), hash.as_str()));
             for (name, value) in values.chain(hashes) {
-                known.add(&SecretValues::mask(name, changed), value);
+                known.add(&by_name(name, changed), value);
             }
         }
     }
 
-    fn complete(self, plan: Planned, mut secrets: Secrecy, hosts: Hosts<'_>) -> Result<Side, Vec<Diagnostic>> {
-        let Self { name, checked, origin, .. } = self;
+    fn complete(
+        self,
+        plan: Planned,
+        mut secrets: Secrecy,
+        touched: Option<Touched<'_>>,
+    ) -> Result<Side, Vec<Diagnostic>> {
+        let Self { name, checked, whole, origin, .. } = self;
         let Planned { tree, services, objects } = plan;
         secrets.withheld = matches!(origin, Origin::Folder(_));
         let own_compose = match &origin {
@@ -259,10 +307,10 @@ impl Half {
             Origin::Folder(standing) => {
                 let exact = |facts: &Facts| facts.generator == GENERATOR && !facts.said.contains(HIDDEN);
                 let exact = standing.built().is_ok_and(|(facts, _)| exact(facts));
-                as_written(&standing, &name, tree, exact && checked.system.templates.is_none(), hosts)?
+                as_written(&standing, &name, tree, exact && checked.system.templates.is_none(), touched)?
             }
         };
-        Ok(Side { tree, services, objects, own_compose, by_hand, secrets, ..Side::new(name, checked) })
+        Ok(Side { whole, tree, services, objects, own_compose, by_hand, secrets, ..Side::new(name, checked) })
     }
 }
 
@@ -274,15 +322,20 @@ fn as_written(
     name: &str,
     tree: Tree,
     exact: bool,
-    hosts: Hosts<'_>,
+    touched: Option<Touched<'_>>,
 ) -> Result<(Tree, Vec<ByHand>), Vec<Diagnostic>> {
     let unreadable = |error: &io::Error| {
         let message = format!("`{name}` cannot be read: {}", why(error));
         vec![Diagnostic::new("out-unreadable", message).help("run hacc as a user that can read the whole folder")]
     };
-    let changed = standing.changed_by_hand(hosts).map_err(|error| unreadable(&error))?;
-    let touched: BTreeSet<&str> = changed.iter().map(|(path, _)| path.as_str()).collect();
-    let tree = if exact { tree } else { as_it_stands(standing, tree, &touched).map_err(|error| unreadable(&error))? };
+    let is_wanted = |path: &str| touched.is_none_or(|paths| paths.contains(path));
+    let changed = standing.changed_by_hand(&is_wanted).map_err(|error| unreadable(&error))?;
+    let edited: BTreeSet<&str> = changed.iter().map(|(path, _)| path.as_str()).collect();
+    let is_compared = |path: &str| is_wanted(path) && !edited.contains(path);
+    // A part of a topology may give other texts than the whole one did.
+    let exact = exact && touched.is_none();
+    let tree =
+        if exact { tree } else { as_it_stands(standing, tree, is_compared).map_err(|error| unreadable(&error))? };
     let mut by_hand = Vec::with_capacity(changed.len());
     for (path, hand) in changed {
         let text = match hand {
@@ -297,13 +350,13 @@ fn as_written(
 }
 
 /// The tree with the texts of the folder where others would be written today.
-fn as_it_stands(standing: &Standing, tree: Tree, touched: &BTreeSet<&str>) -> io::Result<Tree> {
+fn as_it_stands(standing: &Standing, tree: Tree, is_compared: impl Fn(&str) -> bool) -> io::Result<Tree> {
     let mut artifacts = tree.into_artifacts();
     for artifact in &mut artifacts {
         let path = artifact.path().as_str();
-        if !artifact.secret
+        if !artifact.is_masked()
+            && is_compared(path)
             && !standing.held_secret(path)
-            && !touched.contains(path)
             && standing.wrote(path, &artifact.body.bytes()) == Some(false)
         {
             artifact.body = standing.text(path)?.into();

@@ -99,7 +99,7 @@ impl Proposals<'_> {
         let item = |shape: &Shape| {
             let needs =
                 shape.args.iter().map(|slot| ("", slot)).chain(shape.props.iter().map(|slot| (&*slot.name, slot)));
-            let mut text = shape.word.clone();
+            let mut text = shape.word.to_string();
             for (n, (key, slot)) in needs.filter(|(_, slot)| slot.required).enumerate().filter(|_| self.snippets) {
                 let equals = if key.is_empty() { "" } else { "=" };
                 text.extend([" ", key, equals, &to_fill(slot, n + 1)]);
@@ -121,7 +121,7 @@ impl Proposals<'_> {
             let label = format!("{}=", slot.name);
             // The rest of `key="value"` stays.
             let text = match (is_key, self.snippets) {
-                (true, _) => slot.name.clone(),
+                (true, _) => slot.name.to_string(),
                 (false, true) => format!("{label}{}", to_fill(slot, 1)),
                 (false, false) => label.clone(),
             };
@@ -132,21 +132,21 @@ impl Proposals<'_> {
                 ..self.item(&label, CompletionItemKind::Property, &slot.doc, text)
             }
         };
-        shape.props.iter().filter(|slot| !written.contains(slot.name.as_str())).map(item).collect()
+        shape.props.iter().filter(|slot| !written.contains(&*slot.name)).map(item).collect()
     }
 
     /// The values that a slot can have, as far as they are known.
     fn values(&self, shape: &Shape, slot: &Slot) -> Vec<CompletionItem> {
         let mut found: Vec<(String, CompletionItemKind, &str)> = Vec::new();
         let choices =
-            slot.values.iter().map(|choice| (choice.text.clone(), CompletionItemKind::EnumMember, &*choice.doc));
+            slot.values.iter().map(|choice| (choice.text.to_owned(), CompletionItemKind::EnumMember, choice.doc));
         found.extend(choices);
         match slot.ty {
             Type::Bool => {
                 found.extend(["#true", "#false"].map(|word| (word.to_owned(), CompletionItemKind::Keyword, "")));
             }
             Type::Version => {
-                found.extend(shape.release.iter().map(|release| (release.clone(), CompletionItemKind::Value, "")));
+                found.extend(shape.release.map(|release| (release.to_owned(), CompletionItemKind::Value, "")));
             }
             Type::Ref(RefKind::Rule) => {
                 let rules = rules::ALL.iter();

@@ -27,7 +27,7 @@ pub struct Artifact {
     pub from: Arc<str>,
     /// What its text is made from; `None`: not recorded.
     pub stamp: Option<Stamp>,
-    /// Whether the output folder has a file with its stamp. The body is empty then.
+    /// Whether the file in the output folder stays as it is. Its template was not filled then.
     pub kept: bool,
 }
 
@@ -112,6 +112,11 @@ impl Artifact {
     pub fn with_apply(mut self, apply: Apply) -> Self {
         self.apply = apply;
         self
+    }
+
+    /// Whether a comparison has a [name](crate::secrecy::by_name) in the place of a part of its text: of a secret, or of an error page.
+    pub fn is_masked(&self) -> bool {
+        self.secret || matches!(self.template, "haproxy/error.http" | "nginx/error.html")
     }
 
     /// The text; invalid characters are replaced.

@@ -13,8 +13,8 @@ use super::render::Renderer;
 use super::templates::{ENDLESS, Templates};
 use super::{Artifact, Planner, Services, Tables, Tree, render};
 
-/// Components or hosts that one thread takes at once; for fewer, threads cost more time than they save.
-const LOT: usize = 16;
+/// Components that one thread takes at once; for fewer, threads cost more time than they save.
+pub(super) const COMPONENTS: usize = 16;
 
 /// The result of some lots.
 #[derive(Default)]
@@ -27,9 +27,10 @@ pub(super) struct Made {
     failed: Vec<Diagnostic>,
 }
 
-/// Plans each of a list.
+/// Plans each of a list, `size` of them in a lot.
 pub(super) fn plan<T: Sync>(
     list: &[T],
+    size: usize,
     tables: &Tables<'_>,
     templates: &Templates,
     draft: impl Fn(&mut Planner<'_>, &mut Vec<Draft>, &mut Services, &T) + Sync,
@@ -38,7 +39,7 @@ pub(super) fn plan<T: Sync>(
     let endless = AtomicBool::new(false);
     let lot = |lot: &[T]| {
         let mut made = Made::default();
-        let mut planner = Planner { tables, problems: Vec::new() };
+        let mut planner = Planner::new(tables);
         let mut renderer = Renderer::new(templates);
         let mut drafts = Vec::new();
         for one in lot {
@@ -60,8 +61,8 @@ pub(super) fn plan<T: Sync>(
         made
     };
     let mut all = Made::default();
-    let lots: Vec<Made> = threads::lots(list, LOT, lot);
-    all.artifacts.reserve(lots.iter().map(|made| made.artifacts.len() + LOT).sum());
+    let lots: Vec<Made> = threads::lots(list, size, lot);
+    all.artifacts.reserve(lots.iter().map(|made| made.artifacts.len() + size).sum());
     all.services.reserve(lots.iter().map(|made| made.services.len()).sum());
     for made in lots {
         all.add(made);

@@ -44,6 +44,7 @@ pub(crate) use own::private_values;
 pub use own::{UserFiles, private_files, private_name};
 pub use rabbitmq::salts;
 pub(crate) use rabbitmq::{OwnFile, hashes, limits};
+pub(crate) use stamp::Fill;
 pub use stamp::{Stamp, Stamps};
 pub(crate) use tree::top;
 pub use tree::{Clash, Tree};
@@ -54,7 +55,7 @@ use std::net::IpAddr;
 use crate::derive::{Derived, Way};
 use crate::diagnostic::Diagnostic;
 use crate::secrets::SecretValues;
-use crate::source::Spanned;
+use crate::source::{Span, Spanned};
 use crate::system::{
     Component, Fact, ForwardClaim, Host, Id, ListenClaim, MEMBER_PORT, OPEN_FILES, Program, ProxyClaim, System,
     Transport, Unit,
@@ -63,7 +64,7 @@ use crate::threads;
 use crate::values::{ErrorPage, Restart, Version};
 
 use compose::{Log, ServiceNetwork};
-use draft::{Draft, Provenance};
+use draft::{Draft, Provenance, Recent};
 use grammar::Grammar;
 use tables::Tables;
 use templates::Templates;
@@ -88,7 +89,7 @@ pub struct Input<'a> {
 /// # Errors
 /// Values that a target grammar cannot hold, and templates that fail; all of them.
 pub fn plan(input: &Input<'_>) -> Result<Tree, Vec<Diagnostic>> {
-    planned(input, &|_| true).map(|planned| planned.tree)
+    planned(input, Fill::All).map(|planned| planned.tree)
 }
 
 /// The same with a stamp on each file. Those that `stamps` knows are [kept](Artifact::kept), and have no text.
@@ -96,7 +97,7 @@ pub fn plan(input: &Input<'_>) -> Result<Tree, Vec<Diagnostic>> {
 /// # Errors
 /// As for [`plan`].
 pub fn plan_stamped(input: &Input<'_>, stamps: &Stamps) -> Result<Tree, Vec<Diagnostic>> {
-    planned_with(input, Some(stamps), &|_| true).map(|planned| planned.tree)
+    planned(input, Fill::New(stamps)).map(|planned| planned.tree)
 }
 
 /// The files of the machines, with data about the containers that they describe.
@@ -108,22 +109,20 @@ pub(crate) struct Planned {
     pub(crate) objects: Vec<Object>,
 }
 
-/// Whether the host with this name is wanted. A component has to be on wanted hosts as a whole, or not at all.
-pub(crate) type Hosts<'a> = &'a (dyn Fn(&str) -> bool + Sync);
-
-/// As [`plan`], for some hosts.
-pub(crate) fn planned(input: &Input<'_>, wanted: Hosts<'_>) -> Result<Planned, Vec<Diagnostic>> {
-    planned_with(input, None, wanted)
-}
-
-fn planned_with(input: &Input<'_>, stamps: Option<&Stamps>, wanted: Hosts<'_>) -> Result<Planned, Vec<Diagnostic>> {
-    let tables = Tables { stamps, ..Tables::new(input.system, input.derived, input.secrets) };
-    let is_wanted = |unit: &Id<Unit>| wanted(&input.system.hosts[input.system.units[*unit].host].name.value);
-    let components = input.system.components.iter().filter(|(_, of)| of.units.first().is_none_or(is_wanted));
-    let components: Vec<(Id<Component>, Program)> = components.map(|(id, of)| (id, of.program)).collect();
-    let mut made = lots::plan(&components, &tables, input.templates, |planner, drafts, services, (id, program)| {
-        planner.component(*id, *program, drafts, services);
-    });
+/// As [`plan`], with the texts that `fill` asks for.
+pub(crate) fn planned(input: &Input<'_>, fill: Fill<'_>) -> Result<Planned, Vec<Diagnostic>> {
+    let tables = Tables { fill, ..Tables::new(input.system, input.derived, input.secrets) };
+    let components = input.system.components.iter().map(|(id, of)| (id, of.program));
+    let components: Vec<(Id<Component>, Program)> = components.collect();
+    let mut made = lots::plan(
+        &components,
+        lots::COMPONENTS,
+        &tables,
+        input.templates,
+        |planner, drafts, services, (id, program)| {
+            planner.component(*id, *program, drafts, services);
+        },
+    );
     let mut counts = vec![0; input.system.hosts.len()];
     made.services.iter().for_each(|(host, _)| counts[host.index()] += 1);
     let mut services: Vec<Vec<Service>> = counts.into_iter().map(Vec::with_capacity).collect();
@@ -133,18 +132,19 @@ fn planned_with(input: &Input<'_>, stamps: Option<&Stamps>, wanted: Hosts<'_>) -
     let hosts = input.system.hosts.iter().map(|(host, _)| host).zip(services).filter(|(_, here)| !here.is_empty());
     let hosts: Vec<(Id<Host>, Vec<Service>)> = hosts.collect();
     let installed = made.installed(&tables.packaged);
-    made.add(lots::plan(&hosts, &tables, input.templates, |planner, drafts, _, (host, services)| {
+    // As many hosts as have the work of one lot of components.
+    let lot = lots::COMPONENTS * hosts.len() / components.len().max(1);
+    made.add(lots::plan(&hosts, lot.max(1), &tables, input.templates, |planner, drafts, _, (host, services)| {
         match installed.get(input.system.hosts[*host].name.value.as_str()) {
             Some(files) => drafts.extend(planner.packages(*host, services, files)),
             None => drafts.extend(planner.compose(*host, services)),
         }
         drafts.push(planner.readme(*host));
     }));
-    let mut copies = own::artifacts(input.system, input.files)?;
-    copies.retain(|copy| wanted(top(copy.path().as_str())));
-    made.copies(copies);
+    made.copies(own::artifacts(input.system, input.files)?);
     // A build, which has stamps, needs only the files.
-    let services = || hosts.into_iter().flat_map(|(_, services)| services).filter(|_| stamps.is_none()).collect();
+    let is_build = matches!(fill, Fill::New(_));
+    let services = || hosts.into_iter().flat_map(|(_, services)| services).filter(|_| !is_build).collect();
     let (tree, services) = threads::both(threads::pay(made.files(), tree::WORTH_THREADS), || made.tree(), services);
     Ok(Planned { tree: tree?, services, objects: Vec::new() })
 }
@@ -154,7 +154,7 @@ fn planned_with(input: &Input<'_>, stamps: Option<&Stamps>, wanted: Hosts<'_>) -
 pub fn refused(system: &System, derived: &Derived) -> Vec<Diagnostic> {
     let secrets = masks(system, &BTreeSet::new());
     let tables = Tables::new(system, derived, &secrets);
-    let mut planner = Planner { tables: &tables, problems: Vec::new() };
+    let mut planner = Planner::new(&tables);
     for (id, component) in system.components.iter() {
         planner.component(id, component.program, &mut Vec::new(), &mut Services::new());
     }
@@ -191,6 +191,7 @@ struct Server {
 struct Planner<'a> {
     tables: &'a Tables<'a>,
     problems: Vec<Diagnostic>,
+    recent: Recent,
 }
 
 impl<'a> std::ops::Deref for Planner<'a> {
@@ -202,6 +203,10 @@ impl<'a> std::ops::Deref for Planner<'a> {
 }
 
 impl<'a> Planner<'a> {
+    fn new(tables: &'a Tables<'a>) -> Self {
+        Self { tables, problems: Vec::new(), recent: Recent::default() }
+    }
+
     /// The files and services of one component.
     fn component(&mut self, id: Id<Component>, program: Program, drafts: &mut Vec<Draft>, services: &mut Services) {
         let first = services.len();
@@ -233,7 +238,7 @@ impl<'a> Planner<'a> {
         let value = self.secrets.get(&reference.value).map_or_else(String::new, |value| value.text.clone());
         if let Err(refusal) = grammar.check(&value) {
             let declared = self.system.secrets.values().find(|secret| secret.name.value == reference.value);
-            let span = declared.map_or(crate::source::Span::NONE, |secret| secret.span);
+            let span = declared.map_or(Span::NONE, |secret| secret.span);
             self.problems.push(
                 Diagnostic::new("cannot-be-written", format!("{} cannot hold {what} with {refusal}", grammar.name()))
                     .label(reference.span, "the value of this secret is not possible in this file")
@@ -260,11 +265,15 @@ impl<'a> Planner<'a> {
         } else {
             format!("{program}/{component}/{}", unit.name.value)
         };
-        Provenance { path: path.into(), span: unit.name.span, stamps: self.stamps }
+        self.provenance(path, unit.name.span)
     }
 
     fn of_host(&self, name: &Spanned<String>) -> Provenance<'a> {
-        Provenance { path: format!("host/{}", name.value).into(), span: name.span, stamps: self.stamps }
+        self.provenance(format!("host/{}", name.value), name.span)
+    }
+
+    fn provenance(&self, path: String, span: Span) -> Provenance<'a> {
+        Provenance { path: path.into(), span, fill: self.fill, recent: self.recent.clone() }
     }
 
     /// `HOST/UNIT`, the folder of a unit's files.

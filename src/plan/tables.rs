@@ -3,7 +3,7 @@ use std::net::IpAddr;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::Stamps;
+use super::Fill;
 use crate::derive::{BrokerConf, Derived};
 use crate::secrets::SecretValues;
 use crate::system::{
@@ -18,7 +18,7 @@ pub(super) struct Tables<'a> {
     pub(super) system: &'a System,
     pub(super) derived: &'a Derived,
     pub(super) secrets: &'a SecretValues,
-    pub(super) stamps: Option<&'a Stamps>,
+    pub(super) fill: Fill<'a>,
     /// How the brokers of each cluster are configured.
     pub(super) confs: BTreeMap<Id<Component>, BrokerConf<'a>>,
     pub(super) broker_of: FxHashMap<Id<Unit>, &'a BrokerClaim>,
@@ -118,7 +118,7 @@ impl<'a> Tables<'a> {
             system,
             derived,
             secrets,
-            stamps: None,
+            fill: Fill::All,
             confs: BrokerConf::all(system),
             broker_of: system.brokers.values().map(|claim| (claim.unit, claim)).collect(),
             cookie_of: system.cookies.values().map(|claim| (claim.unit, claim)).collect(),

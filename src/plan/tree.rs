@@ -76,6 +76,13 @@ impl Tree {
         self.artifacts.get(index)
     }
 
+    /// Gives its [kept](Artifact::kept) files the texts that they have in `other`.
+    pub(crate) fn take_kept(&mut self, other: &Self) {
+        for artifact in self.artifacts.iter_mut().filter(|artifact| artifact.kept) {
+            artifact.body = other.get(artifact.path()).map(|same| same.body.clone()).unwrap_or_default();
+        }
+    }
+
     /// The number of files.
     pub fn len(&self) -> usize {
         self.artifacts.len()
@@ -105,7 +112,11 @@ fn clashes(artifacts: &[Artifact]) -> Vec<Clash> {
     // Files of different hosts can clash only if the names of the hosts do.
     let hosts: Vec<&[Artifact]> = artifacts.chunk_by(|a, b| top(a.path().as_str()) == top(b.path().as_str())).collect();
     let names: FxHashSet<Cow<'_, str>> = hosts.iter().map(|files| fold(top(files[0].path().as_str()))).collect();
-    if names.len() == hosts.len() { hosts.into_iter().flat_map(among).collect() } else { among(artifacts) }
+    if names.len() != hosts.len() {
+        return among(artifacts);
+    }
+    let lot = (WORTH_THREADS * hosts.len() / artifacts.len().max(1)).max(1);
+    threads::lots(&hosts, lot, |hosts| hosts.iter().copied().flat_map(among).collect::<Vec<_>>()).concat()
 }
 
 fn among(artifacts: &[Artifact]) -> Vec<Clash> {

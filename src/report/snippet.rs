@@ -126,6 +126,7 @@ impl Snippets {
     fn add_line(&mut self, source: &Source, line: u32, marks: &[Placed], cover: &Cover, ascii: bool, width: usize) {
         let text = line_text(source, line);
         let base = source.base() + source.line_starts().get(line as usize).copied().unwrap_or_default();
+        let has_secret = cover.hides_any(base, base.saturating_add(u32::try_from(text.len()).unwrap_or(u32::MAX)));
         let kept = kept(text, marks, width);
         let mut ends: Vec<(usize, usize)> = vec![(usize::MAX, usize::MAX); marks.len()];
         let (mut column, mut byte) = (0, 0);
@@ -148,7 +149,7 @@ impl Snippets {
             for (offset, c) in text[*range_from..*range_to].char_indices() {
                 let at = range_from + offset;
                 note(at, self.text.len());
-                let hidden = cover.hides(base.saturating_add(u32::try_from(at).unwrap_or(u32::MAX)));
+                let hidden = has_secret && cover.hides(base.saturating_add(u32::try_from(at).unwrap_or(u32::MAX)));
                 if hidden {
                     self.text.push(if ascii { '*' } else { '•' });
                 } else if c == '\t' {

@@ -1,24 +1,15 @@
-use std::sync::OnceLock;
+//! The language of hacc: `build/schema.rs` makes these tables from `schemas/` when hacc is compiled.
 
-use super::Schema;
+use std::borrow::Cow;
 
-/// One file for each component; a new component adds its own here.
-const FILES: &[(&str, &str)] = &[
-    ("schemas/language.kdl", include_str!("../../schemas/language.kdl")),
-    ("schemas/rabbitmq.kdl", include_str!("../../schemas/rabbitmq.kdl")),
-    ("schemas/haproxy.kdl", include_str!("../../schemas/haproxy.kdl")),
-    ("schemas/nginx.kdl", include_str!("../../schemas/nginx.kdl")),
-    ("schemas/consul.kdl", include_str!("../../schemas/consul.kdl")),
-    ("schemas/application.kdl", include_str!("../../schemas/application.kdl")),
-    ("schemas/service.kdl", include_str!("../../schemas/service.kdl")),
-];
+use super::{Bare, Choice, Range, RefKind, Schema, Shape, ShapeId, Slot, Type, TypeDoc};
+
+include!(concat!(env!("OUT_DIR"), "/schema.rs"));
 
 impl Schema {
-    /// The schema of hacc's language, read on first use.
+    /// The schema of hacc's language.
     pub fn builtin() -> &'static Self {
-        static SCHEMA: OnceLock<Schema> = OnceLock::new();
-        // The files are part of the program; a test checks that they can be read.
-        SCHEMA.get_or_init(|| Self::read(FILES).unwrap_or_default())
+        &SCHEMA
     }
 }
 
@@ -31,7 +22,7 @@ mod tests {
     /// They are copied into new topologies.
     #[test]
     fn releases_in_examples_are_maintained() {
-        let shapes = Schema::builtin().shapes().filter_map(|shape| Some((shape, shape.release.as_deref()?)));
+        let shapes = Schema::builtin().shapes().filter_map(|shape| Some((shape, shape.release?)));
         let shapes: Vec<_> = shapes.collect();
         assert_eq!(shapes.len(), 4);
         for (shape, release) in shapes {
@@ -40,11 +31,5 @@ mod tests {
             assert_eq!(series_ended(&shape.word, version), None, "{} {release}", shape.word);
             assert!(shape.example.contains(release), "{}", shape.example);
         }
-    }
-
-    #[test]
-    fn the_files_can_be_read() {
-        let schema = Schema::read(FILES).unwrap();
-        assert!(schema.shapes().len() > 40, "{}", schema.shapes().len());
     }
 }

@@ -18,6 +18,14 @@ pub fn default<T: FromDefault>(path: &str, name: &str) -> Option<T> {
     T::read(slot, slot.default.as_deref()?)
 }
 
+/// The same where the default has cases: `90s for brokers, 20s for the others`.
+#[must_use]
+pub fn default_for<T: FromDefault>(path: &str, name: &str, case: &str) -> Option<T> {
+    let slot = slot(path, name)?;
+    let mut cases = slot.default.as_deref()?.split(", ").filter_map(|one| one.split_once(" for "));
+    T::read(slot, cases.find(|(_, of)| of.starts_with(case))?.0)
+}
+
 /// The same for a type that depends on the schema.
 #[must_use]
 pub fn usual(path: &str, name: &str) -> Option<Plain<'static>> {
@@ -89,5 +97,7 @@ mod tests {
         assert_eq!(default::<String>("haproxy/stats", "path").as_deref(), Some("/"));
         assert_eq!(default::<String>("haproxy/listen/check", "host"), None);
         assert_eq!(default::<i64>("haproxy/listen", "nothing"), None);
+        assert_eq!(default_for::<u64>("consul", "stop-grace", "Consul"), Some(30_000));
+        assert_eq!(default_for::<u64>("consul", "stop-grace", "nginx"), None);
     }
 }

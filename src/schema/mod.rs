@@ -5,6 +5,9 @@
 
 mod builtin;
 mod check;
+#[cfg(test)]
+#[path = "../../build/schema.rs"]
+mod compiler;
 mod cursor;
 mod defaults;
 mod index;
@@ -12,7 +15,6 @@ mod packaged;
 mod piece;
 mod problem;
 mod range;
-mod read;
 mod shape;
 mod topic;
 mod types;
@@ -21,7 +23,7 @@ pub mod value;
 use crate::suggest::closest;
 pub use check::check;
 pub use cursor::Here;
-pub use defaults::{FromDefault, default, usual};
+pub use defaults::{FromDefault, default, default_for, usual};
 pub use index::{Mention, Thing, mentions};
 pub(crate) use packaged::Hosts;
 pub use piece::Parameter;
@@ -35,5 +37,5 @@ pub use types::{RefKind, Type, TypeDoc};
 #[must_use]
 pub fn release(component: &str) -> String {
     let schema = Schema::builtin();
-    schema.child(schema.document(), component).and_then(|shape| shape.release.clone()).unwrap_or_default()
+    schema.child(schema.document(), component).and_then(|shape| shape.release).unwrap_or_default().to_owned()
 }

@@ -1,3 +1,5 @@
+use std::borrow::Cow;
+
 use super::problem::quoted;
 use super::{Schema, Shape, ShapeId, Slot, Type};
 
@@ -28,59 +30,52 @@ impl Schema {
         let (args, mut props) = known.unwrap_or_default();
         let shape = |id: u16, word: &str, parent: u16| Shape {
             id: ShapeId(id),
-            word: word.to_owned(),
-            path: word.to_owned(),
-            doc: doc.to_owned(),
-            args: Vec::new(),
-            props: Vec::new(),
-            children: Vec::new(),
+            word: word.to_owned().into(),
+            path: word.to_owned().into(),
+            doc: doc.to_owned().into(),
+            args: Cow::default(),
+            props: Cow::default(),
+            children: Cow::default(),
             parent: ShapeId(parent),
             once: true,
             required: false,
             release: None,
-            example: format!("use {} name=\"db\"", quoted(name)),
+            example: format!("use {} name=\"db\"", quoted(name)).into(),
         };
-        let mut schema = Self { types: builtin.types.clone(), ..Self::default() };
         let mut lists = Vec::new();
         for parameter in parameters {
             let slot = builtin.slot(parameter);
             if parameter.many {
                 let id = u16::try_from(lists.len()).unwrap_or(u16::MAX).saturating_add(2);
-                let many = Slot { name: "value".to_owned(), many: true, required: true, ..slot.clone() };
-                lists.push(Shape { doc: parameter.doc.clone(), args: vec![many], ..shape(id, &parameter.name, 1) });
+                let args = vec![Slot { name: "value".into(), many: true, required: true, ..slot.clone() }].into();
+                lists.push(Shape { doc: slot.doc.clone(), args, ..shape(id, &parameter.name, 1) });
             }
-            props.push(slot);
+            props.to_mut().push(slot);
         }
         let allow = u16::try_from(lists.len()).unwrap_or(u16::MAX).saturating_add(2);
-        let own = Shape { args, props, children: lists.iter().map(|shape| shape.id).collect(), ..shape(1, word, 0) };
-        schema.shapes[0].children.push(ShapeId(1));
-        schema.shapes.push(Shape { once: false, ..own });
-        schema.shapes.extend(lists);
+        let children = lists.iter().map(|shape| shape.id).collect();
+        let own = Shape { args, props, children, once: false, ..shape(1, word, 0) };
+        let mut shapes = vec![Shape { children: vec![own.id].into(), ..document.clone() }, own];
+        shapes.extend(lists);
+        let mut everywhere = Vec::new();
         if let Some(known) = builtin.child(document, "allow") {
             let known = Shape { args: known.args.clone(), props: known.props.clone(), ..shape(allow, "allow", 0) };
-            schema.shapes.push(Shape { once: false, ..known });
-            schema.everywhere.push(ShapeId(allow));
+            shapes.push(Shape { once: false, ..known });
+            everywhere.push(ShapeId(allow));
         }
-        schema
+        Self { shapes: shapes.into(), everywhere: everywhere.into(), pages: &[], types: builtin.types }
     }
 
     fn slot(&self, parameter: &Parameter) -> Slot {
         let of_type = self.types.iter().find(|known| known.ty == parameter.ty);
         Slot {
-            name: parameter.name.clone(),
+            name: parameter.name.clone().into(),
             ty: parameter.ty,
-            doc: parameter.doc.clone(),
-            default: parameter.default.clone(),
-            unit: None,
-            ranges: Vec::new(),
-            part: None,
-            bare: None,
-            example: of_type.and_then(|known| known.example.clone()),
+            doc: parameter.doc.clone().into(),
+            default: parameter.default.clone().map(Cow::Owned),
+            example: of_type.and_then(|known| known.example).map(Cow::Borrowed),
             required: parameter.required && !parameter.many,
-            many: false,
-            values: Vec::new(),
-            reserved: Vec::new(),
-            declares: None,
+            ..Slot::default()
         }
     }
 }

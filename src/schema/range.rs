@@ -1,3 +1,4 @@
+use std::borrow::Cow;
 use std::fmt;
 
 use super::{Schema, Type, value};
@@ -6,76 +7,58 @@ use super::{Schema, Type, value};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Range {
     /// The case to which this range applies, as it would be written; `None`: always.
-    pub when: Option<String>,
-    /// The least, and the most.
-    ends: [Option<End>; 2],
+    pub when: Option<&'static str>,
+    /// The type of its numbers.
+    pub(super) ty: Type,
+    /// The least, and the most, as they are written.
+    pub(super) ends: [Option<&'static str>; 2],
     /// Only multiples of this belong to the range.
-    step: Option<End>,
-}
-
-/// A number, and how it is written.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct End {
-    value: i128,
-    text: String,
-}
-
-impl End {
-    fn read(ty: Type, text: &str) -> Option<Self> {
-        const DAY: i128 = 86_400_000;
-        let value = match ty {
-            Type::Duration | Type::Size => i128::from(value::amount(ty, text)?),
-            Type::Integer | Type::Port => text.parse().ok()?,
-            _ => return None,
-        };
-        // 2147483647 milliseconds are hard to read: such a limit is shown in days.
-        let long = ty == Type::Duration && text.len() > "99999ms".len();
-        Some(Self { value, text: if long { format!("{}d", value / DAY) } else { text.to_owned() } })
-    }
+    pub(super) step: Option<&'static str>,
 }
 
 impl Range {
-    /// Reads `1..255`, `1s..` or `..24h`, for values of the type `ty`. `None` if it is not a range.
-    pub(super) fn read(ty: Type, text: &str, step: Option<&str>, when: Option<String>) -> Option<Self> {
-        let end = |text: &str| match text {
-            "" => Some(None),
-            text => End::read(ty, text).map(Some),
-        };
-        let (least, most) = text.split_once("..")?;
-        let ends = [end(least)?, end(most)?];
-        Some(Self { when, ends, step: end(step.unwrap_or_default())? })
+    /// One of its written numbers.
+    fn number(&self, text: Option<&str>) -> Option<i128> {
+        match self.ty {
+            Type::Integer | Type::Port => text?.parse::<i64>().ok().map(i128::from),
+            ty => value::amount(ty, text?).map(i128::from),
+        }
     }
 
     /// Whether the range contains the number.
     pub fn contains(&self, value: impl Into<i128>) -> bool {
         let value = value.into();
-        let fits = self.step.as_ref().is_none_or(|step| value % step.value == 0);
+        let fits = self.number(self.step).is_none_or(|step| value % step == 0);
         fits && !self.is_above(value) && !self.is_below(value)
     }
 
     /// Whether the number is less than its least.
     pub fn is_above(&self, value: impl Into<i128>) -> bool {
-        self.ends[0].as_ref().is_some_and(|least| value.into() < least.value)
+        self.number(self.ends[0]).is_some_and(|least| value.into() < least)
     }
 
     /// Whether the number is more than its most.
     pub fn is_below(&self, value: impl Into<i128>) -> bool {
-        self.ends[1].as_ref().is_some_and(|most| value.into() > most.value)
+        self.number(self.ends[1]).is_some_and(|most| value.into() > most)
     }
 
-    /// The least number and the most, as they are written.
-    pub fn ends(&self) -> [Option<&str>; 2] {
-        self.ends.each_ref().map(|end| end.as_ref().map(|end| end.text.as_str()))
+    /// The least number and the most, as they are shown.
+    pub fn ends(&self) -> [Option<Cow<'static, str>>; 2] {
+        const DAY: i128 = 86_400_000;
+        // 2147483647 milliseconds are hard to read: such a limit is shown in days.
+        let is_long = |text: &&str| self.ty == Type::Duration && text.len() > "99999ms".len();
+        let days = |end: Option<&str>| Some(format!("{}d", self.number(end.filter(is_long))? / DAY).into());
+        self.ends.map(|end| days(end).or_else(|| end.map(Cow::Borrowed)))
     }
 
     /// Whether it holds exactly two whole numbers.
     fn has_two(&self) -> bool {
-        matches!(&self.ends, [Some(least), Some(most)] if least.value.checked_add(1) == Some(most.value))
+        matches!(self.ends.map(|end| self.number(end)), [Some(least), Some(most)] if least + 1 == most)
     }
 
     /// What its numbers are multiples of, as it is written.
-    pub fn step(&self) -> Option<&str> {
-        self.step.as_ref().map(|step| step.text.as_str())
+    pub const fn step(&self) -> Option<&'static str> {
+        self.step
     }
 }
 
@@ -103,7 +86,7 @@ impl fmt::Display for Range {
 pub fn ranges(path: &str, name: &str) -> &'static [Range] {
     let shape = Schema::builtin().shapes().find(|shape| shape.path == path);
     let slot = shape.and_then(|shape| shape.prop(name).or_else(|| shape.arg(name).map(|(_, slot)| slot)));
-    let found = slot.map_or(&[][..], |slot| &slot.ranges);
+    let found = slot.map_or(&[][..], |slot| slot.ranges);
     debug_assert!(!found.is_empty(), "no range of {name} of {path}");
     found
 }
@@ -111,7 +94,7 @@ pub fn ranges(path: &str, name: &str) -> &'static [Range] {
 /// The range that always applies; see [`ranges`].
 #[must_use]
 pub fn range(path: &str, name: &str) -> &'static Range {
-    static ANY: Range = Range { when: None, ends: [None, None], step: None };
+    static ANY: Range = Range { when: None, ty: Type::Integer, ends: [None, None], step: None };
     ranges(path, name).first().unwrap_or(&ANY)
 }
 
@@ -119,8 +102,9 @@ pub fn range(path: &str, name: &str) -> &'static Range {
 mod tests {
     use super::*;
 
-    fn of(ty: Type, text: &str, step: Option<&str>) -> Range {
-        Range::read(ty, text, step, None).unwrap()
+    fn of(ty: Type, text: &'static str, step: Option<&'static str>) -> Range {
+        let ends = <[&str; 2]>::from(text.split_once("..").unwrap()).map(|end| Some(end).filter(|end| !end.is_empty()));
+        Range { when: None, ty, ends, step }
     }
 
     #[test]
@@ -145,11 +129,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_range_is_refused() {
-        for (ty, text) in
-            [(Type::Integer, "1"), (Type::Integer, "1s..2s"), (Type::Duration, "1.."), (Type::Text, "1..2")]
-        {
-            assert_eq!(Range::read(ty, text, None, None), None, "{text}");
+    fn every_number_in_a_range_of_the_schemas_is_of_its_type() {
+        let slots = Schema::builtin().shapes().flat_map(|shape| shape.args.iter().chain(&*shape.props));
+        let ranges: Vec<&Range> = slots.flat_map(|slot| slot.ranges).collect();
+        assert!(ranges.iter().any(|range| range.ty == Type::Duration));
+        for range in ranges {
+            for text in range.ends.into_iter().chain([range.step]) {
+                assert_eq!(range.number(text).is_some(), text.is_some(), "{range:?}");
+            }
         }
     }
 }

@@ -1,3 +1,5 @@
+use std::borrow::Cow;
+
 use super::{Range, RefKind, Type, TypeDoc};
 
 /// Number of a [`Shape`] in its [`Schema`].
@@ -8,32 +10,32 @@ pub struct ShapeId(pub(super) u16);
 #[derive(Debug)]
 pub struct Schema {
     /// The first one is the document itself: its children are the nodes of the top level.
-    pub(super) shapes: Vec<Shape>,
+    pub(super) shapes: Cow<'static, [Shape]>,
     /// The nodes that are possible inside every other node.
-    pub(super) everywhere: Vec<ShapeId>,
+    pub(super) everywhere: Cow<'static, [ShapeId]>,
     /// The nodes of the top level, by the file that describes them.
-    pub(super) pages: Vec<Vec<ShapeId>>,
+    pub(super) pages: &'static [&'static [ShapeId]],
     /// The types, as their descriptions come.
-    pub(super) types: Vec<TypeDoc>,
+    pub(super) types: &'static [TypeDoc],
 }
 
 /// One node of the language at one place. A word that is possible at several places has as many shapes.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Shape {
     /// Its number.
     pub id: ShapeId,
     /// How it is written; `*` stands for any other word, the empty word for the document.
-    pub word: String,
+    pub word: Cow<'static, str>,
     /// The words from the top level down to it, with `/` between them: `haproxy/vip/member`.
-    pub path: String,
+    pub path: Cow<'static, str>,
     /// What it is, in one or two sentences.
-    pub doc: String,
+    pub doc: Cow<'static, str>,
     /// Its arguments, in order.
-    pub args: Vec<Slot>,
+    pub args: Cow<'static, [Slot]>,
     /// Its properties.
-    pub props: Vec<Slot>,
+    pub props: Cow<'static, [Slot]>,
     /// The nodes that its children block may hold.
-    pub children: Vec<ShapeId>,
+    pub children: Cow<'static, [ShapeId]>,
     /// The node whose children block holds it; the document is its own parent.
     pub parent: ShapeId,
     /// At most one in its parent.
@@ -41,32 +43,32 @@ pub struct Shape {
     /// At least one in its parent.
     pub required: bool,
     /// A release of the program that the node declares, as an example.
-    pub release: Option<String>,
+    pub release: Option<&'static str>,
     /// The node as it might be written, in one line or several, without a final line end.
-    pub example: String,
+    pub example: Cow<'static, str>,
 }
 
 /// A place for a value: an argument or a property.
 #[derive(Clone, Debug, Default)]
 pub struct Slot {
     /// Key of the property, or name of the argument.
-    pub name: String,
+    pub name: Cow<'static, str>,
     /// What it must be.
     pub ty: Type,
     /// What it means, in one or two sentences.
-    pub doc: String,
+    pub doc: Cow<'static, str>,
     /// The default, in words.
-    pub default: Option<String>,
+    pub default: Option<Cow<'static, str>>,
     /// Of a whole number: what it counts.
-    pub unit: Option<String>,
+    pub unit: Option<&'static str>,
     /// The range that the program accepts, or one range for each case. None: any value of the type.
-    pub ranges: Vec<Range>,
+    pub ranges: &'static [Range],
     /// Of a size: what to write for a fraction, `0.4` or `40%`.
-    pub part: Option<String>,
+    pub part: Option<&'static str>,
     /// Of a duration: what a number without a unit means to the program that gets it.
     pub bare: Option<Bare>,
     /// A value as it might be written.
-    pub example: Option<String>,
+    pub example: Option<Cow<'static, str>>,
     /// Whether it must be written.
     pub required: bool,
     /// Whether it may come more than once; only the last argument.
@@ -74,18 +76,18 @@ pub struct Slot {
     /// What the value declares: references of this kind name it.
     pub declares: Option<RefKind>,
     /// Values to choose from; for other types than [`Type::Enum`] they are proposals.
-    pub values: Vec<Choice>,
+    pub values: &'static [Choice],
     /// Names that cannot be used.
-    pub reserved: Vec<Choice>,
+    pub reserved: &'static [Choice],
 }
 
 /// How a program reads a duration without a unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bare {
     /// The program's name.
-    pub program: String,
+    pub program: &'static str,
     /// A unit of durations: `ms` or `s`.
-    pub unit: String,
+    pub unit: &'static str,
 }
 
 impl Slot {
@@ -100,7 +102,7 @@ impl Slot {
         match self.ty {
             Type::Ref(kind) => kind == RefKind::Secret,
             // Of a `secret`, and of a variable.
-            Type::Text => matches!(self.name.as_str(), "literal" | "value"),
+            Type::Text => matches!(&*self.name, "literal" | "value"),
             _ => false,
         }
     }
@@ -110,30 +112,9 @@ impl Slot {
 #[derive(Clone, Debug)]
 pub struct Choice {
     /// The value.
-    pub text: String,
+    pub text: &'static str,
     /// What it means; of a reserved name: why.
-    pub doc: String,
-}
-
-impl Default for Schema {
-    /// An empty language.
-    fn default() -> Self {
-        let document = Shape {
-            id: ShapeId(0),
-            word: String::new(),
-            path: String::new(),
-            doc: String::new(),
-            args: Vec::new(),
-            props: Vec::new(),
-            children: Vec::new(),
-            parent: ShapeId(0),
-            once: false,
-            required: false,
-            release: None,
-            example: String::new(),
-        };
-        Self { shapes: vec![document], everywhere: Vec::new(), pages: Vec::new(), types: Vec::new() }
-    }
+    pub doc: &'static str,
 }
 
 impl Schema {
@@ -154,7 +135,7 @@ impl Schema {
 
     /// The description of every type.
     pub fn types(&self) -> &[TypeDoc] {
-        &self.types
+        self.types
     }
 
     /// Whether the node is possible inside every other one.

@@ -42,7 +42,7 @@ impl Schema {
     pub fn all_topics(&self) -> impl Iterator<Item = Topic<'_>> {
         let nodes = || self.shapes().filter(|shape| !shape.is_document());
         let values =
-            nodes().flat_map(|shape| shape.props.iter().chain(&shape.args).map(move |slot| Topic::Value(shape, slot)));
+            nodes().flat_map(|shape| shape.props.iter().chain(&*shape.args).map(move |slot| Topic::Value(shape, slot)));
         nodes().map(Topic::Node).chain(values)
     }
 

@@ -136,11 +136,9 @@ pub struct TypeDoc {
     /// The type.
     pub ty: Type,
     /// Its name for readers.
-    pub words: String,
+    pub words: &'static str,
     /// Its values, in a sentence or two.
-    pub doc: String,
+    pub doc: &'static str,
     /// An example of a value, if all slots can show the same.
-    pub example: Option<String>,
-    /// The range of every number of this type, unless a slot has another.
-    pub range: Option<String>,
+    pub example: Option<&'static str>,
 }

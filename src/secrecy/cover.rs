@@ -48,13 +48,7 @@ impl Cover {
     pub fn beside<T>(map: &SourceMap, hidden: Option<&[Span]>, work: impl FnOnce() -> T) -> (T, Option<Self>) {
         const WORTH_THREAD: usize = 64 << 10;
         let size: usize = map.iter().map(|(_, source)| source.text().len()).sum();
-        let Some(hidden) = hidden.filter(|_| threads::pay(size, WORTH_THREAD)) else {
-            return (work(), None);
-        };
-        std::thread::scope(|scope| {
-            let thread = std::thread::Builder::new().spawn_scoped(scope, || Self::new(map, hidden));
-            (work(), thread.ok().and_then(|thread| thread.join().ok()))
-        })
+        threads::beside(hidden.is_some() && size >= WORTH_THREAD, work, || Self::new(map, hidden.unwrap_or_default()))
     }
 
     fn read(map: &SourceMap, hidden: &[Span], places: Option<&[Span]>) -> Self {
@@ -112,6 +106,12 @@ impl Cover {
     pub fn hides(&self, offset: u32) -> bool {
         let after = self.spans.partition_point(|span| span.start <= offset);
         after.checked_sub(1).is_some_and(|n| offset < self.spans[n].end)
+    }
+
+    /// Whether any byte from `start` on and before `end` is covered.
+    #[must_use]
+    pub fn hides_any(&self, start: u32, end: u32) -> bool {
+        self.spans.get(self.spans.partition_point(|span| span.end <= start)).is_some_and(|span| span.start < end)
     }
 
     /// A message without the values that are covered.
@@ -206,6 +206,19 @@ mod tests {
             assert!(hides("tulip") && !hides("rose"), "{value}");
             // No message repeats a comment.
             assert!(value.contains("//") || cover.text("`tulip`") == "`(not shown)`", "{value}");
+        }
+    }
+
+    #[test]
+    fn a_variable_without_its_end_is_a_value() {
+        for (value, is_hidden) in
+            [("${Tulip7-x", true), ("${Tulip7\n- B=${B}", true), ("${Tulip7}", false), ("${Tulip7:-}", false)]
+        {
+            let text = format!("- API_TOKEN={value}\n");
+            let mut map = SourceMap::new();
+            let id = map.add_as(Kind::Adopted, "compose.yaml", text.as_str()).unwrap();
+            let at = map.get(id).base() + u32::try_from(text.find("Tulip").unwrap()).unwrap();
+            assert_eq!(Cover::new(&map, &[]).hides(at), is_hidden, "{value}");
         }
     }
 

@@ -7,8 +7,37 @@ use super::NOT_SHOWN;
 /// Stands for a hidden value that differs from that of the old side.
 pub const ANOTHER: &str = "(not shown, changed)";
 
+/// What stands for a declared secret: `secret:NAME`, or `secret:NAME:new` if it is in `changed`, so that a comparison of files sees that.
+pub fn by_name(name: &str, changed: &BTreeSet<String>) -> String {
+    if changed.contains(name) { format!("secret:{name}:new") } else { format!("secret:{name}") }
+}
+
+/// Hides the values of some names in the files of two sides, the old one first. Different values still differ.
+pub struct ClearValues<'a> {
+    names: BTreeSet<&'a str>,
+    /// Those of the old side.
+    seen: BTreeSet<String>,
+}
+
+impl<'a> ClearValues<'a> {
+    /// For these names; `None` if there are none.
+    pub fn of(names: BTreeSet<&'a str>) -> Option<Self> {
+        (!names.is_empty()).then(|| Self { names, seen: BTreeSet::new() })
+    }
+
+    /// A text of the old or the new side without them; `None`: it has none.
+    pub fn hide(&mut self, text: &str, is_new: bool) -> Option<String> {
+        without_values(text, &self.names, |value| {
+            if !is_new {
+                self.seen.insert(value.to_owned());
+            }
+            self.seen.contains(value)
+        })
+    }
+}
+
 /// A text without the values of these names; `None`: it has none. `is_known` tells whether the other side of a comparison has a value.
-pub fn without_values(text: &str, names: &BTreeSet<&str>, mut is_known: impl FnMut(&str) -> bool) -> Option<String> {
+fn without_values(text: &str, names: &BTreeSet<&str>, mut is_known: impl FnMut(&str) -> bool) -> Option<String> {
     let mut mask = |value: &str| if is_known(value.trim()) { NOT_SHOWN } else { ANOTHER };
     let (mut out, mut hidden) = (String::with_capacity(text.len()), false);
     for line in text.split_inclusive('\n') {

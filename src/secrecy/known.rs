@@ -4,7 +4,7 @@ use std::fmt;
 use std::ops::Bound::{Included, Unbounded};
 
 use base64::Engine as _;
-use base64::engine::general_purpose::{STANDARD, URL_SAFE};
+use base64::engine::general_purpose::{STANDARD_NO_PAD, URL_SAFE_NO_PAD};
 use rustc_hash::FxHashSet;
 
 use super::NOT_SHOWN;
@@ -44,17 +44,19 @@ enum Among {
 impl KnownValues {
     /// Adds a value and its replacement, in all forms that files hold: plain, within quotes, in a URI, and in base64.
     pub fn add(&mut self, mask: &str, value: &str) {
-        let quoted = value.replace('\\', r"\\").replace('"', r#"\""#);
-        let forms = [value.to_owned(), value.replace('$', "$$"), quoted.replace('$', "$$"), quoted, encoded(value)];
-        let coded = [STANDARD.encode(value), URL_SAFE.encode(value)];
-        let bare = coded.iter().map(|text| text.trim_end_matches('=').to_owned()).collect::<Vec<_>>();
         let among = if is_plain(value) { Among::Words } else { Among::Anything };
-        for form in forms {
-            self.insert(form, mask, among);
+        self.insert(value.to_owned(), mask, among);
+        if !value.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
+            let quoted = value.replace('\\', r"\\").replace('"', r#"\""#);
+            for form in [value.replace('$', "$$"), quoted.replace('$', "$$"), quoted, encoded(value)] {
+                self.insert(form, mask, among);
+            }
         }
-        for form in bare {
-            self.insert(form, mask, Among::Anything);
+        let coded = STANDARD_NO_PAD.encode(value);
+        if coded.contains(['+', '/']) {
+            self.insert(URL_SAFE_NO_PAD.encode(value), mask, Among::Anything);
         }
+        self.insert(coded, mask, Among::Anything);
     }
 
     /// Adds a value that messages may repeat: as a whole, or a part of it that is not a word.

@@ -67,12 +67,12 @@ pub(super) static LANGUAGE: LazyLock<Language> = LazyLock::new(|| {
         } else {
             language.nodes.entry(&shape.word).or_default().push(shape);
         }
-        for slot in &shape.props {
+        for slot in &*shape.props {
             let place = language.keys.entry(&slot.name).or_insert(Content::Open);
             *place = Content::of(slot).max(*place);
         }
-        let slots = shape.args.iter().chain(&shape.props);
-        language.values.extend(slots.flat_map(|slot| &slot.values).map(|choice| choice.text.as_str()));
+        let slots = shape.args.iter().chain(&*shape.props);
+        language.values.extend(slots.flat_map(|slot| slot.values).map(|choice| choice.text));
     }
     language
 });

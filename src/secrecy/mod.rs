@@ -37,7 +37,7 @@ pub use commands::passwords_in;
 pub use cover::Cover;
 pub use declared::{in_commands, in_texts, instead_of_names, literals, named_like_secrets};
 pub use edited::edited;
-pub use emitted::{ANOTHER, without_values};
+pub use emitted::{ANOTHER, ClearValues, by_name};
 pub use first_tried::{is_tried_first, looks_generated};
 pub use known::KnownValues;
 pub use names::{is_secret_itself, may_be_secret, names_secret};

@@ -272,7 +272,7 @@ impl<'t> Reader<'t> {
                 && said.contains(char::is_lowercase)
                 && value(1).is_none_or(|other| !node.has_properties() && is_swapped(said, other));
             if slot.ty == Type::Text
-                && matches!((fitting.shape.word.as_str(), slot.name.as_str()), ("user", "name") | (_, "user"))
+                && matches!((&*fitting.shape.word, &*slot.name), ("user", "name") | (_, "user"))
                 && let Some((at, password)) = behind_name(said)
             {
                 let start = token.start + text[token.start..token.end].find(said).unwrap_or_default() + at;

@@ -1,19 +1,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{FingerprintKey, SecretValue, SecretValues, Secrets};
+use crate::secrecy::by_name;
 
 impl SecretValues {
-    /// Values that replace secrets in shown files: each is `secret:NAME`, or `secret:NAME:new` for those in `changed`,
-    /// so that a comparison of files sees them.
+    /// Values that replace secrets in shown files: each is its [name](by_name).
     #[must_use]
     pub fn masks<'a>(names: impl Iterator<Item = &'a str>, changed: &BTreeSet<String>) -> Self {
-        let mask = |name: &'a str| (name.to_owned(), SecretValue { text: Self::mask(name, changed), known: false });
+        let mask = |name: &'a str| (name.to_owned(), SecretValue { text: by_name(name, changed), known: false });
         Self { values: names.map(mask).collect(), salts: BTreeMap::new(), key: None }
-    }
-
-    /// The replacement of one secret.
-    pub(crate) fn mask(name: &str, changed: &BTreeSet<String>) -> String {
-        if changed.contains(name) { format!("secret:{name}:new") } else { format!("secret:{name}") }
     }
 
     /// The real values, by name.

@@ -21,6 +21,9 @@ const TEMPORARY: &str = ".hacc-tmp-";
 const STAGE: &str = ".hacc-stage-";
 const PENDING: &str = ".hacc-pending-";
 
+/// From this many new files on, a second thread writes a part of them, even if they are too few for the pool.
+const WORTH_THREAD: usize = 32;
+
 /// Whether a build uses this name for files that are not in place yet.
 pub(super) fn is_leftover(name: &str) -> bool {
     [TEMPORARY, STAGE, PENDING].iter().any(|start| name.starts_with(start))
@@ -221,11 +224,26 @@ impl<'a> Commit<'a> {
 
     /// The first phase: everything is written, nothing is in its place yet.
     fn prepare(&self, made: &mut Vec<String>) -> Result<(), Trouble> {
+        // After a kill, the pending manifest tells where to look for leftovers. Stages are found without it.
+        let only_stages =
+            self.early.is_empty() && self.hollow.is_empty() && self.jobs.iter().all(|job| job.temporary.is_none());
+        if only_stages && threads::pay(self.jobs.len(), LOT + 1) {
+            let (pending, files) = threads::both(true, || self.write_pending(), || self.write_files(made));
+            return pending.and(files);
+        }
+        self.write_pending()?;
+        self.write_files(made)
+    }
+
+    fn write_pending(&self) -> Result<(), Trouble> {
         let temporary = format!("{TEMPORARY}pending");
-        let manifest = |file: &mut dyn io::Write| self.manifest.write(file);
+        let manifest = |file: &mut (dyn io::Write + Send)| self.manifest.write(file);
         self.writer.create(self.root, &temporary, 0o644, Modes::Set, &manifest).map_err(at_path(MANIFEST))?;
         self.writer.rename(self.root, &temporary, &self.pending).map_err(at_path(MANIFEST))?;
-        self.writer.sync(self.root).map_err(at_path(""))?;
+        self.writer.sync(self.root).map_err(at_path(""))
+    }
+
+    fn write_files(&self, made: &mut Vec<String>) -> Result<(), Trouble> {
         self.make_room()?;
         let mut modes = Modes::Given;
         for (stage, top) in &self.stages {
@@ -233,7 +251,7 @@ impl<'a> Commit<'a> {
             modes = if of_stage == Modes::Set { Modes::Set } else { modes };
         }
         self.make_folders(made, modes)?;
-        in_lots(&self.jobs, self.root, |walk, job| {
+        let create = |walk: &mut Walk<'_>, job: &Job<'_>| {
             let artifact = job.artifact;
             let (folder, modes) = if job.temporary.is_none() && modes == Modes::Given {
                 // The first thread creates it; two lots may need the same folder.
@@ -251,7 +269,16 @@ impl<'a> Commit<'a> {
                     &|file| file.write_all(&artifact.body.bytes()),
                 )
                 .map_err(at_path(artifact.path().as_str()))
-        })?;
+        };
+        if (WORTH_THREAD..=LOT).contains(&self.jobs.len()) {
+            // The other thread starts later.
+            let (first, second) = self.jobs.split_at(self.jobs.len() * 3 / 5);
+            let half = |jobs| in_lots(jobs, self.root, create);
+            let (done, other) = threads::beside(true, || half(first), || half(second));
+            done.and_then(|()| other.unwrap_or_else(|| half(second)))?;
+        } else {
+            in_lots(&self.jobs, self.root, create)?;
+        }
         if self.writer.durable { self.sync_folders() } else { Ok(()) }
     }
 
@@ -419,5 +446,7 @@ fn in_lots<T: Sync>(
         let mut walk = Walk::new(root);
         lot.iter().try_for_each(|one| act(&mut walk, one))
     };
-    threads::lots(list, LOT, lot).into_iter().collect()
+    // Each act takes long: with small lots, the threads end together.
+    let size = if list.len() > LOT { LOT / 4 } else { LOT };
+    threads::lots(list, size, lot).into_iter().collect()
 }

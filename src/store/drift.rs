@@ -9,7 +9,7 @@ use super::standing::{LOT, Standing, Written};
 use super::walk::{Walk, split};
 use super::{Facts, trouble};
 use crate::diagnostic::Diagnostic;
-use crate::plan::{Hosts, Keep, Tree, top};
+use crate::plan::{Keep, Tree};
 use crate::threads;
 
 /// How a file differs from what hacc wrote there.
@@ -39,17 +39,20 @@ impl Standing {
         Ok((&manifest.facts, manifest.key.as_deref()))
     }
 
-    /// Every file of these hosts that differs from what hacc wrote, sorted. Files that belong to a program count only if they were
+    /// Every file with a wanted path that differs from what hacc wrote, sorted. Files that belong to a program count only if they were
     /// deleted.
     ///
     /// # Errors
     /// If the system refuses to read a file or folder.
-    pub(crate) fn changed_by_hand(&self, wanted: Hosts<'_>) -> io::Result<Vec<(String, ManualEdit)>> {
+    pub(crate) fn changed_by_hand(
+        &self,
+        wanted: &(dyn Fn(&str) -> bool + Sync),
+    ) -> io::Result<Vec<(String, ManualEdit)>> {
         let (Some(root), Some(written)) = (&self.root, &self.past.manifest) else { return Ok(Vec::new()) };
         let lot = |lot: &[Entry]| -> io::Result<Vec<(String, Look)>> {
             let mut walk = Walk::new(root);
             let mut found = Vec::new();
-            for entry in lot.iter().filter(|entry| wanted(top(&entry.path))) {
+            for entry in lot.iter().filter(|entry| wanted(&entry.path)) {
                 let look = self.look_at(&mut walk, written, entry)?;
                 found.extend((look != Look::Same).then(|| (entry.path.to_string(), look)));
             }
@@ -67,8 +70,8 @@ impl Standing {
         Ok(found.into_iter().filter_map(hand).collect())
     }
 
-    /// The hosts whose files may change if this tree is written: one of them is not [kept](crate::plan::Artifact::kept), or is gone.
-    /// For a tree that was planned without stamps, these are all hosts.
+    /// The files that may change if this tree is written: they are not [kept](crate::plan::Artifact::kept), or are gone. For a tree that
+    /// was planned without stamps, these are all files.
     pub fn touched<'a>(&'a self, tree: &'a Tree) -> BTreeSet<&'a str> {
         let mut touched = BTreeSet::new();
         let mut entries = self.past.manifest.iter().flat_map(|written| &written.manifest.entries).peekable();
@@ -76,11 +79,11 @@ impl Standing {
             let path = artifact.path().as_str();
             // Both lists are sorted.
             while let Some(entry) = entries.next_if(|entry| *entry.path <= *path) {
-                touched.extend((*entry.path != *path).then(|| top(&entry.path)));
+                touched.extend((*entry.path != *path).then_some(&*entry.path));
             }
-            touched.extend((!artifact.kept).then(|| top(path)));
+            touched.extend((!artifact.kept).then_some(path));
         }
-        touched.extend(entries.map(|entry| top(&entry.path)));
+        touched.extend(entries.map(|entry| &*entry.path));
         touched
     }
 

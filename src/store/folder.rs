@@ -47,7 +47,7 @@ pub(super) enum Act {
 pub(super) type Watch<'w> = dyn Fn(Act) -> io::Result<()> + Sync + 'w;
 
 /// Writes the bytes of a new file.
-pub(super) type Fill<'f> = dyn Fn(&mut dyn Write) -> io::Result<()> + 'f;
+pub(super) type WriteBytes<'f> = dyn Fn(&mut (dyn Write + Send)) -> io::Result<()> + 'f;
 
 /// How new files and folders get exactly the wanted permissions and owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -130,6 +130,16 @@ impl Folder {
         }
         names.sort_unstable_by(|a, b| a.0.cmp(&b.0));
         Ok(names)
+    }
+
+    /// How many names a folder has that was not listed since it was opened.
+    pub(super) fn count(&self) -> io::Result<usize> {
+        let mut buffer = [const { MaybeUninit::uninit() }; 8192];
+        let (mut entries, mut count) = (RawDir::new(&self.0, &mut buffer), 0);
+        while let Some(entry) = entries.next() {
+            count += usize::from(!matches!(entry?.file_name().to_bytes(), b"." | b".."));
+        }
+        Ok(count)
     }
 
     /// Locks the folder for this process until it is closed. `false`: another process has it, and did not release it
@@ -228,7 +238,14 @@ impl Writer<'_> {
 
     /// Writes a new file with exactly these permissions; it never had wider ones. An existing name, be it a link, is
     /// an error.
-    pub(super) fn create(&self, at: &Folder, name: &str, mode: u32, modes: Modes, fill: &Fill<'_>) -> io::Result<()> {
+    pub(super) fn create(
+        &self,
+        at: &Folder,
+        name: &str,
+        mode: u32,
+        modes: Modes,
+        fill: &WriteBytes<'_>,
+    ) -> io::Result<()> {
         self.announce(Act::Create)?;
         let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::EXCL | OFlags::NOFOLLOW | OFlags::CLOEXEC;
         let first = if modes == Modes::Given { mode } else { mode & 0o600 };

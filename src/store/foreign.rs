@@ -16,10 +16,15 @@ use crate::threads;
 const LOT: usize = 64;
 
 /// All names that are not among `ours` (sorted), below the top folders that `ours` has files in but for those in
-/// `fresh`; sorted. A folder that cannot be listed is named itself.
-pub(super) fn list(root: &Folder, ours: &[&str], fresh: &FxHashSet<&str>) -> Vec<String> {
-    let tops = ours.iter().filter_map(|path| path.split_once('/')).map(|(top, _)| top);
-    let tops: BTreeSet<&str> = tops.filter(|top| !fresh.contains(top)).collect();
+/// `only_ours`; sorted. A folder that cannot be listed is named itself.
+pub(super) fn list(root: &Folder, ours: &[&str], only_ours: &FxHashSet<&str>) -> Vec<String> {
+    let mut tops = BTreeSet::new();
+    let mut rest = ours;
+    while let Some(path) = rest.first() {
+        let top = path.split_inclusive('/').next().unwrap_or(path);
+        tops.extend(top.strip_suffix('/').filter(|top| !only_ours.contains(top)));
+        rest = &rest[if top.ends_with('/') { rest.partition_point(|path| path.starts_with(top)) } else { 1 }..];
+    }
     let mut found = Vec::new();
     // One depth after the other; folders of one parent stay together, so that it is opened once per lot.
     let mut open: Vec<String> = tops.into_iter().map(str::to_owned).collect();

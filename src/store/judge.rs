@@ -75,6 +75,8 @@ struct Memo<'a> {
     prints: Prints<'a>,
     /// The number of the next entry of the manifest.
     next: usize,
+    /// The last folder that did not exist, with its slash.
+    absent: Option<&'a str>,
 }
 
 /// What the bytes on disk are.
@@ -235,10 +237,16 @@ impl<'a> Bench<'a> {
             return Ok(Verdict { entry: None, ..verdict(Change::Foreign, Deed::Nothing) });
         }
         let created = || Ok(verdict(Change::Created, Deed::Write));
-        let Some(walk) = walk else { return created() };
+        let Some(walk) = walk.filter(|_| memo.absent.is_none_or(|folder| !path.starts_with(folder))) else {
+            return created();
+        };
         let (at, name) = split(path);
         let look = match walk.folder(at) {
             Ok(folder) => folder.look(name).map_err(|error| Problem::Io(path.to_owned(), error))?,
+            Err(stop) if stop.is_absent() => {
+                memo.absent = path.get(..=stop.at.len());
+                return created();
+            }
             Err(stop) => return if self.is_free(&stop)? { created() } else { Err(Problem::NoFolder(stop.at)) },
         };
         let Some(look) = look else { return created() };
@@ -263,7 +271,7 @@ impl<'a> Bench<'a> {
         }
     }
 
-    /// A file without a text stays as it is: [`Standing::keeps`] has looked at it.
+    /// A file without a text stays as it is: it is not among the [`Standing::misfits`].
     fn judge_kept(&self, next: &mut usize, artifact: &'a Artifact) -> Result<Verdict<'a>, Problem> {
         let path = artifact.path().as_str();
         let entry = self.standing.past.states().next().and_then(|state| state.get_next(next, path));

@@ -69,7 +69,7 @@ impl Manifest {
     }
 
     /// Writes the file, piece by piece: that of a large cluster has more than 100 MB.
-    pub(super) fn write(&self, file: &mut dyn io::Write) -> io::Result<()> {
+    pub(super) fn write(&self, file: &mut (dyn io::Write + Send)) -> io::Result<()> {
         let mut out = String::new();
         // Writing into a String cannot fail.
         let _ = write!(out, "{{\n  \"format\": {FORMAT},\n");
@@ -100,10 +100,17 @@ impl Manifest {
             }
             text
         };
-        let texts = self.entries.chunks(16 * LOT).flat_map(|part| threads::lots(part, LOT, lines_of));
-        for (n, text) in texts.enumerate() {
+        // One part is written while the next one is put into words.
+        let shared = threads::pay(self.entries.len(), 2 * LOT);
+        let (mut texts, mut is_first) = (Vec::<String>::new(), true);
+        for part in self.entries.chunks(4 * LOT).chain([&[][..]]) {
             // No comma is before the first one.
-            file.write_all(&text.as_bytes()[usize::from(n == 0)..])?;
+            let mut one =
+                |text: &String| file.write_all(&text.as_bytes()[usize::from(std::mem::take(&mut is_first))..]);
+            let (written, next) =
+                threads::both(shared, || texts.iter().try_for_each(&mut one), || threads::lots(part, LOT, lines_of));
+            written?;
+            texts = next;
         }
         out.push_str(if self.entries.is_empty() { "]" } else { "\n  ]" });
         lines(&mut out, file, "said", &self.facts.said)?;
@@ -272,12 +279,17 @@ fn text(lines: &[Cow<'_, str>]) -> String {
 }
 
 fn string(out: &mut String, text: &str) {
-    if text.bytes().fold(false, |any, byte| any | matches!(byte, ..b' ' | b'"' | b'\\')) {
+    if text.bytes().fold(false, |any, byte| any | matches!(byte, ..b' ' | b'\\')) {
         // A &str always has a JSON form.
-        out.push_str(&serde_json::to_string(text).unwrap_or_default());
-    } else {
-        out.extend(["\"", text, "\""]);
+        return out.push_str(&serde_json::to_string(text).unwrap_or_default());
     }
+    out.push('"');
+    let mut start = 0;
+    for quote in memchr::memchr_iter(b'"', text.as_bytes()) {
+        out.extend([&text[start..quote], "\\"]);
+        start = quote;
+    }
+    out.extend([&text[start..], "\""]);
 }
 
 #[cfg(test)]

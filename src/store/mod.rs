@@ -5,15 +5,15 @@
 //! 1. [`Standing::open`] locks the folder and reads `manifest.json`: what hacc wrote there last.
 //! 2. [`Standing::is_current`] checks, with one look at each file's inode, whether all files are unchanged and were
 //!    made from the same input. Then there is nothing to plan and nothing to write, not even to a read-only folder.
-//!    Otherwise [`Standing::stamps`] and [`Standing::keeps`] tell which files need not be made again.
+//!    Otherwise [`Standing::stamps`] and [`Standing::misfits`] tell which files need not be made again.
 //! 3. [`Standing::write`] decides on every path before it changes one. Edited files are kept. Files that hacc did not
 //!    write are never changed, and if one is in the way, nothing is written at all.
 //!
-//! Writing is done in two phases. First the new manifest is written as `.hacc-pending-N`, and every new file beside its
-//! place (a new folder of the top: with all its files, beside its place). If that fails, for example on a full disk, it
-//! is undone. Then everything is renamed into place, files that are no longer planned are removed, and last the pending
-//! manifest becomes the manifest. After a kill at any moment, the next build knows from the two manifests which bytes
-//! are hacc's, and repairs the tree.
+//! Writing is done in two phases. In the first one, the new manifest is written as `.hacc-pending-N`, then every new file
+//! beside its place. A new folder of the top is written beside its place with all its files; that need not wait for the
+//! manifest. If this phase fails, for example on a full disk, it is undone. Then everything is renamed into place, files
+//! that are no longer planned are removed, and last the pending manifest becomes the manifest. After a kill at any
+//! moment, the next build knows from the two manifests which bytes are hacc's, and repairs the tree.
 //!
 //! The store is made for Linux, and tested there. On a file system that ignores case, two names of one build cannot
 //! collide, but a name can whose case changed since the last build.
@@ -35,6 +35,7 @@ mod rewrite;
 mod sealed;
 mod secrets;
 mod standing;
+mod survey;
 mod trouble;
 mod walk;
 mod writing;

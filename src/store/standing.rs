@@ -1,4 +1,5 @@
 use std::io;
+use std::sync::OnceLock;
 
 use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::{FxBuildHasher, FxHashSet};
@@ -6,11 +7,11 @@ use rustc_hash::{FxBuildHasher, FxHashSet};
 use super::commit::{self, Commit};
 use super::folder::{Folder, Look, Watch, Writer, parent_of};
 use super::judge::{Bench, Judgement};
-use super::manifest::{Entry, Manifest, Unfit};
-use super::walk::{Walk, split};
+use super::manifest::{Manifest, Unfit};
+use super::survey::Survey;
 use super::{Facts, MANIFEST, Options, Outcome, Run, Writing, foreign, sealed, trouble};
 use crate::diagnostic::Diagnostic;
-use crate::plan::{Artifact, Keep, Stamp, Tree};
+use crate::plan::{Artifact, Stamp, Tree};
 use crate::secrets::FingerprintKey;
 use crate::threads;
 
@@ -42,6 +43,7 @@ pub struct Standing {
     /// `None`: it does not exist yet.
     pub(super) root: Option<Folder>,
     pub(super) past: Past,
+    pub(super) survey: OnceLock<Survey>,
 }
 
 /// What earlier builds left.
@@ -86,8 +88,8 @@ impl Standing {
     }
 
     fn stand(out: Out<'_>, key: Option<FingerprintKey>, lock: bool) -> Result<Self, Box<Diagnostic>> {
-        let mut standing =
-            Self { out: out.path.to_owned(), option: out.option, key, root: None, past: Past::default() };
+        let (past, survey) = Default::default();
+        let mut standing = Self { out: out.path.to_owned(), option: out.option, key, root: None, past, survey };
         let root = match Folder::open(out.path) {
             Ok(root) => root,
             Err(error) if error.kind() == io::ErrorKind::NotFound && out.path.symlink_metadata().is_err() => {
@@ -116,44 +118,38 @@ impl Standing {
     /// program; a clock that was set back between the build and an edit that keeps the size can hide that edit.) Files
     /// that hacc did not write are not searched for.
     pub fn is_current(&self, facts: &Facts) -> bool {
-        let (Some(root), Some(written)) = (&self.root, &self.past.manifest) else { return false };
-        if written.manifest.facts != *facts || !self.past.leftovers.is_empty() {
-            return false;
-        }
-        let lot_stands = |lot: &[Entry]| {
-            let mut walk = Walk::new(root);
-            lot.iter().all(|entry| self.stands(&mut walk, written, entry).unwrap_or(false))
-        };
-        let entries = &written.manifest.entries;
-        !threads::lots(entries, LOT, lot_stands).contains(&false)
+        let is_of_these = self.past.manifest.as_ref().is_some_and(|written| written.manifest.facts == *facts);
+        is_of_these && self.past.leftovers.is_empty() && !self.survey(false).stands.contains(&false)
     }
 
-    /// The stamps of the files that this generator wrote here, if its last build finished.
+    /// The stamps of the files that this generator wrote here and that are unchanged, as for [`Standing::is_current`]; none if its last
+    /// build did not finish.
     pub fn stamps(&self, generator: &str) -> FxHashSet<Stamp> {
         let manifest = self.past.manifest.as_ref().map(|written| &written.manifest);
         let manifest = manifest.filter(|of| of.facts.generator == generator && self.past.leftovers.is_empty());
-        let entries = manifest.map_or(&[][..], |manifest| &manifest.entries);
+        let Some(Manifest { entries, .. }) = manifest else { return FxHashSet::default() };
+        let standing = entries.iter().zip(&self.survey(true).stands).filter(|(_, stands)| **stands);
         let mut stamps = FxHashSet::with_capacity_and_hasher(entries.len(), FxBuildHasher);
-        stamps.extend(entries.iter().filter(|entry| !entry.edited).filter_map(|entry| entry.stamp));
+        stamps.extend(standing.filter_map(|(entry, _)| entry.stamp));
         stamps
     }
 
-    /// Whether all [kept](Artifact::kept) files of a tree are in the folder, unchanged as for [`Standing::is_current`]. Only then
-    /// the tree can be written.
-    pub fn keeps(&self, tree: &Tree) -> bool {
-        let (Some(root), Some(written)) = (&self.root, &self.past.manifest) else {
-            return !tree.iter().any(|artifact| artifact.kept);
+    /// The stamps of the [kept](Artifact::kept) files of a tree that are not in the folder unchanged, with their modes and origins. Only a
+    /// tree without such files can be written.
+    pub fn misfits(&self, tree: &Tree) -> FxHashSet<Stamp> {
+        let Some(Written { manifest, .. }) = &self.past.manifest else { return FxHashSet::default() };
+        let of_lot = |lot: &[Artifact]| -> Vec<Stamp> {
+            let mut next = 0;
+            let mut fits = |artifact: &Artifact| {
+                let entry = manifest.get_next(&mut next, artifact.path().as_str());
+                entry.is_some_and(|entry| entry.is_of(artifact)) && self.survey(true).stands[next - 1]
+            };
+            lot.iter()
+                .filter(|artifact| artifact.kept && !fits(artifact))
+                .filter_map(|artifact| artifact.stamp)
+                .collect()
         };
-        let lot_stands = |lot: &[Artifact]| {
-            let (mut walk, mut next) = (Walk::new(root), 0);
-            lot.iter().filter(|artifact| artifact.kept).all(|artifact| {
-                let entry = written.manifest.get_next(&mut next, artifact.path().as_str());
-                let entry = entry.filter(|entry| entry.is_of(artifact));
-                entry.and_then(|entry| self.stands(&mut walk, written, entry)).unwrap_or(false)
-            })
-        };
-        let all = tree.as_slice();
-        !threads::lots(all, LOT, lot_stands).contains(&false)
+        threads::lots(tree.as_slice(), 8 * LOT, of_lot).into_iter().flatten().collect()
     }
 
     /// The result of [`Standing::write`] if [`Standing::is_current`] is true; with other files only on request, since
@@ -169,25 +165,6 @@ impl Standing {
             }
         }
         outcome
-    }
-
-    fn stands(&self, walk: &mut Walk<'_>, written: &Written, entry: &Entry) -> Option<bool> {
-        if entry.edited {
-            return Some(false);
-        }
-        let (at, name) = split(&entry.path);
-        let folder = walk.folder(at).ok()?;
-        let look = folder.look(name).ok()??;
-        if entry.keep == Keep::Seeded {
-            return Some(!look.is_folder());
-        }
-        if !look.is_file() || look.size != entry.size || look.mode != entry.mode {
-            return Some(false);
-        }
-        if written.is_older(&look) {
-            return Some(true);
-        }
-        entry.print.fits(&folder.read(name).ok()?, self.key_of(&written.manifest))
     }
 
     /// The available key, if it is that of this manifest.
@@ -245,15 +222,17 @@ impl Standing {
         };
         let same = self.past.manifest.as_ref().is_some_and(|written| written.manifest == manifest);
         let changed = judgement.acts() || !self.past.leftovers.is_empty() || !(same || options.run != Run::Real);
-        let outcome = |root: Option<&Folder>, fresh: &FxHashSet<&str>| {
-            let foreign = root.map_or_else(Vec::new, |root| foreign::list(root, &judgement.ours(), fresh));
+        let only_ours = self.survey.get().into_iter().flat_map(|survey| &survey.only_ours).map(String::as_str);
+        let mut only_ours: FxHashSet<&str> = only_ours.collect();
+        let outcome = |root: Option<&Folder>, only_ours: &FxHashSet<&str>| {
+            let foreign = root.map_or_else(Vec::new, |root| foreign::list(root, &judgement.ours(), only_ours));
             Outcome { files: judgement.files(), foreign, changed, manifest: !same }
         };
         if options.run != Run::Real || !changed {
             if options.run == Run::Real {
                 keep()?;
             }
-            return Ok(outcome(there, &FxHashSet::default()));
+            return Ok(outcome(there, &only_ours));
         }
         let writing = Writing::begin();
         let writer = Writer { watch, durable: options.durable };
@@ -279,9 +258,11 @@ impl Standing {
             return Err(vec![trouble::failed(self.named(), &failure)]);
         }
         writing.done(&self.out);
-        let fresh = commit.fresh().collect();
+        only_ours.extend(commit.fresh());
         drop(commit);
-        Ok(outcome(Some(root), &fresh))
+        let outcome = outcome(Some(root), &only_ours);
+        threads::free(threads::pay(tree.len(), LOT), manifest);
+        Ok(outcome)
     }
 }
 

@@ -71,6 +71,11 @@ impl<T> Arena<T> {
         Id(id, PhantomData)
     }
 
+    /// Makes room for this many more items.
+    pub fn reserve(&mut self, more: usize) {
+        self.items.reserve_exact(more);
+    }
+
     /// Items with their numbers, in the order in which they were added.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = (Id<T>, &T)> + ExactSizeIterator {
         self.items.iter().enumerate().map(|(n, item)| (Id(u32::try_from(n).unwrap_or(u32::MAX), PhantomData), item))

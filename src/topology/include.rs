@@ -139,6 +139,11 @@ impl Files {
         self.texts.iter()
     }
 
+    /// Only what was parsed, in the same order.
+    pub fn into_documents(self) -> Vec<Document> {
+        self.texts.into_iter().map(|file| file.document).collect()
+    }
+
     /// The places of all `use`, which are not among the nodes.
     pub fn uses(&self) -> impl Iterator<Item = Span> {
         let nodes = self.texts.iter().flat_map(|file| file.document.nodes());

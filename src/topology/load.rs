@@ -5,6 +5,7 @@ use camino::Utf8Path;
 use crate::diagnostic::Diagnostic;
 use crate::schema::{self, Schema};
 use crate::source::{SourceMap, Span};
+use crate::syntax::Document;
 use crate::threads;
 use crate::world::World;
 
@@ -20,14 +21,26 @@ use super::{Topology, lower};
 /// Everything that is wrong, in the order of the text (files in the order in which they were read). A file that
 /// cannot be read is without a place if it is `path` itself.
 pub fn load(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> Result<Topology, Vec<Diagnostic>> {
+    load_documents(world, path, sources).map(|(topology, _)| topology)
+}
+
+/// As [`load`], with the parsed texts in the order of reading.
+///
+/// # Errors
+/// As for [`load`].
+pub fn load_documents(
+    world: &dyn World,
+    path: &Utf8Path,
+    sources: &mut SourceMap,
+) -> Result<(Topology, Vec<Document>), Vec<Diagnostic>> {
     match read(world, path, sources) {
-        Read { topology: Some(topology), errors, .. } if errors.is_empty() => Ok(topology),
+        Read { topology: Some(topology), errors, documents, .. } if errors.is_empty() => Ok((topology, documents)),
         Read { errors, .. } => Err(at_their_use(errors, sources)),
     }
 }
 
 /// What could be read of a topology.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Read {
     /// What could be read: with errors only a part, and wrong values count as not written. `None`: nothing.
     pub topology: Option<Topology>,
@@ -37,17 +50,18 @@ pub struct Read {
     pub nodes: Vec<Span>,
     /// Texts with syntax errors, which may hold more than was read.
     pub unclear: Vec<Span>,
+    /// The parsed texts, in the order of reading.
+    pub documents: Vec<Document>,
 }
 
 /// As [`load`], with what could be read in spite of errors.
 pub fn read(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> Read {
-    let schema = Schema::builtin();
     let mut found = Vec::new();
     let files = Files::read(world, path, sources, &mut found);
     let Some(root) = files.iter().next() else {
-        return Read { topology: None, errors: found, nodes: Vec::new(), unclear: Vec::new() };
+        return Read { errors: found, ..Read::default() };
     };
-    let nodes = files.nodes();
+    let (schema, nodes) = (Schema::builtin(), files.nodes());
 
     // What seems to be missing from a text with errors may be in the part that cannot be read.
     let broken: Vec<Span> = files.iter().filter(|file| !file.whole).map(|file| file.document.span()).collect();
@@ -91,5 +105,5 @@ pub fn read(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> Read
     found.sort_by_key(|diagnostic| place(diagnostic).start);
     let mut spans: Vec<Span> = nodes.iter().map(|node| node.span()).chain(files.uses()).collect();
     spans.sort_unstable();
-    Read { topology: Some(topology), errors: found, nodes: spans, unclear: broken }
+    Read { topology: Some(topology), errors: found, nodes: spans, unclear: broken, documents: files.into_documents() }
 }

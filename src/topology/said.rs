@@ -1,15 +1,32 @@
-use crate::source::{SourceMap, Span};
-use crate::syntax::{self, Document, print};
+use crate::schema::Schema;
+use crate::source::Span;
+use crate::syntax::{Document, Node, print};
+
+use super::{Topology, lower};
 
 /// A topology as one canonical text: without comments and layout, and with the content of each included file in the
-/// place of its `include`. `first` is the number of its first text in `sources`; all later ones are texts of this
-/// topology, in the order of reading. Values in `hidden` (sorted) are left out.
+/// place of its `include`. `documents` are its texts, in the order of reading. Values in `hidden` (sorted) are left out.
 ///
 /// The text is a topology itself, with the same meaning.
 #[must_use]
-pub fn said(sources: &SourceMap, first: usize, hidden: &[Span]) -> String {
-    let documents: Vec<Document> = sources.iter().skip(first).map(|(_, source)| syntax::read(source).0).collect();
+pub fn said(documents: &[Document], hidden: &[Span]) -> String {
     let mut out = String::with_capacity(documents.iter().map(|document| document.text().len()).sum());
+    for node in nodes(documents) {
+        print::canonical_node(&mut out, node, hidden);
+    }
+    out
+}
+
+/// What some nodes of a topology without errors declare. `is_kept` gets the number of each node at the top of the text that is [`said`].
+#[must_use]
+pub fn part(documents: &[Document], is_kept: impl Fn(usize) -> bool) -> Topology {
+    let kept = nodes(documents).into_iter().enumerate().filter(|(n, _)| is_kept(*n));
+    lower(Schema::builtin(), &kept.map(|(_, node)| node).collect::<Vec<_>>(), Vec::new()).0
+}
+
+/// The nodes of the top level of all texts.
+fn nodes(documents: &[Document]) -> Vec<Node<'_>> {
+    let mut all = Vec::new();
     // Files are read in the order of their includes: a file comes with all its includes before the next `include`.
     let mut unread = documents.iter();
     let mut open: Vec<_> = unread.next().map(Document::nodes).into_iter().collect();
@@ -18,8 +35,8 @@ pub fn said(sources: &SourceMap, first: usize, hidden: &[Span]) -> String {
             None => drop(open.pop()),
             Some(node) if node.name() == "piece" => {}
             Some(node) if matches!(node.name(), "include" | "use") => open.extend(unread.next().map(Document::nodes)),
-            Some(node) => print::canonical_node(&mut out, node, hidden),
+            Some(node) => all.push(node),
         }
     }
-    out
+    all
 }

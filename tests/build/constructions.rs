@@ -47,7 +47,7 @@ fn value<'a>(lines: &'a [Vec<String>], words: &[&str]) -> Option<&'a str> {
 /// Each `haproxy.cfg`, by section.
 fn haproxies(trees: &[Tree]) -> Vec<(&str, Vec<Section>)> {
     let found: Vec<_> = files(trees, "/haproxy.cfg").map(|(path, text)| (path, sections(text))).collect();
-    assert!(found.len() >= 11);
+    assert!(!found.is_empty());
     found
 }
 

@@ -306,53 +306,24 @@ fn only_files_with_a_new_stamp_are_made() {
     assert!(site.build()["manifest.json"].text.contains(&other));
 }
 
-/// A build looks only at the hosts that have to do with its change; `hacc diff` looks at all.
 #[test]
-fn a_build_tells_the_same_steps_as_a_comparison() {
-    const TEXT: &str = r#"topology "shop"
-host "a" address="192.168.10.11"
-host "b" address="192.168.10.12"
-host "c" address="192.168.10.13"
-host "front" address="192.168.10.14"
-host "apart" address="192.168.10.15"
-network "lan" subnet="192.168.10.0/24"
-secret "cookie" generate=32
-secret "other" generate=32
-rabbitmq "mq" version="4.4.1" cookie="cookie" memory="1GiB" {
-    attach "lan"
-    node "mq1" on="a"
-    node "mq2" on="b"
-    node "mq3" on="c"
-}
-haproxy "lb" version="3.2.26" on="front" {
-    attach "lan"
-    node "lb1"
-    listen "amqp" port=5600 to="mq/amqp" { check every="2s"; }
-}
-rabbitmq "solo" version="4.4.1" on="apart" cookie="other" heartbeat="20s" { node "solo1"; }
-"#;
-    let site = Site::of(TEXT);
-    assert_eq!(site.run(&["build", "topo.kdl", "--force"]).code, Some(0));
-    for (from, to) in [
-        ("every=\"2s\"", "every=\"3s\""),
-        ("heartbeat=\"20s\"", "heartbeat=\"25s\""),
-        ("192.168.10.15", "192.168.10.25"),
-        ("\"solo1\";", "\"solo1\"; node \"solo2\";"),
-        ("    node \"mq3\" on=\"c\"\n", ""),
-        ("on=\"apart\"", "on=\"c\""),
-        ("host \"apart\"", "host \"spare\""),
-        ("topology \"shop\"", "topology \"shop\"\nhost \"new\" address=\"192.168.10.30\""),
-    ] {
-        site.edit(from, to);
-        let compared = site.run(&["diff", "out", "topo.kdl"]).out;
-        let built = site.run(&["build", "topo.kdl", "--force"]);
-        assert_eq!(built.code, Some(0), "{}", built.err);
-        let parts = |text: &str| -> Vec<String> {
-            let told = ["WHAT CHANGES", "EFFECT ON", "OUTAGES", "IN THIS ORDER"];
-            let parts = text.split("\n\n").filter(|part| told.iter().any(|head| part.starts_with(head)));
-            parts.map(|part| part.trim_end().to_owned()).collect()
-        };
-        assert!(!parts(&compared).is_empty(), "{to}\n{compared}");
-        assert_eq!(parts(&built.out), parts(&compared), "{to}");
+fn files_of_others_are_named_wherever_they_are() {
+    let site = Site::three_hosts();
+    let files: Vec<String> = site.build().into_keys().collect();
+    let folders: BTreeSet<&str> = files.iter().filter_map(|path| Some(path.rsplit_once('/')?.0)).collect();
+    for (n, folder) in folders.iter().enumerate() {
+        let mine = format!("{folder}/{}", ["mine", "new/mine"][n % 2]);
+        fs::create_dir_all(site.path(&format!("out/{mine}")).parent().unwrap()).unwrap();
+        site.write(&format!("out/{mine}"), "");
+        // With a file less, the folders of the host have as many names as hacc wrote.
+        if n % 4 == 0 {
+            let gone = files.iter().find(|path| path.starts_with(&format!("{folder}/"))).unwrap();
+            fs::remove_file(site.path(&format!("out/{gone}"))).unwrap();
+        }
+        site.write("topo.kdl", &format!("{}host \"spare{n}\" address=\"10.9.9.{}\"\n", site.read("topo.kdl"), n + 1));
+        let said = site.run(&["build", "topo.kdl", "-o", "out", "--force"]).out;
+        let named = said.split_once("not changed:\n").and_then(|(_, rest)| rest.split("\n\n").next());
+        assert_eq!(named.map(str::trim), Some(mine.as_str()), "{said}");
+        fs::remove_file(site.path(&format!("out/{mine}"))).unwrap();
     }
 }

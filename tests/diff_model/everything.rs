@@ -170,7 +170,7 @@ fn others(slot: &Slot, value: syntax::Value<'_>, declared: &BTreeMap<&str, BTree
         Type::Ref(RefKind::Rule) => vec!["\"spof-host\"".to_owned()],
         _ => vec![quoted(&format!("{text}x"))],
     };
-    all.extend(slot.values.iter().map(|choice| quoted(&choice.text)));
+    all.extend(slot.values.iter().map(|choice| quoted(choice.text)));
     all.retain(|other| *other != value.raw());
     all
 }

@@ -1,6 +1,6 @@
 use rustc_hash::FxHashMap;
 
-use crate::derive::BrokerConf;
+use crate::derive::{BrokerConf, QUEUE_TYPE};
 use crate::lint::links::{Federation, VhostName, federations};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::{Component, ExchangeClaim, Id, QueueClaim, QueuePlace, System};
@@ -38,7 +38,7 @@ impl<'a> Declared<'a> {
     }
 
     fn queue_type(&self, queue: &QueueClaim) -> &'a str {
-        let usual = || self.types.get(&queue.cluster).copied().unwrap_or("classic");
+        let usual = || self.types.get(&queue.cluster).copied().unwrap_or(QUEUE_TYPE);
         queue.kind.known().map_or_else(usual, |kind| kind.word())
     }
 }

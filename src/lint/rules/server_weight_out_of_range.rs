@@ -21,7 +21,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         } else {
             ("HAProxy", "with weight 0, a server gets no new connections")
         };
-        let Some(range) = ranges.iter().find(|range| range.when.as_deref() == Some(when)) else { continue };
+        let Some(range) = ranges.iter().find(|range| range.when == Some(when)) else { continue };
         let weights =
             || proxy.servers.iter().filter_map(|server| Some((written(&server.weight)?, *server.weight.known()?)));
         for (span, weight) in weights().filter(|(_, weight)| !range.contains(*weight)) {

@@ -33,7 +33,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             }
         }
         let when = if version == Some(3) { "version=3" } else { "version=2" };
-        let Some(range) = adverts.iter().find(|range| range.when.as_deref() == Some(when)) else { continue };
+        let Some(range) = adverts.iter().find(|range| range.when == Some(when)) else { continue };
         if claim.advert.known().is_some_and(|millis| !range.contains(*millis)) {
             let at = place(&claim.advert, claim.span);
             if seen.insert(at) {

@@ -75,7 +75,7 @@ impl Planner<'_> {
     ) -> Service {
         let from = self.from(unit);
         let folder = self.folder(unit);
-        let path = |file: &str| format!("{folder}/{file}");
+        let path = |file: &str| [&folder, "/", file].concat();
         let mut service = self.service(unit, image);
         // Any image: Docker's default capabilities.
         service.cap_drop = Vec::new();

@@ -123,7 +123,7 @@ impl Planner<'_> {
         let name = self.system.units[unit].name.value.clone();
         let from = self.from(unit);
         let folder = format!("{}-register", self.folder(unit));
-        let path = |file: &str| format!("{folder}/{file}");
+        let path = |file: &str| [&folder, "/", file].concat();
         drafts.push(Draft::new(path("register"), "application/register", &context, &from).script());
         drafts.push(Draft::new(path("deregister"), "application/deregister", &(), &from).script());
         let mut service = self.service(unit, image);

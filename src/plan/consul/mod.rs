@@ -4,6 +4,7 @@ mod conf;
 
 use serde::Serialize;
 
+use crate::derive::availability::majority;
 use crate::system::{Component, Id, Unit};
 
 use super::compose::Healthcheck;
@@ -35,10 +36,10 @@ impl Planner<'_> {
             let encrypt = claim.and_then(|claim| self.gossip_key(&claim.gossip));
             let has_key = encrypt.is_some();
             let Some(conf) = self.consul_conf(version, unit, &addresses, encrypt) else { continue };
-            let health = Health { node_name: &conf.node_name, port: conf.ports.http, majority: units.len() / 2 + 1 };
+            let health = Health { node_name: &conf.node_name, port: conf.ports.http, majority: majority(units.len()) };
             let from = self.from(unit);
             let folder = self.folder(unit);
-            let path = |file: &str| format!("{folder}/{file}");
+            let path = |file: &str| [&folder, "/", file].concat();
             let json = Draft::new(path("consul.json"), "consul/consul.json", &conf, &from);
             drafts.extend([
                 if has_key { json.secret() } else { json },

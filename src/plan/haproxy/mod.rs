@@ -70,7 +70,7 @@ impl Planner<'_> {
                 interface_addresses: seats.iter().map(|seat| seat.address.to_string()).collect(),
                 host_vips: (vrrp && self.system.units[unit].on_host_network).then(|| self.all_vips(unit)),
             };
-            let path = |file: &str| format!("{folder}/{file}");
+            let path = |file: &str| [&folder, "/", file].concat();
             drafts.push(Draft::new(path("start"), "haproxy/start", &start, &from).script());
             drafts
                 .push(Draft::new(path("haproxy.cfg"), "haproxy/haproxy.cfg", &cfg, &from).secret_if(cfg.has_secret()));
@@ -107,7 +107,7 @@ impl Planner<'_> {
             if with_recipe.insert(host) && self.own_of(component).is_none_or(|own| own.recipe.is_none()) {
                 let host = &self.system.hosts[host].name.value;
                 let recipe = Recipe { base_image: base_image.clone(), vrrp };
-                let of = Provenance { path: format!("haproxy/{image}").into(), span: name.span, stamps: self.stamps };
+                let of = self.provenance(format!("haproxy/{image}"), name.span);
                 let path = format!("{host}/images/{image}/Dockerfile");
                 drafts.push(Draft::new(path, "haproxy/Dockerfile", &recipe, &of));
             }

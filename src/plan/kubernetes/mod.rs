@@ -48,7 +48,7 @@ pub fn kubernetes(input: &Input<'_>) -> Result<Tree, Vec<Diagnostic>> {
 /// As [`kubernetes`], with the objects of the files.
 pub(crate) fn manifests(input: &Input<'_>) -> Result<Planned, Vec<Diagnostic>> {
     let tables = Tables::new(input.system, input.derived, input.secrets);
-    let mut planner = Planner { tables: &tables, problems: Vec::new() };
+    let mut planner = Planner::new(&tables);
     let namespace = input.system.name.value.as_str();
     let clusters = input.system.components.iter().filter(|(_, component)| component.program == Program::Rabbitmq);
     let clusters: Vec<(Id<Component>, &Component)> = clusters.collect();

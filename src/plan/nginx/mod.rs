@@ -104,7 +104,7 @@ impl Planner<'_> {
             let mut seen = std::collections::BTreeSet::new();
             ports.retain(|port| seen.insert(*port));
             let health = Health { ports };
-            let path = |file: &str| format!("{folder}/{file}");
+            let path = |file: &str| [&folder, "/", file].concat();
             drafts.push(Draft::new(path("nginx.conf"), "nginx/nginx.conf", &conf, &from));
             drafts.push(Draft::new(path("health"), "nginx/health", &health, &from).script());
             service.command =

@@ -2,6 +2,7 @@
 
 mod files;
 
+use rustc_hash::FxHashMap;
 use serde::Serialize;
 
 use crate::diagnostic::Diagnostic;
@@ -52,10 +53,13 @@ impl Planner<'_> {
             self.is_variable(name);
         }
         let own = &claim.own;
-        let units = self.system.components[component].units.clone();
+        let system = self.system;
+        let units = system.components[component].units.iter().copied().enumerate();
+        let units: FxHashMap<&str, _> = units.map(|of| (system.units[of.1].name.value.as_str(), of)).collect();
         // Containers that register an instance are not members.
         let members = services.iter_mut().map(|(_, service)| service).filter(|service| service.registers.is_none());
-        for ((number, unit), service) in units.into_iter().enumerate().zip(members) {
+        for service in members {
+            let Some(&(number, unit)) = units.get(service.name.as_str()) else { continue };
             let name = self.system.units[unit].name.value.clone();
             let mut secrets = Vec::new();
             for (variable, value) in &claim.env {

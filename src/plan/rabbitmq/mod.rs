@@ -225,7 +225,7 @@ impl Planner<'_> {
             long_names: false,
             ram: ram && rabbitmq_has("ram-nodes", version),
         };
-        let path = |file: &str| format!("{folder}/{file}");
+        let path = |file: &str| [&folder, "/", file].concat();
         let hostname = Hostname { hostname: &self.system.units[unit].name.value };
         let hosts = Hosts { hosts: &cluster.hosts };
         let plugins = Plugins { plugins: cluster.plugins.clone() };

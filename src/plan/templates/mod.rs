@@ -140,7 +140,8 @@ impl Templates {
 
     /// Parses those of hacc's templates that most topologies need, so that their first use does not wait.
     pub fn parse_usual() {
-        const FOLDERS: [&str; 5] = ["rabbitmq/", "haproxy/", "nginx/", "compose/", "host/"];
+        // In reverse order of use: a build that is faster parses the first ones itself, and does not wait.
+        const FOLDERS: [&str; 5] = ["host/", "compose/", "nginx/", "haproxy/", "rabbitmq/"];
         for folder in FOLDERS {
             CATALOGUE.iter().filter(|of| of.name.starts_with(folder)).for_each(|of| _ = standard(of.name));
         }

@@ -106,7 +106,7 @@ fn causes(effect: &Effect) -> Vec<String> {
 
 /// The text above the steps.
 fn first(compared: &Compared<'_>) -> String {
-    let refused = compared.new.checked.findings.worst() == Some(Level::Error);
+    let refused = compared.new.whole().findings.worst() == Some(Level::Error);
     let refused = if refused { " (it refuses while there are findings of level error)" } else { "" };
     // A folder holds one topology.
     let renamed = compared.old.checked.system.name.value != compared.new.checked.system.name.value;

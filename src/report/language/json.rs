@@ -1,3 +1,5 @@
+use std::borrow::Cow;
+
 use serde::Serialize;
 
 use crate::schema::{Range, Schema, Shape, Slot, Topic};
@@ -53,8 +55,8 @@ struct Value<'a> {
 struct Numbers<'a> {
     /// The case to which it applies; null: always.
     when: Option<&'a str>,
-    least: Option<&'a str>,
-    most: Option<&'a str>,
+    least: Option<Cow<'a, str>>,
+    most: Option<Cow<'a, str>>,
     multiple_of: Option<&'a str>,
 }
 
@@ -103,13 +105,13 @@ fn value<'a>(shape: &'a Shape, slot: &'a Slot) -> Value<'a> {
         required: slot.required,
         many: slot.many,
         default: slot.default.as_deref(),
-        unit: slot.unit.as_deref(),
+        unit: slot.unit,
         ranges: slot.ranges.iter().map(numbers).collect(),
-        choices: slot.values.iter().map(|choice| Choice { value: &choice.text, doc: &choice.doc }).collect(),
+        choices: slot.values.iter().map(|choice| Choice { value: choice.text, doc: choice.doc }).collect(),
     }
 }
 
 fn numbers(range: &Range) -> Numbers<'_> {
     let [least, most] = range.ends();
-    Numbers { when: range.when.as_deref(), least, most, multiple_of: range.step() }
+    Numbers { when: range.when, least, most, multiple_of: range.step() }
 }

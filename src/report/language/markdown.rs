@@ -68,7 +68,7 @@ pub fn language_index() -> String {
     out.push_str("\n## Values\n\nText is written in double quotes, numbers without.\n\n| Type | What to write | Example |\n|---|---|---|\n");
     for ty in Schema::builtin().types() {
         let example = ty.example.as_ref().map_or(String::new(), |example| format!("`{example}`"));
-        let _ = writeln!(out, "| {} | {} | {example} |", ty.words, cell(&ty.doc));
+        let _ = writeln!(out, "| {} | {} | {example} |", ty.words, cell(ty.doc));
     }
     out
 }
@@ -151,7 +151,7 @@ impl Page {
         }
         for slot in slots.iter().filter(|slot| !slot.values.is_empty()) {
             let _ = writeln!(self.out, "\nValues of `{}{equals}`:\n", slot.name);
-            for choice in &slot.values {
+            for choice in slot.values {
                 let _ = writeln!(self.out, "* `\"{}\"`: {}", choice.text, choice.doc);
             }
         }

@@ -15,11 +15,11 @@ use crate::schema::{Schema, Shape, Slot, Type, quoted};
 /// What a value can be: `duration, 1ms to 24d`.
 fn takes(slot: &Slot) -> String {
     let mut out = match (slot.ty, &slot.unit) {
-        (Type::Enum, _) => or(slot.values.iter().map(|choice| quoted(&choice.text))),
+        (Type::Enum, _) => or(slot.values.iter().map(|choice| quoted(choice.text))),
         (_, Some(unit)) => format!("number of {unit}"),
         (ty, None) => words(ty).to_owned(),
     };
-    for range in &slot.ranges {
+    for range in slot.ranges {
         let _ = write!(out, ", {range}");
         if let Some(when) = &range.when {
             let _ = write!(out, " ({when})");
@@ -30,7 +30,7 @@ fn takes(slot: &Slot) -> String {
 
 /// The name of a type for readers.
 fn words(ty: Type) -> &'static str {
-    Schema::builtin().types().iter().find(|known| known.ty == ty).map_or("value", |known| &known.words)
+    Schema::builtin().types().iter().find(|known| known.ty == ty).map_or("value", |known| known.words)
 }
 
 /// How often a node can be written, if that is limited.

@@ -34,7 +34,7 @@ pub fn language_list() -> String {
     list(nodes.map(|shape| (shape.name(), first_sentence(&shape.doc))), &mut out);
     out.push('\n');
     heading("Values", '=', &mut out);
-    let mut types: Vec<_> = schema.types().iter().map(|ty| (ty.words.replace('`', ""), ty.doc.as_str())).collect();
+    let mut types: Vec<_> = schema.types().iter().map(|ty| (ty.words.replace('`', ""), ty.doc)).collect();
     types.dedup_by(|(again, _), (words, _)| again == words);
     list(types.into_iter(), &mut out);
     out.push_str("\n`hacc explain NODE` shows what a node takes, with an example: hacc explain haproxy.listen\n");
@@ -54,7 +54,7 @@ fn node(shape: &Shape, out: &mut String) {
             out.push('\n');
             heading(title, '-', out);
             let width = slots.iter().map(|slot| slot.name.len() + equals.len()).max().unwrap_or_default() + 2;
-            for slot in slots {
+            for slot in slots.iter() {
                 let _ = writeln!(out, "{:width$}{}", format!("{}{equals}", slot.name), facts(slot));
                 let margin = " ".repeat(width);
                 paragraph(&margin, &slot.doc, out);
@@ -85,7 +85,7 @@ fn value(shape: &Shape, slot: &Slot, out: &mut String) {
     let _ = writeln!(out, "\n{}", facts(slot));
     choices("", slot, out);
     if let Some(ty) = schema.types().iter().find(|known| known.ty == slot.ty).filter(|_| slot.values.is_empty()) {
-        paragraph("", &ty.doc, out);
+        paragraph("", ty.doc, out);
     }
     let _ = writeln!(out, "\n`hacc explain {}` shows the whole node.", shape.name());
 }
@@ -102,8 +102,8 @@ fn facts(slot: &Slot) -> String {
 
 fn choices(margin: &str, slot: &Slot, out: &mut String) {
     let width = slot.values.iter().map(|choice| choice.text.len()).max().unwrap_or_default() + 4;
-    for choice in &slot.values {
-        let lines = wrap(&choice.doc, WIDTH.saturating_sub(margin.len() + width + 2));
+    for choice in slot.values {
+        let lines = wrap(choice.doc, WIDTH.saturating_sub(margin.len() + width + 2));
         for (n, line) in lines.iter().enumerate() {
             let head = if n == 0 { format!("\"{}\"", choice.text) } else { String::new() };
             let _ = writeln!(out, "{margin}  {head:width$}{line}");

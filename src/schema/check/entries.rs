@@ -20,12 +20,12 @@ pub(super) fn check<'s>(
         schema,
         shape,
         node,
-        word: if shape.word == "*" { clipped(node.name()).into() } else { shape.word.as_str().into() },
+        word: if shape.word == "*" { clipped(node.name()).into() } else { (*shape.word).into() },
         seen: vec![None; shape.props.len()],
         args: 0,
         skipped: 0,
         extra: Vec::new(),
-        meant: shape.props.iter().map(|slot| slot.name.as_str()).filter(|name| meant.contains(name)).collect(),
+        meant: shape.props.iter().map(|slot| &*slot.name).filter(|name| meant.contains(name)).collect(),
         found,
     };
     entries.all();
@@ -68,7 +68,7 @@ impl<'s, 'a: 's> Entries<'s, 'a, '_> {
 
     /// Whether the first written argument belongs to the second slot: `vip "10.0.0.1"`, without its name.
     fn begins_late(&self) -> bool {
-        let ([first, second, ..], Some(value)) = (self.shape.args.as_slice(), self.node.args().next()) else {
+        let ([first, second, ..], Some(value)) = (&*self.shape.args, self.node.args().next()) else {
             return false;
         };
         // Nearly any text fits a slot for text.
@@ -114,7 +114,7 @@ impl<'s, 'a: 's> Entries<'s, 'a, '_> {
                 problem = problem.no_size(part);
             }
             if let Some(bare) = slot.bare.as_ref().filter(|_| problem.code == "missing-unit") {
-                problem = problem.read_as(bare, value::bare_duration(value, &bare.unit));
+                problem = problem.read_as(bare, value::bare_duration(value, bare.unit));
             }
             if slot.may_hold_secret() {
                 let own = slot.ty == Type::Ref(RefKind::Secret);
@@ -149,7 +149,7 @@ impl<'s, 'a: 's> Entries<'s, 'a, '_> {
             format!("the {key} is an argument: write `{word} {}`", all.join(" "))
         } else if self.schema.children(self.shape).any(|child| child.word == key) {
             format!("`{key}` is a child node: write `{key} {}` inside the braces of `{word}`", brief(prop.value()))
-        } else if let Some(meant) = closest(key, self.shape.props.iter().map(|slot| slot.name.as_str())) {
+        } else if let Some(meant) = closest(key, self.shape.props.iter().map(|slot| &*slot.name)) {
             self.meant.push(meant);
             format!("did you mean `{meant}`?")
         } else if self.shape.props.is_empty() {
@@ -189,7 +189,7 @@ impl<'s, 'a: 's> Entries<'s, 'a, '_> {
 
     /// How to write several values, if each needs a node of its own.
     fn one_each(&self) -> Option<String> {
-        let [slot] = self.shape.args.as_slice() else { return None };
+        let [slot] = &*self.shape.args else { return None };
         // Nodes that only name something else: `attach`, `include`.
         let names = matches!(slot.ty, Type::Ref(_) | Type::Path) && !slot.may_hold_secret();
         let alone = names && !self.shape.once && self.shape.props.iter().all(|slot| !slot.required);
@@ -199,7 +199,7 @@ impl<'s, 'a: 's> Entries<'s, 'a, '_> {
     }
 
     fn missing(&mut self) {
-        let unsaid = |slot: &&Slot| slot.required && !self.meant.contains(&slot.name.as_str());
+        let unsaid = |slot: &&Slot| slot.required && !self.meant.contains(&&*slot.name);
         let slots = &self.shape.args;
         let args: Vec<&Slot> =
             slots.iter().take(self.skipped).chain(slots.iter().skip(self.args)).filter(unsaid).collect();
@@ -241,7 +241,7 @@ impl<'s, 'a: 's> Entries<'s, 'a, '_> {
             out.push_str(slot.example());
         }
         for slot in props {
-            out.extend([" ", slot.name.as_str(), "=", slot.example()]);
+            out.extend([" ", &*slot.name, "=", slot.example()]);
         }
         out
     }

@@ -121,7 +121,7 @@ fn sample(shape: &Shape) -> String {
         out.push_str(slot.example());
     }
     for slot in shape.props.iter().filter(|slot| slot.required) {
-        out.extend([" ", slot.name.as_str(), "=", slot.example()]);
+        out.extend([" ", &*slot.name, "=", slot.example()]);
     }
     out.push('`');
     out

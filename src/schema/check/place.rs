@@ -34,12 +34,11 @@ pub(super) fn unknown(schema: &Schema, parent: &Shape, node: Node<'_>) -> Diagno
             .help("if it belongs to the previous line, end that line with `\\`");
     }
     let diagnostic = Diagnostic::new("unknown-node", format!("there is no node {} {inside}", shown(word)));
-    let here: Vec<&str> =
-        schema.children(parent).map(|shape| shape.word.as_str()).filter(|word| *word != "*").collect();
+    let here: Vec<&str> = schema.children(parent).map(|shape| &*shape.word).filter(|word| *word != "*").collect();
     if let Some(meant) = closest(word, here.iter().copied()) {
         return diagnostic.label(node.name_span(), "unknown").help(format!("did you mean `{meant}`?"));
     }
-    let elsewhere = schema.shapes().filter(|shape| !shape.is_document()).map(|shape| shape.word.as_str());
+    let elsewhere = schema.shapes().filter(|shape| !shape.is_document()).map(|shape| &*shape.word);
     if let Some(meant) = closest(word, elsewhere.filter(|word| *word != "*")) {
         let legal: Vec<&Shape> = schema.shapes().filter(|shape| shape.word == meant).collect();
         return diagnostic

@@ -57,7 +57,7 @@ pub fn verify(slot: &Slot, value: Value<'_>) -> Result<(), Problem> {
 /// # Errors
 /// For any other.
 pub fn choice<'a>(slot: &Slot, value: Value<'a>) -> Result<&'a str, Problem> {
-    let mut words: Vec<String> = slot.values.iter().map(|choice| quoted(&choice.text)).collect();
+    let mut words: Vec<String> = slot.values.iter().map(|choice| quoted(choice.text)).collect();
     let last = words.pop().unwrap_or_default();
     let listed = if words.is_empty() { last } else { format!("{} or {last}", words.join(", ")) };
     let Kind::String(word) = value.kind() else {
@@ -70,7 +70,7 @@ pub fn choice<'a>(slot: &Slot, value: Value<'a>) -> Result<&'a str, Problem> {
         return Ok(word);
     }
     let problem = Problem::new(format!("cannot be {}", shown(word)), "not one of the possible values".to_owned());
-    Err(match super::closest(word, slot.values.iter().map(|choice| choice.text.as_str())) {
+    Err(match super::closest(word, slot.values.iter().map(|choice| choice.text)) {
         Some(meant) => problem.instead(meant),
         None => problem.help(format!("write {listed}")),
     })
@@ -78,7 +78,7 @@ pub fn choice<'a>(slot: &Slot, value: Value<'a>) -> Result<&'a str, Problem> {
 
 fn reserved(slot: &Slot, name: &str) -> Result<(), Problem> {
     match slot.reserved.iter().find(|reserved| reserved.text == name) {
-        Some(reserved) => Err(Problem::new(format!("cannot be {}", shown(name)), reserved.doc.clone())
+        Some(reserved) => Err(Problem::new(format!("cannot be {}", shown(name)), reserved.doc)
             .code("reserved-name")
             .help("choose another name")),
         None => Ok(()),

@@ -1,3 +1,6 @@
+use std::sync::LazyLock;
+
+use crate::schema::default_for;
 use crate::system::{ContainerClaim, Fact, OPEN_FILES, Program, SPARE_FILES};
 use crate::topology::{Component, Haproxy};
 use crate::values::Restart;
@@ -64,11 +67,16 @@ pub(super) fn haproxy_open_files(of: &Haproxy) -> Fact<i64> {
 }
 
 /// How long a program may take to end. A broker transfers its queue leaders; a balancer releases its VIPs.
-const fn stop_grace(program: Program) -> u64 {
+fn stop_grace(program: Program) -> u64 {
+    static GRACES: LazyLock<[u64; 4]> = LazyLock::new(|| {
+        ["brokers", "applications", "Consul", "the others"]
+            .map(|case| default_for("rabbitmq", "stop-grace", case).unwrap_or_default())
+    });
+    let [broker, application, consul, other] = *GRACES;
     match program {
-        Program::Rabbitmq => 90_000,
-        Program::Application | Program::Service => 60_000,
-        Program::Consul => 30_000,
-        Program::Haproxy | Program::Nginx => 20_000,
+        Program::Rabbitmq => broker,
+        Program::Application | Program::Service => application,
+        Program::Consul => consul,
+        Program::Haproxy | Program::Nginx => other,
     }
 }

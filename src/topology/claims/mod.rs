@@ -30,7 +30,7 @@ mod units;
 mod vrrp;
 
 use ipnet::Ipv4Net;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::{Application, Haproxy, Topology};
 use crate::diagnostic::Diagnostic;
@@ -110,12 +110,23 @@ struct Builder<'a> {
 
 impl<'a> Builder<'a> {
     fn new(topology: &'a Topology, lock: &'a Lock) -> Self {
-        let system = System {
+        let mut system = System {
             templates: topology.templates.clone(),
             allows: topology.allows.clone(),
             expects: topology.expects.clone(),
             ..System::new(topology.name.clone(), topology.span, Form::Topology)
         };
+        // Lists that grow are copied, and these have large items.
+        let units = |component: &super::Component| component.nodes.len().max(1);
+        let all: usize = topology.components().map(units).sum();
+        let brokers: usize = topology.rabbitmqs.iter().map(|of| units(&of.component)).sum();
+        let ports = brokers * broker_ports::BROKER_PORTS.len() + 2 * (all - brokers);
+        system.units.reserve(all);
+        system.containers.reserve(all);
+        system.addresses.reserve(all);
+        system.brokers.reserve(brokers);
+        system.cookies.reserve(brokers);
+        system.listens.reserve(ports);
         Self {
             topology,
             lock,
@@ -126,7 +137,7 @@ impl<'a> Builder<'a> {
             secrets: Names::new("secret", UNKNOWN_SECRET),
             components: Names::new("component", "unknown-component"),
             nodes: Names::new("node", "unknown-node"),
-            listens: FxHashMap::default(),
+            listens: FxHashMap::with_capacity_and_hasher(ports, FxBuildHasher),
             haproxies: topology.haproxies.iter().map(|haproxy| (haproxy.name.value.as_str(), haproxy)).collect(),
             applications: topology.applications.iter().map(|of| (of.name.value.as_str(), of)).collect(),
             vip_segments: FxHashMap::default(),

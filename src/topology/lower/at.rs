@@ -57,9 +57,9 @@ impl<'a> At<'a> {
 
     /// The property with this key, whatever its type; empty if the schema has none here.
     pub fn setting(self, key: &str) -> Option<Spanned<Plain<'a>>> {
-        let slot = self.shape.prop(key)?;
         used::slot(&self.shape.path, key);
         let value = self.node.prop(key)?.value();
+        let slot = self.shape.prop(key)?;
         // What is wrong with the value has been reported by the check.
         value::verify(slot, value).ok()?;
         let plain = match slot.ty {
@@ -74,14 +74,17 @@ impl<'a> At<'a> {
 
     /// The children with this word, in order.
     pub fn children(self, word: &'a str) -> impl Iterator<Item = Self> + use<'a> {
-        let shape = self.schema.child(self.shape, word);
-        debug_assert!(shape.is_some_and(|shape| shape.word == word), "no child {word} of {}", self.shape.path);
-        shape.into_iter().flat_map(move |shape| {
-            let same = move |node: &Node<'a>| {
-                node.name() == word
-                    || (word == "*" && self.schema.child(self.shape, node.name()).is_some_and(|of| of.id == shape.id))
+        let shape = move || self.schema.child(self.shape, word);
+        debug_assert!(shape().is_some_and(|shape| shape.word == word), "no child {word} of {}", self.shape.path);
+        // Most words are not written, and need no shape.
+        let mut known = None;
+        self.node.children().filter_map(move |node| {
+            let shape = match word {
+                "*" => self.schema.child(self.shape, node.name()).filter(|of| of.word == word)?,
+                _ if node.is(word) => (*known.get_or_insert_with(shape))?,
+                _ => return None,
             };
-            self.node.children().filter(same).map(move |node| Self { schema: self.schema, shape, node })
+            Some(Self { schema: self.schema, shape, node })
         })
     }
 
@@ -211,7 +214,7 @@ impl<'a> Field<'a> {
     pub fn choice<T: Copy>(self, meanings: &[(&str, T)]) -> Option<Spanned<T>> {
         let slot = self.slot?;
         debug_assert!(
-            slot.values.iter().map(|choice| choice.text.as_str()).eq(meanings.iter().map(|(word, _)| *word)),
+            slot.values.iter().map(|choice| choice.text).eq(meanings.iter().map(|(word, _)| *word)),
             "the values of {} differ from the schema",
             slot.name
         );

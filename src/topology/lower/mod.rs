@@ -59,16 +59,19 @@ struct Lowering<'s> {
 pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (Topology, Vec<Diagnostic>) {
     let distributions = packages::distributions(schema, nodes);
     let mut lowering = Lowering { schema, hosts: Hosts::of(nodes), distributions, found: Vec::new(), faults };
-    let shared = threads::pay(nodes.len(), WORTH_THREADS);
-    // The other thread checks all nodes first.
-    let (first, second) = nodes.split_at(if shared { nodes.len() * 7 / 10 } else { nodes.len() });
-    let mut other = shared.then(|| lowering.clone());
-    let (mut topology, rest) =
-        threads::both(shared, || lowering.tops(first), || other.as_mut().map(|other| other.tops(second)));
-    if let Some((rest, other)) = rest.zip(other) {
+    let lot = |nodes: &[Node<'s>]| {
+        let mut lowering = lowering.clone();
+        (lowering.tops(nodes), lowering.found)
+    };
+    // In eight lots: another thread checks all nodes first, and then takes those that are left.
+    let size = if nodes.len() < WORTH_THREADS { WORTH_THREADS } else { nodes.len().div_ceil(8) };
+    let mut lots = threads::lots(nodes, size, lot).into_iter();
+    let (mut topology, mut found) = lots.next().unwrap_or_else(|| lot(&[]));
+    for (rest, more) in lots {
         topology.append(rest);
-        lowering.found.extend(other.found);
+        found.extend(more);
     }
+    lowering.found = found;
     lowering.allows(&mut topology, nodes);
     places::settle(&mut topology, &mut lowering);
     servers::check(&topology, &mut lowering);
@@ -206,7 +209,9 @@ mod tests {
 
         let read = at::used::SLOTS.take();
         let described: BTreeSet<_> = (schema.shapes())
-            .flat_map(|shape| shape.args.iter().chain(&shape.props).map(|slot| (shape.path.clone(), slot.name.clone())))
+            .flat_map(|shape| {
+                shape.args.iter().chain(&*shape.props).map(|slot| (shape.path.to_string(), slot.name.to_string()))
+            })
             // Read when files are included.
             .filter(|(path, _)| !matches!(path.split('/').next(), Some("include" | "use" | "piece")))
             .collect();

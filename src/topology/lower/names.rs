@@ -41,6 +41,8 @@ impl<'a> Names<'a> {
     }
 
     fn all(mut self, names: impl IntoIterator<Item = &'a Spanned<String>>, found: &mut Vec<Diagnostic>) {
+        let names = names.into_iter();
+        self.first.reserve(names.size_hint().0);
         for name in names {
             self.add(name, found);
         }

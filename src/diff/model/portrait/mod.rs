@@ -84,8 +84,9 @@ pub(super) fn of<'a>(system: &'a System, names: &Names<'a>, common: &Common<'a>)
         containers[claim.unit.index()] = Some(claim);
     }
     let mut brokers = vec![None; system.units.len()];
-    for pair in system.cookies.values().zip(system.brokers.values()) {
-        brokers[pair.0.unit.index()] = Some(pair);
+    let cookies: FxHashMap<_, _> = system.cookies.values().map(|claim| (claim.unit, claim)).collect();
+    for claim in system.brokers.values() {
+        brokers[claim.unit.index()] = cookies.get(&claim.unit).map(|cookie| (*cookie, claim));
     }
     let (mut consuls, mut processes) = (vec![None; system.units.len()], vec![None; system.units.len()]);
     for claim in system.consuls.values() {

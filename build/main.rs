@@ -1,14 +1,23 @@
-//! Gives the binary a name for what it was made of, so that a newer hacc never takes an older one's output for its own, and the
-//! commit for `--version`.
+//! Turns `schemas/` into tables of the program. Gives the binary a name for what it was made of, so that a newer hacc never takes an
+//! older one's output for its own, and the commit for `--version`.
+
+mod schema;
+#[allow(dead_code)] // the program uses all of it
+#[path = "../src/schema/types.rs"]
+mod types;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs, io};
 
+/// The files of `schemas/` that describe the language, in the order of their pages. A new component adds its own here.
+const SCHEMAS: [&str; 7] = ["language", "rabbitmq", "haproxy", "nginx", "consul", "application", "service"];
+
 fn main() -> io::Result<()> {
     let root = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default());
+    language(&root)?;
     let mut hash: u64 = 0xcbf2_9ce4_8422_2325;
-    for folder in ["src", "stdlib", "schemas"] {
+    for folder in ["src", "stdlib", "schemas", "build"] {
         println!("cargo::rerun-if-changed={folder}");
         let mut files = Vec::new();
         collect(&root.join(folder), &mut files)?;
@@ -34,11 +43,23 @@ fn main() -> io::Result<()> {
     Ok(())
 }
 
+/// Writes the tables of the language. A mistake in the form of a schema is an error of the compiler.
+fn language(root: &Path) -> io::Result<()> {
+    let mut files = Vec::new();
+    for path in SCHEMAS.map(|name| format!("schemas/{name}.kdl")) {
+        files.push((fs::read_to_string(root.join(&path))?, path));
+    }
+    match schema::compile(files.iter().map(|(text, path)| (path.as_str(), text.as_str()))) {
+        Ok(code) => fs::write(Path::new(&env::var_os("OUT_DIR").unwrap_or_default()).join("schema.rs"), code)?,
+        Err(errors) => errors.iter().for_each(|error| println!("cargo::error={error}")),
+    }
+    Ok(())
+}
+
 /// The commit that is compiled, with 12 digits; `None` where nothing tells.
 fn commit(root: &Path) -> Option<String> {
     // `cargo package` writes it down; there is no repository then.
     let packaged = root.join(".cargo_vcs_info.json");
-    println!("cargo::rerun-if-changed=build.rs");
     if let Ok(text) = fs::read_to_string(packaged) {
         let digits = text.split_once("\"sha1\": \"")?.1;
         return digits.get(..12).map(str::to_owned);

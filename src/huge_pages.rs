@@ -1,0 +1,23 @@
+//! The size of pages of memory. With pages of 4 KiB, a large topology spends a quarter of its time on their first use. A small one would
+//! wait longer for pages of 2 MiB to be cleared. The allocator asks for those wherever the process allows them.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use rustix::thread::{disable_transparent_huge_pages, transparent_huge_pages_are_disabled};
+
+/// Whether hacc itself has turned huge pages off.
+static IS_FORBIDDEN: AtomicBool = AtomicBool::new(false);
+
+/// Uses small pages from now on.
+pub(crate) fn forbid() {
+    if transparent_huge_pages_are_disabled() == Ok(false) {
+        IS_FORBIDDEN.store(disable_transparent_huge_pages(true).is_ok(), Ordering::Relaxed);
+    }
+}
+
+/// Takes [`forbid`] back.
+pub(crate) fn allow() {
+    if IS_FORBIDDEN.swap(false, Ordering::Relaxed) {
+        let _ = disable_transparent_huge_pages(false);
+    }
+}

@@ -1,0 +1,154 @@
+//! A build looks only at the part of a topology that its change concerns; `hacc diff` looks at all. They tell the same.
+
+use std::fmt::Write as _;
+
+use crate::site::Site;
+
+/// The parts of a report that a build and a comparison have in common.
+fn told(text: &str) -> Vec<&str> {
+    let heads = ["WHAT CHANGES", "EFFECT ON", "OUTAGES", "IN THIS ORDER"];
+    text.split("\n\n").filter(|part| heads.iter().any(|head| part.starts_with(head))).map(str::trim_end).collect()
+}
+
+/// Builds a topology, and again after each edit.
+fn tells_the_same(text: &str, edits: &[(&str, &str)]) -> Site {
+    let site = Site::of(text);
+    let first = site.run(&["build", "topo.kdl", "--force"]);
+    assert_eq!(first.code, Some(0), "{}", first.err);
+    for (from, to) in edits {
+        site.edit(from, to);
+        let compared = site.run(&["diff", "out", "topo.kdl"]).out;
+        let built = site.run(&["build", "topo.kdl", "--force"]);
+        assert_eq!(built.code, Some(0), "{}", built.err);
+        assert!(!told(&compared).is_empty(), "{to}\n{compared}");
+        assert_eq!(told(&built.out), told(&compared), "{to}");
+    }
+    site
+}
+
+#[test]
+fn for_clusters_on_other_hosts() {
+    const TEXT: &str = r#"topology "shop"
+host "a" address="192.168.10.11"
+host "b" address="192.168.10.12"
+host "c" address="192.168.10.13"
+host "front" address="192.168.10.14"
+host "apart" address="192.168.10.15"
+network "lan" subnet="192.168.10.0/24"
+secret "cookie" generate=32
+secret "other" generate=32
+rabbitmq "mq" version="4.4.1" cookie="cookie" memory="1GiB" {
+    attach "lan"
+    node "mq1" on="a"
+    node "mq2" on="b"
+    node "mq3" on="c"
+}
+haproxy "lb" version="3.2.26" on="front" {
+    attach "lan"
+    node "lb1"
+    listen "amqp" port=5600 to="mq/amqp" { check every="2s"; }
+}
+rabbitmq "solo" version="4.4.1" on="apart" cookie="other" heartbeat="20s" { node "solo1"; }
+"#;
+    tells_the_same(
+        TEXT,
+        &[
+            ("every=\"2s\"", "every=\"3s\""),
+            ("heartbeat=\"20s\"", "heartbeat=\"25s\""),
+            ("192.168.10.15", "192.168.10.25"),
+            ("\"solo1\";", "\"solo1\"; node \"solo2\";"),
+            ("    node \"mq3\" on=\"c\"\n", ""),
+            ("on=\"apart\"", "on=\"c\""),
+            ("host \"apart\"", "host \"spare\""),
+            ("topology \"shop\"", "topology \"shop\"\nhost \"new\" address=\"192.168.10.30\""),
+        ],
+    );
+}
+
+/// Clusters of three brokers and two balancers with their own networks, ten on each host.
+fn clusters(count: usize) -> String {
+    let mut text = String::from("topology \"shop\"\n");
+    for host in 0..count.div_ceil(10) {
+        let _ = writeln!(text, "host \"vm{host}\" address=\"192.168.10.{}\"", host + 1);
+    }
+    for n in 0..count {
+        let host = n / 10;
+        let _ = write!(
+            text,
+            r#"network "net{n}" on="vm{host}" subnet="10.0.{n}.0/24"
+secret "cookie{n}" literal="FIRSTvalueOFcookie{n}"
+rabbitmq "mq{n}" version="4.4.1" on="vm{host}" cookie="cookie{n}" {{
+    attach "net{n}"
+    node "a{n}"; node "b{n}"; node "c{n}"
+}}
+haproxy "lb{n}" version="3.2.26" on="vm{host}" {{
+    attach "net{n}"
+    node "x{n}"; node "y{n}"
+    listen "amqp" port=5672 to="mq{n}/amqp" {{ check every="{}s"; publish; }}
+    vip "main" "10.0.{n}.100"
+}}
+"#,
+            n + 2
+        );
+    }
+    text
+}
+
+#[test]
+fn for_clusters_on_one_host() {
+    // The value is hidden in the manifest, and in plain text in the compose file.
+    let service = "service \"db\" image=\"db:1\" on=\"vm0\" {\n env \"DB_PASSWORD\" \"Kq7vT2xx\"\n node \"db1\"\n}\n";
+    let edits = [
+        ("every=\"2s\"", "every=\"9s\""),
+        ("FIRSTvalueOFcookie1", "OTHERvalueOFcookie1"),
+        ("10.0.1.100", "10.0.1.101"),
+        ("; node \"c2\"", "; node \"c2\"; node \"d2\""),
+        ("node \"x0\"", "node \"z0\" was=\"x0\""),
+        ("haproxy \"lb1\"", "haproxy \"front\""),
+        ("10.0.2.0/24", "10.0.2.0/23"),
+        ("Kq7vT2xx", "Zr8wU3yy"),
+        ("image=\"db:1\"", "image=\"db:2\""),
+        ("192.168.10.1", "192.168.10.2"),
+        ("host \"vm0\"", "secret \"unused\" literal=\"one\"\nhost \"vm0\""),
+        ("literal=\"one\"", "literal=\"two\""),
+    ];
+    tells_the_same(&(clusters(3) + service), &edits);
+}
+
+#[test]
+fn for_one_cluster_among_more_than_a_thousand_containers() {
+    let site =
+        tells_the_same(&clusters(201), &[("every=\"150s\"", "every=\"1s\""), ("haproxy \"lb7\"", "haproxy \"front\"")]);
+    site.write("topo.kdl", &site.read("topo.kdl").replace("3.2.26", "3.2.25"));
+    let said = site.run(&["build", "topo.kdl", "--force"]).out;
+    assert!(said.contains("no steps are shown: the change concerns more than 1000 containers"), "{said}");
+}
+
+/// A comparison has the name of an error page in the place of its text; the folder has the text.
+#[test]
+fn an_error_page_that_stays_needs_no_step() {
+    let site = Site::of(
+        r#"topology "shop"
+host "vm" address="192.168.10.10"
+haproxy "lb" version="3.2.26" { node "lb1"; error-page 503 file="down.html"; }
+secret "pw" literal="Lit1234567890abc"
+"#,
+    );
+    site.write("down.html", "down\n");
+    assert_eq!(site.run(&["build", "topo.kdl", "--force"]).code, Some(0));
+    let compared = site.run(&["diff", "out", "topo.kdl"]);
+    assert_eq!(compared.code, Some(0), "{}", compared.out);
+    site.write("down.html", "back soon\n");
+    assert!(site.run(&["build", "topo.kdl", "--force"]).out.contains("lb1 on vm: reload"));
+}
+
+#[test]
+fn a_password_of_another_part_stays_hidden() {
+    const TEXT: &str = r#"topology "shop"
+host "a" address="192.168.10.11"
+host "b" address="192.168.10.12"
+service "db" image="db:1" on="a" { env "URL" "postgres://app:Kq7vT2xxLmn@example/x"; node "db1"; }
+service "web" image="web:1" on="b" { env "MODE" "one"; node "web1"; }
+"#;
+    tells_the_same(TEXT, &[("\"one\"", "\"x Kq7vT2xxLmn y\"")]);
+}
