@@ -1,14 +1,13 @@
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use camino::Utf8PathBuf;
 
 use crate::check::{Checked, check_documents};
 use crate::diagnostic::Diagnostic;
-use crate::diff::{MOST_CONTAINERS, Rebuild, Side, Untold, effects};
+use crate::diff::Rebuild;
 use crate::lint::Level;
 use crate::plan::Tree;
 use crate::ready::{Asked, GENERATOR, Ready, Target};
-use crate::report::{self, Compared};
 use crate::secrets::Need;
 use crate::source::SourceMap;
 use crate::store::{self, Change, LockFile, Options, Outcome, Run, Standing};
@@ -19,7 +18,8 @@ use crate::world::{World, plain};
 use super::ansible::Playbook;
 use super::endless::Deadline;
 use super::exit::leave;
-use super::output::{Output, Results};
+use super::output::Output;
+use super::told::Told;
 use super::{Exit, Format, Topology, built, complete, progress};
 
 /// The default output folder.
@@ -27,6 +27,9 @@ pub(super) const OUT: &str = "out";
 
 /// The default output folder of manifests.
 const MANIFESTS: &str = "kubernetes";
+
+/// With fewer files, a thread for the effect of a build costs more time than it saves.
+const WORTH_THREAD: usize = 500;
 
 /// Check a topology and write all files for its machines.
 #[derive(Debug, clap::Args)]
@@ -98,12 +101,10 @@ pub(super) struct Written {
     pub(super) playbook: Option<Outcome>,
     /// Files outside of the output folder that a build would change, found by a check.
     pub(super) beside: Vec<Utf8PathBuf>,
-    /// The effect on running containers, for people, if something was built there before.
-    pub(super) consequences: String,
+    /// The effect on running containers, if something was built there before.
+    pub(super) told: Option<Told>,
     /// The files. They take long to free.
     tree: Option<Tree>,
-    /// The cluster before and after. It takes long to free too.
-    sides: Option<(Side, Side)>,
 }
 
 impl Written {
@@ -208,7 +209,7 @@ fn write(
     if !misfits.is_empty() {
         tree = ready.tree_for(arguments.target, checked, &standing.stamps(GENERATOR) - &misfits)?;
     }
-    let tree = result.tree.insert(tree);
+    let tree = &*result.tree.insert(tree);
     drop(deadline);
     let options = Options {
         run: match (arguments.writes_nothing(), values.are_known()) {
@@ -219,25 +220,6 @@ fn write(
         overwrite_edited: arguments.overwrite_edited,
         durable: arguments.durable,
     };
-    if let Some(documents) = &documents {
-        // Before the folder changes.
-        let (name, mut sources) = (world.name(path).into_string(), sources.clone());
-        let rebuild = Rebuild { out, standing: &standing, name, checked, documents, ready, facts: &facts, tree };
-        match rebuild.sides(world, &mut sources) {
-            Ok(sides) => {
-                let (old, new) = &*result.sides.insert(sides);
-                let compared =
-                    Compared { sources: &sources, old, new, difference: &effects(old, new), unfolded: false };
-                result.consequences = report::consequences(&compared, Results::detect().style());
-            }
-            Err(Untold::TooLarge) => {
-                result.consequences = format!(
-                    "no steps are shown: the change concerns more than {MOST_CONTAINERS} containers. `hacc diff` shows them before a build\n"
-                );
-            }
-            Err(Untold::Unreadable) => {}
-        }
-    }
     if arguments.check {
         let beside = [("lock", lock.is_changed()), ("secrets", kept.is_changed())];
         result.beside =
@@ -247,7 +229,21 @@ fn write(
         unchanged(world)?;
         store::save(kept, lock)
     };
-    let outcome = standing.write_after(keep, tree, &facts, options)?;
+    let tell = || {
+        let (name, documents) = (world.name(path).into_string(), documents.as_deref()?);
+        Some(Told::of(
+            &Rebuild { out, standing: &standing, name, checked, documents, ready, facts: &facts, tree },
+            world,
+            sources,
+        ))
+    };
+    // It reads the files of the last build: the new ones are written meanwhile, and wait beside their places.
+    let told = OnceLock::new();
+    let tell_once = || _ = told.get_or_init(tell);
+    let write = || standing.write_after(keep, &tell_once, tree, &facts, options);
+    let outcome = threads::beside(tells && tree.len() >= WORTH_THREAD, write, tell_once).0?;
+    tell_once();
+    result.told = told.into_inner().flatten();
     result.playbook = playbook.map(|playbook| playbook.write(arguments)).transpose()?;
     result.outcome = Some(outcome);
     Ok(())

@@ -52,7 +52,7 @@ pub(super) fn text(arguments: &Arguments, sources: &SourceMap, built: &Built, ou
             if let (Some(folder), Some(playbook)) = (&arguments.ansible, &built.written.playbook) {
                 output::result(&told(arguments, folder, &[], playbook));
             }
-            output::result(&built.written.consequences);
+            output::result(built.written.told.as_ref().map_or("", |told| &told.text));
             if is_first(arguments, outcome)
                 && let Some(checked) = &built.checked
             {

@@ -25,6 +25,7 @@ mod parse;
 mod progress;
 mod prove;
 mod select;
+mod told;
 mod watch;
 
 use camino::{Utf8Path, Utf8PathBuf};

@@ -132,14 +132,16 @@ pub(crate) fn planned(input: &Input<'_>, fill: Fill<'_>) -> Result<Planned, Vec<
     let hosts = input.system.hosts.iter().map(|(host, _)| host).zip(services).filter(|(_, here)| !here.is_empty());
     let hosts: Vec<(Id<Host>, Vec<Service>)> = hosts.collect();
     let installed = made.installed(&tables.packaged);
-    // As many hosts as have the work of one lot of components.
-    let lot = lots::COMPONENTS * hosts.len() / components.len().max(1);
-    made.add(lots::plan(&hosts, lot.max(1), &tables, input.templates, |planner, drafts, _, (host, services)| {
+    // As many parts as have the work of one lot of components. Those of a small topology are one lot.
+    let lot = (2 * lots::COMPONENTS * hosts.len() / components.len().max(1)).max(1);
+    let parts: Vec<_> =
+        [false, true].into_iter().flat_map(|is_readme| hosts.iter().map(move |of| (of, is_readme))).collect();
+    made.add(lots::plan(&parts, lot, &tables, input.templates, |planner, drafts, _, ((host, services), is_readme)| {
         match installed.get(input.system.hosts[*host].name.value.as_str()) {
+            _ if *is_readme => drafts.push(planner.readme(*host)),
             Some(files) => drafts.extend(planner.packages(*host, services, files)),
             None => drafts.extend(planner.compose(*host, services)),
         }
-        drafts.push(planner.readme(*host));
     }));
     made.copies(own::artifacts(input.system, input.files)?);
     // A build, which has stamps, needs only the files.

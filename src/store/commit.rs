@@ -187,14 +187,18 @@ impl<'a> Commit<'a> {
         self.stages.iter().map(|(_, top)| *top)
     }
 
-    /// Runs all steps.
-    pub(super) fn run(&self) -> Result<(), Failure> {
+    /// Runs all steps, and `last_look` before the first one that changes or removes a file of the last build.
+    pub(super) fn run(&self, last_look: &dyn Fn()) -> Result<(), Failure> {
+        if !self.early.is_empty() {
+            last_look();
+        }
         self.clean().map_err(|(path, error)| Failure { path, error, undone: false })?;
         let mut made = Vec::new();
         if let Err((path, error)) = self.prepare(&mut made) {
             let undone = self.early.is_empty() && self.hollow.is_empty() && self.take_back(&made).is_ok();
             return Err(Failure { path, error, undone });
         }
+        last_look();
         self.place().map_err(|(path, error)| Failure { path, error, undone: false })
     }
 

@@ -96,7 +96,7 @@ fn build(
             _ => Ok(()),
         }
     };
-    let done = open(out).write_watched(tree, &facts(model), Options::default(), || Ok(()), Some(&watch));
+    let done = open(out).write_watched(tree, &facts(model), Options::default(), (|| Ok(()), &|| ()), Some(&watch));
     (done, acts.into_inner())
 }
 
@@ -268,7 +268,7 @@ fn files_and_folders_are_synced_where_that_was_asked_for_and_only_there() {
         };
         let options = Options { durable, ..Options::default() };
         let standing = Standing::open(&out, Some(KEY)).unwrap();
-        standing.write_watched(&new(), &facts("new"), options, || Ok(()), Some(&watch)).unwrap();
+        standing.write_watched(&new(), &facts("new"), options, (|| Ok(()), &|| ()), Some(&watch)).unwrap();
         let acts = acts.into_inner().unwrap();
         let count = |wanted: Act| acts.iter().filter(|act| **act == wanted).count();
         if durable {

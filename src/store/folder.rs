@@ -11,7 +11,7 @@ use rustix::fs::{AtFlags, FileType, FlockOperation, Mode, OFlags, RawDir, SeekFr
 use rustix::io::Errno;
 
 use super::owner::Owner;
-use super::sealed::{Time, marked};
+use super::sealed::{Time, is_marked, marked, with_only_ours};
 use crate::world::{LIMIT, read_regular};
 
 /// A folder held open.
@@ -97,7 +97,17 @@ impl Folder {
     /// Gives a file the [marked] time of its last change. If that fails, the next build reads all files.
     pub(super) fn seal(&self, name: &str) {
         let Ok(Some(look)) = self.look(name) else { return };
-        let (tv_sec, tv_nsec) = marked(look.ctime);
+        self.set_time(name, marked(look.ctime));
+    }
+
+    /// Gives a sealed file the [second mark](with_only_ours).
+    pub(super) fn seal_only_ours(&self, name: &str) {
+        if let Some(look) = self.look(name).ok().flatten().filter(|look| is_marked(look.mtime)) {
+            self.set_time(name, with_only_ours(look.mtime));
+        }
+    }
+
+    fn set_time(&self, name: &str, (tv_sec, tv_nsec): Time) {
         let time = Timespec { tv_sec, tv_nsec };
         let times = Timestamps { last_access: time, last_modification: time };
         let _ = rustix::fs::utimensat(&self.0, name, &times, AtFlags::SYMLINK_NOFOLLOW);
@@ -132,14 +142,9 @@ impl Folder {
         Ok(names)
     }
 
-    /// How many names a folder has that was not listed since it was opened.
-    pub(super) fn count(&self) -> io::Result<usize> {
-        let mut buffer = [const { MaybeUninit::uninit() }; 8192];
-        let (mut entries, mut count) = (RawDir::new(&self.0, &mut buffer), 0);
-        while let Some(entry) = entries.next() {
-            count += usize::from(!matches!(entry?.file_name().to_bytes(), b"." | b".."));
-        }
-        Ok(count)
+    /// The state of the folder itself.
+    pub(super) fn own_look(&self) -> io::Result<Look> {
+        Ok(Look::of(&rustix::fs::fstat(&self.0)?))
     }
 
     /// Locks the folder for this process until it is closed. `false`: another process has it, and did not release it

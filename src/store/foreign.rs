@@ -15,9 +15,17 @@ use crate::threads;
 /// Folders that a thread lists before it takes the next ones.
 const LOT: usize = 64;
 
-/// All names that are not among `ours` (sorted), below the top folders that `ours` has files in but for those in
-/// `only_ours`; sorted. A folder that cannot be listed is named itself.
-pub(super) fn list(root: &Folder, ours: &[&str], only_ours: &FxHashSet<&str>) -> Vec<String> {
+/// What hacc did not write.
+#[derive(Default)]
+pub(super) struct Foreign {
+    /// The files, sorted. A folder that cannot be listed is named itself.
+    pub(super) files: Vec<String>,
+    /// Whether there is a folder without a file of hacc.
+    pub(super) has_folders: bool,
+}
+
+/// All that is not among `ours` (sorted), below the top folders that `ours` has files in but for those in `only_ours`.
+pub(super) fn list(root: &Folder, ours: &[&str], only_ours: &FxHashSet<&str>) -> Foreign {
     let mut tops = BTreeSet::new();
     let mut rest = ours;
     while let Some(path) = rest.first() {
@@ -25,7 +33,7 @@ pub(super) fn list(root: &Folder, ours: &[&str], only_ours: &FxHashSet<&str>) ->
         tops.extend(top.strip_suffix('/').filter(|top| !only_ours.contains(top)));
         rest = &rest[if top.ends_with('/') { rest.partition_point(|path| path.starts_with(top)) } else { 1 }..];
     }
-    let mut found = Vec::new();
+    let mut found = Foreign::default();
     // One depth after the other; folders of one parent stay together, so that it is opened once per lot.
     let mut open: Vec<String> = tops.into_iter().map(str::to_owned).collect();
     while !open.is_empty() {
@@ -33,11 +41,12 @@ pub(super) fn list(root: &Folder, ours: &[&str], only_ours: &FxHashSet<&str>) ->
         let listed: Vec<Listed> = threads::lots(&open, LOT, lot);
         open = Vec::new();
         for lot in listed {
-            found.extend(lot.found);
+            found.files.extend(lot.found);
+            found.has_folders |= lot.has_others;
             open.extend(lot.folders);
         }
     }
-    found.sort_unstable();
+    found.files.sort_unstable();
     found
 }
 
@@ -45,6 +54,8 @@ pub(super) fn list(root: &Folder, ours: &[&str], only_ours: &FxHashSet<&str>) ->
 struct Listed {
     found: Vec<String>,
     folders: Vec<String>,
+    /// Whether one of the listed folders has no file of hacc.
+    has_others: bool,
 }
 
 fn list_lot(root: &Folder, ours: &[&str], folders: &[String]) -> Listed {
@@ -61,10 +72,10 @@ fn list_lot(root: &Folder, ours: &[&str], folders: &[String]) -> Listed {
             continue;
         };
         // The files of hacc there are neighbours in the sorted list.
-        let begin = ours.partition_point(|path| *path < at.as_str());
-        let end = begin + ours[begin..].partition_point(|path| path.starts_with(at.as_str()));
-        let here = &ours[begin..end];
         let mut path = format!("{at}/");
+        let begin = ours.partition_point(|other| *other < path.as_str());
+        let here = &ours[begin..begin + ours[begin..].partition_point(|other| other.starts_with(&path))];
+        listed.has_others |= here.is_empty();
         for (name, kind) in names {
             path.truncate(at.len() + 1);
             path.push_str(&name);

@@ -9,7 +9,7 @@ use super::folder::{Folder, Look, Watch, Writer, parent_of};
 use super::judge::{Bench, Judgement};
 use super::manifest::{Manifest, Unfit};
 use super::survey::Survey;
-use super::{Facts, MANIFEST, Options, Outcome, Run, Writing, foreign, sealed, trouble};
+use super::{Change, Facts, MANIFEST, Options, Outcome, Run, Writing, foreign, sealed, trouble};
 use crate::diagnostic::Diagnostic;
 use crate::plan::{Artifact, Stamp, Tree};
 use crate::secrets::FingerprintKey;
@@ -161,7 +161,7 @@ impl Standing {
             outcome.files = entries.iter().map(foreign::standing).collect();
             if with_foreign {
                 let ours: Vec<&str> = entries.iter().map(|entry| &*entry.path).collect();
-                outcome.foreign = foreign::list(root, &ours, &FxHashSet::default());
+                outcome.foreign = foreign::list(root, &ours, &FxHashSet::default()).files;
             }
         }
         outcome
@@ -178,22 +178,23 @@ impl Standing {
     /// If files that hacc did not write are in the way, or if the disk cannot be written. Unless the message says
     /// otherwise, nothing was changed then.
     pub fn write(self, tree: &Tree, facts: &Facts, options: Options) -> Result<Outcome, Vec<Diagnostic>> {
-        self.write_watched(tree, facts, options, || Ok(()), None)
+        self.write_watched(tree, facts, options, (|| Ok(()), &|| ()), None)
     }
 
     /// The same, but calls `keep` before anything is written, and only if nothing is in the way: usually
-    /// [`save`](super::save). A dry run does not call it.
+    /// [`save`](super::save). It calls `last_look` before it changes a file that is there. A dry run calls neither.
     ///
     /// # Errors
     /// As for [`Standing::write`], and those of `keep`.
     pub fn write_after(
         &self,
         keep: impl FnOnce() -> Result<(), Vec<Diagnostic>>,
+        last_look: &dyn Fn(),
         tree: &Tree,
         facts: &Facts,
         options: Options,
     ) -> Result<Outcome, Vec<Diagnostic>> {
-        self.write_watched(tree, facts, options, keep, None)
+        self.write_watched(tree, facts, options, (keep, last_look), None)
     }
 
     pub(super) fn write_watched(
@@ -201,7 +202,7 @@ impl Standing {
         tree: &Tree,
         facts: &Facts,
         options: Options,
-        keep: impl FnOnce() -> Result<(), Vec<Diagnostic>>,
+        (keep, last_look): (impl FnOnce() -> Result<(), Vec<Diagnostic>>, &dyn Fn()),
         watch: Option<&Watch<'_>>,
     ) -> Result<Outcome, Vec<Diagnostic>> {
         if let Some(other) = self.past.states().find(|state| state.facts.topology != facts.topology) {
@@ -225,14 +226,15 @@ impl Standing {
         let only_ours = self.survey.get().into_iter().flat_map(|survey| &survey.only_ours).map(String::as_str);
         let mut only_ours: FxHashSet<&str> = only_ours.collect();
         let outcome = |root: Option<&Folder>, only_ours: &FxHashSet<&str>| {
-            let foreign = root.map_or_else(Vec::new, |root| foreign::list(root, &judgement.ours(), only_ours));
-            Outcome { files: judgement.files(), foreign, changed, manifest: !same }
+            let foreign = root.map(|root| foreign::list(root, &judgement.ours(), only_ours)).unwrap_or_default();
+            let outcome = Outcome { files: judgement.files(), foreign: foreign.files, changed, manifest: !same };
+            (outcome, foreign.has_folders)
         };
         if options.run != Run::Real || !changed {
             if options.run == Run::Real {
                 keep()?;
             }
-            return Ok(outcome(there, &only_ours));
+            return Ok(outcome(there, &only_ours).0);
         }
         let writing = Writing::begin();
         let writer = Writer { watch, durable: options.durable };
@@ -250,7 +252,7 @@ impl Standing {
         };
         keep().inspect_err(leave_nothing)?;
         let commit = Commit::new(root, writer, &judgement, &self.past, &manifest);
-        if let Err(failure) = commit.run() {
+        if let Err(failure) = commit.run(last_look) {
             if there.is_none() && failure.undone {
                 // If that fails, only an empty folder is left.
                 let _ = std::fs::remove_dir(&self.out);
@@ -260,7 +262,12 @@ impl Standing {
         writing.done(&self.out);
         only_ours.extend(commit.fresh());
         drop(commit);
-        let outcome = outcome(Some(root), &only_ours);
+        let (outcome, has_folders) = outcome(Some(root), &only_ours);
+        // Files of programs and of the user can be known without an entry.
+        let has_entries = outcome.files.len() - outcome.count(Change::Removed) == manifest.entries.len();
+        if has_entries && outcome.foreign.is_empty() && !has_folders {
+            root.seal_only_ours(MANIFEST);
+        }
         threads::free(threads::pay(tree.len(), LOT), manifest);
         Ok(outcome)
     }
@@ -303,11 +310,16 @@ impl Written {
         sealed::is_marked(self.look.mtime) && look.ctime < self.look.mtime
     }
 
+    /// Whether the folders of its files held no others when it was put in place.
+    pub(super) const fn had_only_ours(&self) -> bool {
+        sealed::has_only_ours(self.look.mtime)
+    }
+
     /// Whether an inode was last changed when the manifest was put in place, or before: the best check if the text
     /// cannot be compared.
     pub(super) fn is_no_younger(&self, look: &Look) -> bool {
         // An older release did not mark its time.
         let Look { ctime, mtime, .. } = self.look;
-        if sealed::is_marked(mtime) { sealed::marked(look.ctime) <= mtime } else { look.ctime <= ctime }
+        if sealed::is_marked(mtime) { sealed::marked(look.ctime) <= sealed::plain(mtime) } else { look.ctime <= ctime }
     }
 }

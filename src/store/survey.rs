@@ -19,49 +19,43 @@ pub(super) struct Survey {
     pub(super) only_ours: FxHashSet<String>,
 }
 
-/// What is found for one entry.
-struct Seen {
-    stands: bool,
-    /// The names in the folders whose first entry it is, less those that it accounts for: itself and these folders. `vm/a/x`, the first
-    /// of `vm`, has all names of `vm` and of `vm/a`, less `a` and `x`. In a top folder without other files, the sum is 0. `None`: they
-    /// were not counted.
-    surplus: Option<isize>,
-}
-
 impl Standing {
-    /// The state of the files when it was first asked for. Only if `counts` was true then, it knows [`Survey::only_ours`].
-    pub(super) fn survey(&self, counts: bool) -> &Survey {
+    /// The state of the files when it was first asked for. Only if `with_folders` was true then, it knows [`Survey::only_ours`].
+    pub(super) fn survey(&self, with_folders: bool) -> &Survey {
         if let Some(survey) = self.survey.get() {
             return survey;
         }
         // Not inside `get_or_init`: a thread of the pool that waits there could be given other work that asks too.
         let survey = self.root.as_ref().zip(self.past.manifest.as_ref());
-        let survey = survey.map(|(root, written)| self.look_at_all(root, written, counts));
+        let survey =
+            survey.map(|(root, written)| self.look_at_all(root, written, with_folders && written.had_only_ours()));
         self.survey.get_or_init(|| survey.unwrap_or_default())
     }
 
-    fn look_at_all(&self, root: &Folder, written: &Written, counts: bool) -> Survey {
-        let entries = &written.manifest.entries;
-        let starts: Vec<usize> = (0..entries.len()).step_by(LOT).collect();
-        let lot = |start: &[usize]| -> Vec<Seen> {
-            let mut walk = Walk::new(root);
-            let see = |n: usize| {
-                let before = n.checked_sub(1).map_or("", |before| &entries[before].path);
-                let surplus = counts.then(|| surplus(&mut walk, before, &entries[n].path)).flatten();
-                Seen { surplus, stands: self.stands(&mut walk, written, &entries[n]).unwrap_or(false) }
-            };
-            (start[0]..entries.len().min(start[0] + LOT)).map(see).collect()
-        };
-        let seen: Vec<Seen> = threads::lots(&starts, 1, lot).into_iter().flatten().collect();
-        let (mut only_ours, mut rest) = (FxHashSet::default(), seen.as_slice());
-        for files in entries.chunk_by(|a, b| top(&a.path) == top(&b.path)).filter(|_| counts) {
-            let (here, others) = rest.split_at(files.len());
-            rest = others;
-            if here.iter().map(|seen| seen.surplus.filter(|_| seen.stands)).sum::<Option<isize>>() == Some(0) {
-                only_ours.insert(top(&files[0].path).to_owned());
+    fn look_at_all(&self, root: &Folder, written: &Written, with_folders: bool) -> Survey {
+        let lot = |lot: &[Entry]| {
+            let (mut walk, mut before) = (Walk::new(root), "");
+            let (mut stands, mut tops) = (Vec::with_capacity(lot.len()), Vec::<(String, bool)>::new());
+            for entry in lot {
+                if with_folders {
+                    let is_same =
+                        are_older(&mut walk, written, std::mem::replace(&mut before, &entry.path), &entry.path);
+                    match tops.last_mut() {
+                        Some((name, all)) if name == top(&entry.path) => *all &= is_same,
+                        _ => tops.push((top(&entry.path).to_owned(), is_same)),
+                    }
+                }
+                stands.push(self.stands(&mut walk, written, entry).unwrap_or(false));
             }
+            (stands, tops)
+        };
+        let (stands, tops): (Vec<_>, Vec<_>) = threads::lots(&written.manifest.entries, LOT, lot).into_iter().unzip();
+        let (same, changed): (Vec<_>, Vec<_>) = tops.into_iter().flatten().partition(|(_, is_same)| *is_same);
+        let mut only_ours: FxHashSet<String> = same.into_iter().map(|(name, _)| name).collect();
+        for (name, _) in changed {
+            only_ours.remove(&name);
         }
-        Survey { stands: seen.iter().map(|seen| seen.stands).collect(), only_ours }
+        Survey { stands: stands.concat(), only_ours }
     }
 
     fn stands(&self, walk: &mut Walk<'_>, written: &Written, entry: &Entry) -> Option<bool> {
@@ -84,13 +78,11 @@ impl Standing {
     }
 }
 
-/// [`Seen::surplus`] of the file at `path`, which comes after the one at `before`.
-fn surplus(walk: &mut Walk<'_>, before: &str, path: &str) -> Option<isize> {
+/// Whether the folders above `path` have got no name since the last build, but for those above the path `before` it.
+fn are_older(walk: &mut Walk<'_>, written: &Written, before: &str, path: &str) -> bool {
     let shared = path.bytes().zip(before.bytes()).take_while(|(a, b)| a == b).count();
-    let mut surplus = -1;
-    for end in memchr::memchr_iter(b'/', &path.as_bytes()[shared..]).map(|at| shared + at) {
-        let at = &path[..end];
-        surplus += isize::try_from(walk.folder(at).ok()?.count().ok()?).ok()? - isize::from(at.contains('/'));
-    }
-    Some(surplus)
+    memchr::memchr_iter(b'/', &path.as_bytes()[shared..]).all(|at| {
+        let look = walk.folder(&path[..shared + at]).ok().and_then(|folder| folder.own_look().ok());
+        look.is_some_and(|look| written.is_older(&look))
+    })
 }

@@ -311,19 +311,27 @@ fn files_of_others_are_named_wherever_they_are() {
     let site = Site::three_hosts();
     let files: Vec<String> = site.build().into_keys().collect();
     let folders: BTreeSet<&str> = files.iter().filter_map(|path| Some(path.rsplit_once('/')?.0)).collect();
-    for (n, folder) in folders.iter().enumerate() {
-        let mine = format!("{folder}/{}", ["mine", "new/mine"][n % 2]);
-        fs::create_dir_all(site.path(&format!("out/{mine}")).parent().unwrap()).unwrap();
-        site.write(&format!("out/{mine}"), "");
-        // With a file less, the folders of the host have as many names as hacc wrote.
-        if n % 4 == 0 {
-            let gone = files.iter().find(|path| path.starts_with(&format!("{folder}/"))).unwrap();
-            fs::remove_file(site.path(&format!("out/{gone}"))).unwrap();
-        }
-        site.write("topo.kdl", &format!("{}host \"spare{n}\" address=\"10.9.9.{}\"\n", site.read("topo.kdl"), n + 1));
+    let mut spare = 0;
+    // What a build after an edit names.
+    let mut named = || {
+        spare += 1;
+        site.write("topo.kdl", &format!("{}host \"spare{spare}\" address=\"10.9.9.{spare}\"\n", site.read("topo.kdl")));
         let said = site.run(&["build", "topo.kdl", "-o", "out", "--force"]).out;
-        let named = said.split_once("not changed:\n").and_then(|(_, rest)| rest.split("\n\n").next());
-        assert_eq!(named.map(str::trim), Some(mine.as_str()), "{said}");
+        Some(said.split_once("not changed:\n")?.1.split("\n\n").next()?.trim().to_owned())
+    };
+    for (n, folder) in folders.iter().step_by(3).enumerate() {
+        let mine = format!("{folder}/{}", ["mine", "new/mine"][n % 2]);
+        let parent = site.path(&format!("out/{mine}")).parent().unwrap().to_owned();
+        fs::create_dir_all(&parent).unwrap();
+        // The clock of a file system is coarse.
+        std::thread::sleep(Duration::from_millis(20));
+        assert_eq!(named(), None);
+        site.write(&format!("out/{mine}"), "");
+        std::thread::sleep(Duration::from_millis(20));
+        assert_eq!([named(), named()], [Some(mine.clone()), Some(mine.clone())]);
         fs::remove_file(site.path(&format!("out/{mine}"))).unwrap();
+        if n % 2 == 1 {
+            fs::remove_dir(parent).unwrap();
+        }
     }
 }
