@@ -13,6 +13,8 @@ pub(crate) fn forbid() {
     if transparent_huge_pages_are_disabled() == Ok(false) {
         IS_FORBIDDEN.store(disable_transparent_huge_pages(true).is_ok(), Ordering::Relaxed);
     }
+    // Its arenas ask for huge pages. Until now it had none, by `.cargo/config.toml`: one such page can cost a small command 2 ms.
+    mimalloc::option_set_enabled(mimalloc::sys::mi_option_disallow_arena_alloc, false);
 }
 
 /// Takes [`forbid`] back.
