@@ -77,9 +77,11 @@ impl Rebuild<'_> {
         if units.len() > MOST_CONTAINERS {
             return Err(Untold::TooLarge);
         }
-        // A manifest for Kubernetes and the script that installs packages cover all components.
+        // A manifest for Kubernetes and the script that installs packages cover all components. Packages use the LAN without naming it.
+        let has_packages = system.hosts.values().any(|host| host.packages.is_some());
         let is_whole = units.len() == system.units.len()
             || before.topology.ends_with(FOR_KUBERNETES)
+            || (has_packages && system.units.len() <= MOST_CONTAINERS)
             || units.iter().any(|unit| system.is_packaged(**unit));
         if !is_whole {
             let (old, new) = threads::both(

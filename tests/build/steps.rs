@@ -152,3 +152,8 @@ service "web" image="web:1" on="b" { env "MODE" "one"; node "web1"; }
 "#;
     tells_the_same(TEXT, &[("\"one\"", "\"x Kq7vT2xxLmn y\"")]);
 }
+
+#[test]
+fn for_packages_on_a_renamed_lan() {
+    tells_the_same(include_str!("../../examples/packages/topo.kdl"), &[("network \"lan\"", "network \"office\"")]);
+}
