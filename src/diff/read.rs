@@ -11,7 +11,7 @@ use crate::diagnostic::Diagnostic;
 use crate::plan::templates::Templates;
 use crate::plan::{COMPOSE, Fill, Input, Planned, Tree, UserFiles, hashes, manifests, masks, planned, top};
 use crate::ready::{Asked, FOR_ANSIBLE, FOR_KUBERNETES, GENERATOR, Ready, Target};
-use crate::secrecy::{ANOTHER, KnownValues, NOT_SHOWN, by_name, in_texts, instead_of_names};
+use crate::secrecy::{ANOTHER, KnownValues, NOT_SHOWN, by_name, in_texts, instead_of_names, repeated};
 use crate::secrets::{FingerprintKey, Need};
 use crate::source::SourceMap;
 use crate::store::{Facts, LockFile, ManualEdit, Standing};
@@ -261,7 +261,8 @@ impl<'a> Plans<'a> {
         old.tell(&mut known, &BTreeSet::new());
         for (side, mask) in [(&old, NOT_SHOWN), (&new, ANOTHER)] {
             let system = side.system();
-            in_texts(system).chain(instead_of_names(system)).for_each(|value| known.add(mask, value));
+            let again = repeated(system, [old.system(), new.system()]);
+            in_texts(system).chain(instead_of_names(system)).chain(again).for_each(|value| known.add(mask, value));
         }
         let known = Arc::new(known);
         let mut old = old.complete(old_plan, Secrecy { known: Arc::clone(&known), ..Secrecy::default() }, touched)?;

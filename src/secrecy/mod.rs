@@ -35,7 +35,7 @@ mod within;
 
 pub use commands::passwords_in;
 pub use cover::Cover;
-pub use declared::{in_commands, in_texts, instead_of_names, literals, named_like_secrets};
+pub use declared::{in_commands, in_texts, instead_of_names, literals, named_like_secrets, repeated};
 pub use edited::edited;
 pub use emitted::{ANOTHER, ClearValues, by_name};
 pub use first_tried::{is_tried_first, looks_generated};

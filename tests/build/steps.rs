@@ -154,6 +154,19 @@ service "web" image="web:1" on="b" { env "MODE" "one"; node "web1"; }
 }
 
 #[test]
+fn a_password_that_a_command_repeats_stays_hidden() {
+    const TEXT: &str = r#"topology "shop"
+host "a" address="192.168.10.11"
+service "db" image="db:1" { env "DB_PASSWORD" "Kq7vT2xxLmn"; env "OLD_PASSWORD" "postgres"; node "db1"; }
+service "web" image="web:1" { command "postgres" "one" "Kq7vT2xxLmn"; node "web1"; }
+"#;
+    let site = tells_the_same(TEXT, &[("\"one\"", "\"two\"")]);
+    site.edit("\"two\"", "\"three\"");
+    let said = site.run(&["diff", "out", "topo.kdl"]).out;
+    assert!(said.contains("postgres two (not shown) -> postgres three (not shown)") && !said.contains("Kq7v"), "{said}");
+}
+
+#[test]
 fn for_packages_on_a_renamed_lan() {
     tells_the_same(include_str!("../../examples/packages/topo.kdl"), &[("network \"lan\"", "network \"office\"")]);
 }
