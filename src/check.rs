@@ -48,6 +48,8 @@ pub struct Checked {
     /// SHA-256, in hexadecimal, of the topology without the values of secrets; comments and formatting do not change
     /// it.
     pub model: String,
+    /// SHA-256 of the values that [`said`](Self::said) leaves out, but for those of declared secrets.
+    pub unsaid: [u8; 32],
 }
 
 /// Reads and checks the topology at `path`. Its texts are added to `sources`.
@@ -80,8 +82,9 @@ pub fn check_documents(
     hidden.sort_unstable();
     let say = || {
         let said = topology::said(&documents, &hidden);
-        let model = model_hash(&topology, &hidden, sources, &said);
-        (Arc::from(said), model)
+        let unsaid = unsaid(&topology, &hidden, sources);
+        let model = hex(&hash(std::iter::once(said.as_str()).chain(unsaid.iter().copied())));
+        (Arc::from(said), model, hash(unsaid))
     };
     let certificates = certificate_names(&topology, path.parent().unwrap_or(Utf8Path::new("")), world);
     let judge = || {
@@ -93,14 +96,14 @@ pub fn check_documents(
         })
     };
     let shared = threads::pay(size(sources, first), WORTH_THREADS);
-    let (judged, (said, model)) = threads::both(shared, judge, say);
+    let (judged, (said, model, unsaid)) = threads::both(shared, judge, say);
     threads::free(shared, topology);
     let (built, derived, mut findings) = judged.map_err(|found| topology::at_their_use(found, sources))?;
     lint::fix::settle(sources, &mut findings.findings);
     if !findings.errors.is_empty() {
         return Err(findings.errors);
     }
-    Ok((Checked { system: built.system, derived, findings, hidden, lock: built.lock, said, model }, documents))
+    Ok((Checked { system: built.system, derived, findings, hidden, lock: built.lock, said, model, unsaid }, documents))
 }
 
 /// As [`check`], with only the claims and what follows from them. No rule runs and no certificate is read, and the topology has neither
@@ -125,7 +128,8 @@ pub fn claims_of(topology: &Topology, lock: &Lock) -> Result<Checked, Vec<Diagno
     let topology::Built { system, lock } = topology::build(topology, lock)?;
     let (derived, mut hidden) = (Derived::of(&system), secrecy::literals(topology));
     hidden.sort_unstable();
-    Ok(Checked { system, derived, findings: Outcome::default(), hidden, lock, said: "".into(), model: String::new() })
+    let (findings, said, model, unsaid) = Default::default();
+    Ok(Checked { system, derived, findings, hidden, lock, said, model, unsaid })
 }
 
 /// The bytes of all texts from number `first` on.
@@ -133,21 +137,24 @@ fn size(sources: &SourceMap, first: usize) -> usize {
     sources.iter().skip(first).map(|(_, source)| source.text().len()).sum()
 }
 
-/// Hash of the topology. Values of declared secrets are left out, because they could be guessed from a hash: the keyed
-/// fingerprint of all secrets covers them. Other hidden values are in plain text in a file beside the hash.
-fn model_hash(topology: &Topology, hidden: &[Span], sources: &SourceMap, said: &str) -> String {
-    let mut hash = Sha256::new();
-    hash.update(said.len().to_le_bytes());
-    hash.update(said);
+/// The hidden values that the hash of a topology covers: they are in plain text in a file beside it. Values of declared secrets could be
+/// guessed from a hash; the keyed fingerprint of all secrets covers them.
+fn unsaid<'s>(topology: &Topology, hidden: &[Span], sources: &'s SourceMap) -> Vec<&'s str> {
     let literal = |secret: &Secret| match &secret.source {
         SecretSource::Literal(value) => Some(value.span),
         _ => None,
     };
     let declared: FxHashSet<Span> = topology.secrets.iter().filter_map(literal).collect();
-    for span in hidden.iter().filter(|span| !declared.contains(span)) {
-        let text = sources.text_of(*span).unwrap_or_default();
+    let others = hidden.iter().filter(|span| !declared.contains(span));
+    others.map(|span| sources.text_of(*span).unwrap_or_default()).collect()
+}
+
+/// SHA-256 of a list of texts.
+pub(crate) fn hash<'t>(texts: impl IntoIterator<Item = &'t str>) -> [u8; 32] {
+    let mut hash = Sha256::new();
+    for text in texts {
         hash.update(text.len().to_le_bytes());
         hash.update(text);
     }
-    hex(&hash.finalize())
+    hash.finalize().into()
 }

@@ -3,17 +3,17 @@
 use std::collections::BTreeMap;
 
 use camino::Utf8Path;
-use rustc_hash::FxHashSet;
-use sha2::{Digest as _, Sha256};
 
-use crate::check::Checked;
+use crate::check::{Checked, hash};
 use crate::diagnostic::Diagnostic;
 use crate::plan::templates::Templates;
-use crate::plan::{self, Input, Stamp, Stamps, Tree, UserFiles, plan};
+use crate::plan::{self, Input, Stamps, Tree, UserFiles, plan};
 use crate::secrets::{self, Need, SecretValues, Wanted, hex};
 use crate::source::SourceMap;
-use crate::store::{Facts, LockFile, SecretsFile};
+use crate::store::{Facts, LockFile, SecretsFile, Standing};
 use crate::world::World;
+
+mod islands;
 
 /// Name, version and sources of this program: the same generator writes the same bytes for the same input.
 pub const GENERATOR: &str = concat!("hacc ", env!("CARGO_PKG_VERSION"), "+", env!("HACC_SOURCE"));
@@ -107,7 +107,7 @@ impl Ready {
         plan(&self.input(checked, values))
     }
 
-    /// The files for this target. Those with a stamp in `built` are [kept](plan::Artifact::kept).
+    /// The files for this target. Those that the folder has as they would be written are [kept](plan::Artifact::kept).
     ///
     /// # Errors
     /// As [`tree`](Self::tree), and what the target cannot run.
@@ -115,13 +115,24 @@ impl Ready {
         &self,
         target: Target,
         checked: &Checked,
-        built: FxHashSet<Stamp>,
+        facts: &Facts,
+        standing: &Standing,
     ) -> Result<Tree, Vec<Diagnostic>> {
         let input = self.input(checked, &self.values);
-        match target {
-            Target::Docker => plan::plan_stamped(&input, &Stamps::new(&self.templates, self.values.key(), built)),
-            Target::Kubernetes => plan::kubernetes(&input),
+        if target == Target::Kubernetes {
+            return plan::kubernetes(&input);
         }
+        let islands = self.islands(checked, facts);
+        let reusable = standing.reusable(GENERATOR, &islands);
+        let mut stamps = Stamps::new(&self.templates, self.values.key(), reusable.stamps);
+        let mut tree = plan::plan_stamped(&input, &stamps, &reusable.hosts)?;
+        // A file may have the same text, and another mode or origin.
+        let misfits = standing.misfits(&tree);
+        if !misfits.is_empty() {
+            stamps.forget(&misfits);
+            tree = plan::plan_stamped(&input, &stamps, &reusable.hosts)?;
+        }
+        Ok(tree.with_islands(reusable.files, islands))
     }
 
     fn input<'a>(&'a self, checked: &'a Checked, secrets: &'a SecretValues) -> Input<'a> {
@@ -132,20 +143,9 @@ impl Ready {
     /// What decides the output, as the manifest keeps it.
     #[must_use]
     pub fn facts(&self, checked: &Checked, target: Target) -> Facts {
-        let mut model = Sha256::new();
-        let mut add = |part: &str| {
-            model.update(part.len().to_le_bytes());
-            model.update(part);
-        };
-        add(&checked.model);
-        add(&format!("{:?}", self.lock.lock));
-        for (name, text) in self.templates.replaced() {
-            add(name);
-            add(text);
-        }
-        if let Some(hash) = self.files.hash() {
-            add(&hash);
-        }
+        let (lock, files) = (format!("{:?}", self.lock.lock), self.files.hash());
+        let templates = self.templates.replaced().flat_map(<[&str; 2]>::from);
+        let model = hash([checked.model.as_str(), &lock].into_iter().chain(templates).chain(files.as_deref()));
         Facts {
             generator: GENERATOR.to_owned(),
             // A folder holds one topology for one target: files of the other would be removed.
@@ -153,7 +153,7 @@ impl Ready {
                 Target::Docker => checked.system.name.value.clone(),
                 Target::Kubernetes => format!("{}{FOR_KUBERNETES}", checked.system.name.value),
             },
-            model: hex(&model.finalize()),
+            model: hex(&model),
             secrets: self.values.fingerprint(),
             values: self.values.key().map(|key| self.values.prints(key)).unwrap_or_default(),
             said: checked.said.clone(),

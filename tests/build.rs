@@ -26,6 +26,8 @@ mod hostile;
 mod hosts;
 #[path = "build/install.rs"]
 mod install;
+#[path = "build/islands.rs"]
+mod islands;
 #[path = "build/keepalived.rs"]
 mod keepalived;
 #[path = "build/killed.rs"]

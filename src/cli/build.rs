@@ -7,7 +7,7 @@ use crate::diagnostic::Diagnostic;
 use crate::diff::Rebuild;
 use crate::lint::Level;
 use crate::plan::Tree;
-use crate::ready::{Asked, GENERATOR, Ready, Target};
+use crate::ready::{Asked, Ready, Target};
 use crate::secrets::Need;
 use crate::source::SourceMap;
 use crate::store::{self, Change, LockFile, Options, Outcome, Run, Standing};
@@ -203,13 +203,7 @@ fn write(
     let standing = Arc::new(standing);
     let tells = arguments.format == Format::Text && !arguments.check && standing.built().is_ok();
     let documents = tells.then_some(documents);
-    let mut tree = ready.tree_for(arguments.target, checked, standing.stamps(GENERATOR))?;
-    // A file may have the same text, and another mode or origin.
-    let misfits = standing.misfits(&tree);
-    if !misfits.is_empty() {
-        tree = ready.tree_for(arguments.target, checked, &standing.stamps(GENERATOR) - &misfits)?;
-    }
-    let tree = &*result.tree.insert(tree);
+    let tree = &*result.tree.insert(ready.tree_for(arguments.target, checked, &facts, &standing)?);
     drop(deadline);
     let options = Options {
         run: match (arguments.writes_nothing(), values.are_known()) {

@@ -8,7 +8,7 @@ use camino::Utf8Path;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::check::{Checked, claims_of};
-use crate::plan::{Artifact, Tree};
+use crate::plan::{Artifact, Tree, top};
 use crate::ready::{FOR_KUBERNETES, Ready};
 use crate::source::SourceMap;
 use crate::store::{Facts, Standing};
@@ -18,7 +18,7 @@ use crate::world::World;
 use crate::{threads, topology};
 
 use super::read::{Plans, Touched};
-use super::scope::{Scope, TopNodes};
+use super::scope::{Scope, differing};
 use super::{Half, Side, WORTH_THREADS};
 
 /// If a change concerns more containers, a build does not print its effect: that takes as long as the build itself, and `hacc diff` prints
@@ -66,8 +66,8 @@ impl Rebuild<'_> {
         // No program reads the README of a host.
         paths.retain(|path| path.split_once('/').is_none_or(|(_, rest)| rest != "README.txt"));
         let touched = &paths;
-        let (old, new) = (TopNodes::of(&before.said), TopNodes::of(&self.checked.said));
-        let mut changed: FxHashSet<&str> = old.not_in(&new).chain(new.not_in(&old)).collect();
+        let (old, new) = (topology::outline(&before.said), topology::outline(&self.checked.said));
+        let mut changed = differing(&old, &new);
         let secrets = self.facts.values.iter().filter(|(name, print)| before.values.get(*name) != Some(print));
         changed.extend(secrets.map(|(name, _)| name.as_str()));
         add_users(&mut changed, &paths, system);
@@ -87,7 +87,12 @@ impl Rebuild<'_> {
             let (old, new) = threads::both(
                 threads::pay(system.units.len(), WORTH_THREADS),
                 || Half::standing(world, self.out, Arc::clone(self.standing), &scope.text(&old), sources),
-                || claims_of(&topology::part(self.documents, |n| scope.keeps(&new, n)), &self.checked.lock),
+                || {
+                    claims_of(
+                        &topology::part(self.documents, |n| new.get(n).is_some_and(|top| scope.keeps(top))),
+                        &self.checked.lock,
+                    )
+                },
             );
             let plans = old.and_then(|old| Plans::of(old, self.half().only(new?), Some(touched)));
             if let Some(plans) = plans.ok().filter(|plans| self.has_same_files(plans.new_files(), touched)) {
@@ -116,7 +121,9 @@ impl Rebuild<'_> {
 /// Adds the components whose containers use these files. A file outside of the folder of one container concerns all components of its
 /// host, and so does a change of the host itself.
 fn add_users<'a>(changed: &mut FxHashSet<&'a str>, paths: &BTreeSet<&'a str>, system: &'a System) {
-    let places = system.units.values().map(|unit| {
+    let hosts: FxHashSet<&str> = paths.iter().map(|path| top(path)).chain(changed.iter().copied()).collect();
+    let units = system.units.values().filter(|unit| hosts.contains(system.hosts[unit.host].name.value.as_str()));
+    let places = units.map(|unit| {
         let (host, component) = (&system.hosts[unit.host].name, &system.components[unit.component].name);
         ((host.value.as_str(), unit.name.value.as_str()), component.value.as_str())
     });

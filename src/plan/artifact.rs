@@ -64,18 +64,23 @@ impl Artifact {
     /// If `path` is not a relative path of normal components, so that no file can leave the output folder.
     pub fn new(path: impl AsRef<str>, body: impl Into<Body>, from: impl Into<Arc<str>>) -> Result<Self, PathError> {
         check(path.as_ref().into())?;
-        Ok(Self {
-            path: path.as_ref().into(),
-            body: body.into(),
+        Ok(Self::checked(path.as_ref().into(), body.into(), from.into()))
+    }
+
+    /// The same for a path that has passed [`check`].
+    pub(crate) const fn checked(path: Arc<str>, body: Body, from: Arc<str>) -> Self {
+        Self {
+            path,
+            body,
             mode: 0o644,
             secret: false,
             keep: Keep::Managed,
             apply: Apply::Restart,
             template: "",
-            from: from.into(),
+            from,
             stamp: None,
             kept: false,
-        })
+        }
     }
 
     /// The same in the folder of another host of a plan.

@@ -96,7 +96,7 @@ impl Made {
     }
 
     /// Adds files that no template makes.
-    pub(super) fn copies(&mut self, artifacts: Vec<Artifact>) {
+    pub(super) fn copies(&mut self, artifacts: impl Iterator<Item = Artifact>) {
         self.artifacts.extend(artifacts);
     }
 

@@ -45,12 +45,14 @@ pub use own::{UserFiles, private_files, private_name};
 pub use rabbitmq::salts;
 pub(crate) use rabbitmq::{OwnFile, hashes, limits};
 pub(crate) use stamp::Fill;
-pub use stamp::{Stamp, Stamps};
+pub use stamp::{Islands, Stamp, Stamps};
 pub(crate) use tree::top;
 pub use tree::{Clash, Tree};
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
+
+use rustc_hash::FxHashSet;
 
 use crate::derive::{Derived, Way};
 use crate::diagnostic::Diagnostic;
@@ -92,12 +94,13 @@ pub fn plan(input: &Input<'_>) -> Result<Tree, Vec<Diagnostic>> {
     planned(input, Fill::All).map(|planned| planned.tree)
 }
 
-/// The same with a stamp on each file. Those that `stamps` knows are [kept](Artifact::kept), and have no text.
+/// The same with a stamp on each file. Those that `stamps` knows are [kept](Artifact::kept), and have no text. The hosts in `skipped` get
+/// no files; they share no component with the others.
 ///
 /// # Errors
 /// As for [`plan`].
-pub fn plan_stamped(input: &Input<'_>, stamps: &Stamps) -> Result<Tree, Vec<Diagnostic>> {
-    planned(input, Fill::New(stamps)).map(|planned| planned.tree)
+pub fn plan_stamped(input: &Input<'_>, stamps: &Stamps, skipped: &FxHashSet<&str>) -> Result<Tree, Vec<Diagnostic>> {
+    planned_without(input, Fill::New(stamps), skipped).map(|planned| planned.tree)
 }
 
 /// The files of the machines, with data about the containers that they describe.
@@ -111,9 +114,15 @@ pub(crate) struct Planned {
 
 /// As [`plan`], with the texts that `fill` asks for.
 pub(crate) fn planned(input: &Input<'_>, fill: Fill<'_>) -> Result<Planned, Vec<Diagnostic>> {
-    let tables = Tables { fill, ..Tables::new(input.system, input.derived, input.secrets) };
-    let components = input.system.components.iter().map(|(id, of)| (id, of.program));
-    let components: Vec<(Id<Component>, Program)> = components.collect();
+    planned_without(input, fill, &FxHashSet::default())
+}
+
+fn planned_without(input: &Input<'_>, fill: Fill<'_>, skipped: &FxHashSet<&str>) -> Result<Planned, Vec<Diagnostic>> {
+    let system = input.system;
+    let tables = Tables { fill, ..Tables::new(system, input.derived, input.secrets) };
+    let is_skipped = |unit: &Id<Unit>| skipped.contains(system.hosts[system.units[*unit].host].name.value.as_str());
+    let components = system.components.iter().filter(|(_, of)| !of.units.first().is_some_and(is_skipped));
+    let components: Vec<(Id<Component>, Program)> = components.map(|(id, of)| (id, of.program)).collect();
     let mut made = lots::plan(
         &components,
         lots::COMPONENTS,
@@ -123,13 +132,13 @@ pub(crate) fn planned(input: &Input<'_>, fill: Fill<'_>) -> Result<Planned, Vec<
             planner.component(*id, *program, drafts, services);
         },
     );
-    let mut counts = vec![0; input.system.hosts.len()];
+    let mut counts = vec![0; system.hosts.len()];
     made.services.iter().for_each(|(host, _)| counts[host.index()] += 1);
     let mut services: Vec<Vec<Service>> = counts.into_iter().map(Vec::with_capacity).collect();
     for (host, service) in std::mem::take(&mut made.services) {
         services[host.index()].push(service);
     }
-    let hosts = input.system.hosts.iter().map(|(host, _)| host).zip(services).filter(|(_, here)| !here.is_empty());
+    let hosts = system.hosts.iter().map(|(host, _)| host).zip(services).filter(|(_, here)| !here.is_empty());
     let hosts: Vec<(Id<Host>, Vec<Service>)> = hosts.collect();
     let installed = made.installed(&tables.packaged);
     // As many parts as have the work of one lot of components. Those of a small topology are one lot.
@@ -137,13 +146,14 @@ pub(crate) fn planned(input: &Input<'_>, fill: Fill<'_>) -> Result<Planned, Vec<
     let parts: Vec<_> =
         [false, true].into_iter().flat_map(|is_readme| hosts.iter().map(move |of| (of, is_readme))).collect();
     made.add(lots::plan(&parts, lot, &tables, input.templates, |planner, drafts, _, ((host, services), is_readme)| {
-        match installed.get(input.system.hosts[*host].name.value.as_str()) {
+        match installed.get(system.hosts[*host].name.value.as_str()) {
             _ if *is_readme => drafts.push(planner.readme(*host)),
             Some(files) => drafts.extend(planner.packages(*host, services, files)),
             None => drafts.extend(planner.compose(*host, services)),
         }
     }));
-    made.copies(own::artifacts(input.system, input.files)?);
+    let copies = own::artifacts(system, input.files)?;
+    made.copies(copies.into_iter().filter(|copy| !skipped.contains(top(copy.path().as_str()))));
     // A build, which has stamps, needs only the files.
     let is_build = matches!(fill, Fill::New(_));
     let services = || hosts.into_iter().flat_map(|(_, services)| services).filter(|_| !is_build).collect();

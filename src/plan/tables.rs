@@ -13,7 +13,7 @@ use crate::system::{
 };
 use crate::values::Follow;
 
-/// Tables of the system that several components need.
+/// Tables of the system that several components need. What one of them tells about other hosts belongs into the stamps of `ready::islands`.
 pub(super) struct Tables<'a> {
     pub(super) system: &'a System,
     pub(super) derived: &'a Derived,

@@ -5,7 +5,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 use rayon::slice::ParallelSliceMut as _;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
-use super::Artifact;
+use super::{Artifact, Islands};
 use crate::threads;
 
 /// With fewer files, threads cost more time than they save.
@@ -16,6 +16,7 @@ pub(super) const WORTH_THREADS: usize = 2000;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tree {
     artifacts: Vec<Artifact>,
+    islands: Islands,
 }
 
 /// Two files that cannot be in one tree.
@@ -52,7 +53,24 @@ impl Tree {
             artifacts.sort_by(order);
         }
         let clashes = clashes(&artifacts);
-        if clashes.is_empty() { Ok(Self { artifacts }) } else { Err(clashes) }
+        if clashes.is_empty() { Ok(Self { artifacts, islands: Islands::new() }) } else { Err(clashes) }
+    }
+
+    /// The same with the files of other hosts, in the order of their paths, and with the stamps of all hosts.
+    #[must_use]
+    pub(crate) fn with_islands(self, mut others: Vec<Artifact>, islands: Islands) -> Self {
+        if others.is_empty() {
+            return Self { islands, ..self };
+        }
+        // Two sorted runs, which a stable sort only merges.
+        others.extend(self.artifacts);
+        others.sort_by(|a, b| a.path().as_str().cmp(b.path().as_str()));
+        Self { artifacts: others, islands }
+    }
+
+    /// The stamps of its hosts, if they are known.
+    pub const fn islands(&self) -> &Islands {
+        &self.islands
     }
 
     /// The files in the order of their paths.

@@ -373,13 +373,6 @@ impl<'a> Bench<'a> {
 }
 
 impl Entry {
-    /// Whether it records all that is known of a file without its text.
-    pub(super) fn is_of(&self, artifact: &Artifact) -> bool {
-        let is_secret = matches!(self.print, Print::Keyed(_));
-        (self.stamp, self.mode, self.keep, self.apply, is_secret, &self.from)
-            == (artifact.stamp, artifact.mode, artifact.keep, artifact.apply, artifact.secret, &artifact.from)
-    }
-
     fn of(artifact: &Artifact, print: Print) -> Self {
         Self {
             path: artifact.shared_path(),

@@ -12,8 +12,8 @@ use serde::Deserialize;
 use super::Facts;
 use super::print::{Print, unhex};
 use super::standing::LOT;
-use crate::plan::{Apply, Keep, Stamp};
-use crate::secrets::push_hex;
+use crate::plan::{Apply, Islands, Keep, Stamp};
+use crate::secrets::{hex, push_hex};
 use crate::threads;
 
 /// The version of the format.
@@ -25,6 +25,8 @@ pub(super) struct Manifest {
     pub(super) facts: Facts,
     /// The name of the key of keyed prints.
     pub(super) key: Option<String>,
+    /// What the files of each host were made from, [bound](super::reuse::bound) to its entries; empty: not recorded.
+    pub(super) islands: Islands,
     /// Sorted by path, bytewise; no two with one path.
     pub(super) entries: Vec<Entry>,
 }
@@ -86,10 +88,12 @@ impl Manifest {
                 out.push_str(",\n");
             }
         }
-        if !self.facts.values.is_empty() {
-            // A map of strings always has a JSON form.
-            let values = serde_json::to_string(&self.facts.values).unwrap_or_default();
-            let _ = writeln!(out, "  \"values\": {values},");
+        let islands = self.islands.iter().map(|(host, stamp)| (host.clone(), hex(&stamp.0))).collect();
+        for (name, map) in [("values", &self.facts.values), ("islands", &islands)] {
+            if !map.is_empty() {
+                // A map of strings always has a JSON form.
+                let _ = writeln!(out, "  \"{name}\": {},", serde_json::to_string(map).unwrap_or_default());
+            }
         }
         out.push_str("  \"files\": [");
         file.write_all(std::mem::take(&mut out).as_bytes())?;
@@ -149,6 +153,8 @@ impl Manifest {
                 lock: text(&raw.lock),
             },
             key: raw.key.map(Cow::into_owned),
+            // Without its stamp, a host is planned again.
+            islands: raw.islands.into_iter().filter_map(|(host, stamp)| Some((host, Stamp(unhex(&stamp)?)))).collect(),
             entries,
         })
     }
@@ -193,6 +199,8 @@ struct Raw<'a> {
     secrets: Option<Cow<'a, str>>,
     #[serde(default)]
     values: BTreeMap<String, String>,
+    #[serde(default)]
+    islands: BTreeMap<String, String>,
     #[serde(borrow, default)]
     key: Option<Cow<'a, str>>,
     #[serde(borrow)]
@@ -315,7 +323,7 @@ mod tests {
             said: "host a\nhost \"b c\"\n".into(),
             lock: "\n".into(),
         };
-        Manifest { facts, key: None, entries }
+        Manifest { facts, key: None, islands: Islands::new(), entries }
     }
 
     fn entry(path: &str) -> Entry {
@@ -345,6 +353,7 @@ mod tests {
     #[test]
     fn one_of_many_pieces_is_whole() {
         let mut long = manifest((1000..3000).map(|n| entry(&format!("vm/{n}"))).collect());
+        long.islands = [("vm".to_owned(), Stamp([7; 16]))].into();
         long.facts.said = "host \"a\"\n".repeat(20_000).into();
         assert!(Manifest::parse(long.render().as_bytes()) == Ok(long));
     }

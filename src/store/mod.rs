@@ -5,7 +5,7 @@
 //! 1. [`Standing::open`] locks the folder and reads `manifest.json`: what hacc wrote there last.
 //! 2. [`Standing::is_current`] checks, with one look at each file's inode, whether all files are unchanged and were
 //!    made from the same input. Then there is nothing to plan and nothing to write, not even to a read-only folder.
-//!    Otherwise [`Standing::stamps`] and [`Standing::misfits`] tell which files need not be made again.
+//!    Otherwise [`Standing::reusable`] and [`Standing::misfits`] tell which files need not be made again.
 //! 3. [`Standing::write`] decides on every path before it changes one. Edited files are kept. Files that hacc did not
 //!    write are never changed, and if one is in the way, nothing is written at all.
 //!
@@ -31,6 +31,7 @@ mod outcome;
 mod owner;
 mod print;
 mod replace;
+mod reuse;
 mod rewrite;
 mod sealed;
 mod secrets;
@@ -50,6 +51,7 @@ pub use create::create;
 pub use drift::ManualEdit;
 pub use lock::LockFile;
 pub use outcome::{Change, FileOutcome, Outcome};
+pub use reuse::Reusable;
 pub use rewrite::Rewrite;
 pub use secrets::SecretsFile;
 pub use standing::{Out, Standing};

@@ -2,16 +2,16 @@ use std::io;
 use std::sync::OnceLock;
 
 use camino::{Utf8Path, Utf8PathBuf};
-use rustc_hash::{FxBuildHasher, FxHashSet};
+use rustc_hash::FxHashSet;
 
 use super::commit::{self, Commit};
 use super::folder::{Folder, Look, Watch, Writer, parent_of};
 use super::judge::{Bench, Judgement};
 use super::manifest::{Manifest, Unfit};
 use super::survey::Survey;
-use super::{Change, Facts, MANIFEST, Options, Outcome, Run, Writing, foreign, sealed, trouble};
+use super::{Change, Facts, MANIFEST, Options, Outcome, Run, Writing, foreign, reuse, sealed, trouble};
 use crate::diagnostic::Diagnostic;
-use crate::plan::{Artifact, Stamp, Tree};
+use crate::plan::Tree;
 use crate::secrets::FingerprintKey;
 use crate::threads;
 
@@ -122,36 +122,6 @@ impl Standing {
         is_of_these && self.past.leftovers.is_empty() && !self.survey(false).stands.contains(&false)
     }
 
-    /// The stamps of the files that this generator wrote here and that are unchanged, as for [`Standing::is_current`]; none if its last
-    /// build did not finish.
-    pub fn stamps(&self, generator: &str) -> FxHashSet<Stamp> {
-        let manifest = self.past.manifest.as_ref().map(|written| &written.manifest);
-        let manifest = manifest.filter(|of| of.facts.generator == generator && self.past.leftovers.is_empty());
-        let Some(Manifest { entries, .. }) = manifest else { return FxHashSet::default() };
-        let standing = entries.iter().zip(&self.survey(true).stands).filter(|(_, stands)| **stands);
-        let mut stamps = FxHashSet::with_capacity_and_hasher(entries.len(), FxBuildHasher);
-        stamps.extend(standing.filter_map(|(entry, _)| entry.stamp));
-        stamps
-    }
-
-    /// The stamps of the [kept](Artifact::kept) files of a tree that are not in the folder unchanged, with their modes and origins. Only a
-    /// tree without such files can be written.
-    pub fn misfits(&self, tree: &Tree) -> FxHashSet<Stamp> {
-        let Some(Written { manifest, .. }) = &self.past.manifest else { return FxHashSet::default() };
-        let of_lot = |lot: &[Artifact]| -> Vec<Stamp> {
-            let mut next = 0;
-            let mut fits = |artifact: &Artifact| {
-                let entry = manifest.get_next(&mut next, artifact.path().as_str());
-                entry.is_some_and(|entry| entry.is_of(artifact)) && self.survey(true).stands[next - 1]
-            };
-            lot.iter()
-                .filter(|artifact| artifact.kept && !fits(artifact))
-                .filter_map(|artifact| artifact.stamp)
-                .collect()
-        };
-        threads::lots(tree.as_slice(), 8 * LOT, of_lot).into_iter().flatten().collect()
-    }
-
     /// The result of [`Standing::write`] if [`Standing::is_current`] is true; with other files only on request, since
     /// every folder has to be listed for them.
     pub fn outcome(&self, with_foreign: bool) -> Outcome {
@@ -219,6 +189,7 @@ impl Standing {
         let manifest = Manifest {
             facts: facts.clone(),
             key: self.key.as_ref().filter(|_| secret || !facts.values.is_empty()).map(FingerprintKey::id),
+            islands: reuse::bound(tree.islands(), &judgement.entries),
             entries: std::mem::take(&mut judgement.entries),
         };
         let same = self.past.manifest.as_ref().is_some_and(|written| written.manifest == manifest);

@@ -2,6 +2,8 @@
 
 mod encode;
 
+use std::collections::BTreeMap;
+
 use rustc_hash::FxHashSet;
 use serde::Serialize;
 use sha2::{Digest as _, Sha256};
@@ -13,6 +15,16 @@ use encode::Encoder;
 /// The first half of a SHA-256 of a file's template and variables, mixed with its path. One hacc makes equal texts of equal stamps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Stamp(pub [u8; 16]);
+
+/// For each host, by name, the stamp of all that its files are made from. Hosts whose files depend on each other have the same one.
+pub type Islands = BTreeMap<String, Stamp>;
+
+impl Stamp {
+    /// The first half of a hash.
+    pub(crate) fn of(hash: &[u8; 32]) -> Self {
+        Self(std::array::from_fn(|n| hash[n]))
+    }
+}
 
 /// Makes stamps, and knows those of the files that exist.
 pub struct Stamps {
@@ -41,12 +53,16 @@ impl Stamps {
     }
 
     fn of_bytes(&self, path: &str, bytes: &[u8]) -> (Stamp, Stamp) {
-        let hash = self.start.clone().chain_update(bytes).finalize();
-        let of_text = u128::from_le_bytes(std::array::from_fn(|n| hash[n]));
+        let of_text = Stamp::of(&self.start.clone().chain_update(bytes).finalize().into());
         // FNV-1a is enough: a file is kept only if the manifest has the stamp at its own path.
         let fnv = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
         let of_path = u128::from(path.bytes().fold(0xcbf2_9ce4_8422_2325, fnv));
-        (Stamp((of_text ^ of_path).to_le_bytes()), Stamp(of_text.to_le_bytes()))
+        (Stamp((u128::from_le_bytes(of_text.0) ^ of_path).to_le_bytes()), of_text)
+    }
+
+    /// Takes back that files with these stamps exist.
+    pub fn forget(&mut self, stamps: &FxHashSet<Stamp>) {
+        self.built.retain(|stamp| !stamps.contains(stamp));
     }
 
     /// Whether a file with this stamp exists.

@@ -1,0 +1,181 @@
+//! Islands: groups of hosts that share no component, and whose components do not lead to each other. A build plans only the islands with a
+//! new stamp. So everything that the files of an island depend on has to be in its stamp; `tests/build/islands.rs` checks that.
+
+use petgraph::unionfind::UnionFind;
+use rustc_hash::{FxBuildHasher, FxHashMap};
+use sha2::{Digest as _, Sha256};
+
+use crate::check::Checked;
+use crate::plan::{self, Islands, Stamp};
+use crate::store::Facts;
+use crate::system::{Lock, Program, System};
+use crate::topology::{TopKind, TopNode, outline, words};
+
+use super::Ready;
+
+impl Ready {
+    /// The stamp of the island of each host that runs something; none if there is only one island.
+    #[must_use]
+    pub fn islands(&self, checked: &Checked, facts: &Facts) -> Islands {
+        let system = &checked.system;
+        if system.hosts.len() < 2 {
+            return Islands::new();
+        }
+        let tops = outline(&checked.said);
+        let mut names = Names::of(system);
+        let secrets = tops.iter().filter(|top| top.kind == TopKind::Secret);
+        let secrets: FxHashMap<&str, &str> = secrets.map(|top| (top.name, top.text)).collect();
+        let used = names.join_by_words(&tops, &secrets);
+        let mut hashes = Hashes { names, shared: Sha256::new(), own: FxHashMap::default() };
+        for top in &tops {
+            match top.kind {
+                TopKind::Component | TopKind::Host | TopKind::Bridge => hashes.add(top.name, &[top.text.as_bytes()]),
+                TopKind::Everywhere => hashes.add(ALL, &[top.text.as_bytes()]),
+                TopKind::Secret | TopKind::ForRules => {}
+            }
+        }
+        for (user, secret) in used {
+            let print = facts.values.get(secret).map_or("", String::as_str);
+            hashes.add(user, &[secrets[secret].as_bytes(), print.as_bytes()]);
+        }
+        // Files of TLS, error pages, and the passwords that hacc declares itself.
+        for (name, print) in facts.values.iter().filter(|(name, _)| !secrets.contains_key(name.as_str())) {
+            hashes.add(ALL, &[name.as_bytes(), print.as_bytes()]);
+        }
+        for name in plan::salts(system) {
+            hashes.add_keyed(&name, &self.values.salt(&name).unwrap_or_default());
+        }
+        hashes.add_chosen(system, &self.lock.lock);
+        for (name, text) in self.templates.replaced() {
+            hashes.add(ALL, &[name.as_bytes(), text.as_bytes()]);
+        }
+        let key = self.values.key().map(|key| key.hmac(b"islands")).unwrap_or_default();
+        hashes.add(ALL, &[&key, &checked.unsaid, self.files.hash().unwrap_or_default().as_bytes()]);
+        hashes.by_host(system)
+    }
+}
+
+/// In the place of a name: all islands. No name is empty.
+const ALL: &str = "";
+
+/// The names of hosts, their networks, components and nodes, in islands. Things of one name are in one island.
+struct Names<'a> {
+    numbers: FxHashMap<&'a str, usize>,
+    islands: UnionFind<usize>,
+}
+
+impl<'a> Names<'a> {
+    /// With the connections that the text need not name.
+    fn of(system: &'a System) -> Self {
+        let most = system.hosts.len() + system.segments.len() + system.components.len() + system.units.len();
+        let mut names =
+            Self { numbers: FxHashMap::with_capacity_and_hasher(most, FxBuildHasher), islands: UnionFind::new(most) };
+        for host in system.hosts.values() {
+            names.number(&host.name.value);
+        }
+        for segment in system.segments.values() {
+            if let Some(host) = segment.host() {
+                names.join(&segment.name.value, &system.hosts[host].name.value);
+            }
+        }
+        for unit in system.units.values() {
+            names.join(&unit.name.value, &system.hosts[unit.host].name.value);
+            names.join(&unit.name.value, &system.components[unit.component].name.value);
+        }
+        for forward in system.forwards.values() {
+            for listen in forward.elsewhere.iter().filter_map(|server| server.declared) {
+                names.join(
+                    &system.units[forward.unit].name.value,
+                    &system.units[system.listens[listen].unit].name.value,
+                );
+            }
+        }
+        names
+    }
+
+    fn number(&mut self, name: &'a str) -> usize {
+        let next = self.numbers.len();
+        *self.numbers.entry(name).or_insert(next)
+    }
+
+    fn join(&mut self, one: &'a str, other: &'a str) {
+        let (one, other) = (self.number(one), self.number(other));
+        self.islands.union(one, other);
+    }
+
+    /// Joins each component with all that it names. Returns the secrets among its words, each after the name of the component: a shared
+    /// password joins nothing.
+    fn join_by_words(&mut self, tops: &[TopNode<'a>], secrets: &FxHashMap<&str, &str>) -> Vec<(&'a str, &'a str)> {
+        let mut used = Vec::new();
+        for top in tops.iter().filter(|top| top.kind == TopKind::Component) {
+            let own = self.numbers.get(top.name).copied();
+            for word in words(top.text) {
+                if let Some((own, named)) = own.zip(self.numbers.get(word)) {
+                    self.islands.union(own, *named);
+                }
+                used.extend(secrets.contains_key(word).then_some((top.name, word)));
+            }
+        }
+        used
+    }
+
+    /// The number of the island that has a name.
+    fn island(&mut self, name: &str) -> Option<usize> {
+        Some(self.islands.find_mut(*self.numbers.get(name)?))
+    }
+}
+
+/// What the files of each island are made from.
+struct Hashes<'a> {
+    names: Names<'a>,
+    /// What all islands depend on.
+    shared: Sha256,
+    /// The rest, by the number of the island.
+    own: FxHashMap<usize, Sha256>,
+}
+
+impl Hashes<'_> {
+    /// Adds to the island that has this name; to all if none has it.
+    fn add(&mut self, name: &str, parts: &[&[u8]]) {
+        let hash = self.names.island(name).map_or(&mut self.shared, |island| self.own.entry(island).or_default());
+        for part in parts {
+            hash.update(part.len().to_le_bytes());
+            hash.update(part);
+        }
+    }
+
+    /// Adds a value with a key such as `COMPONENT/VIP` to the islands that have a part of the key; to all if none has one.
+    fn add_keyed(&mut self, key: &str, value: &[u8]) {
+        let mut known: Vec<&str> = key.split('/').filter(|part| self.names.numbers.contains_key(part)).collect();
+        known.extend(known.is_empty().then_some(ALL));
+        for name in known {
+            self.add(name, &[key.as_bytes(), value]);
+        }
+    }
+
+    /// Adds what hacc chose with a view of the whole topology.
+    fn add_chosen(&mut self, system: &System, lock: &Lock) {
+        let Lock { subnets, addresses, vrids, ports, secrets: _ } = lock;
+        subnets.iter().for_each(|(key, subnet)| self.add_keyed(key, subnet.to_string().as_bytes()));
+        addresses.iter().for_each(|(key, address)| self.add_keyed(key, &address.octets()));
+        vrids.iter().chain(ports).for_each(|(key, number)| self.add_keyed(key, &number.to_le_bytes()));
+        // The name of a default network avoids all declared ones.
+        system.segments.values().for_each(|segment| self.add(&segment.name.value, &[segment.name.value.as_bytes()]));
+        // Each nginx with host networking leaves a port free for each registry.
+        let registries = system.components.values().filter(|of| of.program == Program::Consul).count();
+        self.add(ALL, &[&registries.to_le_bytes()]);
+    }
+
+    fn by_host(mut self, system: &System) -> Islands {
+        let shared = self.shared.finalize();
+        let stamp = |(island, own): (usize, Sha256)| (island, Stamp::of(&own.chain_update(shared).finalize().into()));
+        let stamps: FxHashMap<usize, Stamp> = self.own.into_iter().map(stamp).collect();
+        let mut is_used = vec![false; system.hosts.len()];
+        system.units.values().for_each(|unit| is_used[unit.host.index()] = true);
+        let used = system.hosts.iter().filter(|(id, _)| is_used[id.index()]).map(|(_, host)| &host.name.value);
+        let islands: Islands =
+            used.filter_map(|name| Some((name.clone(), *stamps.get(&self.names.island(name)?)?))).collect();
+        let first = islands.values().next();
+        if islands.values().all(|stamp| Some(stamp) == first) { Islands::new() } else { islands }
+    }
+}

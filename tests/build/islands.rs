@@ -1,0 +1,179 @@
+//! A build plans only the islands whose stamp has changed. What it leaves is what a first build writes.
+
+use std::collections::BTreeSet;
+use std::fs;
+
+use camino::Utf8Path;
+use hacc::check::{Checked, check};
+use hacc::plan::{Artifact, Input, Islands, Stamps, Tree, plan_stamped};
+use hacc::ready::{Asked, Ready, Target};
+use hacc::secrets::Need;
+use hacc::source::SourceMap;
+use hacc::store::LockFile;
+use hacc::world::Memory;
+
+use crate::site::{Site, changed, tree};
+
+const TEXT: &str = include_str!("../data/islands.kdl");
+
+fn site() -> Site {
+    let site = Site::of(TEXT);
+    site.write("down.html", "down\n");
+    site.write("db.conf", "size 1\n");
+    assert_eq!(site.run(&["build", "topo.kdl", "--force"]).code, Some(0));
+    site
+}
+
+/// Builds again, and compares with a first build. Returns the hosts whose files changed.
+#[track_caller]
+fn rebuild(site: &Site) -> String {
+    let before = tree(&site.path("out"));
+    let _ = fs::remove_dir_all(site.path("first"));
+    for folder in ["out", "first"] {
+        let said = site.run(&["build", "topo.kdl", "--force", "-o", folder]);
+        assert_eq!(said.code, Some(0), "{}", said.err);
+    }
+    let after = tree(&site.path("out"));
+    assert_eq!(changed(&after, &tree(&site.path("first"))), [""; 0]);
+    let paths = changed(&before, &after);
+    let hosts: BTreeSet<&str> = paths.iter().filter_map(|path| Some(path.split_once('/')?.0)).collect();
+    Vec::from_iter(hosts).join(" ")
+}
+
+#[test]
+fn a_change_reaches_hosts_that_it_does_not_name() {
+    let site = site();
+    let vrid = site.read("topo.lock").split_once("vrid \"lb/two\" ").unwrap().1.lines().next().unwrap().to_owned();
+    for (from, to, hosts) in [
+        // The second nginx leaves a port free for each registry.
+        ("consul \"spare\"", "/- consul \"spare\"", "d g"),
+        // Allocated values make room for written ones.
+        ("vrid=1", &*format!("vrid={vrid}"), "a b c"),
+        ("10.1.0.0/24", "172.30.0.0/24", "a e f g"),
+        ("secret \"cookie\"", "network \"g-default\" on=\"a\" subnet=\"10.2.0.0/24\"\nsecret \"cookie\"", "a g"),
+        ("Kq7vT2xxLmn1", "Kq7vT2xxLmn2", "a b c"),
+        ("Zr8wU3yy1", "Zr8wU3yy2", "g"),
+        // Its instance is published only while another host reads it.
+        ("stream \"store\"", "/- stream \"store\"", "e f"),
+    ] {
+        site.edit(from, to);
+        assert_eq!(rebuild(&site), hosts, "{to}");
+    }
+}
+
+#[test]
+fn files_beside_the_topology_reach_their_hosts() {
+    let site = site();
+    site.write("down.html", "back soon\n");
+    assert_eq!(rebuild(&site), "b c");
+    site.write("db.conf", "size 2\n");
+    assert_eq!(rebuild(&site), "g");
+    site.write("topo.lock", &site.read("topo.lock").replace("\"10.1.0.2\"", "\"10.1.0.9\""));
+    assert_eq!(rebuild(&site), "a");
+    let secrets = site.read("topo.secrets");
+    site.write(
+        "topo.secrets",
+        &secrets.lines().filter(|line| !line.starts_with("salt")).collect::<Vec<_>>().join("\n"),
+    );
+    assert_eq!(rebuild(&site), "a");
+    fs::create_dir_all(site.path("own/haproxy")).unwrap();
+    site.edit("secret \"cookie\"", "templates \"own\"\nsecret \"cookie\"");
+    for text in ["#!/bin/sh\ntrue\n", "#!/bin/sh\n:\n"] {
+        site.write("own/haproxy/check.j2", text);
+        assert_eq!(rebuild(&site), "a b c");
+    }
+}
+
+#[test]
+fn what_is_missing_on_another_island_is_written_again() {
+    let site = site();
+    fs::remove_file(site.path("out/c/lb2/start")).unwrap();
+    site.chmod("out/d/README.txt", 0o600);
+    site.edit("db:1", "db:2");
+    assert_eq!(rebuild(&site), "c d g");
+
+    // Neither the file nor its line is there.
+    fs::remove_file(site.path("out/b/lb1/check")).unwrap();
+    let manifest = site.read("out/manifest.json");
+    let lines: Vec<&str> = manifest.lines().filter(|line| !line.contains("b/lb1/check")).collect();
+    site.write("out/manifest.json", &lines.join("\n"));
+    site.edit("db:2", "db:3");
+    assert_eq!(rebuild(&site), "b g");
+}
+
+/// What a topology beside the files of this site gives; `None`: it has errors.
+fn read(site: &Site, text: &str) -> Option<(Checked, Ready, Islands)> {
+    let beside = ["topo.lock", "topo.secrets", "down.html", "db.conf"].into_iter();
+    let world = beside.fold(Memory::new().file("topo.kdl", text), |world, name| world.file(name, site.read(name)));
+    let (path, mut sources) = (Utf8Path::new("topo.kdl"), SourceMap::new());
+    let lock = LockFile::read(&world, &mut sources, path).ok()?;
+    let checked = check(&world, path, &lock.lock, &mut sources).ok()?;
+    let ready =
+        Ready::of(&world, path, &checked, lock, Asked { need: Need::All, new_secrets: true }, &mut sources).ok()?;
+    let islands = ready.islands(&checked, &ready.facts(&checked, Target::Docker));
+    Some((checked, ready, islands))
+}
+
+/// The files of all hosts; those that `known` has get no text.
+fn planned(checked: &Checked, ready: &Ready, known: &Tree) -> Option<Tree> {
+    let Ready { values, templates, files, .. } = ready;
+    let input = Input { system: &checked.system, derived: &checked.derived, secrets: values, templates, files };
+    let stamps = Stamps::new(templates, values.key(), known.iter().filter_map(|file| file.stamp).collect());
+    plan_stamped(&input, &stamps, &std::iter::empty().collect()).ok()
+}
+
+/// What decides the files of a host.
+fn files_of(tree: &Tree, host: &str) -> Vec<String> {
+    let told = |file: &Artifact| {
+        let text = file.stamp.map_or_else(|| file.text().into_owned(), |stamp| format!("{stamp:?}"));
+        format!("{} {:o} {} {text}", file.path(), file.mode, file.from)
+    };
+    tree.iter().filter(|file| file.path().starts_with(host)).map(told).collect()
+}
+
+/// Each line is removed, and its last digit is changed. A new way from one component to another belongs into the topology of this test.
+#[test]
+fn equal_stamps_mean_equal_files() {
+    let site = site();
+    let (checked, ready, before) = read(&site, TEXT).unwrap();
+    let files = planned(&checked, &ready, &Tree::default()).unwrap();
+    let stamps: BTreeSet<[u8; 16]> = before.values().map(|stamp| stamp.0).collect();
+    assert_eq!((before.len(), stamps.len()), (7, 5));
+    let (mut same, mut other) = (0, 0);
+    let mut start = 0;
+    for line in TEXT.split_inclusive('\n') {
+        let digit = line
+            .rfind(|c: char| c.is_ascii_digit())
+            .map(|at| format!("{}{}{}", &line[..at], if line[at..].starts_with('5') { 6 } else { 5 }, &line[at + 1..]));
+        for edited in digit.into_iter().chain((line != "\n").then(|| format!("/- {line}"))) {
+            let text = [&TEXT[..start], &edited, &TEXT[start + line.len()..]].concat();
+            let Some((checked, ready, after)) = read(&site, &text) else { continue };
+            let Some(new_files) = planned(&checked, &ready, &files) else { continue };
+            for (host, stamp) in &before {
+                if after.get(host) == Some(stamp) {
+                    assert_eq!(files_of(&files, host), files_of(&new_files, host), "{host} after {edited}");
+                    same += 1;
+                } else {
+                    other += 1;
+                }
+            }
+        }
+        start += line.len();
+    }
+    assert!(same > 2 * other && other > 50, "{same} stamps stayed, {other} changed");
+}
+
+/// The stamp of a file is in the manifest alone: a plan of its host would put the right one back.
+#[test]
+fn an_island_with_the_same_stamp_is_not_planned() {
+    let site = site();
+    let manifest = site.read("out/manifest.json");
+    let line = manifest.lines().find(|line| line.contains("b/lb1/check")).unwrap();
+    let marked = format!("{}\"stamp\":\"{}\"}},", line.split_once("\"stamp\"").unwrap().0, "7".repeat(32));
+    site.write("out/manifest.json", &manifest.replace(line, &marked));
+    for (from, to, stays) in [("db:1", "db:2", true), ("port=8100", "port=8101", false)] {
+        site.edit(from, to);
+        assert_eq!(site.run(&["build", "topo.kdl", "--force"]).code, Some(0));
+        assert_eq!(site.read("out/manifest.json").contains(&marked), stays, "{to}");
+    }
+}
