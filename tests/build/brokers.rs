@@ -280,3 +280,24 @@ fn a_broker_reads_copies_of_the_files_that_its_settings_name() {
     }
     assert!(tree["vm/README.txt"].text.contains("\n    server.key tls/server.pem  into  mq3/ mq2/ mq4/\n"));
 }
+
+#[test]
+fn a_shovel_within_one_vhost_has_one_permission_for_both_queues() {
+    let site = Site::of(
+        r#"topology "t"
+host "vm" address="192.168.10.11"
+secret "cookie" generate=32
+rabbitmq "mq" version="4.4.1" cookie="cookie" {
+    node "mq1"
+    vhost "/" { queue "x"; queue "y"; shovel "move" queue="x" to="mq/amqp" other-queue="y"; }
+}
+"#,
+    );
+    assert_eq!(site.run(&["build", "topo.kdl", "--force"]).code, Some(0));
+    let definitions: serde_json::Value = serde_json::from_str(&site.read("out/vm/mq1/definitions.json")).unwrap();
+    let wanted = serde_json::json!([
+        {"user": "shovel-mq-move", "vhost": "/", "configure": "^x$|^y$", "write": r"^amq\.default$", "read": "^x$"},
+    ]);
+    assert_eq!(definitions["permissions"], wanted);
+    assert_eq!(site.run(&["diff", "out", "topo.kdl"]).code, Some(0));
+}

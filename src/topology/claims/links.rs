@@ -79,6 +79,14 @@ struct Other<'a> {
 /// What a link may do as its user: the names that it configures, writes and reads.
 type May = [String; 3];
 
+/// All that one of the two allows. An empty pattern allows nothing.
+fn either(one: &May, other: &May) -> May {
+    std::array::from_fn(|n| match (one[n].as_str(), other[n].as_str()) {
+        ("", only) | (only, "") => only.to_owned(),
+        (one, other) => format!("{one}|{other}"),
+    })
+}
+
 impl<'a> Builder<'a> {
     /// Makes the claims of all shovels and upstreams.
     pub(super) fn links(&mut self) {
@@ -154,13 +162,20 @@ impl<'a> Builder<'a> {
         self.problems
             .extend(other.as_ref().and_then(|of| links.logins.forbidden(&shovel.far, of.cluster, of.vhost.1, &needs)));
         let own = (user.as_str(), &password);
-        self.link_user(home.cluster, home.vhost.0, own, here, shovel.span);
-        let login = self.written_login(&shovel.far).unwrap_or_else(|| {
-            if let Some(other) = &other {
-                self.link_user(other.cluster, other.vhost.0, own, far, shovel.span);
+        let written = self.written_login(&shovel.far);
+        match other.as_ref().filter(|_| written.is_none()) {
+            // A user has one permission in a virtual host.
+            Some(other) if other.vhost.0 == home.vhost.0 => {
+                self.link_user(home.cluster, home.vhost.0, own, either(&here, &far), shovel.span);
             }
-            (Spanned::new(user.clone(), shovel.span), password.clone())
-        });
+            other => {
+                self.link_user(home.cluster, home.vhost.0, own, here, shovel.span);
+                if let Some(other) = other {
+                    self.link_user(other.cluster, other.vhost.0, own, far, shovel.span);
+                }
+            }
+        }
+        let login = written.unwrap_or_else(|| (Spanned::new(user.clone(), shovel.span), password.clone()));
         let at = shovel.name.span;
         let (from, to) = if shovel.inward { (there, &shovel.queue) } else { (&shovel.queue, there) };
         let definition = vec![
