@@ -48,8 +48,8 @@ pub struct Checked {
     /// SHA-256, in hexadecimal, of the topology without the values of secrets; comments and formatting do not change
     /// it.
     pub model: String,
-    /// SHA-256 of the values that [`said`](Self::said) leaves out, but for those of declared secrets.
-    pub unsaid: [u8; 32],
+    /// The place and the SHA-256 of each value that [`said`](Self::said) leaves out, but for those of declared secrets.
+    pub unsaid: Vec<(Span, [u8; 32])>,
 }
 
 /// Reads and checks the topology at `path`. Its texts are added to `sources`.
@@ -82,9 +82,10 @@ pub fn check_documents(
     hidden.sort_unstable();
     let say = || {
         let said = topology::said(&documents, &hidden);
-        let unsaid = unsaid(&topology, &hidden, sources);
-        let model = hex(&hash(std::iter::once(said.as_str()).chain(unsaid.iter().copied())));
-        (Arc::from(said), model, hash(unsaid))
+        let unsaid = unsaid(&topology, &hidden);
+        let text = |span| sources.text_of(span).unwrap_or_default();
+        let model = hex(&hash(std::iter::once(said.as_str()).chain(unsaid.iter().map(|span| text(*span)))));
+        (Arc::from(said), model, unsaid.iter().map(|span| (*span, hash([text(*span)]))).collect())
     };
     let certificates = certificate_names(&topology, path.parent().unwrap_or(Utf8Path::new("")), world);
     let judge = || {
@@ -139,14 +140,13 @@ fn size(sources: &SourceMap, first: usize) -> usize {
 
 /// The hidden values that the hash of a topology covers: they are in plain text in a file beside it. Values of declared secrets could be
 /// guessed from a hash; the keyed fingerprint of all secrets covers them.
-fn unsaid<'s>(topology: &Topology, hidden: &[Span], sources: &'s SourceMap) -> Vec<&'s str> {
+fn unsaid(topology: &Topology, hidden: &[Span]) -> Vec<Span> {
     let literal = |secret: &Secret| match &secret.source {
         SecretSource::Literal(value) => Some(value.span),
         _ => None,
     };
     let declared: FxHashSet<Span> = topology.secrets.iter().filter_map(literal).collect();
-    let others = hidden.iter().filter(|span| !declared.contains(span));
-    others.map(|span| sources.text_of(*span).unwrap_or_default()).collect()
+    hidden.iter().copied().filter(|span| !declared.contains(span)).collect()
 }
 
 /// SHA-256 of a list of texts.

@@ -1,6 +1,8 @@
 //! Islands: groups of hosts that share no component, and whose components do not lead to each other. A build plans only the islands with a
 //! new stamp. So everything that the files of an island depend on has to be in its stamp; `tests/build/islands.rs` checks that.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use petgraph::unionfind::UnionFind;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use sha2::{Digest as _, Sha256};
@@ -8,7 +10,7 @@ use sha2::{Digest as _, Sha256};
 use crate::check::Checked;
 use crate::plan::{self, Islands, Stamp};
 use crate::store::Facts;
-use crate::system::{Lock, Program, System};
+use crate::system::{Component, Lock, Program, System};
 use crate::topology::{TopKind, TopNode, outline, words};
 
 use super::Ready;
@@ -25,7 +27,7 @@ impl Ready {
         let mut names = Names::of(system);
         let secrets = tops.iter().filter(|top| top.kind == TopKind::Secret);
         let secrets: FxHashMap<&str, &str> = secrets.map(|top| (top.name, top.text)).collect();
-        let used = names.join_by_words(&tops, &secrets);
+        let named = names.join_by_words(&tops, &secrets);
         let mut hashes = Hashes { names, shared: Sha256::new(), own: FxHashMap::default() };
         for top in &tops {
             match top.kind {
@@ -34,14 +36,16 @@ impl Ready {
                 TopKind::Secret | TopKind::ForRules => {}
             }
         }
-        for (user, secret) in used {
-            let print = facts.values.get(secret).map_or("", String::as_str);
-            hashes.add(user, &[secrets[secret].as_bytes(), print.as_bytes()]);
+        let mut unused: BTreeSet<&str> = facts.values.keys().map(String::as_str).collect();
+        for (user, secret) in named.into_iter().chain(logins(system)) {
+            let (text, print) =
+                (secrets.get(secret).unwrap_or(&""), facts.values.get(secret).map_or("", String::as_str));
+            hashes.add(user, &[secret.as_bytes(), text.as_bytes(), print.as_bytes()]);
+            unused.remove(secret);
         }
-        // Files of TLS, error pages, and the passwords that hacc declares itself.
-        for (name, print) in facts.values.iter().filter(|(name, _)| !secrets.contains_key(name.as_str())) {
-            hashes.add(ALL, &[name.as_bytes(), print.as_bytes()]);
-        }
+        // Among them are files of TLS and error pages.
+        unused.into_iter().for_each(|name| hashes.add(ALL, &[name.as_bytes(), facts.values[name].as_bytes()]));
+        hashes.add_unsaid(checked);
         for name in plan::salts(system) {
             hashes.add_keyed(&name, &self.values.salt(&name).unwrap_or_default());
         }
@@ -50,9 +54,18 @@ impl Ready {
             hashes.add(ALL, &[name.as_bytes(), text.as_bytes()]);
         }
         let key = self.values.key().map(|key| key.hmac(b"islands")).unwrap_or_default();
-        hashes.add(ALL, &[&key, &checked.unsaid, self.files.hash().unwrap_or_default().as_bytes()]);
+        hashes.add(ALL, &[&key, self.files.hash().unwrap_or_default().as_bytes()]);
         hashes.by_host(system)
     }
+}
+
+/// The passwords of users and links, each after the name of its cluster. A link has the secret of its user's name without naming it.
+fn logins(system: &System) -> impl Iterator<Item = (&str, &str)> {
+    let users = system.users.values().map(|user| (user.cluster, &user.password));
+    let links = system.parameters.values().filter_map(|of| Some((of.cluster, &of.link.as_ref()?.password)));
+    users.chain(links).filter_map(|(cluster, password)| {
+        Some((system.components[cluster].name.value.as_str(), system.secrets[password.secret()?].name.value.as_str()))
+    })
 }
 
 /// In the place of a name: all islands. No name is empty.
@@ -150,6 +163,17 @@ impl Hashes<'_> {
         known.extend(known.is_empty().then_some(ALL));
         for name in known {
             self.add(name, &[key.as_bytes(), value]);
+        }
+    }
+
+    /// Adds the values that the text leaves out to the components that have them.
+    fn add_unsaid(&mut self, checked: &Checked) {
+        let components = checked.system.components.values().filter(|_| !checked.unsaid.is_empty());
+        let by_start: BTreeMap<u32, &Component> = components.map(|of| (of.span.start, of)).collect();
+        for (span, hash) in &checked.unsaid {
+            let around = by_start.range(..=span.start).next_back().filter(|(_, of)| of.span.covers(*span));
+            let name = around.map_or(ALL, |(_, of)| &of.name.value);
+            self.add(name, &[name.as_bytes(), hash]);
         }
     }
 

@@ -52,6 +52,7 @@ fn a_change_reaches_hosts_that_it_does_not_name() {
         ("10.1.0.0/24", "172.30.0.0/24", "a e f g"),
         ("secret \"cookie\"", "network \"g-default\" on=\"a\" subnet=\"10.2.0.0/24\"\nsecret \"cookie\"", "a g"),
         ("Kq7vT2xxLmn1", "Kq7vT2xxLmn2", "a b c"),
+        ("Vb3nH8ccPqr1", "Vb3nH8ccPqr2", "a g"),
         ("Zr8wU3yy1", "Zr8wU3yy2", "g"),
         // Its instance is published only while another host reads it.
         ("stream \"store\"", "/- stream \"store\"", "e f"),
@@ -59,6 +60,23 @@ fn a_change_reaches_hosts_that_it_does_not_name() {
         site.edit(from, to);
         assert_eq!(rebuild(&site), hosts, "{to}");
     }
+}
+
+#[test]
+fn hidden_values_belong_to_their_components() {
+    let text = |first: &str, second: &str| {
+        let service = |name, password| {
+            format!(
+                "service \"on-{name}\" image=\"db:1\" on=\"{name}\" {{ env \"PASSWORD\" \"{password}\"; node \"{name}1\"; }}\n"
+            )
+        };
+        let hosts = "topology \"t\"\nhost \"a\" address=\"10.0.0.1\"\nhost \"b\" address=\"10.0.0.2\"\n";
+        [hosts, &service(first, "Kq7vT2xx"), &service(second, "Zr8wU3yy")].concat()
+    };
+    let site = Site::of(&text("a", "b"));
+    assert_eq!(site.run(&["build", "topo.kdl", "--force"]).code, Some(0));
+    site.write("topo.kdl", &text("b", "a"));
+    assert_eq!(rebuild(&site), "a b");
 }
 
 #[test]
