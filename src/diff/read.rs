@@ -5,6 +5,7 @@ use std::io;
 use std::sync::Arc;
 
 use camino::{Utf8Path, Utf8PathBuf};
+use rustc_hash::FxHashMap;
 
 use crate::check::{Checked, check, without_rules};
 use crate::diagnostic::Diagnostic;
@@ -16,8 +17,9 @@ use crate::secrets::{FingerprintKey, Need};
 use crate::source::SourceMap;
 use crate::store::{Facts, LockFile, ManualEdit, Standing};
 use crate::syntax::print::HIDDEN;
-use crate::system::{Lock, System};
+use crate::system::{Lock, Secret, System};
 use crate::threads;
+use crate::values::SecretSource;
 use crate::world::{World, why};
 
 use super::hidden::hide_clear;
@@ -226,6 +228,7 @@ impl<'a> Plans<'a> {
         let mut changed: BTreeSet<String> =
             if old_id == new_id { after.iter().filter_map(differs).collect() } else { BTreeSet::new() };
         changed.extend(new.made.iter().filter(|name| before.contains_key(*name)).cloned());
+        changed.extend(generated_again(old.system(), new.system()));
         // Reading them takes as long as filling them, so only if neither side has any.
         let standard = std::sync::LazyLock::new(Templates::standard);
         let (here, there) = (old.templates().or(new.templates()), new.templates().or(old.templates()));
@@ -313,6 +316,17 @@ impl Half {
         };
         Ok(Side { whole, tree, services, objects, own_compose, by_hand, secrets, ..Side::new(name, checked) })
     }
+}
+
+/// Generated secrets with another length or form: they need a new value.
+fn generated_again<'a>(old: &'a System, new: &'a System) -> impl Iterator<Item = String> {
+    let shape = |secret: &'a Secret| match &secret.source {
+        SecretSource::Generate(length) => Some((&secret.name.value, (length.value, secret.form.value))),
+        _ => None,
+    };
+    let before: FxHashMap<_, _> = old.secrets.values().filter_map(shape).collect();
+    let after = new.secrets.values().filter_map(shape);
+    after.filter(move |(name, now)| before.get(name).is_some_and(|then| then != now)).map(|(name, _)| name.clone())
 }
 
 /// The files of an output folder as they were written, and their changes since. If this hacc would write another text

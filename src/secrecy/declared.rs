@@ -1,17 +1,15 @@
 //! Values of a topology that could be read.
 
-use rustc_hash::FxHashSet;
-
 use crate::source::Span;
 use crate::system::{OwnClaim, Secret, System, Told};
 use crate::topology::{Topology, Variable, VariableValue};
 use crate::values::{PolicyValue, SecretSource};
 
-use super::NOT_SHOWN;
 use super::commands::passwords_in;
 use super::harmless::{is_harmless, is_plain};
 use super::names::{behind_name, is_swapped, may_be_secret, may_name_secret, names_secret};
 use super::within::secrets_within;
+use super::{KnownValues, NOT_SHOWN};
 
 /// The places of all secrets in plain text in the topology: no output may show them, and an output folder does not
 /// store them with its topology.
@@ -84,19 +82,19 @@ pub fn in_texts(system: &System) -> impl Iterator<Item = &str> {
     within.chain(behind).chain(parts).chain(commands)
 }
 
-/// Passwords of variables of either system that `system` repeats as a word of a command or of another variable. One that looks like a
+/// Passwords of variables of either system that `system` repeats in a command or in another variable. One that looks like a
 /// usual word is left out: `postgres` would be hidden everywhere.
 pub fn repeated<'a>(system: &'a System, either: [&System; 2]) -> Vec<&'a str> {
     let named = either.into_iter().flat_map(variables).filter(|(name, _)| names_secret(name)).map(|(_, value)| value);
-    let passwords: FxHashSet<&str> = named.filter(|value| !is_plain(value) && !is_harmless(value)).collect();
+    let mut passwords = KnownValues::default();
+    named.filter(|value| !is_plain(value) && !is_harmless(value)).for_each(|value| passwords.add(NOT_SHOWN, value));
     let commands = system.applications.values().flat_map(|of| {
         let health = of.own.health.iter().flat_map(|health| std::iter::once(&health.command).chain(&health.arguments));
         of.own.command.iter().chain(health).map(|word| &word.value).chain(of.start.known())
     });
     let others = variables(system).filter(|(name, _)| !names_secret(name)).map(|(_, value)| value);
     let texts = commands.map(String::as_str).chain(others);
-    let words = texts.flat_map(|text| text.split([' ', '=', ':', '"', '\'']).chain([text]));
-    words.filter(|word| passwords.contains(word)).collect()
+    texts.flat_map(|text| passwords.found(text).map(|(place, _)| &text[place])).collect()
 }
 
 /// The passwords in the command and the health check of a container, each with the place of its word.

@@ -2,6 +2,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Bound::{Included, Unbounded};
+use std::ops::Range;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD_NO_PAD, URL_SAFE_NO_PAD};
@@ -82,24 +83,34 @@ impl KnownValues {
     /// The text with names in the place of values.
     #[must_use]
     pub fn hide<'t>(&self, text: &'t str) -> Cow<'t, str> {
-        let bytes = text.as_bytes();
-        let (mut out, mut done, mut at) = (String::new(), 0, 0);
-        while let Some(start) = bytes[at..].first_chunk::<SHORTEST>() {
-            let found = if self.starts.contains(start) && text.is_char_boundary(at) { self.at(text, at) } else { None };
-            let Some((length, mask)) = found else {
-                at += 1;
-                continue;
-            };
-            out.push_str(&text[done..at]);
-            out.push_str(mask);
-            at += length;
-            done = at;
+        let (mut out, mut done) = (String::new(), 0);
+        for (place, mask) in self.found(text) {
+            out.extend([&text[done..place.start], mask]);
+            done = place.end;
         }
         if done == 0 {
             return Cow::Borrowed(text);
         }
         out.push_str(&text[done..]);
         Cow::Owned(out)
+    }
+
+    /// The places of values in a text, with their replacements.
+    pub(super) fn found(&self, text: &str) -> impl Iterator<Item = (Range<usize>, &str)> {
+        let mut at = 0;
+        std::iter::from_fn(move || {
+            loop {
+                let (start, first) = (at, text.as_bytes()[at..].first_chunk::<SHORTEST>()?);
+                at += 1;
+                if self.starts.contains(first)
+                    && text.is_char_boundary(start)
+                    && let Some((length, mask)) = self.at(text, start)
+                {
+                    at = start + length;
+                    return Some((start..at, mask));
+                }
+            }
+        })
     }
 
     /// The longest value at this place, or the beginning of one that was cut there: its length and its mask.

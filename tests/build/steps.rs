@@ -158,15 +158,28 @@ fn a_password_that_a_command_repeats_stays_hidden() {
     const TEXT: &str = r#"topology "shop"
 host "a" address="192.168.10.11"
 service "db" image="db:1" { env "DB_PASSWORD" "Kq7vT2xxLmn"; env "OLD_PASSWORD" "postgres"; node "db1"; }
-service "web" image="web:1" { command "postgres" "one" "Kq7vT2xxLmn"; node "web1"; }
+service "web" image="web:1" { command "postgres" "one" "root,Kq7vT2xxLmn;"; node "web1"; }
 "#;
     let site = tells_the_same(TEXT, &[("\"one\"", "\"two\"")]);
     site.edit("\"two\"", "\"three\"");
     let said = site.run(&["diff", "out", "topo.kdl"]).out;
-    assert!(said.contains("postgres two (not shown) -> postgres three (not shown)") && !said.contains("Kq7v"), "{said}");
+    assert!(
+        said.contains("postgres two root,(not shown); -> postgres three root,(not shown);") && !said.contains("Kq7v"),
+        "{said}"
+    );
 }
 
 #[test]
 fn for_packages_on_a_renamed_lan() {
     tells_the_same(include_str!("../../examples/packages/topo.kdl"), &[("network \"lan\"", "network \"office\"")]);
+}
+
+#[test]
+fn for_a_generated_secret_with_another_length() {
+    let site = Site::quorum();
+    site.build();
+    site.edit("generate=32", "generate=33");
+    let compared = site.run(&["diff", "out", "topo.kdl"]).out;
+    assert!(compared.contains("IN THIS ORDER"), "{compared}");
+    assert_eq!(told(&site.run(&["build", "topo.kdl", "--new-secrets"]).out), told(&compared));
 }
