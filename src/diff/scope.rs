@@ -27,7 +27,7 @@ pub(super) struct Scope<'a>(FxHashSet<&'a str>);
 impl<'a> Scope<'a> {
     /// What has one of the names in `changed` as a word, the components that are connected to it on either side, and what these need.
     pub(super) fn of(changed: &FxHashSet<&str>, [old, new]: [&[TopNode<'a>]; 2]) -> Self {
-        // Of the old nodes, the new ones have all that did not change.
+        // Unchanged old nodes are among the new ones.
         let tops: Vec<&TopNode<'a>> = new.iter().chain(old.iter().filter(|top| changed.contains(top.name))).collect();
         // Number 0 stands for all that changed.
         let mut numbers: FxHashMap<&str, usize> = changed.iter().map(|name| (*name, 0)).collect();
@@ -46,7 +46,7 @@ impl<'a> Scope<'a> {
             match top.kind {
                 TopKind::Component if groups.equiv(numbers[top.name], 0) => names.extend(words(top.text)),
                 TopKind::Bridge | TopKind::Secret if words(top.text).any(|word| changed.contains(word)) => {
-                    names.extend([top.name])
+                    names.insert(top.name);
                 }
                 _ => {}
             }

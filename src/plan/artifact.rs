@@ -27,7 +27,8 @@ pub struct Artifact {
     pub from: Arc<str>,
     /// What its text is made from; `None`: not recorded.
     pub stamp: Option<Stamp>,
-    /// Whether the file in the output folder stays as it is. Its template was not filled then.
+    /// Whether the file in the output folder stays as it is. Its template was not filled then; on a host that was not
+    /// planned, it is not known.
     pub kept: bool,
 }
 

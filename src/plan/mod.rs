@@ -52,8 +52,6 @@ pub use tree::{Clash, Tree};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use rustc_hash::FxHashSet;
-
 use crate::derive::{Derived, Way};
 use crate::diagnostic::Diagnostic;
 use crate::secrets::SecretValues;
@@ -99,7 +97,7 @@ pub fn plan(input: &Input<'_>) -> Result<Tree, Vec<Diagnostic>> {
 ///
 /// # Errors
 /// As for [`plan`].
-pub fn plan_stamped(input: &Input<'_>, stamps: &Stamps, skipped: &FxHashSet<&str>) -> Result<Tree, Vec<Diagnostic>> {
+pub fn plan_stamped(input: &Input<'_>, stamps: &Stamps, skipped: &BTreeSet<&str>) -> Result<Tree, Vec<Diagnostic>> {
     planned_without(input, Fill::New(stamps), skipped).map(|planned| planned.tree)
 }
 
@@ -114,10 +112,10 @@ pub(crate) struct Planned {
 
 /// As [`plan`], with the texts that `fill` asks for.
 pub(crate) fn planned(input: &Input<'_>, fill: Fill<'_>) -> Result<Planned, Vec<Diagnostic>> {
-    planned_without(input, fill, &FxHashSet::default())
+    planned_without(input, fill, &BTreeSet::new())
 }
 
-fn planned_without(input: &Input<'_>, fill: Fill<'_>, skipped: &FxHashSet<&str>) -> Result<Planned, Vec<Diagnostic>> {
+fn planned_without(input: &Input<'_>, fill: Fill<'_>, skipped: &BTreeSet<&str>) -> Result<Planned, Vec<Diagnostic>> {
     let system = input.system;
     let tables = Tables { fill, ..Tables::new(system, input.derived, input.secrets) };
     let is_skipped = |unit: &Id<Unit>| skipped.contains(system.hosts[system.units[*unit].host].name.value.as_str());

@@ -13,7 +13,8 @@ use crate::system::{
 };
 use crate::values::Follow;
 
-/// Tables of the system that several components need. What one of them tells about other hosts belongs into the stamps of `ready::islands`.
+/// Tables of the system that several components need. If one makes the files of a host depend on another host, add that input
+/// to the stamps in `ready::islands`.
 pub(super) struct Tables<'a> {
     pub(super) system: &'a System,
     pub(super) derived: &'a Derived,
@@ -137,7 +138,7 @@ impl<'a> Tables<'a> {
             clients_of,
             registers_of: system.registers.iter().map(|(id, claim)| (claim.unit, id)).collect(),
             asked_by_name: by_name.filter_map(|claim| Some(claim.declared?.of)).collect(),
-            registries: system.components.values().filter(|of| of.program == Program::Consul).count(),
+            registries: system.registries(),
             nginx_before,
             follow_of: system.follows.iter().filter_map(|(id, claim)| Some((claim.declared?.listen, id))).collect(),
             vips_on,

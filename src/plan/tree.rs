@@ -56,7 +56,7 @@ impl Tree {
         if clashes.is_empty() { Ok(Self { artifacts, islands: Islands::new() }) } else { Err(clashes) }
     }
 
-    /// The same with the files of other hosts, in the order of their paths, and with the stamps of all hosts.
+    /// Adds the kept files of the hosts that were not planned, sorted by path, and the stamps of all hosts.
     #[must_use]
     pub(crate) fn with_islands(self, mut others: Vec<Artifact>, islands: Islands) -> Self {
         if others.is_empty() {

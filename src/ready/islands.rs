@@ -10,7 +10,7 @@ use sha2::{Digest as _, Sha256};
 use crate::check::Checked;
 use crate::plan::{self, Islands, Stamp};
 use crate::store::Facts;
-use crate::system::{Component, Lock, Program, System};
+use crate::system::{Component, Lock, System};
 use crate::topology::{TopKind, TopNode, outline, words};
 
 use super::Ready;
@@ -28,6 +28,10 @@ impl Ready {
         let secrets = tops.iter().filter(|top| top.kind == TopKind::Secret);
         let secrets: FxHashMap<&str, &str> = secrets.map(|top| (top.name, top.text)).collect();
         let named = names.join_by_words(&tops, &secrets);
+        let hosts = names.islands_of_hosts(system);
+        if hosts.windows(2).all(|pair| pair[0].1 == pair[1].1) {
+            return Islands::new();
+        }
         let mut hashes = Hashes { names, shared: Sha256::new(), own: FxHashMap::default() };
         for top in &tops {
             match top.kind {
@@ -36,15 +40,17 @@ impl Ready {
                 TopKind::Secret | TopKind::ForRules => {}
             }
         }
-        let mut unused: BTreeSet<&str> = facts.values.keys().map(String::as_str).collect();
+        let mut unnamed: BTreeSet<&str> = facts.values.keys().map(String::as_str).collect();
         for (user, secret) in named.into_iter().chain(logins(system)) {
             let (text, print) =
                 (secrets.get(secret).unwrap_or(&""), facts.values.get(secret).map_or("", String::as_str));
             hashes.add(user, &[secret.as_bytes(), text.as_bytes(), print.as_bytes()]);
-            unused.remove(secret);
+            unnamed.remove(secret);
         }
-        // Among them are files of TLS and error pages.
-        unused.into_iter().for_each(|name| hashes.add(ALL, &[name.as_bytes(), facts.values[name].as_bytes()]));
+        // Values that no component names, such as files of TLS and error pages.
+        for name in unnamed {
+            hashes.add(ALL, &[name.as_bytes(), facts.values[name].as_bytes()]);
+        }
         hashes.add_unsaid(checked);
         for name in plan::salts(system) {
             hashes.add_keyed(&name, &self.values.salt(&name).unwrap_or_default());
@@ -55,11 +61,11 @@ impl Ready {
         }
         let key = self.values.key().map(|key| key.hmac(b"islands")).unwrap_or_default();
         hashes.add(ALL, &[&key, self.files.hash().unwrap_or_default().as_bytes()]);
-        hashes.by_host(system)
+        hashes.stamps(&hosts)
     }
 }
 
-/// The passwords of users and links, each after the name of its cluster. A link has the secret of its user's name without naming it.
+/// The cluster and the secret of each password of a user or link. A link uses the secret that is named like its user, without naming it.
 fn logins(system: &System) -> impl Iterator<Item = (&str, &str)> {
     let users = system.users.values().map(|user| (user.cluster, &user.password));
     let links = system.parameters.values().filter_map(|of| Some((of.cluster, &of.link.as_ref()?.password)));
@@ -78,7 +84,7 @@ struct Names<'a> {
 }
 
 impl<'a> Names<'a> {
-    /// With the connections that the text need not name.
+    /// Joins what the text need not name: nodes with their hosts and components, bridges with their hosts, and forwards by address.
     fn of(system: &'a System) -> Self {
         let most = system.hosts.len() + system.segments.len() + system.components.len() + system.units.len();
         let mut names =
@@ -132,6 +138,14 @@ impl<'a> Names<'a> {
         used
     }
 
+    /// The hosts that run something, each with the number of its island.
+    fn islands_of_hosts(&mut self, system: &'a System) -> Vec<(&'a str, usize)> {
+        let mut is_used = vec![false; system.hosts.len()];
+        system.units.values().for_each(|unit| is_used[unit.host.index()] = true);
+        let used = system.hosts.iter().filter(|(id, _)| is_used[id.index()]).map(|(_, host)| host.name.value.as_str());
+        used.filter_map(|name| Some((name, self.island(name)?))).collect()
+    }
+
     /// The number of the island that has a name.
     fn island(&mut self, name: &str) -> Option<usize> {
         Some(self.islands.find_mut(*self.numbers.get(name)?))
@@ -180,26 +194,23 @@ impl Hashes<'_> {
     /// Adds what hacc chose with a view of the whole topology.
     fn add_chosen(&mut self, system: &System, lock: &Lock) {
         let Lock { subnets, addresses, vrids, ports, secrets: _ } = lock;
-        subnets.iter().for_each(|(key, subnet)| self.add_keyed(key, subnet.to_string().as_bytes()));
-        addresses.iter().for_each(|(key, address)| self.add_keyed(key, &address.octets()));
+        for (key, subnet) in subnets {
+            self.add_keyed(key, subnet.to_string().as_bytes());
+        }
+        for (key, address) in addresses {
+            self.add_keyed(key, &address.octets());
+        }
         vrids.iter().chain(ports).for_each(|(key, number)| self.add_keyed(key, &number.to_le_bytes()));
         // The name of a default network avoids all declared ones.
         system.segments.values().for_each(|segment| self.add(&segment.name.value, &[segment.name.value.as_bytes()]));
         // Each nginx with host networking leaves a port free for each registry.
-        let registries = system.components.values().filter(|of| of.program == Program::Consul).count();
-        self.add(ALL, &[&registries.to_le_bytes()]);
+        self.add(ALL, &[&system.registries().to_le_bytes()]);
     }
 
-    fn by_host(mut self, system: &System) -> Islands {
+    /// The stamps of these hosts, which come with the numbers of their islands.
+    fn stamps(self, hosts: &[(&str, usize)]) -> Islands {
         let shared = self.shared.finalize();
-        let stamp = |(island, own): (usize, Sha256)| (island, Stamp::of(&own.chain_update(shared).finalize().into()));
-        let stamps: FxHashMap<usize, Stamp> = self.own.into_iter().map(stamp).collect();
-        let mut is_used = vec![false; system.hosts.len()];
-        system.units.values().for_each(|unit| is_used[unit.host.index()] = true);
-        let used = system.hosts.iter().filter(|(id, _)| is_used[id.index()]).map(|(_, host)| &host.name.value);
-        let islands: Islands =
-            used.filter_map(|name| Some((name.clone(), *stamps.get(&self.names.island(name)?)?))).collect();
-        let first = islands.values().next();
-        if islands.values().all(|stamp| Some(stamp) == first) { Islands::new() } else { islands }
+        let stamp = |own: &Sha256| Stamp::of(&own.clone().chain_update(shared).finalize().into());
+        hosts.iter().filter_map(|(name, island)| Some(((*name).to_owned(), stamp(self.own.get(island)?)))).collect()
     }
 }

@@ -84,8 +84,8 @@ pub fn in_texts(system: &System) -> impl Iterator<Item = &str> {
 
 /// Passwords of variables of either system that `system` repeats in a command or in another variable. One that looks like a
 /// usual word is left out: `postgres` would be hidden everywhere.
-pub fn repeated<'a>(system: &'a System, either: [&System; 2]) -> Vec<&'a str> {
-    let named = either.into_iter().flat_map(variables).filter(|(name, _)| names_secret(name)).map(|(_, value)| value);
+pub fn repeated<'a>(system: &'a System, both: [&System; 2]) -> Vec<&'a str> {
+    let named = both.into_iter().flat_map(variables).filter(|(name, _)| names_secret(name)).map(|(_, value)| value);
     let mut passwords = KnownValues::default();
     named.filter(|value| !is_plain(value) && !is_harmless(value)).for_each(|value| passwords.add(NOT_SHOWN, value));
     let commands = system.applications.values().flat_map(|of| {

@@ -25,7 +25,7 @@ pub(super) struct Manifest {
     pub(super) facts: Facts,
     /// The name of the key of keyed prints.
     pub(super) key: Option<String>,
-    /// What the files of each host were made from, [bound](super::reuse::bound) to its entries; empty: not recorded.
+    /// What the files of each host were made from, [with their hashes](super::reuse::with_file_hashes); empty: not recorded.
     pub(super) islands: Islands,
     /// Sorted by path, bytewise; no two with one path.
     pub(super) entries: Vec<Entry>,

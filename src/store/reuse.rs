@@ -1,5 +1,7 @@
 //! What a build need not make again.
 
+use std::collections::BTreeSet;
+
 use rustc_hash::FxHashSet;
 
 use super::manifest::{Entry, Manifest};
@@ -12,7 +14,7 @@ use crate::threads;
 #[derive(Debug, Default)]
 pub struct Reusable<'a> {
     /// Hosts that need no plan: their whole island has the same stamp, and all of its files.
-    pub hosts: FxHashSet<&'a str>,
+    pub hosts: BTreeSet<&'a str>,
     /// The files of these hosts, [kept](Artifact::kept), in the order of their paths.
     pub files: Vec<Artifact>,
     /// The stamps of the unchanged files of the other hosts.
@@ -25,20 +27,29 @@ impl Standing {
         let manifest = self.past.manifest.as_ref().map(|written| &written.manifest);
         let manifest = manifest.filter(|of| of.facts.generator == generator && self.past.leftovers.is_empty());
         let Some(Manifest { entries, islands: before, .. }) = manifest else { return Reusable::default() };
-        let all = || entries.iter().zip(&self.survey(true).stands);
-        let recorded = bound(islands, entries);
-        let moved = islands.iter().filter(|(host, _)| before.get(*host) != recorded.get(*host)).map(|(_, stamp)| stamp);
-        let damaged = all().filter(|(_, stands)| !**stands).filter_map(|(entry, _)| islands.get(top(&entry.path)));
-        let changed: FxHashSet<&Stamp> = moved.chain(damaged).collect();
+        let stands = &self.survey(true).stands;
+        let recorded = with_file_hashes(islands, entries);
+        let outdated =
+            islands.iter().filter(|(host, _)| before.get(*host) != recorded.get(*host)).map(|(_, stamp)| stamp);
+        let damaged = entries
+            .iter()
+            .zip(stands)
+            .filter(|(_, stands)| !**stands)
+            .filter_map(|(entry, _)| islands.get(top(&entry.path)));
+        let changed: FxHashSet<&Stamp> = outdated.chain(damaged).collect();
         let hosts = islands.iter().filter(|(_, stamp)| !changed.contains(stamp)).map(|(host, _)| host.as_str());
         let mut reusable = Reusable { hosts: hosts.collect(), ..Reusable::default() };
         reusable.files.reserve(if reusable.hosts.is_empty() { 0 } else { entries.len() });
         let empty = Body::default();
-        for (entry, _) in all().filter(|(_, stands)| **stands) {
-            if reusable.hosts.contains(top(&entry.path)) {
-                reusable.files.push(entry.kept(empty.clone()));
-            } else {
-                reusable.stamps.extend(entry.stamp);
+        let mut stands = stands.iter();
+        for of_host in entries.chunk_by(|one, next| top(&one.path) == top(&next.path)) {
+            let is_skipped = reusable.hosts.contains(top(&of_host[0].path));
+            for (entry, _) in of_host.iter().zip(stands.by_ref()).filter(|(_, stands)| **stands) {
+                if is_skipped {
+                    reusable.files.push(entry.kept(empty.clone()));
+                } else {
+                    reusable.stamps.extend(entry.stamp);
+                }
             }
         }
         reusable
@@ -64,8 +75,8 @@ impl Standing {
 }
 
 /// The stamps as a manifest has them: each with the sum of the hashes of its host's files. It does not fit if lines of that host were
-/// removed, or merged from another build.
-pub(super) fn bound(islands: &Islands, entries: &[Entry]) -> Islands {
+/// removed, or have other hashes.
+pub(super) fn with_file_hashes(islands: &Islands, entries: &[Entry]) -> Islands {
     let with_files = |(host, stamp): (&String, &Stamp)| {
         let folder = format!("{host}/");
         let rest = &entries[entries.partition_point(|entry| *entry.path < *folder)..];

@@ -189,7 +189,7 @@ impl Standing {
         let manifest = Manifest {
             facts: facts.clone(),
             key: self.key.as_ref().filter(|_| secret || !facts.values.is_empty()).map(FingerprintKey::id),
-            islands: reuse::bound(tree.islands(), &judgement.entries),
+            islands: reuse::with_file_hashes(tree.islands(), &judgement.entries),
             entries: std::mem::take(&mut judgement.entries),
         };
         let same = self.past.manifest.as_ref().is_some_and(|written| written.manifest == manifest);

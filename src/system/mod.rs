@@ -279,6 +279,12 @@ impl System {
         self.hosts[self.units[unit].host].packages.is_some()
     }
 
+    /// The number of Consul clusters.
+    #[must_use]
+    pub fn registries(&self) -> usize {
+        self.components.values().filter(|of| of.program == Program::Consul).count()
+    }
+
     /// Whether two hosts are certainly different machines.
     #[must_use]
     pub fn are_apart(&self, one: Id<Host>, other: Id<Host>) -> bool {

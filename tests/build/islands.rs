@@ -49,11 +49,13 @@ fn a_change_reaches_hosts_that_it_does_not_name() {
         ("consul \"spare\"", "/- consul \"spare\"", "d g"),
         // Allocated values make room for written ones.
         ("vrid=1", &*format!("vrid={vrid}"), "a b c"),
-        ("10.1.0.0/24", "172.30.0.0/24", "a e f g"),
+        ("10.1.0.0/24", "172.30.0.0/24", "a e f g h"),
         ("secret \"cookie\"", "network \"g-default\" on=\"a\" subnet=\"10.2.0.0/24\"\nsecret \"cookie\"", "a g"),
         ("Kq7vT2xxLmn1", "Kq7vT2xxLmn2", "a b c"),
         ("Vb3nH8ccPqr1", "Vb3nH8ccPqr2", "a g"),
         ("Zr8wU3yy1", "Zr8wU3yy2", "g"),
+        // The balancer leads there by an address, and the user of the shovel gets another permission.
+        ("other-queue=\"got1\"", "other-queue=\"got5\"", "h i"),
         // Its instance is published only while another host reads it.
         ("stream \"store\"", "/- stream \"store\"", "e f"),
     ] {
@@ -93,12 +95,12 @@ fn files_beside_the_topology_reach_their_hosts() {
         "topo.secrets",
         &secrets.lines().filter(|line| !line.starts_with("salt")).collect::<Vec<_>>().join("\n"),
     );
-    assert_eq!(rebuild(&site), "a");
+    assert_eq!(rebuild(&site), "a h i");
     fs::create_dir_all(site.path("own/haproxy")).unwrap();
     site.edit("secret \"cookie\"", "templates \"own\"\nsecret \"cookie\"");
     for text in ["#!/bin/sh\ntrue\n", "#!/bin/sh\n:\n"] {
         site.write("own/haproxy/check.j2", text);
-        assert_eq!(rebuild(&site), "a b c");
+        assert_eq!(rebuild(&site), "a b c h");
     }
 }
 
@@ -137,7 +139,7 @@ fn planned(checked: &Checked, ready: &Ready, known: &Tree) -> Option<Tree> {
     let Ready { values, templates, files, .. } = ready;
     let input = Input { system: &checked.system, derived: &checked.derived, secrets: values, templates, files };
     let stamps = Stamps::new(templates, values.key(), known.iter().filter_map(|file| file.stamp).collect());
-    plan_stamped(&input, &stamps, &std::iter::empty().collect()).ok()
+    plan_stamped(&input, &stamps, &BTreeSet::new()).ok()
 }
 
 /// What decides the files of a host.
@@ -156,7 +158,7 @@ fn equal_stamps_mean_equal_files() {
     let (checked, ready, before) = read(&site, TEXT).unwrap();
     let files = planned(&checked, &ready, &Tree::default()).unwrap();
     let stamps: BTreeSet<[u8; 16]> = before.values().map(|stamp| stamp.0).collect();
-    assert_eq!((before.len(), stamps.len()), (7, 5));
+    assert_eq!((before.len(), stamps.len()), (9, 6));
     let (mut same, mut other) = (0, 0);
     let mut start = 0;
     for line in TEXT.split_inclusive('\n') {

@@ -60,7 +60,7 @@ impl Stamps {
         (Stamp((u128::from_le_bytes(of_text.0) ^ of_path).to_le_bytes()), of_text)
     }
 
-    /// Takes back that files with these stamps exist.
+    /// Treats the files with these stamps as missing.
     pub fn forget(&mut self, stamps: &FxHashSet<Stamp>) {
         self.built.retain(|stamp| !stamps.contains(stamp));
     }

@@ -79,8 +79,8 @@ struct Other<'a> {
 /// What a link may do as its user: the names that it configures, writes and reads.
 type May = [String; 3];
 
-/// All that one of the two allows. An empty pattern allows nothing.
-fn either(one: &May, other: &May) -> May {
+/// All that either permission allows. An empty pattern allows nothing.
+fn union(one: &May, other: &May) -> May {
     std::array::from_fn(|n| match (one[n].as_str(), other[n].as_str()) {
         ("", only) | (only, "") => only.to_owned(),
         (one, other) => format!("{one}|{other}"),
@@ -166,7 +166,7 @@ impl<'a> Builder<'a> {
         match other.as_ref().filter(|_| written.is_none()) {
             // A user has one permission in a virtual host.
             Some(other) if other.vhost.0 == home.vhost.0 => {
-                self.link_user(home.cluster, home.vhost.0, own, either(&here, &far), shovel.span);
+                self.link_user(home.cluster, home.vhost.0, own, union(&here, &far), shovel.span);
             }
             other => {
                 self.link_user(home.cluster, home.vhost.0, own, here, shovel.span);
