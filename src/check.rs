@@ -63,14 +63,15 @@ pub fn check(
     lock: &Lock,
     sources: &mut SourceMap,
 ) -> Result<Checked, Vec<Diagnostic>> {
-    check_documents(world, path, lock, sources).map(|(checked, _)| checked)
+    let (checked, _) = before_rules(world, path, lock, sources)?;
+    Ok(Checked { findings: checked.run_rules(sources)?, ..checked })
 }
 
-/// As [`check`], with the parsed texts.
+/// As [`check`], with the parsed texts, and without findings: [`Checked::run_rules`] has them.
 ///
 /// # Errors
 /// As for [`check`].
-pub fn check_documents(
+pub fn before_rules(
     world: &dyn World,
     path: &Utf8Path,
     lock: &Lock,
@@ -88,23 +89,30 @@ pub fn check_documents(
         (Arc::from(said), model, unsaid.iter().map(|span| (*span, hash([text(*span)]))).collect())
     };
     let certificates = certificate_names(&topology, path.parent().unwrap_or(Utf8Path::new("")), world);
-    let judge = || {
+    let claim = || {
         topology::build(&topology, lock).map(|mut built| {
             built.system.certificates = certificates;
-            let derived = Derived::of(&built.system);
-            let findings = lint::run(&built.system, &derived);
-            (built, derived, findings)
+            (Derived::of(&built.system), built)
         })
     };
     let shared = threads::pay(size(sources, first), WORTH_THREADS);
-    let (judged, (said, model, unsaid)) = threads::both(shared, judge, say);
+    let (claimed, (said, model, unsaid)) = threads::both(shared, claim, say);
     threads::free(shared, topology);
-    let (built, derived, mut findings) = judged.map_err(|found| topology::at_their_use(found, sources))?;
-    lint::fix::settle(sources, &mut findings.findings);
-    if !findings.errors.is_empty() {
-        return Err(findings.errors);
+    let (derived, topology::Built { system, lock }) =
+        claimed.map_err(|found| topology::at_their_use(found, sources))?;
+    Ok((Checked { system, derived, findings: Outcome::default(), hidden, lock, said, model, unsaid }, documents))
+}
+
+impl Checked {
+    /// The findings of the rules. `sources` has the texts.
+    ///
+    /// # Errors
+    /// `allow` of unknown rules.
+    pub fn run_rules(&self, sources: &SourceMap) -> Result<Outcome, Vec<Diagnostic>> {
+        let mut findings = lint::run(&self.system, &self.derived);
+        lint::fix::settle(sources, &mut findings.findings);
+        if findings.errors.is_empty() { Ok(findings) } else { Err(findings.errors) }
     }
-    Ok((Checked { system: built.system, derived, findings, hidden, lock: built.lock, said, model, unsaid }, documents))
 }
 
 /// As [`check`], with only the claims and what follows from them. No rule runs and no certificate is read, and the topology has neither

@@ -75,7 +75,7 @@ pub(crate) fn free(shared: bool, unused: impl Send + 'static) {
 }
 
 /// Whether a thread of its own can run beside this one. It starts faster than the pool.
-pub(crate) fn has_second_processor() -> bool {
+fn has_second_processor() -> bool {
     named().is_none_or(|number| number.get() > 1)
         && sched_getaffinity(None).is_ok_and(|processors| processors.count() > 1)
 }
@@ -97,7 +97,7 @@ pub(crate) fn beside<A, B: Send>(
 }
 
 /// Starts a thread that nothing waits for; `false` if the system refuses.
-pub(crate) fn spawn<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> bool {
+fn spawn<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> bool {
     let is_started = thread::Builder::new().spawn(elsewhere(work)).is_ok();
     thread::yield_now();
     is_started

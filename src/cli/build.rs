@@ -2,10 +2,10 @@ use std::sync::{Arc, OnceLock};
 
 use camino::Utf8PathBuf;
 
-use crate::check::{Checked, check_documents};
+use crate::check::{Checked, before_rules};
 use crate::diagnostic::Diagnostic;
 use crate::diff::Rebuild;
-use crate::lint::Level;
+use crate::lint::{self, Level};
 use crate::plan::Tree;
 use crate::ready::{Asked, Ready, Target};
 use crate::secrets::Need;
@@ -27,6 +27,9 @@ pub(super) const OUT: &str = "out";
 
 /// The default output folder of manifests.
 const MANIFESTS: &str = "kubernetes";
+
+/// With fewer containers, one processor runs the rules while the other plans. With more, each of the two needs all processors.
+const SMALL: usize = 200;
 
 /// With fewer files, a thread for the effect of a build costs more time than it saves.
 const WORTH_THREAD: usize = 500;
@@ -84,8 +87,10 @@ impl Arguments {
 pub(super) struct Built {
     /// What was checked, as far as possible.
     pub(super) checked: Option<Arc<Checked>>,
-    /// Its findings for people, if they were put into words while the files were made.
-    pub(super) findings: Option<String>,
+    /// Its findings.
+    pub(super) findings: lint::Outcome,
+    /// The same for people, if they were put into words while the files were made.
+    pub(super) report: Option<String>,
     /// What happened to the files.
     pub(super) written: Written,
     /// Errors.
@@ -152,33 +157,50 @@ fn build(
 ) -> Result<(), Vec<Diagnostic>> {
     let path = &arguments.topology.file();
     let lock = LockFile::read(world, sources, path)?;
-    let (checked, documents) = check_documents(world, path, &lock.lock, sources)?;
+    let (checked, documents) = before_rules(world, path, &lock.lock, sources)?;
     let checked = &*result.checked.insert(Arc::new(checked));
-    let refused = checked.findings.worst() == Some(Level::Error);
-    if refused && !arguments.force {
-        return Ok(());
+    let system = &checked.system;
+    let judged = OnceLock::new();
+    let judge = |sources: &SourceMap| judged.get_or_init(|| checked.run_rules(sources)).as_ref().ok();
+    let accepted =
+        |sources: &SourceMap| judge(sources).filter(|of| arguments.force || of.worst() != Some(Level::Error));
+    // A plan that the findings refuse is wasted, and a template of the user can take long.
+    let plans_first = system.units.len() < SMALL && system.templates.is_none();
+    let mut written = Ok(());
+    if plans_first || accepted(sources).is_some() {
+        progress::show(&format!("writing the files of {} containers", system.units.len()));
+        let deadline = system.templates.is_some().then(|| Deadline::start(system.units.len()));
+        let need = if arguments.dry_run { Need::AtHand } else { Need::All };
+        let asked = Asked { need, new_secrets: arguments.new_secrets };
+        written = Ready::of(world, path, checked, lock, asked, sources).and_then(|ready| {
+            let (ready, sources) = (Arc::new(ready), &*sources);
+            let (written, report) = threads::beside(
+                true,
+                || {
+                    let made_of = (checked, &ready, sources);
+                    write(arguments, world, made_of, (documents, deadline), &|| accepted(sources), &mut result.written)
+                },
+                || {
+                    let findings = judge(sources).filter(|_| arguments.format == Format::Text)?;
+                    Some(built::report(arguments, sources, Some(checked), findings, &[], output))
+                },
+            );
+            result.report = report.flatten();
+            written
+        });
     }
-    progress::show(&format!("writing the files of {} containers", checked.system.units.len()));
-    let deadline = checked.system.templates.is_some().then(|| Deadline::start(checked.system.units.len()));
-    let need = if arguments.dry_run { Need::AtHand } else { Need::All };
-    let asked = Asked { need, new_secrets: arguments.new_secrets };
-    let ready = Arc::new(Ready::of(world, path, checked, lock, asked, sources)?);
-    let (sources, shows) = (&*sources, arguments.format == Format::Text && checked.findings.likely().next().is_some());
-    let (written, findings) = threads::beside(
-        shows,
-        || write(arguments, world, (checked, &ready, sources), (documents, deadline), &mut result.written),
-        || built::report(arguments, sources, Some(checked), &[], output),
-    );
-    result.findings = findings;
-    written
+    let is_accepted = accepted(sources).is_some();
+    result.findings = judged.into_inner().transpose()?.unwrap_or_default();
+    if is_accepted { written } else { Ok(()) }
 }
 
-/// Makes the files, and puts them into the folder.
-fn write(
+/// Makes the files, and puts them into the folder if the findings are `accepted`.
+fn write<'f>(
     arguments: &Arguments,
     world: &dyn World,
     (checked, ready, sources): (&Arc<Checked>, &Arc<Ready>, &SourceMap),
     (documents, deadline): (Vec<Document>, Option<Deadline>),
+    accepted: &dyn Fn() -> Option<&'f lint::Outcome>,
     result: &mut Written,
 ) -> Result<(), Vec<Diagnostic>> {
     let path = &arguments.topology.file();
@@ -196,6 +218,9 @@ fn write(
     let playbook = Playbook::prepare(arguments, &checked.system)?;
     let standing = if arguments.writes_nothing() { Standing::look(out, key)? } else { Standing::open(out, key)? };
     if values.are_known() && !kept.is_changed() && !lock.is_changed() && standing.is_current(&facts) {
+        if accepted().is_none() {
+            return Ok(());
+        }
         result.playbook = playbook.map(|playbook| playbook.write(arguments)).transpose()?;
         result.outcome = Some(standing.outcome(arguments.format == Format::Json));
         return Ok(());
@@ -205,6 +230,7 @@ fn write(
     let documents = tells.then_some(documents);
     let tree = &*result.tree.insert(ready.tree_for(arguments.target, checked, &facts, &standing)?);
     drop(deadline);
+    let Some(findings) = accepted() else { return Ok(()) };
     let options = Options {
         run: match (arguments.writes_nothing(), values.are_known()) {
             (false, _) => Run::Real,
@@ -227,6 +253,7 @@ fn write(
         let (name, documents) = (world.name(path).into_string(), documents.as_deref()?);
         Some(Told::of(
             &Rebuild { out, standing: &standing, name, checked, documents, ready, facts: &facts, tree },
+            findings,
             world,
             sources,
         ))

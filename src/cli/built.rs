@@ -7,6 +7,7 @@ use serde::Serialize;
 
 use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
+use crate::lint;
 use crate::ready::Target;
 use crate::report::{self, Item, Summary};
 use crate::source::SourceMap;
@@ -24,27 +25,30 @@ pub(super) fn report(
     arguments: &Arguments,
     sources: &SourceMap,
     checked: Option<&Checked>,
+    findings: &lint::Outcome,
     errors: &[Diagnostic],
     output: &Output,
 ) -> String {
-    let items = items(checked, errors);
+    let items = items(findings, errors);
     if items.is_empty() {
         return String::new();
     }
-    let (hidden, allowed) = checked.map_or((&[][..], 0), |of| (&of.hidden, of.findings.allowed.len()));
-    output.rendered(sources, hidden, arguments.topology.file().as_str(), items, allowed)
+    let hidden = checked.map_or(&[][..], |of| &of.hidden);
+    output.rendered(sources, hidden, arguments.topology.file().as_str(), items, findings.allowed.len())
 }
 
-fn items<'a>(checked: Option<&'a Checked>, errors: &'a [Diagnostic]) -> Vec<Item<'a>> {
-    let mut items = checked.map(|checked| output::items(&checked.findings)).unwrap_or_default();
+fn items<'a>(findings: &'a lint::Outcome, errors: &'a [Diagnostic]) -> Vec<Item<'a>> {
+    let mut items = output::items(findings);
     items.extend(errors.iter().map(Item::from));
     items
 }
 
 pub(super) fn text(arguments: &Arguments, sources: &SourceMap, built: &Built, output: &Output) {
-    match built.findings.as_ref().filter(|_| built.errors.is_empty()) {
-        Some(findings) => output::say(findings),
-        None => output::say(&report(arguments, sources, built.checked.as_deref(), &built.errors, output)),
+    match built.report.as_ref().filter(|_| built.errors.is_empty()) {
+        Some(report) => output::say(report),
+        None => {
+            output::say(&report(arguments, sources, built.checked.as_deref(), &built.findings, &built.errors, output));
+        }
     }
     match &built.written.outcome {
         Some(outcome) => {
@@ -179,8 +183,8 @@ fn files_of(outcome: &Outcome) -> Vec<File<'_>> {
 }
 
 pub(super) fn json(arguments: &Arguments, sources: &SourceMap, built: &Built) {
-    let allowed = built.checked.as_ref().map_or(0, |checked| checked.findings.allowed.len());
-    let items = report::distinct(sources, items(built.checked.as_deref(), &built.errors));
+    let allowed = built.findings.allowed.len();
+    let items = report::distinct(sources, items(&built.findings, &built.errors));
     let outcome = built.written.outcome.as_ref();
     let report = Report {
         result: match outcome {

@@ -74,8 +74,14 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
         if files.is_some() { Difference { left_out, ..compare_models(&old, &new) } } else { compare(&old, &new) };
     let exit = if difference.is_none() { Exit::Fine } else { Exit::Findings };
     if !arguments.quiet {
-        let compared =
-            Compared { sources: &sources, old: &old, new: &new, difference: &difference, unfolded: arguments.unfold };
+        let compared = Compared {
+            sources: &sources,
+            old: &old,
+            new: &new,
+            findings: &new.checked.findings,
+            difference: &difference,
+            unfolded: arguments.unfold,
+        };
         match arguments.format {
             Format::Text => Results::detect().paged(|style| difference_text(&compared, style)),
             Format::Json => super::output::result(&difference_json(&compared)),

@@ -2,6 +2,7 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc;
+use std::thread;
 use std::time::Duration;
 
 use signal_hook::consts::{SIGINT, SIGTERM};
@@ -9,7 +10,7 @@ use signal_hook::iterator::Signals;
 use signal_hook::low_level::emulate_default_handler;
 
 use super::output;
-use crate::{store, threads};
+use crate::store;
 
 /// Whether there is work that a signal interrupts.
 static WORKS: AtomicBool = AtomicBool::new(false);
@@ -17,31 +18,15 @@ static WORKS: AtomicBool = AtomicBool::new(false);
 /// After this time, a message asks for patience.
 const PATIENCE: Duration = Duration::from_millis(300);
 
-/// The thread that waits for signals.
-pub(super) struct Listener(Option<mpsc::Sender<Signals>>);
-
-impl Listener {
-    /// Starts it. If it has a processor of its own, it calls `first` before: that saves another thread for tables that are read on first use.
-    pub(super) fn start(first: fn()) -> Self {
-        let (sender, handler) = mpsc::channel();
-        let is_started = threads::spawn(move || {
-            if threads::has_second_processor() {
-                first();
-            }
-            handler.recv().map(wait)
-        });
-        Self(is_started.then_some(sender))
-    }
-
-    /// Handles the signals from now on. Only for commands that write: for others there is nothing to report.
-    pub(super) fn listen(self) {
-        works(true);
-        // Without a thread or a handler, the signals end the process at once, as by default.
-        if let Some(sender) = self.0
-            && let Ok(signals) = Signals::new([SIGINT, SIGTERM])
-        {
-            let _ = sender.send(signals);
-        }
+/// Handles the signals from now on. Only for commands that write: for others there is nothing to report.
+pub(super) fn listen() {
+    works(true);
+    // Without a thread or a handler, the signals end the process at once, as by default.
+    let (sender, handler) = mpsc::channel();
+    if thread::Builder::new().spawn(move || handler.recv().map(wait)).is_ok()
+        && let Ok(signals) = Signals::new([SIGINT, SIGTERM])
+    {
+        let _ = sender.send(signals);
     }
 }
 

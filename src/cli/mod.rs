@@ -36,9 +36,7 @@ use clap_complete::env::{CompleteEnv, Elvish, Fish, Powershell, Shells, Zsh};
 pub use exit::Exit;
 
 use crate::huge_pages;
-use crate::plan::templates::Templates;
 use crate::world::{Disk, World};
-use interrupt::Listener;
 use output::Output;
 
 /// A compiler and linter for high-availability clusters: from one KDL file, it writes all files that the machines need.
@@ -206,9 +204,6 @@ pub fn run() -> Exit {
     // A shell that asks for completions gets them, and the process ends.
     let shells = Shells(&[&bash::Bash, &Elvish, &Fish, &Powershell, &Zsh]);
     CompleteEnv::with_factory(Arguments::command).shells(shells).complete();
-    // Before the arguments are read: the templates take as long as all that comes before their use.
-    let builds = std::env::args_os().nth(1).is_some_and(|command| command == "build");
-    let listener = builds.then(|| Listener::start(Templates::parse_usual));
     let arguments = match Arguments::try_parse() {
         Ok(arguments) => arguments,
         Err(error) => {
@@ -223,7 +218,7 @@ pub fn run() -> Exit {
         return exit;
     }
     if command.writes() {
-        listener.unwrap_or_else(|| Listener::start(|| ())).listen();
+        interrupt::listen();
     }
     let exit = command.run(&Disk, &output);
     progress::end();

@@ -1,6 +1,7 @@
 //! What a build says about its effect on a running cluster.
 
 use crate::diff::{MOST_CONTAINERS, Rebuild, Side, Untold, effects};
+use crate::lint::Outcome;
 use crate::report::{self, Compared};
 use crate::source::SourceMap;
 use crate::world::World;
@@ -17,13 +18,13 @@ pub(super) struct Told {
 
 impl Told {
     /// Compares the folder with the topology, whose texts are `sources`.
-    pub(super) fn of(rebuild: &Rebuild<'_>, world: &dyn World, sources: &SourceMap) -> Self {
+    pub(super) fn of(rebuild: &Rebuild<'_>, findings: &Outcome, world: &dyn World, sources: &SourceMap) -> Self {
         let mut sources = sources.clone();
         let sides = rebuild.sides(world, &mut sources);
         let text = match &sides {
             Ok((old, new)) => {
                 let compared =
-                    Compared { sources: &sources, old, new, difference: &effects(old, new), unfolded: false };
+                    Compared { sources: &sources, old, new, findings, difference: &effects(old, new), unfolded: false };
                 report::consequences(&compared, Results::detect().style())
             }
             Err(Untold::TooLarge) => format!(

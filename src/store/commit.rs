@@ -21,9 +21,6 @@ const TEMPORARY: &str = ".hacc-tmp-";
 const STAGE: &str = ".hacc-stage-";
 const PENDING: &str = ".hacc-pending-";
 
-/// From this many new files on, a second thread writes a part of them, even if they are too few for the pool.
-const WORTH_THREAD: usize = 32;
-
 /// Whether a build uses this name for files that are not in place yet.
 pub(super) fn is_leftover(name: &str) -> bool {
     [TEMPORARY, STAGE, PENDING].iter().any(|start| name.starts_with(start))
@@ -274,15 +271,7 @@ impl<'a> Commit<'a> {
                 )
                 .map_err(at_path(artifact.path().as_str()))
         };
-        if (WORTH_THREAD..=LOT).contains(&self.jobs.len()) {
-            // The other thread starts later.
-            let (first, second) = self.jobs.split_at(self.jobs.len() * 3 / 5);
-            let half = |jobs| in_lots(jobs, self.root, create);
-            let (done, other) = threads::beside(true, || half(first), || half(second));
-            done.and_then(|()| other.unwrap_or_else(|| half(second)))?;
-        } else {
-            in_lots(&self.jobs, self.root, create)?;
-        }
+        in_lots(&self.jobs, self.root, create)?;
         if self.writer.durable { self.sync_folders() } else { Ok(()) }
     }
 

@@ -62,7 +62,14 @@ pub fn compared<T>(old: Place<'_>, new: Place<'_>, ask: impl FnOnce(&Compared<'_
     };
     let (old, new) = read().map_err(|errors| common::plain(&errors, &sources))?;
     let difference = compare(&old, &new);
-    Ok(ask(&Compared { sources: &sources, old: &old, new: &new, difference: &difference, unfolded: false }))
+    Ok(ask(&Compared {
+        sources: &sources,
+        old: &old,
+        new: &new,
+        findings: &new.checked.findings,
+        difference: &difference,
+        unfolded: false,
+    }))
 }
 
 /// What the three formats say of a change.

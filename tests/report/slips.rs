@@ -217,7 +217,14 @@ fn differences(old: &str, new: &str) -> Vec<(&'static str, String)> {
     let sides = read(old).and_then(|old| read(new).map(|new| (old, new))).and_then(|(old, new)| sides(old, new));
     let Ok((old, new)) = sides else { return Vec::new() };
     let difference = compare(&old, &new);
-    let compared = Compared { sources: &sources, old: &old, new: &new, difference: &difference, unfolded: true };
+    let compared = Compared {
+        sources: &sources,
+        old: &old,
+        new: &new,
+        findings: &new.checked.findings,
+        difference: &difference,
+        unfolded: true,
+    };
     vec![
         ("diff", report::difference_text(&compared, Style::default())),
         ("diff --format json", report::difference_json(&compared)),

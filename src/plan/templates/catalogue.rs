@@ -1,3 +1,6 @@
+use minijinja::machinery::Instruction;
+
+use super::compiled::{Constant, Operation};
 use crate::plan::grammar::Grammar;
 
 /// A template: its name, the grammar of its file, and its text.
@@ -8,15 +11,18 @@ pub struct Template {
     pub grammar: Grammar,
     /// The text.
     pub text: &'static str,
+    /// The same, parsed.
+    pub(super) operations: &'static [Operation],
 }
 
 macro_rules! catalogue {
     ($($name:literal $grammar:ident,)*) => {
         /// All templates, by name.
-        pub const CATALOGUE: &[Template] = &[$(Template {
+        pub static CATALOGUE: &[Template] = &[$(Template {
             name: $name,
             grammar: Grammar::$grammar,
             text: include_str!(concat!("../../../stdlib/templates/", $name, ".j2")),
+            operations: include!(concat!(env!("OUT_DIR"), "/templates/", $name, ".rs")),
         },)*];
     };
 }

@@ -1,13 +1,13 @@
 //! hacc's templates, and those of the user that replace them.
 
 mod catalogue;
+mod compiled;
+mod syntax;
 mod write;
 
 use std::collections::BTreeMap;
-use std::sync::OnceLock;
 
 use camino::Utf8Path;
-use minijinja::syntax::SyntaxConfig;
 use minijinja::{Environment, ErrorKind, UndefinedBehavior, Value};
 
 use crate::diagnostic::Diagnostic;
@@ -64,7 +64,7 @@ impl Templates {
     ) -> Result<Self, Vec<Diagnostic>> {
         let mut templates = Self::standard();
         let Some(named) = dir else { return Ok(templates) };
-        let mut own = environment(CATALOGUE);
+        let mut own = with_catalogue();
         own.set_fuel(Some(FUEL));
         let dir = base.join(&named.value);
         let at = named.span;
@@ -138,15 +138,6 @@ impl Templates {
         if problems.is_empty() { Ok(templates) } else { Err(problems) }
     }
 
-    /// Parses those of hacc's templates that most topologies need, so that their first use does not wait.
-    pub fn parse_usual() {
-        // In reverse order of use: a build that is faster parses the first ones itself, and does not wait.
-        const FOLDERS: [&str; 5] = ["host/", "compose/", "nginx/", "haproxy/", "rabbitmq/"];
-        for folder in FOLDERS {
-            CATALOGUE.iter().filter(|of| of.name.starts_with(folder)).for_each(|of| _ = standard(of.name));
-        }
-    }
-
     /// The names and texts of the user's templates.
     pub fn replaced(&self) -> impl Iterator<Item = (&str, &str)> {
         self.texts.iter().map(|(name, text)| (name.as_str(), text.as_str()))
@@ -154,9 +145,11 @@ impl Templates {
 
     /// Fills a template; `span` is the declaration for which it is filled.
     pub(super) fn render(&self, name: &'static str, context: &Value, span: Span) -> Result<String, Diagnostic> {
-        let environment = self.own.as_ref().unwrap_or_else(|| standard(name));
-        let template = environment.get_template(name).map_err(|error| self.report(name, &error, span))?;
-        let mut text = template.render(context).map_err(|error| self.report(name, &error, span))?;
+        let text = match &self.own {
+            Some(environment) => environment.get_template(name).and_then(|template| template.render(context)),
+            None => compiled::render(name, context),
+        };
+        let mut text = text.map_err(|error| self.report(name, &error, span))?;
         // hacc's own templates end like this; one of the user may not.
         if !text.is_empty() && !text.ends_with('\n') {
             text.push('\n');
@@ -202,34 +195,24 @@ impl Templates {
     }
 }
 
-/// The engine with these templates.
-fn environment(templates: &[Template]) -> Environment<'static> {
+/// The engine without templates.
+fn engine() -> Environment<'static> {
     let mut environment = Environment::new();
     environment.set_undefined_behavior(UndefinedBehavior::Strict);
-    environment.set_auto_escape_callback(|_| minijinja::AutoEscape::None);
-    match *templates {
-        [Template { grammar, .. }] => {
-            environment.set_formatter(move |out, _, value| write::write_in(grammar, out, value));
-        }
-        _ => environment.set_formatter(write::write),
-    }
-    // Blocks on their own lines leave no empty lines.
-    let syntax = SyntaxConfig::builder().trim_blocks(true).lstrip_blocks(true).keep_trailing_newline(true).build();
-    // The builder refuses nothing but odd delimiters, and these are the usual ones.
-    environment.set_syntax(syntax.unwrap_or_default());
-    for template in templates {
-        // A test checks that all of them parse; a broken one would be missing by name when it is used.
-        let _ = environment.add_template(template.name, template.text);
-    }
     environment
 }
 
-/// The engine with one of hacc's own templates, parsed on first use: a topology needs only some of them.
-fn standard(name: &str) -> &'static Environment<'static> {
-    static PARSED: [OnceLock<Environment<'static>>; CATALOGUE.len()] = [const { OnceLock::new() }; CATALOGUE.len()];
-    // For an unknown name, the engine of any other template reports that it is missing.
-    let n = catalogue::position(name).unwrap_or_default();
-    PARSED[n].get_or_init(|| environment(&CATALOGUE[n..=n]))
+/// The engine with all of hacc's templates, to which those of the user are added.
+fn with_catalogue() -> Environment<'static> {
+    let mut environment = engine();
+    environment.set_auto_escape_callback(|_| minijinja::AutoEscape::None);
+    environment.set_formatter(write::write);
+    environment.set_syntax(syntax::syntax());
+    for template in CATALOGUE {
+        // They were parsed when hacc was compiled.
+        let _ = environment.add_template(template.name, template.text);
+    }
+    environment
 }
 
 /// Parses a template with enough stack.
@@ -255,16 +238,4 @@ fn replaces_nothing(path: &Utf8Path, file: &str, at: Span) -> Diagnostic {
                 .to_owned(),
         },
     )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn every_template_of_the_catalogue_parses() {
-        for template in CATALOGUE {
-            assert!(standard(template.name).get_template(template.name).is_ok(), "{}", template.name);
-        }
-    }
 }

@@ -11,7 +11,7 @@ use crate::diff::files::{FileChange, HandChange, Planned};
 use crate::diff::impact::{Cause, Class, Effect, Step};
 use crate::diff::model::{Change, Sort};
 use crate::diff::{Difference, Side};
-use crate::lint::Level;
+use crate::lint::{Level, Outcome};
 use crate::ready::Target;
 use crate::source::SourceMap;
 use crate::store::ManualEdit;
@@ -32,6 +32,8 @@ pub struct Compared<'a> {
     pub old: &'a Side,
     /// The new side.
     pub new: &'a Side,
+    /// All findings of the new side.
+    pub findings: &'a Outcome,
     /// The differences.
     pub difference: &'a Difference<'a>,
     /// Show long texts in full.
@@ -106,8 +108,11 @@ fn causes(effect: &Effect) -> Vec<String> {
 
 /// The text above the steps.
 fn first(compared: &Compared<'_>) -> String {
-    let refused = compared.new.whole().findings.worst() == Some(Level::Error);
-    let refused = if refused { " (it refuses while there are findings of level error)" } else { "" };
+    let refused = if compared.findings.worst() == Some(Level::Error) {
+        " (it refuses while there are findings of level error)"
+    } else {
+        ""
+    };
     // A folder holds one topology.
     let renamed = compared.old.checked.system.name.value != compared.new.checked.system.name.value;
     let place = if renamed { " into another folder" } else { "" };
