@@ -28,9 +28,6 @@ pub(super) const OUT: &str = "out";
 /// The default output folder of manifests.
 const MANIFESTS: &str = "kubernetes";
 
-/// With fewer containers, one processor runs the rules while the other plans. With more, each of the two needs all processors.
-const SMALL: usize = 200;
-
 /// With fewer files, a thread for the effect of a build costs more time than it saves.
 const WORTH_THREAD: usize = 500;
 
@@ -164,8 +161,8 @@ fn build(
     let judge = |sources: &SourceMap| judged.get_or_init(|| checked.run_rules(sources)).as_ref().ok();
     let accepted =
         |sources: &SourceMap| judge(sources).filter(|of| arguments.force || of.worst() != Some(Level::Error));
-    // A plan that the findings refuse is wasted, and a template of the user can take long.
-    let plans_first = system.units.len() < SMALL && system.templates.is_none();
+    // Only where the rules leave a processor free. A plan that they refuse is wasted, and a template of the user can take long.
+    let plans_first = system.units.len() < lint::WORTH_THREADS && system.templates.is_none();
     let mut written = Ok(());
     if plans_first || accepted(sources).is_some() {
         progress::show(&format!("writing the files of {} containers", system.units.len()));
@@ -174,12 +171,10 @@ fn build(
         let asked = Asked { need, new_secrets: arguments.new_secrets };
         written = Ready::of(world, path, checked, lock, asked, sources).and_then(|ready| {
             let (ready, sources) = (Arc::new(ready), &*sources);
+            let job = Job { arguments, world, checked, ready: &ready, sources, documents, deadline };
             let (written, report) = threads::beside(
                 true,
-                || {
-                    let made_of = (checked, &ready, sources);
-                    write(arguments, world, made_of, (documents, deadline), &|| accepted(sources), &mut result.written)
-                },
+                || write(job, &|| accepted(sources), &mut result.written),
                 || {
                     let findings = judge(sources).filter(|_| arguments.format == Format::Text)?;
                     Some(built::report(arguments, sources, Some(checked), findings, &[], output))
@@ -194,15 +189,26 @@ fn build(
     if is_accepted { written } else { Ok(()) }
 }
 
+/// What the files are made from.
+struct Job<'a> {
+    arguments: &'a Arguments,
+    world: &'a dyn World,
+    checked: &'a Arc<Checked>,
+    ready: &'a Arc<Ready>,
+    sources: &'a SourceMap,
+    /// The parsed texts, for the steps of a change.
+    documents: Vec<Document>,
+    /// Ends a template of the user that takes too long.
+    deadline: Option<Deadline>,
+}
+
 /// Makes the files, and puts them into the folder if the findings are `accepted`.
 fn write<'f>(
-    arguments: &Arguments,
-    world: &dyn World,
-    (checked, ready, sources): (&Arc<Checked>, &Arc<Ready>, &SourceMap),
-    (documents, deadline): (Vec<Document>, Option<Deadline>),
+    job: Job<'_>,
     accepted: &dyn Fn() -> Option<&'f lint::Outcome>,
     result: &mut Written,
 ) -> Result<(), Vec<Diagnostic>> {
+    let Job { arguments, world, checked, ready, sources, documents, deadline } = job;
     let path = &arguments.topology.file();
     let Ready { lock, kept, values, .. } = &**ready;
     let facts = ready.facts(checked, arguments.target);

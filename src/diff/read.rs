@@ -229,9 +229,10 @@ impl<'a> Plans<'a> {
             if old_id == new_id { after.iter().filter_map(differs).collect() } else { BTreeSet::new() };
         changed.extend(new.made.iter().filter(|name| before.contains_key(*name)).cloned());
         changed.extend(generated_again(old.system(), new.system()));
-        // Reading them takes as long as filling them, so only if neither side has any.
-        let standard = std::sync::LazyLock::new(Templates::standard);
-        let (here, there) = (old.templates().or(new.templates()), new.templates().or(old.templates()));
+        // A folder has no templates: it is planned with those of the other side.
+        let standard = Templates::standard();
+        let [here, there] =
+            [(&old, &new), (&new, &old)].map(|(own, other)| own.templates().or(other.templates()).unwrap_or(&standard));
         // On a host with packages, a file gets its path after its text.
         let hosts = [&old, &new].into_iter().flat_map(|half| half.checked.system.hosts.values());
         let packaged: BTreeSet<&str> =
@@ -241,8 +242,8 @@ impl<'a> Plans<'a> {
         let is_needed = |path: &str, template: &str| template == COMPOSE || may_differ(path, template);
         let (old_plan, new_plan) = threads::both(
             is_large(&old.checked, &new.checked),
-            || old.plan(target, here.unwrap_or_else(|| &*standard), &BTreeSet::new(), Fill::Only(&may_differ)),
-            || new.plan(target, there.unwrap_or_else(|| &*standard), &changed, Fill::Only(&is_needed)),
+            || old.plan(target, here, &BTreeSet::new(), Fill::Only(&may_differ)),
+            || new.plan(target, there, &changed, Fill::Only(&is_needed)),
         );
         let (mut old_plan, new_plan) = (old_plan?, new_plan?);
         if touched.is_some() {

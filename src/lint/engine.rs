@@ -57,7 +57,7 @@ const CONCLUDE_FROM_ABSENCE: &[&str] = &[
 ];
 
 /// With fewer containers, threads cost more time than they save.
-const WORTH_THREADS: usize = 200;
+pub const WORTH_THREADS: usize = 200;
 
 /// Runs every rule. If the system's coverage is open, those that conclude from missing parts are left out.
 #[must_use]
