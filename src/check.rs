@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use camino::Utf8Path;
 use rustc_hash::FxHashSet;
-use sha2::{Digest as _, Sha256};
 
 use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
+use crate::digest;
 use crate::lint;
 use crate::lint::Outcome;
 use crate::secrecy;
@@ -85,8 +85,8 @@ pub fn before_rules(
         let said = topology::said(&documents, &hidden);
         let unsaid = unsaid(&topology, &hidden);
         let text = |span| sources.text_of(span).unwrap_or_default();
-        let model = hex(&hash(std::iter::once(said.as_str()).chain(unsaid.iter().map(|span| text(*span)))));
-        (Arc::from(said), model, unsaid.iter().map(|span| (*span, hash([text(*span)]))).collect())
+        let model = hex(&digest::of(std::iter::once(said.as_str()).chain(unsaid.iter().map(|span| text(*span)))));
+        (Arc::from(said), model, unsaid.iter().map(|span| (*span, digest::of([text(*span)]))).collect())
     };
     let certificates = certificate_names(&topology, path.parent().unwrap_or(Utf8Path::new("")), world);
     let claim = || {
@@ -155,14 +155,4 @@ fn unsaid(topology: &Topology, hidden: &[Span]) -> Vec<Span> {
     };
     let declared: FxHashSet<Span> = topology.secrets.iter().filter_map(literal).collect();
     hidden.iter().copied().filter(|span| !declared.contains(span)).collect()
-}
-
-/// SHA-256 of a list of texts.
-pub(crate) fn hash<'t>(texts: impl IntoIterator<Item = &'t str>) -> [u8; 32] {
-    let mut hash = Sha256::new();
-    for text in texts {
-        hash.update(text.len().to_le_bytes());
-        hash.update(text);
-    }
-    hash.finalize().into()
 }

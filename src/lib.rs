@@ -12,6 +12,7 @@
 //! the only writer.
 
 pub mod diagnostic;
+mod digest;
 mod huge_pages;
 pub mod source;
 mod suggest;

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use camino::Utf8Path;
 
-use crate::check::{Checked, hash};
+use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
+use crate::digest;
 use crate::plan::templates::Templates;
 use crate::plan::{self, Input, Stamps, Tree, UserFiles, plan};
 use crate::secrets::{self, Need, SecretValues, Wanted, hex};
@@ -145,7 +146,7 @@ impl Ready {
     pub fn facts(&self, checked: &Checked, target: Target) -> Facts {
         let (lock, files) = (format!("{:?}", self.lock.lock), self.files.hash());
         let templates = self.templates.replaced().flat_map(<[&str; 2]>::from);
-        let model = hash([checked.model.as_str(), &lock].into_iter().chain(templates).chain(files.as_deref()));
+        let model = digest::of([checked.model.as_str(), &lock].into_iter().chain(templates).chain(files.as_deref()));
         Facts {
             generator: GENERATOR.to_owned(),
             // A folder holds one topology for one target: files of the other would be removed.

@@ -1,9 +1,9 @@
 //! `hacc build --ansible DIR`: inventory and playbook, in a folder of their own beside the files of the hosts.
 
 use camino::{Utf8Path, Utf8PathBuf};
-use sha2::{Digest as _, Sha256};
 
 use crate::diagnostic::Diagnostic;
+use crate::digest;
 use crate::plan::{self, Tree};
 use crate::ready::{FOR_ANSIBLE, GENERATOR, Target};
 use crate::secrets::hex;
@@ -46,15 +46,10 @@ impl<'a> Playbook<'a> {
         }
         let out = from_to(&here, &place, &arguments.out);
         let tree = plan::ansible(system, out.as_str())?;
-        let mut texts = Sha256::new();
-        for artifact in &tree {
-            texts.update(artifact.text().len().to_le_bytes());
-            texts.update(artifact.text().as_bytes());
-        }
         let facts = Facts {
             generator: GENERATOR.to_owned(),
             topology: format!("{}{FOR_ANSIBLE}", system.name.value),
-            model: hex(&texts.finalize()),
+            model: hex(&digest::of(tree.iter().map(|artifact| artifact.text().into_owned()))),
             // Only that something is there: the hosts' folder has the topology.
             said: format!("topology \"{}\"\n", system.name.value).into(),
             ..Facts::default()

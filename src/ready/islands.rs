@@ -8,6 +8,7 @@ use rustc_hash::{FxBuildHasher, FxHashMap};
 use sha2::{Digest as _, Sha256};
 
 use crate::check::Checked;
+use crate::digest;
 use crate::plan::{self, Islands, Stamp};
 use crate::store::Facts;
 use crate::system::{Component, Lock, System};
@@ -165,10 +166,7 @@ impl Hashes<'_> {
     /// Adds to the island that has this name; to all if none has it.
     fn add(&mut self, name: &str, parts: &[&[u8]]) {
         let hash = self.names.island(name).map_or(&mut self.shared, |island| self.own.entry(island).or_default());
-        for part in parts {
-            hash.update(part.len().to_le_bytes());
-            hash.update(part);
-        }
+        digest::add(hash, parts);
     }
 
     /// Adds a value with a key such as `COMPONENT/VIP` to the islands that have a part of the key; to all if none has one.

@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use sha2::{Digest as _, Sha256};
-
 use crate::diagnostic::Diagnostic;
+use crate::digest;
 use crate::secrets::hex;
 use crate::source::SourceMap;
 
@@ -18,14 +17,9 @@ impl Fingerprints {
     /// A fingerprint that stays the same when lines move: from rule, file, words, and a number for equal ones. It
     /// contains no line of a source: from the hash of a line, a secret in it could be guessed.
     pub(super) fn next(&mut self, map: &SourceMap, diagnostic: &Diagnostic) -> String {
-        let mut hash = Sha256::new();
         let path = diagnostic.labels.first().and_then(|label| map.source_of(label.span));
         let path = path.map_or("", |(_, source)| source.path().as_str());
-        for part in [diagnostic.code, path, &diagnostic.message] {
-            hash.update(part.len().to_le_bytes());
-            hash.update(part);
-        }
-        let mut hash = hex(&hash.finalize());
+        let mut hash = hex(&digest::of([diagnostic.code, path, &diagnostic.message]));
         hash.truncate(32);
         let before = self.seen.entry(hash.clone()).or_default();
         *before += 1;

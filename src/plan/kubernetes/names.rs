@@ -1,7 +1,6 @@
 //! Names of objects: Kubernetes takes lower-case letters, digits and `-`, while brokers take any text.
 
-use sha2::{Digest as _, Sha256};
-
+use crate::digest;
 use crate::secrets::hex;
 
 /// Characters of a name that stays readable; Kubernetes takes 253, and labels 63.
@@ -31,13 +30,8 @@ pub(super) fn name(parts: &[&str]) -> String {
     if exact && name.len() <= LONGEST {
         return name;
     }
-    let mut hash = Sha256::new();
-    for part in parts {
-        hash.update(part.len().to_le_bytes());
-        hash.update(part);
-    }
     name.truncate(LONGEST);
-    let short = &hex(&hash.finalize())[..8];
+    let short = &hex(&digest::of(parts))[..8];
     format!("{}-{short}", name.trim_matches('-'))
 }
 

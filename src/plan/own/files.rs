@@ -8,6 +8,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 use sha2::{Digest as _, Sha256};
 
 use crate::diagnostic::Diagnostic;
+use crate::digest;
 use crate::plan::Artifact;
 use crate::secrets::SecretValue;
 use crate::source::{Span, Spanned};
@@ -130,15 +131,10 @@ impl UserFiles {
     #[must_use]
     pub fn hash(&self) -> Option<String> {
         let mut hash = Sha256::new();
-        let mut add = |bytes: &[u8]| {
-            hash.update(bytes.len().to_le_bytes());
-            hash.update(bytes);
-        };
         for (path, files) in &self.by_path {
-            add(path.as_bytes());
+            digest::add(&mut hash, [path]);
             for (name, body) in files {
-                add(name.as_bytes());
-                add(body);
+                digest::add(&mut hash, [name.as_bytes(), body]);
             }
         }
         (!self.by_path.is_empty()).then(|| crate::secrets::hex(&hash.finalize()))

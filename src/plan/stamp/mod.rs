@@ -9,6 +9,7 @@ use serde::Serialize;
 use sha2::{Digest as _, Sha256};
 
 use super::templates::Templates;
+use crate::digest;
 use crate::secrets::FingerprintKey;
 use encode::Encoder;
 
@@ -38,10 +39,7 @@ impl Stamps {
     #[must_use]
     pub fn new(templates: &Templates, key: Option<&FingerprintKey>, built: FxHashSet<Stamp>) -> Self {
         let mut start = Sha256::new_with_prefix(key.map_or([0; 32], |key| key.hmac(b"stamps")));
-        for part in templates.replaced().flat_map(<[&str; 2]>::from) {
-            start.update((part.len() as u64).to_le_bytes());
-            start.update(part);
-        }
+        digest::add(&mut start, templates.replaced().flat_map(<[&str; 2]>::from));
         Self { start, built }
     }
 
