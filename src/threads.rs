@@ -1,22 +1,26 @@
-//! Work on a second processor. No result depends on whether there is one.
+//! Work on other processors. No result depends on whether there are any.
 
+pub(crate) mod second;
+
+use std::cmp::Ordering;
 use std::num::NonZero;
 use std::sync::{LazyLock, mpsc};
 use std::thread;
 
 use rayon::prelude::*;
-use rayon::{ThreadBuilder, ThreadPoolBuilder};
+use rayon::{ThreadBuilder, ThreadPool, ThreadPoolBuilder};
 use rustix::thread::{sched_getaffinity, sched_getcpu, sched_setaffinity};
 
 use crate::huge_pages;
 
-/// The number of threads that share work. They start at its first use: as many of the wanted ones as the system allows.
-static THREADS: LazyLock<usize> = LazyLock::new(|| {
+/// The threads that share large work, if there is more than one. They start at its first use: as many of the wanted ones as the system
+/// allows.
+static POOL: LazyLock<Option<ThreadPool>> = LazyLock::new(|| {
     // Work that is worth threads needs much memory.
     huge_pages::allow();
     let wanted = named().or_else(|| thread::available_parallelism().ok()).map_or(1, NonZero::get);
     if wanted == 1 {
-        return 1;
+        return None;
     }
     // A pool that lacks one of its threads can never be used, so they are started first.
     let start = |_| {
@@ -31,69 +35,65 @@ static THREADS: LazyLock<usize> = LazyLock::new(|| {
     let all = own + started.len();
     let pool = ThreadPoolBuilder::new().num_threads(all);
     let pool = if own == 1 { pool.use_current_thread() } else { pool };
-    if all > 1 && pool.spawn_handler(hand_over).build_global().is_ok() { all } else { 1 }
+    (all > 1).then(|| pool.spawn_handler(hand_over).build().ok())?
 });
+
+/// The pool, if it is wanted and exists.
+fn pool(is_wanted: bool) -> Option<&'static ThreadPool> {
+    is_wanted.then(|| POOL.as_ref())?
+}
 
 /// The number of threads that the user asks for.
 fn named() -> Option<NonZero<usize>> {
     std::env::var("RAYON_NUM_THREADS").ok()?.parse().ok()
 }
 
-/// Whether there is more than one thread.
-pub(crate) fn exist() -> bool {
-    *THREADS > 1
-}
-
 /// Whether work of this size is shared: starting the threads takes longer than small work.
 pub(crate) fn pay(size: usize, least: usize) -> bool {
-    size >= least && exist()
+    pool(size >= least).is_some()
 }
 
 /// The results of `work` for each lot of `size` items, in their order. One lot needs no thread.
 pub(crate) fn lots<'l, T: Sync, R: Send>(list: &'l [T], size: usize, work: impl Fn(&'l [T]) -> R + Sync) -> Vec<R> {
-    if pay(list.len(), size + 1) {
-        list.par_chunks(size).with_max_len(1).map(&work).collect()
-    } else {
-        list.chunks(size).map(work).collect()
+    match pool(list.len() > size) {
+        Some(pool) => pool.install(|| list.par_chunks(size).with_max_len(1).map(&work).collect()),
+        None => list.chunks(size).map(work).collect(),
     }
 }
 
-/// The results of both; they run beside each other if `shared`, which needs threads that [exist].
+/// The results of `work` for each item, in their order, from all processors.
+pub(crate) fn map<T: Send, R: Send>(list: Vec<T>, work: impl Fn(T) -> R + Sync) -> Vec<R> {
+    match pool(true) {
+        Some(pool) => pool.install(|| list.into_par_iter().map(&work).collect()),
+        None => list.into_iter().map(work).collect(),
+    }
+}
+
+/// Sorts a list, on all processors if `shared`. Equal items keep their order.
+pub(crate) fn sort<T: Send>(shared: bool, list: &mut [T], order: impl Fn(&T, &T) -> Ordering + Sync) {
+    match pool(shared) {
+        Some(pool) => pool.install(|| list.par_sort_by(&order)),
+        None => list.sort_by(order),
+    }
+}
+
+/// The results of both; they run beside each other if `shared`.
 pub(crate) fn both<A: Send, B: Send>(
     shared: bool,
     first: impl FnOnce() -> A + Send,
     second: impl FnOnce() -> B + Send,
 ) -> (A, B) {
-    if shared { rayon::join(first, second) } else { (first(), second()) }
+    match pool(shared) {
+        Some(pool) => pool.join(first, second),
+        None => (first(), second()),
+    }
 }
 
 /// Frees something, on another processor if `shared`.
 pub(crate) fn free(shared: bool, unused: impl Send + 'static) {
-    if shared {
-        rayon::spawn(|| drop(unused));
+    if let Some(pool) = pool(shared) {
+        pool.spawn(|| drop(unused));
     }
-}
-
-/// Whether a thread of its own can run beside this one. It starts faster than the pool.
-fn has_second_processor() -> bool {
-    named().is_none_or(|number| number.get() > 1)
-        && sched_getaffinity(None).is_ok_and(|processors| processors.count() > 1)
-}
-
-/// The result of `work`, and that of `extra` if `is_wanted` and another processor can do it in the meantime.
-pub(crate) fn beside<A, B: Send>(
-    is_wanted: bool,
-    work: impl FnOnce() -> A,
-    extra: impl FnOnce() -> B + Send,
-) -> (A, Option<B>) {
-    if !(is_wanted && has_second_processor()) {
-        return (work(), None);
-    }
-    thread::scope(|scope| {
-        let thread = thread::Builder::new().spawn_scoped(scope, elsewhere(extra));
-        thread::yield_now();
-        (work(), thread.ok().and_then(|thread| thread.join().ok()))
-    })
 }
 
 /// Starts a thread that nothing waits for; `false` if the system refuses.

@@ -12,7 +12,7 @@ use crate::secrets::Need;
 use crate::source::SourceMap;
 use crate::store::{self, Change, LockFile, Options, Outcome, Run, Standing};
 use crate::syntax::Document;
-use crate::threads;
+use crate::threads::second;
 use crate::world::{World, plain};
 
 use super::ansible::Playbook;
@@ -172,7 +172,7 @@ fn build(
         written = Ready::of(world, path, checked, lock, asked, sources).and_then(|ready| {
             let (ready, sources) = (Arc::new(ready), &*sources);
             let job = Job { arguments, world, checked, ready: &ready, sources, documents, deadline };
-            let (written, report) = threads::beside(
+            let (written, report) = second::beside(
                 true,
                 || write(job, &|| accepted(sources), &mut result.written),
                 || {
@@ -268,7 +268,7 @@ fn write<'f>(
     let told = OnceLock::new();
     let tell_once = || _ = told.get_or_init(tell);
     let write = || standing.write_after(keep, &tell_once, tree, &facts, options);
-    let outcome = threads::beside(tells && tree.len() >= WORTH_THREAD, write, tell_once).0?;
+    let outcome = second::beside(tells && tree.len() >= WORTH_THREAD, write, tell_once).0?;
     tell_once();
     result.told = told.into_inner().flatten();
     result.playbook = playbook.map(|playbook| playbook.write(arguments)).transpose()?;

@@ -2,7 +2,6 @@ use std::borrow::Cow;
 use std::collections::hash_map::Entry;
 
 use camino::{Utf8Path, Utf8PathBuf};
-use rayon::slice::ParallelSliceMut as _;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::{Artifact, Islands};
@@ -47,11 +46,7 @@ impl Tree {
     /// Every pair that cannot be in one tree.
     pub fn new(mut artifacts: Vec<Artifact>) -> Result<Self, Vec<Clash>> {
         let order = |a: &Artifact, b: &Artifact| a.path().as_str().cmp(b.path().as_str());
-        if threads::pay(artifacts.len(), WORTH_THREADS) {
-            artifacts.par_sort_by(order);
-        } else {
-            artifacts.sort_by(order);
-        }
+        threads::sort(artifacts.len() >= WORTH_THREADS, &mut artifacts, order);
         let clashes = clashes(&artifacts);
         if clashes.is_empty() { Ok(Self { artifacts, islands: Islands::new() }) } else { Err(clashes) }
     }

@@ -21,8 +21,6 @@ mod trial;
 mod waits;
 mod words;
 
-use rayon::prelude::*;
-
 use crate::derive::Derived;
 use crate::derive::availability::Availability;
 use crate::diagnostic::Diagnostic;
@@ -133,11 +131,7 @@ pub fn prove(system: &System, derived: &Derived, question: &Question) -> Proof {
     let entries = entries(system, derived);
     let times = Times::of(system, question.inputs);
     let prove = |entry| Search::new(&availability, &times, &entry, question).run(entry);
-    let proved: Vec<_> = if threads::exist() {
-        entries.into_par_iter().map(prove).collect()
-    } else {
-        entries.into_iter().map(prove).collect()
-    };
+    let proved = threads::map(entries, prove);
     let assumptions = assumptions(system, question, &proved);
     Proof { entries: proved, assumptions }
 }

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use crate::diagnostic::{Diagnostic, Label};
 use crate::source::{Kind, Source, SourceMap, Span};
-use crate::threads;
+use crate::threads::second;
 
 use super::files::Lines;
 use super::first_tried::is_tried_first;
@@ -48,7 +48,7 @@ impl Cover {
     pub fn beside<T>(map: &SourceMap, hidden: Option<&[Span]>, work: impl FnOnce() -> T) -> (T, Option<Self>) {
         const WORTH_THREAD: usize = 64 << 10;
         let size: usize = map.iter().map(|(_, source)| source.text().len()).sum();
-        threads::beside(hidden.is_some() && size >= WORTH_THREAD, work, || Self::new(map, hidden.unwrap_or_default()))
+        second::beside(hidden.is_some() && size >= WORTH_THREAD, work, || Self::new(map, hidden.unwrap_or_default()))
     }
 
     fn read(map: &SourceMap, hidden: &[Span], places: Option<&[Span]>) -> Self {
