@@ -298,10 +298,15 @@ impl<'a> Commit<'a> {
         Ok(())
     }
 
+    /// The files that are written under another name, with that name.
+    fn temporaries(&self) -> impl Iterator<Item = (&Job<'a>, &str)> {
+        self.jobs.iter().filter_map(|job| Some((job, job.temporary.as_deref()?)))
+    }
+
     /// Undoes the first phase.
     fn take_back(&self, made: &[String]) -> Result<(), Trouble> {
         let mut walk = Walk::new(self.root);
-        for (job, temporary) in self.jobs.iter().filter_map(|job| Some((job, job.temporary.as_deref()?))) {
+        for (job, temporary) in self.temporaries() {
             match walk.folder(&job.folder) {
                 Ok(folder) => self.writer.unlink(folder, temporary).map_err(at_path(&job.folder))?,
                 Err(stop) if stop.is_absent() => {}
@@ -324,8 +329,8 @@ impl<'a> Commit<'a> {
 
     /// The second phase: everything goes to its place, the manifest last.
     fn place(&self) -> Result<(), Trouble> {
-        in_lots(&self.jobs, self.root, |walk, job| {
-            let Some(temporary) = &job.temporary else { return Ok(()) };
+        let waiting: Vec<_> = self.temporaries().collect();
+        in_lots(&waiting, self.root, |walk, (job, temporary)| {
             let folder = walk.folder(&job.folder).map_err(Stop::trouble)?;
             self.writer.rename(folder, temporary, job.name()).map_err(at_path(job.artifact.path().as_str()))
         })?;
@@ -428,18 +433,25 @@ fn ancestors(path: &str) -> impl Iterator<Item = &str> {
     path.match_indices('/').map(|(at, _)| &path[..at])
 }
 
-/// Does the same to each item of a list; a long list is split between threads. Of several failures, it returns the
+/// Does the same to each item of a list; all but short lists are split between threads. Of several failures, it returns the
 /// first in the order of the list.
 fn in_lots<T: Sync>(
     list: &[T],
     root: &Folder,
     act: impl Fn(&mut Walk<'_>, &T) -> Result<(), Trouble> + Sync,
 ) -> Result<(), Trouble> {
-    let lot = |lot: &[T]| {
+    /// For fewer items, the second thread wakes too late.
+    const WORTH_THREAD: usize = 24;
+    let lot = |lot: &mut dyn Iterator<Item = &T>| {
         let mut walk = Walk::new(root);
-        lot.iter().try_for_each(|one| act(&mut walk, one))
+        for one in lot {
+            act(&mut walk, one)?;
+        }
+        Ok(())
     };
+    if list.len() <= LOT {
+        return threads::second::from_both_ends(list.len() >= WORTH_THREAD, list, lot);
+    }
     // Each act takes long: with small lots, the threads end together.
-    let size = if list.len() > LOT { LOT / 4 } else { LOT };
-    threads::lots(list, size, lot).into_iter().collect()
+    threads::lots(list, LOT / 4, |part| lot(&mut part.iter())).into_iter().collect()
 }
