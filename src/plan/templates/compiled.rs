@@ -25,18 +25,35 @@ pub(super) enum Constant {
     Bool(bool),
 }
 
+/// A template with more operations is kept once it is loaded. The engine reserves 12 KiB for each, and the first use of that memory takes
+/// longer than to load a short template many times.
+const SHORT: usize = 100;
+
+/// The instructions of the template at this place of the catalogue, if they are kept.
+fn kept(n: usize) -> Option<&'static Instructions<'static>> {
+    static KEPT: [OnceLock<Instructions<'static>>; CATALOGUE.len()] = [const { OnceLock::new() }; CATALOGUE.len()];
+    (CATALOGUE[n].operations.len() > SHORT).then(|| KEPT[n].get_or_init(|| instructions(&CATALOGUE[n])))
+}
+
+/// Loads the long templates ahead of their first use.
+pub(in crate::plan) fn preload() {
+    for n in 0..CATALOGUE.len() {
+        kept(n);
+    }
+}
+
 /// Fills one of hacc's own templates.
 pub(super) fn render(name: &str, context: &Value) -> Result<String, Error> {
-    type Ready = (Environment<'static>, Instructions<'static>);
-    // On first use: a topology needs only some of them.
-    static READY: [OnceLock<Ready>; CATALOGUE.len()] = [const { OnceLock::new() }; CATALOGUE.len()];
+    static ENGINES: [OnceLock<Environment<'static>>; CATALOGUE.len()] = [const { OnceLock::new() }; CATALOGUE.len()];
     let n = catalogue::position(name).ok_or(ErrorKind::TemplateNotFound)?;
     let template = &CATALOGUE[n];
-    let (environment, instructions) = READY[n].get_or_init(|| {
+    let environment = ENGINES[n].get_or_init(|| {
         let mut environment = engine();
         environment.set_formatter(|out, _, value| write::write_in(template.grammar, out, value));
-        (environment, instructions(template))
+        environment
     });
+    let mut short = None;
+    let instructions = kept(n).unwrap_or_else(|| short.insert(instructions(template)));
     let mut text = String::with_capacity(template.text.len());
     let blocks = BTreeMap::new();
     eval(environment, instructions, context.clone(), &blocks, &mut make_string_output(&mut text), AutoEscape::None)?;

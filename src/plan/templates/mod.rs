@@ -18,6 +18,7 @@ use crate::world::World;
 
 pub(super) use catalogue::find;
 pub use catalogue::{CATALOGUE, Template};
+pub(super) use compiled::preload;
 
 /// Steps that a template of the user may take: far more than the largest topology needs, and few enough to end soon.
 const FUEL: u64 = 20_000_000;
