@@ -3,6 +3,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::derive::BrokerConf;
+use crate::derive::availability::majority;
 use crate::source::Span;
 use crate::system::{Component, Id, PolicyClaim, Program, QueueClaim, System};
 use crate::values::{PolicyValue, QueueKind};
@@ -40,7 +41,7 @@ impl Copies {
     /// How many brokers may be down, whichever they are.
     pub fn tolerates(&self) -> usize {
         match self.kind {
-            Kind::Quorum => self.count.saturating_sub(1) / 2,
+            Kind::Quorum => self.count.saturating_sub(majority(self.count)),
             Kind::Mirrored(_) => self.count.saturating_sub(1),
             Kind::Single => 0,
         }

@@ -52,7 +52,9 @@ pub use membership::{HostsClaim, JoinClaim, Leads, LoadClaim, LoginClaim, Peer, 
 pub use nginx::{NginxBuild, NginxClaim};
 pub use own::{FilesClaim, HealthClaim, OwnClaim, RoleClaim, Told};
 pub use problem::{Happens, ProblemClaim};
-pub use proxy::{AskClaim, ProbeClaim, ProcessClaim, ProxyClaim, ServerClaim, StatsClaim, StepClaim, TimeoutClaims};
+pub use proxy::{
+    AskClaim, ProbeClaim, ProcessClaim, ProxyClaim, ServerClaim, StatsClaim, StepClaim, TimeoutClaims, USUAL_WEIGHT,
+};
 pub use registry::{
     ConsulClaim, DeclaredFollow, FollowClaim, KeyClaim, POLL_GIVE_UP, POLL_HOLD, RegisterClaim, key_folder,
 };

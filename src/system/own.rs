@@ -29,6 +29,14 @@ pub struct OwnClaim {
     pub roles: Vec<RoleClaim>,
 }
 
+impl OwnClaim {
+    /// The number of [`needs`](Self::needs), written or not.
+    #[must_use]
+    pub fn needed(&self) -> usize {
+        self.needs.and_then(|needs| usize::try_from(needs.value).ok()).unwrap_or(1)
+    }
+}
+
 /// Files of the user in a container.
 #[derive(Clone, Debug)]
 pub struct FilesClaim {

@@ -97,12 +97,20 @@ pub struct ProbeClaim {
 pub struct AskClaim {
     /// The port that it asks; `None`: the one that gets the connections.
     pub port: Option<Spanned<CheckPort>>,
-    /// The method of an HTTP request; `None`: GET.
+    /// The method of an HTTP request; `None`: the [usual one](Self::http_method).
     pub method: Option<Spanned<&'static str>>,
     /// The only status that counts as success.
     pub status: Option<Spanned<i64>>,
     /// For TCP: what is sent, and what has to come back.
     pub steps: Vec<StepClaim>,
+}
+
+impl AskClaim {
+    /// The method of an HTTP request, written or not.
+    #[must_use]
+    pub fn http_method(&self) -> &'static str {
+        self.method.map_or("GET", |method| method.value)
+    }
 }
 
 /// A step of a check by TCP.
@@ -114,10 +122,13 @@ pub enum StepClaim {
     Expect(Spanned<String>, bool),
 }
 
+/// The weight that HAProxy and nginx give a server without one.
+pub const USUAL_WEIGHT: i64 = 1;
+
 /// One server of a port.
 #[derive(Clone, Debug)]
 pub struct ServerClaim {
-    /// Its share of the connections; absent: the same as the others.
+    /// Its share of the connections; absent: [`USUAL_WEIGHT`].
     pub weight: Fact<i64>,
     /// Whether it is used only while no other one can serve.
     pub backup: Fact<bool>,

@@ -100,12 +100,9 @@ impl<'a> Clusters<'a> {
     pub fn of(system: &'a System) -> Self {
         // Of a property and a line, or of two lines, the last counts.
         let lines = system.settings.values().filter(|claim| claim.key.value == PARTITIONS);
-        let needs = system.applications.values().filter_map(|claim| {
-            let needs = usize::try_from(claim.own.needs.as_ref()?.value).ok()?;
-            (needs > 1).then_some((claim.application, needs))
-        });
+        let needs = system.applications.values().map(|claim| (claim.application, claim.own.needed()));
         Self {
-            needs: needs.collect(),
+            needs: needs.filter(|(_, needed)| *needed > 1).collect(),
             system,
             written: lines.map(|claim| (claim.cluster, &claim.value.value)).collect(),
         }

@@ -47,7 +47,7 @@ impl<'a> Declared<'a> {
     }
 
     fn needs(self) -> usize {
-        self.claim.own.needs.and_then(|needs| usize::try_from(needs.value).ok()).unwrap_or(1)
+        self.claim.own.needed()
     }
 
     /// The secret of each variable that has one.

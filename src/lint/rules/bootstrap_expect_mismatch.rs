@@ -1,3 +1,4 @@
+use crate::derive::availability::majority;
 use crate::lint::members::{Disagreement, How, Places, MemberValue};
 use crate::lint::servers::{clusters, said};
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
@@ -59,7 +60,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             let note =
                 format!("at the first start no leader is elected: the servers wait until there are {expect} of them");
             (Level::Error, note)
-        } else if expect <= servers / 2 {
+        } else if expect < majority(servers) {
             let note = format!(
                 "at the first start two clusters can form, each with its own leader and data; {expect} servers that \
                  find each other form one, and {expect} others another one"

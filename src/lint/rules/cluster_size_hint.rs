@@ -1,3 +1,4 @@
+use crate::derive::availability::majority;
 use crate::lint::brokers::clusters;
 use crate::lint::settings::Settings;
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
@@ -19,7 +20,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for (cluster, claim) in hints.filter(|(cluster, _)| cluster.whole) {
         let size = cluster.size();
         // A majority is enough for clients, and is what hacc writes by default.
-        let Some(is) = claim.value.value.whole().filter(|is| *is <= size / 2 || *is > size) else { continue };
+        let Some(is) = claim.value.value.whole().filter(|is| *is < majority(size) || *is > size) else { continue };
         let fix = || Fix {
             title: format!("write {size}"),
             safe: true,

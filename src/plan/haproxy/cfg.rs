@@ -289,7 +289,7 @@ impl Planner<'_> {
             },
             // One number for all servers, set when they are known.
             traffic_port: None,
-            method: probe.asks.method.as_ref().map_or("GET", |method| method.value),
+            method: probe.asks.http_method(),
             path: self.text(Grammar::Haproxy, &probe.path, "a path"),
             host: self.text(Grammar::Haproxy, &probe.host, "a host name"),
             authorization: None,

@@ -141,7 +141,12 @@ fn value(path: &str, word: &str) -> Option<Spanned<Plain<'static>>> {
 
 #[test]
 fn what_is_a_constant_is_documented_so() {
-    assert_eq!(default::<i64>("rabbitmq", "open-files"), Some(crate::system::OPEN_FILES));
+    use crate::system::{AskClaim, OPEN_FILES, OwnClaim, USUAL_WEIGHT};
+
+    assert_eq!(default::<i64>("rabbitmq", "open-files"), Some(OPEN_FILES));
+    assert_eq!(default::<i64>("haproxy/listen/server", "weight"), Some(USUAL_WEIGHT));
+    assert_eq!(default::<i64>("service", "needs"), OwnClaim::default().needed().try_into().ok());
+    assert_eq!(default::<String>("haproxy/listen/check", "method").as_deref(), Some(AskClaim::default().http_method()));
     assert_eq!(default::<String>("rabbitmq", "restart").as_deref(), Some(crate::values::Restart::UnlessStopped.word()));
 }
 

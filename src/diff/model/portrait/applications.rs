@@ -1,6 +1,6 @@
 use rustc_hash::FxHashMap;
 
-use crate::system::{Component, Fact, Id, InitClaim, Program, Transport, Unit};
+use crate::system::{Component, Fact, Id, InitClaim, Program, Transport, USUAL_WEIGHT, Unit};
 
 use super::super::items::{FactValue, Grade, ItemFact, Kind, What, number, text, time, yes};
 use super::Painter;
@@ -46,7 +46,8 @@ impl<'a> Painter<'a, '_> {
             }
             let member = self.names.of(system, *unit);
             // That of the registration is reported there.
-            let usual = self.registers[unit.index()].and_then(|claim| claim.weight.known()).copied().unwrap_or(1);
+            let usual =
+                self.registers[unit.index()].and_then(|claim| claim.weight.known()).copied().unwrap_or(USUAL_WEIGHT);
             let (weight, span, grade) = match own.get(unit) {
                 Some(weight) => (weight.known().copied().unwrap_or(usual), weight.span(), Grade::Written),
                 None => (usual, system.units[*unit].name.span, Grade::Chosen),

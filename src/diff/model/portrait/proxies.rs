@@ -1,6 +1,7 @@
 use crate::source::Span;
 use crate::system::{
-    AskClaim, Component, Fact, ForwardClaim, Id, ListenClaim, Program, ProxyClaim, StepClaim, TimeoutClaims, Unit,
+    AskClaim, Component, Fact, ForwardClaim, Id, ListenClaim, Program, ProxyClaim, StepClaim, TimeoutClaims,
+    USUAL_WEIGHT, Unit,
 };
 use crate::values::{CheckKind, CheckPort, Follow, Mode};
 
@@ -270,7 +271,7 @@ impl<'a> Painter<'a, '_> {
             if let Some(address) = address {
                 tell(SERVER, FactValue::Owned(address.value.to_string()), address.span);
             }
-            if let Some(weight) = server.weight.known().filter(|weight| **weight != 1) {
+            if let Some(weight) = server.weight.known().filter(|weight| **weight != USUAL_WEIGHT) {
                 tell(WEIGHT, FactValue::Number(*weight), server.weight.span());
             }
             if server.backup.known() == Some(&true) {
