@@ -37,7 +37,7 @@ pub struct Checked {
     pub system: System,
     /// What follows from the claims.
     pub derived: Derived,
-    /// The findings of the rules.
+    /// The findings of the rules; none after [`before_rules`] and [`without_rules`].
     pub findings: Outcome,
     /// Places of secrets in plain text, in the order of the text: no output may show them.
     pub hidden: Vec<Span>,
@@ -67,7 +67,7 @@ pub fn check(
     Ok(Checked { findings: checked.run_rules(sources)?, ..checked })
 }
 
-/// As [`check`], with the parsed texts, and without findings: [`Checked::run_rules`] has them.
+/// As [`check`], with the parsed texts, and without findings: call [`Checked::run_rules`] for them.
 ///
 /// # Errors
 /// As for [`check`].

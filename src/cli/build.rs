@@ -28,7 +28,7 @@ pub(super) const OUT: &str = "out";
 /// The default output folder of manifests.
 const MANIFESTS: &str = "kubernetes";
 
-/// With fewer files, a thread for the effect of a build costs more time than it saves.
+/// With fewer files, the second thread wakes too late to work out the effect of a build.
 const WORTH_THREAD: usize = 500;
 
 /// Check a topology and write all files for its machines.
@@ -161,7 +161,7 @@ fn build(
     let judge = |sources: &SourceMap| judged.get_or_init(|| checked.run_rules(sources)).as_ref().ok();
     let accepted =
         |sources: &SourceMap| judge(sources).filter(|of| arguments.force || of.worst() != Some(Level::Error));
-    // Only where the rules leave a processor free. A plan that they refuse is wasted, and a template of the user can take long.
+    // A small topology is planned while the rules run. The others wait: a refused plan is wasted, and a template of the user can take long.
     let plans_first = system.units.len() < lint::WORTH_THREADS && system.templates.is_none();
     let mut written = Ok(());
     if plans_first || accepted(sources).is_some() {

@@ -83,7 +83,7 @@ impl Side {
         }
     }
 
-    /// Its topology with the findings, and with the parts that were not compared.
+    /// Its topology, with the parts that were not compared.
     #[must_use]
     pub fn whole(&self) -> &Checked {
         self.whole.as_ref().unwrap_or(&self.checked)

@@ -23,8 +23,8 @@ pub(crate) fn ahead(work: fn()) {
     }
 }
 
-/// The result of `work`, and that of `extra` if `is_wanted` and another processor can do it in the meantime. `work` must not wait for
-/// `extra` to begin: earlier work comes first there.
+/// The result of `work`, and that of `extra` if `is_wanted` and another processor can do it in the meantime. It returns only after
+/// all earlier work of the second thread: never call it with a lock or a cell that such work waits for.
 pub(crate) fn beside<A, B: Send>(
     is_wanted: bool,
     work: impl FnOnce() -> A,

@@ -1,4 +1,4 @@
-//! What the first release wrote (`tests/data/stored`) still opens, and keeps its values.
+//! What the first release, commit `3de2ba3`, wrote (`tests/data/stored`) still opens, and keeps its values.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;

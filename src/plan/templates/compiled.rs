@@ -17,7 +17,7 @@ pub(super) enum Operation {
     Load(Constant),
 }
 
-/// A value that a template writes out.
+/// A literal of a template.
 pub(super) enum Constant {
     Text(&'static str),
     Number(i64),
@@ -25,8 +25,8 @@ pub(super) enum Constant {
     Bool(bool),
 }
 
-/// A template with more operations is kept once it is loaded. The engine reserves 12 KiB for each, and the first use of that memory takes
-/// longer than to load a short template many times.
+/// A template with more operations is kept once it is loaded. The engine reserves 12 KiB for each loaded template, and the first use of
+/// that memory takes longer than to load a short one many times.
 const SHORT: usize = 100;
 
 /// The instructions of the template at this place of the catalogue, if they are kept.
