@@ -319,7 +319,7 @@ impl<'a> Commit<'a> {
             }
         }
         for path in made.iter().rev().filter(|path| !path.starts_with(STAGE)) {
-            self.remove_folder(path)?;
+            remove_folder(self.root, self.writer, path)?;
         }
         for name in [&format!("{TEMPORARY}pending"), &self.pending] {
             self.writer.unlink(self.root, name).map_err(at_path(name))?;
@@ -345,7 +345,7 @@ impl<'a> Commit<'a> {
         self.remove(&self.removals)?;
         // The deepest first: bytewise, a folder comes before what is in it.
         for folder in self.emptied.iter().rev() {
-            self.remove_folder(folder)?;
+            remove_folder(self.root, self.writer, folder)?;
         }
         if self.writer.durable {
             self.sync_folders()?;
@@ -371,7 +371,7 @@ impl<'a> Commit<'a> {
             folders.extend(inner.map(|(name, _)| format!("{at}/{name}")));
             next += 1;
         }
-        folders.iter().rev().try_for_each(|folder| self.remove_folder(folder))
+        folders.iter().rev().try_for_each(|folder| remove_folder(self.root, self.writer, folder))
     }
 
     fn remove(&self, paths: &[&str]) -> Result<(), Trouble> {
@@ -380,17 +380,6 @@ impl<'a> Commit<'a> {
             let folder = walk.folder(at).map_err(Stop::trouble)?;
             self.writer.unlink(folder, name).map_err(at_path(path))
         })
-    }
-
-    /// Removes a folder if it exists and is empty.
-    fn remove_folder(&self, path: &str) -> Result<(), Trouble> {
-        let (at, name) = split(path);
-        match Walk::new(self.root).folder(at) {
-            Ok(parent) if matches!(parent.look(name), Ok(Some(look)) if look.is_folder()) => {
-                self.writer.remove_folder(parent, name).map(|_| ()).map_err(at_path(path))
-            }
-            _ => Ok(()),
-        }
     }
 
     /// Syncs every folder that was touched, those above it, and the root.
@@ -428,6 +417,21 @@ impl Stop {
     }
 }
 
+/// Removes a folder if it exists and is empty.
+fn remove_folder(root: &Folder, writer: Writer<'_>, path: &str) -> Result<(), Trouble> {
+    let (at, name) = split(path);
+    let mut walk = Walk::new(root);
+    let parent = match walk.folder(at) {
+        Ok(parent) => parent,
+        Err(stop) if stop.is_absent() || stop.is_no_folder() => return Ok(()),
+        Err(stop) => return Err(stop.trouble()),
+    };
+    if parent.look(name).map_err(at_path(path))?.is_some_and(|look| look.is_folder()) {
+        writer.remove_folder(parent, name).map_err(at_path(path))?;
+    }
+    Ok(())
+}
+
 /// The folders above a path, without the root.
 fn ancestors(path: &str) -> impl Iterator<Item = &str> {
     path.match_indices('/').map(|(at, _)| &path[..at])
@@ -454,4 +458,27 @@ fn in_lots<T: Sync>(
     }
     // Each act takes long: with small lots, the threads end together.
     threads::lots(list, LOT / 4, |part| lot(&mut part.iter())).into_iter().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use camino::Utf8Path;
+
+    use super::*;
+
+    /// Otherwise a failed build says that the output folder is as it was. A name that is too long stands for any error of the system.
+    #[test]
+    fn a_folder_that_cannot_be_looked_at_does_not_count_as_removed() {
+        let dir = tempfile::tempdir().unwrap();
+        std::fs::create_dir_all(dir.path().join("a/b")).unwrap();
+        std::fs::write(dir.path().join("file"), "").unwrap();
+        let root = Folder::open(Utf8Path::from_path(dir.path()).unwrap()).unwrap();
+        let remove = |path: &str| remove_folder(&root, Writer { watch: None, durable: false }, path);
+        for path in ["a/b", "a/b", "missing/b", "file/b", "file"] {
+            assert!(remove(path).is_ok(), "{path}");
+        }
+        assert!(!dir.path().join("a/b").exists() && dir.path().join("file").exists());
+        let long = "x".repeat(300);
+        assert!(remove(&format!("{long}/b")).is_err() && remove(&format!("a/{long}")).is_err());
+    }
 }
