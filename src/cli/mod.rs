@@ -203,9 +203,10 @@ fn resolved(path: &Utf8Path) -> Utf8PathBuf {
 /// Runs the command that the process was started with.
 pub fn run() -> Exit {
     huge_pages::forbid();
-    // Before the arguments are read: with a small topology, the plan begins a millisecond from now.
+    // Before the arguments are read: with a small topology, plan and rules begin a millisecond from now.
     if std::env::args_os().nth(1).is_some_and(|command| command == "build") {
         second::ahead(plan::preload);
+        second::ahead(crate::lint::preload);
     }
     // A shell that asks for completions gets them, and the process ends.
     let shells = Shells(&[&bash::Bash, &Elvish, &Fish, &Powershell, &Zsh]);

@@ -33,7 +33,7 @@ mod settings;
 mod widths;
 
 pub use catalogue::Entry;
-pub use engine::{Allowed, Outcome, WORTH_THREADS, run};
+pub use engine::{Allowed, Outcome, WORTH_THREADS, preload, run};
 pub use finding::{Confidence, Finding, Fix, Level};
 pub(crate) use proxies::{connecting, time, unnoticed};
 pub use rule::{Check, Context, FindingBuilder, Rule, Sink};
