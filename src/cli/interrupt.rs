@@ -1,16 +1,21 @@
 //! Ctrl-C and `kill`: files that are being written are finished first, and a message reports what was written.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc;
 use std::thread;
 use std::time::Duration;
 
 use signal_hook::consts::{SIGINT, SIGTERM};
+use signal_hook::flag::register_conditional_default;
 use signal_hook::iterator::Signals;
 use signal_hook::low_level::emulate_default_handler;
 
 use super::output;
 use crate::store;
+use crate::threads::second;
+
+/// Ctrl-C and `kill`.
+const SIGNALS: [i32; 2] = [SIGINT, SIGTERM];
 
 /// Whether there is work that a signal interrupts.
 static WORKS: AtomicBool = AtomicBool::new(false);
@@ -21,13 +26,15 @@ const PATIENCE: Duration = Duration::from_millis(300);
 /// Handles the signals from now on. Only for commands that write: for others there is nothing to report.
 pub(super) fn listen() {
     works(true);
-    // Without a thread or a handler, the signals end the process at once, as by default.
-    let (sender, handler) = mpsc::channel();
-    if thread::Builder::new().spawn(move || handler.recv().map(wait)).is_ok()
-        && let Ok(signals) = Signals::new([SIGINT, SIGTERM])
-    {
-        let _ = sender.send(signals);
-    }
+    // Without a handler, the signals end the process at once, as by default. With one, they wait until the thread has started.
+    let Ok(signals) = Signals::new(SIGNALS) else { return };
+    second::or_here(|| {
+        if thread::Builder::new().spawn(|| wait(signals)).is_err() {
+            for signal in SIGNALS {
+                let _ = register_conditional_default(signal, Arc::new(AtomicBool::new(true)));
+            }
+        }
+    });
 }
 
 /// Waits for a signal, then for what is being written, and ends the process.

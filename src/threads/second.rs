@@ -23,6 +23,14 @@ pub(crate) fn ahead(work: fn()) {
     }
 }
 
+/// Leaves work to the second thread if that runs already. Otherwise it is done here.
+pub(crate) fn or_here(work: impl FnOnce() + Send + 'static) {
+    match LazyLock::get(&SECOND).and_then(Option::as_ref) {
+        Some(second) => second.spawn(work),
+        None => work(),
+    }
+}
+
 /// The result of `work`, and that of `extra` if `is_wanted` and another processor can do it in the meantime. It returns only after
 /// all earlier work of the second thread: never call it with a lock or a cell that such work waits for.
 pub(crate) fn beside<A, B: Send>(
