@@ -48,3 +48,20 @@ fn an_interrupted_build_says_that_it_wrote_nothing() {
     let names: Vec<_> = fs::read_dir(folder.path(".")).unwrap().map(|entry| entry.unwrap().file_name()).collect();
     assert_eq!(names.len(), 2, "{names:?}");
 }
+
+/// No thread gets a stack of this size, so none can wait for signals.
+#[test]
+fn without_threads_a_signal_ends_the_process() {
+    let folder = Folder::new(&[]);
+    let mut command = folder.command(&["fmt", "-"]);
+    let mut child = command.env("RUST_MIN_STACK", (1_u64 << 60).to_string()).stdin(Stdio::piped()).spawn().unwrap();
+    wait_for_handler(&child);
+    let begun = Instant::now();
+    // A signal is lost while hacc finds out that it gets no thread.
+    while child.try_wait().unwrap().is_none() {
+        assert!(begun.elapsed() < Duration::from_mins(1), "hacc ignores the signal");
+        interrupt(&child);
+        sleep(Duration::from_millis(20));
+    }
+    assert_eq!(child.wait().unwrap().signal(), Some(2));
+}
