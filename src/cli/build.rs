@@ -171,10 +171,10 @@ fn build(
         let asked = Asked { need, new_secrets: arguments.new_secrets };
         written = Ready::of(world, path, checked, lock, asked, sources).and_then(|ready| {
             let (ready, sources) = (Arc::new(ready), &*sources);
-            let job = Job { arguments, world, checked, ready: &ready, sources, documents, deadline };
+            let inputs = BuildInputs { arguments, world, checked, ready: &ready, sources, documents, deadline };
             let (written, report) = second::beside(
                 true,
-                || write(job, &|| accepted(sources), &mut result.written),
+                || write(inputs, &|| accepted(sources), &mut result.written),
                 || {
                     let findings = judge(sources).filter(|_| arguments.format == Format::Text)?;
                     Some(built::report(arguments, sources, Some(checked), findings, &[], output))
@@ -190,7 +190,7 @@ fn build(
 }
 
 /// What the files are made from.
-struct Job<'a> {
+struct BuildInputs<'a> {
     arguments: &'a Arguments,
     world: &'a dyn World,
     checked: &'a Arc<Checked>,
@@ -204,11 +204,11 @@ struct Job<'a> {
 
 /// Makes the files, and puts them into the folder if the findings are `accepted`.
 fn write<'f>(
-    job: Job<'_>,
+    inputs: BuildInputs<'_>,
     accepted: &dyn Fn() -> Option<&'f lint::Outcome>,
     result: &mut Written,
 ) -> Result<(), Vec<Diagnostic>> {
-    let Job { arguments, world, checked, ready, sources, documents, deadline } = job;
+    let BuildInputs { arguments, world, checked, ready, sources, documents, deadline } = inputs;
     let path = &arguments.topology.file();
     let Ready { lock, kept, values, .. } = &**ready;
     let facts = ready.facts(checked, arguments.target);
