@@ -18,7 +18,7 @@ release_of_tree() {
 # load_begin [OPTION…]: clients that have published and consumed when this returns. Fails when they cannot.
 load_begin() {
 	local kind queues=()
-	load=$work/load/$current
+	load=$work/load/$current load_began=$EPOCHSECONDS
 	rm -rf "$load"
 	mkdir -p "$load"
 	for kind in $(kinds); do queues+=(--queue "$kind=lab-$kind-$current"); done
@@ -60,9 +60,19 @@ load_end() {
 		what="$kind: $outage s of at most $bound, $confirmed confirmed, $lost lost, $duplicated twice, $connections connections"
 		if [ "$verdict" = held ]; then ok "$current, $kind" "$what"; else
 			no "$current, $kind" "$verdict: $what"
+			balancers_since "$load_began"
 			grep -v " connected$" "$load/trace" | tail -n 40
 		fi
 	done <"$load/out"
+}
+
+# balancers_since SECONDS: moves of VIPs, failed checks and brokers that were taken out, with the seconds since that time, as in the trace.
+balancers_since() {
+	local balancer at said
+	for balancer in $(containers balancer); do
+		docker logs --timestamps --since "$1" "$balancer" 2>&1 | { grep -E 'Entering|VRRP_Script|is DOWN' || true; } | tail -n 10 |
+			while read -r at said; do printf '%8s %s: %.120s\n' $(($(date -d "$at" +%s) - $1)) "$balancer" "$said"; done
+	done
 }
 
 # told SECONDS: every client, also one that only listens, heard of the end of its connection that soon after the failure.
