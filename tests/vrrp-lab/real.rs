@@ -3,6 +3,7 @@
 //! Everything is in the namespaces that `tests/vrrp-lab/run` makes, and ends with them.
 
 use std::io::{BufRead as _, BufReader, Write as _};
+use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
@@ -85,6 +86,8 @@ impl Machine {
             .args(["-f", &file("conf"), "-p", &file("pid"), "-r", &file("vrrp")])
             .stdout(log.try_clone().expect("a file can be opened twice"))
             .stderr(log)
+            // It kills the group of a late script, which may still be its own.
+            .process_group(0)
             .spawn();
         self.keepalived = Some(child.expect("nice is in coreutils"));
     }
