@@ -44,7 +44,7 @@ pub fn serve(world: &'static dyn World, connection: &Connection) -> Result<bool,
     connection.initialize_finish(id, result)?;
     let mut server = Server::new(world, client, connection);
     server.watch();
-    server.run()
+    Ok(server.run())
 }
 
 fn capabilities(client: &Client) -> ServerCapabilities {
@@ -134,24 +134,41 @@ impl<'c> Server<'c> {
         }
     }
 
-    fn run(&mut self) -> Result<bool, ProtocolError> {
+    fn run(&mut self) -> bool {
         loop {
             self.take();
             let Some(message) = self.queue.pop_front() else {
                 if !self.wait() {
-                    return Ok(true);
+                    return true;
                 }
                 continue;
             };
             match message {
-                Message::Request(request) if self.connection.handle_shutdown(&request)? => return Ok(true),
+                Message::Request(request) if request.method == "shutdown" => {
+                    self.shut_down(request.id);
+                    return true;
+                }
                 Message::Request(request) => {
                     let response = self.answer(request);
                     self.send(response);
                 }
-                Message::Notification(notification) if notification.method == "exit" => return Ok(false),
+                Message::Notification(notification) if notification.method == "exit" => return false,
                 Message::Notification(notification) => self.note(notification),
                 Message::Response(_) => {}
+            }
+        }
+    }
+
+    /// Answers `shutdown`, and refuses all requests until `exit`, which may be in the queue already.
+    fn shut_down(&mut self, id: RequestId) {
+        self.send(Response::new_ok(id, ()));
+        for message in std::mem::take(&mut self.queue).into_iter().chain(&self.connection.receiver) {
+            match message {
+                Message::Notification(notification) if notification.method == "exit" => return,
+                Message::Request(request) => {
+                    self.send(Response::new_err(request.id, ErrorCode::InvalidRequest as i32, "shut down".to_owned()));
+                }
+                Message::Notification(_) | Message::Response(_) => {}
             }
         }
     }

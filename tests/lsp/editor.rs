@@ -212,7 +212,12 @@ impl Editor {
     pub fn close(mut self) {
         self.ask("shutdown", Value::Null).unwrap();
         self.tell("exit", Value::Null);
-        assert!(self.server.wait().unwrap().success());
+        assert_eq!(self.exit_code(), Some(0));
+    }
+
+    /// Waits for the end of the server.
+    pub fn exit_code(&mut self) -> Option<i32> {
+        self.server.wait().unwrap().code()
     }
 }
 

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::editor::{Editor, pulling};
+use crate::editor::{Editor, plain, pulling};
 
 const EXAMPLES: [&str; 2] =
     [include_str!("../../examples/quorum/topo.kdl"), include_str!("../../examples/three-hosts/topo.kdl")];
@@ -110,4 +110,19 @@ fn requests_that_are_cancelled_or_late_do_not_pile_up() {
     let typed = "/ ".repeat(100).chars().rev().collect::<String>();
     assert_eq!(found(&mut editor), afresh(&format!("{typed}{text}")));
     editor.close();
+}
+
+#[test]
+fn an_editor_may_exit_without_waiting_for_the_answer_to_shutdown() {
+    let mut editor = Editor::new(plain(), &[]);
+    editor.open("topo.kdl", EXAMPLES[1]);
+    let place = editor.place("topo.kdl", 3, 0);
+    // The rest arrives while the server checks the file for this answer.
+    editor.send("textDocument/hover", place.clone());
+    let shutdown = editor.send("shutdown", Value::Null);
+    let late = editor.send("textDocument/hover", place);
+    editor.tell("exit", Value::Null);
+    assert_eq!(editor.answer(shutdown), Ok(Value::Null));
+    assert_eq!(editor.answer(late).unwrap_err()["code"], -32600);
+    assert_eq!(editor.exit_code(), Some(0));
 }
