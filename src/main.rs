@@ -15,6 +15,10 @@ fn main() {
     }));
     let exit = hacc::cli::run();
     let _ = std::io::stdout().flush();
+    // A program that counts its branches writes the counts in the clean-up (packaging/compile.sh).
+    if std::env::var_os("LLVM_PROFILE_FILE").is_some() {
+        std::process::exit(exit.code());
+    }
     // Without the clean-up of the allocator, which gives its memory back piece by piece.
     signal_hook::low_level::exit(exit.code());
 }

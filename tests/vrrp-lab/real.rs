@@ -86,7 +86,7 @@ impl Machine {
             .args(["-f", &file("conf"), "-p", &file("pid"), "-r", &file("vrrp")])
             .stdout(log.try_clone().expect("a file can be opened twice"))
             .stderr(log)
-            // It kills the group of a late script, which may still be its own.
+            // keepalived kills the process group of a late script. That must never be the lab's group.
             .process_group(0)
             .spawn();
         self.keepalived = Some(child.expect("nice is in coreutils"));

@@ -60,7 +60,7 @@ load_end() {
 		what="$kind: $outage s of at most $bound, $confirmed confirmed, $lost lost, $duplicated twice, $connections connections"
 		if [ "$verdict" = held ]; then ok "$current, $kind" "$what"; else
 			no "$current, $kind" "$verdict: $what"
-			balancers_since "$load_began"
+			[ ! -s "$facts" ] || balancers_since "$load_began" || true
 			grep -v " connected$" "$load/trace" | tail -n 40
 		fi
 	done <"$load/out"
@@ -70,7 +70,7 @@ load_end() {
 balancers_since() {
 	local balancer at said
 	for balancer in $(containers balancer); do
-		docker logs --timestamps --since "$1" "$balancer" 2>&1 | { grep -E 'Entering|VRRP_Script|is DOWN' || true; } | tail -n 10 |
+		docker logs --timestamps --since "$1" "$balancer" 2>&1 | grep -E 'Entering|VRRP_Script|is DOWN' | tail -n 10 |
 			while read -r at said; do printf '%8s %s: %.120s\n' $(($(date -d "$at" +%s) - $1)) "$balancer" "$said"; done
 	done
 }
