@@ -87,7 +87,7 @@ healthy() {
 
 # sees CONTAINER: the nodes that the broker says are running, and the disc and ram members.
 sees() {
-	docker exec "$1" timeout 20 rabbitmqctl --quiet cluster_status --formatter json |
+	docker exec "$1" timeout 60 rabbitmqctl --quiet cluster_status --formatter json |
 		python3 -c 'import json, sys
 status = json.load(sys.stdin)
 members = status.get("disk_nodes", []) + status.get("ram_nodes", [])

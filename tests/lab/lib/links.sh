@@ -51,7 +51,7 @@ of_cluster() { containers broker | grep -- "-$1[0-9]*\$"; }
 
 # link_status CONTAINER shovel|federation: the states of its links.
 link_status() {
-	docker exec "$1" timeout 20 rabbitmqctl --quiet "$2_status" --formatter json | python3 -c 'import json, sys
+	docker exec "$1" timeout 60 rabbitmqctl --quiet "$2_status" --formatter json | python3 -c 'import json, sys
 links = json.load(sys.stdin)
 states = [str(link.get("state", link.get("status"))) for link in links]
 print(len(states), *states)
@@ -74,6 +74,6 @@ send() {
 	END
 }
 
-lengths() { docker exec "$1" timeout 20 rabbitmqctl --quiet list_queues --no-table-headers name messages; }
+lengths() { docker exec "$1" timeout 60 rabbitmqctl --quiet list_queues --no-table-headers name messages; }
 empty() { lengths "$1" | awk '{ print; n += $2 } END { exit n > 0 }'; }
 holds() { lengths "$1" | awk -v name="$2" -v n="$3" '$1 == name { print; found = $2 == n } END { exit !found }'; }

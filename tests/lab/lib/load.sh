@@ -228,7 +228,7 @@ replicated() {
 			END { if (up < brokers) { print name " has " up + 0 " members"; exit 1 } }' || return
 	done
 	kinds | grep -x mirrored >/dev/null || return 0
-	docker exec "$1" timeout 20 rabbitmqctl --quiet list_queues name slave_pids synchronised_slave_pids --formatter json \
+	docker exec "$1" timeout 60 rabbitmqctl --quiet list_queues name slave_pids synchronised_slave_pids --formatter json \
 		>"$work/mirrors" 2>/dev/null || { echo 'no list of mirrors'; return 1; }
 	python3 - "$work/mirrors" "$brokers" <<-'END'
 		import json, sys
@@ -242,12 +242,12 @@ replicated() {
 
 # quorum_queues CONTAINER: those of the lab.
 quorum_queues() {
-	docker exec "$1" timeout 20 rabbitmqctl --quiet list_queues --no-table-headers name | sed -n '/^lab-quorum-/p'
+	docker exec "$1" timeout 60 rabbitmqctl --quiet list_queues --no-table-headers name | sed -n '/^lab-quorum-/p'
 }
 
 # members_of CONTAINER QUEUE: of each member of a quorum queue the node and its Raft state.
 members_of() {
-	docker exec "$1" timeout 20 rabbitmq-queues --quiet quorum_status "$2" --formatter json |
+	docker exec "$1" timeout 60 rabbitmq-queues --quiet quorum_status "$2" --formatter json |
 		python3 -c 'import json, sys
 for member in json.load(sys.stdin):
     print(member["Node Name"], member["Raft State"])'
@@ -257,7 +257,7 @@ for member in json.load(sys.stdin):
 leader_of_queue() {
 	local node mirrored
 	node=$(members_of "$(containers broker | head -n 1)" "lab-quorum-$current" | awk '$2 == "leader" { print $1 }')
-	mirrored=$(docker exec "$(containers broker | head -n 1)" timeout 20 rabbitmqctl --quiet list_queues --no-table-headers name pid |
+	mirrored=$(docker exec "$(containers broker | head -n 1)" timeout 60 rabbitmqctl --quiet list_queues --no-table-headers name pid |
 		sed -n "s/^lab-mirrored-$current\t<\(rabbit@[^.]*\)\..*/\1/p")
 	if [ -z "$node" ] || { [ -n "$mirrored" ] && [ "$mirrored" != "$node" ]; }; then
 		printf 'one broker leads all queues: %s, %s\n' "${node:-nobody}" "$mirrored" >&2

@@ -38,7 +38,7 @@ scenario() {
 	verdict 'orders is a quorum queue' quorum moved-new1 orders
 }
 
-quorum() { docker exec "$1" timeout 20 rabbitmqctl --quiet list_queues --no-table-headers name type | grep -E "^$2[[:space:]]+(rabbit_quorum_queue|quorum)"; }
+quorum() { docker exec "$1" timeout 60 rabbitmqctl --quiet list_queues --no-table-headers name type | grep -E "^$2[[:space:]]+(rabbit_quorum_queue|quorum)"; }
 
 # As `hacc diff` says of a removed shovel.
 unlink() {

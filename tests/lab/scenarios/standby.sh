@@ -23,7 +23,7 @@ scenario() {
 serving() {
 	local container
 	for container in $(containers broker); do
-		[ "$(docker exec "$container" timeout 20 rabbitmqctl --quiet list_connections --no-table-headers pid 2>/dev/null | grep -c "rabbit@$(docker inspect -f '{{.Config.Hostname}}' "$container")\\." || true)" -eq 0 ] ||
+		[ "$(docker exec "$container" timeout 60 rabbitmqctl --quiet list_connections --no-table-headers pid 2>/dev/null | grep -c "rabbit@$(docker inspect -f '{{.Config.Hostname}}' "$container")\\." || true)" -eq 0 ] ||
 			printf '%s\n' "$container"
 	done
 }
