@@ -206,6 +206,8 @@ fn engine() -> Environment<'static> {
 /// The engine with all of hacc's templates, to which those of the user are added.
 fn with_catalogue() -> Environment<'static> {
     let mut environment = engine();
+    // Without it, a release build does not name an undefined variable.
+    environment.set_debug(true);
     environment.set_auto_escape_callback(|_| minijinja::AutoEscape::None);
     environment.set_formatter(write::write);
     environment.set_syntax(syntax::syntax());
