@@ -7,7 +7,7 @@ use crate::lint::members::{list, name_of, place};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Effect, Form, Host, Id, Segment, SegmentKind, System};
-use crate::values::{ANY_ADDRESS};
+use crate::values::ANY_ADDRESS;
 
 /// Each address of a network has one owner.
 pub const RULE: Rule = Rule {

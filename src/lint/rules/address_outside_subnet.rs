@@ -5,7 +5,7 @@ use crate::lint::members::{name_of, names, place};
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, Segment, VrrpClaim};
-use crate::values::{is_outside};
+use crate::values::is_outside;
 
 /// An address has to lie in the subnet of its network.
 pub const RULE: Rule = Rule {

@@ -10,7 +10,7 @@ use crate::lint::proxies::Hops;
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, ListenClaim, ProxyClaim};
-use crate::values::{ANY_ADDRESS};
+use crate::values::ANY_ADDRESS;
 
 /// Ports for operators that are open on every address of a host. Docker opens published ports past the rules of ufw and
 /// firewalld (docs.docker.com, "Packet filtering and firewalls").

@@ -1,5 +1,5 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, keepalived};
 use crate::lint::members::{Disagreement, known, said, vip_words};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, keepalived};
 use crate::system::VrrpClaim;
 
 /// Members of a VIP have to send adverts at the same interval; under VRRPv2 they drop those of the others otherwise.
@@ -42,7 +42,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         .note(note)
         .help(format!("write advert=\"{interval}\" once, on the `vip` node, or leave it out"))
         .help_in_files(format!("write `advert_int {}` for every member", keepalived::seconds(split.expected)))
-        .fix_in_files(split.fix(format!("send an advert every {interval} everywhere"), &keepalived::seconds(split.expected)))
+        .fix_in_files(
+            split.fix(format!("send an advert every {interval} everywhere"), &keepalived::seconds(split.expected)),
+        )
         .fix(split.fix(format!("send an advert every {interval} everywhere"), &format!("\"{interval}\"")))
         .emit();
     }

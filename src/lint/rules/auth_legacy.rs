@@ -1,5 +1,5 @@
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::lint::members::{by_place, names};
+use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::system::SegmentKind;
 use crate::values::AuthType;
 

@@ -1,9 +1,9 @@
 use std::collections::BTreeMap;
 
 use crate::derive::Group;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::lint::members::{Disagreement, How, known, name_of, names, place, said, vip_words};
 use crate::lint::secrets::{Identity, certainly_differ};
+use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::VrrpClaim;
 use crate::values::AuthType;

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::{name_of, names};
+use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Secret, SecretId, VrrpClaim};
 use crate::values::SecretSource;

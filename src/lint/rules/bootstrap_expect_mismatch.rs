@@ -1,5 +1,5 @@
 use crate::derive::availability::majority;
-use crate::lint::members::{Disagreement, How, Places, MemberValue};
+use crate::lint::members::{Disagreement, How, MemberValue, Places};
 use crate::lint::servers::{clusters, said};
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;

@@ -23,7 +23,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let word = claim.own.command.iter().find(|word| OPTIONS.contains(&word.value.as_str()));
         let yes = |value: &String| matches!(value.as_str(), "yes" | "true" | "1");
         let variable = claim.env.iter().find(|(name, value)| name.value == VARIABLE && value.known().is_some_and(yes));
-        let is_listed = |value: &String| value.starts_with("--") && value.split(' ').any(|word| OPTIONS.contains(&word));
+        let is_listed =
+            |value: &String| value.starts_with("--") && value.split(' ').any(|word| OPTIONS.contains(&word));
         let variable = variable.or_else(|| claim.env.iter().find(|(_, value)| value.known().is_some_and(is_listed)));
         let found: Option<Span> = (start.map(|_| claim.start.span()))
             .or(word.map(|word| word.span))

@@ -32,7 +32,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .help("leave it out (16384 by default), or write 65536 for thousands of clients")
             .fix(Some(Fix { title: "write 65536".to_owned(), safe: true, edits: vec![(at, "65536".to_owned())] }))
             .help_in_files("write 65536: enough for thousands of clients")
-            .fix_in_files(Some(Fix { title: "write 65536".to_owned(), safe: true, edits: vec![(at, "65536".to_owned())] }))
+            .fix_in_files(Some(Fix {
+                title: "write 65536".to_owned(),
+                safe: true,
+                edits: vec![(at, "65536".to_owned())],
+            }))
             .emit();
     }
 }

@@ -34,7 +34,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         sink.finding(format!("all brokers behind `{name}` run on one machine"))
             .confidence(Confidence::Likely)
             .labels(few(servers.iter().map(|server| (server.host.span, ip.to_string()))))
-            .note("they survive the failure of a process, but not a power cut, a kernel crash or a reboot of the machine")
+            .note(
+                "they survive the failure of a process, but not a power cut, a kernel crash or a reboot of the machine",
+            )
             .help_in_files("run each broker on its own machine")
             .emit();
     }

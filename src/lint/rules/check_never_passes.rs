@@ -13,8 +13,7 @@ pub const RULE: Rule = Rule {
     check: Check::Both(check),
 };
 
-const DOWN: &str =
-    "HAProxy marks all servers as down and refuses every client, although the servers are healthy";
+const DOWN: &str = "HAProxy marks all servers as down and refuses every client, although the servers are healthy";
 const IN_FILES: &str =
     "write `option tcp-check` in this section, or `port` with a port that answers HTTP at each server";
 

@@ -1,6 +1,6 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::lint::members::{by_place, names};
 use crate::lint::scripts::{file_name, program};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::{Form, VrrpClaim};
 use crate::values::Tracked;
 

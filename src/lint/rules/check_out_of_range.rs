@@ -1,8 +1,8 @@
 use std::collections::BTreeSet;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::place;
 use crate::lint::proxies::proxies;
+use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::schema::{self, Range};
 use crate::source::Span;
 use crate::system::{Form, ProbeClaim};
@@ -57,7 +57,9 @@ fn judge_listen(check: &ProbeClaim, seen: &mut BTreeSet<Span>, sink: &mut Sink) 
         judge_every(*value, range, every.span(), seen, sink);
     }
     let statuses = schema::range("haproxy/listen/check", "status");
-    if let Some(status) = check.asks.status.filter(|status| !statuses.contains(status.value) && seen.insert(status.span)) {
+    if let Some(status) =
+        check.asks.status.filter(|status| !statuses.contains(status.value) && seen.insert(status.span))
+    {
         sink.finding(format!("a check cannot expect status {}", status.value))
             .label(status.span, statuses.to_string())
             .note("no server answers with it, so HAProxy marks all of them as down")

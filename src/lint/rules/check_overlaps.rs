@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink, keepalived};
 use crate::lint::members::{name_of, place};
+use crate::lint::{Check, Context, Fix, Level, Rule, Sink, keepalived};
 
 /// A check that can take longer than the time between two.
 pub const RULE: Rule = Rule {

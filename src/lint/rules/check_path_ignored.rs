@@ -19,11 +19,14 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             && probe.kind.known().is_some_and(|kind| *kind != CheckKind::Tcp)
             && context.system.form == Form::Topology
         {
-            sink.finding(format!("the check of `{}` ignores `send` and `expect`", context.system.listens[proxy.listen].name))
-                .label(text.span, "needs kind=\"tcp\"")
-                .note("HAProxy neither sends this text nor looks for it: a server with another answer still counts as up")
-                .help("write kind=\"tcp\", or remove it")
-                .emit();
+            sink.finding(format!(
+                "the check of `{}` ignores `send` and `expect`",
+                context.system.listens[proxy.listen].name
+            ))
+            .label(text.span, "needs kind=\"tcp\"")
+            .note("HAProxy neither sends this text nor looks for it: a server with another answer still counts as up")
+            .help("write kind=\"tcp\", or remove it")
+            .emit();
         }
         let Some(kind) = probe.kind.known().filter(|kind| **kind != CheckKind::Http) else { continue };
         let needs = |key| match context.system.form {

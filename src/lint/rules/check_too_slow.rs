@@ -62,7 +62,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let parts = [
             (written(&probe.every), format!("up to {} until the next check", time(every))),
             (written(&probe.fast), format!("{} until each further one", time(fast))),
-            (written(&probe.timeout).filter(|_| probe.timeout.known() == Some(&timeout)), format!("each waits {} for an answer", time(timeout))),
+            (
+                written(&probe.timeout).filter(|_| probe.timeout.known() == Some(&timeout)),
+                format!("each waits {} for an answer", time(timeout)),
+            ),
             (written(&probe.fall), format!("{fall} have to fail")),
         ];
         let mut who: Vec<&str> = same.iter().map(|proxy| context.system.listens[proxy.listen].name.as_str()).collect();

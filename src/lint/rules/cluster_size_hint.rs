@@ -21,17 +21,17 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let size = cluster.size();
         // A majority is enough for clients, and is what hacc writes by default.
         let Some(is) = claim.value.value.whole().filter(|is| *is < majority(size) || *is > size) else { continue };
-        let fix = || Fix {
-            title: format!("write {size}"),
-            safe: true,
-            edits: vec![(claim.value.span, size.to_string())],
-        };
+        let fix =
+            || Fix { title: format!("write {size}"), safe: true, edits: vec![(claim.value.span, size.to_string())] };
         sink.finding(format!("`{}` is configured for {is} brokers, but has {size}", cluster.name))
             .label(claim.value.span, format!("not {size}"))
-            .label(cluster.span, match system.form {
-                Form::Topology => format!("{size} declared"),
-                Form::Files => format!("{size} brokers"),
-            })
+            .label(
+                cluster.span,
+                match system.form {
+                    Form::Topology => format!("{size} declared"),
+                    Form::Files => format!("{size} brokers"),
+                },
+            )
             .note(if is > size {
                 "RabbitMQ waits for brokers that do not exist; for example, it never creates the queues of the \
                  definitions"

@@ -40,15 +40,13 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .label(at, "accepted")
             .labels(limits.into_iter().take(5).map(|(most, span)| (span, format!("{most} here"))))
             .confidence(Confidence::Likely)
-            .note(
-                if files {
-                    "further clients are connected but get no answer until `timeout queue` ends: to them, the broker \
+            .note(if files {
+                "further clients are connected but get no answer until `timeout queue` ends: to them, the broker \
                      looks dead"
-                } else {
-                    "further clients are connected but get no answer, and HAProxy disconnects them after 30 s: to \
+            } else {
+                "further clients are connected but get no answer, and HAProxy disconnects them after 30 s: to \
                      them, the broker looks dead"
-                },
-            )
+            })
             .help(format!("write maxconn={room} at the listen, so that HAProxy does not accept the rest"))
             .help_in_files(format!("write `maxconn {room}` in this section, so that HAProxy does not accept the rest"))
             .emit();

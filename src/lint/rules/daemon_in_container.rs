@@ -12,7 +12,8 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     for line in context.system.lines.values() {
         let Effect::Background { kept } = line.effect else { continue };
-        let finding = sink.finding("`daemon` ends the container of HAProxy").label(line.at, "continues in the background");
+        let finding =
+            sink.finding("`daemon` ends the container of HAProxy").label(line.at, "continues in the background");
         let finding = if kept {
             finding.level(Level::Advice).confidence(Confidence::Possible).note(
                 "it runs only because the entrypoint of the official image adds `-db`: with another command, the \

@@ -27,7 +27,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .labels(split.places.iter().cloned())
             .note(note)
             .help("write datacenter= once, at the `consul` node, or leave it out")
-            .help_in_files("write the same `datacenter` for all of them; other datacenters are joined with `retry_join_wan`")
+            .help_in_files(
+                "write the same `datacenter` for all of them; other datacenters are joined with `retry_join_wan`",
+            )
             .fix(split.fix(format!("write `{}` everywhere", split.expected), &format!("\"{}\"", split.expected)))
             .emit();
     }

@@ -66,7 +66,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
 
 /// Without the setting, the limit is RabbitMQ's own default. A single broker is often one for tests.
 fn unset(settings: &Settings<'_>, cluster: &Cluster<'_>, sink: &mut Sink) {
-    if ["disk_free_limit.absolute", "disk_free_limit.relative"].iter().any(|key| settings.get(cluster.id, key).is_some()) {
+    if ["disk_free_limit.absolute", "disk_free_limit.relative"]
+        .iter()
+        .any(|key| settings.get(cluster.id, key).is_some())
+    {
         return;
     }
     sink.finding(format!("`{}` accepts messages until its disks are nearly full", cluster.name))

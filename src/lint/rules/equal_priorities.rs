@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::lint::members::{Places, known, said, vip_words};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::Form;
 
 /// Two members of a VIP with the same priority: the files do not decide between them.

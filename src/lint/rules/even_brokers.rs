@@ -25,7 +25,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         // `pause-minority-of-two` reports a setting that makes it worse. In a topology, both can be changed one by one.
         let pauses = settings.lines(std::slice::from_ref(&cluster), "cluster_partition_handling");
         let pauses = pauses.filter(|(_, claim)| claim.value.value.line() == "pause_minority").count() > 0;
-        if system.form == Form::Files && brokers == 2 && pauses && availability.minority(cluster.id) == Minority::Pauses {
+        if system.form == Form::Files && brokers == 2 && pauses && availability.minority(cluster.id) == Minority::Pauses
+        {
             continue;
         }
         let draft =

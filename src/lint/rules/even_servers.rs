@@ -17,7 +17,8 @@ fn in_files(context: &Context<'_>, sink: &mut Sink) {
     for cluster in clusters(context) {
         let mut expected = said(context, &cluster, |claim| &claim.bootstrap_expect);
         expected.retain(|one| one.how == How::Written);
-        let Some(servers) = expected.first().map(|one| one.value).filter(|servers| *servers > 0 && servers % 2 == 0) else {
+        let Some(servers) = expected.first().map(|one| one.value).filter(|servers| *servers > 0 && servers % 2 == 0)
+        else {
             continue;
         };
         // `bootstrap-expect-mismatch` reports different numbers.

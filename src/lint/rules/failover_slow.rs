@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::lint::members::{name_of, place};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::Form;
 
 /// How long no member serves before the VIP moves: `fall` checks if HAProxy dies, three adverts and a skew if the

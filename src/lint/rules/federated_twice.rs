@@ -22,9 +22,12 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     }
     for link in all.iter().filter(|link| !link.what.exchanges.is_empty()) {
         let hops = link.upstream.get("max-hops").filter(|hops| hops.value.whole().is_some_and(|hops| hops > 1));
-        let (Some(hops), Some(direct), Some(further)) = (hops, from.get(&link.home), from.get(&link.other)) else { continue };
+        let (Some(hops), Some(direct), Some(further)) = (hops, from.get(&link.home), from.get(&link.other)) else {
+            continue;
+        };
         // A message does not come back to a cluster that it has passed.
-        let Some((origin, n)) = direct.iter().find(|(origin, _)| **origin != link.home && further.contains_key(*origin))
+        let Some((origin, n)) =
+            direct.iter().find(|(origin, _)| **origin != link.home && further.contains_key(*origin))
         else {
             continue;
         };

@@ -23,7 +23,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         // A custom image can contain any file.
         let own_image = system.components[claim.cluster].release.image.is_written();
         // On a machine, the path is the machine's.
-        let own_image = own_image || system.components[claim.cluster].units.iter().all(|unit| system.is_packaged(*unit));
+        let own_image =
+            own_image || system.components[claim.cluster].units.iter().all(|unit| system.is_packaged(*unit));
         // A broker starts in `/`, so a relative path leads nowhere; `$(…)` cannot be judged.
         let open = path.is_empty() || path.starts_with('$') || INSIDE.iter().any(|inside| path.starts_with(inside));
         if !counts || own_image || open {

@@ -31,7 +31,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 .help(format!(
                     "write version=\"{FIRST}\" or newer, or follow by upsync with an image that has the module"
                 ))
-                .help_in_files(format!("use nginx {FIRST} or newer, or remove `resolve` and reload nginx after each change"))
+                .help_in_files(format!(
+                    "use nginx {FIRST} or newer, or remove `resolve` and reload nginx after each change"
+                ))
                 .emit();
         }
     }

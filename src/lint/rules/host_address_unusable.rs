@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use crate::lint::members::place;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::system::{Host, SegmentKind, System};
-use crate::values::{is_shared};
+use crate::values::is_shared;
 
 /// The address of a host has to lead other machines to this host only: its instances register it in Consul, and
 /// balancers of other hosts forward to it.
@@ -43,12 +43,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let on_lan = on_lan(system);
     for (ip, hosts) in by_address {
         // On the LAN between the hosts, address-duplicate reports it; an address that is invalid was reported above.
-        if hosts.len() < 2
-            || on_lan.contains(&ip)
-            || ip.is_unspecified()
-            || ip.is_loopback()
-            || is_shared(&ip)
-        {
+        if hosts.len() < 2 || on_lan.contains(&ip) || ip.is_unspecified() || ip.is_loopback() || is_shared(&ip) {
             continue;
         }
         let labels = hosts

@@ -122,7 +122,8 @@ fn ssh(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let hosts = system.hosts.iter().filter(|(_, host)| host.packages.is_some());
     let uses = hosts.filter_map(|(host, _)| context.derived.host_ports.get(&(host, 22))).flatten();
-    let places: BTreeSet<_> = uses.map(|used| place(&system.listens[used.listen].port, system.units[used.unit].name.span)).collect();
+    let places: BTreeSet<_> =
+        uses.map(|used| place(&system.listens[used.listen].port, system.units[used.unit].name.span)).collect();
     for at in places {
         sink.finding("port 22 of a machine is usually that of ssh")
             .level(Level::Warning)

@@ -1,5 +1,5 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::lint::members::{Disagreement, known, said, vip_words};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 
 /// Members of one VIP have different names for its instance. The VIP works, but scripts and operators look for one
 /// name.

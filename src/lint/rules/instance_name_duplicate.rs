@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::{names, place};
+use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
 
 /// Two VIPs of one member whose instances have the same name: keepalived uses the first and skips the second.

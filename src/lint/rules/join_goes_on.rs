@@ -15,8 +15,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for claim in system.joins.values() {
         let Some(start) = claim.starts_alone else { continue };
         // `ram-node-removed` reports an option with which the broker never joins.
-        let removed =
-            claim.ram.is_some() && release(system, claim.cluster).is_some_and(|(version, _)| !rabbitmq_has("ram-nodes", version));
+        let removed = claim.ram.is_some()
+            && release(system, claim.cluster).is_some_and(|(version, _)| !rabbitmq_has("ram-nodes", version));
         if removed {
             continue;
         }

@@ -23,7 +23,8 @@ struct Declared<'a> {
 
 impl<'a> Declared<'a> {
     fn of(system: &'a System) -> Self {
-        let mut declared = Self { exchanges: FxHashMap::default(), queues: FxHashMap::default(), types: FxHashMap::default() };
+        let mut declared =
+            Self { exchanges: FxHashMap::default(), queues: FxHashMap::default(), types: FxHashMap::default() };
         for claim in system.exchanges.values() {
             let place = (claim.cluster, system.vhost(claim.vhost));
             declared.exchanges.entry(place).or_default().insert(&claim.name.value, claim);
@@ -57,7 +58,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             sink.finding(format!("shovel `{}` moves messages from a {was} queue to a classic one", claim.name.value))
                 .label(to.name.span, "one copy")
                 .label(from.name.span, "several copies")
-                .note("a message is deleted in one cluster once the other one has it, and there a single broker keeps it")
+                .note(
+                    "a message is deleted in one cluster once the other one has it, and there a single broker keeps it",
+                )
                 .help("write type=\"quorum\" at the queue that gets the messages")
                 .emit();
         }

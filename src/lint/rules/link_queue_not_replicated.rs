@@ -30,27 +30,32 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let Some((version, at)) = release(system, upstream.cluster) else { continue };
         let Some(other) = link.other.filter(|other| sizes.get(other).is_some_and(|size| *size > 1)) else { continue };
         let names = mirrored.get(&(other, link.vhost.value.as_str()));
-        if rabbitmq_has("federation-queue-type", version) || names.is_some_and(|names| names.unclear || names.holds(QUEUES)) {
+        if rabbitmq_has("federation-queue-type", version)
+            || names.is_some_and(|names| names.unclear || names.holds(QUEUES))
+        {
             continue;
         }
         let mirrors = release(system, other).is_some_and(|(version, _)| rabbitmq_has("mirrored-queues", version));
         let other = &system.components[other].name;
-        sink.finding(format!("`{}` keeps messages for upstream `{}` on a single broker", other.value, upstream.name.value))
-            .label(upstream.name.span, "its exchanges have a queue there with one copy")
-            .label(at, "chooses no other type; releases from 3.13.1 on do")
-            .note(format!(
-                "while that broker of `{}` is down, messages that are published there do not reach this cluster",
-                other.value
-            ))
-            .help(if mirrors {
-                format!(
-                    "write a policy in `{}`: policy \"links\" pattern=\"^federation: \" apply-to=\"queues\" {{ ha-mode \
+        sink.finding(format!(
+            "`{}` keeps messages for upstream `{}` on a single broker",
+            other.value, upstream.name.value
+        ))
+        .label(upstream.name.span, "its exchanges have a queue there with one copy")
+        .label(at, "chooses no other type; releases from 3.13.1 on do")
+        .note(format!(
+            "while that broker of `{}` is down, messages that are published there do not reach this cluster",
+            other.value
+        ))
+        .help(if mirrors {
+            format!(
+                "write a policy in `{}`: policy \"links\" pattern=\"^federation: \" apply-to=\"queues\" {{ ha-mode \
                      \"exactly\"; ha-params 2; ha-sync-mode \"automatic\"; }}",
-                    other.value
-                )
-            } else {
-                "upgrade this cluster to 3.13.1 or newer".to_owned()
-            })
-            .emit();
+                other.value
+            )
+        } else {
+            "upgrade this cluster to 3.13.1 or newer".to_owned()
+        })
+        .emit();
     }
 }

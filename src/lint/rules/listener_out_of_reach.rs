@@ -70,12 +70,15 @@ fn from_other_machines(system: &System, sink: &mut Sink) {
             let unit = &system.units[listen.unit];
             let Some(bind) = listen.bind.filter(|ip| ip.value.is_loopback() && ip.span.is_some()) else { continue };
             if unit.on_host_network && unit.host != proxy.host && program(system, listen.unit) == Program::Rabbitmq {
-                sink.finding(format!("no other machine can connect to port `{}` of `{}`", listen.name, unit.name.value))
-                    .label(bind.span, "only the machine itself has this address")
-                    .label(forward.to.span, format!("`{}` forwards to these servers", proxy.name.value))
-                    .note("the proxy gets \"connection refused\", although the broker is healthy")
-                    .help_in_files("write the port without an address, or with that of the machine")
-                    .emit();
+                sink.finding(format!(
+                    "no other machine can connect to port `{}` of `{}`",
+                    listen.name, unit.name.value
+                ))
+                .label(bind.span, "only the machine itself has this address")
+                .label(forward.to.span, format!("`{}` forwards to these servers", proxy.name.value))
+                .note("the proxy gets \"connection refused\", although the broker is healthy")
+                .help_in_files("write the port without an address, or with that of the machine")
+                .emit();
             }
         }
     }

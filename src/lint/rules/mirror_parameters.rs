@@ -24,7 +24,6 @@ type Known<'a> = FxHashSet<(Id<Component>, &'a str)>;
 /// Brokers that are compared and named at most: a cluster of more has no such policy.
 const SHOWN: usize = 16;
 
-
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let clusters: FxHashMap<_, _> = clusters(system).into_iter().map(|cluster| (cluster.id, cluster)).collect();
@@ -70,14 +69,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             }
             ("exactly", other) => {
                 let at = other.map_or(mode.span, |(_, at)| at);
-                finding(
-                    sink,
-                    claim,
-                    at,
-                    "the number of copies has to be a whole number",
-                    "write ha-params 2",
-                    refused,
-                );
+                finding(sink, claim, at, "the number of copies has to be a whole number", "write ha-params 2", refused);
             }
             ("nodes", Some((PolicyValue::List(_) | PolicyValue::Text(_), at))) => {
                 if let Some(cluster) = clusters.get(&claim.cluster) {
@@ -103,7 +95,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
 fn finding(sink: &mut Sink, claim: &PolicyClaim, at: Span, text: &str, help: &'static str, note: &str) {
     let in_files = match help {
         "write ha-params 2" => "write `\"ha-params\": 2`",
-        "write ha-params \"rabbit@NODE\" \"rabbit@NODE\"" => "write `\"ha-params\": [\"rabbit@NODE\", \"rabbit@NODE\"]`",
+        "write ha-params \"rabbit@NODE\" \"rabbit@NODE\"" => {
+            "write `\"ha-params\": [\"rabbit@NODE\", \"rabbit@NODE\"]`"
+        }
         other => other,
     };
     sink.finding(format!("policy `{}` has parameters that do not fit its mirroring mode", claim.policy.value))
@@ -144,7 +138,14 @@ fn exactly(sink: &mut Sink, claim: &PolicyClaim, (count, at): (i64, Span), clust
 
 /// Names of brokers that do not exist: the broker accepts the policy, and mirrors to those that exist, if any (measured
 /// with 3.10.8).
-fn nodes(context: &Context<'_>, known: &Known<'_>, sink: &mut Sink, claim: &PolicyClaim, at: Span, cluster: &Cluster<'_>) {
+fn nodes(
+    context: &Context<'_>,
+    known: &Known<'_>,
+    sink: &mut Sink,
+    claim: &PolicyClaim,
+    at: Span,
+    cluster: &Cluster<'_>,
+) {
     let named: Vec<&str> = match &claim.get("ha-params").map(|params| &params.value) {
         Some(PolicyValue::List(names)) => names.iter().map(String::as_str).collect(),
         Some(PolicyValue::Text(name)) => vec![name],

@@ -1,5 +1,5 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::lint::members::{Places, name_of, names, vip_words};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::{Form, SegmentKind};
 
 /// Multicast on the LAN between the hosts, which routers, overlays and most clouds do not forward.

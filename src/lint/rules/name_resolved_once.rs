@@ -27,7 +27,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         }
     }
     // A server can be called by the name of its container, and `depends_on` needs that of the service.
-    let services: FxHashMap<Span, &str> = system.services.values().map(|claim| (claim.span, claim.name.as_str())).collect();
+    let services: FxHashMap<Span, &str> =
+        system.services.values().map(|claim| (claim.span, claim.name.as_str())).collect();
     for (unit, mut claims) in kept {
         // One place for each container.
         let mut seen = BTreeSet::new();

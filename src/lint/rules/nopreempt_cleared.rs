@@ -1,5 +1,5 @@
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::lint::members::{by_place, names, place};
+use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Fact, Form};
 
@@ -54,9 +54,5 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
 }
 
 fn begin_as_backup(at: Span, state: &str) -> Fix {
-    Fix {
-        title: "start as BACKUP, as all members do".to_owned(),
-        safe: false,
-        edits: vec![(at, state.to_owned())],
-    }
+    Fix { title: "start as BACKUP, as all members do".to_owned(), safe: false, edits: vec![(at, state.to_owned())] }
 }

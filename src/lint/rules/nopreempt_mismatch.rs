@@ -1,5 +1,5 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::lint::members::{Disagreement, known, said, vip_words};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::Form;
 
 /// Only some members of a VIP take it back after a recovery.
@@ -32,7 +32,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .labels(split.places.iter().cloned())
             .note("where the VIP is after a failure depends on which member failed: some take it back, others do not")
             .help_in_files("write `nopreempt` and `state BACKUP` for every member, or remove `nopreempt` everywhere")
-        .help("write nopreempt= once, on the `vip` node, or leave it out: hacc then sets it for all members")
+            .help("write nopreempt= once, on the `vip` node, or leave it out: hacc then sets it for all members")
             .emit();
     }
 }

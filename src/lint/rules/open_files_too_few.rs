@@ -43,7 +43,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 edits: vec![(at, OPEN_FILES.to_string())],
             }))
             .help_in_files("write 65536, or leave it out")
-            .fix_in_files(Some(Fix { title: "write 65536".to_owned(), safe: true, edits: vec![(at, "65536".to_owned())] }))
+            .fix_in_files(Some(Fix {
+                title: "write 65536".to_owned(),
+                safe: true,
+                edits: vec![(at, "65536".to_owned())],
+            }))
             .emit();
     }
 }

@@ -36,7 +36,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let enabled: FxHashSet<_> =
         system.plugins.values().map(|claim| (claim.cluster, claim.name.value.as_str())).collect();
     for claim in system.parameters.values().filter(|claim| !open.contains(&claim.cluster)) {
-        let Some((_, owners)) = OWNERS.iter().find(|(component, _)| *component == claim.component.value) else { continue };
+        let Some((_, owners)) = OWNERS.iter().find(|(component, _)| *component == claim.component.value) else {
+            continue;
+        };
         if owners.iter().any(|owner| enabled.contains(&(claim.cluster, *owner))) {
             continue;
         }

@@ -22,7 +22,9 @@ fn better(cluster: &Cluster<'_>) -> &'static str {
 
 /// Without the setting, RabbitMQ ignores partitions, as long as Mnesia has the metadata.
 fn unset(system: &System, cluster: &Cluster<'_>, sink: &mut Sink) {
-    let Some((version, at)) = release(system, cluster.id).filter(|(version, _)| heeds_partitions(*version)) else { return };
+    let Some((version, at)) = release(system, cluster.id).filter(|(version, _)| heeds_partitions(*version)) else {
+        return;
+    };
     sink.finding(format!("`{}` does not recover from a partition", cluster.name))
         .confidence(Confidence::Likely)
         .label(cluster.span, "no `cluster_partition_handling`: the default is `ignore`")

@@ -1,8 +1,8 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::{Places, few, names};
-use crate::secrecy::is_tried_first;
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::secrecy::is_tried_first;
 use crate::system::{Form, SecretId};
 use crate::values::SecretSource;
 

@@ -19,7 +19,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for (cluster, claim) in settings.lines(&clusters, "cluster_partition_handling") {
         if cluster.size() != 2
             || system.form == Form::Files && !cluster.whole
-            || availability.minority(cluster.id) != Minority::Pauses || claim.value.value.line() != "pause_minority" {
+            || availability.minority(cluster.id) != Minority::Pauses
+            || claim.value.value.line() != "pause_minority"
+        {
             continue;
         }
         sink.finding(format!("each broker of `{}` alone is a minority", cluster.name))

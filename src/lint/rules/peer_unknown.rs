@@ -45,9 +45,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let host = name.rsplit('@').next().unwrap_or(name);
         let (is, help) = match brokers.get(&unit).and_then(|broker| broker.node.known()) {
             Some(node) => (format!("its node is `{node}`"), format!("write `{node}`, or give the node this name")),
-            None => {
-                ("without `hostname`, Docker gives it a random name".to_owned(), format!("write `hostname: {host}` here"))
-            }
+            None => (
+                "without `hostname`, Docker gives it a random name".to_owned(),
+                format!("write `hostname: {host}` here"),
+            ),
         };
         report(name, few(places.into_iter()), (system.units[unit].name.span, is), help, sink);
     }

@@ -55,7 +55,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let mut labels = Vec::new();
         for (nodes, camp) in camps.iter().filter(|(nodes, _)| **nodes != usual) {
             let quoted = |names: Vec<&&str>| list(names.into_iter().map(|name| format!("`{name}`")));
-            let (less, more) = (usual.difference(nodes).collect::<Vec<_>>(), nodes.difference(usual).collect::<Vec<_>>());
+            let (less, more) =
+                (usual.difference(nodes).collect::<Vec<_>>(), nodes.difference(usual).collect::<Vec<_>>());
             let is = if less.is_empty() { format!("also {}", quoted(more)) } else { format!("not {}", quoted(less)) };
             labels.push((camp[0].at, format!("{}: {is}", names(&[camp[0].broker]))));
         }

@@ -110,7 +110,9 @@ fn deprecated_key(
 
 fn wrong_target(sink: &mut Sink, claim: &PolicyClaim, to: &str, (version, release): (Version, Span), form: Form) {
     let newer = NEWER_TARGETS.contains(&to);
-    let text = if newer { "needs 3.12 or newer" } else if form == Form::Files {
+    let text = if newer {
+        "needs 3.12 or newer"
+    } else if form == Form::Files {
         "not a value of `apply-to`"
     } else {
         "not a value of apply-to="

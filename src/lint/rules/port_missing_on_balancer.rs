@@ -23,7 +23,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         for (port, with) in ports {
             let lack = |balancer: &&Balancer<'_>| balancer.is_complete && !balancer.listens.contains(&port);
             let without: Vec<&Balancer<'_>> = team.balancers.iter().filter(lack).collect();
-            let Some(at) = with.first().and_then(|with| with.forwards.get(&port)).filter(|_| !without.is_empty()) else {
+            let Some(at) = with.first().and_then(|with| with.forwards.get(&port)).filter(|_| !without.is_empty())
+            else {
                 continue;
             };
             let lacking: Vec<&str> = without.iter().map(|balancer| balancer.name).collect();

@@ -1,6 +1,6 @@
-use crate::schema;
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::{by_place, names, place};
+use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::schema;
 
 /// A delay that keepalived ignores: longer than 1000 s, or together with nopreempt, state MASTER or strict mode (seen
 /// with 2.1.5 to 2.3.4).

@@ -1,5 +1,5 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::lint::members::{Places, name_of, names, place, vip_words};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 
 /// A recovered member takes the VIP back at once.
 pub const RULE: Rule = Rule {

@@ -1,8 +1,8 @@
 use std::collections::BTreeMap;
 
-use crate::schema;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::lint::members::{name_of, names, place};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::schema;
 use crate::system::{Form, System, VrrpClaim};
 
 /// Priorities are 1 to 254; 0 and 255 mean something else.

@@ -32,43 +32,43 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let targets = &system.forwards[proxy.forward].targets;
         let targets = if system.form == Form::Files { targets.as_slice() } else { targets.get(..1).unwrap_or(&[]) };
         for target in targets {
-        let listen = &system.listens[target.listen];
-        let of = component(system, listen.unit);
-        let reader = match program(system, listen.unit) {
-            Program::Haproxy | Program::Nginx => match hops.forwarding(target.listen) {
-                // For some clients only.
-                Some(inner) if inner.accept_proxy.known().is_none() => continue,
-                Some(inner) => Reader {
-                    expects: inner.accept_proxy.known() == Some(&true),
-                    span: place(&inner.accept_proxy, inner.span),
-                    name: format!("`{}` of `{}`", listen.name, of.name.value),
+            let listen = &system.listens[target.listen];
+            let of = component(system, listen.unit);
+            let reader = match program(system, listen.unit) {
+                Program::Haproxy | Program::Nginx => match hops.forwarding(target.listen) {
+                    // For some clients only.
+                    Some(inner) if inner.accept_proxy.known().is_none() => continue,
+                    Some(inner) => Reader {
+                        expects: inner.accept_proxy.known() == Some(&true),
+                        span: place(&inner.accept_proxy, inner.span),
+                        name: format!("`{}` of `{}`", listen.name, of.name.value),
+                    },
+                    None => continue,
                 },
-                None => continue,
-            },
-            Program::Rabbitmq => {
-                // Without its configuration, it is not known what a broker expects.
-                if system.form == Form::Files && !configured.contains(&system.units[listen.unit].component) {
-                    continue;
+                Program::Rabbitmq => {
+                    // Without its configuration, it is not known what a broker expects.
+                    if system.form == Form::Files && !configured.contains(&system.units[listen.unit].component) {
+                        continue;
+                    }
+                    let said = brokers.get(&system.units[listen.unit].component).filter(|_| is_amqp(listen));
+                    Reader {
+                        expects: said.is_some_and(|(on, _)| *on),
+                        span: said.map_or(of.name.span, |(_, span)| *span),
+                        name: format!("port `{}` of `{}`", listen.name, of.name.value),
+                    }
                 }
-                let said = brokers.get(&system.units[listen.unit].component).filter(|_| is_amqp(listen));
-                Reader {
-                    expects: said.is_some_and(|(on, _)| *on),
-                    span: said.map_or(of.name.span, |(_, span)| *span),
-                    name: format!("port `{}` of `{}`", listen.name, of.name.value),
-                }
+                // hacc does not know what the application understands.
+                Program::Application | Program::Service => continue,
+                Program::Consul => Reader { expects: false, span: of.name.span, name: format!("`{}`", of.name.value) },
+            };
+            let Some(sends) = proxy.send_proxy.known().copied() else { continue };
+            if sends == reader.expects {
+                continue;
             }
-            // hacc does not know what the application understands.
-            Program::Application | Program::Service => continue,
-            Program::Consul => Reader { expects: false, span: of.name.span, name: format!("`{}`", of.name.value) },
-        };
-        let Some(sends) = proxy.send_proxy.known().copied() else { continue };
-        if sends == reader.expects {
-            continue;
-        }
-        let name = &system.listens[proxy.listen].name;
-        let at = place(&proxy.send_proxy, proxy.span);
-        if sends {
-            sink.finding(format!("{} does not expect the PROXY protocol header that `{name}` sends", reader.name))
+            let name = &system.listens[proxy.listen].name;
+            let at = place(&proxy.send_proxy, proxy.span);
+            if sends {
+                sink.finding(format!("{} does not expect the PROXY protocol header that `{name}` sends", reader.name))
                 .label(at, "sends a PROXY protocol header first on every connection")
                 .label(reader.span, "reads the header as the client's first bytes")
                 .note("every connection is closed at once: the header is not a valid frame or request")
@@ -81,8 +81,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                      `proxy_protocol` at `listen` of nginx, or `proxy_protocol = true` of RabbitMQ",
                 )
                 .emit();
-        } else {
-            sink.finding(format!("{} expects a PROXY protocol header, but `{name}` does not send one", reader.name))
+            } else {
+                sink.finding(format!(
+                    "{} expects a PROXY protocol header, but `{name}` does not send one",
+                    reader.name
+                ))
                 .label(at, "sends only the client's bytes")
                 .label(reader.span, "expects the header first")
                 .note("every connection is closed, because its first bytes are not the header")
@@ -95,7 +98,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                      remove the setting that expects it",
                 )
                 .emit();
-        }
+            }
         }
     }
 }

@@ -14,10 +14,12 @@ pub const RULE: Rule = Rule {
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
-    let hosts = || context.system.hosts.values().filter_map(|host| match host.address.known() {
-        Some(IpAddr::V4(ip)) => Some((host, *ip)),
-        _ => None,
-    });
+    let hosts = || {
+        context.system.hosts.values().filter_map(|host| match host.address.known() {
+            Some(IpAddr::V4(ip)) => Some((host, *ip)),
+            _ => None,
+        })
+    };
     let public = |ip: Ipv4Addr| {
         let usable = !ip.is_loopback() && !ip.is_unspecified() && !ip.is_multicast() && !ip.is_broadcast();
         usable && is_public(ip.into())

@@ -78,7 +78,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 .label(at, format!("host `{here}` does not have it"))
                 .label(place(&bridge.subnet, bridge.name.span), format!("network `{}`", bridge.name.value))
                 .note("the container does not start: Docker reports \"cannot assign requested address\"")
-                .help("write the address of the host, or bind=\"0.0.0.0\"; containers on this network need no `publish`")
+                .help(
+                    "write the address of the host, or bind=\"0.0.0.0\"; containers on this network need no `publish`",
+                )
         } else {
             continue;
         };

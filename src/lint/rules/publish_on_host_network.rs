@@ -6,7 +6,7 @@ use crate::lint::proxies::forward_instead;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, PublishClaim};
-use crate::values::{ANY_ADDRESS};
+use crate::values::ANY_ADDRESS;
 
 /// Docker publishes no ports of a container with host networking.
 pub const RULE: Rule = Rule {

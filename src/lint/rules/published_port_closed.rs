@@ -25,7 +25,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let unit = &system.units[claim.unit];
         let listens = || unit.listens.iter().map(|id| &system.listens[*id]);
         let guessed = |listen: &ListenClaim| matches!(listen.port.origin, Origin::Inferred { certain: false, .. });
-        let Some(port) = system.listens[claim.listen].port.known().filter(|_| guessed(&system.listens[claim.listen])) else {
+        let Some(port) = system.listens[claim.listen].port.known().filter(|_| guessed(&system.listens[claim.listen]))
+        else {
             continue;
         };
         // The API of HAProxy Technologies' images is not in the configuration.

@@ -51,7 +51,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             let replicated = matches!(queue.kind.known(), Some(QueueKind::Quorum | QueueKind::Stream));
             // Files that RabbitMQ exports name the type of each queue, also the default.
             let is_meant = system.form == Form::Files && chooses && queue.kind.is_written();
-            !replicated && !is_meant && lasts(queue) && !mirrored.is_some_and(|names| names.unclear || names.holds(&queue.name.value))
+            !replicated
+                && !is_meant
+                && lasts(queue)
+                && !mirrored.is_some_and(|names| names.unclear || names.holds(&queue.name.value))
         });
         let single: Vec<_> = single.collect();
         let mut draft = match single.as_slice() {

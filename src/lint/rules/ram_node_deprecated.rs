@@ -32,7 +32,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .label(at, "the release")
             .note("the broker logs a warning at each start; after the upgrade to 4.3, it does not start")
             .help("leave kind= out: each broker then keeps the metadata on disk")
-            .help_in_files("leave `--ram` and `cluster_formation.node_type` out: each broker then keeps the metadata on disk")
+            .help_in_files(
+                "leave `--ram` and `cluster_formation.node_type` out: each broker then keeps the metadata on disk",
+            )
             .fix(broker.kind.is_written().then(|| Fix {
                 title: format!("make `{name}` a disc node"),
                 safe: true,

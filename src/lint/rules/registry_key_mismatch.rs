@@ -54,8 +54,7 @@ fn in_files(context: &Context<'_>, sink: &mut Sink) {
     let uses = uses(context);
     let (registers, others): (Vec<KeyUse<'_>>, Vec<KeyUse<'_>>) =
         uses.into_iter().partition(|one| one.does == Does::Registers);
-    let read: FxHashSet<&str> =
-        others.iter().filter(|one| one.does == Does::Reads).map(KeyUse::folder).collect();
+    let read: FxHashSet<&str> = others.iter().filter(|one| one.does == Does::Reads).map(KeyUse::folder).collect();
     let mut written: BTreeMap<&str, Vec<KeyUse<'_>>> = BTreeMap::new();
     for one in &registers {
         written.entry(one.folder()).or_default().push(*one);
@@ -69,7 +68,8 @@ fn in_files(context: &Context<'_>, sink: &mut Sink) {
     let mut found: BTreeMap<&str, Vec<KeyUse<'_>>> = BTreeMap::new();
     for one in others.iter().filter(|one| !written.contains_key(one.folder())) {
         // A folder of another application can have the same last name, if it has a reader.
-        let fits = |trace: &String| alike.get(trace).filter(|folder| !trace.starts_with('/') || !read.contains(**folder));
+        let fits =
+            |trace: &String| alike.get(trace).filter(|folder| !trace.starts_with('/') || !read.contains(**folder));
         if let Some(folder) = traces(one.folder()).iter().find_map(fits) {
             found.entry(folder).or_default().push(*one);
         }

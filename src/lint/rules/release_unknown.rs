@@ -19,7 +19,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let own = match context.system.form {
             Form::Topology => release.image.is_written(),
             // The official images have no other name before theirs.
-            Form::Files => release.image.known().is_none_or(|image| image.contains('/')) || !release.version.is_written(),
+            Form::Files => {
+                release.image.known().is_none_or(|image| image.contains('/')) || !release.version.is_written()
+            }
         };
         let Some(version) = release.version.known().filter(|_| !own) else { continue };
         let at = place(&release.version, component.name.span);

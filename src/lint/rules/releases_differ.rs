@@ -25,9 +25,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         // The rarest ones come first: one broker was forgotten, or tried out.
         let mut camps: Vec<_> = series.into_iter().collect();
         camps.sort_by_key(|(series, places)| (places.names().count(), *series));
-        let labels = camps.iter().flat_map(|((major, minor), places)| {
-            places.labels(|who| format!("{}: {major}.{minor}", names(who)))
-        });
+        let labels = camps
+            .iter()
+            .flat_map(|((major, minor), places)| places.labels(|who| format!("{}: {major}.{minor}", names(who))));
         sink.finding(format!("the brokers of `{}` run RabbitMQ {numbers}", system.components[cluster].name.value))
             .labels(labels.collect::<Vec<_>>())
             .note(

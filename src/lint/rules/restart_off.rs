@@ -54,7 +54,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             name.value.as_str()
         };
         let who: Vec<&str> = claims.iter().map(name).collect();
-        let verb = if who.len() == 1 { "stays down after a reboot of its" } else { "stay down after a reboot of their" };
+        let verb =
+            if who.len() == 1 { "stays down after a reboot of its" } else { "stay down after a reboot of their" };
         let places: Vec<_> = claims.iter().map(|claim| place(&claim.restart, claim.span)).collect();
         let label = if unwritten { "no `restart`" } else { what };
         let fix = |text: &str| Fix {
@@ -79,6 +80,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
 /// Hosts on which Docker restarts other containers.
 fn others(context: &Context<'_>) -> FxHashSet<Id<Host>> {
     let system = context.system;
-    let restarts = |claim: &&ContainerClaim| matches!(claim.restart.known(), Some(Restart::Always | Restart::UnlessStopped));
+    let restarts =
+        |claim: &&ContainerClaim| matches!(claim.restart.known(), Some(Restart::Always | Restart::UnlessStopped));
     system.containers.values().filter(restarts).map(|claim| system.units[claim.unit].host).collect()
 }

@@ -25,18 +25,27 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let component = system.units[target.unit].component;
         let Some(role) = roles.get(&(component, target.name.as_str())) else { continue };
         let name = &system.listens[proxy.listen].name;
-        let is_spread = role.single && proxy.balance.is_written() && proxy.balance.known().is_some_and(|of| of != STANDBY);
+        let is_spread =
+            role.single && proxy.balance.is_written() && proxy.balance.known().is_some_and(|of| of != STANDBY);
         let (why, help) = match &proxy.check {
-            Some(_) if is_spread => ("balances between the nodes", "leave balance= out: HAProxy then sends all connections to one node"),
+            Some(_) if is_spread => {
+                ("balances between the nodes", "leave balance= out: HAProxy then sends all connections to one node")
+            }
             // A check that is written here takes the place of the role.
             Some(check) if role.checked => {
                 if check.kind.known() != Some(&CheckKind::Tcp) || !check.asks.steps.is_empty() {
                     continue;
                 }
-                ("checks only whether a connection can be opened", "leave kind= out: HAProxy then checks the role of the port")
+                (
+                    "checks only whether a connection can be opened",
+                    "leave kind= out: HAProxy then checks the role of the port",
+                )
             }
             Some(_) => continue,
-            None => ("nginx does not ask which nodes may get connections", "forward to a `listen` of HAProxy that leads there"),
+            None => (
+                "nginx does not ask which nodes may get connections",
+                "forward to a `listen` of HAProxy that leads there",
+            ),
         };
         let several = if role.single { "several nodes" } else { "every node" };
         sink.finding(format!("`{name}` sends connections to {several} of `{}`", system.components[component].name.value))

@@ -2,8 +2,8 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashMap;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::name_of;
+use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, Unit};
 
@@ -32,7 +32,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for claim in system.vrrps.values().filter(|claim| claim.router_id.is_written()) {
         let Some(router) = claim.router_id.known() else { continue };
         let span = claim.router_id.span();
-        by_name.entry((router, group_of.get(&claim.unit).copied())).or_default().insert(span, (claim.unit, name_of(system, claim)));
+        by_name
+            .entry((router, group_of.get(&claim.unit).copied()))
+            .or_default()
+            .insert(span, (claim.unit, name_of(system, claim)));
         by_unit.entry(claim.unit).or_default().entry(router).or_insert(span);
     }
     for ((router, group), places) in by_name {

@@ -1,9 +1,9 @@
 use std::collections::BTreeSet;
 
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::lint::members::name_of;
 use crate::lint::proxies::component;
 use crate::lint::scripts::{commands, program};
+use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::Form;
 
@@ -24,7 +24,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         // In Alpine, /bin is a folder. osixia/keepalived is made from it, and other images with an owner may be.
         let image = component(context.system, claim.unit).release.image.known();
         let is_unknown = |image: &str| context.system.form == Form::Files && image.contains('/');
-        if image.is_some_and(|image| image.contains("alpine") || image.contains("osixia/keepalived") || is_unknown(image)) {
+        if image
+            .is_some_and(|image| image.contains("alpine") || image.contains("osixia/keepalived") || is_unknown(image))
+        {
             continue;
         }
         let is_known = context.system.form == Form::Topology;
@@ -53,7 +55,12 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             )
             .help(format!("write /usr{program}"))
             .help_in_files(format!("write /usr{program}"))
-            .fix_in_files(plain.clone().filter(|_| command.is_written()).map(|whole| run(program, command.span(), &whole, is_known)))
+            .fix_in_files(
+                plain
+                    .clone()
+                    .filter(|_| command.is_written())
+                    .map(|whole| run(program, command.span(), &whole, is_known)),
+            )
             .fix(plain.filter(|_| command.is_written()).map(|whole| run(program, command.span(), &whole, is_known)))
             .emit();
         }

@@ -1,8 +1,8 @@
 use std::collections::BTreeSet;
 
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::lint::members::name_of;
 use crate::lint::scripts::{commands, program};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::Form;
 
 /// keepalived runs commands by their path; a command without one depends on the PATH with which keepalived was started.

@@ -26,7 +26,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         sink.finding(format!("the script of {} starts itself without end", names(&who)))
             .label(span, "this is the script itself")
             .labels(few(services.iter().map(|(_, mount)| (*mount, "the script replaces this file".to_owned()))))
-            .note("the program of the container never runs: each script waits for the next one, until the memory is full")
+            .note(
+                "the program of the container never runs: each script waits for the next one, until the memory is full",
+            )
             .help_in_files("mount the script at another path, such as `/start.sh`, and write that path as `entrypoint`")
             .emit();
     }

@@ -22,9 +22,12 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .emit();
     }
     let system = context.system;
-    let services = system.applications.values().filter(|of| system.components[of.application].program == Program::Service);
+    let services =
+        system.applications.values().filter(|of| system.components[of.application].program == Program::Service);
     // A script of several lines also writes settings, whose names look like those of passwords.
-    let has_one = |start: &&Fact<String>| start.known().is_some_and(|line| !line.contains('\n') && !passwords_in(line).is_empty());
+    let has_one = |start: &&Fact<String>| {
+        start.known().is_some_and(|line| !line.contains('\n') && !passwords_in(line).is_empty())
+    };
     let starts = services.map(|claim| &claim.start).filter(has_one).map(Fact::span);
     for at in system.applications.values().flat_map(|claim| in_commands(&claim.own)).map(|(at, _)| at).chain(starts) {
         sink.finding("a command contains a password")

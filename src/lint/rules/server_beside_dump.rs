@@ -13,7 +13,8 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     for claim in context.system.follows.values().filter(|claim| !claim.beside.is_empty()) {
         let servers = claim.beside.iter().map(|(server, _)| (*server, "written here".to_owned()));
-        let include = claim.beside.iter().take(1).map(|(_, include)| (*include, "and by upsync in this file".to_owned()));
+        let include =
+            claim.beside.iter().take(1).map(|(_, include)| (*include, "and by upsync in this file".to_owned()));
         sink.finding("a server is in the upstream twice")
             .confidence(Confidence::Likely)
             .labels(few(servers))

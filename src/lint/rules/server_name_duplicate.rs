@@ -29,7 +29,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let nginx = system.components[of].program == Program::Nginx;
         let is_web = |proxy: &&ProxyClaim| proxy.mode.known() == Some(&Mode::Http);
         // Other listeners on one port are `port-listened-twice`.
-        let shared = if nginx { proxies.iter().all(is_web) } else { proxies.iter().any(|proxy| proxy.names().count() > 0) };
+        let shared =
+            if nginx { proxies.iter().all(is_web) } else { proxies.iter().any(|proxy| proxy.names().count() > 0) };
         if proxies.len() < 2 || !shared {
             continue;
         }

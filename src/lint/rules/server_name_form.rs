@@ -23,7 +23,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         } else {
             "nginx may start, but no request matches this name, and clients get 404"
         };
-        sink.finding("no request can match this server name").label(proxy.server_name.span(), label).note(note).help(help).emit();
+        sink.finding("no request can match this server name")
+            .label(proxy.server_name.span(), label)
+            .note(note)
+            .help(help)
+            .emit();
     }
 }
 

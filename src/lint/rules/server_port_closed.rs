@@ -59,13 +59,16 @@ fn tracked(system: &System, sink: &mut Sink) {
         if open.contains(&(unit.host, port)) || !seen.insert(check.script.span()) {
             continue;
         }
-        sink.finding(format!("HAProxy of `{}` does not listen on port {port}, which keepalived checks", unit.name.value))
-            .confidence(Confidence::Likely)
-            .label(check.script.span(), "closed")
-            .label(system.listens[*first].port.span(), "HAProxy listens here")
-            .note("every check fails: keepalived takes HAProxy for dead, although it is healthy")
-            .help_in_files("write a port that HAProxy opens, or add a `bind` for this one")
-            .emit();
+        sink.finding(format!(
+            "HAProxy of `{}` does not listen on port {port}, which keepalived checks",
+            unit.name.value
+        ))
+        .confidence(Confidence::Likely)
+        .label(check.script.span(), "closed")
+        .label(system.listens[*first].port.span(), "HAProxy listens here")
+        .note("every check fails: keepalived takes HAProxy for dead, although it is healthy")
+        .help_in_files("write a port that HAProxy opens, or add a `bind` for this one")
+        .emit();
     }
 }
 

@@ -13,7 +13,11 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     for line in context.system.lines.values() {
         let Effect::Unchecked { some, meant } = line.effect else { continue };
-        let message = if some { "HAProxy checks other servers, but not this one" } else { "HAProxy checks none of these servers" };
+        let message = if some {
+            "HAProxy checks other servers, but not this one"
+        } else {
+            "HAProxy checks none of these servers"
+        };
         let other = match (some, meant) {
             (true, _) => "this one is checked",
             (false, true) => "has no effect without `check`",

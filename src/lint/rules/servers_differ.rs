@@ -30,16 +30,19 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 }
                 let Some((missing, has, lacks)) = difference((first, here), (other, there)) else { continue };
                 let (at, server) = missing;
-                sink.finding(format!("port {port} of {} has other servers on `{}` than on `{}`", team.vip, first.name, other.name))
-                    .confidence(Confidence::Likely)
-                    .label(*at, format!("`{}` forwards to {server}", has.name))
-                    .label(lacks.1.place, format!("`{}` does not", lacks.0.name))
-                    .note(format!(
-                        "after {} has moved, clients reach other servers than before: one of them may be gone, or idle",
-                        team.vip
-                    ))
-                    .help_in_files("write the same servers in the files of all balancers of the VIP")
-                    .emit();
+                sink.finding(format!(
+                    "port {port} of {} has other servers on `{}` than on `{}`",
+                    team.vip, first.name, other.name
+                ))
+                .confidence(Confidence::Likely)
+                .label(*at, format!("`{}` forwards to {server}", has.name))
+                .label(lacks.1.place, format!("`{}` does not", lacks.0.name))
+                .note(format!(
+                    "after {} has moved, clients reach other servers than before: one of them may be gone, or idle",
+                    team.vip
+                ))
+                .help_in_files("write the same servers in the files of all balancers of the VIP")
+                .emit();
                 break;
             }
         }
@@ -70,13 +73,15 @@ fn settings(port: i64, vip: &str, one: Side<'_, '_>, other: Side<'_, '_>, sink: 
     let differs = one.1.settings.iter().zip(&other.1.settings).find(|(own, others)| own.0 != others.0);
     let Some((own, others)) = differs.filter(|_| here.keys().eq(there.keys())) else { return false };
     let (name, other_name) = (one.0.name, other.0.name);
-    sink.finding(format!("`{name}` and `{other_name}` connect to the servers of port {port} of {vip} in different ways"))
-        .confidence(Confidence::Likely)
-        .label(own.1, format!("`{name}` {}", own.0))
-        .label(others.1, format!("`{other_name}` {}", others.0))
-        .note(format!("a server expects one of the two: its connections fail while the other balancer holds {vip}"))
-        .help_in_files("write the same options for the servers in the files of all balancers of the VIP")
-        .emit();
+    sink.finding(format!(
+        "`{name}` and `{other_name}` connect to the servers of port {port} of {vip} in different ways"
+    ))
+    .confidence(Confidence::Likely)
+    .label(own.1, format!("`{name}` {}", own.0))
+    .label(others.1, format!("`{other_name}` {}", others.0))
+    .note(format!("a server expects one of the two: its connections fail while the other balancer holds {vip}"))
+    .help_in_files("write the same options for the servers in the files of all balancers of the VIP")
+    .emit();
     true
 }
 

@@ -2,8 +2,8 @@ use std::net::IpAddr;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::lint::members::{name_of, place, vip_words};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::{Coverage, Fact, Form, Id, Segment, Unit, VrrpClaim};
 
 /// A VIP that no other member can take over.
@@ -48,7 +48,12 @@ fn between_files(context: &Context<'_>, sink: &mut Sink) {
     let mut vrids: FxHashMap<(Id<Segment>, i64), FxHashSet<usize>> = FxHashMap::default();
     for (n, group) in groups.iter().enumerate() {
         for claim in group.members.iter().map(|id| &system.vrrps[*id]) {
-            claim.vips.iter().chain(&claim.excluded).filter_map(Fact::known).for_each(|ip| *lists.entry(*ip).or_default() += 1);
+            claim
+                .vips
+                .iter()
+                .chain(&claim.excluded)
+                .filter_map(Fact::known)
+                .for_each(|ip| *lists.entry(*ip).or_default() += 1);
             if let Some(vrid) = claim.vrid.known() {
                 vrids.entry((claim.segment, *vrid)).or_default().insert(n);
             }
@@ -60,7 +65,11 @@ fn between_files(context: &Context<'_>, sink: &mut Sink) {
         let Some((own, other)) = partners.get(&claim.unit) else { continue };
         let is_alone = claim.vips.iter().all(|vip| vip.known().is_some_and(|ip| lists.get(ip) == Some(&1)));
         // Two VIPs with one VRID are `vrid-duplicate`.
-        let shares = claim.vrid.known().and_then(|vrid| vrids.get(&(claim.segment, *vrid))).is_some_and(|groups| groups.len() > 1);
+        let shares = claim
+            .vrid
+            .known()
+            .and_then(|vrid| vrids.get(&(claim.segment, *vrid)))
+            .is_some_and(|groups| groups.len() > 1);
         let Some(vip) = claim.vips.first().filter(|_| is_alone && !shares) else { continue };
         let (name, partner) = (name_of(system, claim), name_of(system, other));
         let shared = own.vips.first().and_then(Fact::known).map_or_else(String::new, |ip| format!(" of VIP {ip}"));

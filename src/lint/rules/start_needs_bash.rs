@@ -44,7 +44,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                  command, and is dash or busybox in most images",
             )
             .help("write it for sh ([ … ] for [[ … ]], `.` for source), or write bash -c '…' if the image has bash")
-            .help_in_files("write it for sh ([ … ] for [[ … ]], `.` for source), or start it with bash if the image has it")
+            .help_in_files(
+                "write it for sh ([ … ] for [[ … ]], `.` for source), or start it with bash if the image has it",
+            )
             .emit();
     }
 }

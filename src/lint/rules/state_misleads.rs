@@ -1,8 +1,8 @@
 use std::cmp::Reverse;
 
 use crate::derive::availability::Member;
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::lint::members::{Places, name_of, names, place, priority_words, vip_words};
+use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::schema::clipped;
 use crate::system::VrrpClaim;
 

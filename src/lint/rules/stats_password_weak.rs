@@ -31,9 +31,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             SecretSource::Generate(length) if length.value < GENERATED => {
                 (length.span, format!("{} characters", length.value.max(0)))
             }
-            SecretSource::Literal(text) if stats.user.known() == Some(&text.value) => {
-                (text.span, OWN_NAME.to_owned())
-            }
+            SecretSource::Literal(text) if stats.user.known() == Some(&text.value) => (text.span, OWN_NAME.to_owned()),
             SecretSource::Literal(text) if is_short(&text.value) => {
                 (text.span, format!("fewer than {SHORTEST} different enough characters"))
             }

@@ -25,12 +25,17 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let unit = &system.units[stats.unit];
         sink.finding("the statistics page has no login")
             .label(stats.span, "anyone who can connect sees every server and address")
-            .label(unit.name.span, if binds.is_some() {
-                "another component connects to this port, so it is open on the network"
-            } else {
-                "every container on its networks can connect"
-            })
-            .note("only with host networking, HAProxy listens on 127.0.0.1 alone, as long as no component connects to it")
+            .label(
+                unit.name.span,
+                if binds.is_some() {
+                    "another component connects to this port, so it is open on the network"
+                } else {
+                    "every container on its networks can connect"
+                },
+            )
+            .note(
+                "only with host networking, HAProxy listens on 127.0.0.1 alone, as long as no component connects to it",
+            )
             .help("write user=\"admin\" password=\"SECRET\", where SECRET is the name of a declared secret")
             .emit();
     }

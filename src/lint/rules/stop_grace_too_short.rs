@@ -26,11 +26,13 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                  next start, and clients lose unconfirmed messages",
             ),
             // In files, keepalived sends its last advert at once.
-            Program::Haproxy if system.form == Form::Topology && vips.contains(&system.units[claim.unit].component) => (
-                5_000,
-                "no member has the VIP until the others miss the adverts: keepalived is killed before it can tell them \
+            Program::Haproxy if system.form == Form::Topology && vips.contains(&system.units[claim.unit].component) => {
+                (
+                    5_000,
+                    "no member has the VIP until the others miss the adverts: keepalived is killed before it can tell them \
                  that it stops",
-            ),
+                )
+            }
             Program::Consul => {
                 (5_000, "the server is killed before it has left the cluster, which still counts it as a member")
             }

@@ -40,7 +40,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .help("write \"24d\" or less")
             .help_in_files("write `24d` or less")
             .fix(Some(Fix { title: "write 24d".to_owned(), safe: true, edits: vec![(span, "\"24d\"".to_owned())] }))
-            .fix_in_files(Some(Fix { title: "write 24d".to_owned(), safe: true, edits: vec![(span, "24d".to_owned())] }))
+            .fix_in_files(Some(Fix {
+                title: "write 24d".to_owned(),
+                safe: true,
+                edits: vec![(span, "24d".to_owned())],
+            }))
             .emit();
     }
 }

@@ -1,6 +1,6 @@
 use crate::derive::availability::own_interface;
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::{by_place, names};
+use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::system::Form;
 use crate::values::Tracked;
 
@@ -31,7 +31,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 "keepalived ignores this entry and its weight (\"Ignoring track_interface\"): if the interface goes \
                  down, the member always goes into FAULT",
             )
-            .help_in_files("remove it from `track_interface`; track the interfaces of other networks that the service needs")
+            .help_in_files(
+                "remove it from `track_interface`; track the interfaces of other networks that the service needs",
+            )
             .help("leave this `track` out; track the interfaces of other networks that the service needs")
             .emit();
     }

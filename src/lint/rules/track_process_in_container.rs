@@ -1,7 +1,7 @@
 use rustc_hash::FxHashSet;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::{by_place, names};
+use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::values::Tracked;
 
 /// The kernel reports processes only in its initial namespaces: a keepalived in a container gets no events, also with

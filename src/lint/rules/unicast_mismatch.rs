@@ -4,8 +4,8 @@ use std::net::IpAddr;
 use rustc_hash::FxHashSet;
 
 use crate::derive::Group;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::lint::members::{Places, TAKES_BACK, is_outranked, name_of, names, place, vip_words};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Fact, Form, System, VrrpClaim};
 
@@ -42,7 +42,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
 
 /// Files hardly ever tell all addresses of a machine.
 fn between_files(context: &Context<'_>, group: &Group<VrrpClaim>, claims: &[&VrrpClaim], sink: &mut Sink) {
-    let sure = |claim: &&VrrpClaim| claim.unicast.known().is_some() && claim.peers.iter().all(|peer| peer.known().is_some());
+    let sure =
+        |claim: &&VrrpClaim| claim.unicast.known().is_some() && claim.peers.iter().all(|peer| peer.known().is_some());
     if !claims.iter().all(sure) {
         return;
     }
@@ -70,7 +71,11 @@ fn copied(context: &Context<'_>, group: &Group<VrrpClaim>, claims: &[&VrrpClaim]
         let peers = crate::lint::members::list(&list);
         sink.finding(format!("{} send the adverts of {} to the same peers", names(&who), vip_words(context, group)))
             .confidence(Confidence::Likely)
-            .labels(same.iter().take(4).map(|claim| (peers_at(claim), format!("`{}`: {peers}", name_of(context.system, claim)))))
+            .labels(
+                same.iter()
+                    .take(4)
+                    .map(|claim| (peers_at(claim), format!("`{}`: {peers}", name_of(context.system, claim)))),
+            )
             .note(SPLIT)
             .help_in_files("list the addresses of the other members in `unicast_peer` of each member, not its own")
             .emit();
@@ -142,8 +147,7 @@ fn one_sided(context: &Context<'_>, group: &Group<VrrpClaim>, claims: &[&VrrpCla
         let mut labels = vec![(peers_at(claim), format!("the peers of `{name}`"))];
         labels.extend(missing.iter().map(|claim| (claim.span, format!("`{}`", name_of(system, claim)))));
         let mut seen = FxHashSet::default();
-        let those: Vec<IpAddr> =
-            missing.iter().filter_map(|claim| addresses(system, claim).first().copied()).collect();
+        let those: Vec<IpAddr> = missing.iter().filter_map(|claim| addresses(system, claim).first().copied()).collect();
         sink.finding(format!("`{name}` sends no adverts of {vip} to {}", names(&who)))
             .level(if splits { Level::Error } else { Level::Warning })
             .labels(labels.into_iter().filter(|(span, _)| seen.insert(*span)))

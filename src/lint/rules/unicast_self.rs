@@ -1,5 +1,5 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::lint::members::{by_place, names, place};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::Form;
 
 /// A member that has its own address among its peers: this does no harm (measured), but often the list was copied.

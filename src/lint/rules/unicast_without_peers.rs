@@ -1,5 +1,5 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::{by_place, names, place};
+use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::system::Form;
 
 /// A member with unicast settings, but without peers: it sends its adverts by multicast.
@@ -31,9 +31,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         };
         sink.finding(format!("adverts of {} go by multicast, despite a setting for unicast", names(&who)))
             .label(span, label)
-            .note(
-                "without peers, keepalived sends the adverts to 224.0.0.18, where other hosts can receive them",
-            )
+            .note("without peers, keepalived sends the adverts to 224.0.0.18, where other hosts can receive them")
             .help(help)
             .help_in_files("list the addresses of all other members in `unicast_peer`")
             .emit();

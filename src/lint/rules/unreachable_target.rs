@@ -9,7 +9,7 @@ use crate::lint::members::{Places, few, list, names};
 use crate::lint::proxies::component;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
-use crate::system::{Id, ListenClaim, SegmentKind, PublishClaim, Segment, System, Target, Unit};
+use crate::system::{Id, ListenClaim, PublishClaim, Segment, SegmentKind, System, Target, Unit};
 
 /// A port that forwards needs a way to each of its servers: a shared network, or a published port.
 pub const RULE: Rule = Rule {

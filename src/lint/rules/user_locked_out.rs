@@ -127,9 +127,8 @@ fn some_locked_out(system: &System, users: &[&UserClaim], vhosts: &[&VhostClaim]
         .filter_map(|user| Some(system.vhost(user.vhost?)))
         .collect();
     // RabbitMQ creates `/` itself, and exports it also if no program needs it.
-    let is_meant = |vhost: &VhostClaim| {
-        system.form == Form::Topology || vhost.name.span.is_some() && vhost.name.value != "/"
-    };
+    let is_meant =
+        |vhost: &VhostClaim| system.form == Form::Topology || vhost.name.span.is_some() && vhost.name.value != "/";
     for vhost in vhosts.iter().filter(|vhost| is_meant(vhost) && !open.contains(vhost.name.value.as_str())) {
         sink.finding(format!("no user can open vhost `{}`", vhost.name.value))
             .level(Level::Advice)
@@ -171,9 +170,10 @@ enum Elsewhere {
 fn users_elsewhere(system: &System) -> FxHashMap<Id<Component>, Elsewhere> {
     let settings = Settings::of(system);
     // Files can name the backend in `advanced.config`. A broker of a topology asks only those of `auth_backends`.
-    let plugins = system.plugins.values().filter(|plugin| {
-        system.form == Form::Files && plugin.name.value.starts_with("rabbitmq_auth_backend_")
-    });
+    let plugins = system
+        .plugins
+        .values()
+        .filter(|plugin| system.form == Form::Files && plugin.name.value.starts_with("rabbitmq_auth_backend_"));
     let mut elsewhere: FxHashMap<Id<Component>, Elsewhere> =
         plugins.map(|plugin| (plugin.cluster, Elsewhere::Users)).collect();
     for claim in system.settings.values() {

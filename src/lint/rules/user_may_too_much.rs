@@ -24,9 +24,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         shared.entry((claim.cluster, vhost(claim))).or_default().insert(&claim.name.value);
     }
     // RabbitMQ's own first user has all permissions, which no file writes.
-    let by_default = |claim: &&UserClaim| {
-        claim.permission.as_ref().is_some_and(|permission| !permission.configure.span.is_some())
-    };
+    let by_default =
+        |claim: &&UserClaim| claim.permission.as_ref().is_some_and(|permission| !permission.configure.span.is_some());
     for claim in system.users.values().filter(|claim| !by_default(claim)) {
         let name = &claim.name.value;
         let tags = claim.tags.known().map_or("", String::as_str);

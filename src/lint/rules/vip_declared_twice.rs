@@ -1,8 +1,8 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::place;
+use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Id, Segment, Unit};
 

@@ -57,7 +57,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             _ => format!("{} VIPs are", vips.len()),
         };
         let example = vips.first().map_or_else(String::new, ToString::to_string);
-        let taker = free.get(&id).map(|unit| (unit.name.span, format!("Docker chooses the address of `{}`", unit.name.value)));
+        let taker =
+            free.get(&id).map(|unit| (unit.name.span, format!("Docker chooses the address of `{}`", unit.name.value)));
         let labels: Vec<_> = places.into_iter().map(|(span, _)| (span, format!("inside {pool}"))).collect();
         sink.finding(format!("{what} in the pool from which Docker assigns addresses on network `{network}`"))
             .labels(few(labels.into_iter()))

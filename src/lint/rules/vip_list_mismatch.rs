@@ -4,8 +4,8 @@ use std::net::IpAddr;
 use rustc_hash::FxHashSet;
 
 use crate::derive::Group;
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::{Places, list, name_of, names, place, vip_words};
+use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Fact, VrrpClaim};
 

@@ -4,8 +4,8 @@ use rustc_hash::FxHashSet;
 
 use crate::derive::Group;
 use crate::derive::availability::{Election, Member};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::lint::members::{How, list, name_of, place, priority_words, vip_words};
+use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::system::{Fact, Form, Id, Ignored, Unit, VrrpClaim};
 
 /// A failed check does not move the VIP.

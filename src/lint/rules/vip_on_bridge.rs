@@ -5,8 +5,8 @@ use rustc_hash::FxHashSet;
 use crate::lint::clients::Clients;
 use crate::lint::members::{place, vip_words};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
-use crate::system::{Coverage, Id, ListenClaim, SegmentKind, PublishClaim, Segment, Unit, VrrpClaim};
-use crate::values::{is_outside};
+use crate::system::{Coverage, Id, ListenClaim, PublishClaim, Segment, SegmentKind, Unit, VrrpClaim};
+use crate::values::is_outside;
 
 /// A VIP on a bridge exists on one host, for the containers there. If none of them is declared to connect to it, the
 /// clients are elsewhere, and cannot connect.

@@ -1,5 +1,5 @@
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::lint::members::{Disagreement, by_place, known, names, place, said, vip_words};
+use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 
 /// The prefix of a VIP is that of its network, or 32 on the LAN. A shorter one includes other networks. Prefixes that
 /// differ between the members do not split the VIP (measured), but routes can differ after a failover.

@@ -1,7 +1,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::lint::members::{by_place, names, place};
+use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, Ignored, Unit};
 
@@ -27,7 +27,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let has_proxy = !files || !context.system.units[claim.unit].listens.is_empty();
         let other = compared.get(&(claim.unit, claim.span)).copied();
         let unchecked = claim.checked.known() == Some(&false) && claim.tracks.is_empty();
-        (unchecked || other.is_some()).then(|| (place(&claim.checked, claim.span), (other.unwrap_or(Span::NONE), has_proxy)))
+        (unchecked || other.is_some())
+            .then(|| (place(&claim.checked, claim.span), (other.unwrap_or(Span::NONE), has_proxy)))
     });
     for (span, (other, has_proxy), who) in found {
         let what = if has_proxy { "HAProxy" } else { "service" };

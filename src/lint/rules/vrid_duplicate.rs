@@ -2,8 +2,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rustc_hash::FxHashMap;
 
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::lint::members::{How, Places, name_of, names, place};
+use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, Segment, VrrpClaim};
 

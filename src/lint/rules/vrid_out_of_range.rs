@@ -1,8 +1,8 @@
 use std::collections::BTreeMap;
 
-use crate::schema;
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::{by_place, name_of, names, place};
+use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::schema;
 use crate::system::Form;
 
 /// A VRID is a byte, and not 0. keepalived stops with another one, and without any (seen with 2.2.7; `chk_min_cfg` in `vrrp.c`).

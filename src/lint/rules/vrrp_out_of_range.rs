@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::place;
+use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::schema::{self, Range};
 use crate::source::Span;
 use crate::system::{Fact, Form, VrrpClaim};

@@ -25,16 +25,24 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         }
         for (ip, claims) in sources.into_iter().filter(|(_, claims)| claims.len() > 1) {
             let who: Vec<&str> = claims.iter().map(|claim| name_of(system, claim)).collect();
-            sink.finding(format!("{} send adverts of {} from one address, {ip}", names(&who), vip_words(context, group)))
-                .labels(claims.iter().rev().take(4).map(|claim| {
-                    (claim.source.span(), format!("`{}`: {ip}", name_of(system, claim)))
-                }))
-                .note(
-                    "two machines can hold the VIP: only one of them has this address, and it drops adverts that seem \
+            sink.finding(format!(
+                "{} send adverts of {} from one address, {ip}",
+                names(&who),
+                vip_words(context, group)
+            ))
+            .labels(
+                claims
+                    .iter()
+                    .rev()
+                    .take(4)
+                    .map(|claim| (claim.source.span(), format!("`{}`: {ip}", name_of(system, claim)))),
+            )
+            .note(
+                "two machines can hold the VIP: only one of them has this address, and it drops adverts that seem \
                      to come from itself",
-                )
-                .help_in_files("write the address of the machine itself in each file")
-                .emit();
+            )
+            .help_in_files("write the address of the machine itself in each file")
+            .emit();
         }
     }
 }

@@ -1,5 +1,5 @@
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::lint::members::{by_place, names, place};
+use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 
 /// Strict mode drops all packets to the VIP except VRRP (seen with keepalived's own firewall rules).
 pub const RULE: Rule = Rule {

@@ -1,5 +1,5 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::{Disagreement, known, said, vip_words};
+use crate::lint::{Check, Context, Level, Rule, Sink};
 
 /// Members of a VIP must use the same version of VRRP.
 pub const RULE: Rule = Rule {

@@ -1,8 +1,8 @@
 use std::collections::BTreeMap;
 
-use crate::schema;
-use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::lint::members::{name_of, names, place};
+use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::schema;
 
 /// The weight of a check must be between -253 and 253.
 pub const RULE: Rule = Rule {

@@ -2,8 +2,8 @@ use std::collections::BTreeMap;
 
 use crate::derive::Group;
 use crate::derive::availability::Member;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::lint::members::{name_of, place, vip_words};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{System, VrrpClaim};
 
