@@ -9,13 +9,13 @@ use crate::source::Span;
 use crate::system::{Fact, ForwardClaim, Host, Id, Program, ProxyClaim, ServerAddressClaim, Unit};
 
 use super::Context;
-use super::members::{place, vip_words};
+use super::members::{VipWords, place, vip_words};
 use super::proxies::program;
 
 /// The balancers of one VIP.
 pub(super) struct Team<'a> {
     /// The VIP in words.
-    pub(super) vip: String,
+    pub(super) vip: VipWords<'a>,
     /// The place of the VIP.
     pub(super) at: Span,
     /// Two or more.

@@ -7,7 +7,8 @@ use crate::system::{Allow, Coverage, Form, System};
 use crate::threads;
 
 use super::allow::Allows;
-use super::rule::{Check, Context, Rule, Sink};
+use super::context::{Context, Tables};
+use super::rule::{Check, Rule, Sink};
 use super::{Confidence, Finding, Level, rules, similar_rule};
 
 /// The result of linting.
@@ -62,7 +63,8 @@ pub const WORTH_THREADS: usize = 200;
 /// Runs every rule. If the system's coverage is open, those that conclude from missing parts are left out.
 #[must_use]
 pub fn run(system: &System, derived: &Derived) -> Outcome {
-    let context = Context { system, derived };
+    let tables = Tables::default();
+    let context = Context { system, derived, tables: &tables };
     let mut accepted = Allows::new(&system.allows);
     let mut outcome = Outcome { errors: unknown_rules(&system.allows), ..Outcome::default() };
 

@@ -1,7 +1,7 @@
 //! Shared by rules about groups: the values of each member, with their places and words.
 
 use std::collections::BTreeMap;
-use std::fmt::Display;
+use std::fmt::{self, Display};
 
 use rustc_hash::FxHashMap;
 
@@ -181,13 +181,25 @@ impl<V: Ord + Clone> Disagreement<V> {
     }
 }
 
-/// The virtual addresses of a group in words: "VIP 172.30.8.100".
-pub(super) fn vip_words(context: &Context<'_>, group: &Group<VrrpClaim>) -> String {
-    let mut seen = rustc_hash::FxHashSet::default();
-    let vips = group.members.iter().flat_map(|id| &context.system.vrrps[*id].vips);
-    let distinct: Vec<String> =
-        vips.filter_map(Fact::known).filter(|ip| seen.insert(**ip)).take(4).map(ToString::to_string).collect();
-    if distinct.is_empty() { "the VIP".to_owned() } else { format!("VIP {}", list(distinct)) }
+/// The virtual addresses of a group in words: "VIP 172.30.8.100". They cost nothing until a finding shows them.
+pub(super) fn vip_words<'a: 'g, 'g>(context: &Context<'a>, group: &'g Group<VrrpClaim>) -> VipWords<'g> {
+    VipWords { system: context.system, group }
+}
+
+/// See [`vip_words`].
+#[derive(Clone, Copy)]
+pub(super) struct VipWords<'a> {
+    system: &'a System,
+    group: &'a Group<VrrpClaim>,
+}
+
+impl Display for VipWords<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut seen = rustc_hash::FxHashSet::default();
+        let vips = self.group.members.iter().flat_map(|id| &self.system.vrrps[*id].vips);
+        let mut distinct = vips.filter_map(Fact::known).filter(|ip| seen.insert(**ip)).take(4).peekable();
+        if distinct.peek().is_none() { f.write_str("the VIP") } else { write!(f, "VIP {}", list(distinct)) }
+    }
 }
 
 /// Names in backticks, the first few of them: "`lb2`, `lb3` and 4 more".

@@ -10,6 +10,7 @@ mod balancers;
 mod brokers;
 mod catalogue;
 mod clients;
+mod context;
 mod deprecated;
 mod engine;
 pub mod examples;
@@ -33,10 +34,11 @@ mod settings;
 mod widths;
 
 pub use catalogue::Entry;
+pub use context::Context;
 pub use engine::{Allowed, Outcome, WORTH_THREADS, preload, run};
 pub use finding::{Confidence, Finding, Fix, Level};
 pub(crate) use proxies::{connecting, time, unnoticed};
-pub use rule::{Check, Context, FindingBuilder, Rule, Sink};
+pub use rule::{Check, FindingBuilder, Rule, Sink};
 
 /// The rule with this name.
 #[must_use]

@@ -1,5 +1,6 @@
 //! Shared by rules about balancers and nginx: each declaration once, where its connections end, and durations in words.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -61,31 +62,37 @@ pub(super) fn carries_messages(listen: &ListenClaim) -> bool {
     listen.protocol.is_some_and(Protocol::carries_messages)
 }
 
+/// The proxy that forwards each port.
+pub(super) type Forwarding<'a> = FxHashMap<Id<ListenClaim>, &'a ProxyClaim>;
+
+/// Without the ports that have several: there, a condition chooses for each connection.
+pub(super) fn forwarding(system: &System) -> Forwarding<'_> {
+    let (mut from, mut several) = (Forwarding::default(), FxHashSet::default());
+    for proxy in system.proxies.values() {
+        if from.insert(proxy.listen, proxy).is_some() {
+            several.insert(proxy.listen);
+        }
+    }
+    from.retain(|listen, _| !several.contains(listen));
+    from
+}
+
 /// Where connections go, hop by hop.
 pub(super) struct Hops<'a> {
     system: &'a System,
-    from: FxHashMap<Id<ListenClaim>, &'a ProxyClaim>,
+    from: Cow<'a, Forwarding<'a>>,
     ends: FxHashMap<Id<ListenClaim>, Id<ListenClaim>>,
 }
 
 impl<'a> Hops<'a> {
     pub(super) fn of(context: &Context<'a>) -> Self {
-        let mut from: FxHashMap<Id<ListenClaim>, &ProxyClaim> = FxHashMap::default();
-        let mut several = FxHashSet::default();
-        for proxy in context.system.proxies.values() {
-            if from.insert(proxy.listen, proxy).is_some() {
-                several.insert(proxy.listen);
-            }
-        }
-        // A condition chooses for each connection.
-        from.retain(|listen, _| !several.contains(listen));
-        Self { system: context.system, from, ends: FxHashMap::default() }
+        Self { system: context.system, from: Cow::Borrowed(context.forwarding()), ends: FxHashMap::default() }
     }
 
     /// The same without proxies that read or change the traffic: each way ends at the first one that does.
     pub(super) fn of_relays(context: &Context<'a>) -> Self {
         let mut hops = Self::of(context);
-        hops.from.retain(|_, proxy| {
+        hops.from.to_mut().retain(|_, proxy| {
             proxy.mode.known() == Some(&Mode::Tcp) && proxy.tls.is_none() && proxy.send_tls.is_none()
         });
         hops
@@ -196,7 +203,7 @@ pub(super) struct Heartbeat {
 }
 
 /// The heartbeat that each cluster proposes; of several lines the last one counts.
-pub(super) fn heartbeats(system: &System) -> BTreeMap<Id<Component>, Heartbeat> {
+pub(super) fn heartbeats(context: &Context<'_>) -> BTreeMap<Id<Component>, Heartbeat> {
     let of = |conf: &BrokerConf<'_>| {
         let set = conf.set().filter(|claim| claim.key.value == "heartbeat").last();
         let line = set.and_then(|claim| Some((claim.value.value.whole()?, claim.value.span)));
@@ -204,7 +211,7 @@ pub(super) fn heartbeats(system: &System) -> BTreeMap<Id<Component>, Heartbeat> 
         let (seconds, span) = line.unwrap_or_else(|| (conf.heartbeat(), property()));
         Heartbeat { seconds, span }
     };
-    BrokerConf::all(system).iter().map(|(id, conf)| (*id, of(conf))).collect()
+    context.confs().iter().map(|(id, conf)| (*id, of(conf))).collect()
 }
 
 /// The heartbeat of the only brokers here, if it is written: likely that of unknown servers too.
@@ -252,6 +259,6 @@ pub(super) fn limit(process: &ProcessClaim, proxy: &ProxyClaim) -> Option<(i64, 
 }
 
 /// The process of each unit that is a proxy.
-pub(super) fn process_of<'a>(context: &Context<'a>) -> FxHashMap<Id<Unit>, &'a ProcessClaim> {
-    context.system.processes.values().map(|claim| (claim.unit, claim)).collect()
+pub(super) fn process_of(system: &System) -> FxHashMap<Id<Unit>, &ProcessClaim> {
+    system.processes.values().map(|claim| (claim.unit, claim)).collect()
 }

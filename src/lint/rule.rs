@@ -1,9 +1,8 @@
-use crate::derive::{Derived, Group};
 use crate::diagnostic::{Diagnostic, Sentence};
 use crate::source::Span;
-use crate::system::{Allow, Form, System, VrrpClaim};
+use crate::system::{Allow, Form};
 
-use super::{Confidence, Finding, Fix, Level};
+use super::{Confidence, Context, Finding, Fix, Level};
 
 /// A rule: its name, the level of its findings, its page, and the check itself.
 #[derive(Debug)]
@@ -40,27 +39,6 @@ impl Check {
             Self::Files(_) => matches!(form, Form::Files),
             Self::Both(_) | Self::Allows(_) => true,
         }
-    }
-}
-
-/// Everything that rules may read.
-#[derive(Clone, Copy, Debug)]
-pub struct Context<'a> {
-    /// What is claimed.
-    pub system: &'a System,
-    /// What follows.
-    pub derived: &'a Derived,
-}
-
-impl<'a> Context<'a> {
-    /// VRRP groups in which each unit occurs once. A unit with two instances for one address is reported by
-    /// `vip-declared-twice`; comparing these two as peers would only repeat that.
-    pub fn groups(&self) -> impl Iterator<Item = &'a Group<VrrpClaim>> {
-        let system = self.system;
-        self.derived.vrrp_groups.iter().filter(move |group| {
-            let mut seen = rustc_hash::FxHashSet::default();
-            group.members.iter().all(|id| seen.insert(system.vrrps[*id].unit))
-        })
     }
 }
 

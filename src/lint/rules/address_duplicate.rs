@@ -1,4 +1,5 @@
 use std::collections::BTreeMap;
+use std::fmt;
 use std::net::IpAddr;
 
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -19,10 +20,31 @@ pub const RULE: Rule = Rule {
 
 /// What uses an address: units, or hosts on the LAN between them.
 #[derive(Default)]
-struct Wanted {
-    units: Vec<(Span, String)>,
-    vips: Vec<(Span, String)>,
+struct Wanted<'a> {
+    units: Vec<(Span, User<'a>)>,
+    vips: Vec<(Span, User<'a>)>,
     taken: Option<(Span, &'static str)>,
+}
+
+/// What uses an address, by its name.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum User<'a> {
+    Unit(&'a str),
+    Host(&'a str),
+    Vip(&'a str),
+    /// A VIP without a name, by that of its unit.
+    VipOf(&'a str),
+}
+
+impl fmt::Display for User<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Unit(name) => write!(f, "`{name}`"),
+            Self::Host(name) => write!(f, "host `{name}`"),
+            Self::Vip(name) => write!(f, "VIP `{name}`"),
+            Self::VipOf(name) => write!(f, "a VIP of `{name}`"),
+        }
+    }
 }
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
@@ -45,9 +67,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             who.push(format!("the {name}"));
         }
         if let Some((_, name)) = wanted.vips.first() {
-            who.push(name.clone());
+            who.push(name.to_string());
         }
-        who.extend(wanted.units.iter().map(|(_, name)| name.clone()));
+        who.extend(wanted.units.iter().map(|(_, name)| name.to_string()));
         let lan = system.segments[segment].kind == SegmentKind::Lan;
         let note = match (wanted.vips.is_empty(), wanted.taken.is_some()) {
             (true, false) if lan => {
@@ -68,8 +90,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             }
         };
         // The later one is the duplicate, so it stands first.
-        let units = wanted.units.iter().rev().cloned();
-        let vips = wanted.vips.iter().map(|(span, name)| (*span, name.clone()));
+        let units = wanted.units.iter().rev().map(|(span, name)| (*span, name.to_string()));
+        let vips = wanted.vips.iter().map(|(span, name)| (*span, name.to_string()));
         let taken = wanted.taken.iter().map(|(span, name)| (*span, format!("{ip} is the {name} of `{network}`")));
         let mut seen = std::collections::BTreeSet::new();
         let labels = vips.chain(units).chain(taken).filter(|(span, _)| seen.insert(*span)).collect::<Vec<_>>();
@@ -88,8 +110,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     }
 }
 
-fn wanted(system: &System) -> BTreeMap<(Id<Segment>, IpAddr), Wanted> {
-    let mut wanted: BTreeMap<(Id<Segment>, IpAddr), Wanted> = BTreeMap::new();
+fn wanted(system: &System) -> BTreeMap<(Id<Segment>, IpAddr), Wanted<'_>> {
+    let mut wanted: BTreeMap<(Id<Segment>, IpAddr), Wanted<'_>> = BTreeMap::new();
     // What runs on one host shares its address.
     let mut hosts: FxHashSet<(Id<Segment>, IpAddr, Id<Host>)> = FxHashSet::default();
     for claim in system.addresses.values() {
@@ -97,29 +119,27 @@ fn wanted(system: &System) -> BTreeMap<(Id<Segment>, IpAddr), Wanted> {
         let unit = &system.units[claim.unit];
         let host = &system.hosts[unit.host].name.value;
         if system.segments[claim.segment].kind != SegmentKind::Lan {
-            let place = (place(&claim.ip, unit.name.span), format!("`{}`", unit.name.value));
+            let place = (place(&claim.ip, unit.name.span), User::Unit(&unit.name.value));
             wanted.entry((claim.segment, *ip)).or_default().units.push(place);
         } else if hosts.insert((claim.segment, *ip, unit.host)) {
-            let place = (place(&claim.ip, unit.name.span), format!("host `{host}`"));
+            let place = (place(&claim.ip, unit.name.span), User::Host(host));
             wanted.entry((claim.segment, *ip)).or_default().units.push(place);
         }
     }
     let own: FxHashSet<_> =
         system.addresses.values().filter_map(|claim| Some((claim.unit, claim.segment, *claim.ip.known()?))).collect();
-    let mut owners: FxHashMap<(Id<Segment>, IpAddr), FxHashSet<String>> = FxHashMap::default();
+    let mut owners: FxHashMap<(Id<Segment>, IpAddr), FxHashSet<User<'_>>> = FxHashMap::default();
     for claim in system.vrrps.values() {
         // With priority 255, the VIP is this member's own address.
         let owner = claim.priority.known() == Some(&255);
         for (vip, ip) in claim.vips.iter().filter_map(|vip| Some((vip, *vip.known()?))) {
-            let name = claim.declared.map_or_else(
-                || format!("a VIP of `{}`", name_of(system, claim)),
-                |vip| format!("VIP `{}`", system.vips[vip].name.value),
-            );
+            let name = claim
+                .declared
+                .map_or_else(|| User::VipOf(name_of(system, claim)), |vip| User::Vip(&system.vips[vip].name.value));
             let entry = wanted.entry((claim.segment, ip)).or_default();
             if owner && own.contains(&(claim.unit, claim.segment, ip)) {
                 let unit = &system.units[claim.unit];
-                let names =
-                    [format!("`{}`", unit.name.value), format!("host `{}`", system.hosts[unit.host].name.value)];
+                let names = [User::Unit(&unit.name.value), User::Host(&system.hosts[unit.host].name.value)];
                 owners.entry((claim.segment, ip)).or_default().extend(names);
             }
             let span = place(vip, claim.span);
@@ -144,7 +164,7 @@ fn wanted(system: &System) -> BTreeMap<(Id<Segment>, IpAddr), Wanted> {
         // the machines.
         for id in machines.remove(ip).into_iter().flatten().filter(|id| hosts.insert((*segment, *ip, *id))) {
             let host = &system.hosts[id];
-            entry.units.push((place(&host.address, host.name.span), format!("host `{}`", host.name.value)));
+            entry.units.push((place(&host.address, host.name.span), User::Host(&host.name.value)));
         }
     }
     for (id, segment) in system.segments.iter() {

@@ -1,4 +1,4 @@
-use crate::lint::proxies::{Hops, Likely, is_amqp, proxies, written};
+use crate::lint::proxies::{Hops, is_amqp, proxies, written};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
 
@@ -13,7 +13,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let mut hops = Hops::of(context);
-    let likely = Likely::of(system);
+    let likely = context.likely();
     for proxy in proxies(context).filter(|proxy| proxy.servers.len() > 1) {
         let Some(span) = written(&proxy.balance) else { continue };
         let turn = proxy.balance.known().is_some_and(|balance| ["roundrobin", "static-rr"].contains(&balance.as_str()));

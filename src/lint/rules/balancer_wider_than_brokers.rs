@@ -1,7 +1,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::lint::members::place;
-use crate::lint::proxies::{is_amqp, limit, next, process_of, program, proxies};
+use crate::lint::proxies::{is_amqp, limit, next, program, proxies};
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::system::{ContainerClaim, Id, Program, Target, Unit};
 
@@ -15,7 +15,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let processes = process_of(context);
+    let processes = context.process_of();
     let containers: FxHashMap<Id<Unit>, &ContainerClaim> =
         system.containers.values().map(|claim| (claim.unit, claim)).collect();
     for proxy in proxies(context).filter(|proxy| program(system, proxy.unit) == Program::Haproxy) {

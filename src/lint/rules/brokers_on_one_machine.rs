@@ -3,7 +3,7 @@ use std::net::IpAddr;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::members::few;
-use crate::lint::proxies::{Hops, Likely, is_amqp, proxies};
+use crate::lint::proxies::{Hops, is_amqp, proxies};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::{ForwardClaim, Id, ServerAddressClaim};
 
@@ -18,7 +18,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let mut hops = Hops::of(context);
-    let likely = Likely::of(system);
+    let likely = context.likely();
     let mut servers: FxHashMap<Id<ForwardClaim>, Vec<&ServerAddressClaim>> = FxHashMap::default();
     for server in system.server_addresses.values() {
         servers.entry(server.forward).or_default().push(server);

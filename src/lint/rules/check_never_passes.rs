@@ -1,5 +1,5 @@
 use crate::lint::members::place;
-use crate::lint::proxies::{Likely, component, next, proxies};
+use crate::lint::proxies::{component, next, proxies};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::system::Program;
 use crate::values::CheckKind;
@@ -19,7 +19,7 @@ const IN_FILES: &str =
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let likely = Likely::of(system);
+    let likely = context.likely();
     for proxy in proxies(context) {
         let Some(probe) = &proxy.check else { continue };
         if let Some(server) = likely.amqp(proxy).filter(|_| probe.kind.known() == Some(&CheckKind::Http)) {

@@ -1,6 +1,4 @@
 use crate::derive::availability::majority;
-use crate::lint::brokers::clusters;
-use crate::lint::settings::Settings;
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::system::Form;
 
@@ -14,9 +12,9 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let settings = Settings::of(system);
-    let clusters = clusters(system);
-    let hints = settings.lines(&clusters, "cluster_formation.target_cluster_size_hint");
+    let settings = context.settings();
+    let clusters = context.clusters();
+    let hints = settings.lines(clusters, "cluster_formation.target_cluster_size_hint");
     for (cluster, claim) in hints.filter(|(cluster, _)| cluster.whole) {
         let size = cluster.size();
         // A majority is enough for clients, and is what hacc writes by default.

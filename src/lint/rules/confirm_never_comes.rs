@@ -1,4 +1,4 @@
-use crate::lint::brokers::{clusters, release};
+use crate::lint::brokers::release;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::releases::rabbitmq_has;
 
@@ -13,7 +13,7 @@ pub const RULE: Rule = Rule {
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
-    for cluster in clusters(context.system) {
+    for cluster in context.clusters() {
         let Some((version, at)) = release(context.system, cluster.id) else { continue };
         if cluster.size() < 2
             || !rabbitmq_has("quorum-queues", version)

@@ -1,4 +1,4 @@
-use crate::lint::proxies::{Hops, Likely, is_amqp, limit, process_of, proxies};
+use crate::lint::proxies::{Hops, is_amqp, limit, proxies};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::Form;
 use crate::values::Mode;
@@ -14,9 +14,9 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let processes = process_of(context);
+    let processes = context.process_of();
     let mut hops = Hops::of(context);
-    let likely = Likely::of(system);
+    let likely = context.likely();
     for proxy in proxies(context).filter(|proxy| proxy.mode.known() == Some(&Mode::Tcp)) {
         // Short sessions leave the queue soon: for them, limits of servers are meant to work like this.
         let files = system.form == Form::Files;

@@ -1,5 +1,4 @@
-use crate::lint::brokers::{clusters, release};
-use crate::lint::settings::Settings;
+use crate::lint::brokers::release;
 use crate::lint::{Check, Confidence, Context, FindingBuilder, Level, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::source::Spanned;
@@ -29,8 +28,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let closes = |cluster: Id<Component>| {
         release(system, cluster).is_none_or(|(version, _)| rabbitmq_has("consumer-timeout-of-classic-queues", version))
     };
-    let settings = Settings::of(system);
-    for (cluster, claim) in settings.lines(&clusters(system), "consumer_timeout") {
+    let settings = context.settings();
+    for (cluster, claim) in settings.lines(context.clusters(), "consumer_timeout") {
         judge(&claim.value, closes(cluster.id), sink);
     }
     for claim in system.policies.values() {

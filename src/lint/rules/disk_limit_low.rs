@@ -1,4 +1,4 @@
-use crate::lint::brokers::{Cluster, clusters};
+use crate::lint::brokers::Cluster;
 use crate::lint::settings::Settings;
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::system::Form;
@@ -22,15 +22,15 @@ const IN_FILES: &str = "write `disk_free_limit.absolute` with as much as the bro
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let settings = Settings::of(system);
-    let clusters = clusters(system);
-    for cluster in &clusters {
-        relative(&settings, cluster, sink);
+    let settings = context.settings();
+    let clusters = context.clusters();
+    for cluster in clusters {
+        relative(settings, cluster, sink);
         if system.form == Form::Files && cluster.has_defaults() {
-            unset(&settings, cluster, sink);
+            unset(settings, cluster, sink);
         }
     }
-    for (_, claim) in settings.lines(&clusters, "disk_free_limit.absolute") {
+    for (_, claim) in settings.lines(clusters, "disk_free_limit.absolute") {
         let Some(is) = claim.value.value.bytes() else { continue };
         let memory = settings.beside(claim, "vm_memory_high_watermark.absolute");
         let memory = memory.and_then(|claim| Some((claim.value.value.bytes()?, claim.value.span)));

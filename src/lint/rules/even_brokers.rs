@@ -1,6 +1,5 @@
 use crate::derive::availability::{Clusters, Minority, majority};
-use crate::lint::brokers::{clusters, release};
-use crate::lint::settings::Settings;
+use crate::lint::brokers::release;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::system::Form;
 
@@ -16,8 +15,8 @@ const THREE: &str = "run three, of which one can fail, or one";
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let (availability, settings) = (Clusters::of(system), Settings::of(system));
-    for cluster in clusters(system).into_iter().filter(|cluster| cluster.whole) {
+    let (availability, settings) = (Clusters::of(system), context.settings());
+    for cluster in context.clusters().iter().filter(|cluster| cluster.whole) {
         let brokers = cluster.brokers.len();
         if brokers == 0 || brokers % 2 == 1 {
             continue;

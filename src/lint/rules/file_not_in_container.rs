@@ -1,4 +1,3 @@
-use crate::lint::settings::Settings;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::releases::names_file;
 
@@ -16,7 +15,7 @@ const INSIDE: [&str; 4] = ["/etc/hacc/", "/etc/ssl/certs/", "/usr/", "/var/lib/r
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let settings = Settings::of(system);
+    let settings = context.settings();
     for claim in system.settings.values().filter(|claim| names_file(&claim.key.value)) {
         let counts = settings.get(claim.cluster, &claim.key.value).is_some_and(|last| std::ptr::eq(last, claim));
         let path = claim.value.value.line();

@@ -1,5 +1,4 @@
-use crate::lint::brokers::{clusters, release};
-use crate::lint::settings::Settings;
+use crate::lint::brokers::release;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::releases::rabbitmq_has;
 
@@ -13,8 +12,8 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let settings = Settings::of(system);
-    for (cluster, claim) in settings.lines(&clusters(system), "frame_max") {
+    let settings = context.settings();
+    for (cluster, claim) in settings.lines(context.clusters(), "frame_max") {
         let Some((version, at)) = release(system, cluster.id) else { continue };
         let large = rabbitmq_has("large-frames-only", version);
         let least = if large { 8_192 } else { 4_096 };

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashSet;
 
-use crate::lint::brokers::{Cluster, clusters};
+use crate::lint::brokers::Cluster;
 use crate::lint::members::{few, names};
 use crate::lint::settings::Settings;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
@@ -49,7 +49,7 @@ impl<'a> Alike<'a> {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let settings = Settings::of(system);
+    let settings = context.settings();
     let files = system.form == Form::Files;
     let mut guests: BTreeMap<Id<Component>, Vec<Span>> = BTreeMap::new();
     for user in system.users.values().filter(|user| user.name.value == "guest" && user.name.span.is_some()) {
@@ -58,15 +58,15 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let users: FxHashSet<Id<Component>> =
         system.users.values().filter(|user| user.name.span.is_some()).map(|user| user.cluster).collect();
     let (mut having, mut letting) = (Vec::new(), Alike::default());
-    for cluster in clusters(system) {
-        let open = open(&settings, &cluster);
+    for cluster in context.clusters() {
+        let open = open(settings, cluster);
         let guests = guests.remove(&cluster.id).unwrap_or_default();
         match open {
             None if guests.is_empty() => {}
             // Without another user, RabbitMQ itself creates `guest`, with the password `guest`.
             Some(claim) if guests.is_empty() && files => {
                 let other = users.contains(&cluster.id)
-                    || asks_another_program(&settings, &cluster)
+                    || asks_another_program(settings, cluster)
                     || !cluster.brokers.iter().all(|broker| broker.known.first_user);
                 if !other {
                     let text = "this user has the password `guest` until you delete it".to_owned();

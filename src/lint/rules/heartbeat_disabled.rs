@@ -19,7 +19,7 @@ const IN_FILES: &str = "write `heartbeat = 30`, or leave it out (60 s by default
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let heartbeats = heartbeats(system);
+    let heartbeats = heartbeats(context);
     let mut hops = Hops::of(context);
     let mut cut: BTreeMap<Id<Component>, Vec<(Span, u64)>> = BTreeMap::new();
     for proxy in proxies(context) {

@@ -1,5 +1,3 @@
-use crate::lint::brokers::clusters;
-use crate::lint::settings::Settings;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::schema;
 
@@ -15,12 +13,11 @@ pub const RULE: Rule = Rule {
 const IN_FILES: &str = "write 10 to 60, or leave it out (60 s by default)";
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
-    let system = context.system;
-    let settings = Settings::of(system);
+    let settings = context.settings();
     // Below its least, one slow answer ends a connection (rabbitmq.com/docs/heartbeats, "Heartbeats Can Be Too Low"). The default of the
     // releases before 3.5 was 580 s.
     let range = schema::range("rabbitmq", "heartbeat");
-    for (_, claim) in settings.lines(&clusters(system), "heartbeat") {
+    for (_, claim) in settings.lines(context.clusters(), "heartbeat") {
         let Some(seconds) =
             claim.value.value.whole().filter(|seconds| *seconds > 0 && !range.contains(seconds.saturating_mul(1000)))
         else {

@@ -22,7 +22,8 @@ struct Declared<'a> {
 }
 
 impl<'a> Declared<'a> {
-    fn of(system: &'a System) -> Self {
+    fn of(context: &Context<'a>) -> Self {
+        let system = context.system;
         let mut declared =
             Self { exchanges: FxHashMap::default(), queues: FxHashMap::default(), types: FxHashMap::default() };
         for claim in system.exchanges.values() {
@@ -33,8 +34,8 @@ impl<'a> Declared<'a> {
             let place = (claim.cluster, system.vhost(claim.vhost));
             declared.queues.entry(place).or_default().insert(&claim.name.value, claim);
         }
-        let usual = |(id, conf): (_, BrokerConf<'a>)| Some((id, conf.queue_type_on(conf.version()?)));
-        declared.types = BrokerConf::all(system).into_iter().filter_map(usual).collect();
+        let usual = |(id, conf): (&_, &BrokerConf<'a>)| Some((*id, conf.queue_type_on(conf.version()?)));
+        declared.types = context.confs().iter().filter_map(usual).collect();
         declared
     }
 
@@ -49,7 +50,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     if system.parameters.values().all(|claim| claim.link.is_none()) {
         return;
     }
-    let declared = Declared::of(system);
+    let declared = Declared::of(context);
     for claim in system.parameters.values() {
         let find = |(cluster, vhost, name): QueuePlace<'_>| declared.queues.get(&(cluster, vhost))?.get(name).copied();
         let Some([Some(from), Some(to)]) = claim.ends().map(|ends| ends.map(find)) else { continue };

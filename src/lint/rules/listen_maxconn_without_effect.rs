@@ -1,4 +1,4 @@
-use crate::lint::proxies::{process_of, proxies, written};
+use crate::lint::proxies::{proxies, written};
 use crate::lint::{Check, Context, Level, Rule, Sink};
 
 /// HAProxy's own limit is reached first (seen: `haproxy -c` accepts it without a warning).
@@ -11,7 +11,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let processes = process_of(context);
+    let processes = context.process_of();
     for proxy in proxies(context) {
         let (Some(span), Some(own)) = (written(&proxy.maxconn), proxy.maxconn.known()) else { continue };
         let Some(process) = processes.get(&proxy.unit) else { continue };

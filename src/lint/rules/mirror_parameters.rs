@@ -1,7 +1,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::derive::availability::majority;
-use crate::lint::brokers::{Cluster, clusters, release};
+use crate::lint::brokers::{Cluster, release};
 use crate::lint::members::list;
 use crate::lint::policies::rejected;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
@@ -26,7 +26,7 @@ const SHOWN: usize = 16;
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let clusters: FxHashMap<_, _> = clusters(system).into_iter().map(|cluster| (cluster.id, cluster)).collect();
+    let clusters: FxHashMap<_, _> = context.clusters().iter().map(|cluster| (cluster.id, cluster)).collect();
     let known: Known<'_> =
         system.brokers.values().filter_map(|broker| Some((broker.cluster, broker.node.known()?.as_str()))).collect();
     let refused = rejected(system.form);

@@ -1,7 +1,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::derive::availability::majority;
-use crate::lint::brokers::{clusters, release};
+use crate::lint::brokers::release;
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::values::PolicyValue;
@@ -16,7 +16,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let sizes: FxHashMap<_, _> = clusters(system).into_iter().map(|cluster| (cluster.id, cluster)).collect();
+    let sizes: FxHashMap<_, _> = context.clusters().iter().map(|cluster| (cluster.id, cluster)).collect();
     for claim in system.policies.values() {
         let Some(value) = claim.get("ha-mode").filter(|value| value.value == PolicyValue::Text("all".to_owned()))
         else {

@@ -1,6 +1,5 @@
 use crate::lint::brokers::release;
 use crate::lint::deprecated::MIRRORING;
-use crate::lint::settings::Settings;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::releases::rabbitmq_has;
 
@@ -17,7 +16,7 @@ const MOVE: &str = "let clients declare quorum queues (x-queue-type), move the m
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let settings = Settings::of(system);
+    let settings = context.settings();
     for claim in system.policies.values() {
         let Some(key) = claim.place_of("ha-mode") else { continue };
         let Some((version, at)) = release(system, claim.cluster) else { continue };
@@ -25,7 +24,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         if !rabbitmq_has("mirrored-queues-deprecated", version) || !rabbitmq_has("mirrored-queues", version) {
             continue;
         }
-        if MIRRORING.denied(&settings, claim.cluster, version).is_some() {
+        if MIRRORING.denied(settings, claim.cluster, version).is_some() {
             continue;
         }
         sink.finding(format!(

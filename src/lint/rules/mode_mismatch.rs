@@ -1,5 +1,5 @@
 use crate::lint::members::place;
-use crate::lint::proxies::{Hops, Likely, program, proxies, written};
+use crate::lint::proxies::{Hops, program, proxies, written};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::releases::Protocol;
 use crate::system::Program;
@@ -16,7 +16,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let mut hops = Hops::of(context);
-    let likely = Likely::of(system);
+    let likely = context.likely();
     for proxy in proxies(context).filter(|proxy| proxy.mode.known() == Some(&Mode::Http)) {
         let end = hops.end(proxy).filter(|end| !end.protocol.is_none_or(Protocol::begins_with_request));
         let where_to = match (end, likely.amqp(proxy)) {

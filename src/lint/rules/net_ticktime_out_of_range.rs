@@ -1,5 +1,3 @@
-use crate::lint::brokers::clusters;
-use crate::lint::settings::Settings;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 
 /// Brokers that declare each other down too early, or too late.
@@ -16,10 +14,9 @@ const GOOD: std::ops::RangeInclusive<i64> = 10..=120;
 const IN_FILES: &str = "write 20 to 60, or leave it out (60 by default)";
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
-    let system = context.system;
-    let settings = Settings::of(system);
-    let clusters = clusters(system);
-    for (cluster, claim) in settings.lines(&clusters, "net_ticktime").filter(|(cluster, _)| cluster.size() > 1) {
+    let settings = context.settings();
+    let clusters = context.clusters();
+    for (cluster, claim) in settings.lines(clusters, "net_ticktime").filter(|(cluster, _)| cluster.size() > 1) {
         let Some(seconds) = claim.value.value.whole().filter(|seconds| *seconds > 0 && !GOOD.contains(seconds)) else {
             continue;
         };

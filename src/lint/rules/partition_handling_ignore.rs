@@ -1,6 +1,5 @@
 use crate::derive::availability::{Clusters, Minority, heeds_partitions};
-use crate::lint::brokers::{Cluster, clusters, release};
-use crate::lint::settings::Settings;
+use crate::lint::brokers::{Cluster, release};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::system::{Form, System};
 
@@ -36,15 +35,15 @@ fn unset(system: &System, cluster: &Cluster<'_>, sink: &mut Sink) {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let (settings, availability) = (Settings::of(system), Clusters::of(system));
-    let clusters = clusters(system);
+    let (settings, availability) = (context.settings(), Clusters::of(system));
+    let clusters = context.clusters();
     for cluster in clusters.iter().filter(|cluster| cluster.size() > 1) {
         let is_set = settings.get(cluster.id, "cluster_partition_handling").is_some();
         if system.form == Form::Files && !is_set && cluster.has_defaults() {
             unset(system, cluster, sink);
         }
     }
-    for (cluster, claim) in settings.lines(&clusters, "cluster_partition_handling") {
+    for (cluster, claim) in settings.lines(clusters, "cluster_partition_handling") {
         if cluster.size() < 2
             || availability.minority(cluster.id) != Minority::GoesOn
             || claim.value.value.line() != "ignore"

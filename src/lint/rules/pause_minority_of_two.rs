@@ -1,6 +1,4 @@
 use crate::derive::availability::{Clusters, Minority};
-use crate::lint::brokers::clusters;
-use crate::lint::settings::Settings;
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::system::Form;
 
@@ -14,9 +12,9 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let (settings, availability) = (Settings::of(system), Clusters::of(system));
-    let clusters = clusters(system);
-    for (cluster, claim) in settings.lines(&clusters, "cluster_partition_handling") {
+    let (settings, availability) = (context.settings(), Clusters::of(system));
+    let clusters = context.clusters();
+    for (cluster, claim) in settings.lines(clusters, "cluster_partition_handling") {
         if cluster.size() != 2
             || system.form == Form::Files && !cluster.whole
             || availability.minority(cluster.id) != Minority::Pauses

@@ -1,7 +1,6 @@
 use crate::lint::deprecated::{Denied, MASTER_LOCATOR, MIRRORING};
 use crate::lint::members::place;
 use crate::lint::policies::rejected;
-use crate::lint::settings::Settings;
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::releases::{Key, rabbitmq_has, rabbitmq_policy_keys};
 use crate::source::{Span, Spanned};
@@ -28,7 +27,7 @@ const QUORUM: &str = "declare quorum queues (x-queue-type \"quorum\", or default
                       stay with 3.13";
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
-    let (settings, form) = (Settings::of(context.system), context.system.form);
+    let (settings, form) = (context.settings(), context.system.form);
     for claim in context.system.policies.values() {
         let component = &context.system.components[claim.cluster];
         let release = &component.release.version;
@@ -63,7 +62,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                         _ => None,
                     };
                     let denied =
-                        deprecated.and_then(|(of, help)| Some((of.denied(&settings, claim.cluster, version)?, help)));
+                        deprecated.and_then(|(of, help)| Some((of.denied(settings, claim.cluster, version)?, help)));
                     if let Some((denied, help)) = denied {
                         deprecated_key(sink, key, denied, help, (version, at), form);
                     }

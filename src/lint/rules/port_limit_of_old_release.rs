@@ -1,6 +1,6 @@
 use rustc_hash::FxHashMap;
 
-use crate::lint::proxies::{component, process_of, program, proxies, written};
+use crate::lint::proxies::{component, program, proxies, written};
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Id, Program, Unit};
@@ -20,7 +20,7 @@ const USUAL: i64 = 2_000;
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let processes = process_of(context);
+    let processes = context.process_of();
     let mut narrow: FxHashMap<Id<Unit>, Vec<(Span, &str)>> = FxHashMap::default();
     for proxy in proxies(context).filter(|proxy| program(system, proxy.unit) == Program::Haproxy) {
         let version = component(system, proxy.unit).release.version.known();

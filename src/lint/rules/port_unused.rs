@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashSet;
 
-use crate::lint::clients::{Clients, WayIn, bridges};
+use crate::lint::clients::{WayIn, bridges};
 use crate::lint::members::{few, list, names};
 use crate::lint::proxies::proxies;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
@@ -21,7 +21,7 @@ const NOTE: &str = "a bridge ends at its host: clients on other machines get \"c
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let clients = Clients::of(context);
+    let clients = context.clients();
     // With one host the clients may be containers that are not declared.
     let level = |way: Option<WayIn>| {
         if system.hosts.len() > 1 && way == Some(WayIn::Bridge) { Level::Warning } else { Level::Advice }

@@ -1,6 +1,6 @@
 use rustc_hash::FxHashSet;
 
-use crate::lint::clients::{Clients, WayIn};
+use crate::lint::clients::WayIn;
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, program, proxies};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
@@ -16,7 +16,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let clients = Clients::of(context);
+    let clients = context.clients();
     // vip-on-bridge reports VIPs that no client can reach.
     let vips: FxHashSet<Id<Component>> =
         system.vrrps.values().map(|claim| system.units[claim.unit].component).collect();

@@ -2,7 +2,6 @@ use crate::derive::BrokerConf;
 use crate::lint::brokers::release;
 use crate::lint::deprecated::{Denied, MASTER_LOCATOR};
 use crate::lint::policies::REFUSED;
-use crate::lint::settings::Settings;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::releases::{Key, Kinds, rabbitmq_has, rabbitmq_queue_arguments};
 use crate::system::{Form, QueueClaim};
@@ -18,8 +17,8 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let settings = Settings::of(system);
-    let confs = BrokerConf::all(system);
+    let settings = context.settings();
+    let confs = context.confs();
     for claim in system.queues.values().filter(|claim| !claim.arguments.is_empty()) {
         let Some((version, _)) = release(system, claim.cluster) else { continue };
         let default = confs.get(&claim.cluster).and_then(BrokerConf::default_queue_type);
@@ -40,7 +39,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             } else if let Some(wants) = taken.and_then(|taken| taken.refuses(&value.value)) {
                 (value.span, format!("`{}` is not {wants}", value.value.line()), format!("write {wants}"))
             } else if let Some(denied) = (name == "x-queue-master-locator")
-                .then(|| MASTER_LOCATOR.denied(&settings, claim.cluster, version))
+                .then(|| MASTER_LOCATOR.denied(settings, claim.cluster, version))
                 .flatten()
             {
                 let by = match denied {

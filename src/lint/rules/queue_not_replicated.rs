@@ -1,8 +1,7 @@
 use rustc_hash::FxHashMap;
 
-use crate::lint::brokers::{clusters, release};
+use crate::lint::brokers::release;
 use crate::lint::patterns::NameSet;
-use crate::lint::settings::Settings;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::system::{Form, QueueClaim};
@@ -22,7 +21,7 @@ const SHOWN: usize = 3;
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let settings = Settings::of(system);
+    let settings = context.settings();
     // In whichever virtual host.
     let mut mirrored: FxHashMap<_, NameSet> = FxHashMap::default();
     for claim in system.policies.values().filter(|claim| claim.get("ha-mode").is_some()) {
@@ -34,7 +33,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for claim in system.queues.values() {
         declared.entry(claim.cluster).or_default().push(claim);
     }
-    for cluster in clusters(system).iter().filter(|cluster| cluster.size() > 1) {
+    for cluster in context.clusters().iter().filter(|cluster| cluster.size() > 1) {
         let Some((version, at)) = release(system, cluster.id) else { continue };
         // Since 3.13, hacc makes quorum queues the default; another type is then intended. So it is in files that set it.
         let chooses =

@@ -1,4 +1,3 @@
-use crate::derive::BrokerConf;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::releases::rabbitmq_stops;
 
@@ -11,7 +10,7 @@ pub const RULE: Rule = Rule {
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
-    for conf in BrokerConf::all(context.system).into_values() {
+    for conf in context.confs().values() {
         let release = &conf.component.release;
         let (Some(old), Some(new)) = (release.previous.known(), release.version.known()) else { continue };
         let (was, is) = (conf.queue_type_on(*old), conf.queue_type_on(*new));

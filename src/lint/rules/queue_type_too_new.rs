@@ -1,4 +1,4 @@
-use crate::lint::brokers::{clusters, release};
+use crate::lint::brokers::release;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::system::Form;
@@ -15,7 +15,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let sizes: rustc_hash::FxHashMap<_, _> =
-        clusters(system).iter().map(|cluster| (cluster.id, cluster.size())).collect();
+        context.clusters().iter().map(|cluster| (cluster.id, cluster.size())).collect();
     for claim in system.queues.values() {
         let Some((version, at)) = release(system, claim.cluster) else { continue };
         let (what, feature, since) = match claim.kind.known() {

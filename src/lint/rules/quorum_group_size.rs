@@ -1,7 +1,6 @@
 use rustc_hash::FxHashMap;
 
-use crate::lint::brokers::{Cluster, clusters};
-use crate::lint::settings::Settings;
+use crate::lint::brokers::Cluster;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
 
@@ -19,8 +18,8 @@ const KEYS: [&str; 2] =
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let settings = Settings::of(system);
-    let clusters = clusters(system).into_iter().filter(|cluster| cluster.whole);
+    let settings = context.settings();
+    let clusters = context.clusters().iter().filter(|cluster| cluster.whole);
     let clusters: FxHashMap<_, _> = clusters.map(|cluster| (cluster.id, cluster)).collect();
     for claim in system.settings.values().filter(|claim| KEYS.contains(&claim.key.value.as_str())) {
         let counts = settings.beside(claim, &claim.key.value).is_some_and(|last| std::ptr::eq(last, claim));

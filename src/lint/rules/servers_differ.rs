@@ -1,6 +1,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::balancers::{Balancer, Forwarded, teams};
+use crate::lint::members::VipWords;
 use crate::lint::proxies::is_amqp;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
@@ -25,7 +26,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         for (port, here) in &first.forwards {
             for other in others {
                 let Some(there) = other.forwards.get(port) else { continue };
-                if settings(*port, &team.vip, (first, here), (other, there), sink) {
+                if settings(*port, team.vip, (first, here), (other, there), sink) {
                     break;
                 }
                 let Some((missing, has, lacks)) = difference((first, here), (other, there)) else { continue };
@@ -68,7 +69,7 @@ fn difference<'t, 'a>(
 }
 
 /// Reports that two balancers talk to the same servers in different ways.
-fn settings(port: i64, vip: &str, one: Side<'_, '_>, other: Side<'_, '_>, sink: &mut Sink) -> bool {
+fn settings(port: i64, vip: VipWords<'_>, one: Side<'_, '_>, other: Side<'_, '_>, sink: &mut Sink) -> bool {
     let (Some(here), Some(there)) = (&one.1.servers, &other.1.servers) else { return false };
     let differs = one.1.settings.iter().zip(&other.1.settings).find(|(own, others)| own.0 != others.0);
     let Some((own, others)) = differs.filter(|_| here.keys().eq(there.keys())) else { return false };

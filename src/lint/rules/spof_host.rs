@@ -124,7 +124,7 @@ fn spreads<'a>(context: &Context<'a>) -> Vec<Spread<'a>> {
         };
         let units = claims().map(|claim| (claim.unit, system.units[claim.unit].name.span, name_of(system, claim)));
         let at = first.vips.first().map_or(first.span, |vip| crate::lint::members::place(vip, first.span));
-        spreads.push(Spread { what: "members", of: vip_words(context, group), at, units: units.collect() });
+        spreads.push(Spread { what: "members", of: vip_words(context, group).to_string(), at, units: units.collect() });
     }
     for cluster in clusters(context) {
         let units = cluster.servers.iter().map(|claim| place(claim.unit)).collect();

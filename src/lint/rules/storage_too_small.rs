@@ -1,4 +1,3 @@
-use crate::lint::settings::Settings;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::values::size;
 
@@ -17,7 +16,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     if context.system.volumes.values().next().is_none() {
         return;
     }
-    let settings = Settings::of(context.system);
+    let settings = context.settings();
     for volume in context.system.volumes.values() {
         let own = settings.get(volume.cluster, "disk_free_limit.absolute");
         let limit = own.and_then(|claim| claim.value.value.bytes()).unwrap_or(OPERATOR);

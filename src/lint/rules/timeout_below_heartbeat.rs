@@ -1,5 +1,5 @@
 use crate::lint::members::place;
-use crate::lint::proxies::{Hops, Likely, heartbeats, idle, is_amqp, only, proxies, time, written};
+use crate::lint::proxies::{Hops, heartbeats, idle, is_amqp, only, proxies, time, written};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::values::Mode;
 
@@ -20,9 +20,9 @@ const USUAL: u64 = 60;
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let heartbeats = heartbeats(system);
+    let heartbeats = heartbeats(context);
     let mut hops = Hops::of(context);
-    let likely = Likely::of(system);
+    let likely = context.likely();
     for proxy in proxies(context).filter(|proxy| proxy.mode.known() == Some(&Mode::Tcp)) {
         // Zero is `timeout-zero`.
         let Some((idle, at)) = idle(proxy) else { continue };

@@ -1,7 +1,6 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::list;
-use crate::lint::settings::Settings;
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Id};
@@ -20,7 +19,7 @@ const NOT_STARTED: &str = "clients with TLS get `connection refused`: the broker
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let settings = Settings::of(system);
+    let settings = context.settings();
     let mut listeners: BTreeMap<Id<Component>, Span> = BTreeMap::new();
     for claim in system.settings.values() {
         if claim.key.value.starts_with("listeners.ssl.") && claim.value.value.line() != "none" {

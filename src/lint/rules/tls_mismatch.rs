@@ -21,7 +21,7 @@ const CLOSED: &str = "the server closes every connection during the handshake: n
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let settings = Settings::of(system);
+    let settings = context.settings();
     let mut relays = Hops::of_relays(context);
     let from: FxHashMap<Id<ListenClaim>, &ProxyClaim> =
         system.proxies.values().map(|proxy| (proxy.listen, proxy)).collect();
@@ -42,7 +42,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 requests_to_tls(system, proxy, end, sink);
             }
             (false, true) => tls_to_plain(system, proxy, end, sink),
-            (true, true) => without_certificate(system, &settings, proxy, end, sink),
+            (true, true) => without_certificate(system, settings, proxy, end, sink),
             (false, false) if !decrypts && end.protocol.is_some() => named_for_tls(system, proxy, end, sink),
             _ => {}
         }

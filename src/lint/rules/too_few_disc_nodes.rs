@@ -1,4 +1,4 @@
-use crate::lint::brokers::{clusters, release};
+use crate::lint::brokers::release;
 use crate::lint::members::{names, place};
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::releases::rabbitmq_has;
@@ -14,7 +14,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    for cluster in clusters(system).into_iter().filter(|cluster| cluster.whole) {
+    for cluster in context.clusters().iter().filter(|cluster| cluster.whole) {
         // ram-node-removed reports RAM nodes on releases that have none.
         if release(system, cluster.id).is_none_or(|(version, _)| !rabbitmq_has("ram-nodes", version)) {
             continue;

@@ -16,7 +16,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let settings = Settings::of(system);
+    let settings = context.settings();
     for claim in system.queues.values() {
         let other = matches!(claim.kind.known(), Some(QueueKind::Quorum | QueueKind::Stream));
         if other || claim.durable.known() != Some(&false) {
@@ -26,7 +26,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         if !rabbitmq_has("transient-queues-deprecated", version) {
             continue;
         }
-        let denied = TRANSIENT_QUEUES.denied(&settings, claim.cluster, version);
+        let denied = TRANSIENT_QUEUES.denied(settings, claim.cluster, version);
         let is =
             if denied.is_some() { "is refused by the broker" } else { "is lost at the next restart of its broker" };
         let draft = sink
@@ -60,7 +60,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             }))
             .emit();
     }
-    upgrades(context, &settings, sink);
+    upgrades(context, settings, sink);
 }
 
 /// A broker that denies such queues does not start while one exists (`is_feature_used` in

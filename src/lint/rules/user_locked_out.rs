@@ -2,9 +2,8 @@ use std::collections::BTreeMap;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::lint::brokers::{Cluster, clusters, release};
+use crate::lint::brokers::{Cluster, release};
 use crate::lint::members::few;
-use crate::lint::settings::Settings;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::system::{Component, Form, Id, System, UserClaim, VhostClaim};
@@ -28,10 +27,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for claim in system.vhosts.values() {
         vhosts.entry(claim.cluster).or_default().push(claim);
     }
-    let elsewhere = users_elsewhere(system);
+    let elsewhere = users_elsewhere(context);
     // A template of the user may add more users.
     let templates = context.system.templates.is_some();
-    for cluster in &clusters(system) {
+    for cluster in context.clusters() {
         if let Some(what) = elsewhere.get(&cluster.id) {
             if *what == Elsewhere::Users && !templates && !vhosts.contains_key(&cluster.id) {
                 no_vhost(cluster, sink);
@@ -167,8 +166,8 @@ enum Elsewhere {
 }
 
 /// Clusters whose users or permissions may come from somewhere else than the topology.
-fn users_elsewhere(system: &System) -> FxHashMap<Id<Component>, Elsewhere> {
-    let settings = Settings::of(system);
+fn users_elsewhere(context: &Context<'_>) -> FxHashMap<Id<Component>, Elsewhere> {
+    let (system, settings) = (context.system, context.settings());
     // Files can name the backend in `advanced.config`. A broker of a topology asks only those of `auth_backends`.
     let plugins = system
         .plugins

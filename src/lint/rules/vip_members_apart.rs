@@ -1,6 +1,6 @@
 use rustc_hash::FxHashMap;
 
-use crate::lint::members::{Places, name_of, names, vip_words};
+use crate::lint::members::{Places, VipWords, name_of, names, vip_words};
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Host, Id, Segment, System, VrrpClaim};
@@ -44,13 +44,13 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .emit();
         }
         if let Some(first) = here.first().filter(|claim| system.segments[claim.segment].host().is_none()) {
-            one_machine(system, &here, &vip, first.segment, sink);
+            one_machine(system, &here, vip, first.segment, sink);
         }
     }
 }
 
 /// On the LAN: members that run on the same host.
-fn one_machine(system: &System, members: &[&VrrpClaim], vip: &str, segment: Id<Segment>, sink: &mut Sink) {
+fn one_machine(system: &System, members: &[&VrrpClaim], vip: VipWords<'_>, segment: Id<Segment>, sink: &mut Sink) {
     let mut on: FxHashMap<Id<Host>, Vec<&VrrpClaim>> = FxHashMap::default();
     for claim in members {
         on.entry(system.units[claim.unit].host).or_default().push(claim);

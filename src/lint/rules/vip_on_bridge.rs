@@ -2,7 +2,6 @@ use std::net::IpAddr;
 
 use rustc_hash::FxHashSet;
 
-use crate::lint::clients::Clients;
 use crate::lint::members::{place, vip_words};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::{Coverage, Id, ListenClaim, PublishClaim, Segment, SegmentKind, Unit, VrrpClaim};
@@ -24,7 +23,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     }
     let wanted: FxHashSet<(IpAddr, Id<Segment>)> =
         system.forwards.values().flat_map(|forward| &forward.targets).filter_map(|target| target.vip).collect();
-    let clients = Clients::of(context);
+    let clients = context.clients();
     let several = system.hosts.len() > 1;
     // vip-bypassed reports published ports of the members, which bypass the VIP.
     let services: FxHashSet<Id<ListenClaim>> = system.forwards.values().filter_map(|forward| forward.listen).collect();

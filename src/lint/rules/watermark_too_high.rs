@@ -1,4 +1,3 @@
-use crate::lint::brokers::clusters;
 use crate::lint::settings::Settings;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::releases::rabbitmq_conf_value;
@@ -17,14 +16,13 @@ const KILLED: &str = "the kernel kills the broker before it blocks publishers: m
                       next broker gets its queues and the same load";
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
-    let system = context.system;
-    let settings = Settings::of(system);
-    let clusters = clusters(system);
-    for (cluster, claim) in settings.lines(&clusters, "vm_memory_high_watermark.absolute") {
+    let settings = context.settings();
+    let clusters = context.clusters();
+    for (cluster, claim) in settings.lines(clusters, "vm_memory_high_watermark.absolute") {
         absolute(claim, cluster.memory, sink);
     }
-    for (cluster, claim) in settings.lines(&clusters, "vm_memory_high_watermark.relative") {
-        relative(&settings, claim, cluster.memory, sink);
+    for (cluster, claim) in settings.lines(clusters, "vm_memory_high_watermark.relative") {
+        relative(settings, claim, cluster.memory, sink);
     }
 }
 

@@ -1,6 +1,6 @@
 use rustc_hash::FxHashMap;
 
-use crate::lint::proxies::{containers, process_of, processes, program};
+use crate::lint::proxies::{containers, processes, program};
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::system::{Component, ContainerClaim, Form, Id, Program, Unit};
 
@@ -50,7 +50,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
 /// In files, `worker_rlimit_nofile` counts, or else the limit of the container.
 fn in_files(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let processes = process_of(context);
+    let processes = context.process_of();
     let containers: FxHashMap<Id<Unit>, &ContainerClaim> =
         system.containers.values().map(|claim| (claim.unit, claim)).collect();
     for claim in system.nginxes.values() {

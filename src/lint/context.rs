@@ -1,0 +1,84 @@
+//! What rules read: the claims, what follows from them, and tables that several rules need.
+
+use std::collections::BTreeMap;
+use std::sync::OnceLock;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::derive::{BrokerConf, Derived, Group};
+use crate::system::{Component, Id, ProcessClaim, System, Unit, VrrpClaim};
+
+use super::brokers::{self, Cluster};
+use super::clients::Clients;
+use super::proxies::{self, Forwarding, Likely};
+use super::settings::Settings;
+
+/// Everything that rules may read.
+#[derive(Clone, Copy)]
+pub struct Context<'a> {
+    /// What is claimed.
+    pub system: &'a System,
+    /// What follows.
+    pub derived: &'a Derived,
+    pub(super) tables: &'a Tables<'a>,
+}
+
+/// Each is made by the first rule that asks for it.
+#[derive(Default)]
+pub(super) struct Tables<'a> {
+    clusters: OnceLock<Vec<Cluster<'a>>>,
+    settings: OnceLock<Settings<'a>>,
+    confs: OnceLock<BTreeMap<Id<Component>, BrokerConf<'a>>>,
+    clients: OnceLock<Clients<'a>>,
+    forwarding: OnceLock<Forwarding<'a>>,
+    likely: OnceLock<Likely<'a>>,
+    processes: OnceLock<FxHashMap<Id<Unit>, &'a ProcessClaim>>,
+}
+
+impl<'a> Context<'a> {
+    /// VRRP groups in which each unit occurs once. A unit with two instances for one address is reported by
+    /// `vip-declared-twice`; comparing these two as peers would only repeat that.
+    pub fn groups(&self) -> impl Iterator<Item = &'a Group<VrrpClaim>> {
+        let system = self.system;
+        let mut seen = FxHashSet::default();
+        self.derived.vrrp_groups.iter().filter(move |group| {
+            seen.clear();
+            group.members.iter().all(|id| seen.insert(system.vrrps[*id].unit))
+        })
+    }
+
+    /// All clusters of brokers, in the order of declaration.
+    pub(super) fn clusters(&self) -> &'a [Cluster<'a>] {
+        self.tables.clusters.get_or_init(|| brokers::clusters(self.system))
+    }
+
+    /// The lines of `rabbitmq.conf` that count.
+    pub(super) fn settings(&self) -> &'a Settings<'a> {
+        self.tables.settings.get_or_init(|| Settings::of(self.system))
+    }
+
+    /// What the brokers of each cluster run with.
+    pub(super) fn confs(&self) -> &'a BTreeMap<Id<Component>, BrokerConf<'a>> {
+        self.tables.confs.get_or_init(|| BrokerConf::all(self.system))
+    }
+
+    /// Which ports clients can reach.
+    pub(super) fn clients(&self) -> &'a Clients<'a> {
+        self.tables.clients.get_or_init(|| Clients::of(self))
+    }
+
+    /// The proxy of each port that has only one.
+    pub(super) fn forwarding(&self) -> &'a Forwarding<'a> {
+        self.tables.forwarding.get_or_init(|| proxies::forwarding(self.system))
+    }
+
+    /// The servers outside of what is described that are likely brokers.
+    pub(super) fn likely(&self) -> &'a Likely<'a> {
+        self.tables.likely.get_or_init(|| Likely::of(self.system))
+    }
+
+    /// The process of each unit that is a proxy.
+    pub(super) fn process_of(&self) -> &'a FxHashMap<Id<Unit>, &'a ProcessClaim> {
+        self.tables.processes.get_or_init(|| proxies::process_of(self.system))
+    }
+}
