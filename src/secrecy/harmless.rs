@@ -116,12 +116,12 @@ pub(super) fn suspect(text: &str) -> Vec<Range<usize>> {
 pub(super) fn is_mixed(word: &str) -> bool {
     const SHORTEST: usize = 6;
     let kind = |byte: &u8| (byte.is_ascii_lowercase(), byte.is_ascii_uppercase(), byte.is_ascii_digit());
-    let turns = word.as_bytes().windows(2).filter(|pair| kind(&pair[0]) != kind(&pair[1])).count();
+    let turns = || word.as_bytes().windows(2).filter(|pair| kind(&pair[0]) != kind(&pair[1])).count();
     word.len() >= SHORTEST
-        && turns * 2 >= word.len()
-        && word.bytes().any(|byte| byte.is_ascii_digit())
         && word.bytes().any(|byte| byte.is_ascii_uppercase())
+        && word.bytes().any(|byte| byte.is_ascii_digit())
         && word.bytes().any(|byte| byte.is_ascii_lowercase())
+        && turns() * 2 >= word.len()
 }
 
 /// The parts of a comment that do not look like words. Text after a word for a secret is mostly prose about it, except

@@ -96,14 +96,12 @@ pub(crate) fn tokens(text: &str) -> Vec<Token> {
                 at += 1;
                 Kind::Comment
             }
-            _ if quoted_length(rest) > 0 => {
-                at += quoted_length(rest);
+            b'"' | b'#' if let length @ 1.. = quoted_length(rest) => {
+                at += length;
                 Kind::Quoted
             }
             _ => {
-                let ends =
-                    |c: char| c.is_whitespace() || matches!(c, ';' | '{' | '}' | '=' | '(' | ')' | '"' | '\u{FEFF}');
-                let length = text[at..].find(ends).unwrap_or(rest.len());
+                let length = word_length(&text[at..]).unwrap_or(rest.len());
                 if length == 0 {
                     // White space of other scripts.
                     at += text[at..].chars().next().map_or(1, char::len_utf8);
@@ -117,6 +115,14 @@ pub(crate) fn tokens(text: &str) -> Vec<Token> {
         out.push(Token { kind, start, end: at, glued });
     }
     out
+}
+
+/// Length of the word at the start of `text`; `None` if nothing ends it.
+fn word_length(text: &str) -> Option<usize> {
+    let ends = |c: char| c.is_whitespace() || matches!(c, ';' | '{' | '}' | '=' | '(' | ')' | '"' | '\u{FEFF}');
+    // Most words have only these bytes, which need no decoding.
+    let usual = text.bytes().take_while(|byte| matches!(byte, b'a'..=b'z' | b'-'..=b'9')).count();
+    Some(usual + text[usual..].find(ends)?)
 }
 
 /// The end of the line that contains `at`.
