@@ -210,6 +210,26 @@ mod tests {
     }
 
     #[test]
+    fn a_value_within_a_text_without_its_end_is_not_repeated() {
+        for rest in ["lit\"\"\"\neral=\"tulip\"\n", "x\"\"\"\nliteral=tulip kind=disc\n"] {
+            let mut map = SourceMap::new();
+            map.add("topo.kdl", format!("secret \"cookie\" {rest}").as_str()).unwrap();
+            assert_eq!(Cover::new(&map, &[]).text("`x \"tulip\"`, `disc`"), "`x \"(not shown)\"`, `disc`", "{rest}");
+        }
+    }
+
+    #[test]
+    fn a_password_that_begins_with_white_space_is_covered() {
+        for space in [" ", "\u{a0}", "\t"] {
+            let text = format!("application \"web\" {{\n    env \"URL\" \"amqp://app:{space}tulip@mq/\"\n}}\n");
+            let mut map = SourceMap::new();
+            let id = map.add("topo.kdl", text.as_str()).unwrap();
+            let at = map.get(id).base() + u32::try_from(text.find("tulip").unwrap()).unwrap();
+            assert!(Cover::new(&map, &[]).hides(at), "{space:?}");
+        }
+    }
+
+    #[test]
     fn a_variable_without_its_end_is_a_value() {
         for (value, is_hidden) in
             [("${Tulip7-x", true), ("${Tulip7\n- B=${B}", true), ("${Tulip7}", false), ("${Tulip7:-}", false)]

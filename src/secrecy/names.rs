@@ -196,9 +196,10 @@ pub fn is_open_address(text: &str) -> bool {
     let (host, port) = rest[..end].rsplit_once(':').unwrap_or((&rest[..end], "1"));
     let is_name = |text: &str| text.chars().all(|c| c.is_alphanumeric() || "+-._=${}".contains(c));
     let variable = port.starts_with(['$', '{']);
+    // After a colon without a port, a password may follow.
     is_name(&scheme.replace(':', ""))
         && (is_name(host) || host.starts_with('['))
-        && (variable || port.len() <= 5 && port.bytes().all(|byte| byte.is_ascii_digit()))
+        && (variable || (1..=5).contains(&port.len()) && port.bytes().all(|byte| byte.is_ascii_digit()))
         && !rest[end..].contains('@')
 }
 

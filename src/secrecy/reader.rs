@@ -484,6 +484,14 @@ impl<'t> Reader<'t> {
             let value = bare(&source.text()[from..to]);
             if !comment && !self.is_name(value) {
                 self.values.add_words(value);
+                // A text whose end is missing has taken in the properties after it. Messages repeat their values.
+                let lines = Some(value).filter(|value| value.contains('\n'));
+                for behind in lines.into_iter().flat_map(|lines| lines.split('=').skip(1)) {
+                    let taken = bare(behind.split([' ', '\t', '\n', ';', '{', '}']).next().unwrap_or_default());
+                    if !self.is_known(taken) {
+                        self.values.add_words(taken);
+                    }
+                }
             }
         }
     }
