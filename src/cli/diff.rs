@@ -146,8 +146,13 @@ fn read(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) -> Re
     let named = arguments.first.as_deref().unwrap_or_else(|| Utf8Path::new(super::TOPOLOGY));
     let first = super::resolved(named);
     if let Some(revision) = &arguments.reference {
-        let then = Revision::open(world, &first, revision).map_err(|problem| vec![problem])?;
-        let old = Half::topology(&then, &first, sources)?;
+        // A link may have led to another file then. If the revision lacks the link, today's target counts.
+        let then = match Revision::open(world, named, revision) {
+            Err(_) if first != named => Revision::open(world, &first, revision),
+            then => then,
+        };
+        let then = then.map_err(|problem| vec![problem])?;
+        let old = Half::topology(&then, then.topology(), sources)?;
         return Ok((old, Half::topology(world, &first, sources)?));
     }
     let second = arguments.second.clone().unwrap_or_else(|| Utf8PathBuf::from(super::build::OUT));

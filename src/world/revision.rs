@@ -12,7 +12,7 @@ use camino::{Utf8Component, Utf8Path, Utf8PathBuf};
 use crate::diagnostic::Diagnostic;
 
 use super::{World, plain};
-use objects::{Answer, Object, Objects, is_id, lacking};
+use objects::{Answer, Entry, Object, Objects, is_id, lacking};
 
 /// As many links out of the repository are followed for one path; Linux has the same limit.
 const LINKS: u32 = 40;
@@ -35,8 +35,8 @@ pub struct Revision<'w> {
     /// Id of the top folder at the revision.
     root: String,
     objects: Mutex<Objects>,
-    secrets: Utf8PathBuf,
-    lock: Utf8PathBuf,
+    /// The file that the path of the topology led to.
+    topology: Utf8PathBuf,
 }
 
 /// What a path leads to.
@@ -108,16 +108,19 @@ impl<'w> Revision<'w> {
         let mut objects = git.command().and_then(Objects::start).map_err(|error| trouble::no_git(&error))?;
         let root = root(&mut objects, id, &git, revision)?;
         let start = std::env::current_dir().ok().and_then(|dir| Utf8PathBuf::from_path_buf(dir).ok());
-        let world = Self {
+        let mut world = Self {
             below,
             called: revision.to_owned(),
             top,
             start: start.unwrap_or_default(),
             root,
             objects: Mutex::new(objects),
-            secrets: plain(&topology.with_extension("secrets")),
-            lock: plain(&topology.with_extension("lock")),
+            topology: topology.to_owned(),
         };
+        for _ in 0..LINKS {
+            let Some(target) = world.target(&world.topology) else { break };
+            world.topology = target;
+        }
         match world.find(topology) {
             Ok(Found::Below(_)) => Err(trouble::outside(topology, revision)),
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
@@ -127,6 +130,21 @@ impl<'w> Revision<'w> {
             // Other errors are reported when it is read.
             _ => Ok(world),
         }
+    }
+
+    /// The topology at the revision. If its path was a link, this is the target: includes, lock and secrets are beside that.
+    #[must_use]
+    pub fn topology(&self) -> &Utf8Path {
+        &self.topology
+    }
+
+    /// The target of a path that was a link at the revision.
+    fn target(&self, path: &Utf8Path) -> Option<Utf8PathBuf> {
+        let (folder, name) = (path.parent()?, path.file_name()?);
+        let Found::Object(above) = self.find(folder).ok()? else { return None };
+        let link = above.entries(self.root.len() / 2).ok()?.into_iter().find(|entry| entry.name == name);
+        let target = self.objects().get(&link.filter(Entry::is_link)?.id).ok()??;
+        Some(folder.join(String::from_utf8(target.bytes).ok()?))
     }
 
     fn objects(&self) -> MutexGuard<'_, Objects> {
@@ -159,7 +177,8 @@ impl<'w> Revision<'w> {
 
     fn find(&self, path: &Utf8Path) -> io::Result<Found> {
         let spelt = plain(path);
-        if spelt == self.secrets {
+        let is_beside = |ending: &str| spelt == plain(&self.topology.with_extension(ending));
+        if is_beside("secrets") {
             return Ok(Found::Below(path.to_owned()));
         }
         let mut next = path.to_owned();
@@ -173,7 +192,7 @@ impl<'w> Revision<'w> {
             match answer {
                 Answer::Object(object) => return Ok(Found::Object(object)),
                 Answer::Outside(target) => next = self.top.join(target),
-                Answer::Missing if spelt == self.lock => return Ok(Found::Below(path.to_owned())),
+                Answer::Missing if is_beside("lock") => return Ok(Found::Below(path.to_owned())),
                 Answer::Missing => return Err(self.missing(&place)),
             }
         }

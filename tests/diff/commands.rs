@@ -296,6 +296,35 @@ fn git(site: &Site, folder: &str, arguments: &[&str]) {
 }
 
 #[test]
+fn a_topology_that_is_a_link_is_what_it_led_to_then() {
+    let site = built();
+    let old = site.read("topo.kdl");
+    fs::create_dir(site.path("sites")).unwrap();
+    for ending in ["kdl", "lock", "secrets"] {
+        fs::rename(site.path(&format!("topo.{ending}")), site.path(&format!("sites/a.{ending}"))).unwrap();
+    }
+    symlink("sites/a.kdl", site.path("topo.kdl")).unwrap();
+    git(&site, "", &["init", "-q", "-b", "main", "."]);
+    git(&site, "", &["add", "topo.kdl", "sites/a.kdl", "sites/a.lock"]);
+    git(&site, "", &["commit", "-q", "-m", "first"]);
+    // The revision lacks the second link.
+    symlink("sites/a.kdl", site.path("new.kdl")).unwrap();
+    for link in ["topo.kdl", "new.kdl"] {
+        let same = diff(&site, &[link, "--ref", "main"]);
+        assert!(same.out.ends_with("\nno difference\n"), "{same:?}");
+    }
+
+    for ending in ["lock", "secrets"] {
+        fs::copy(site.path(&format!("sites/a.{ending}")), site.path(&format!("sites/b.{ending}"))).unwrap();
+    }
+    site.write("sites/b.kdl", &old.replace(SLOWER.0, SLOWER.1));
+    fs::remove_file(site.path("topo.kdl")).unwrap();
+    symlink("sites/b.kdl", site.path("topo.kdl")).unwrap();
+    let said = diff(&site, &["topo.kdl", "--ref", "main"]);
+    assert!(said.out.starts_with("sites/a.kdl at main -> ") && said.out.contains("check every 5s -> 7s"), "{said:?}");
+}
+
+#[test]
 fn a_revision_of_git() {
     let site = Site::srm();
     git(&site, "", &["init", "-q", "-b", "main", "."]);
