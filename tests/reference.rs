@@ -1,14 +1,16 @@
 //! The reference of the language: the pages of `docs/language` are what `schemas/` says, and every example builds.
 
+use std::collections::BTreeMap;
 use std::fs;
 
 use camino::Utf8Path;
 use hacc::check::check;
 use hacc::diagnostic::Diagnostic;
-use hacc::lint::Confidence;
+use hacc::lint::{Confidence, Finding};
+use hacc::plan::Tree;
 use hacc::ready::{Asked, Ready};
 use hacc::report::{Item, Style, Text, language_pages};
-use hacc::schema::{Schema, Shape};
+use hacc::schema::{Schema, Shape, Slot, Type};
 use hacc::secrets::Need;
 use hacc::source::SourceMap;
 use hacc::store::LockFile;
@@ -59,6 +61,28 @@ const ALONE: &[(&str, &[&str])] = &[
     ("haproxy.vip.member.peer", &["expectation-unmet", "unicast-mismatch", "vrrp-address-of-nobody"]),
 ];
 
+/// Properties whose default cannot be written without a change.
+const NOT_THE_SAME: &[&str] = &[
+    // The example has no to=.
+    "rabbitmq.env as",
+    "haproxy.env as",
+    "nginx.env as",
+    "consul.env as",
+    "application.env as",
+    "service.env as",
+    // The file repeats it, in a place that otherwise inherits it.
+    "haproxy.listen.timeout connect",
+    "haproxy.listen.timeout client",
+    "haproxy.listen.timeout server",
+    "haproxy.listen.timeout tunnel",
+    "haproxy.listen.check timeout",
+    "haproxy.listen.server weight",
+    "nginx.stream.server weight",
+    "nginx.http.server weight",
+    "haproxy.vip.garp refresh",
+    "haproxy.vip.member.garp refresh",
+];
+
 #[test]
 fn the_pages_are_up_to_date() {
     let folder = Utf8Path::new("docs/language");
@@ -88,7 +112,7 @@ fn every_example_builds() {
     let schema = Schema::builtin();
     let wrong: Vec<String> = (schema.shapes().filter(|shape| !shape.is_document()))
         .filter_map(|shape| {
-            let text = complete(schema, shape);
+            let text = complete(schema, shape, &shape.example);
             let why =
                 build(&text, ALONE.iter().find(|(name, _)| *name == shape.name()).map_or(&[], |(_, rules)| rules))?;
             Some(format!("── {}\n{text}\n{why}", shape.name()))
@@ -97,9 +121,59 @@ fn every_example_builds() {
     assert!(wrong.is_empty(), "{} examples\n{}", wrong.len(), wrong.join("\n"));
 }
 
+/// The reference cannot name another default than the one that hacc uses.
+#[test]
+fn a_default_that_is_written_changes_no_file() {
+    let schema = Schema::builtin();
+    let mut other = BTreeMap::new();
+    for shape in schema.shapes().filter(|shape| shape.props.iter().any(|slot| fixed_default(slot).is_some())) {
+        let files = |name: &str, value: Option<&str>| {
+            let text = complete(schema, shape, &with_property(&shape.example, name, value));
+            let (_, tree) = built(&text, Need::None, &mut SourceMap::new()).map_err(|errors| errors[0].code)?;
+            Ok::<Vec<_>, &str>(tree.iter().map(|file| (file.path().to_owned(), file.text().into_owned())).collect())
+        };
+        for (slot, value) in shape.props.iter().filter_map(|slot| Some((slot, fixed_default(slot)?))) {
+            let why = match (files(&slot.name, None), files(&slot.name, Some(&value))) {
+                (Ok(without), Ok(with)) => {
+                    let first = without.iter().zip(&with).find(|(a, b)| a != b).map(|((path, _), _)| path.to_string());
+                    first.or_else(|| (without.len() != with.len()).then(|| "other files".to_owned()))
+                }
+                (Err(code), _) | (_, Err(code)) => Some(code.to_owned()),
+            };
+            other.extend(why.map(|why| (format!("{} {}", shape.name(), slot.name), why)));
+        }
+    }
+    for known in NOT_THE_SAME {
+        assert!(other.remove(*known).is_some(), "{known} is the same");
+    }
+    assert!(other.is_empty(), "{other:#?}");
+}
+
+/// The default of a property as it would be written, unless the reference describes it in words.
+fn fixed_default(slot: &Slot) -> Option<String> {
+    let text = slot.default.as_deref()?;
+    let is_choice = slot.values.iter().any(|choice| choice.text == text);
+    let in_words = text.contains(' ') || text.contains("NAME") || ["none", "any", "every", "empty"].contains(&text);
+    let is_bare = matches!(slot.ty, Type::Integer | Type::Port | Type::Bool);
+    (is_choice || !in_words).then(|| if is_bare { text.to_owned() } else { format!("{text:?}") })
+}
+
+/// The first node of `example` with this value of a property, or without the property.
+fn with_property(example: &str, name: &str, value: Option<&str>) -> String {
+    let mut sources = SourceMap::new();
+    let id = sources.add("example.kdl", example).unwrap();
+    let (document, _) = syntax::read(sources.get(id));
+    let node = document.nodes().next().unwrap();
+    let (start, end) =
+        node.prop(name).map_or((node.name_span().end, node.name_span().end), |old| (old.span().start, old.span().end));
+    let [start, end] = [start, end].map(|at| (at - sources.get(id).base()) as usize);
+    let new = value.map(|value| format!(" {name}={value}")).unwrap_or_default();
+    [&example[..start], &new, &example[end..]].concat()
+}
+
 /// A topology of all examples of the top level, where this example stands in that of the node around it, and so on.
-fn complete(schema: &Schema, shape: &Shape) -> String {
-    let (mut text, mut at) = (shape.example.to_string(), shape);
+fn complete(schema: &Schema, shape: &Shape, example: &str) -> String {
+    let (mut text, mut at) = (example.to_owned(), shape);
     while !schema.get(at.parent).is_document() {
         let parent = schema.get(at.parent);
         text = within(&parent.example, at, &text);
@@ -132,8 +206,8 @@ fn within(outer: &str, shape: &Shape, inner: &str) -> String {
     [&outer[..start], &text, &outer[end..]].concat()
 }
 
-/// What is wrong with a topology; `None` where it builds and nothing is found but what `alone` names.
-fn build(text: &str, alone: &[&str]) -> Option<String> {
+/// The findings and the files of a topology.
+fn built(text: &str, need: Need, sources: &mut SourceMap) -> Result<(Vec<Finding>, Tree), Vec<Diagnostic>> {
     let tls = |name: &str| fs::read(Utf8Path::new("tests/data/tls").join(name)).unwrap();
     let world = Memory::new()
         .file("topo.kdl", text)
@@ -145,15 +219,17 @@ fn build(text: &str, alone: &[&str]) -> Option<String> {
         .file("certs/ca.pem", tls("ca.pem"))
         .file("pages/down.html", "<p>Back soon.");
     let path = Utf8Path::new("topo.kdl");
+    let lock = LockFile::read(&world, sources, path)?;
+    let checked = check(&world, path, &lock.lock, sources)?;
+    let ready = Ready::of(&world, path, &checked, lock, Asked { need, new_secrets: false }, sources)?;
+    let tree = ready.tree(&checked, &ready.values)?;
+    Ok((checked.findings.findings, tree))
+}
+
+/// What is wrong with a topology; `None` where it builds and nothing is found but what `alone` names.
+fn build(text: &str, alone: &[&str]) -> Option<String> {
     let mut sources = SourceMap::new();
-    let built = (|| -> Result<_, Vec<Diagnostic>> {
-        let lock = LockFile::read(&world, &mut sources, path)?;
-        let checked = check(&world, path, &lock.lock, &mut sources)?;
-        let asked = Asked { need: Need::All, new_secrets: false };
-        let ready = Ready::of(&world, path, &checked, lock, asked, &mut sources)?;
-        ready.tree(&checked, &ready.values)?;
-        Ok(checked.findings.findings)
-    })();
+    let built = built(text, Need::All, &mut sources);
     let report = Text::new(&sources, &[], Style::default());
     let shown = |code| !alone.contains(&code);
     let mut out = String::new();
@@ -162,7 +238,7 @@ fn build(text: &str, alone: &[&str]) -> Option<String> {
             let found = found.iter().filter(|diagnostic| shown(diagnostic.code));
             found.for_each(|diagnostic| report.render(diagnostic.into(), &mut out));
         }
-        Ok(found) => {
+        Ok((found, _)) => {
             let found = found.iter().filter(|finding| finding.confidence > Confidence::Possible);
             found
                 .filter(|finding| shown(finding.diagnostic.code))

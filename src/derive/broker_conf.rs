@@ -13,8 +13,8 @@ use crate::values::{PolicyValue, Version};
 static HEARTBEAT: LazyLock<i64> =
     LazyLock::new(|| default::<u64>("rabbitmq", "heartbeat").map_or(0, |ms| i64::try_from(ms / 1_000).unwrap_or(0)));
 
-/// RabbitMQ's own default (rabbitmq.com/docs/heartbeats).
-const OWN_HEARTBEAT: i64 = 60;
+/// RabbitMQ's own heartbeat in seconds, since 3.5.5 (rabbitmq.com/docs/heartbeats).
+pub const OWN_HEARTBEAT: i64 = 60;
 
 /// RabbitMQ's own type of a queue whose client names none.
 pub const QUEUE_TYPE: &str = "classic";
@@ -123,7 +123,13 @@ impl<'a> BrokerConf<'a> {
         }
     }
 
-    /// The type of a queue whose client names none, if the cluster runs `version`.
+    /// The type of a queue whose client names none; RabbitMQ's own if the release is not known.
+    #[must_use]
+    pub fn queue_type(&self) -> &'a str {
+        self.version().map_or(QUEUE_TYPE, |version| self.queue_type_on(version))
+    }
+
+    /// The same if the cluster runs `version`.
     #[must_use]
     pub fn queue_type_on(&self, version: Version) -> &'a str {
         let is_written =

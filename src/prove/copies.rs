@@ -75,7 +75,7 @@ pub(super) fn copies(system: &System) -> FxHashMap<Id<Component>, Vec<Copies>> {
         let size = component.units.len();
         let Some(conf) = confs.get(&id) else { continue };
         let (what, by_clients, at) = ("queues that clients declare".to_owned(), true, component.name.span);
-        let default = conf.version().map_or("classic", |version| conf.queue_type_on(version));
+        let default = conf.queue_type();
         // In a vhost without such a policy, clients decide.
         let of_each: Option<Vec<&PolicyClaim>> = for_all.get(&id).and_then(|all| all.iter().copied().collect());
         let fewest = of_each.into_iter().flatten().map(|policy| mirrored(policy, size));
@@ -94,7 +94,7 @@ pub(super) fn copies(system: &System) -> FxHashMap<Id<Component>, Vec<Copies>> {
 fn of_queue(claim: &QueueClaim, conf: &BrokerConf<'_>, policies: Option<&Policies<'_>>) -> Copies {
     let size = conf.component.units.len();
     let (what, at) = (format!("queue `{}`", claim.name.value), claim.name.span);
-    let default = || conf.version().map_or("classic", |version| conf.queue_type_on(version));
+    let default = || conf.queue_type();
     let is_quorum = match claim.kind.known() {
         Some(QueueKind::Quorum | QueueKind::Stream) => true,
         Some(QueueKind::Classic) => false,

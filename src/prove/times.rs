@@ -5,7 +5,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::derive::NET_TICKTIME;
 use crate::derive::availability::{Member, Notices};
 use crate::system::{
-    CheckClaim, Component, ContainerClaim, Form, Id, ListenClaim, Program, ProxyClaim, System, Unit, VrrpClaim,
+    CheckClaim, Component, ContainerClaim, Form, Id, ListenClaim, OWN_FALL, OWN_INTER, OWN_RISE, Program, ProxyClaim,
+    System, Unit, VrrpClaim,
 };
 use crate::values::Restart;
 
@@ -117,10 +118,11 @@ impl<'a> Times<'a> {
             let connect = known(proxy.timeouts.connect.known(), 60_000);
             return Away { usual: 0, most: if fault == Fault::Exits { 0 } else { connect } };
         };
-        let every = known(check.every.known(), 2_000);
+        let every = known(check.every.known(), OWN_INTER);
         let fast = known(check.fast.known(), every);
         let timeout = known(check.timeout.known(), every);
-        let fall = check.fall.known().and_then(|fall| u64::try_from(*fall).ok()).unwrap_or(3).max(1);
+        let fall =
+            check.fall.known().and_then(|fall| u64::try_from(*fall).ok()).unwrap_or(OWN_FALL.unsigned_abs()).max(1);
         let most = match fault {
             Fault::Exits => RETRIES.min(every.saturating_add((fall - 1).saturating_mul(fast))),
             _ => every.saturating_add(timeout).saturating_add((fall - 1).saturating_mul(fast.saturating_add(timeout))),
@@ -133,10 +135,11 @@ impl<'a> Times<'a> {
         let Some(check) = self.proxies.get(&listen).and_then(|proxy| proxy.check.as_ref()) else {
             return Away::default();
         };
-        let every = check.every.known().copied().unwrap_or(2_000);
+        let every = check.every.known().copied().unwrap_or(OWN_INTER);
         let down = check.down.known().copied().unwrap_or(every);
         let fast = check.fast.known().copied().unwrap_or(every);
-        let rise = check.rise.known().and_then(|rise| u64::try_from(*rise).ok()).unwrap_or(2).max(1);
+        let rise =
+            check.rise.known().and_then(|rise| u64::try_from(*rise).ok()).unwrap_or(OWN_RISE.unsigned_abs()).max(1);
         let more = (rise - 1).saturating_mul(fast);
         Away::between(more, more.saturating_add(down))
     }

@@ -1,11 +1,16 @@
 //! Defaults as values: hacc uses what `schemas/` documents.
 
-use crate::values::Plain;
+use std::net::IpAddr;
+
+use crate::values::{Follow, LOOPBACK, Mode, NodeKind, Plain, Restart, TlsVersion, Verify};
 
 use super::{Schema, Slot, Type, value};
 
 /// A type whose default the schema can hold.
 pub trait FromDefault: Sized {
+    /// What stands for a default that the schema lacks. Tests show that it lacks none.
+    const LACKING: Self;
+
     /// Reads the text of `slot`'s default; `None` if that describes a choice in words.
     fn read(slot: &Slot, text: &str) -> Option<Self>;
 }
@@ -47,6 +52,8 @@ fn slot(path: &str, name: &str) -> Option<&'static Slot> {
 }
 
 impl FromDefault for u64 {
+    const LACKING: Self = 0;
+
     /// Milliseconds or bytes.
     fn read(slot: &Slot, text: &str) -> Option<Self> {
         value::amount(slot.ty, text)
@@ -54,12 +61,16 @@ impl FromDefault for u64 {
 }
 
 impl FromDefault for i64 {
+    const LACKING: Self = 0;
+
     fn read(slot: &Slot, text: &str) -> Option<Self> {
         matches!(slot.ty, Type::Integer | Type::Port).then(|| text.parse().ok()).flatten()
     }
 }
 
 impl FromDefault for bool {
+    const LACKING: Self = false;
+
     fn read(slot: &Slot, text: &str) -> Option<Self> {
         match text {
             _ if slot.ty != Type::Bool => None,
@@ -71,16 +82,42 @@ impl FromDefault for bool {
 }
 
 impl FromDefault for String {
+    const LACKING: Self = Self::new();
+
     /// One word: more describe a choice.
     fn read(_: &Slot, text: &str) -> Option<Self> {
         (!text.contains(' ')).then(|| text.to_owned())
     }
 }
 
-impl FromDefault for std::net::Ipv4Addr {
+impl FromDefault for IpAddr {
+    const LACKING: Self = LOOPBACK;
+
     fn read(_: &Slot, text: &str) -> Option<Self> {
         text.parse().ok()
     }
+}
+
+/// Types whose values are words.
+macro_rules! choices {
+    ($($type:ident: $first:ident $($other:ident)*;)*) => {
+        $(impl FromDefault for $type {
+            const LACKING: Self = Self::$first;
+
+            fn read(_: &Slot, text: &str) -> Option<Self> {
+                [Self::$first, $(Self::$other),*].into_iter().find(|value| value.word() == text)
+            }
+        })*
+    };
+}
+
+choices! {
+    Follow: Upsync Dns;
+    Mode: Tcp Http;
+    NodeKind: Disc Ram;
+    Restart: UnlessStopped Always OnFailure No;
+    TlsVersion: V12 V13;
+    Verify: None Optional Required;
 }
 
 #[cfg(test)]

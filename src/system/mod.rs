@@ -53,7 +53,8 @@ pub use nginx::{NginxBuild, NginxClaim};
 pub use own::{FilesClaim, HealthClaim, OwnClaim, RoleClaim, Told};
 pub use problem::{Happens, ProblemClaim};
 pub use proxy::{
-    AskClaim, ProbeClaim, ProcessClaim, ProxyClaim, ServerClaim, StatsClaim, StepClaim, TimeoutClaims, USUAL_WEIGHT,
+    AskClaim, OWN_FALL, OWN_INTER, OWN_RISE, ProbeClaim, ProcessClaim, ProxyClaim, ServerClaim, StatsClaim, StepClaim,
+    TimeoutClaims, USUAL_WEIGHT,
 };
 pub use registry::{
     ConsulClaim, DeclaredFollow, FollowClaim, KeyClaim, POLL_GIVE_UP, POLL_HOLD, RegisterClaim, key_folder,

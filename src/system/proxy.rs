@@ -63,6 +63,14 @@ pub struct TimeoutClaims {
     pub idle: Fact<u64>,
 }
 
+/// HAProxy's own milliseconds between two checks of a server. It and the next two are in `include/haproxy/defaults.h`, the same
+/// since 1.5.
+pub const OWN_INTER: u64 = 2_000;
+/// HAProxy's own number of successful checks in a row until a server is up.
+pub const OWN_RISE: i64 = 2;
+/// HAProxy's own number of failed checks in a row until a server is down.
+pub const OWN_FALL: i64 = 3;
+
 /// Checks of a port's servers.
 #[derive(Clone, Debug)]
 pub struct ProbeClaim {

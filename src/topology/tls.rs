@@ -3,6 +3,7 @@
 use crate::releases::{SERVICES, tls_versions};
 use crate::source::{Span, Spanned};
 
+use super::claims::defaults::VERIFY_CLIENTS;
 use super::{Node, Rabbitmq, Redirect, Setting};
 use crate::values::{IN_CONTAINER, PolicyValue, TlsFiles, TlsVersion, Verify};
 
@@ -68,7 +69,7 @@ pub(super) fn lines(declared: &Rabbitmq, tls: &Tls) -> Vec<Setting> {
         }
     };
     certificates("ssl_options", &mut write);
-    let verify = tls.verify.as_ref().map_or(Verify::None, |verify| verify.value);
+    let verify = tls.verify.as_ref().map_or(*VERIFY_CLIENTS, |verify| verify.value);
     let at = tls.verify.as_ref().map_or(tls.word, |verify| verify.span);
     let word = if verify == Verify::None { "verify_none" } else { "verify_peer" };
     write("ssl_options.verify".to_owned(), PolicyValue::Text(word.to_owned()), at);

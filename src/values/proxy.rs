@@ -9,6 +9,17 @@ pub enum Mode {
     Http,
 }
 
+impl Mode {
+    /// How it is written.
+    #[must_use]
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Tcp => "tcp",
+            Self::Http => "http",
+        }
+    }
+}
+
 /// What a health check tests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CheckKind {
@@ -61,6 +72,17 @@ pub enum Follow {
     Upsync,
     /// By name, from Consul's DNS.
     Dns,
+}
+
+impl Follow {
+    /// How it is written.
+    #[must_use]
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Upsync => "upsync",
+            Self::Dns => "dns",
+        }
+    }
 }
 
 /// hacc's own word for a port whose connections all go to one server, while the others wait.

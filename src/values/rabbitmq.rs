@@ -11,6 +11,17 @@ pub enum NodeKind {
     Ram,
 }
 
+impl NodeKind {
+    /// How it is written.
+    #[must_use]
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Disc => "disc",
+            Self::Ram => "ram",
+        }
+    }
+}
+
 /// The type of a queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum QueueKind {

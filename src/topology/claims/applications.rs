@@ -5,7 +5,7 @@ use crate::source::Spanned;
 use crate::system::{Component, Fact, ForwardClaim, Id, InitClaim, Program, RegisterClaim, Target};
 use crate::topology::{Application, Init};
 
-use super::defaults::{EXT_INIT, FAIL_TIMEOUT, INIT_TYPE, INSTANCE_CHECK, MAX_FAILS, TTL, WEIGHT};
+use super::defaults::{EXT_INIT, FAIL_TIMEOUT, INIT_TYPE, INSTANCE_CHECK, MAX_FAILS, REGISTER_KEY, TTL, WEIGHT};
 use super::{Builder, written_or};
 
 impl<'a> Builder<'a> {
@@ -80,7 +80,7 @@ pub(super) const HTTP: &str = "http";
 pub(super) fn key_of(application: &Application) -> Fact<String> {
     let register = application.register.as_ref();
     let at = register.map_or(application.name.span, |register| register.span);
-    let own = format!("upstreams/{}/", application.name.value);
+    let own = REGISTER_KEY.replace("NAME", &application.name.value);
     written_or(register.and_then(|register| register.key.as_ref()), own, at)
 }
 

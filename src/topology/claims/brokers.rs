@@ -1,7 +1,7 @@
 use crate::system::{BrokerClaim, CookieClaim, Fact, Known, PluginClaim, TlsClaim};
 use crate::topology::{Node, Tls};
-use crate::values::{NodeKind, Verify};
 
+use super::defaults::{NODE_KIND, VERIFY_CLIENTS};
 use super::proxies::tls_claim;
 use super::{Builder, written_or};
 
@@ -19,7 +19,7 @@ impl Builder<'_> {
                 };
                 self.system.cookies.push(CookieClaim { unit, cookie });
                 let name = format!("rabbit@{}", node.name.value);
-                let kind = written_or(node.kind.as_ref(), NodeKind::Disc, node.name.span);
+                let kind = written_or(node.kind.as_ref(), *NODE_KIND, node.name.span);
                 self.system.brokers.push(BrokerClaim {
                     unit,
                     node: Fact::chosen(name, node.name.span),
@@ -40,7 +40,7 @@ impl Builder<'_> {
 
 /// How a broker uses TLS: with its own files, if it has any.
 fn tls_of(all: &Tls, node: &Node) -> TlsClaim {
-    let claim = tls_claim(all, Verify::None);
+    let claim = tls_claim(all, *VERIFY_CLIENTS);
     let inter_node = written_or(all.inter_node.as_ref(), false, all.word);
     TlsClaim { files: all.files_of(node), inter_node, ..claim }
 }

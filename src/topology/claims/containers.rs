@@ -3,9 +3,8 @@ use std::sync::LazyLock;
 use crate::schema::default_for;
 use crate::system::{ContainerClaim, Fact, OPEN_FILES, Program, SPARE_FILES};
 use crate::topology::{Component, Haproxy};
-use crate::values::Restart;
 
-use super::defaults::{LOG_FILES, LOG_SIZE};
+use super::defaults::{LOG_FILES, LOG_SIZE, RESTART};
 use super::{Builder, written_or};
 
 /// What only one kind of component sets for its containers.
@@ -49,7 +48,7 @@ impl Builder<'_> {
                     Some(memory) => Fact::written(memory.value, memory.span),
                     None => Fact::absent(),
                 },
-                restart: written_or(said.restart.as_ref(), Restart::UnlessStopped, at),
+                restart: written_or(said.restart.as_ref(), *RESTART, at),
                 stop_grace: written_or(said.stop_grace.as_ref(), stop_grace(own.program), at),
                 log_size: written_or(log.and_then(|log| log.size.as_ref()), *LOG_SIZE, at),
                 log_files: written_or(log.and_then(|log| log.files.as_ref()), *LOG_FILES, at),

@@ -1,17 +1,18 @@
 //! Defaults of the topology. Their only source is the schema, which documents them; a default that depends on something
 //! else is decided where its claim is made, and the schema describes it in words.
 
+use std::net::IpAddr;
 use std::sync::LazyLock;
 
-use crate::schema::{default, usual};
+use crate::schema::{FromDefault, default, usual};
 use crate::source::{Span, Spanned};
 use crate::system::{CheckClaim, VrrpSettings};
-use crate::values::Plain;
+use crate::values::{Follow, Mode, NodeKind, Plain, Restart, TlsVersion, Verify};
 
 macro_rules! defaults {
     ($($(#[$doc:meta])* $name:ident: $type:ty = $path:literal $property:literal;)*) => {
-        $($(#[$doc])* pub(super) static $name: LazyLock<$type> =
-            LazyLock::new(|| default($path, $property).unwrap_or_default());)*
+        $($(#[$doc])* pub(in crate::topology) static $name: LazyLock<$type> =
+            LazyLock::new(|| default($path, $property).unwrap_or(<$type>::LACKING));)*
 
         #[test]
         fn each_is_a_value_of_the_schema() {
@@ -25,6 +26,18 @@ defaults! {
     LOG_SIZE: u64 = "rabbitmq/log" "size";
     /// Files of a container's log.
     LOG_FILES: i64 = "rabbitmq/log" "files";
+    /// When Docker starts a container again.
+    RESTART: Restart = "rabbitmq" "restart";
+    /// The address of the host on which a port is published.
+    BIND: IpAddr = "rabbitmq/node/publish" "bind";
+    /// Whether clients have to show a certificate.
+    VERIFY_CLIENTS: Verify = "haproxy/listen/tls" "verify";
+    /// Whether servers have to show a valid certificate.
+    VERIFY_SERVERS: Verify = "haproxy/listen/send-tls" "verify";
+    /// The oldest version of TLS that is accepted.
+    TLS_MINIMUM: TlsVersion = "haproxy/listen/tls" "minimum";
+    /// Where a broker keeps its metadata.
+    NODE_KIND: NodeKind = "rabbitmq/node" "kind";
 
     /// HAProxy: milliseconds until a connection to a server is open.
     CONNECT: u64 = "haproxy/timeout" "connect";
@@ -36,6 +49,8 @@ defaults! {
     TUNNEL: u64 = "haproxy/timeout" "tunnel";
     /// HAProxy: milliseconds that connections may continue after a reload.
     DRAIN: u64 = "haproxy" "drain";
+    /// HAProxy: whether a port reads what it forwards.
+    MODE: Mode = "haproxy/listen" "mode";
     /// The path of HAProxy's statistics page.
     STATS_PATH: String = "haproxy/stats" "path";
 
@@ -62,11 +77,17 @@ defaults! {
     HTTP_SERVER: u64 = "nginx/http/timeout" "server";
     /// Bytes of the largest request.
     MAX_BODY: u64 = "nginx/http" "max-body";
+    /// How nginx selects the server for a connection.
+    NGINX_BALANCE: String = "nginx/http" "balance";
+    /// How nginx follows the instances of an application.
+    FOLLOW: Follow = "nginx/http" "follow";
     /// Milliseconds between two requests to Consul.
     FOLLOW_INTERVAL: u64 = "nginx/http" "interval";
     /// Milliseconds that upsync waits for an answer.
     FOLLOW_WAIT: u64 = "nginx/http" "wait";
 
+    /// The folder in which instances register; `NAME` stands for that of the application.
+    REGISTER_KEY: String = "application/register" "key";
     /// The share of the connections of an instance.
     WEIGHT: i64 = "application/register" "weight";
     /// Failures until an nginx skips an instance.
@@ -147,7 +168,6 @@ fn what_is_a_constant_is_documented_so() {
     assert_eq!(default::<i64>("haproxy/listen/server", "weight"), Some(USUAL_WEIGHT));
     assert_eq!(default::<i64>("service", "needs"), OwnClaim::default().needed().try_into().ok());
     assert_eq!(default::<String>("haproxy/listen/check", "method").as_deref(), Some(AskClaim::default().http_method()));
-    assert_eq!(default::<String>("rabbitmq", "restart").as_deref(), Some(crate::values::Restart::UnlessStopped.word()));
 }
 
 #[test]

@@ -13,7 +13,7 @@ use crate::values::{CheckKind, Follow, Mode};
 use super::applications::{HTTP, key_of};
 use super::broker_ports::{BROKER_PORTS, opened_by};
 use super::declared::Declared;
-use super::defaults::{FOLLOW_INTERVAL, FOLLOW_WAIT};
+use super::defaults::{FOLLOW, FOLLOW_INTERVAL, FOLLOW_WAIT};
 use super::names::list;
 use super::port_names::{Meant, meant, opens};
 use super::proxies::role_of;
@@ -116,7 +116,7 @@ impl<'a> Builder<'a> {
             );
             return;
         };
-        let method = written_or(followed.method.as_ref(), Follow::Upsync, span);
+        let method = written_or(followed.method.as_ref(), *FOLLOW, span);
         let port = if method.known() == Some(&Follow::Dns) { "dns" } else { HTTP };
         let targets = self.registry_targets(registry, port);
         let key = match &followed.key {

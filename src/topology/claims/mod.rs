@@ -13,7 +13,7 @@ mod consuls;
 mod containers;
 mod declared;
 mod default_network;
-mod defaults;
+pub(super) mod defaults;
 mod definitions;
 mod forwards;
 mod link_logins;

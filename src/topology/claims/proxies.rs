@@ -9,12 +9,13 @@ use crate::system::{
 use crate::topology::{
     Followed, Haproxy, Http, Listen, Nginx, Port, Role, ServerSettings, Step, Stream, Timeouts, Tls,
 };
-use crate::values::{Balance, CheckKind, CheckPort, Mode, STANDBY, TlsVersion, Verify};
+use crate::values::{Balance, CheckKind, CheckPort, Mode, STANDBY, Verify};
 
 use super::containers::haproxy_open_files;
 use super::defaults::{
     CHECK_EVERY, CHECK_FALL, CHECK_PATH, CHECK_RISE, CHECK_TIMEOUT, CLIENT, CONNECT, DRAIN, HTTP_CLIENT, HTTP_CONNECT,
-    HTTP_SERVER, MAX_BODY, SERVER, STATS_PATH, STREAM_CONNECT, STREAM_IDLE, TUNNEL,
+    HTTP_SERVER, MAX_BODY, MODE, NGINX_BALANCE, SERVER, STATS_PATH, STREAM_CONNECT, STREAM_IDLE, TLS_MINIMUM, TUNNEL,
+    VERIFY_CLIENTS, VERIFY_SERVERS,
 };
 use super::names::list;
 use super::{Builder, written_or};
@@ -274,7 +275,7 @@ fn listen_claim(
     servers: Vec<ServerClaim>,
 ) -> ProxyClaim {
     let at = listen.name.span;
-    let mode = written_or(listen.mode.as_ref(), Mode::Tcp, at);
+    let mode = written_or(listen.mode.as_ref(), *MODE, at);
     let usual = if mode.known() == Some(&Mode::Http) { "roundrobin" } else { "leastconn" };
     ProxyClaim {
         unit,
@@ -286,8 +287,8 @@ fn listen_claim(
         maxconn: written_or_absent(listen.maxconn.as_ref()),
         accept_proxy: flag(listen.accept_proxy.as_ref(), at),
         send_proxy: flag(listen.send_proxy.as_ref(), at),
-        tls: listen.tls.as_ref().map(|tls| tls_claim(tls, Verify::None)),
-        send_tls: listen.send_tls.as_ref().map(|tls| tls_claim(tls, Verify::Required)),
+        tls: listen.tls.as_ref().map(|tls| tls_claim(tls, *VERIFY_CLIENTS)),
+        send_tls: listen.send_tls.as_ref().map(|tls| tls_claim(tls, *VERIFY_SERVERS)),
         max_body: Fact::absent(),
         server_name: written_or_absent(listen.server_name.as_ref()),
         redirect: None,
@@ -391,7 +392,7 @@ fn http_claim(http: &Http, (unit, listen, forward): ForwardingPort, servers: Vec
         maxconn: Fact::absent(),
         accept_proxy: flag(None, at),
         send_proxy: flag(None, at),
-        tls: http.tls.as_ref().map(|tls| tls_claim(tls, Verify::None)),
+        tls: http.tls.as_ref().map(|tls| tls_claim(tls, *VERIFY_CLIENTS)),
         send_tls: None,
         max_body: written_or(http.max_body.as_ref(), *MAX_BODY, at),
         server_name: written_or_absent(named),
@@ -410,7 +411,7 @@ fn http_claim(http: &Http, (unit, listen, forward): ForwardingPort, servers: Vec
 
 fn balance(written: Option<&Spanned<Balance>>, at: Span) -> Fact<String> {
     let written = written.map(|balance| Spanned::new(balance.value.word().to_owned(), balance.span));
-    written_or(written.as_ref(), "leastconn".to_owned(), at)
+    written_or(written.as_ref(), NGINX_BALANCE.clone(), at)
 }
 
 fn flag(written: Option<&Spanned<bool>>, at: Span) -> Fact<bool> {
@@ -423,7 +424,7 @@ pub(super) fn tls_claim(tls: &Tls, usual: Verify) -> TlsClaim {
     TlsClaim {
         files: tls.files.clone(),
         verify: written_or(tls.verify.as_ref(), usual, at),
-        minimum: written_or(tls.minimum.as_ref(), TlsVersion::V12, at),
+        minimum: written_or(tls.minimum.as_ref(), *TLS_MINIMUM, at),
         inter_node: Fact::absent(),
         span: at,
     }

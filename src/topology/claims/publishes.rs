@@ -3,9 +3,10 @@ use rustc_hash::FxHashSet;
 use crate::diagnostic::Diagnostic;
 use crate::system::{Component, Fact, Id, ListenClaim, Origin, Program, PublishClaim, Unit, Value};
 use crate::topology::{Publish, Tls};
-use crate::values::{ANY_ADDRESS, LOOPBACK};
+use crate::values::ANY_ADDRESS;
 
 use super::broker_ports::opened_by;
+use super::defaults::BIND;
 use super::names::list;
 use super::port_names::{Meant, meant, opens};
 use super::{Builder, written_or};
@@ -89,8 +90,7 @@ impl<'a> Builder<'a> {
             return;
         };
         let at = publish.span;
-        let local = LOOPBACK;
-        let bind = written_or(publish.bind.as_ref(), local, at);
+        let bind = written_or(publish.bind.as_ref(), *BIND, at);
         let port = match &publish.port {
             Some(port) => Fact::written(port.value, port.span),
             None => Fact { value: Value::Absent, origin: Origin::Allocated(at) },

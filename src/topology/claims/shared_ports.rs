@@ -8,6 +8,7 @@ use crate::source::{Span, Spanned};
 use crate::topology::Tls;
 
 use super::Builder;
+use super::defaults::{TLS_MINIMUM, VERIFY_CLIENTS};
 
 /// A setting that applies to the whole port: its word, and its value and place where it is written.
 type Shared = (&'static str, Option<(String, Span)>);
@@ -70,8 +71,8 @@ fn of_tls(tls: Option<&Tls>) -> Vec<Shared> {
     let minimum = minimum.map(|minimum| (minimum.value.word().to_owned(), minimum.span));
     vec![
         ("tls", tls.map(|tls| (String::new(), tls.word))),
-        ("verify=", verify.filter(|(word, _)| word != "none")),
-        ("minimum=", minimum.filter(|(word, _)| word != "1.2")),
+        ("verify=", verify.filter(|(word, _)| word != VERIFY_CLIENTS.word())),
+        ("minimum=", minimum.filter(|(word, _)| word != TLS_MINIMUM.word())),
         ("authority", tls.and_then(|tls| said(tls.files.authority.as_ref()))),
     ]
 }

@@ -63,7 +63,7 @@ impl Lowering<'_> {
 
 fn listen(at: At<'_>) -> Option<Listen> {
     let (balance, check) = (at.prop("balance").text(), at.child("check").map(check));
-    let mode = at.prop("mode").choice(&[("tcp", Mode::Tcp), ("http", Mode::Http)]);
+    let mode = at.prop("mode").choice(&[Mode::Tcp, Mode::Http].map(|mode| (mode.word(), mode)));
     let (to, servers) = servers(at)?;
     Some(Listen {
         name: at.arg("name").name()?,

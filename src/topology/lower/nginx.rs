@@ -93,7 +93,7 @@ pub(super) fn via(at: At<'_>) -> Option<Spanned<Via>> {
 }
 
 fn followed(at: At<'_>) -> Option<Followed> {
-    let method = at.prop("follow").choice(&[("upsync", Follow::Upsync), ("dns", Follow::Dns)]);
+    let method = at.prop("follow").choice(&[Follow::Upsync, Follow::Dns].map(|method| (method.word(), method)));
     let (key, interval, wait) = (at.prop("key").text(), at.prop("interval").duration(), at.prop("wait").duration());
     Some(Followed { through: at.prop("through").reference(RefKind::Component)?, method, key, interval, wait })
 }

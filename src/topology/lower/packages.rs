@@ -8,6 +8,7 @@ use crate::schema::Schema;
 use crate::source::{Span, Spanned};
 use crate::syntax::Node;
 use crate::system::Program;
+use crate::topology::claims::defaults::FOLLOW;
 use crate::values::{Distribution, Follow, Version};
 
 use super::super::{Component, Host, Nginx, Topology};
@@ -206,7 +207,7 @@ fn only_in_containers(component: &Component, distribution: Spanned<Distribution>
 /// The packages of nginx lack the module that follows an application through Consul's store.
 fn upsync(nginx: &Nginx) -> Option<Diagnostic> {
     let followed = nginx.streams.iter().map(|of| &of.followed).chain(nginx.https.iter().map(|of| &of.followed));
-    let method = |method: &Option<Spanned<Follow>>| method.map_or(Follow::Upsync, |method| method.value);
+    let method = |method: &Option<Spanned<Follow>>| method.map_or(*FOLLOW, |method| method.value);
     let followed = followed.flatten().find(|followed| method(&followed.method) == Follow::Upsync)?;
     Some(
         Diagnostic::new("only-in-containers", format!("nginx of `{}` cannot follow with upsync", nginx.name.value))

@@ -179,7 +179,7 @@ fn exchange(at: At<'_>) -> Option<Exchange> {
 }
 
 fn broker(at: At<'_>) -> Option<Node> {
-    let kind = at.prop("kind").choice(&[("disc", NodeKind::Disc), ("ram", NodeKind::Ram)]);
+    let kind = at.prop("kind").choice(&[NodeKind::Disc, NodeKind::Ram].map(|kind| (kind.word(), kind)));
     let cookie = at.prop("cookie").reference(RefKind::Secret);
     let tls = at.child("tls").map(tls::files);
     member(at).map(|node| Node { kind, cookie, tls, ..node })

@@ -6,17 +6,16 @@ use super::settings::{Key, Settings};
 use super::values::{part, text};
 use crate::adopt::haproxy::{Line, Word};
 use crate::source::Spanned;
-use crate::system::{AskClaim, Fact, Origin, ProbeClaim, StepClaim, Value};
+use crate::system::{AskClaim, Fact, OWN_FALL, OWN_INTER, OWN_RISE, Origin, ProbeClaim, StepClaim, Value};
 use crate::values::{CheckKind, CheckPort};
 
-/// How the servers of a section are checked, as the first of them that is: `None` if none is. The defaults are in
-/// `include/haproxy/defaults.h` of HAProxy, the same since 1.5.
+/// How the servers of a section are checked, as the first of them that is: `None` if none is.
 /// With `whole`, a check of another port has its kind too.
 pub(super) fn probe(backend: &Proxy<'_>, whole: bool) -> Option<ProbeClaim> {
     let settings = &backend.settings;
     let server = backend.servers.iter().find(|server| server.options.word(Opt::Check).is_some())?;
     let (line, options) = (server.line, &server.options);
-    let every = options.time(line, Opt::Inter).unwrap_or_else(|| Fact::usual(2_000));
+    let every = options.time(line, Opt::Inter).unwrap_or_else(|| Fact::usual(OWN_INTER));
     let pace = |option| options.time(line, option).unwrap_or_else(|| inherited(&every));
     // A check of another port or address tests something else.
     let elsewhere = options.word(Opt::Port).or(options.word(Opt::Addr));
@@ -35,8 +34,8 @@ pub(super) fn probe(backend: &Proxy<'_>, whole: bool) -> Option<ProbeClaim> {
             Some(_) => settings.timeout(Key::CheckTimeout),
             None => inherited(&every),
         },
-        rise: count(options.number(line, Opt::Rise), 2),
-        fall: count(options.number(line, Opt::Fall), 3),
+        rise: count(options.number(line, Opt::Rise), OWN_RISE),
+        fall: count(options.number(line, Opt::Fall), OWN_FALL),
         every,
         path,
         host,

@@ -30,7 +30,7 @@ impl Painter<'_, '_> {
             let thing = self.part(id, Kind::Plugin, &plugin.value, plugin.span);
             self.things.push(thing);
         }
-        self.definitions(id, of.version().map_or("classic", |version| of.queue_type_on(version)));
+        self.definitions(id, of.queue_type());
     }
 }
 

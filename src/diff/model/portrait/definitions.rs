@@ -175,5 +175,5 @@ fn arguments<'a>(thing: &mut Item<'a>, all: &'a [(Spanned<String>, Spanned<Polic
 /// `rabbit_quorum_queue.erl`).
 fn type_without<'a>(queue: &QueueClaim, default: &'a str) -> &'a str {
     let lasts = queue.durable.known() != Some(&false) && queue.auto_delete.known() != Some(&true);
-    if lasts { default } else { "classic" }
+    if lasts { default } else { crate::derive::QUEUE_TYPE }
 }
