@@ -5,13 +5,14 @@ use std::sync::OnceLock;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::derive::availability::Clusters;
 use crate::derive::{BrokerConf, Derived, Group};
 use crate::system::{Component, Id, ProcessClaim, System, Unit, VrrpClaim};
 
-use super::brokers::{self, Cluster};
 use super::clients::Clients;
 use super::proxies::{self, Forwarding, Likely};
 use super::settings::Settings;
+use super::{brokers, servers};
 
 /// Everything that rules may read.
 #[derive(Clone, Copy)]
@@ -23,10 +24,12 @@ pub struct Context<'a> {
     pub(super) tables: &'a Tables<'a>,
 }
 
-/// Each is made by the first rule that asks for it.
+/// Each table is made by the first rule that asks for it.
 #[derive(Default)]
 pub(super) struct Tables<'a> {
-    clusters: OnceLock<Vec<Cluster<'a>>>,
+    broker_clusters: OnceLock<Vec<brokers::Cluster<'a>>>,
+    consul_clusters: OnceLock<Vec<servers::Cluster<'a>>>,
+    availability: OnceLock<Clusters<'a>>,
     settings: OnceLock<Settings<'a>>,
     confs: OnceLock<BTreeMap<Id<Component>, BrokerConf<'a>>>,
     clients: OnceLock<Clients<'a>>,
@@ -48,8 +51,18 @@ impl<'a> Context<'a> {
     }
 
     /// All clusters of brokers, in the order of declaration.
-    pub(super) fn clusters(&self) -> &'a [Cluster<'a>] {
-        self.tables.clusters.get_or_init(|| brokers::clusters(self.system))
+    pub(super) fn broker_clusters(&self) -> &'a [brokers::Cluster<'a>] {
+        self.tables.broker_clusters.get_or_init(|| brokers::clusters(self.system))
+    }
+
+    /// All clusters of Consul servers, in the order of declaration.
+    pub(super) fn consul_clusters(&self) -> &'a [servers::Cluster<'a>] {
+        self.tables.consul_clusters.get_or_init(|| servers::clusters(self))
+    }
+
+    /// What each cluster needs in order to serve.
+    pub(super) fn availability(&self) -> &'a Clusters<'a> {
+        self.tables.availability.get_or_init(|| Clusters::of(self.system))
     }
 
     /// The lines of `rabbitmq.conf` that count.
@@ -73,12 +86,12 @@ impl<'a> Context<'a> {
     }
 
     /// The servers outside of what is described that are likely brokers.
-    pub(super) fn likely(&self) -> &'a Likely<'a> {
+    pub(super) fn likely_brokers(&self) -> &'a Likely<'a> {
         self.tables.likely.get_or_init(|| Likely::of(self.system))
     }
 
     /// The process of each unit that is a proxy.
-    pub(super) fn process_of(&self) -> &'a FxHashMap<Id<Unit>, &'a ProcessClaim> {
-        self.tables.processes.get_or_init(|| proxies::process_of(self.system))
+    pub(super) fn process_by_unit(&self) -> &'a FxHashMap<Id<Unit>, &'a ProcessClaim> {
+        self.tables.processes.get_or_init(|| proxies::process_by_unit(self.system))
     }
 }

@@ -65,7 +65,7 @@ pub(super) fn carries_messages(listen: &ListenClaim) -> bool {
 /// The proxy that forwards each port.
 pub(super) type Forwarding<'a> = FxHashMap<Id<ListenClaim>, &'a ProxyClaim>;
 
-/// Without the ports that have several: there, a condition chooses for each connection.
+/// The proxy of each port. Ports with several are left out: a condition chooses one for each connection.
 pub(super) fn forwarding(system: &System) -> Forwarding<'_> {
     let (mut from, mut several) = (Forwarding::default(), FxHashSet::default());
     for proxy in system.proxies.values() {
@@ -259,6 +259,6 @@ pub(super) fn limit(process: &ProcessClaim, proxy: &ProxyClaim) -> Option<(i64, 
 }
 
 /// The process of each unit that is a proxy.
-pub(super) fn process_of(system: &System) -> FxHashMap<Id<Unit>, &ProcessClaim> {
+pub(super) fn process_by_unit(system: &System) -> FxHashMap<Id<Unit>, &ProcessClaim> {
     system.processes.values().map(|claim| (claim.unit, claim)).collect()
 }

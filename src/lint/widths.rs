@@ -30,7 +30,7 @@ pub(super) struct Widths<'a> {
 /// Each port of each nginx that leads to balancers of which a limit is known.
 pub(super) fn widths<'a>(context: &Context<'a>) -> Vec<Widths<'a>> {
     let system = context.system;
-    let processes = context.process_of();
+    let processes = context.process_by_unit();
     let balancers = system.proxies.values().filter(|proxy| program(system, proxy.unit) == Program::Haproxy);
     let balancers: FxHashMap<Id<ListenClaim>, &ProxyClaim> = balancers.map(|proxy| (proxy.listen, proxy)).collect();
     let entries = system.proxies.values().filter(|proxy| program(system, proxy.unit) == Program::Nginx);

@@ -29,7 +29,7 @@ impl<'t> Fitting<'t> {
                 (token, slot)
             };
             n += 1;
-            if token.glued || value.glued || is_key && !is_closed(text, token) || !is_closed(text, value) {
+            if token.glued || value.glued || (is_key && !is_closed(text, token)) || !is_closed(text, value) {
                 return None;
             }
             values.push((value, slot));

@@ -121,7 +121,7 @@ pub(crate) fn tokens(text: &str) -> Vec<Token> {
 fn word_length(text: &str) -> Option<usize> {
     let ends = |c: char| c.is_whitespace() || matches!(c, ';' | '{' | '}' | '=' | '(' | ')' | '"' | '\u{FEFF}');
     // Most words have only these bytes, which need no decoding.
-    let usual = text.bytes().take_while(|byte| matches!(byte, b'a'..=b'z' | b'-'..=b'9')).count();
+    let usual = text.bytes().take_while(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.' | b'/')).count();
     Some(usual + text[usual..].find(ends)?)
 }
 

@@ -21,14 +21,14 @@ pub const RULE: Rule = Rule {
 /// What uses an address: units, or hosts on the LAN between them.
 #[derive(Default)]
 struct Wanted<'a> {
-    units: Vec<(Span, User<'a>)>,
-    vips: Vec<(Span, User<'a>)>,
+    units: Vec<(Span, AddressUser<'a>)>,
+    vips: Vec<(Span, AddressUser<'a>)>,
     taken: Option<(Span, &'static str)>,
 }
 
 /// What uses an address, by its name.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum User<'a> {
+enum AddressUser<'a> {
     Unit(&'a str),
     Host(&'a str),
     Vip(&'a str),
@@ -36,7 +36,7 @@ enum User<'a> {
     VipOf(&'a str),
 }
 
-impl fmt::Display for User<'_> {
+impl fmt::Display for AddressUser<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Unit(name) => write!(f, "`{name}`"),
@@ -119,27 +119,29 @@ fn wanted(system: &System) -> BTreeMap<(Id<Segment>, IpAddr), Wanted<'_>> {
         let unit = &system.units[claim.unit];
         let host = &system.hosts[unit.host].name.value;
         if system.segments[claim.segment].kind != SegmentKind::Lan {
-            let place = (place(&claim.ip, unit.name.span), User::Unit(&unit.name.value));
+            let place = (place(&claim.ip, unit.name.span), AddressUser::Unit(&unit.name.value));
             wanted.entry((claim.segment, *ip)).or_default().units.push(place);
         } else if hosts.insert((claim.segment, *ip, unit.host)) {
-            let place = (place(&claim.ip, unit.name.span), User::Host(host));
+            let place = (place(&claim.ip, unit.name.span), AddressUser::Host(host));
             wanted.entry((claim.segment, *ip)).or_default().units.push(place);
         }
     }
     let own: FxHashSet<_> =
         system.addresses.values().filter_map(|claim| Some((claim.unit, claim.segment, *claim.ip.known()?))).collect();
-    let mut owners: FxHashMap<(Id<Segment>, IpAddr), FxHashSet<User<'_>>> = FxHashMap::default();
+    let mut owners: FxHashMap<(Id<Segment>, IpAddr), FxHashSet<AddressUser<'_>>> = FxHashMap::default();
     for claim in system.vrrps.values() {
         // With priority 255, the VIP is this member's own address.
         let owner = claim.priority.known() == Some(&255);
         for (vip, ip) in claim.vips.iter().filter_map(|vip| Some((vip, *vip.known()?))) {
-            let name = claim
-                .declared
-                .map_or_else(|| User::VipOf(name_of(system, claim)), |vip| User::Vip(&system.vips[vip].name.value));
+            let name = claim.declared.map_or_else(
+                || AddressUser::VipOf(name_of(system, claim)),
+                |vip| AddressUser::Vip(&system.vips[vip].name.value),
+            );
             let entry = wanted.entry((claim.segment, ip)).or_default();
             if owner && own.contains(&(claim.unit, claim.segment, ip)) {
                 let unit = &system.units[claim.unit];
-                let names = [User::Unit(&unit.name.value), User::Host(&system.hosts[unit.host].name.value)];
+                let names =
+                    [AddressUser::Unit(&unit.name.value), AddressUser::Host(&system.hosts[unit.host].name.value)];
                 owners.entry((claim.segment, ip)).or_default().extend(names);
             }
             let span = place(vip, claim.span);
@@ -164,7 +166,7 @@ fn wanted(system: &System) -> BTreeMap<(Id<Segment>, IpAddr), Wanted<'_>> {
         // the machines.
         for id in machines.remove(ip).into_iter().flatten().filter(|id| hosts.insert((*segment, *ip, *id))) {
             let host = &system.hosts[id];
-            entry.units.push((place(&host.address, host.name.span), User::Host(&host.name.value)));
+            entry.units.push((place(&host.address, host.name.span), AddressUser::Host(&host.name.value)));
         }
     }
     for (id, segment) in system.segments.iter() {

@@ -13,7 +13,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let mut hops = Hops::of(context);
-    let likely = context.likely();
+    let likely = context.likely_brokers();
     for proxy in proxies(context).filter(|proxy| proxy.servers.len() > 1) {
         let Some(span) = written(&proxy.balance) else { continue };
         let turn = proxy.balance.known().is_some_and(|balance| ["roundrobin", "static-rr"].contains(&balance.as_str()));

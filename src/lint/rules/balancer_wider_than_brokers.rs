@@ -15,7 +15,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let processes = context.process_of();
+    let processes = context.process_by_unit();
     let containers: FxHashMap<Id<Unit>, &ContainerClaim> =
         system.containers.values().map(|claim| (claim.unit, claim)).collect();
     for proxy in proxies(context).filter(|proxy| program(system, proxy.unit) == Program::Haproxy) {

@@ -1,6 +1,6 @@
 use crate::derive::availability::majority;
 use crate::lint::members::{Disagreement, How, MemberValue, Places};
-use crate::lint::servers::{clusters, said};
+use crate::lint::servers::said;
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Coverage, Form};
@@ -15,8 +15,8 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let closed = matches!(context.system.coverage, Coverage::Closed);
-    for cluster in clusters(context) {
-        let all = said(context, &cluster, |claim| &claim.bootstrap_expect);
+    for cluster in context.consul_clusters() {
+        let all = said(context, cluster, |claim| &claim.bootstrap_expect);
         let Ok(servers) = i64::try_from(cluster.servers.len()) else { continue };
         let name = cluster.name;
         let (below, rest): (Vec<_>, Vec<_>) = all.into_iter().partition(|one| one.value < 0);

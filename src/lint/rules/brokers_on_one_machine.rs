@@ -18,7 +18,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let mut hops = Hops::of(context);
-    let likely = context.likely();
+    let likely = context.likely_brokers();
     let mut servers: FxHashMap<Id<ForwardClaim>, Vec<&ServerAddressClaim>> = FxHashMap::default();
     for server in system.server_addresses.values() {
         servers.entry(server.forward).or_default().push(server);

@@ -19,7 +19,7 @@ const IN_FILES: &str =
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let likely = context.likely();
+    let likely = context.likely_brokers();
     for proxy in proxies(context) {
         let Some(probe) = &proxy.check else { continue };
         if let Some(server) = likely.amqp(proxy).filter(|_| probe.kind.known() == Some(&CheckKind::Http)) {

@@ -13,7 +13,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let settings = context.settings();
-    let clusters = context.clusters();
+    let clusters = context.broker_clusters();
     let hints = settings.lines(clusters, "cluster_formation.target_cluster_size_hint");
     for (cluster, claim) in hints.filter(|(cluster, _)| cluster.whole) {
         let size = cluster.size();

@@ -13,7 +13,7 @@ pub const RULE: Rule = Rule {
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
-    for cluster in context.clusters() {
+    for cluster in context.broker_clusters() {
         let Some((version, at)) = release(context.system, cluster.id) else { continue };
         if cluster.size() < 2
             || !rabbitmq_has("quorum-queues", version)

@@ -14,9 +14,9 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let processes = context.process_of();
+    let processes = context.process_by_unit();
     let mut hops = Hops::of(context);
-    let likely = context.likely();
+    let likely = context.likely_brokers();
     for proxy in proxies(context).filter(|proxy| proxy.mode.known() == Some(&Mode::Tcp)) {
         // Short sessions leave the queue soon: for them, limits of servers are meant to work like this.
         let files = system.form == Form::Files;

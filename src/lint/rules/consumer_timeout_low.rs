@@ -29,7 +29,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         release(system, cluster).is_none_or(|(version, _)| rabbitmq_has("consumer-timeout-of-classic-queues", version))
     };
     let settings = context.settings();
-    for (cluster, claim) in settings.lines(context.clusters(), "consumer_timeout") {
+    for (cluster, claim) in settings.lines(context.broker_clusters(), "consumer_timeout") {
         judge(&claim.value, closes(cluster.id), sink);
     }
     for claim in system.policies.values() {

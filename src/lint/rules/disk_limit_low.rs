@@ -23,7 +23,7 @@ const IN_FILES: &str = "write `disk_free_limit.absolute` with as much as the bro
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let settings = context.settings();
-    let clusters = context.clusters();
+    let clusters = context.broker_clusters();
     for cluster in clusters {
         relative(settings, cluster, sink);
         if system.form == Form::Files && cluster.has_defaults() {

@@ -1,4 +1,4 @@
-use crate::derive::availability::{Clusters, Minority, majority};
+use crate::derive::availability::{Minority, majority};
 use crate::lint::brokers::release;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::system::Form;
@@ -15,14 +15,14 @@ const THREE: &str = "run three, of which one can fail, or one";
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let (availability, settings) = (Clusters::of(system), context.settings());
-    for cluster in context.clusters().iter().filter(|cluster| cluster.whole) {
+    let (availability, settings) = (context.availability(), context.settings());
+    for cluster in context.broker_clusters().iter().filter(|cluster| cluster.whole) {
         let brokers = cluster.brokers.len();
         if brokers == 0 || brokers % 2 == 1 {
             continue;
         }
         // `pause-minority-of-two` reports a setting that makes it worse. In a topology, both can be changed one by one.
-        let pauses = settings.lines(std::slice::from_ref(&cluster), "cluster_partition_handling");
+        let pauses = settings.lines(std::slice::from_ref(cluster), "cluster_partition_handling");
         let pauses = pauses.filter(|(_, claim)| claim.value.value.line() == "pause_minority").count() > 0;
         if system.form == Form::Files && brokers == 2 && pauses && availability.minority(cluster.id) == Minority::Pauses
         {
@@ -36,7 +36,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                     "a majority is {} brokers, so {} can fail, the same as with {}; and if the network splits in the \
                      middle, neither half serves clients",
                     majority(brokers),
-                    brokers / 2 - 1,
+                    brokers - majority(brokers),
                     brokers - 1
                 ))
                 .help(format!("declare {} or {}", brokers - 1, brokers + 1))

@@ -1,6 +1,6 @@
 use crate::derive::availability::majority;
 use crate::lint::members::{How, few};
-use crate::lint::servers::{clusters, said};
+use crate::lint::servers::said;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::system::{Coverage, Form};
 
@@ -14,8 +14,8 @@ pub const RULE: Rule = Rule {
 
 /// In files, servers may be missing, but each tells how many there are.
 fn in_files(context: &Context<'_>, sink: &mut Sink) {
-    for cluster in clusters(context) {
-        let mut expected = said(context, &cluster, |claim| &claim.bootstrap_expect);
+    for cluster in context.consul_clusters() {
+        let mut expected = said(context, cluster, |claim| &claim.bootstrap_expect);
         expected.retain(|one| one.how == How::Written);
         let Some(servers) = expected.first().map(|one| one.value).filter(|servers| *servers > 0 && servers % 2 == 0)
         else {
@@ -49,7 +49,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     if !matches!(context.system.coverage, Coverage::Closed) {
         return;
     }
-    for cluster in clusters(context) {
+    for cluster in context.consul_clusters() {
         let servers = cluster.servers.len();
         if servers == 0 || servers % 2 == 1 {
             continue;
@@ -69,7 +69,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                     "a leader needs {} servers, so {} can fail, the same as with {}; and if the network splits in the \
                      middle, neither half serves clients",
                     majority(servers),
-                    servers / 2 - 1,
+                    servers - majority(servers),
                     servers - 1
                 ))
                 .help(format!("declare {} or {}", servers - 1, servers + 1))

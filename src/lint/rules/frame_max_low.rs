@@ -13,7 +13,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let settings = context.settings();
-    for (cluster, claim) in settings.lines(context.clusters(), "frame_max") {
+    for (cluster, claim) in settings.lines(context.broker_clusters(), "frame_max") {
         let Some((version, at)) = release(system, cluster.id) else { continue };
         let large = rabbitmq_has("large-frames-only", version);
         let least = if large { 8_192 } else { 4_096 };

@@ -2,7 +2,6 @@ use std::net::IpAddr;
 
 use rustc_hash::FxHashSet;
 
-use crate::lint::servers::clusters;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::Value;
 
@@ -21,7 +20,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         .filter(|publish| !publish.bind.known().is_some_and(IpAddr::is_loopback))
         .map(|publish| publish.unit)
         .collect();
-    for cluster in clusters(context) {
+    for cluster in context.consul_clusters() {
         let open = cluster.servers.iter().filter(|claim| claim.gossip.value == Value::Absent).count();
         // Another rule reports servers that differ; a single server has no gossip traffic.
         if cluster.servers.len() < 2 || open < cluster.servers.len() {

@@ -58,7 +58,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let users: FxHashSet<Id<Component>> =
         system.users.values().filter(|user| user.name.span.is_some()).map(|user| user.cluster).collect();
     let (mut having, mut letting) = (Vec::new(), Alike::default());
-    for cluster in context.clusters() {
+    for cluster in context.broker_clusters() {
         let open = open(settings, cluster);
         let guests = guests.remove(&cluster.id).unwrap_or_default();
         match open {
@@ -73,7 +73,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                     letting.add(cluster.name, [(claim.key.span, text)]);
                 }
             }
-            Some(claim) if guests.is_empty() => undeclared(&cluster, claim, sink),
+            Some(claim) if guests.is_empty() => undeclared(cluster, claim, sink),
             open => {
                 // In files, one habit is one finding.
                 if having.is_empty() || !files {

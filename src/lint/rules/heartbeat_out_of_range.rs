@@ -17,7 +17,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     // Below its least, one slow answer ends a connection (rabbitmq.com/docs/heartbeats, "Heartbeats Can Be Too Low"). The default of the
     // releases before 3.5 was 580 s.
     let range = schema::range("rabbitmq", "heartbeat");
-    for (_, claim) in settings.lines(context.clusters(), "heartbeat") {
+    for (_, claim) in settings.lines(context.broker_clusters(), "heartbeat") {
         let Some(seconds) =
             claim.value.value.whole().filter(|seconds| *seconds > 0 && !range.contains(seconds.saturating_mul(1000)))
         else {

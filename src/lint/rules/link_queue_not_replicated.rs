@@ -24,7 +24,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let vhost = (claim.cluster, system.vhost(claim.vhost));
         mirrored.entry(vhost).or_default().add(claim.pattern.known().map(String::as_str));
     }
-    let sizes: FxHashMap<_, _> = context.clusters().iter().map(|cluster| (cluster.id, cluster.size())).collect();
+    let sizes: FxHashMap<_, _> = context.broker_clusters().iter().map(|cluster| (cluster.id, cluster.size())).collect();
     for upstream in system.parameters.values().filter(|claim| claim.component.value == UPSTREAM) {
         let Some(link) = upstream.link.as_deref() else { continue };
         let Some((version, at)) = release(system, upstream.cluster) else { continue };

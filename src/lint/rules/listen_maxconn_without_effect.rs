@@ -11,7 +11,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let processes = context.process_of();
+    let processes = context.process_by_unit();
     for proxy in proxies(context) {
         let (Some(span), Some(own)) = (written(&proxy.maxconn), proxy.maxconn.known()) else { continue };
         let Some(process) = processes.get(&proxy.unit) else { continue };

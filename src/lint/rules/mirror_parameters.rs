@@ -26,7 +26,7 @@ const SHOWN: usize = 16;
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let clusters: FxHashMap<_, _> = context.clusters().iter().map(|cluster| (cluster.id, cluster)).collect();
+    let clusters: FxHashMap<_, _> = context.broker_clusters().iter().map(|cluster| (cluster.id, cluster)).collect();
     let known: Known<'_> =
         system.brokers.values().filter_map(|broker| Some((broker.cluster, broker.node.known()?.as_str()))).collect();
     let refused = rejected(system.form);

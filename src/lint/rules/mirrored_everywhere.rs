@@ -16,7 +16,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let sizes: FxHashMap<_, _> = context.clusters().iter().map(|cluster| (cluster.id, cluster)).collect();
+    let sizes: FxHashMap<_, _> = context.broker_clusters().iter().map(|cluster| (cluster.id, cluster)).collect();
     for claim in system.policies.values() {
         let Some(value) = claim.get("ha-mode").filter(|value| value.value == PolicyValue::Text("all".to_owned()))
         else {

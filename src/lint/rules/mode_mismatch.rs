@@ -16,7 +16,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let mut hops = Hops::of(context);
-    let likely = context.likely();
+    let likely = context.likely_brokers();
     for proxy in proxies(context).filter(|proxy| proxy.mode.known() == Some(&Mode::Http)) {
         let end = hops.end(proxy).filter(|end| !end.protocol.is_none_or(Protocol::begins_with_request));
         let where_to = match (end, likely.amqp(proxy)) {

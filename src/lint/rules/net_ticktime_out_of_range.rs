@@ -15,7 +15,7 @@ const IN_FILES: &str = "write 20 to 60, or leave it out (60 by default)";
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let settings = context.settings();
-    let clusters = context.clusters();
+    let clusters = context.broker_clusters();
     for (cluster, claim) in settings.lines(clusters, "net_ticktime").filter(|(cluster, _)| cluster.size() > 1) {
         let Some(seconds) = claim.value.value.whole().filter(|seconds| *seconds > 0 && !GOOD.contains(seconds)) else {
             continue;

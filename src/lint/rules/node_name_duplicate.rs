@@ -1,7 +1,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::few;
-use crate::lint::servers::{clusters, said};
+use crate::lint::servers::said;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Id, System};
@@ -37,9 +37,9 @@ fn rabbitmq(system: &System, sink: &mut Sink) {
 }
 
 fn consul(context: &Context<'_>, sink: &mut Sink) {
-    for cluster in clusters(context) {
+    for cluster in context.consul_clusters() {
         let mut names: BTreeMap<String, Vec<Span>> = BTreeMap::new();
-        for one in said(context, &cluster, |claim| &claim.node) {
+        for one in said(context, cluster, |claim| &claim.node) {
             // As Consul compares them.
             names.entry(one.value.to_ascii_lowercase()).or_default().push(one.span);
         }

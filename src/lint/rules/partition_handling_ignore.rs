@@ -1,4 +1,4 @@
-use crate::derive::availability::{Clusters, Minority, heeds_partitions};
+use crate::derive::availability::{Minority, heeds_partitions};
 use crate::lint::brokers::{Cluster, release};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::system::{Form, System};
@@ -35,8 +35,8 @@ fn unset(system: &System, cluster: &Cluster<'_>, sink: &mut Sink) {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let (settings, availability) = (context.settings(), Clusters::of(system));
-    let clusters = context.clusters();
+    let (settings, availability) = (context.settings(), context.availability());
+    let clusters = context.broker_clusters();
     for cluster in clusters.iter().filter(|cluster| cluster.size() > 1) {
         let is_set = settings.get(cluster.id, "cluster_partition_handling").is_some();
         if system.form == Form::Files && !is_set && cluster.has_defaults() {

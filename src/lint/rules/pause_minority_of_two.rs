@@ -1,4 +1,4 @@
-use crate::derive::availability::{Clusters, Minority};
+use crate::derive::availability::Minority;
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::system::Form;
 
@@ -12,8 +12,8 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let (settings, availability) = (context.settings(), Clusters::of(system));
-    let clusters = context.clusters();
+    let (settings, availability) = (context.settings(), context.availability());
+    let clusters = context.broker_clusters();
     for (cluster, claim) in settings.lines(clusters, "cluster_partition_handling") {
         if cluster.size() != 2
             || system.form == Form::Files && !cluster.whole

@@ -20,7 +20,7 @@ const USUAL: i64 = 2_000;
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let processes = context.process_of();
+    let processes = context.process_by_unit();
     let mut narrow: FxHashMap<Id<Unit>, Vec<(Span, &str)>> = FxHashMap::default();
     for proxy in proxies(context).filter(|proxy| program(system, proxy.unit) == Program::Haproxy) {
         let version = component(system, proxy.unit).release.version.known();
@@ -29,7 +29,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         }
     }
     for (unit, process) in processes {
-        let Some(ports) = narrow.get(&unit) else { continue };
+        let Some(ports) = narrow.get(unit) else { continue };
         let Some((at, most)) = written(&process.connections).zip(process.connections.known()) else { continue };
         if *most <= USUAL {
             continue;

@@ -33,7 +33,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for claim in system.queues.values() {
         declared.entry(claim.cluster).or_default().push(claim);
     }
-    for cluster in context.clusters().iter().filter(|cluster| cluster.size() > 1) {
+    for cluster in context.broker_clusters().iter().filter(|cluster| cluster.size() > 1) {
         let Some((version, at)) = release(system, cluster.id) else { continue };
         // Since 3.13, hacc makes quorum queues the default; another type is then intended. So it is in files that set it.
         let chooses =

@@ -15,7 +15,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let sizes: rustc_hash::FxHashMap<_, _> =
-        context.clusters().iter().map(|cluster| (cluster.id, cluster.size())).collect();
+        context.broker_clusters().iter().map(|cluster| (cluster.id, cluster.size())).collect();
     for claim in system.queues.values() {
         let Some((version, at)) = release(system, claim.cluster) else { continue };
         let (what, feature, since) = match claim.kind.known() {

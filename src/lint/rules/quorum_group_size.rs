@@ -19,7 +19,7 @@ const KEYS: [&str; 2] =
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let settings = context.settings();
-    let clusters = context.clusters().iter().filter(|cluster| cluster.whole);
+    let clusters = context.broker_clusters().iter().filter(|cluster| cluster.whole);
     let clusters: FxHashMap<_, _> = clusters.map(|cluster| (cluster.id, cluster)).collect();
     for claim in system.settings.values().filter(|claim| KEYS.contains(&claim.key.value.as_str())) {
         let counts = settings.beside(claim, &claim.key.value).is_some_and(|last| std::ptr::eq(last, claim));

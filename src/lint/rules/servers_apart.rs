@@ -1,5 +1,4 @@
 use crate::lint::apart::apart;
-use crate::lint::servers::clusters;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::system::{Id, Unit};
 
@@ -12,7 +11,7 @@ pub const RULE: Rule = Rule {
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
-    for cluster in clusters(context) {
+    for cluster in context.consul_clusters() {
         let servers: Vec<Id<Unit>> = cluster.servers.iter().map(|claim| claim.unit).collect();
         let Some(labels) = apart(context.system, &servers) else { continue };
         sink.finding(format!("the servers of `{}` share no network", cluster.name))

@@ -18,7 +18,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         if needed < 2 || needed > nodes {
             continue;
         }
-        let (note, help) = if needed * 2 <= nodes {
+        let (note, help) = if needed < majority(nodes) {
             let note = format!(
                 "if the network splits in the middle, both halves go on with {} nodes each, and their data differs",
                 nodes / 2

@@ -5,7 +5,6 @@ use rustc_hash::FxHashSet;
 
 use crate::lint::allow::Allows;
 use crate::lint::members::{Places, list, name_of, names, vip_words};
-use crate::lint::servers::clusters;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Coverage, Host, Id, System, Unit};
@@ -126,7 +125,7 @@ fn spreads<'a>(context: &Context<'a>) -> Vec<Spread<'a>> {
         let at = first.vips.first().map_or(first.span, |vip| crate::lint::members::place(vip, first.span));
         spreads.push(Spread { what: "members", of: vip_words(context, group).to_string(), at, units: units.collect() });
     }
-    for cluster in clusters(context) {
+    for cluster in context.consul_clusters() {
         let units = cluster.servers.iter().map(|claim| place(claim.unit)).collect();
         spreads.push(Spread { what: "Consul servers", of: format!("`{}`", cluster.name), at: cluster.span, units });
     }

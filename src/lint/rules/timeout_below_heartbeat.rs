@@ -1,3 +1,4 @@
+use crate::derive::OWN_HEARTBEAT;
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, heartbeats, idle, is_amqp, only, proxies, time, written};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
@@ -15,14 +16,11 @@ pub const RULE: Rule = Rule {
     check: Check::Both(check),
 };
 
-/// Seconds that RabbitMQ suggests by default, since 3.5.5.
-const USUAL: u64 = 60;
-
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let heartbeats = heartbeats(context);
     let mut hops = Hops::of(context);
-    let likely = context.likely();
+    let likely = context.likely_brokers();
     for proxy in proxies(context).filter(|proxy| proxy.mode.known() == Some(&Mode::Tcp)) {
         // Zero is `timeout-zero`.
         let Some((idle, at)) = idle(proxy) else { continue };
@@ -36,8 +34,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             if let Some((beat, span)) = only(&heartbeats) {
                 (beat, (span, format!("a heartbeat of {beat}s")), false)
             } else {
-                let text = format!("the port of AMQP, with a heartbeat of {USUAL}s by default");
-                (USUAL, (server.port.span(), text), false)
+                let text = format!("the port of AMQP, with a heartbeat of {OWN_HEARTBEAT}s by default");
+                (OWN_HEARTBEAT.unsigned_abs(), (server.port.span(), text), false)
             }
         };
         let cut = idle <= beat.saturating_mul(500);

@@ -14,7 +14,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    for cluster in context.clusters().iter().filter(|cluster| cluster.whole) {
+    for cluster in context.broker_clusters().iter().filter(|cluster| cluster.whole) {
         // ram-node-removed reports RAM nodes on releases that have none.
         if release(system, cluster.id).is_none_or(|(version, _)| !rabbitmq_has("ram-nodes", version)) {
             continue;

@@ -30,7 +30,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let elsewhere = users_elsewhere(context);
     // A template of the user may add more users.
     let templates = context.system.templates.is_some();
-    for cluster in context.clusters() {
+    for cluster in context.broker_clusters() {
         if let Some(what) = elsewhere.get(&cluster.id) {
             if *what == Elsewhere::Users && !templates && !vhosts.contains_key(&cluster.id) {
                 no_vhost(cluster, sink);

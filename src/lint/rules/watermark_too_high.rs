@@ -17,7 +17,7 @@ const KILLED: &str = "the kernel kills the broker before it blocks publishers: m
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let settings = context.settings();
-    let clusters = context.clusters();
+    let clusters = context.broker_clusters();
     for (cluster, claim) in settings.lines(clusters, "vm_memory_high_watermark.absolute") {
         absolute(claim, cluster.memory, sink);
     }

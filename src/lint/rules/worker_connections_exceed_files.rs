@@ -50,7 +50,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
 /// In files, `worker_rlimit_nofile` counts, or else the limit of the container.
 fn in_files(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let processes = context.process_of();
+    let processes = context.process_by_unit();
     let containers: FxHashMap<Id<Unit>, &ContainerClaim> =
         system.containers.values().map(|claim| (claim.unit, claim)).collect();
     for claim in system.nginxes.values() {
