@@ -7,11 +7,11 @@ use rustc_hash::FxHashSet;
 
 use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
-use crate::digest;
+use crate::digest::{self, hex};
 use crate::lint;
 use crate::lint::Outcome;
 use crate::secrecy;
-use crate::secrets::{certificate_names, hex};
+use crate::secrets::certificate_names;
 use crate::source::{SourceMap, Span};
 use crate::syntax::Document;
 use crate::system::Secret;
@@ -88,18 +88,13 @@ pub fn before_rules(
         let model = hex(&digest::of(std::iter::once(said.as_str()).chain(unsaid.iter().map(|span| text(*span)))));
         (Arc::from(said), model, unsaid.iter().map(|span| (*span, digest::of([text(*span)]))).collect())
     };
-    let certificates = certificate_names(&topology, path.parent().unwrap_or(Utf8Path::new("")), world);
-    let claim = || {
-        topology::build(&topology, lock).map(|mut built| {
-            built.system.certificates = certificates;
-            (Derived::of(&built.system), built)
-        })
-    };
+    let claim = || topology::build(&topology, lock).map(|built| (Derived::of(&built.system), built));
     let shared = threads::pay(size(sources, first), WORTH_THREADS);
     let (claimed, (said, model, unsaid)) = threads::both(shared, claim, say);
     threads::free(shared, topology);
-    let (derived, topology::Built { system, lock }) =
+    let (derived, topology::Built { mut system, lock }) =
         claimed.map_err(|found| topology::at_their_use(found, sources))?;
+    system.certificates = certificate_names(&system, path.parent().unwrap_or(Utf8Path::new("")), world);
     Ok((Checked { system, derived, findings: Outcome::default(), hidden, lock, said, model, unsaid }, documents))
 }
 

@@ -5,29 +5,33 @@
 //!                                               ├─► system ─► derive ─┬─► lint ───► report
 //!  hand-written files ──► adopt ────────────────┘  (claims)  (groups, ├─► prove ──► report
 //!                                                             graph)  ├─► plan ───► store ─► out/
-//!                                                                     └─► diff ───► report
+//!                                                                     ├─► diff ───► report
+//!                                                                     └─► import ─► topo.kdl
 //! ```
 //!
-//! Phases are pure functions; lower ones never import higher ones. [`world`] is the only door to the outside, [`store`]
-//! the only writer.
+//! Phases are pure functions. Each module imports only from those above it in this file, and from [`secrecy`]. [`world`] is
+//! the only door to the outside; [`store`] writes output folders, locks and secrets.
+
+pub mod source;
 
 pub mod diagnostic;
 mod digest;
 mod huge_pages;
-pub mod source;
 mod suggest;
 mod threads;
 pub mod values;
 
 mod releases;
 
-pub mod syntax;
+pub mod world;
 
-pub mod adopt;
+pub mod syntax;
 
 pub mod schema;
 
 pub mod system;
+
+pub mod adopt;
 
 pub mod topology;
 
@@ -45,20 +49,19 @@ pub mod plan;
 
 pub mod store;
 
-pub mod report;
-
 pub mod check;
 
 pub mod ready;
 
 pub mod diff;
+
 /// The topology for a cluster that exists: the way back from claims to KDL.
 pub mod import;
 
 pub mod mend;
 
+pub mod report;
+
 pub mod lsp;
 
 pub mod cli;
-
-pub mod world;

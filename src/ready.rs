@@ -6,10 +6,10 @@ use camino::Utf8Path;
 
 use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
-use crate::digest;
+use crate::digest::{self, hex};
 use crate::plan::templates::Templates;
 use crate::plan::{self, Input, Stamps, Tree, UserFiles, plan};
-use crate::secrets::{self, Need, SecretValues, Wanted, hex};
+use crate::secrets::{self, Need, SecretValues, Wanted};
 use crate::source::SourceMap;
 use crate::store::{Facts, LockFile, SecretsFile, Standing};
 use crate::world::World;

@@ -395,3 +395,32 @@ fn texts_name_who_does_what() {
     }
     assert!(vague.is_empty(), "{vague}");
 }
+
+/// What `docs/architecture.md` says first. Unit tests may use all of the program.
+#[test]
+fn a_module_imports_only_from_those_before_it() {
+    let lib = fs::read_to_string("src/lib.rs").unwrap();
+    let order: Vec<&str> = lib
+        .lines()
+        .filter_map(|line| line.trim_start_matches("pub ").strip_prefix("mod ")?.strip_suffix(';'))
+        .collect();
+    let mut wrong = Vec::new();
+    for (n, module) in order.iter().enumerate() {
+        let mut paths = vec![PathBuf::from(format!("src/{module}")), PathBuf::from(format!("src/{module}.rs"))];
+        assert!(paths.iter().any(|path| path.exists()), "{module}");
+        while let Some(path) = paths.pop() {
+            if path.file_stem().is_some_and(|name| name == "tests") {
+                continue;
+            }
+            paths.extend(fs::read_dir(&path).into_iter().flatten().map(|entry| entry.unwrap().path()));
+            let text = fs::read_to_string(&path).unwrap_or_default();
+            let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap().lines();
+            let used =
+                code.filter(|line| !line.trim_start().starts_with("//")).flat_map(|line| line.split("crate::").skip(1));
+            let used = used.filter_map(|rest| rest.split(|c: char| !c.is_alphanumeric() && c != '_').next());
+            let later = used.filter(|used| *used != "secrecy" && order[n + 1..].contains(used));
+            wrong.extend(later.map(|used| format!("{} imports {used}", path.display())));
+        }
+    }
+    assert!(order.contains(&"cli") && wrong.is_empty(), "{}", wrong.join("\n"));
+}

@@ -81,7 +81,7 @@ fn lint_topology(rule: &Rule, text: &str) -> Result<Run, String> {
         Err(found) => return Err(plain(&found, &sources)),
     };
     let mut built = build(&topology, &Lock::default()).map_err(|found| plain(&found, &sources))?;
-    built.system.certificates = certificate_names(&topology, Utf8Path::new(""), &world);
+    built.system.certificates = certificate_names(&built.system, Utf8Path::new(""), &world);
     let derived = Derived::of(&built.system);
     let mut outcome = lint::run(&built.system, &derived);
     lint::fix::settle(&sources, &mut outcome.findings);

@@ -119,7 +119,7 @@ fn claims(read: Read, world: &dyn World, path: &Utf8Path, lock: &Lock, sources: 
             built.system.coverage = Coverage::Open { missing: vec!["parts with errors".to_owned()] };
         }
         let base = path.parent().unwrap_or(Utf8Path::new(""));
-        built.system.certificates = certificate_names(&topology, base, world);
+        built.system.certificates = certificate_names(&built.system, base, world);
     }
     threads::free(threads::pay(size(sources, 0), WORTH_THREADS), topology);
     Understood { errors: topology::at_their_use(errors, sources), built, ..Understood::default() }

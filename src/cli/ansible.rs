@@ -3,10 +3,9 @@
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::diagnostic::Diagnostic;
-use crate::digest;
+use crate::digest::{self, hex};
 use crate::plan::{self, Tree};
 use crate::ready::{FOR_ANSIBLE, GENERATOR, Target};
-use crate::secrets::hex;
 use crate::store::{Facts, Options, Out, Outcome, Run, Standing};
 use crate::system::System;
 use crate::world::{from_to, plain};

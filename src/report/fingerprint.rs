@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::diagnostic::Diagnostic;
-use crate::digest;
-use crate::secrets::hex;
+use crate::digest::{self, hex};
 use crate::source::SourceMap;
 
 /// Makes the fingerprints of one report.

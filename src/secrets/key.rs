@@ -3,7 +3,7 @@ use std::fmt;
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::{Digest, Sha256};
 
-use super::hex;
+use crate::digest::hex;
 
 /// The key of fingerprints: without it, guesses of a secret cannot be tested with the manifest.
 #[derive(Clone, PartialEq, Eq)]

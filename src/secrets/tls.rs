@@ -8,7 +8,7 @@ use camino::Utf8Path;
 
 use crate::diagnostic::Diagnostic;
 use crate::source::{Encoding, Spanned};
-use crate::topology::Topology;
+use crate::system::System;
 use crate::values::{ErrorPage, Part, TlsFiles};
 use crate::world::{World, why};
 
@@ -24,14 +24,12 @@ const LARGEST_PAGE: usize = 15 << 10;
 /// The host names in the certificates of proxies whose ports have host names, by file. A file that cannot be read is left
 /// out: a build reports it.
 #[must_use]
-pub fn certificate_names(topology: &Topology, base: &Utf8Path, world: &dyn World) -> BTreeMap<String, Vec<String>> {
-    let listens = topology.haproxies.iter().flat_map(|of| &of.listens).map(|of| (&of.server_name, &of.tls));
-    let https = topology.nginxes.iter().flat_map(|of| &of.https).map(|of| (&of.server_name, &of.tls));
-    let named = listens.chain(https).filter(|(name, _)| name.is_some());
-    let files = named.filter_map(|(_, tls)| tls.as_ref()?.files.certificate.as_ref());
-    let mut names = BTreeMap::new();
+pub fn certificate_names(system: &System, base: &Utf8Path, world: &dyn World) -> BTreeMap<String, Vec<String>> {
+    let named = system.proxies.values().filter(|proxy| proxy.server_name.is_written());
+    let files = named.filter_map(|proxy| proxy.tls.as_ref()?.files.certificate.as_ref());
+    let (mut names, mut tried) = (BTreeMap::new(), BTreeSet::new());
     for file in files {
-        if !names.contains_key(&file.value)
+        if tried.insert(&file.value)
             && let Ok(text) = read(Part::Certificate, file, base, world)
             && let Some(found) = pem::names(&text)
         {

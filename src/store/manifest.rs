@@ -12,8 +12,8 @@ use serde::Deserialize;
 use super::Facts;
 use super::print::{Print, unhex};
 use super::standing::LOT;
+use crate::digest::{hex, push_hex};
 use crate::plan::{Apply, Islands, Keep, Stamp};
-use crate::secrets::{hex, push_hex};
 use crate::threads;
 
 /// The version of the format.

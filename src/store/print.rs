@@ -78,7 +78,7 @@ pub(super) fn unhex<const N: usize>(text: &str) -> Option<[u8; N]> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::secrets::hex;
+    use crate::digest::hex;
 
     #[test]
     fn prints_are_those_of_the_standards() {

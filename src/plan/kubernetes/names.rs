@@ -1,7 +1,6 @@
 //! Names of objects: Kubernetes takes lower-case letters, digits and `-`, while brokers take any text.
 
-use crate::digest;
-use crate::secrets::hex;
+use crate::digest::{self, hex};
 
 /// Characters of a name that stays readable; Kubernetes takes 253, and labels 63.
 const LONGEST: usize = 50;

@@ -137,7 +137,7 @@ impl UserFiles {
                 digest::add(&mut hash, [name.as_bytes(), body]);
             }
         }
-        (!self.by_path.is_empty()).then(|| crate::secrets::hex(&hash.finalize()))
+        (!self.by_path.is_empty()).then(|| crate::digest::hex(&hash.finalize()))
     }
 }
 

@@ -68,7 +68,7 @@ impl Object {
             let (head, rest) = (&bytes[..end], &bytes[end + 1..]);
             let blank = memchr::memchr(b' ', head)?;
             let mode = u32::from_str_radix(std::str::from_utf8(&head[..blank]).ok()?, 8).ok()?;
-            let id = crate::secrets::hex(rest.get(..length)?);
+            let id = crate::digest::hex(rest.get(..length)?);
             *bytes = &rest[length..];
             Some(Entry { name: String::from_utf8_lossy(&head[blank + 1..]).into_owned(), id, mode })
         };

@@ -1,6 +1,6 @@
 use sha2::{Digest as _, Sha256};
 
-use crate::secrets::hex;
+use crate::digest::hex;
 use crate::system::{ApplicationClaim, Told};
 use crate::values::Recipe;
 
