@@ -485,7 +485,7 @@ impl<'t> Reader<'t> {
             if !comment && !self.is_name(value) {
                 self.values.add_words(value);
                 // A text whose end is missing has taken in the properties after it. Messages repeat their values.
-                let lines = Some(value).filter(|value| value.contains('\n'));
+                let lines = source.text()[from..to].contains('\n').then_some(value);
                 for behind in lines.into_iter().flat_map(|lines| lines.split('=').skip(1)) {
                     let taken = bare(behind.split([' ', '\t', '\n', ';', '{', '}']).next().unwrap_or_default());
                     if !self.is_known(taken) {
