@@ -17,7 +17,7 @@ impl<'t> Fitting<'t> {
     pub(super) fn of(parent: &'static Shape, text: &str, tokens: &'t [Token]) -> Option<Self> {
         let (head, rest) = tokens.split_first()?;
         let shape = Schema::builtin().child(parent, &text[head.start..head.end])?;
-        let (mut values, mut arguments, mut n) = (Vec::new(), 0, 0);
+        let (mut values, mut arguments, mut n) = (Vec::with_capacity(rest.len()), 0, 0);
         while let Some(token) = rest.get(n) {
             let is_key = rest.get(n + 1).is_some_and(|next| next.kind == Kind::Equals);
             let (value, slot) = if is_key {
@@ -43,7 +43,9 @@ impl<'t> Fitting<'t> {
 fn is_closed(text: &str, token: &Token) -> bool {
     let text = &text[token.start..token.end];
     match token.kind {
+        Kind::Word if text.bytes().all(|byte| byte.is_ascii() && byte != b'\'') => true,
         Kind::Word => !text.contains(['\'', '“', '”', '„', '‘', '’']),
+        Kind::Quoted if matches!(text.as_bytes(), [b'"', .., b'"']) => true,
         Kind::Quoted => {
             let inner = text.trim_matches('#');
             inner.len() > 1 && inner.ends_with('"')

@@ -50,12 +50,14 @@ pub(super) fn is_plain(word: &str) -> bool {
     let letters = word.trim_end_matches(|c: char| c.is_ascii_digit());
     let digits = word.len() - letters.len();
     // `Word`, `WORD` and `RabbitMQ`, but no `wOrDs`.
-    let letters: Vec<char> = letters.chars().collect();
-    let turns = letters.windows(2).filter(|pair| pair[0].is_uppercase() != pair[1].is_uppercase()).count();
+    let capitals = || letters.chars().map(char::is_uppercase);
     digits <= 2
-        && turns <= 2
-        && !(turns == 2 && letters[0].is_lowercase())
-        && letters.iter().all(|c| c.is_alphabetic() || !c.is_ascii() || "-_./'".contains(*c))
+        && letters.chars().all(|c| c.is_alphabetic() || !c.is_ascii() || "-_./'".contains(c))
+        && match capitals().zip(capitals().skip(1)).filter(|(a, b)| a != b).count() {
+            0 | 1 => true,
+            2 => !letters.starts_with(char::is_lowercase),
+            _ => false,
+        }
 }
 
 /// The parts of a sentence or a command that may be secrets: text that is neither a word nor harmless, and everything

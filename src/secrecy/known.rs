@@ -67,6 +67,9 @@ impl KnownValues {
             // As a help writes it within quotes.
             self.insert(value.replace('\\', r"\\"), NOT_SHOWN, Among::Anything);
         }
+        if value.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
+            return;
+        }
         let parts = value.split(|c: char| !c.is_alphanumeric() && !"-_.".contains(c));
         for part in parts.filter(|part| part.len() < value.len() && !is_plain(part) && !is_harmless(part)) {
             self.insert(part.to_owned(), NOT_SHOWN, Among::Anything);

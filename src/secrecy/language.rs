@@ -52,6 +52,8 @@ pub(super) struct Language {
     keys: FxHashMap<&'static str, Content>,
     /// Nodes that can contain nodes of any name.
     open: FxHashSet<&'static str>,
+    /// Nodes whose first argument is the name that they declare.
+    declaring: FxHashSet<&'static str>,
     /// Values to choose from.
     values: FxHashSet<&'static str>,
 }
@@ -66,6 +68,10 @@ pub(super) static LANGUAGE: LazyLock<Language> = LazyLock::new(|| {
             language.open.insert(&schema.get(shape.parent).word);
         } else {
             language.nodes.entry(&shape.word).or_default().push(shape);
+            if shape.args.first().is_some_and(|slot| matches!(slot.ty, Type::Name | Type::Text) && slot.name == "name")
+            {
+                language.declaring.insert(&shape.word);
+            }
         }
         for slot in &*shape.props {
             let place = language.keys.entry(&slot.name).or_insert(Content::Open);
@@ -104,8 +110,7 @@ impl Language {
 
     /// Whether the first argument of this node is the name that it declares.
     pub(super) fn declares(&self, node: &str) -> bool {
-        let first = self.nodes.get(node).into_iter().flatten().filter_map(|shape| shape.args.first());
-        first.into_iter().any(|slot| matches!(slot.ty, Type::Name | Type::Text) && slot.name == "name")
+        self.declaring.contains(node)
     }
 
     /// The kind of value after this key.

@@ -99,6 +99,14 @@ impl<'t> Node<'t, '_> {
 
 /// A text without its quotes.
 pub(super) fn bare(text: &str) -> &str {
+    // Most texts end in letters or digits, with or without one pair of quotes.
+    match text.as_bytes() {
+        [first, .., last] if first.is_ascii_alphanumeric() && last.is_ascii_alphanumeric() => return text,
+        [b'"', first, .., last, b'"'] if first.is_ascii_alphanumeric() && last.is_ascii_alphanumeric() => {
+            return &text[1..text.len() - 1];
+        }
+        _ => {}
+    }
     text.trim_matches(|c| matches!(c, '"' | '#' | '\'' | '“' | '”' | '„' | '‘' | '’' | '«' | '»')).trim()
 }
 
@@ -129,8 +137,11 @@ impl<'t> Reader<'t> {
         };
         for (n, pair) in tokens.windows(2).enumerate() {
             let [word, name] = pair else { continue };
-            let word_text = &text[word.start..word.end];
             let names = word.kind == Kind::Word && matches!(name.kind, Kind::Word | Kind::Quoted) && begins(n);
+            if !names && name.kind != Kind::Equals {
+                continue;
+            }
+            let word_text = &text[word.start..word.end];
             // `secret literal="…"`: a key is not a name.
             let is_key = tokens.get(n + 2).is_some_and(|next| next.kind == Kind::Equals);
             let name = &text[name.start..name.end];
@@ -224,17 +235,17 @@ impl<'t> Reader<'t> {
     fn node(&mut self, source: &'t Source, tokens: &[Token], around: Around) {
         let text = source.text();
         let first = bare(&text[tokens[0].start..tokens[0].end]);
+        let fitting = around.parent.filter(|_| !around.comment && !around.unfinished);
+        if let Some(fitting) = fitting.and_then(|parent| Fitting::of(parent, text, tokens)) {
+            self.fitting(source, &Node { text, tokens, first, word: None, around }, &fitting);
+            return;
+        }
         let is_key = tokens.get(1).is_some_and(|next| next.kind == Kind::Equals);
         let word = if tokens[0].kind == Kind::Equals || is_key { None } else { self.node_word(first) };
         // Among nodes of any name none is misspelt.
         let word = word.filter(|word| !around.open || *word == first);
         let node = Node { text, tokens, first, word, around };
         if node.is_remark() {
-            return;
-        }
-        let fitting = around.parent.filter(|_| !around.comment && !around.unfinished);
-        if let Some(fitting) = fitting.and_then(|parent| Fitting::of(parent, text, tokens)) {
-            self.fitting(source, &node, &fitting);
             return;
         }
         if node.is_prose() {

@@ -122,7 +122,11 @@ fn word_length(text: &str) -> Option<usize> {
     let ends = |c: char| c.is_whitespace() || matches!(c, ';' | '{' | '}' | '=' | '(' | ')' | '"' | '\u{FEFF}');
     // Most words have only these bytes, which need no decoding.
     let usual = text.bytes().take_while(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.' | b'/')).count();
-    Some(usual + text[usual..].find(ends)?)
+    if matches!(text.as_bytes().get(usual), Some(b' ' | b'=')) {
+        Some(usual)
+    } else {
+        Some(usual + text[usual..].find(ends)?)
+    }
 }
 
 /// The end of the line that contains `at`.
@@ -139,6 +143,13 @@ fn ends_line(bytes: &[u8]) -> usize {
 /// Length of the quoted text at the start of `bytes`; 0 if there is none. An unclosed text ends with its line, and one
 /// of several lines at the end of the whole text, because its real end is unknown.
 fn quoted_length(bytes: &[u8]) -> usize {
+    // Most are short, and have no escapes.
+    if let [b'"', rest @ ..] = bytes
+        && let Some(length @ 1..) = rest.iter().position(|byte| matches!(byte, b'"' | b'\\' | b'\n'))
+        && rest[length] == b'"'
+    {
+        return length + 2;
+    }
     let hashes = bytes.iter().take_while(|byte| **byte == b'#').count();
     if bytes.get(hashes) != Some(&b'"') {
         return 0;
