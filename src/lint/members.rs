@@ -135,6 +135,9 @@ impl<V: Ord + Clone> Disagreement<V> {
             size: usize,
             start: Span,
         }
+        if said.windows(2).all(|pair| pair[0].value == pair[1].value) {
+            return None;
+        }
         let mut camps: BTreeMap<&V, Camp> = BTreeMap::new();
         let mut places: BTreeMap<(&V, Span), (How, Vec<&str>)> = BTreeMap::new();
         for one in said {
@@ -142,9 +145,6 @@ impl<V: Ord + Clone> Disagreement<V> {
             camp.size += 1;
             camp.start = camp.start.min(one.span);
             places.entry((&one.value, one.span)).or_insert_with(|| (one.how, Vec::new())).1.push(one.name);
-        }
-        if camps.len() < 2 {
-            return None;
         }
         let (expected, _) =
             camps.iter().max_by_key(|(_, camp)| (camp.size, std::cmp::Reverse(camp.start))).map(|(v, c)| (*v, c))?;
@@ -195,19 +195,31 @@ pub(super) struct VipWords<'a> {
 
 impl Display for VipWords<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut seen = rustc_hash::FxHashSet::default();
-        let vips = self.group.members.iter().flat_map(|id| &self.system.vrrps[*id].vips);
-        let mut distinct = vips.filter_map(Fact::known).filter(|ip| seen.insert(**ip)).take(4).peekable();
-        if distinct.peek().is_none() { f.write_str("the VIP") } else { write!(f, "VIP {}", list(distinct)) }
+        const SHOWN: usize = 4;
+        let mut distinct = Vec::with_capacity(SHOWN);
+        for ip in self.group.members.iter().flat_map(|id| &self.system.vrrps[*id].vips).filter_map(Fact::known) {
+            if distinct.len() == SHOWN {
+                break;
+            } else if !distinct.contains(&ip) {
+                distinct.push(ip);
+            }
+        }
+        match distinct[..] {
+            [] => f.write_str("the VIP"),
+            [ip] => write!(f, "VIP {ip}"),
+            _ => write!(f, "VIP {}", list(distinct)),
+        }
     }
 }
 
 /// Names in backticks, the first few of them: "`lb2`, `lb3` and 4 more".
 pub(super) fn names<S: AsRef<str>>(names: &[S]) -> String {
-    let shown = names.iter().take(3).map(|name| format!("`{}`", name.as_ref()));
-    match names.len().saturating_sub(3) {
-        0 => list(shown),
-        more => format!("{} and {more} more", shown.collect::<Vec<_>>().join(", ")),
+    match names {
+        [] => String::new(),
+        [a] => ["`", a.as_ref(), "`"].concat(),
+        [a, b] => ["`", a.as_ref(), "` and `", b.as_ref(), "`"].concat(),
+        [a, b, c] => ["`", a.as_ref(), "`, `", b.as_ref(), "` and `", c.as_ref(), "`"].concat(),
+        [a, b, c, more @ ..] => format!("`{}`, `{}`, `{}` and {} more", a.as_ref(), b.as_ref(), c.as_ref(), more.len()),
     }
 }
 
@@ -249,11 +261,18 @@ impl<'a> Places<'a> {
     }
 
     pub(super) fn add(&mut self, span: Span, name: &'a str) {
-        let at = *self.index.entry(span).or_insert(self.order.len());
-        if at == self.order.len() {
-            self.order.push((span, Vec::new()));
+        /// So many places are searched without the index; most findings have no more.
+        const FEW: usize = 8;
+        let next = self.order.len();
+        let at = match self.order.iter().take(FEW).position(|(known, _)| *known == span) {
+            Some(at) => at,
+            None if next < FEW => next,
+            None => *self.index.entry(span).or_insert(next),
+        };
+        match self.order.get_mut(at) {
+            Some((_, names)) => names.push(name),
+            None => self.order.push((span, vec![name])),
         }
-        self.order[at].1.push(name);
     }
 
     /// All members, by place.

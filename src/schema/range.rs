@@ -27,9 +27,17 @@ impl Range {
 
     /// Whether the range contains the number.
     pub fn contains(&self, value: impl Into<i128>) -> bool {
-        let value = value.into();
-        let fits = self.number(self.step).is_none_or(|step| value % step == 0);
-        fits && !self.is_above(value) && !self.is_below(value)
+        self.test()(value.into())
+    }
+
+    /// The same for many numbers: its own are read once.
+    pub fn test(&self) -> impl Fn(i128) -> bool + use<> {
+        let ([least, most], step) = (self.ends.map(|end| self.number(end)), self.number(self.step));
+        move |value| {
+            least.is_none_or(|least| value >= least)
+                && most.is_none_or(|most| value <= most)
+                && step.is_none_or(|step| value % step == 0)
+        }
     }
 
     /// Whether the number is less than its least.

@@ -1,4 +1,5 @@
 use std::collections::BTreeSet;
+use std::sync::LazyLock;
 
 use crate::lint::members::place;
 use crate::lint::proxies::proxies;
@@ -15,6 +16,9 @@ pub const RULE: Rule = Rule {
     page: include_str!("../../../docs/rules/check-out-of-range.md"),
     check: Check::Both(check),
 };
+
+/// How many checks in a row may decide.
+static COUNTS: LazyLock<&Range> = LazyLock::new(|| schema::range("haproxy/listen/check", "rise"));
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let mut seen = BTreeSet::new();
@@ -74,7 +78,7 @@ fn judge_listen(check: &ProbeClaim, seen: &mut BTreeSet<Span>, sink: &mut Sink) 
 }
 
 fn judge_count(name: &str, count: i64, at: Span, seen: &mut BTreeSet<Span>, sink: &mut Sink) {
-    let range = schema::range("haproxy/listen/check", "rise");
+    let range = *COUNTS;
     if range.contains(count) || !seen.insert(at) {
         return;
     }

@@ -16,7 +16,8 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let range = schema::range("haproxy/listen", "port");
-    let wrong = |fact: &Fact<i64>| fact.known().copied().filter(|port| !range.contains(*port));
+    let contains = range.test();
+    let wrong = |fact: &Fact<i64>| fact.known().copied().filter(|port| !contains((*port).into()));
     let mut found: BTreeMap<_, Vec<&str>> = BTreeMap::new();
     for listen in system.listens.values() {
         let unit = &system.units[listen.unit];

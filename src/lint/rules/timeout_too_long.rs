@@ -18,10 +18,11 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     // 24.8 days for every time; other rules report times that are too short.
     let range = schema::range("haproxy", "drain");
+    let contains = range.test();
     let mut long: BTreeSet<(Span, u64)> = BTreeSet::new();
     let mut take = |facts: &[&Fact<u64>]| {
         let known = facts.iter().filter_map(|fact| Some((fact.span(), *fact.known()?)));
-        long.extend(known.filter(|(_, ms)| !range.contains(*ms)));
+        long.extend(known.filter(|(_, ms)| !contains((*ms).into())));
     };
     for proxy in proxies(context).filter(|proxy| program(context.system, proxy.unit) == Program::Haproxy) {
         let times = &proxy.timeouts;

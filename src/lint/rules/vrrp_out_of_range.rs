@@ -1,4 +1,5 @@
 use std::collections::BTreeSet;
+use std::sync::LazyLock;
 
 use crate::lint::members::place;
 use crate::lint::{Check, Context, Level, Rule, Sink};
@@ -66,11 +67,14 @@ fn others(claim: &VrrpClaim) -> [Other; 5] {
     fn wrong<T: Copy + Into<i128>>(fact: &Fact<T>, range: &Range, declared: Span) -> Option<Span> {
         (!range.contains(*fact.known()?)).then(|| place(fact, declared))
     }
-    let (prefixes, hops) = (schema::range("haproxy/vip", "prefix"), schema::range("haproxy/vip", "unicast-ttl"));
+    static OF_VIP: LazyLock<[&Range; 2]> =
+        LazyLock::new(|| ["prefix", "unicast-ttl"].map(|property| schema::range("haproxy/vip", property)));
+    static OF_GARP: LazyLock<[&Range; 3]> =
+        LazyLock::new(|| ["delay", "refresh", "repeat"].map(|name| schema::range("haproxy/vip/garp", name)));
+    let [prefixes, hops] = *OF_VIP;
     // The schema's range is that of IPv4.
     let is_ipv6_prefix = claim.is_ipv6() && claim.prefix.known().is_some_and(|prefix| (1..=128).contains(prefix));
-    let [delays, refreshes, repeats] =
-        ["delay", "refresh", "repeat"].map(|property| schema::range("haproxy/vip/garp", property));
+    let [delays, refreshes, repeats] = *OF_GARP;
     let (garp, at) = (&claim.garp, claim.span);
     let ignored = "keepalived ignores the number, with a line in its log, and uses its default";
     [

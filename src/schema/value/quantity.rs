@@ -218,6 +218,9 @@ fn scaled(number: &str, factor: u64) -> Scaled {
     let Some(amount) = whole.parse::<u64>().ok().and_then(|whole| whole.checked_mul(factor)) else {
         return Scaled::TooLarge;
     };
+    if fraction.is_empty() {
+        return Scaled::Fine(amount);
+    }
     let Some(scale) = u32::try_from(fraction.len()).ok().map(|digits| 10_u128.pow(digits)) else {
         return Scaled::Fraction;
     };
