@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::syntax::{Node, Prop, Value};
 
-/// The hosts of a topology, each with whether it has `runs="packages"`.
+/// The hosts of a topology, each with whether it has `runs="packages"`. Empty if none has it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Hosts<'a>(BTreeMap<&'a str, bool>);
 
@@ -16,12 +16,13 @@ impl<'a> Hosts<'a> {
             let packages = node.prop("runs").and_then(|prop| prop.value().as_str()) == Some("packages");
             Some((node.arg(0).and_then(Value::as_str)?, packages))
         };
-        Self(hosts.filter_map(host).collect())
+        let all: BTreeMap<&str, bool> = hosts.filter_map(host).collect();
+        if all.values().any(|packages| *packages) { Self(all) } else { Self::default() }
     }
 
     /// The hosts with packages on which a component runs. `None`: there is none.
     pub(crate) fn packaged(&self, component: Node<'_>) -> Option<Vec<&'a str>> {
-        let only = self.0.keys().next().copied().filter(|_| self.0.len() == 1);
+        let only = Some(*self.0.keys().next()?).filter(|_| self.0.len() == 1);
         // A host that is not declared is not the same as none.
         let on = |node: Node<'_>, usual: Option<&'a str>| match node.prop("on").map(Prop::value) {
             Some(host) => host.as_str().and_then(|host| self.0.get_key_value(host)).map(|(host, _)| *host),

@@ -8,12 +8,12 @@ use super::super::{Problem, RefKind, Schema, Shape, Slot, Type, clipped, closest
 
 /// Checks arguments and properties of one node.
 ///
-/// `meant` are properties that are written in another way; they are not reported as missing.
+/// `is_said` tells whether a property is written in another way; it is not reported as missing then.
 pub(super) fn check<'s>(
     schema: &'s Schema,
     shape: &'s Shape,
     node: Node<'_>,
-    meant: &[&str],
+    is_said: impl Fn(&str) -> bool,
     found: &mut Vec<Diagnostic>,
 ) {
     let mut entries = Entries {
@@ -25,12 +25,12 @@ pub(super) fn check<'s>(
         args: 0,
         skipped: 0,
         extra: Vec::new(),
-        meant: shape.props.iter().map(|slot| &*slot.name).filter(|name| meant.contains(name)).collect(),
+        meant: Vec::new(),
         found,
     };
     entries.all();
     entries.too_many();
-    entries.missing();
+    entries.missing(is_said);
 }
 
 struct Entries<'s, 'a, 'f> {
@@ -198,8 +198,8 @@ impl<'s, 'a: 's> Entries<'s, 'a, '_> {
         (alone && fits).then(|| format!("write one node for each: `{}`", nodes.collect::<Vec<_>>().join("; ")))
     }
 
-    fn missing(&mut self) {
-        let unsaid = |slot: &&Slot| slot.required && !self.meant.contains(&&*slot.name);
+    fn missing(&mut self, is_said: impl Fn(&str) -> bool) {
+        let unsaid = |slot: &&Slot| slot.required && !self.meant.contains(&&*slot.name) && !is_said(&slot.name);
         let slots = &self.shape.args;
         let args: Vec<&Slot> =
             slots.iter().take(self.skipped).chain(slots.iter().skip(self.args)).filter(unsaid).collect();

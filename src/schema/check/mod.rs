@@ -65,13 +65,13 @@ impl<'s, 'a> Checker<'s, 'a> {
     }
 
     fn node(&mut self, shape: &'s Shape, node: Node<'a>) {
+        let (first, hosts) = (self.found.len(), &self.hosts);
         // A property that is written as a child is reported as such, not as missing.
-        let first = self.found.len();
-        let mut meant: Vec<&str> = node.children().map(Node::name).filter(|name| shape.prop(name).is_some()).collect();
-        if shape.prop(RELEASE).is_some() && self.hosts.packaged(node).is_some() {
-            meant.push(RELEASE);
-        }
-        entries::check(self.schema, shape, node, &meant, &mut self.found);
+        let is_said = |key: &str| {
+            shape.prop(key).is_some()
+                && (node.children().any(|child| child.is(key)) || key == RELEASE && hosts.packaged(node).is_some())
+        };
+        entries::check(self.schema, shape, node, is_said, &mut self.found);
         self.found[first..]
             .iter_mut()
             .for_each(|problem| problem.more.get_or_insert_default().topic = Some(shape.name()));

@@ -57,11 +57,13 @@ pub fn verify(slot: &Slot, value: Value<'_>) -> Result<(), Problem> {
 /// # Errors
 /// For any other.
 pub fn choice<'a>(slot: &Slot, value: Value<'a>) -> Result<&'a str, Problem> {
-    let mut words: Vec<String> = slot.values.iter().map(|choice| quoted(choice.text)).collect();
-    let last = words.pop().unwrap_or_default();
-    let listed = if words.is_empty() { last } else { format!("{} or {last}", words.join(", ")) };
+    let listed = || {
+        let mut words: Vec<String> = slot.values.iter().map(|choice| quoted(choice.text)).collect();
+        let last = words.pop().unwrap_or_default();
+        if words.is_empty() { last } else { format!("{} or {last}", words.join(", ")) }
+    };
     let Kind::String(word) = value.kind() else {
-        let problem = wrong_type(value, &listed);
+        let problem = wrong_type(value, &listed());
         // `minimum=1.2`
         let is_bare = slot.values.iter().any(|choice| choice.text == value.raw());
         return Err(if is_bare { problem.instead(value.raw()) } else { problem });
@@ -72,7 +74,7 @@ pub fn choice<'a>(slot: &Slot, value: Value<'a>) -> Result<&'a str, Problem> {
     let problem = Problem::new(format!("cannot be {}", shown(word)), "not one of the possible values".to_owned());
     Err(match super::closest(word, slot.values.iter().map(|choice| choice.text)) {
         Some(meant) => problem.instead(meant),
-        None => problem.help(format!("write {listed}")),
+        None => problem.help(format!("write {}", listed())),
     })
 }
 
