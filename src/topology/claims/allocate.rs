@@ -27,6 +27,11 @@ impl<'a> Builder<'a> {
     /// Gives an address to every unit that declares none: that of the lock if it is still free, else the lowest free
     /// one.
     pub(super) fn allocate_addresses(&mut self) {
+        let open = self.system.addresses.iter().filter(|(_, claim)| claim.ip.known().is_none());
+        let open: Vec<_> = open.map(|(id, claim)| (id, claim.unit, claim.segment)).collect();
+        if open.is_empty() {
+            return;
+        }
         let vips = self.written_vips();
         let mut taken: Vec<FxHashSet<IpAddr>> = Vec::with_capacity(self.system.segments.len());
         for segment in self.system.segments.values() {
@@ -40,12 +45,6 @@ impl<'a> Builder<'a> {
             !vips.contains(ip) && !taken[segment.index()].contains(ip)
         };
         let was = self.former_names();
-        let mut open = Vec::new();
-        for (id, claim) in self.system.addresses.iter() {
-            if claim.ip.known().is_none() {
-                open.push((id, claim.unit, claim.segment));
-            }
-        }
         // What the lock holds goes first, so that a new node never takes the address of an old one.
         let mut rest = Vec::new();
         for (id, unit, segment) in open {
@@ -133,7 +132,8 @@ impl<'a> Builder<'a> {
     /// `was=` of each unit that has one.
     fn former_names(&self) -> rustc_hash::FxHashMap<Id<Unit>, &'a str> {
         let nodes = self.topology.components().flat_map(|component| &component.nodes);
-        nodes.filter_map(|node| Some((self.nodes.get(&node.name.value)?, node.was.as_ref()?.value.as_str()))).collect()
+        let renamed = nodes.filter_map(|node| Some((node, node.was.as_ref()?.value.as_str())));
+        renamed.filter_map(|(node, was)| Some((self.nodes.get(&node.name.value)?, was))).collect()
     }
 
     /// Gives a host port to every publish that names none: the lock's, else the port's own number, else one of

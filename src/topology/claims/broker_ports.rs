@@ -111,7 +111,7 @@ pub(super) fn moved_metrics(declared: &Rabbitmq) -> Option<Fact<i64>> {
 
 /// The address that a line of rabbitmq.conf sets for one of [`BROKER_PORTS`], whatever its port.
 pub(super) fn bound(declared: &Rabbitmq, name: &str) -> Option<Spanned<IpAddr>> {
-    let setting = line_of(declared, &format!("{name}.tcp.ip"))?;
+    let setting = declared.settings.iter().find(|setting| setting.key.value.strip_suffix(".tcp.ip") == Some(name))?;
     Some(Spanned::new(address(setting.value.value.line().trim())?, setting.value.span))
 }
 

@@ -7,7 +7,7 @@ use crate::system::{Component, Id};
 use super::Builder;
 
 /// A port of a component.
-type Port = (Id<Component>, String);
+type Port<'s> = (Id<Component>, &'s str);
 
 /// A component, the one for which it waits, and where that is written.
 type Wait = (Id<Component>, (Id<Component>, Span));
@@ -16,7 +16,7 @@ impl Builder<'_> {
     /// Finds chains of forwards that lead back to their start: a connection would never arrive. The report shows every
     /// step. Iterative depth-first search over ports; each port forwards to at most one other.
     pub(super) fn check_circles(&mut self) {
-        let mut steps: FxHashMap<Port, (Port, Span)> = FxHashMap::default();
+        let mut steps: FxHashMap<Port<'_>, (Port<'_>, Span)> = FxHashMap::default();
         let mut starts = Vec::new();
         for forward in self.system.forwards.values() {
             let by_address = || forward.elsewhere.iter().find_map(|server| server.declared);
@@ -24,12 +24,12 @@ impl Builder<'_> {
             // A forward without a port of its own only sends requests.
             let Some(listen) = forward.listen else { continue };
             let from = self.port_of(listen);
-            if !steps.contains_key(&from) {
-                starts.push(from.clone());
+            if steps.insert(from, (self.port_of(to), forward.to.span)).is_none() {
+                starts.push(from);
             }
-            steps.insert(from, (self.port_of(to), forward.to.span));
         }
-        let mut finished: FxHashMap<Port, usize> = FxHashMap::default();
+        let mut finished: FxHashMap<Port<'_>, usize> = FxHashMap::default();
+        let mut circles = Vec::new();
         for (round, start) in starts.into_iter().enumerate() {
             let mut path = Vec::new();
             let mut at = start;
@@ -37,26 +37,27 @@ impl Builder<'_> {
                 match finished.get(&at) {
                     Some(earlier) if *earlier == round => {
                         let begin = path.iter().position(|(port, _)| *port == at).unwrap_or(0);
-                        self.report_circle(&path[begin..]);
+                        circles.push(self.circle(&path[begin..]));
                         break;
                     }
                     Some(_) => break,
                     None => {}
                 }
-                finished.insert(at.clone(), round);
+                finished.insert(at, round);
                 path.push((at, *span));
-                at = next.clone();
+                at = *next;
             }
         }
+        self.problems.extend(circles);
     }
 
-    fn port_of(&self, listen: Id<crate::system::ListenClaim>) -> Port {
+    fn port_of(&self, listen: Id<crate::system::ListenClaim>) -> Port<'_> {
         let listen = &self.system.listens[listen];
-        (self.system.units[listen.unit].component, listen.name.clone())
+        (self.system.units[listen.unit].component, &listen.name)
     }
 
-    fn report_circle(&mut self, steps: &[(Port, Span)]) {
-        let name = |port: &Port| format!("{}/{}", self.system.components[port.0].name.value, port.1);
+    fn circle(&self, steps: &[(Port<'_>, Span)]) -> Diagnostic {
+        let name = |port: &Port<'_>| format!("{}/{}", self.system.components[port.0].name.value, port.1);
         let mut way: Vec<String> = steps.iter().map(|(port, _)| name(port)).collect();
         way.extend(steps.first().map(|(port, _)| name(port)));
         let mut report =
@@ -64,7 +65,7 @@ impl Builder<'_> {
         for ((port, span), to) in steps.iter().zip(way.iter().skip(1)) {
             report = report.label(*span, format!("`{}` forwards to `{to}`", name(port)));
         }
-        self.problems.push(report.help("write a service outside of this circle in one of these `to=`"));
+        report.help("write a service outside of this circle in one of these `to=`")
     }
 
     /// Finds components that wait for each other: none of them would start. Each component waits for few others, and every one of them is

@@ -41,6 +41,9 @@ use crate::system::{
 };
 use names::{Names, UNKNOWN_SECRET};
 
+/// The most claims of one kind for which room is made in advance. Nodes times ports can be millions that an error then leaves out.
+const MOST_ROOM: usize = 1 << 16;
+
 /// The system, and what the lock has to hold from now on.
 #[derive(Clone, Debug)]
 pub struct Built {
@@ -127,16 +130,32 @@ impl<'a> Builder<'a> {
         system.brokers.reserve(brokers);
         system.cookies.reserve(brokers);
         system.listens.reserve(ports);
+        let components = topology.components().count();
+        system.components.reserve(components);
+        let (mut processes, mut proxies, mut vrrps) = (0, 0, 0);
+        for of in &topology.haproxies {
+            processes += units(of);
+            proxies += units(of) * of.listens.len();
+            vrrps += units(of) * of.vips.len();
+        }
+        for of in &topology.nginxes {
+            processes += units(of);
+            proxies += units(of) * (of.streams.len() + of.https.len());
+        }
+        system.processes.reserve(processes);
+        system.proxies.reserve(proxies.min(MOST_ROOM));
+        system.forwards.reserve(proxies.min(MOST_ROOM));
+        system.vrrps.reserve(vrrps.min(MOST_ROOM));
         Self {
             topology,
             lock,
             new_lock: Lock { secrets: lock.secrets.clone(), ..Lock::default() },
             system,
-            hosts: Names::new("host", "unknown-host"),
-            networks: Names::new("network", "unknown-network"),
-            secrets: Names::new("secret", UNKNOWN_SECRET),
-            components: Names::new("component", "unknown-component"),
-            nodes: Names::new("node", "unknown-node"),
+            hosts: Names::new("host", "unknown-host").with_room(topology.hosts.len()),
+            networks: Names::new("network", "unknown-network").with_room(topology.networks.len()),
+            secrets: Names::new("secret", UNKNOWN_SECRET).with_room(topology.secrets.len()),
+            components: Names::new("component", "unknown-component").with_room(components),
+            nodes: Names::new("node", "unknown-node").with_room(all),
             listens: FxHashMap::with_capacity_and_hasher(ports, FxBuildHasher),
             haproxies: topology.haproxies.iter().map(|haproxy| (haproxy.name.value.as_str(), haproxy)).collect(),
             applications: topology.applications.iter().map(|of| (of.name.value.as_str(), of)).collect(),

@@ -28,6 +28,13 @@ impl<'a, T: Copy> Names<'a, T> {
         Self { kind, code, by_name: FxHashMap::default(), order: Vec::new(), guesses: Cell::new(GUESSES) }
     }
 
+    /// The same, with room for this many names.
+    pub(super) fn with_room(mut self, count: usize) -> Self {
+        self.by_name.reserve(count);
+        self.order.reserve(count);
+        self
+    }
+
     pub(super) fn add(&mut self, name: &'a Spanned<String>, item: T) {
         if self.by_name.insert(&name.value, (item, name.span)).is_none() {
             self.order.push(&name.value);

@@ -17,7 +17,7 @@ impl Builder<'_> {
     /// Reports ports on which two listens want different settings.
     pub(super) fn shared_ports(&mut self) {
         let topology = self.topology;
-        for haproxy in &topology.haproxies {
+        for haproxy in topology.haproxies.iter().filter(|haproxy| haproxy.listens.len() > 1) {
             let listens = haproxy.listens.iter().map(|listen| {
                 let mut settings = of_tls(listen.tls.as_ref());
                 let mode = listen.mode.as_ref().map(|mode| (format!("{:?}", mode.value), mode.span));

@@ -1,7 +1,9 @@
 use std::net::IpAddr;
 
+use rustc_hash::FxHashSet;
+
 use crate::diagnostic::Diagnostic;
-use crate::source::Spanned;
+use crate::source::{Span, Spanned};
 use crate::system::{
     AddressClaim, Component, Fact, Host, Id, ListenClaim, Origin, Program, ReleaseClaim, Segment, SegmentKind,
     Transport, Unit, Value,
@@ -37,14 +39,11 @@ impl<'a> Declared<'a> {
             .chain(topology.applications.iter().map(move |c| of(c.program, &c.component, None)))
     }
 
-    fn is_packaged(&self, version: &Spanned<Version>) -> bool {
-        self.topology.hosts.iter().any(|host| host.packages.is_some_and(|packages| packages.span == version.span))
-    }
-
-    fn release(&self) -> ReleaseClaim {
+    /// `distributions` are the places where hosts name theirs.
+    fn release(&self, distributions: &FxHashSet<Span>) -> ReleaseClaim {
         let version = match self.version {
             // It is written where the distribution is.
-            Some(version) if self.is_packaged(version) => Fact::chosen(version.value, version.span),
+            Some(version) if distributions.contains(&version.span) => Fact::chosen(version.value, version.span),
             Some(version) => Fact::written(version.value, version.span),
             None => Fact::absent(),
         };
@@ -71,8 +70,9 @@ impl<'a> Declared<'a> {
 impl<'a> Builder<'a> {
     /// Components and their units, with the addresses that are written; the others follow once all of those are known.
     pub(super) fn units(&mut self) {
+        let distributions = self.topology.hosts.iter().filter_map(|host| Some(host.packages?.span)).collect();
         for declared in Declared::all(self.topology) {
-            let release = declared.release();
+            let release = declared.release(&distributions);
             let Declared { program, component: declared, .. } = declared;
             // An unknown one is reported where a unit is attached to it.
             let network = |of: &Attach| Some(Spanned::new(self.networks.get(&of.network.value)?, of.span));
@@ -108,13 +108,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    fn unit(
-        &mut self,
-        component: Id<Component>,
-        name: &'a Spanned<String>,
-        host: Id<Host>,
-        span: crate::source::Span,
-    ) -> Id<Unit> {
+    fn unit(&mut self, component: Id<Component>, name: &'a Spanned<String>, host: Id<Host>, span: Span) -> Id<Unit> {
         let unit = Unit {
             name: name.clone(),
             was: None,
@@ -206,8 +200,10 @@ impl<'a> Builder<'a> {
             let Some(component) = self.components.get(&rabbitmq.name.value) else { continue };
             let metrics = broker_ports::moved_metrics(rabbitmq);
             let binds: Vec<_> = BROKER_PORTS.iter().map(|(name, ..)| broker_ports::bound(rabbitmq, name)).collect();
+            let further = broker_ports::further(rabbitmq);
             for unit in self.system.components[component].units.clone() {
                 let at = self.system.units[unit].name.span;
+                self.system.units[unit].listens.reserve_exact(BROKER_PORTS.len() + further.len());
                 for ((name, port, protocol), bind) in BROKER_PORTS.iter().zip(&binds) {
                     let moved = metrics.clone().filter(|_| *name == "prometheus");
                     let own = || Fact::chosen(*port, at);
@@ -216,8 +212,8 @@ impl<'a> Builder<'a> {
                     claim.protocol = Some(*protocol);
                     claim.bind = *bind;
                 }
-                for further in broker_ports::further(rabbitmq) {
-                    let id = self.listen(unit, further.name, further.port, Transport::Tcp);
+                for further in &further {
+                    let id = self.listen(unit, further.name, further.port.clone(), Transport::Tcp);
                     let claim = &mut self.system.listens[id];
                     claim.bind = further.bind;
                     claim.protocol = Some(further.protocol);

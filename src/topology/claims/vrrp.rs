@@ -177,11 +177,11 @@ impl<'a> Builder<'a> {
 
     fn member_unit(&mut self, haproxy: &Haproxy, name: &Spanned<String>, units: &[Id<Unit>]) -> Option<Id<Unit>> {
         let component = &haproxy.name.value;
-        let own: Vec<&str> = units.iter().map(|unit| self.system.units[*unit].name.value.as_str()).collect();
         let found = self.nodes.get(&name.value);
         if found.is_some_and(|unit| units.contains(&unit)) {
             return found;
         }
+        let own: Vec<&str> = units.iter().map(|unit| self.system.units[*unit].name.value.as_str()).collect();
         let mut report = match found {
             Some(unit) => Diagnostic::new("not-a-member", format!("`{}` is not a node of `{component}`", name.value))
                 .label(name.span, "has to be a node of this component")
@@ -228,6 +228,9 @@ impl<'a> Builder<'a> {
     /// One VRID for all members of a VIP without one: that of the lock, else one that depends only on the names, so
     /// that two topologies on one LAN rarely choose the same.
     fn allocate_vrids(&mut self, open: Vec<(String, Vec<Id<VrrpClaim>>)>) {
+        if open.is_empty() {
+            return;
+        }
         let mut taken: FxHashSet<(usize, i64)> = FxHashSet::default();
         for claim in self.system.vrrps.values() {
             taken.extend(claim.vrid.known().map(|vrid| (claim.segment.index(), *vrid)));

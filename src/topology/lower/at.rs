@@ -49,10 +49,12 @@ impl<'a> At<'a> {
 
     /// The property with this key.
     pub fn prop(self, key: &str) -> Field<'a> {
-        let slot = self.shape.prop(key);
-        debug_assert!(slot.is_some(), "no property {key} of {}", self.shape.path);
+        debug_assert!(self.shape.prop(key).is_some(), "no property {key} of {}", self.shape.path);
         used::slot(&self.shape.path, key);
-        Field { slot, value: self.node.prop(key).map(Prop::value) }
+        let value = self.node.prop(key).map(Prop::value);
+        // Most are not written: only the assertions need their slots.
+        let slot = (value.is_some() || cfg!(debug_assertions)).then(|| self.shape.prop(key)).flatten();
+        Field { slot, value }
     }
 
     /// The property with this key, whatever its type; empty if the schema has none here.
@@ -86,6 +88,14 @@ impl<'a> At<'a> {
             };
             Some(Self { schema: self.schema, shape, node })
         })
+    }
+
+    /// What `read` makes of the children with this word. The list has no spare room: its items are large, and most lists have one or
+    /// two.
+    pub fn list<T>(self, word: &'a str, read: impl FnMut(Self) -> Option<T>) -> Vec<T> {
+        let mut list = Vec::with_capacity(self.node.children().filter(|node| node.is(word)).count());
+        list.extend(self.children(word).filter_map(read));
+        list
     }
 
     /// The child with this word; the first one if there are several in spite of the schema.

@@ -62,7 +62,7 @@ fn attach(at: At<'_>) -> Vec<Attach> {
     let one = |at: At<'_>| {
         Some(Attach { network: at.arg("network").reference(RefKind::Network)?, address: None, span: at.span() })
     };
-    at.children("attach").filter_map(one).collect()
+    at.list("attach", one)
 }
 
 /// A node of a component. What only one kind of component has is added later.
@@ -80,8 +80,8 @@ pub(super) fn member(at: At<'_>) -> Option<Member> {
         was: at.prop("was").name(),
         address: at.prop("address").ipv4(),
         on: at.prop("on").reference(RefKind::Host),
-        attach: at.children("attach").filter_map(attach).collect(),
-        publish: at.children("publish").filter_map(publish).collect(),
+        attach: at.list("attach", attach),
+        publish: at.list("publish", publish),
         kind: None,
         cookie: None,
         tls: None,
@@ -94,7 +94,7 @@ pub(super) fn member(at: At<'_>) -> Option<Member> {
 
 /// `publish` inside the port that it publishes: without a name.
 pub(super) fn publishes(at: At<'_>) -> Vec<Publish> {
-    at.children("publish").map(published).collect()
+    at.list("publish", |at| Some(published(at)))
 }
 
 fn published(at: At<'_>) -> Publish {

@@ -5,7 +5,7 @@ use super::common::member;
 use super::{At, Lowering};
 
 pub(super) fn consul(lowering: &mut Lowering<'_>, at: At<'_>) -> Option<Consul> {
-    let nodes = at.children("node").filter_map(server).collect();
+    let nodes = at.list("node", server);
     let settings = settings(at);
     Some(Consul { component: lowering.component(at, nodes)?, version: lowering.version(at)?, settings })
 }

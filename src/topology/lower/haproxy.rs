@@ -6,19 +6,19 @@ use crate::source::Spanned;
 use super::super::{Check, Haproxy, Listen, Role, Stats, Step};
 use super::common::{member, publishes, timeouts};
 use super::servers::servers;
-use super::{At, Lowering, exact, tls};
+use super::{At, Lowering, tls};
 use crate::values::{CheckKind, CheckPort, Mode};
 
 impl Lowering<'_> {
     pub(super) fn haproxy(&mut self, at: At<'_>) -> Option<Haproxy> {
-        let vips = exact(at.children("vip").filter_map(|at| self.vip(at)));
-        let nodes = exact(at.children("node").filter_map(member));
+        let vips = at.list("vip", |at| self.vip(at));
+        let nodes = at.list("node", member);
         let declared = Haproxy {
             component: self.component(at, nodes)?,
             version: self.version(at)?,
             maxconn: at.prop("maxconn").integer(),
             drain: at.prop("drain").duration(),
-            listens: exact(at.children("listen").filter_map(|at| self.listen(at))),
+            listens: at.list("listen", |at| self.listen(at)),
             stats: at.child("stats").and_then(stats),
             vips,
             timeouts: timeouts(at),

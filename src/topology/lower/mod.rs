@@ -59,9 +59,14 @@ struct Lowering<'s> {
 pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (Topology, Vec<Diagnostic>) {
     let distributions = packages::distributions(schema, nodes);
     let mut lowering = Lowering { schema, hosts: Hosts::of(nodes), distributions, found: Vec::new(), faults };
-    let lot = |nodes: &[Node<'s>]| {
+    let lot = |lot: &[Node<'s>]| {
         let mut lowering = lowering.clone();
-        (lowering.tops(nodes), lowering.found)
+        // The first lot takes in the others.
+        let mut topology = Topology::with_room(if lot.as_ptr() == nodes.as_ptr() { nodes } else { lot });
+        for node in lot {
+            lowering.top(&mut topology, *node);
+        }
+        (topology, lowering.found)
     };
     // In eight lots: another thread checks all nodes first, and then takes those that are left.
     let size = if nodes.len() < WORTH_THREADS { WORTH_THREADS } else { nodes.len().div_ceil(8) };
@@ -81,20 +86,27 @@ pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (T
     (topology, lowering.found)
 }
 
-/// A list without spare room: its items take kilobytes each, and most such lists have one or two.
-fn exact<T>(items: impl Iterator<Item = T>) -> Vec<T> {
-    let mut list = Vec::new();
-    for item in items {
-        if list.len() < 4 {
-            list.reserve_exact(1);
-        }
-        list.push(item);
-    }
-    list.shrink_to_fit();
-    list
-}
-
 impl Topology {
+    /// An empty one, with room for what these nodes of the top level declare: lists that grow are copied, and these have large items.
+    fn with_room(nodes: &[Node<'_>]) -> Self {
+        let count = |word| nodes.iter().filter(|node| node.is(word)).count();
+        Self {
+            name: Spanned::new(String::new(), Span::NONE),
+            hosts: Vec::new(),
+            networks: Vec::new(),
+            secrets: Vec::new(),
+            rabbitmqs: Vec::with_capacity(count("rabbitmq")),
+            haproxies: Vec::with_capacity(count("haproxy")),
+            nginxes: Vec::with_capacity(count("nginx")),
+            consuls: Vec::new(),
+            applications: Vec::new(),
+            allows: Vec::new(),
+            expects: Vec::new(),
+            templates: None,
+            span: Span::NONE,
+        }
+    }
+
     /// Adds what the nodes after its own declare.
     fn append(&mut self, rest: Self) {
         let Self {
@@ -130,29 +142,7 @@ impl Topology {
 }
 
 impl Lowering<'_> {
-    /// What these nodes of the top level declare.
-    fn tops(&mut self, nodes: &[Node<'_>]) -> Topology {
-        let mut topology = Topology {
-            name: Spanned::new(String::new(), Span::NONE),
-            hosts: Vec::new(),
-            networks: Vec::new(),
-            secrets: Vec::new(),
-            rabbitmqs: Vec::new(),
-            haproxies: Vec::new(),
-            nginxes: Vec::new(),
-            consuls: Vec::new(),
-            applications: Vec::new(),
-            allows: Vec::new(),
-            expects: Vec::new(),
-            templates: None,
-            span: Span::NONE,
-        };
-        for node in nodes {
-            self.top(&mut topology, *node);
-        }
-        topology
-    }
-
+    /// Adds what a node of the top level declares.
     fn top(&mut self, topology: &mut Topology, node: Node<'_>) {
         let Some(shape) = self.schema.child(self.schema.document(), node.name()) else { return };
         let at = At { schema: self.schema, shape, node };

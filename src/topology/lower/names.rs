@@ -42,6 +42,10 @@ impl<'a> Names<'a> {
 
     fn all(mut self, names: impl IntoIterator<Item = &'a Spanned<String>>, found: &mut Vec<Diagnostic>) {
         let names = names.into_iter();
+        // Most lists have one name.
+        if names.size_hint().1.is_some_and(|most| most < 2) {
+            return;
+        }
         self.first.reserve(names.size_hint().0);
         for name in names {
             self.add(name, found);
@@ -104,11 +108,14 @@ fn nodes(topology: &Topology, found: &mut Vec<Diagnostic>) {
 fn registers(topology: &Topology, nodes: &[&Node], found: &mut Vec<Diagnostic>) {
     /// The longest host name: RFC 1035, 2.3.4.
     const LONGEST: usize = 63;
+    let registered: Vec<_> = topology.applications.iter().filter(|of| of.register.is_some()).collect();
+    if registered.is_empty() {
+        return;
+    }
     let unsaid = topology.nginxes.iter().filter(|nginx| nginx.nodes.is_empty()).map(|nginx| &nginx.name);
     let names = nodes.iter().map(|node| &node.name).chain(unsaid);
     let names: FxHashMap<&str, Span> = names.map(|name| (name.value.as_str(), name.span)).collect();
-    let registered = topology.applications.iter().filter(|application| application.register.is_some());
-    for instance in registered.flat_map(|application| &application.nodes) {
+    for instance in registered.into_iter().flat_map(|application| &application.nodes) {
         let register = format!("{}-register", instance.name.value);
         let what = format!("`{register}` is the container that registers `{}`", instance.name.value);
         if let Some(other) = names.get(register.as_str()) {
@@ -222,6 +229,9 @@ fn container(container: &Container, found: &mut Vec<Diagnostic>) {
 
 /// A container has one address on a network.
 fn attached_twice(attached: &[Attach], found: &mut Vec<Diagnostic>) {
+    if attached.len() < 2 {
+        return;
+    }
     let mut first: FxHashMap<&str, Span> = FxHashMap::default();
     for attach in attached {
         let Some(before) = first.get(attach.network.value.as_str()) else {

@@ -9,9 +9,8 @@ use crate::values::{Balance, Follow};
 
 impl Lowering<'_> {
     pub(super) fn nginx(&mut self, at: At<'_>) -> Option<Nginx> {
-        let nodes = at.children("node").filter_map(member).collect();
-        let (streams, https) = (at.children("stream"), at.children("http"));
-        let (streams, https): (_, Vec<Http>) = (streams.filter_map(stream).collect(), https.filter_map(http).collect());
+        let nodes = at.list("node", member);
+        let (streams, https) = (at.list("stream", stream), at.list("http", http));
         for http in &https {
             let names = http.server_name.as_ref().filter(|names| !names.value.is_empty());
             self.not_blank(names, "`server-name=`", "write a host name, or leave it out");

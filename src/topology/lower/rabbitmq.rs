@@ -12,7 +12,7 @@ use crate::values::{BindingTarget, NodeKind, Permission, PolicyValue, QueueKind}
 impl Lowering<'_> {
     pub(super) fn rabbitmq(&mut self, at: At<'_>) -> Option<Rabbitmq> {
         let vhosts = at.children("vhost").filter_map(|at| self.vhost(at)).collect();
-        let nodes = at.children("node").filter_map(broker).collect();
+        let nodes = at.list("node", broker);
         let mut declared = Rabbitmq {
             component: self.component(at, nodes)?,
             version: self.version(at)?,

@@ -10,7 +10,7 @@ use super::{At, Lowering};
 
 impl Lowering<'_> {
     pub(super) fn service(&mut self, at: At<'_>) -> Option<Application> {
-        let nodes: Vec<Node> = at.children("node").filter_map(member).collect();
+        let nodes: Vec<Node> = at.list("node", member);
         let started = self.started(at);
         let ports = at.children("port").filter_map(port).collect();
         let needs = at.prop("needs").integer();

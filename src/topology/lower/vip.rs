@@ -4,7 +4,7 @@ use crate::source::{Span, Spanned};
 
 use super::super::{Track, Vip, VipMember, VipSettings};
 use super::at::Field;
-use super::{At, Lowering, exact};
+use super::{At, Lowering};
 use crate::system::{CheckClaim, GarpClaim, VrrpSettings};
 use crate::values::Tracked;
 
@@ -14,7 +14,7 @@ impl Lowering<'_> {
             addresses: at.rest("address").filter_map(Field::ipv4).collect(),
             prefer: at.prop("prefer").reference(RefKind::Node),
             settings: self.vip_settings(at),
-            members: exact(at.children("member").filter_map(|at| self.vip_member(at))),
+            members: at.list("member", |at| self.vip_member(at)),
             name: at.arg("name").name()?,
             span: at.span(),
         })
