@@ -24,13 +24,13 @@ pub(super) fn space(
     system: &System,
     binds: &FxHashMap<Id<ListenClaim>, Vec<IpAddr>>,
 ) -> BTreeMap<(Id<Host>, i64), Vec<PortUse>> {
-    let mut space: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    let mut uses = Vec::with_capacity(system.publishes.len());
     for (id, publish) in system.publishes.iter() {
         let (Some(port), Some(bind)) = (publish.port.known(), publish.bind.known()) else { continue };
         if !system.units[publish.unit].on_host_network {
             let (unit, listen) = (publish.unit, publish.listen);
             let used = PortUse { unit, listen, publish: Some(id), bind: *bind };
-            space.entry((publish.host, *port)).or_default().push(used);
+            uses.push(((publish.host, *port), used));
         }
     }
     for (listen, claim) in system.listens.iter() {
@@ -38,8 +38,11 @@ pub(super) fn space(
         let (Some(port), Some(binds)) = (claim.port.known(), binds.get(&listen)) else { continue };
         for bind in binds {
             let used = PortUse { unit: claim.unit, listen, publish: None, bind: *bind };
-            space.entry((unit.host, *port)).or_default().push(used);
+            uses.push(((unit.host, *port), used));
         }
     }
-    space
+    // A sorted list becomes a tree without any search.
+    uses.sort_by_key(|(port, _)| *port);
+    let ports = uses.chunk_by(|(one, _), (other, _)| one == other);
+    ports.map(|uses| (uses[0].0, uses.iter().map(|(_, used)| *used).collect())).collect()
 }

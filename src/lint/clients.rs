@@ -89,17 +89,14 @@ impl<'a> Clients<'a> {
     pub(super) fn way_in(&self, id: Id<Component>) -> Option<WayIn> {
         let component = &self.system.components[id];
         let listens = component.units.iter().flat_map(|unit| &self.system.units[*unit].listens);
-        let ports: Vec<&str> = listens
+        let mut ports = listens
             .map(|listen| self.system.listens[*listen].name.as_str())
-            .filter(|port| for_clients(component.program, port))
-            .collect();
-        if ports.is_empty() {
-            return None;
-        }
-        if ports.iter().any(|port| self.reach(id, port)) || component.units.iter().any(|unit| self.beside(*unit)) {
+            .filter(|port| for_clients(component.program, port));
+        ports.clone().next()?;
+        if ports.clone().any(|port| self.reach(id, port)) || component.units.iter().any(|unit| self.beside(*unit)) {
             return Some(WayIn::Open);
         }
-        let local = ports.iter().find_map(|port| self.local.get(&(id, *port)));
+        let local = ports.find_map(|port| self.local.get(&(id, port)));
         Some(local.map_or(WayIn::Bridge, |publish| WayIn::Host(*publish)))
     }
 }

@@ -40,8 +40,9 @@ pub use text::{Style, Text};
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
+use std::hash::BuildHasher as _;
 
-use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use crate::diagnostic::Diagnostic;
 use crate::lint::{Allowed, Confidence, Finding, Fix, Level};
@@ -175,15 +176,13 @@ pub fn distinct<'a>(sources: &SourceMap, mut items: Vec<Item<'a>>) -> Vec<Item<'
     let has_copies = !sources.iter().all(|(_, source)| paths.insert(source.path()));
     let place = |span: Span| if has_copies { (sources.place_of(span), 0) } else { (None, span.start) };
     // Few items share their code and main place: only those are compared as a whole.
-    let main = |of: &Diagnostic| (of.code, of.labels.first().map(|label| place(label.span)));
-    let mut shared = FxHashMap::with_capacity_and_hasher(items.len(), FxBuildHasher);
-    for item in &items {
-        shared.entry(main(item.diagnostic)).and_modify(|shared| *shared = true).or_insert(false);
-    }
-    shared.retain(|_, shared| *shared);
-    let mut seen = FxHashSet::default();
+    let main = |of: &Diagnostic| FxBuildHasher.hash_one((of.code, of.labels.first().map(|label| place(label.span))));
+    let mains: Vec<u64> = items.iter().map(|item| main(item.diagnostic)).collect();
+    let mut once = FxHashSet::with_capacity_and_hasher(mains.len(), FxBuildHasher);
+    let shared: FxHashSet<u64> = mains.iter().copied().filter(|main| !once.insert(*main)).collect();
+    let (mut mains, mut seen) = (mains.iter(), FxHashSet::default());
     items.retain(|item| {
-        if shared.is_empty() || !shared.contains_key(&main(item.diagnostic)) {
+        if mains.next().is_some_and(|main| !shared.contains(main)) {
             return true;
         }
         let Diagnostic { code, message, labels, .. } = item.diagnostic;

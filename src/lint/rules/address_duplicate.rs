@@ -1,3 +1,4 @@
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::net::IpAddr;
@@ -52,13 +53,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     if system.form == Form::Files {
         vips_of_machines(context, sink);
     }
-    for ((segment, ip), wanted) in wanted(system) {
+    for ((segment, ip), wanted) in contested(system) {
         // The addresses of machines are not in the files, or only by way of other programs.
         if system.form == Form::Files && system.segments[segment].kind == SegmentKind::Lan {
-            continue;
-        }
-        let people = wanted.units.len() + usize::from(!wanted.vips.is_empty());
-        if people + usize::from(wanted.taken.is_some()) < 2 {
             continue;
         }
         let network = &system.segments[segment].name.value;
@@ -110,8 +107,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     }
 }
 
-fn wanted(system: &System) -> BTreeMap<(Id<Segment>, IpAddr), Wanted<'_>> {
-    let mut wanted: BTreeMap<(Id<Segment>, IpAddr), Wanted<'_>> = BTreeMap::new();
+/// The addresses with more than one user.
+fn contested(system: &System) -> BTreeMap<(Id<Segment>, IpAddr), Wanted<'_>> {
+    let mut wanted: FxHashMap<(Id<Segment>, IpAddr), Wanted<'_>> = FxHashMap::default();
+    wanted.reserve(system.addresses.len() + system.vips.len());
     // What runs on one host shares its address.
     let mut hosts: FxHashSet<(Id<Segment>, IpAddr, Id<Host>)> = FxHashSet::default();
     for claim in system.addresses.values() {
@@ -126,8 +125,8 @@ fn wanted(system: &System) -> BTreeMap<(Id<Segment>, IpAddr), Wanted<'_>> {
             wanted.entry((claim.segment, *ip)).or_default().units.push(place);
         }
     }
-    let own: FxHashSet<_> =
-        system.addresses.values().filter_map(|claim| Some((claim.unit, claim.segment, *claim.ip.known()?))).collect();
+    let own = system.addresses.values().filter_map(|claim| Some((claim.unit, claim.segment, *claim.ip.known()?)));
+    let own: LazyCell<FxHashSet<_>, _> = LazyCell::new(|| own.collect());
     let mut owners: FxHashMap<(Id<Segment>, IpAddr), FxHashSet<AddressUser<'_>>> = FxHashMap::default();
     for claim in system.vrrps.values() {
         // With priority 255, the VIP is this member's own address.
@@ -161,7 +160,8 @@ fn wanted(system: &System) -> BTreeMap<(Id<Segment>, IpAddr), Wanted<'_>> {
         machines.entry(host.address.known().copied().unwrap_or(ANY_ADDRESS)).or_default().push(id);
     }
     let lan = |id: &Id<Segment>| system.segments[*id].kind == SegmentKind::Lan;
-    for ((segment, ip), entry) in wanted.iter_mut().filter(|((segment, _), _)| lan(segment)) {
+    let on_lans: BTreeMap<_, _> = wanted.iter_mut().filter(|((segment, _), _)| lan(segment)).collect();
+    for ((segment, ip), entry) in on_lans {
         // Reported on the first network that has the address only: on each one, the work would grow with the square of
         // the machines.
         for id in machines.remove(ip).into_iter().flatten().filter(|id| hosts.insert((*segment, *ip, *id))) {
@@ -184,7 +184,8 @@ fn wanted(system: &System) -> BTreeMap<(Id<Segment>, IpAddr), Wanted<'_>> {
             take(*gateway, place(&segment.gateway, segment.name.span), "gateway");
         }
     }
-    wanted
+    let users = |of: &Wanted<'_>| of.units.len() + usize::from(!of.vips.is_empty()) + usize::from(of.taken.is_some());
+    wanted.into_iter().filter(|(_, wanted)| users(wanted) > 1).collect()
 }
 
 /// In hand-written files, the addresses of machines are known only from what other lines call them.

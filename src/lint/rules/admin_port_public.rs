@@ -91,10 +91,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
 fn on_host_networks(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let mut found: BTreeMap<Span, (&'static str, &ListenClaim, Places<'_>)> = BTreeMap::new();
-    for (id, listen) in system.listens.iter() {
-        let everywhere = context.derived.binds.get(&id).is_some_and(|binds| binds.contains(&ANY_ADDRESS));
+    let everywhere =
+        |id: &Id<ListenClaim>| context.derived.binds.get(id).is_some_and(|binds| binds.contains(&ANY_ADDRESS));
+    for (_, listen) in system.listens.iter().filter(|(id, _)| everywhere(id)) {
         let at = listen.bind.map(|ip| ip.span).or_else(|| listen.port.is_written().then(|| listen.port.span()));
-        let (Some(what), Some(at), true) = (for_operators(system, listen), at, everywhere) else { continue };
+        let (Some(what), Some(at)) = (for_operators(system, listen), at) else { continue };
         let (_, _, places) = found.entry(at).or_insert_with(|| (what, listen, Places::new()));
         places.add(at, &system.units[listen.unit].name.value);
     }

@@ -62,21 +62,21 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         .emit();
     }
     for (id, component) in system.components.iter() {
-        let name = &component.name.value;
-        let publish = match component.program {
-            Program::Rabbitmq => format!(
-                "declare a `haproxy` with a port to=\"{name}/amqp\" and publish that port, or write `publish \"amqp\" \
-                 port=5672 bind=\"0.0.0.0\"` at a node"
-            ),
-            Program::Consul => "write `publish \"http\" port=8500 bind=\"IP\"` at a node, with the address at which \
-                                clients reach the host"
-                .to_owned(),
-            _ => continue,
-        };
-        let way = clients.way_in(id);
+        let has_clients = matches!(component.program, Program::Rabbitmq | Program::Consul);
+        let way = has_clients.then(|| clients.way_in(id)).flatten();
         if way != Some(WayIn::Bridge) {
             continue;
         }
+        let name = &component.name.value;
+        let publish = if component.program == Program::Rabbitmq {
+            format!(
+                "declare a `haproxy` with a port to=\"{name}/amqp\" and publish that port, or write `publish \"amqp\" \
+                 port=5672 bind=\"0.0.0.0\"` at a node"
+            )
+        } else {
+            "write `publish \"http\" port=8500 bind=\"IP\"` at a node, with the address at which clients reach the host"
+                .to_owned()
+        };
         let places = bridges(system, id).into_iter().filter(|(_, at)| at.is_some());
         sink.finding(format!("only containers on {} can connect to `{name}`", networks(id)))
             .level(level(way))
