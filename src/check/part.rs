@@ -57,12 +57,14 @@ pub struct Understood {
 
 /// Reads and checks the topology at `path`, as far as possible. Its texts are added to `sources`.
 pub fn judge(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> Judged {
-    let (judged, cover) = covered(world, path, lock, sources, |understood, sources| {
-        let judged = understood.judge(sources);
-        threads::free(threads::pay(size(sources, 0), WORTH_THREADS), understood);
-        judged
-    });
-    Judged { cover, ..judged }
+    judge_keeping(world, path, lock, sources).0
+}
+
+/// As [`judge`], with what was judged: freeing it takes time, which a process that ends can save.
+pub fn judge_keeping(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> (Judged, Understood) {
+    let ((judged, understood), cover) =
+        covered(world, path, lock, sources, |understood, sources| (understood.judge(sources), understood));
+    (Judged { cover, ..judged }, understood)
 }
 
 /// Reads the topology at `path`, as far as possible. Its texts are added to `sources`.

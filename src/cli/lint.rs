@@ -7,7 +7,7 @@ use clap::ValueHint;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
 use crate::adopt::folder::Mapping;
-use crate::check::{Judged, judge, judge_mapped};
+use crate::check::{Judged, Understood, judge_keeping, judge_mapped};
 use crate::diagnostic::Diagnostic;
 use crate::lint::{Finding, Level};
 use crate::report::{self, FORMATS, Item, Report, Summary};
@@ -139,8 +139,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     }
     let unwritten = fixer.mend_files(&adopted, &arguments.map, &wanted).err().unwrap_or_default();
     // Only after all fixes: a file that was fixed for one topology may be included by another one.
-    let mut judged: Vec<(&str, Judged)> =
-        inputs.into_iter().map(|input| (input.name, input.judged(fixer.world(), &mut sources))).collect();
+    let mut judged = judge_all(inputs, fixer.world(), &mut sources);
     if let Some(first) = adopted.first() {
         let (read, mut found) = judge_mapped(fixer.world(), &adopted, &arguments.map, &mut sources);
         found.errors.extend(unwritten);
@@ -332,13 +331,20 @@ fn inputs<'p>(
     paths.map(input).collect()
 }
 
-impl Input<'_> {
-    fn judged(self, world: &dyn World, sources: &mut SourceMap) -> Judged {
-        let mut judged = match &self.lock {
-            Ok(lock) => judge(world, &self.file, lock, sources),
-            Err(errors) => Judged { errors: errors.clone(), ..Judged::default() },
+/// The result for each topology, with its name.
+fn judge_all<'p>(inputs: Vec<Input<'p>>, world: &dyn World, sources: &mut SourceMap) -> Vec<(&'p str, Judged)> {
+    let mut last = None;
+    let judge = |input: Input<'p>| {
+        last = None;
+        let (mut judged, understood) = match input.lock {
+            Ok(lock) => judge_keeping(world, &input.file, &lock, sources),
+            Err(errors) => (Judged { errors, ..Judged::default() }, Understood::default()),
         };
-        judged.errors.extend(self.unwritten);
-        judged
-    }
+        last = Some(understood);
+        judged.errors.extend(input.unwritten);
+        (input.name, judged)
+    };
+    let all = inputs.into_iter().map(judge).collect();
+    leave(last);
+    all
 }
