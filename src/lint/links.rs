@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashMap;
 
-use crate::system::{Component, Id, ParameterClaim, System, UPSTREAM};
+use crate::system::{ALL_UPSTREAMS, Component, Id, ParameterClaim, System, UPSTREAM};
 use crate::values::PolicyValue;
 
 use super::patterns::NameSet;
@@ -28,28 +28,25 @@ pub(super) struct Federation<'a> {
     pub(super) what: Federated,
 }
 
-/// The name of the set of all upstreams.
-const ALL: &str = "all";
-
-/// What is federated from each upstream, by its name, and from [`ALL`] of them.
+/// What is federated from each upstream, by its name, and from [`ALL_UPSTREAMS`] of them.
 pub(super) fn federated(system: &System) -> FxHashMap<(VhostName<'_>, &str), Federated> {
     let mut found: FxHashMap<_, Federated> = FxHashMap::default();
     for policy in system.policies.values() {
         let named = policy.definition.iter().find_map(|(key, value)| match (key.value.as_str(), &value.value) {
             ("federation-upstream", PolicyValue::Text(name)) => Some(name.as_str()),
-            ("federation-upstream-set", PolicyValue::Text(name)) if name == ALL => Some(ALL),
+            ("federation-upstream-set", PolicyValue::Text(name)) if name == ALL_UPSTREAMS => Some(ALL_UPSTREAMS),
             // Which ones match is not known.
-            ("federation-upstream-pattern", _) => Some(ALL),
+            ("federation-upstream-pattern", _) => Some(ALL_UPSTREAMS),
             _ => None,
         });
         let Some(name) = named else { continue };
         let what = found.entry(((policy.cluster, system.vhost(policy.vhost)), name)).or_default();
         let pattern = policy.pattern.known().map(String::as_str);
-        let to = policy.apply_to.known().map_or(ALL, String::as_str);
-        if to == ALL || to == "exchanges" {
+        let to = policy.apply_to.known().map(String::as_str);
+        if matches!(to, None | Some("all" | "exchanges")) {
             what.exchanges.add(pattern);
         }
-        if to != "exchanges" {
+        if to != Some("exchanges") {
             what.queues.add(pattern);
         }
     }
@@ -65,7 +62,7 @@ pub(super) fn federations(system: &System) -> Vec<Federation<'_>> {
         let Some(link) = upstream.link.as_deref() else { continue };
         let Some(other) = link.other.map(|cluster| (cluster, link.vhost.value.as_str())) else { continue };
         let pair = pairs.entry((home, other)).or_insert_with(|| {
-            let what = federated.get(&(home, ALL)).cloned().unwrap_or_default();
+            let what = federated.get(&(home, ALL_UPSTREAMS)).cloned().unwrap_or_default();
             Federation { home, other, upstream, what }
         });
         if let Some(own) = federated.get(&(home, upstream.name.value.as_str())) {
@@ -79,5 +76,5 @@ pub(super) fn federations(system: &System) -> Vec<Federation<'_>> {
 /// Whether a policy uses an upstream.
 pub(super) fn is_used(federated: &FxHashMap<(VhostName<'_>, &str), Federated>, upstream: &ParameterClaim) -> bool {
     let home = (upstream.cluster, upstream.vhost.value.as_str());
-    federated.contains_key(&(home, upstream.name.value.as_str())) || federated.contains_key(&(home, ALL))
+    federated.contains_key(&(home, upstream.name.value.as_str())) || federated.contains_key(&(home, ALL_UPSTREAMS))
 }

@@ -152,6 +152,12 @@ pub const SHOVEL: &str = "shovel";
 /// The component of the parameter of a federation's upstream.
 pub const UPSTREAM: &str = "federation-upstream";
 
+/// The set of all upstreams of a virtual host.
+pub const ALL_UPSTREAMS: &str = "all";
+
+/// What RabbitMQ itself applies a policy to, if the policy does not say.
+pub const OWN_APPLY_TO: &str = "all";
+
 /// A runtime parameter: a shovel, or a part of a federation.
 #[derive(Clone, Debug)]
 pub struct ParameterClaim {

@@ -39,8 +39,8 @@ pub use claim::{
 };
 pub use container::{ContainerClaim, OPEN_FILES, SPARE_FILES};
 pub use definitions::{
-    BindingClaim, Definitions, ExchangeClaim, LinkClaim, ParameterClaim, PluginClaim, PolicyClaim, QueueClaim,
-    QueuePlace, SHOVEL, UPSTREAM, UserClaim, VhostClaim,
+    ALL_UPSTREAMS, BindingClaim, Definitions, ExchangeClaim, LinkClaim, OWN_APPLY_TO, ParameterClaim, PluginClaim,
+    PolicyClaim, QueueClaim, QueuePlace, SHOVEL, UPSTREAM, UserClaim, VhostClaim,
 };
 pub use expect::ExpectClaim;
 pub use fact::{Fact, Origin, Value};

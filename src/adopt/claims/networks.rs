@@ -13,7 +13,7 @@ use crate::source::{Span, Spanned};
 use crate::system::{AddressClaim, Fact, Host, Id, Origin, Segment, SegmentKind, Unit, Value};
 
 /// How a container is connected.
-pub(super) enum Mode {
+pub(super) enum NetworkMode {
     /// To these networks, or to the default one.
     Networks,
     /// With the addresses and ports of its host.
@@ -24,7 +24,7 @@ pub(super) enum Mode {
     Unknown,
 }
 
-impl Mode {
+impl NetworkMode {
     pub fn of(service: &Service) -> Self {
         let Some(mode) = &service.network_mode else { return Self::Networks };
         match mode.known() {
@@ -103,8 +103,8 @@ impl<'f> Builder<'f> {
             };
             let project: &Project = &self.folder.projects[p];
             let service = &project.model.services[s];
-            match Mode::of(service) {
-                Mode::Host => {
+            match NetworkMode::of(service) {
+                NetworkMode::Host => {
                     // Compose refuses a service with both.
                     if !service.networks.is_empty() {
                         self.attach(unit, p, &service.networks);
@@ -112,9 +112,9 @@ impl<'f> Builder<'f> {
                     self.system.units[unit].on_host_network = true;
                     self.address(unit, self.lan, Fact::absent());
                 }
-                Mode::Networks => self.attach(unit, p, &service.networks),
-                Mode::Like(name) => like.push((n, p, name)),
-                Mode::Unknown => {}
+                NetworkMode::Networks => self.attach(unit, p, &service.networks),
+                NetworkMode::Like(name) => like.push((n, p, name)),
+                NetworkMode::Unknown => {}
             }
         }
         let names = self.containers_by_name();

@@ -11,12 +11,12 @@ pub struct Text {
     /// Which part of `whole` this is.
     start: usize,
     end: usize,
-    places: Places,
+    places: TextOrigin,
 }
 
 /// Where the bytes of a whole text come from.
 #[derive(Clone, Debug)]
-enum Places {
+enum TextOrigin {
     /// From one place: the offset of its first byte in the common space.
     One(u32),
     /// From several.
@@ -37,14 +37,14 @@ impl Text {
     #[must_use]
     pub fn of(source: &Source) -> Self {
         let whole = source.shared_text();
-        Self { start: 0, end: whole.len(), whole, places: Places::One(source.base()) }
+        Self { start: 0, end: whole.len(), whole, places: TextOrigin::One(source.base()) }
     }
 
     /// A text that was put together. `parts` are in order, and the first one has the local offset 0.
     #[must_use]
     pub fn joined(text: impl Into<Arc<str>>, parts: impl Into<Arc<[TextPart]>>) -> Self {
         let whole = text.into();
-        Self { start: 0, end: whole.len(), whole, places: Places::Several(parts.into()) }
+        Self { start: 0, end: whole.len(), whole, places: TextOrigin::Several(parts.into()) }
     }
 
     /// Several texts in a row.
@@ -55,7 +55,7 @@ impl Text {
         for text in texts.iter().filter(|text| !text.as_str().is_empty()) {
             let (start, local) = (offset(text.start), offset(whole.len()));
             parts.push(TextPart { local, global: text.place(0) });
-            if let Places::Several(all) = &text.places {
+            if let TextOrigin::Several(all) = &text.places {
                 let inside = |part: &&TextPart| part.local > start && part.local < offset(text.end);
                 let rest = all[all.partition_point(|part| part.local <= start)..].iter().take_while(inside);
                 parts.extend(rest.map(|part| TextPart { local: local + (part.local - start), ..*part }));
@@ -90,8 +90,8 @@ impl Text {
     fn place(&self, local: u32) -> u32 {
         let at = offset(self.start) + local;
         match &self.places {
-            Places::One(base) => base + at,
-            Places::Several(parts) => {
+            TextOrigin::One(base) => base + at,
+            TextOrigin::Several(parts) => {
                 let after = parts.partition_point(|part| part.local <= at);
                 parts.get(after.saturating_sub(1)).map_or(Span::NONE.start, |part| part.global + (at - part.local))
             }

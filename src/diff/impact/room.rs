@@ -20,12 +20,12 @@ fn held<'a>(services: &Services<'a>, side: usize, at: (&'a str, &str)) -> impl I
 }
 
 /// Which service holds what at some time.
-struct Holders<'a, 's> {
+struct Occupancy<'a, 's> {
     services: &'s Services<'a>,
     now: BTreeMap<Thing<'a>, &'a str>,
 }
 
-impl<'a> Holders<'a, '_> {
+impl<'a> Occupancy<'a, '_> {
     /// Services that hold what a step needs, and are not part of it.
     fn in_the_way(&self, task: &Task<'a>) -> BTreeSet<&'a str> {
         if !task.starts() {
@@ -114,7 +114,7 @@ pub(super) fn make_room<'a>(
 ) -> (Vec<Task<'a>>, BTreeSet<&'a str>) {
     let mut stopped: BTreeSet<(&str, &str)> = BTreeSet::new();
     let mut down = BTreeSet::new();
-    let mut holders = Holders { services, now: BTreeMap::new() };
+    let mut holders = Occupancy { services, now: BTreeMap::new() };
     for (host, stack) in &services.stacks[0] {
         let all = stack.services.iter().flat_map(|(name, of)| of.holds.iter().map(|hold| ((*host, *hold), *name)));
         holders.now.extend(all);

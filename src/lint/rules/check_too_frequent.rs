@@ -19,14 +19,14 @@ pub const RULE: Rule = Rule {
 const SHORTEST: u64 = 500;
 
 /// Places with their milliseconds and how many servers are checked.
-type Places = Vec<(Span, u64, usize)>;
+type Intervals = Vec<(Span, u64, usize)>;
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let files = system.form == Form::Files;
     let mut seen = BTreeSet::new();
     // In files, one habit is one finding.
-    let mut found: BTreeMap<(Id<Unit>, Option<Span>), Places> = BTreeMap::new();
+    let mut found: BTreeMap<(Id<Unit>, Option<Span>), Intervals> = BTreeMap::new();
     for proxy in proxies(context) {
         let Some(probe) = &proxy.check else { continue };
         for fact in [&probe.every, &probe.down] {

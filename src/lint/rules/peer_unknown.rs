@@ -14,15 +14,15 @@ pub const RULE: Rule = Rule {
 };
 
 /// Places where other brokers use a name.
-type Places = Vec<(Span, String)>;
+type Mentions = Vec<(Span, String)>;
 
 /// Names that are compared at most.
 const SHOWN: usize = 64;
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let mut past: BTreeMap<Id<Unit>, (&str, Places)> = BTreeMap::new();
-    let mut nowhere: BTreeMap<(Id<Component>, &str), Places> = BTreeMap::new();
+    let mut past: BTreeMap<Id<Unit>, (&str, Mentions)> = BTreeMap::new();
+    let mut nowhere: BTreeMap<(Id<Component>, &str), Mentions> = BTreeMap::new();
     let lists = system.peers.values().flat_map(|claim| {
         claim.peers.iter().map(|peer| (system.units[claim.unit].component, peer, "listed as a member of the cluster"))
     });
@@ -68,7 +68,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     }
 }
 
-fn report(name: &str, places: Places, is: (Span, String), help: String, sink: &mut Sink) {
+fn report(name: &str, places: Mentions, is: (Span, String), help: String, sink: &mut Sink) {
     sink.finding(format!("no broker has the name `{name}`"))
         .labels(places)
         .label(is.0, is.1)

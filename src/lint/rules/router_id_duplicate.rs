@@ -16,7 +16,7 @@ pub const RULE: Rule = Rule {
 };
 
 /// Where a name is written, and for which member.
-type Places<'a> = BTreeMap<Span, (Id<Unit>, &'a str)>;
+type Namings<'a> = BTreeMap<Span, (Id<Unit>, &'a str)>;
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
@@ -27,7 +27,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             group.members.iter().for_each(|id| _ = group_of.entry(system.vrrps[*id].unit).or_insert(n));
         }
     }
-    let mut by_name: BTreeMap<(&str, Option<usize>), Places<'_>> = BTreeMap::new();
+    let mut by_name: BTreeMap<(&str, Option<usize>), Namings<'_>> = BTreeMap::new();
     let mut by_unit: BTreeMap<Id<Unit>, BTreeMap<&str, Span>> = BTreeMap::new();
     for claim in system.vrrps.values().filter(|claim| claim.router_id.is_written()) {
         let Some(router) = claim.router_id.known() else { continue };

@@ -1,6 +1,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::system::ALL_UPSTREAMS;
 use crate::values::PolicyValue;
 
 /// A policy federates with an upstream that is not defined.
@@ -34,7 +35,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         // Without any, they are probably kept elsewhere, because they contain passwords.
         let Some(names) = defined.get(&(cluster, vhost, component)) else { continue };
         // `all` is a set that always exists.
-        if names.contains(name.as_str()) || component == "federation-upstream-set" && name == "all" {
+        if names.contains(name.as_str()) || component == "federation-upstream-set" && name == ALL_UPSTREAMS {
             continue;
         }
         let mut names: Vec<&str> = names.iter().copied().collect();

@@ -30,7 +30,7 @@ struct Astray<'a> {
 }
 
 /// The members that can hold a VIP, and where it is declared.
-struct Holders {
+struct Candidates {
     units: FxHashSet<Id<Unit>>,
     declared: Span,
 }
@@ -48,11 +48,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         return;
     }
     // If a VIP has only one member, its port is as good. single-member-vip reports it.
-    let mut holders: FxHashMap<Vip, Holders> = FxHashMap::default();
+    let mut holders: FxHashMap<Vip, Candidates> = FxHashMap::default();
     for claim in system.vrrps.values() {
         for vip in &claim.vips {
             let Some(ip) = vip.known() else { continue };
-            let new = || Holders { units: FxHashSet::default(), declared: place(vip, claim.span) };
+            let new = || Candidates { units: FxHashSet::default(), declared: place(vip, claim.span) };
             holders.entry((*ip, claim.segment)).or_insert_with(new).units.insert(claim.unit);
         }
     }

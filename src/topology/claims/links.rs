@@ -11,8 +11,8 @@ use crate::diagnostic::Diagnostic;
 use crate::releases::{Protocol, rabbitmq_has};
 use crate::source::{Span, Spanned};
 use crate::system::{
-    Component, Fact, ForwardClaim, Id, LinkClaim, ListenClaim, Origin, ParameterClaim, PluginClaim, Program, SHOVEL,
-    Secret, UPSTREAM, Unit, UserClaim, Value, VhostClaim,
+    ALL_UPSTREAMS, Component, Fact, ForwardClaim, Id, LinkClaim, ListenClaim, Origin, ParameterClaim, PluginClaim,
+    Program, SHOVEL, Secret, UPSTREAM, Unit, UserClaim, Value, VhostClaim,
 };
 use crate::topology::{Far, Rabbitmq, Shovel, Upstream, Vhost};
 use crate::values::{Permission, PolicyValue, SecretForm, SecretSource};
@@ -51,9 +51,6 @@ struct Links<'a> {
     /// All links of a cluster to one place share its connections there.
     forwards: Connections,
 }
-
-/// The set of all upstreams of a virtual host.
-const ALL: &str = "all";
 
 /// What a proxy does with the connections of a port.
 struct Step {
@@ -205,7 +202,7 @@ impl<'a> Builder<'a> {
         }
         // The plugin keeps messages for this cluster in a queue and an exchange with this beginning.
         let own = "^federation: ".to_owned();
-        let named = [upstream.name.value.as_str(), ALL]
+        let named = [upstream.name.value.as_str(), ALL_UPSTREAMS]
             .into_iter()
             .filter_map(|name| links.federated.get(&(home.vhost.0, name)));
         let read = std::iter::once(own.clone()).chain(named.flatten().map(|pattern| format!("(?:{pattern})")));
@@ -418,7 +415,7 @@ impl<'a> Builder<'a> {
     }
 }
 
-/// The patterns of the policies that federate, by the virtual host and the name of the upstream, or [`ALL`].
+/// The patterns of the policies that federate, by the virtual host and the name of the upstream, or [`ALL_UPSTREAMS`].
 fn federated<'a>(
     vhosts: impl Iterator<Item = (Id<VhostClaim>, &'a Vhost)>,
 ) -> FxHashMap<(Id<VhostClaim>, &'a str), Vec<&'a str>> {
@@ -428,7 +425,7 @@ fn federated<'a>(
             let named = policy.definition.iter().find_map(|(key, value)| match (key.value.as_str(), &value.value) {
                 ("federation-upstream", PolicyValue::Text(name)) => Some(name.as_str()),
                 // No other set is declared in a topology; and which upstreams a pattern means is not known.
-                ("federation-upstream-set" | "federation-upstream-pattern", _) => Some(ALL),
+                ("federation-upstream-set" | "federation-upstream-pattern", _) => Some(ALL_UPSTREAMS),
                 _ => None,
             });
             if let Some(name) = named {

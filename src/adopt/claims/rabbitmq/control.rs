@@ -7,7 +7,9 @@ use super::cluster::Brokers;
 use super::definitions::{Definer, default_vhost, queue_kind};
 use super::places;
 use crate::source::{Span, Spanned};
-use crate::system::{ExchangeClaim, Fact, Origin, PluginClaim, PolicyClaim, QueueClaim, UserClaim, Value};
+use crate::system::{
+    ExchangeClaim, Fact, OWN_APPLY_TO, Origin, PluginClaim, PolicyClaim, QueueClaim, UserClaim, Value,
+};
 use crate::values::Permission;
 
 impl<'f> Definer<'_, 'f> {
@@ -95,7 +97,7 @@ impl<'f> Definer<'_, 'f> {
             vhost: self.inside(vhost.map(|vhost| vhost.value.as_str())),
             policy: name.text.clone(),
             pattern: written(&pattern.text),
-            apply_to: apply_to.map_or_else(|| Fact::usual("all".to_owned()), written),
+            apply_to: apply_to.map_or_else(|| Fact::usual(OWN_APPLY_TO.to_owned()), written),
             priority: priority
                 .and_then(|text| Some(Fact::written(text.value.parse().ok()?, text.span)))
                 .unwrap_or_else(|| Fact::usual(0)),

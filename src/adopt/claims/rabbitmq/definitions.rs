@@ -4,13 +4,13 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Builder;
 use super::cluster::Brokers;
-use super::places::Places;
+use super::places::Placement;
 use crate::adopt::folder::{File, Tree};
 use crate::adopt::json::Value as Json;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    BindingClaim, Component, ExchangeClaim, Fact, Id, Origin, ParameterClaim, PolicyClaim, QueueClaim, UserClaim,
-    Value, VhostClaim,
+    BindingClaim, Component, ExchangeClaim, Fact, Id, OWN_APPLY_TO, Origin, ParameterClaim, PolicyClaim, QueueClaim,
+    UserClaim, Value, VhostClaim,
 };
 use crate::values::{BindingTarget, Permission, QueueKind};
 
@@ -44,7 +44,7 @@ impl<'b, 'f> Definer<'b, 'f> {
     fn everything(&mut self, root: Json<'_>) {
         for vhost in root.each("vhosts") {
             if let Some(name) = vhost.get("name") {
-                self.vhost(Places::Same.text(name), vhost.span());
+                self.vhost(Placement::Same.text(name), vhost.span());
             }
         }
         for user in root.each("users") {
@@ -66,12 +66,12 @@ impl<'b, 'f> Definer<'b, 'f> {
             self.binding_of(binding);
         }
         for parameter in root.each("parameters") {
-            let text = |key: &str| parameter.get(key).map(|value| Places::Same.text(value));
+            let text = |key: &str| parameter.get(key).map(|value| Placement::Same.text(value));
             if let (Some(component), Some(name), Some(value)) =
                 (text("component"), text("name"), parameter.get("value"))
             {
                 let vhost = text("vhost").unwrap_or_else(default_vhost);
-                self.parameter(component, name, vhost, value, Places::Same, parameter.span());
+                self.parameter(component, name, vhost, value, Placement::Same, parameter.span());
             }
         }
     }
@@ -104,7 +104,7 @@ impl<'b, 'f> Definer<'b, 'f> {
         });
         self.builder.system.users.push(UserClaim {
             cluster: self.cluster,
-            name: Places::Same.text(name),
+            name: Placement::Same.text(name),
             password,
             tags: tags.unwrap_or_else(Fact::absent),
             vhost: None,
@@ -114,7 +114,7 @@ impl<'b, 'f> Definer<'b, 'f> {
     }
 
     fn permission_of(&mut self, of: Json<'_>) {
-        let text = |key: &str| of.get(key).map(|value| Places::Same.text(value));
+        let text = |key: &str| of.get(key).map(|value| Placement::Same.text(value));
         let (Some(user), Some(configure), Some(write), Some(read)) =
             (text("user"), text("configure"), text("write"), text("read"))
         else {
@@ -149,23 +149,23 @@ impl<'b, 'f> Definer<'b, 'f> {
         self.builder.system.policies.push(PolicyClaim {
             cluster: self.cluster,
             vhost,
-            policy: Places::Same.text(name),
+            policy: Placement::Same.text(name),
             pattern: Fact::written(pattern.text().to_owned(), pattern.span()),
-            apply_to: apply_to.unwrap_or_else(|| Fact::usual("all".to_owned())),
+            apply_to: apply_to.unwrap_or_else(|| Fact::usual(OWN_APPLY_TO.to_owned())),
             priority: priority.unwrap_or_else(|| Fact::usual(0)),
-            definition: Places::Same.pairs(definition),
+            definition: Placement::Same.pairs(definition),
             span: policy.span(),
         });
     }
 
     fn queue_of(&mut self, queue: Json<'_>) {
         let Some(name) = queue.get("name") else { return };
-        let arguments = queue.get("arguments").map(|all| Places::Same.pairs(all)).unwrap_or_default();
+        let arguments = queue.get("arguments").map(|all| Placement::Same.pairs(all)).unwrap_or_default();
         let kind = queue.get("arguments").and_then(|all| all.get("x-queue-type")).or_else(|| queue.get("type"));
         let claim = QueueClaim {
             cluster: self.cluster,
             vhost: self.inside(queue.get("vhost").and_then(Json::as_str)),
-            name: Places::Same.text(name),
+            name: Placement::Same.text(name),
             kind: kind.map_or_else(Fact::absent, |kind| queue_kind(kind.text(), kind.span())),
             durable: flag(queue, "durable", true),
             auto_delete: flag(queue, "auto_delete", false),
@@ -180,12 +180,12 @@ impl<'b, 'f> Definer<'b, 'f> {
         let claim = ExchangeClaim {
             cluster: self.cluster,
             vhost: self.inside(exchange.get("vhost").and_then(Json::as_str)),
-            name: Places::Same.text(name),
+            name: Placement::Same.text(name),
             kind: Fact::written(kind.text().to_owned(), kind.span()),
             durable: flag(exchange, "durable", true),
             auto_delete: flag(exchange, "auto_delete", false),
             internal: flag(exchange, "internal", false),
-            arguments: exchange.get("arguments").map(|all| Places::Same.pairs(all)).unwrap_or_default(),
+            arguments: exchange.get("arguments").map(|all| Placement::Same.pairs(all)).unwrap_or_default(),
             span: exchange.span(),
         };
         self.builder.system.exchanges.push(claim);
@@ -193,13 +193,13 @@ impl<'b, 'f> Definer<'b, 'f> {
 
     fn binding_of(&mut self, binding: Json<'_>) {
         let (Some(from), Some(to)) = (binding.get("source"), binding.get("destination")) else { return };
-        let to = Places::Same.text(to);
+        let to = Placement::Same.text(to);
         let is_exchange = binding.get("destination_type").and_then(Json::as_str) == Some("exchange");
         let key = binding.get("routing_key");
         let claim = BindingClaim {
             cluster: self.cluster,
             vhost: self.inside(binding.get("vhost").and_then(Json::as_str)),
-            from: Places::Same.text(from),
+            from: Placement::Same.text(from),
             to: if is_exchange { BindingTarget::Exchange(to) } else { BindingTarget::Queue(to) },
             key: key.map_or_else(|| Fact::usual(String::new()), |key| Fact::written(key.text().to_owned(), key.span())),
             span: binding.span(),
@@ -214,7 +214,7 @@ impl<'b, 'f> Definer<'b, 'f> {
         name: Spanned<String>,
         vhost: Spanned<String>,
         value: Json<'_>,
-        places: Places,
+        places: Placement,
         span: Span,
     ) {
         let mut definition = places.pairs(value);

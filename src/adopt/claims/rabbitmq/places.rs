@@ -7,7 +7,7 @@ use crate::values::PolicyValue;
 
 /// Where the parts of a tree are in the common space of offsets.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Places {
+pub(super) enum Placement {
     /// Where the tree has them: it was read from a file.
     Same,
     /// In an argument that has each byte of the text: from the first offset to the second one.
@@ -16,7 +16,7 @@ pub(super) enum Places {
     Whole(Span),
 }
 
-impl Places {
+impl Placement {
     pub fn at(self, span: Span) -> Span {
         match self {
             Self::Same => span,
@@ -50,14 +50,14 @@ impl Places {
 }
 
 /// Reads JSON that is an argument; `None` if it is not JSON.
-pub(super) fn read(arg: &Arg) -> Option<(json::Tree, Places)> {
+pub(super) fn read(arg: &Arg) -> Option<(json::Tree, Placement)> {
     let mut sources = SourceMap::new();
     let source = sources.add_as(SourceKind::Adopted, "", arg.text.value.as_str())?;
     let source = sources.get(source);
     let (tree, problems) = json::read(source);
     let places = match arg.exact {
-        Some(start) => Places::Moved(source.base(), start),
-        None => Places::Whole(arg.text.span),
+        Some(start) => Placement::Moved(source.base(), start),
+        None => Placement::Whole(arg.text.span),
     };
     problems.is_empty().then_some((tree, places))
 }
