@@ -25,7 +25,7 @@ mod files;
 mod part;
 
 pub use files::{judge_files, judge_mapped};
-pub use part::{Judged, Understood, judge, judge_keeping, understand};
+pub use part::{Judged, Understood, judge, understand};
 
 /// With less text than this, in bytes, threads cost more time than they save.
 const WORTH_THREADS: usize = 64 << 10;

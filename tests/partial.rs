@@ -15,7 +15,7 @@ use hacc::world::Memory;
 fn run(files: &[(&str, &str)]) -> (Judged, SourceMap) {
     let world = files.iter().fold(Memory::new(), |world, (path, text)| world.file(path, *text));
     let mut sources = SourceMap::new();
-    let judged = judge(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut sources);
+    let judged = judge(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut sources).0;
     (judged, sources)
 }
 

@@ -56,12 +56,8 @@ pub struct Understood {
 }
 
 /// Reads and checks the topology at `path`, as far as possible. Its texts are added to `sources`.
-pub fn judge(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> Judged {
-    judge_keeping(world, path, lock, sources).0
-}
-
-/// As [`judge`], with what was judged: freeing it takes time, which a process that ends can save.
-pub fn judge_keeping(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> (Judged, Understood) {
+/// The claims come with the result, so that the caller decides when they are freed.
+pub fn judge(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> (Judged, Understood) {
     let ((judged, understood), cover) =
         covered(world, path, lock, sources, |understood, sources| (understood.judge(sources), understood));
     (Judged { cover, ..judged }, understood)

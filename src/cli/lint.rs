@@ -7,13 +7,14 @@ use clap::ValueHint;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
 use crate::adopt::folder::Mapping;
-use crate::check::{Judged, Understood, judge_keeping, judge_mapped};
+use crate::check::{Judged, Understood, judge, judge_mapped};
 use crate::diagnostic::Diagnostic;
 use crate::lint::{Finding, Level};
 use crate::report::{self, FORMATS, Item, Report, Summary};
 use crate::source::{SourceMap, Span};
 use crate::store::LockFile;
 use crate::system::{Form, Lock};
+use crate::threads::second;
 use crate::world::{Piped, World};
 
 use super::exit::leave;
@@ -333,18 +334,21 @@ fn inputs<'p>(
 
 /// The result for each topology, with its name.
 fn judge_all<'p>(inputs: Vec<Input<'p>>, world: &dyn World, sources: &mut SourceMap) -> Vec<(&'p str, Judged)> {
-    let mut last = None;
-    let judge = |input: Input<'p>| {
-        last = None;
+    let mut last: Option<Understood> = None;
+    let one = |input: Input<'p>| {
+        // Only the claims of the last one stay in memory.
+        if let Some(earlier) = last.take() {
+            second::or_here(|| drop(earlier));
+        }
         let (mut judged, understood) = match input.lock {
-            Ok(lock) => judge_keeping(world, &input.file, &lock, sources),
+            Ok(lock) => judge(world, &input.file, &lock, sources),
             Err(errors) => (Judged { errors, ..Judged::default() }, Understood::default()),
         };
         last = Some(understood);
         judged.errors.extend(input.unwritten);
         (input.name, judged)
     };
-    let all = inputs.into_iter().map(judge).collect();
+    let all = inputs.into_iter().map(one).collect();
     leave(last);
     all
 }

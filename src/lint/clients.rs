@@ -92,6 +92,7 @@ impl<'a> Clients<'a> {
         let mut ports = listens
             .map(|listen| self.system.listens[*listen].name.as_str())
             .filter(|port| for_clients(component.program, port));
+        // It has no port for clients.
         ports.clone().next()?;
         if ports.clone().any(|port| self.reach(id, port)) || component.units.iter().any(|unit| self.beside(*unit)) {
             return Some(WayIn::Open);

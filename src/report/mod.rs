@@ -175,7 +175,7 @@ pub fn distinct<'a>(sources: &SourceMap, mut items: Vec<Item<'a>>) -> Vec<Item<'
     // If no file was read twice, offsets tell places apart, and lines need not be counted.
     let has_copies = !sources.iter().all(|(_, source)| paths.insert(source.path()));
     let place = |span: Span| if has_copies { (sources.place_of(span), 0) } else { (None, span.start) };
-    // Few items share their code and main place: only those are compared as a whole.
+    // Few items share the hash of their code and main place: only those are compared as a whole.
     let main = |of: &Diagnostic| FxBuildHasher.hash_one((of.code, of.labels.first().map(|label| place(label.span))));
     let mains: Vec<u64> = items.iter().map(|item| main(item.diagnostic)).collect();
     let mut once = FxHashSet::with_capacity_and_hasher(mains.len(), FxBuildHasher);

@@ -45,7 +45,7 @@ fn every_format(text: &str) -> Vec<(&'static str, String)> {
     let world = Memory::new().file("topo.kdl", text);
     let mut sources = SourceMap::new();
     let Judged { errors, findings, hidden, .. } =
-        judge(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut sources);
+        judge(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut sources).0;
     let items: Vec<Item<'_>> = errors.iter().map(Item::from).chain(findings.findings.iter().map(Item::from)).collect();
     let summary = Summary::of(&items, 0);
     let mut said = vec![("errors", Text::new(&sources, &[], Style::default()).report(&items, summary))];

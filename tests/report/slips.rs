@@ -162,7 +162,7 @@ fn outputs(text: &str, before: Option<&str>) -> Vec<(&'static str, String)> {
     let path = Utf8Path::new("topo.kdl");
     let world = Memory::new().file(path, text);
     let mut sources = SourceMap::new();
-    let Judged { errors, findings, hidden, .. } = judge(&world, path, &Lock::default(), &mut sources);
+    let Judged { errors, findings, hidden, .. } = judge(&world, path, &Lock::default(), &mut sources).0;
     let items: Vec<Item<'_>> = errors.iter().map(Item::from).chain(findings.findings.iter().map(Item::from)).collect();
     let allowed: Vec<Item<'_>> = findings.allowed.iter().map(Item::from).collect();
     let summary = Summary::of(&items, 0);

@@ -160,6 +160,7 @@ fn contested(system: &System) -> BTreeMap<(Id<Segment>, IpAddr), Wanted<'_>> {
         machines.entry(host.address.known().copied().unwrap_or(ANY_ADDRESS)).or_default().push(id);
     }
     let lan = |id: &Id<Segment>| system.segments[*id].kind == SegmentKind::Lan;
+    // In order, which decides on the first network.
     let on_lans: BTreeMap<_, _> = wanted.iter_mut().filter(|((segment, _), _)| lan(segment)).collect();
     for ((segment, ip), entry) in on_lans {
         // Reported on the first network that has the address only: on each one, the work would grow with the square of

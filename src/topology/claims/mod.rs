@@ -41,7 +41,7 @@ use crate::system::{
 };
 use names::{Names, UNKNOWN_SECRET};
 
-/// The most claims of one kind for which room is made in advance. Nodes times ports can be millions that an error then leaves out.
+/// The most room that is made in advance for claims of nodes times ports or VIPs: after an unknown `to=`, millions would stay unused.
 const MOST_ROOM: usize = 1 << 16;
 
 /// The system, and what the lock has to hold from now on.

@@ -20,6 +20,7 @@ pub(super) struct At<'a> {
 /// An argument or property, perhaps not written.
 #[derive(Clone, Copy)]
 pub(super) struct Field<'a> {
+    /// Only assertions may read it without a value: then it is missing in release builds.
     slot: Option<&'a Slot>,
     value: Option<Value<'a>>,
 }

@@ -61,8 +61,9 @@ pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (T
     let mut lowering = Lowering { schema, hosts: Hosts::of(nodes), distributions, found: Vec::new(), faults };
     let lot = |lot: &[Node<'s>]| {
         let mut lowering = lowering.clone();
-        // The first lot takes in the others.
-        let mut topology = Topology::with_room(if lot.as_ptr() == nodes.as_ptr() { nodes } else { lot });
+        let is_first = lot.as_ptr() == nodes.as_ptr();
+        // The others are appended to the first.
+        let mut topology = Topology::with_room(if is_first { nodes } else { lot });
         for node in lot {
             lowering.top(&mut topology, *node);
         }
