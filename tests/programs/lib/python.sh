@@ -2,9 +2,12 @@
 # shellcheck shell=bash disable=SC2154 # $cache is common.sh's
 
 # environment NAME==RELEASE…: prints the folder with their programs; installed once.
-environment() {
-	local folder
+environment() (
 	folder=$cache/python/$(sha256sum <<<"$*" | cut -c1-12)
+	mkdir -p "$cache/python"
+	# Another run would delete the folder during its installation.
+	exec 9>"$folder.lock"
+	flock 9
 	if [ ! -e "$folder/complete" ]; then
 		rm -rf "$folder"
 		python3 -m venv "$folder" >&2 || die 'python3 cannot make an environment (package python3-venv): run tests/programs/install'
@@ -12,4 +15,4 @@ environment() {
 		touch "$folder/complete"
 	fi
 	printf '%s\n' "$folder/bin"
-}
+)
