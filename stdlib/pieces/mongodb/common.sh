@@ -18,6 +18,11 @@ die() {
 	exit 1
 }
 
+# new_value VARIABLE: a value is plain or in single quotes, and contains none.
+new_value() {
+	sed -n "s/^$1=//p" /etc/hacc/environment | tr -d "'"
+}
+
 # attempt ACTION: runs an action of replica-set.js once. If it fails, it prints why.
 attempt() {
 	ACTION=$1 timeout 60 mongosh --quiet --norc --nodb --file /etc/hacc/files/replica-set.js 2>&1

@@ -23,7 +23,8 @@ class Etcd:
                 return
         raise NotReady(
             "etcd refuses the secret NAME-etcd-root. If you changed it without the steps of `hacc diff`, "
-            "recreate the containers with the old value, and then follow the steps"
+            "recreate the containers with the old value, and then follow the steps. "
+            "If you began the steps for another value, restore that one and complete them"
         )
 
     def call(self, method: str, *tolerated: str, **fields: Any) -> Any:
