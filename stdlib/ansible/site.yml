@@ -157,6 +157,11 @@
         hacc_steps: "{{ hacc_steps | rejectattr('host', 'in', hacc_lost | split(',')) }}"
       when: hacc_lost is defined
 
+    - name: Leave out the steps that you skip
+      ansible.builtin.set_fact:
+        hacc_steps: "{{ hacc_steps | rejectattr('what', 'match', hacc_skip) }}"
+      when: hacc_skip | default('') | length > 0
+
     - name: Say what will be done
       ansible.builtin.debug:
         msg: "{{ hacc_first | ternary(['install all hosts at once'], hacc_what | default(['no step is needed'], true)) }}"
