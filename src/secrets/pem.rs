@@ -1,5 +1,7 @@
 //! Files in PEM: the parts that a program needs of them.
 
+use x509_cert::der::{Reader as _, SliceReader};
+
 use crate::values::Part;
 
 /// One block between `-----BEGIN …-----` and `-----END …-----`.
@@ -12,6 +14,11 @@ struct Block {
 impl Block {
     fn is_locked(&self) -> bool {
         self.parsed.tag().starts_with("ENCRYPTED") || self.parsed.headers().get("Proc-Type").is_some()
+    }
+
+    /// Whether it has as many bytes as its DER header states. A block that lost a line is still valid Base64.
+    fn is_complete(&self) -> bool {
+        SliceReader::new(self.parsed.contents()).is_ok_and(|mut der| der.tlv_bytes().is_ok())
     }
 }
 
@@ -27,7 +34,7 @@ fn blocks(text: &str, part: Part) -> Option<Vec<Block>> {
         let text = piece.join("\n");
         // An empty line ends the headers, if there are any.
         let parsed = pem::parse(&text).or_else(|_| pem::parse(text.replace('\n', " "))).ok()?;
-        Some(Block { parsed, text })
+        Some(Block { parsed, text }).filter(|block| block.is_locked() || block.is_complete())
     };
     wanted.map(block).collect()
 }
@@ -67,8 +74,8 @@ pub(super) fn take(text: &str, part: Part) -> Result<String, (&'static str, &'st
 mod tests {
     use super::*;
 
-    const CERTIFICATE: &str = "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----";
-    const KEY: &str = "-----BEGIN PRIVATE KEY-----\nXYZZYAAA\n-----END PRIVATE KEY-----";
+    const CERTIFICATE: &str = "-----BEGIN CERTIFICATE-----\nMAEA\n-----END CERTIFICATE-----";
+    const KEY: &str = "-----BEGIN PRIVATE KEY-----\nMAcAXYZZYAAA\n-----END PRIVATE KEY-----";
 
     #[test]
     fn each_part_is_taken_alone() {
@@ -82,7 +89,7 @@ mod tests {
     #[test]
     fn what_cannot_be_used_says_why_and_shows_nothing() {
         let locked = KEY.replace("PRIVATE", "ENCRYPTED PRIVATE");
-        let old = KEY.replace("XYZZY", "Proc-Type: 4,ENCRYPTED\n\nXYZZY");
+        let old = KEY.replace("MAcA", "Proc-Type: 4,ENCRYPTED\n\n");
         let cut = CERTIFICATE.replace("\n-----END CERTIFICATE-----", "XYZZY");
         let two = format!("{KEY}\n{KEY}");
         for (text, part, why) in [
@@ -91,6 +98,8 @@ mod tests {
             (CERTIFICATE, Part::Key, "no private key"),
             (KEY, Part::Certificate, "no certificate"),
             (&cut, Part::Certificate, "no certificate"),
+            (&KEY.replace("YAAA", ""), Part::Key, "damaged"),
+            (&CERTIFICATE.replace("MAEA", "MIIB"), Part::Certificate, "damaged"),
             (&two, Part::Key, "several"),
             ("", Part::Authority, "no certificate"),
         ] {

@@ -90,8 +90,9 @@ fn a_link_verifies_the_other_cluster() {
 
 #[test]
 fn the_key_of_another_certificate_is_an_error_for_every_algorithm() {
-    for kind in ["rsa", "P-256", "P-384", "P-521", "ed25519"] {
-        let site = site(&format!(r#"{{ certificate file="ca-{kind}.pem"; key file="good-{kind}.pem"; }}"#), "");
+    let same = ["rsa", "P-256", "P-384", "P-521", "ed25519"].map(|kind| (kind, kind));
+    for (kind, key) in same.into_iter().chain([("P-256", "ed448"), ("ed448", "rsa")]) {
+        let site = site(&format!(r#"{{ certificate file="ca-{kind}.pem"; key file="good-{key}.pem"; }}"#), "");
         assert_eq!(lint(&site), (2, "error[tls-key-mismatch]".to_owned()), "{kind}");
         site.refuses("tls-key-mismatch");
     }

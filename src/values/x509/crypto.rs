@@ -85,6 +85,13 @@ impl Certificate {
     /// Whether this private key, in DER, is its own.
     #[must_use]
     pub fn has_key(&self, der: &[u8]) -> Option<bool> {
+        let family = |algorithm| if algorithm == oid::ID_RSASSA_PSS { oid::RSA_ENCRYPTION } else { algorithm };
+        let own = family(self.parsed.tbs_certificate().subject_public_key_info().algorithm.oid);
+        let named = PrivateKeyInfoRef::from_der(der).ok().map(|key| family(key.algorithm.oid));
+        let named = named.or_else(|| RsaPrivateKeyRef::from_der(der).ok().map(|_| oid::RSA_ENCRYPTION));
+        if named.is_some_and(|algorithm| algorithm != own) {
+            return Some(false);
+        }
         Some(PublicKey::of(self)? == PublicKey::of_private(der)?)
     }
 
