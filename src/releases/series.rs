@@ -38,6 +38,12 @@ impl Series {
         format!("{}.{}", self.name, self.newest.patch)
     }
 
+    /// Its last release, if there will be no other.
+    #[must_use]
+    pub fn last(&self) -> Option<Version> {
+        (!self.open).then_some(self.newest)
+    }
+
     /// The numbers of its name.
     pub fn numbers(&self) -> impl Iterator<Item = u32> {
         [self.newest.major, self.newest.minor].into_iter().take(self.name.split('.').count())

@@ -13,7 +13,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     for Database { component, program, series, version, image, at } in databases(context.system) {
-        let Some(version) = version else { continue };
+        let Some(version) = version.or(series.last()) else { continue };
         let image = Image::of(&image);
         for known in vulnerabilities(program, version) {
             let help = if known.fixed.series() == version.series() {
