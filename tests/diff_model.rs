@@ -4,6 +4,8 @@
 mod common;
 #[path = "diff_model/everything.rs"]
 mod everything;
+#[path = "common/on_cpu.rs"]
+mod on_cpu;
 
 use std::fmt::Write as _;
 
@@ -198,12 +200,12 @@ fn the_work_grows_with_the_size_alone() {
     };
     let time = |(old, new): &(Side, Side), count: usize| {
         let once = || {
-            let start = std::time::Instant::now();
+            let start = on_cpu::on_cpu();
             assert_eq!(changes(old, new).len(), 2 * count);
-            start.elapsed()
+            on_cpu::on_cpu().saturating_sub(start)
         };
         (0..5).map(|_| once()).min().unwrap_or_default()
     };
     let (few, many) = (time(&sides(1000), 1000), time(&sides(4000), 4000));
-    assert!(many < few * 12, "{few:?} for 1000, {many:?} for 4000");
+    assert!(many <= few * 12, "{few:?} for 1000, {many:?} for 4000");
 }
