@@ -23,7 +23,7 @@ use crate::world::Memory;
 const ROUNDS: usize = 16;
 
 /// What is in each file that a topology names, for a trial: the real ones may be on the machines.
-const STAND_IN: &str = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n";
+const STAND_IN: &str = "-----BEGIN CERTIFICATE-----\nMAA=\n-----END CERTIFICATE-----\n-----BEGIN PRIVATE KEY-----\nMAA=\n-----END PRIVATE KEY-----\n";
 
 /// A text that can be built.
 pub(super) struct Fitting {
