@@ -34,7 +34,7 @@ fn a_database_is_checked_wherever_its_image_is_written() {
         ("redis:8.2.1", (false, true)),
         ("redis:8.2.2", (false, false)),
         ("redis:7", (false, false)),
-        ("redis:5-alpine", (true, false)),
+        ("redis:5-alpine", (true, true)),
         ("redis", (false, false)),
         ("postgres:9.6.24", (true, false)),
         ("postgres:13.4-alpine", (true, false)),
