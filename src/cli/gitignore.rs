@@ -6,6 +6,7 @@ use camino::Utf8Path;
 
 use crate::check::Checked;
 use crate::plan::top;
+use crate::secrecy::check_requests;
 use crate::store;
 use crate::world::{World, why};
 
@@ -26,13 +27,22 @@ pub(super) fn with_secrets<'a>(checked: &Checked, files: impl Iterator<Item = (&
             of_host.extend(["docker-compose.yml", "keepalived.conf", &unit.name.value, &component.name.value]);
         }
     }
+    // A balancer runs the checks that other components declare.
+    for proxy in system.proxies.values().filter(|of| check_requests(of).any(|(at, _)| literals.contains(&at.start))) {
+        names.entry(&system.hosts[system.units[proxy.unit].host].name.value).or_default().insert("haproxy.cfg");
+    }
     let has_literal =
         |path: &str| names.get(top(path)).is_some_and(|of| path.split('/').skip(1).any(|name| of.contains(name)));
     files.filter(|(path, mode)| mode & 0o004 == 0 || has_literal(path)).map(|(path, _)| path.to_owned()).collect()
 }
 
-/// Makes git ignore one file, which need not exist yet.
+/// Makes git ignore one file, which need not exist yet, and the file to which it links.
 pub(super) fn file(path: &Utf8Path, world: &dyn World) {
+    if path.is_symlink()
+        && let Ok(target) = path.canonicalize_utf8()
+    {
+        file(&target, world);
+    }
     let folder = path.parent().filter(|folder| !folder.as_str().is_empty()).unwrap_or(Utf8Path::new("."));
     files(folder, &Vec::from_iter(path.file_name().map(str::to_owned)), world);
 }

@@ -5,7 +5,7 @@ use std::ops::Range;
 use super::within::{is_reference, secrets_within};
 
 /// Options for a password whose names do not show that, each with a part of the name of its program.
-const OPTIONS: [(&str, &str); 21] = [
+const OPTIONS: [(&str, &str); 22] = [
     ("-P", "mosquitto_"),
     ("-P", "sqlcmd"),
     ("-a", "keydb-"),
@@ -14,7 +14,8 @@ const OPTIONS: [(&str, &str); 21] = [
     ("-p", "couchbase-cli"),
     ("--secret-id", "vault"),
     ("-w", "ldap"),
-    ("AUTH", "redis-"),
+    ("AUTH", ""),
+    ("PASSWORD", "psql"),
     ("Bearer", ""),
     ("BY", "IDENTIFIED"),
     ("--masterauth", ""),
@@ -66,6 +67,11 @@ pub fn passwords_in(line: &str) -> Vec<Range<usize>> {
         });
     }
     found.retain(|range| !range.is_empty() && !is_reference(line, range));
+    merged(found)
+}
+
+/// Sorts places, and joins those that touch.
+pub(super) fn merged(mut found: Vec<Range<usize>>) -> Vec<Range<usize>> {
     found.sort_by_key(|range| range.start);
     let mut apart: Vec<Range<usize>> = Vec::new();
     for range in found {
@@ -106,6 +112,10 @@ mod tests {
         for (line, password) in [
             ("mkdir -p /data/db && exec mongod", None),
             ("cp -a seed data; redis-cli ping && cp -a data seed", None),
+            ("adduser --disabled-password app && psql --no-password shop", None),
+            ("psql -c \"ALTER ROLE app PASSWORD 'tulip'\"", Some("tulip")),
+            ("REDISCLI_AUTH=tulip redis-cli ping", Some("tulip")),
+            ("curl -H 'X-Api-Key: tulip' http://localhost/", Some("tulip")),
             ("mysql -e x | mkdir -pv y", None),
             ("cp -a seed data && redis-cli -a tulip ping", Some("tulip")),
             ("/usr/bin/rabbitmqadmin -u admin -p tulip list queues", Some("tulip")),

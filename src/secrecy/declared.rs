@@ -1,9 +1,11 @@
 //! Values of a topology that could be read.
 
+use std::ops::Range;
+
 use crate::source::Span;
-use crate::system::{OwnClaim, Secret, System, Told};
+use crate::system::{OwnClaim, ProxyClaim, Secret, StepClaim, System, Told};
 use crate::topology::{Topology, Variable, VariableValue};
-use crate::values::{PolicyValue, SecretSource};
+use crate::values::{PolicyValue, Recipe, SecretSource};
 
 use super::commands::{passwords_in, passwords_in_words};
 use super::harmless::{is_harmless, is_plain};
@@ -70,15 +72,21 @@ pub fn in_texts(system: &System) -> impl Iterator<Item = &str> {
         let checks = claim.commands().filter_map(|check| check.script.known());
         checks.chain(claim.notify.known())
     });
-    let texts = starts.chain(scripts).map(String::as_str);
+    let recipes = system.applications.values().filter_map(|of| match &of.own.recipe.as_ref()?.value {
+        Recipe::Text(text) => Some(text),
+        Recipe::Folder(_) => None,
+    });
+    let requests = system.proxies.values().flat_map(check_requests).map(|(_, text)| text);
+    let texts = starts.chain(scripts).chain(recipes).map(String::as_str).chain(requests);
     let texts = texts.chain(variables(system).map(|(_, value)| value)).chain(settings);
     let behind = system.users.values().filter_map(|user| behind_name(&user.name.value)).map(|(_, password)| password);
     let told = system.applications.values().flat_map(|of| &of.own.told).map(|(name, told)| match &told.value {
         Told::Own(form) | Told::To { form, .. } => (name.value.as_str(), form.as_str()),
     });
-    // The parts between the facts that hacc fills in.
-    let parts =
-        told.clone().filter(|(name, _)| names_secret(name)).flat_map(|(_, form)| form.split(['{', '}']).step_by(2));
+    let parts = told
+        .clone()
+        .filter(|(name, _)| names_secret(name))
+        .flat_map(|(_, form)| between_placeholders(form).map(move |place| &form[place]));
     let commands = system.applications.values().flat_map(|of| in_commands(&of.own)).map(|(_, password)| password);
     let within = texts
         .chain(told.map(|(_, form)| form))
@@ -86,12 +94,37 @@ pub fn in_texts(system: &System) -> impl Iterator<Item = &str> {
     within.chain(behind).chain(parts).chain(commands)
 }
 
-/// Passwords of variables of either system that `system` repeats in a command or in another variable. One that looks like a
-/// usual word is left out: `postgres` would be hidden everywhere.
+/// What the health check of a proxy sends, with its place in the topology.
+pub fn check_requests(proxy: &ProxyClaim) -> impl Iterator<Item = (Span, &str)> {
+    proxy.check.iter().flat_map(|check| {
+        let sent = check.asks.steps.iter().filter_map(|step| match step {
+            StepClaim::Send(text, _) => Some((text.span, text.value.as_str())),
+            StepClaim::Expect(..) => None,
+        });
+        sent.chain(check.path.known().map(|path| (check.path.span(), path.as_str())))
+    })
+}
+
+/// The places of the parts around those that hacc fills in, such as `{name}`.
+pub(super) fn between_placeholders(form: &str) -> impl Iterator<Item = Range<usize>> {
+    let parts = form.split(['{', '}']).scan(0, |next, part| {
+        let start = std::mem::replace(next, *next + part.len() + 1);
+        Some(start..start + part.len())
+    });
+    parts.step_by(2).filter(|place| !place.is_empty())
+}
+
+/// The passwords that can be searched for. A usual word, such as `postgres`, would be hidden everywhere.
+pub(super) fn distinctive<'a>(values: impl Iterator<Item = &'a str>) -> KnownValues {
+    let mut passwords = KnownValues::default();
+    values.filter(|value| !is_plain(value) && !is_harmless(value)).for_each(|value| passwords.add(NOT_SHOWN, value));
+    passwords
+}
+
+/// [Passwords](distinctive) of variables of either system that `system` repeats in a command or in another variable.
 pub fn repeated<'a>(system: &'a System, both: [&System; 2]) -> Vec<&'a str> {
     let named = both.into_iter().flat_map(variables).filter(|(name, _)| names_secret(name)).map(|(_, value)| value);
-    let mut passwords = KnownValues::default();
-    named.filter(|value| !is_plain(value) && !is_harmless(value)).for_each(|value| passwords.add(NOT_SHOWN, value));
+    let passwords = distinctive(named);
     let commands = system.applications.values().flat_map(|of| {
         let health = of.own.health.iter().flat_map(|health| std::iter::once(&health.command).chain(&health.arguments));
         of.own.command.iter().chain(health).map(|word| &word.value).chain(of.start.known())

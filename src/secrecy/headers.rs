@@ -45,13 +45,14 @@ pub(super) fn header_values(line: &str) -> Vec<Range<usize>> {
     let is_among =
         |starts: &[&str], word: &str| starts.iter().any(|start| word.to_ascii_lowercase().starts_with(start));
     let words: Vec<&str> = line.split_whitespace().collect();
-    let is_haproxy = words.iter().any(|word| matches!(*word, "if" | "unless")) && !line.contains(';');
+    let is_haproxy =
+        words.iter().any(|word| matches!(*word, "if" | "unless")) && !words.iter().any(|word| word.ends_with(';'));
     let (mut found, mut hides, mut quoted) = (Vec::new(), false, false);
     for (n, word) in words.iter().copied().enumerate() {
         let before = |steps: usize| n.checked_sub(steps).map_or("", |n| words[n]);
         hides &= quoted || !matches!(word, "if" | "unless" | "{" | "}" | "hdr" | "always;");
         let value = word.trim_matches(['"', '\'', ';', ')']);
-        let is_variable = value.starts_with("%[")
+        let is_variable = (value.starts_with("%[") && !value.starts_with("%[str("))
             || value
                 .strip_prefix('$')
                 .is_some_and(|name| name.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_'));

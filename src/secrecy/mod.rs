@@ -38,7 +38,9 @@ mod within;
 
 pub use commands::passwords_in;
 pub use cover::Cover;
-pub use declared::{hides_value, in_commands, in_texts, instead_of_names, literals, named_like_secrets, repeated};
+pub use declared::{
+    check_requests, hides_value, in_commands, in_texts, instead_of_names, literals, named_like_secrets, repeated,
+};
 pub use edited::edited;
 pub use emitted::{ANOTHER, ClearValues, by_name};
 pub use file_words::random_words;
@@ -46,7 +48,7 @@ pub use first_tried::{is_tried_first, looks_generated};
 pub use known::KnownValues;
 pub use names::{is_secret_itself, is_secret_setting, may_be_secret, names_secret};
 pub use statements::{covered, secrets_in, without_passwords, without_secrets};
-pub use stored::{WITHHELD, is_withheld, redacted_commands};
+pub use stored::{WITHHELD, has_or_had_password, is_withheld, may_stand_for, redacted_commands};
 pub use within::{has_password, secrets_within};
 
 pub use crate::syntax::print::HIDDEN as NOT_SHOWN;

@@ -42,6 +42,7 @@ pub fn names_secret(name: &str) -> bool {
         "PASS" | "PW" | "PSK" | "CREDS" => true,
         // Alone it is the working directory.
         "PWD" => !before.is_empty(),
+        "AUTH" => before.last().is_some_and(|program| program.ends_with("CLI")),
         "COOKIE" => matches!(before.last(), Some(&("ERL" | "ERLANG" | "RABBITMQ" | "RELEASE"))),
         "KEY" => before.last().is_some_and(|kind| !is_open_key(kind)),
         // `ALLOW_EMPTY_PASSWORD` is a switch of Bitnami's images.

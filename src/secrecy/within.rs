@@ -146,7 +146,11 @@ fn behind_names(text: &str, signs: impl Iterator<Item = usize>, options: bool) -
         };
         if is_value {
             // A line `password: …` is one value.
-            let range = value_of(text, text.len() - value.len(), blank && matches!(sign, "=" | ":"));
+            let is_line = blank && matches!(sign, "=" | ":");
+            // So is the rest of `'X-Key: …'`.
+            let before_name = text[..at].trim_end_matches(is_of_name);
+            let quote = if before_name.len() < at && before_name.ends_with('\'') { '\'' } else { '"' };
+            let range = value_of(text, text.len() - value.len(), is_line, quote);
             done = range.end;
             if !range.is_empty() {
                 found.push(range);
@@ -170,11 +174,12 @@ fn names_value(before: &str, sign: &str, options: bool) -> bool {
     let last = name.rsplit(['-', '.', '_']).next().unwrap_or_default();
     (!(option || options) || name.starts_with('-'))
         && !last.is_empty()
+        && !["--ask-", "--disabled-", "--no-", "--skip-"].iter().any(|switch| name.starts_with(switch))
         && (may_name_secret(name) || ["pwd", "authorization"].iter().any(|word| last.eq_ignore_ascii_case(word)))
 }
 
 /// The value that begins at `start`: within its quotation marks, or up to where it ends without them.
-fn value_of(text: &str, start: usize, line: bool) -> Range<usize> {
+fn value_of(text: &str, start: usize, line: bool, enclosing: char) -> Range<usize> {
     let rest = &text[start..];
     if let Some(quote) = ["\\\"", "\"", "'"].into_iter().find(|quote| rest.starts_with(quote)) {
         let from = start + quote.len();
@@ -185,7 +190,10 @@ fn value_of(text: &str, start: usize, line: bool) -> Range<usize> {
         let after_escape = std::mem::take(&mut escaped);
         let ends_here = *c == '\\' && !after_escape && rest[at + 1..].starts_with(['n', 'r', 't', '"']);
         escaped = *c == '\\' && !after_escape;
-        ends_here || matches!(c, '\n' | '"') || (!line && (c.is_whitespace() || matches!(c, '&' | ';')))
+        ends_here
+            || *c == enclosing
+            || matches!(c, '\n' | '"')
+            || (!line && (c.is_whitespace() || matches!(c, '&' | ';')))
     });
     let value = &rest[..end.map_or(rest.len(), |(at, _)| at)];
     start..start + value.trim_end().trim_end_matches(['\'', '`', ')']).len()

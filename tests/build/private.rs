@@ -29,6 +29,18 @@ service "cache" image="shop/cache:1.0" start="redis-server --requirepass MadeUp5
     node "cache1"
     env "URL" "amqp://app:${MadeUp6xK9@mq/"
 }
+service "job" dockerfile="FROM debian:13\nENV DB_PASSWORD=MadeUp7xK9\nRUN true" {
+    node "job1"
+    env "NODE_TOKEN" own="MadeUp8xK9{name}"
+    env "PASSWORD" "MadeUp9xK9"
+    command "serve" "MadeUp9xK9"
+    port "in" 7000 { role kind="tcp" { send "AUTH MadeUp10xK9"; expect "+OK"; }; }
+}
+haproxy "lb" version="3.2.26" { node "lb1"; listen "job" port=7001 to="job/in"; }
+haproxy "web" version="3.2.26" {
+    node "web1"
+    listen "job" port=7002 to="job/in" { check kind="http" path="/?token=MadeUp11xK9"; }
+}
 "#;
 
 fn git(site: &Site, arguments: &[&str]) -> String {
@@ -69,6 +81,16 @@ fn git_takes_no_file_with_a_secret() {
 }
 
 #[test]
+fn git_takes_no_store_behind_a_link() {
+    let site = Site::of(TOPOLOGY);
+    shown(&site, "build", 0);
+    fs::rename(site.path("topo.secrets"), site.path("elsewhere")).unwrap();
+    std::os::unix::fs::symlink("elsewhere", site.path("topo.secrets")).unwrap();
+    shown(&site, "build", 0);
+    assert!(!staged(&site).contains("elsewhere"));
+}
+
+#[test]
 fn a_folder_without_the_list_gets_it_once_and_the_users_lines_stay() {
     let site = Site::of("");
     site.run(&["init", "a [b].kdl"]);
@@ -104,7 +126,9 @@ fn a_password_in_a_setting_is_only_in_private_files() {
 
 #[test]
 fn a_comparison_notices_exactly_the_changed_password_and_shows_none() {
-    let cases = ["mq1", "mq1", "db1", "db1", "db1", "cache1", "cache1"].into_iter().enumerate();
+    let cases = ["mq1", "mq1", "db1", "db1", "db1", "cache1", "cache1", "job1", "job1", "job1", "lb1", "web1"]
+        .into_iter()
+        .enumerate();
     let cases = cases.map(|(n, node)| ("docker", n, node)).chain([0, 1].map(|n| ("kubernetes", n, "rollout restart")));
     for (target, n, affected) in cases {
         let site = Site::of(&format!("{TOPOLOGY}{SERVICES}"));
@@ -113,7 +137,7 @@ fn a_comparison_notices_exactly_the_changed_password_and_shows_none() {
         build("new");
         shown(&site, "diff old topo.kdl", 0);
         shown(&site, "diff old new", 0);
-        site.edit(&format!("MadeUp{n}xK9"), "MadeUpNew7");
+        site.write("topo.kdl", &site.read("topo.kdl").replace(&format!("MadeUp{n}xK9"), "MadeUpNew7xK9"));
         build("new");
         for sides in ["old topo.kdl", "old new", "topo.kdl old"] {
             let text = shown(&site, &format!("diff {sides}"), 1);
@@ -165,7 +189,7 @@ fn a_report_quotes_only_marked_lines_without_values_of_headers() {
     let site = Site::of("");
     site.write(
         "haproxy.cfg",
-        "defaults\n mode http\nfrontend f\n bind :80\n description MadeUp\n use_backend apq if { req.hdr(X-Origin) -m str MadeUp-one }\n \
+        "defaults\n mode http\nfrontend f\n bind :80\n description MadeUp\n use_backend apq if { req.hdr(X-Origin) -m str MadeUp;one }\n \
          # MadeUp\n default_backend apr\n http-request set-header X-Shop MadeUp-two\n acl ok url_param(k) MadeUp-three\n\
          backend app\n server a 10.0.0.1:80 check\n",
     );

@@ -69,7 +69,7 @@ pub(super) fn compare<'a, 't>(old: &'t [Item<'a>], new: &'t [Item<'a>], common: 
 fn differ(old: Option<&ItemFact<'_>>, new: Option<&ItemFact<'_>>) -> bool {
     match (old, new) {
         // What an output folder does not store is compared in its files.
-        (Some(old), Some(new)) if old.value.is_withheld() || new.value.is_withheld() => false,
+        (Some(old), Some(new)) if old.value.may_stand_for(&new.value) || new.value.may_stand_for(&old.value) => false,
         (Some(old), Some(new)) => old.value != new.value && (old.grade, new.grade) != (Grade::Chosen, Grade::Chosen),
         (Some(one), None) | (None, Some(one)) => one.grade == Grade::Written,
         (None, None) => false,

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use ipnet::Ipv4Net;
 
 use crate::lint;
-use crate::secrecy::is_withheld;
+use crate::secrecy::may_stand_for;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Origin, Program, System, Value};
 use crate::values::{Plain, PolicyValue, Version, size};
@@ -175,13 +175,14 @@ impl<'a> From<Plain<'a>> for FactValue<'a> {
 }
 
 impl FactValue<'_> {
-    /// Whether this only stands for a value: the topology in an output folder is stored without possible secrets.
-    pub(super) fn is_withheld(&self) -> bool {
-        match self {
-            Self::Hidden(text) | Self::Text(text) => is_withheld(text),
-            Self::Owned(text) => is_withheld(text),
-            _ => false,
-        }
+    /// Whether it lacks a part that an output folder does not store, and the rest is as in `other`.
+    pub(super) fn may_stand_for(&self, other: &Self) -> bool {
+        let [stored, other] = [self, other].map(|value| match value {
+            Self::Hidden(text) | Self::Text(text) => *text,
+            Self::Owned(text) => text.as_str(),
+            _ => "",
+        });
+        may_stand_for(stored, other)
     }
 }
 

@@ -1,6 +1,7 @@
 //! An output folder keeps its topology without the passwords that are written in it. Its files tell whether they changed.
 
 use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::plan::{self, Artifact, Input, Tree};
 use crate::ready::Target;
@@ -22,6 +23,7 @@ impl Half {
     /// Adds the passwords of commands that only the files of its folder have.
     pub(super) fn recover(&self, planned: &Tree, mask: &str, known: &mut KnownValues) {
         let Some(standing) = self.withholding() else { return };
+        known.add(NOT_SHOWN, WITHHELD);
         for artifact in planned.iter().filter(|of| of.text().contains(WITHHELD)) {
             let Ok(written) = standing.text(artifact.path().as_str()) else { continue };
             let (planned, written) = (artifact.text(), String::from_utf8_lossy(&written));
@@ -33,10 +35,14 @@ impl Half {
                     known.add(mask, rest.find(after).filter(|end| *end > 0).map_or(rest, |end| &rest[..end]));
                 }
             }
+            // These are hidden by their names: a usual word must not be hidden everywhere.
+            let variables: BTreeSet<&str> =
+                planned.lines().filter_map(|line| Some(line.split_once(NOT_SHOWN)?.0)).collect();
             // An edit, or another template, may have changed the text around it.
             for line in written.lines() {
                 let line = line.replace("\", \"", " ");
-                for place in passwords_in(&line) {
+                let is_variable = |start: usize| variables.contains(&line[..start]);
+                for place in passwords_in(&line).into_iter().filter(|place| !is_variable(place.start)) {
                     known.add(mask, &line[place]);
                 }
             }
@@ -76,7 +82,7 @@ pub(super) fn settle(compared: Vec<(String, bool)>, old: &mut Tree, new: &Tree) 
     if compared.is_empty() {
         return;
     }
-    let compared: std::collections::BTreeMap<String, bool> = compared.into_iter().collect();
+    let compared: BTreeMap<String, bool> = compared.into_iter().collect();
     let mut artifacts = std::mem::take(old).into_artifacts();
     for artifact in &mut artifacts {
         match (compared.get(artifact.path().as_str()), new.get(artifact.path())) {

@@ -1,6 +1,10 @@
+use std::collections::BTreeSet;
+
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::schema::clipped;
-use crate::secrecy::{has_password, in_commands, is_secret_itself, is_secret_setting, names_secret, passwords_in};
+use crate::secrecy::{
+    check_requests, has_password, in_commands, is_secret_itself, is_secret_setting, names_secret, passwords_in,
+};
 use crate::system::{Fact, Program};
 use crate::values::SecretSource;
 
@@ -46,6 +50,15 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .label(at, "in plain text")
             .note("anyone who can read the topology, its Git history or the generated files can see it")
             .help("write env \"PASSWORD\" secret=\"…\", let a shell read \"$PASSWORD\", and replace the password that was published")
+            .emit();
+    }
+    let requests = system.proxies.values().flat_map(check_requests).filter(|(_, text)| !passwords_in(text).is_empty());
+    for at in requests.map(|(at, _)| at).collect::<BTreeSet<_>>() {
+        sink.finding("a health check sends a password")
+            .confidence(Confidence::Likely)
+            .label(at, "in plain text")
+            .note("anyone who can read the topology, its Git history or the generated haproxy.cfg can see it")
+            .help("write send \"…\" secret=\"…\", or check a path without a login, and replace the password that was published")
             .emit();
     }
     for (name, fact) in context.system.applications.values().flat_map(|claim| &claim.env) {

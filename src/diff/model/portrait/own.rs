@@ -1,6 +1,7 @@
 use sha2::{Digest as _, Sha256};
 
 use crate::digest::hex;
+use crate::secrecy::{NOT_SHOWN, is_withheld};
 use crate::system::{ApplicationClaim, Told};
 use crate::values::Recipe;
 
@@ -35,6 +36,7 @@ impl<'a> Painter<'a, '_> {
         if let Some(recipe) = &own.recipe {
             let said = match &recipe.value {
                 Recipe::Folder(folder) => FactValue::Text(folder),
+                Recipe::Text(text) if is_withheld(text) => FactValue::Text(NOT_SHOWN),
                 // It may name a password.
                 Recipe::Text(text) => FactValue::Owned(format!("the Dockerfile {}", &hex(&Sha256::digest(text))[..8])),
             };
