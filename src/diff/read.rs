@@ -64,10 +64,15 @@ impl Half {
         Ok(Self::ready(world.name(path).into_string(), Arc::new(checked), Arc::new(ready)))
     }
 
-    /// A topology that was read before. Secrets that were generated again for it count as changed.
+    /// A topology that was read before. Secrets that were generated again for it count as changed, and so do stored
+    /// ones with another length than the declared one, which have no fingerprint.
     #[must_use]
     pub fn ready(name: String, checked: Arc<Checked>, ready: Arc<Ready>) -> Self {
-        let made = ready.kept.made().map(str::to_owned).collect();
+        let known: BTreeSet<&str> = ready.values.known().map(|(name, _)| name).collect();
+        let stored: BTreeSet<&str> = ready.kept.secrets.values().map(|(name, _)| name).collect();
+        let generated = checked.system.secrets.values().filter(|of| matches!(of.source, SecretSource::Generate(_)));
+        let unfit = generated.map(|of| &*of.name.value).filter(|name| stored.contains(name) && !known.contains(name));
+        let made = ready.kept.made().chain(unfit).map(str::to_owned).collect();
         Self { name, made, checked, whole: None, origin: Origin::Topology(ready), target: None }
     }
 
@@ -230,10 +235,12 @@ impl<'a> Plans<'a> {
             if old_id == new_id { after.iter().filter_map(differs).collect() } else { BTreeSet::new() };
         changed.extend(new.made.iter().filter(|name| before.contains_key(*name)).cloned());
         changed.extend(generated_again(old.system(), new.system()));
-        // A folder has no templates: it is planned with those of the other side.
+        // A folder does not store the user's templates: if it was built with some, those of the other side stand in.
         let standard = Templates::standard();
-        let [here, there] =
-            [(&old, &new), (&new, &old)].map(|(own, other)| own.templates().or(other.templates()).unwrap_or(&standard));
+        let [here, there] = [(&old, &new), (&new, &old)].map(|(own, other)| {
+            let borrowed = other.templates().filter(|_| own.system().templates.is_some());
+            own.templates().or(borrowed).unwrap_or(&standard)
+        });
         // On a host with packages, a file gets its path after its text.
         let hosts = [&old, &new].into_iter().flat_map(|half| half.checked.system.hosts.values());
         let packaged: BTreeSet<&str> =

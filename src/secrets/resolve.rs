@@ -139,10 +139,8 @@ fn generated(
         return Err(Box::new(
             Diagnostic::new("secret-form", message)
                 .label(length.span, "this length is declared")
-                .note("it was generated with another length or form, and the machines use that value")
-                .help(
-                    "write the old length again, or build with `--new-secrets` and copy the new files to all machines",
-                ),
+                .note("it was edited, or generated with another length or form, and the machines may use that value")
+                .help("declare the length of the stored value, or let `--new-secrets` replace it and run the steps"),
         ));
     }
     if stored.is_none() && lock.secrets.contains(name) && !wanted.new_secrets {

@@ -468,3 +468,24 @@ fn findings_about_equal_literals_change_only_with_the_values() {
         assert_eq!(diff().code, Some(0), "{}", diff().out);
     }
 }
+
+#[test]
+fn a_stored_secret_of_another_length_is_a_difference() {
+    let site = built();
+    site.write(
+        "topo.secrets",
+        &site.read("topo.secrets").replace("secret \"srm-mq\" \"", "secret \"srm-mq\" \"MadeUp"),
+    );
+    let said = diff(&site, &["topo.kdl"]);
+    assert!(said.code == Some(1) && said.out.contains("secret srm-mq") && !said.out.contains("MadeUp"), "{said:?}");
+}
+
+#[test]
+fn the_first_template_of_the_user_is_a_difference() {
+    let site = built();
+    fs::create_dir_all(site.path("own/rabbitmq")).unwrap();
+    site.write("own/rabbitmq/rabbitmq.conf.j2", "channel_max = 77\n");
+    site.write("topo.kdl", &(site.read("topo.kdl") + "templates \"own\"\n"));
+    let said = diff(&site, &["topo.kdl"]);
+    assert!(said.out.contains("channel_max = 77") && said.out.contains("restart mq2"), "{said:?}");
+}
