@@ -173,7 +173,7 @@ fn a_removed_component_has_steps() {
     site.build();
     site.edit("    node \"lb3\" on=\"m3\"\n", "");
     let said = site.run(&["diff", "out", "topo.kdl"]);
-    let step = "systemctl disable --now haproxy keepalived\n      ./install --remove lb3\n";
+    let step = "systemctl disable --now haproxy keepalived &&\n      ./install --remove lb3\n";
     assert!(said.out.contains(step), "{}{}", said.out, said.err);
 }
 

@@ -102,6 +102,37 @@ fn a_new_cluster_at_the_old_addresses_is_awaited_as_a_whole() {
     let plan = plan(SRM, &SRM.replace("node \"mq", "node \"new"));
     let waits = plan["steps"].as_array().unwrap().iter().map(|step| step["healthy"].to_string().matches("new").count());
     assert_eq!(waits.max(), Some(3));
+    let outages = plan["outages"].to_string();
+    assert!(outages.contains("`mq` starts with an empty disk") && !outages.contains("`mq` stays up"), "{outages}");
+}
+
+#[test]
+fn a_broker_with_the_only_copy_of_messages_is_not_forgotten() {
+    let old = declared().replace(r#""old" type="quorum""#, r#""old" type="classic""#);
+    for new in [without(&old, "node \"mq4\""), old.replace("node \"mq4\"", "node \"mq6\" was=\"mq4\"")] {
+        let plan = plan(&old, &new);
+        let commands = all(&plan, "steps", "commands");
+        let order = ["Only this broker", "shrink", "docker stop srm-mq4", "forget_cluster_node", "import_definitions"];
+        let places = order.map(|part| commands.iter().position(|command| command.contains(part)).expect(part));
+        assert!(places.is_sorted(), "{commands:#?}");
+    }
+}
+
+#[test]
+fn delayed_messages_need_consent_on_every_target() {
+    let exchange = r#"exchange "later" type="x-delayed-message" { x-delayed-type "direct"; }"#;
+    let old =
+        include_str!("../../examples/quorum/topo.kdl").replacen("policy \"", &format!("{exchange}\npolicy \""), 1);
+    for target in ["docker", "kubernetes"] {
+        for edit in ["", "exchange \"later\""] {
+            let site = Site::of(&old);
+            assert_eq!(site.run(&["build", "--force", "--target", target, "-o", "out"]).code, Some(0));
+            site.edit(exchange, edit);
+            let plan = Form::read().holds("plan", &site.run(&["diff", "--format", "json"]).out);
+            assert!(!plan["steps"].to_string().contains("later"), "{plan:#}");
+            assert!(all(&plan, "destructive_steps", "id")[0].ends_with("/later"), "{plan:#}");
+        }
+    }
 }
 
 #[test]

@@ -171,3 +171,14 @@ fn hooks_run_around_the_restarts() {
     assert!(outages[0].starts_with("`db` gets another secret"), "{outages:?}");
     assert_eq!(impact(STORE, &hooked).0, [""; 0]);
 }
+
+#[test]
+fn a_hook_with_a_password_is_left_to_the_operator() {
+    for word in ["MadeUp1xK9", hacc::secrecy::WITHHELD] {
+        let old = STORE.replace("    health", &format!("    after-change \"dbctl --password {word}\"\n    health"));
+        let new = old.replace("secret=\"app\"", "secret=\"stats\"");
+        let steps = compared(Place::of(&old), Place::of(&new), |of| of.difference.impact.steps.clone()).unwrap();
+        let last = steps.last().unwrap();
+        assert!(last.commands.is_empty() && last.what.contains("yourself"), "{last:?}");
+    }
+}

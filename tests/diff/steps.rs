@@ -381,9 +381,10 @@ fn brokers_go_one_at_a_time() {
     .unwrap();
     let about = commands.iter().filter(|command| command.contains("mq2") || command.contains("mq4"));
     let about = about.filter(|command| !command.contains("rabbitmq-streams"));
-    let about: Vec<&str> = about.map(String::as_str).collect();
+    let about: Vec<&str> = about.filter_map(|command| command.split(" '").next()).collect();
     let one = |name: &str| {
         [
+            format!("docker exec srm-{name} rabbitmqctl eval"),
             format!("docker exec srm-{name} rabbitmq-queues shrink rabbit@{name}"),
             format!("docker stop srm-{name}"),
             format!("docker rm srm-{name}"),

@@ -167,7 +167,8 @@ fn the_first_broker_leaves_while_it_runs() {
     let old = brokers("3.10.8", &[at("mq1", 2), at("mq2", 3), at("mq3", 4)].concat(), "");
     let (steps, outages) = impact(&old, &brokers("3.10.8", &[at("mq2", 2), at("mq3", 4)].concat(), ""));
     assert_eq!(steps[0].0, "remove mq1, let `mq` forget mq1", "{steps:#?}");
-    let commands: Vec<&str> = steps[0].1.iter().map(String::as_str).collect();
+    let (check, commands) = steps[0].1.split_first().unwrap();
+    assert!(check.contains("Only this broker"), "{check}");
     assert_eq!(commands[0], "docker exec shop-mq1 rabbitmq-queues shrink rabbit@mq1");
     assert!(
         commands[1].contains("rabbitmq-streams delete_replica"),
@@ -311,4 +312,11 @@ fn a_queue_that_is_there_keeps_its_one_copy() {
     };
     assert!(!gone("3.13.7", r#"vhost "/" { queue "orders"; }"#));
     assert!(gone("3.12.14", r#"vhost "/" { queue "orders" type="quorum"; }"#));
+}
+
+#[test]
+fn old_messages_are_named_before_the_release_that_crashes_on_them() {
+    for (from, to, warned) in [("4.1.3", "4.2.5", false), ("4.2.5", "4.3.6", true), ("4.3.5", "4.3.6", false)] {
+        assert_eq!(upgrade(from, to).1.iter().any(|outage| outage.contains("3.12 or older")), warned, "{from}");
+    }
 }

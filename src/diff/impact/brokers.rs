@@ -53,8 +53,9 @@ impl<'a> Rollout<'a, '_> {
         if let Some(version) = version.filter(|version| rabbitmq_has("quorum-queues", **version)) {
             // Later releases do this when a broker is forgotten.
             let streams = rabbitmq_has("streams", *version) && !rabbitmq_has("streams-forgotten", *version);
-            let drop =
-                std::iter::once(Request::DropReplicas(name)).chain(streams.then_some(Request::DropStreams(name)));
+            let drop = [Request::CheckOnlyCopies, Request::DropReplicas(name)]
+                .into_iter()
+                .chain(streams.then_some(Request::DropStreams(name)));
             away.acts.splice(0..0, drop.map(|drop| Act::Ask(Container::Old(name), drop)));
         }
         std::iter::once(away).chain(forget).collect()

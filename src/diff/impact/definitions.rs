@@ -74,8 +74,8 @@ pub(super) struct Leftovers<'a> {
     pub(super) with_data: Vec<Resource<'a>>,
     /// Queues and exchanges with other properties.
     pub(super) changed: Vec<Resource<'a>>,
-    /// Whether a declared exchange can disappear with a removed binding.
-    pub(super) auto_deletes: bool,
+    /// Whether something declared can disappear: an exchange with its last binding, a classic queue with its broker.
+    pub(super) needs_import: bool,
 }
 
 /// What matters of a resource that both sides have.
@@ -103,7 +103,7 @@ type Arguments<'a> = BTreeMap<&'a str, &'a PolicyValue>;
 type Resources<'a> = BTreeMap<Resource<'a>, State<'a>>;
 
 /// The type of exchanges that store messages.
-const DELAYED: &str = "x-delayed-message";
+pub(super) const DELAYED: &str = "x-delayed-message";
 
 /// The leftovers of each cluster that keeps its data.
 pub(super) fn leftovers<'a>(old: &'a Side, new: &'a Side) -> Vec<Leftovers<'a>> {
@@ -121,9 +121,19 @@ pub(super) fn leftovers<'a>(old: &'a Side, new: &'a Side) -> Vec<Leftovers<'a>> 
         // A renamed cluster is known by its brokers.
         let mut renamed = cluster.units.iter().filter_map(|unit| cluster_of.get(is.units[*unit].name.value.as_str()));
         let former = names.get(name).or_else(|| renamed.find(|former| !after.contains_key(**former)))?;
-        Some(Leftovers::between(cluster, &before.get(*former)?.1, now, &new.secrets.changed))
+        let (former, had) = before.get(*former)?;
+        let mut leftovers = Leftovers::between(cluster, had, now, &new.secrets.changed);
+        leftovers.needs_import |= had.values().any(|state| matches!(state, State::Fixed { kind: "classic", .. }))
+            && !brokers(was, former).is_subset(&brokers(is, cluster));
+        Some(leftovers)
     };
     after.iter().filter_map(of).collect()
+}
+
+/// The names of its brokers, each after that of its host.
+fn brokers<'a>(system: &'a System, cluster: &Component) -> BTreeSet<[&'a str; 2]> {
+    let units = cluster.units.iter().map(|unit| &system.units[*unit]);
+    units.map(|unit| [system.hosts[unit.host].name.value.as_str(), unit.name.value.as_str()]).collect()
 }
 
 impl<'a> Leftovers<'a> {
@@ -156,11 +166,11 @@ impl<'a> Leftovers<'a> {
             }
         }
         removed.sort_unstable();
-        let auto_deletes = removed.iter().filter(|of| of.route.is_some()).any(|binding| {
+        let needs_import = removed.iter().filter(|of| of.route.is_some()).any(|binding| {
             let source = is.get(&Resource::new(Kind::Exchange, binding.vhost, binding.name));
             matches!(source, Some(State::Fixed { auto_delete: true, .. }))
         });
-        Self { cluster, removed, with_data, changed, auto_deletes }
+        Self { cluster, removed, with_data, changed, needs_import }
     }
 }
 

@@ -18,11 +18,11 @@ impl<'a> Rollout<'a, '_> {
     /// Deletes what left the topology and holds no data.
     pub(super) fn delete_leftovers(&self, clusters: &[Leftovers<'a>]) -> Vec<Task<'a>> {
         let (mut links, mut rest) = (Vec::new(), Vec::new());
-        for Leftovers { cluster, removed, auto_deletes, .. } in clusters {
+        for Leftovers { cluster, removed, needs_import, .. } in clusters {
             // Links stop before their users are deleted, which can be in another cluster.
             let (first, then) = removed.split_at(removed.partition_point(|of| of.kind <= Kind::Upstream));
             links.extend(self.delete(cluster, first));
-            let after = auto_deletes.then(|| self.redeclare(cluster)).flatten();
+            let after = needs_import.then(|| self.redeclare(cluster)).flatten();
             rest.extend([self.delete(cluster, then), after].into_iter().flatten());
         }
         links.extend(rest);

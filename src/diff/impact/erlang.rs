@@ -14,6 +14,14 @@ use super::definitions::{Kind, Resource};
 /// Resources in one command. With four names of 255 escaped bytes each, it stays below Linux's 128 KiB for an argument.
 const BATCH: usize = 25;
 
+/// Fails, and names the queues, if forgetting this broker would delete messages. A queue that tells no count may have some.
+pub(super) const CHECK_ONLY_COPIES: &str = "rabbitmqctl eval 'true = rabbit:is_running(), case [rabbit_misc:rs(amqqueue:get_name(Q)) || \
+    Q <- rabbit_amqqueue:list(), amqqueue:is_durable(Q), not is_pid(amqqueue:get_exclusive_owner(Q)), \
+    amqqueue:qnode(Q) =:= node(), I <- [rabbit_amqqueue:info(Q)], not lists:member({messages, 0}, I), \
+    [] =:= [x || {synchronised_slave_pids, [_ | _]} <- I] ++ [x || {members, [_, _ | _]} <- I]] of [] -> ok; \
+    L -> throw({error, iolist_to_binary([\"Only this broker has their messages. Consume or purge them, and repeat this step: \", \
+    unicode:characters_to_binary(lists:join(\", \", L))])}) end.'";
+
 /// Splits sorted resources into those of one command each.
 pub(super) fn batches<'r, 'a>(resources: &'r [Resource<'a>]) -> impl Iterator<Item = &'r [Resource<'a>]> {
     resources.chunk_by(|a, b| a.kind == b.kind).flat_map(|kind| kind.chunks(BATCH))

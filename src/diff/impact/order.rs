@@ -123,6 +123,8 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
 
     outages::alone(new, &services, &done, &up, &mut outages);
     up.down.extend(upgrades.iter().filter(|upgrade| upgrade.is_refused()).map(|upgrade| upgrade.id));
+    let emptied = outages::emptied(old, new, &services);
+    up.down.extend(emptied.keys());
     outages::broken(new, &services, &done, &up, &mut outages);
     outages.extend(own_services::outages(&rollout, &done, &up));
     outages::leaving(old, new, &services, &done, &mut outages);
@@ -132,7 +134,7 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     outages.extend(leftovers.iter().flat_map(deletions::outages));
     outages.extend(services.turns.iter().flat_map(|(id, turn)| turn.outages(&system.components[*id])));
     outages::deaf(new, &services, &done, &mut outages);
-    outages::lost(old, new, &services, &mut outages);
+    outages::lost(old, new, emptied, &mut outages);
     let packages = !services.all.is_empty() && services.all.keys().all(|(host, _)| services.packaged.has(host));
     let steps = written(old, new, &services.packaged, &way);
     let losses = rollout.destroy_leftovers(&leftovers).into_iter().chain(rollout.destroy_storage()).collect();

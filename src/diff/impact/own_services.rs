@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
+use crate::secrecy::has_or_had_password;
 use crate::system::{ApplicationClaim, Component, Id, Program, System, Unit};
 
 use super::order::Done;
@@ -156,6 +157,11 @@ fn hook_tasks<'a>(
 ) -> Vec<Task<'a>> {
     let task = |nodes: &[(&'a str, &'a str)]| {
         let names: Vec<&str> = nodes.iter().map(|(_, name)| *name).collect();
+        // A step may not show the password, and must not run a placeholder instead.
+        if has_or_had_password(command) {
+            let aims = vec![aim(names.clone()), Aim::RunHookManually];
+            return Task { host: nodes[0].0, services: names, aims, acts: Vec::new(), healthy: Vec::new() };
+        }
         let acts = names.iter().map(|name| Act::Ask(Container::New(name), Request::Hook(command))).collect();
         Task::new(nodes[0].0, &names, aim(names.clone()), acts)
     };

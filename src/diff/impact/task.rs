@@ -68,6 +68,8 @@ pub(super) enum Aim<'a> {
     Prepare(Vec<&'a str>),
     /// Nodes run their `after-change`.
     Complete(Vec<&'a str>),
+    /// A person runs that hook, because it contains a password.
+    RunHookManually,
     /// A program restarts.
     Restart { service: &'a str, unregistered: bool },
     /// A container is recreated. `series`: with this release of a newer series, which reads the old one's data.
@@ -157,6 +159,8 @@ pub(super) enum Request<'a> {
     AwaitQuorum,
     /// Wait until no mirrored queue needs this broker.
     AwaitMirrors,
+    /// Fail if this broker has the only copy of messages in a durable queue.
+    CheckOnlyCopies,
     /// Remove all replicas of quorum queues from a broker.
     DropReplicas(&'a str),
     /// Remove all replicas of streams from a broker.

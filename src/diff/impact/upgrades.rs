@@ -176,6 +176,14 @@ impl<'s> Upgrade<'s> {
                  neither durable nor exclusive before the last one is upgraded: {until} starts with such queues"
             ));
         }
+        let crashes = |version| rabbitmq_has("legacy-messages-crash", version);
+        if self.is_newer_series() && !crashes(*from) && crashes(*to) {
+            told.push(format!(
+                "if `{name}` still has messages that were published with RabbitMQ 3.12 or older, consume them before \
+                 the first step, also in dead-letter queues: a consumer's channel can crash when a quorum queue of \
+                 {to} redelivers one"
+            ));
+        }
         let khepri = |version| rabbitmq_has("khepri-by-default", version);
         if self.has_flags() && !khepri(*from) && khepri(*to) {
             told.push(format!(

@@ -126,6 +126,7 @@ pub(super) fn aim(aim: &Aim<'_>) -> String {
         Aim::CheckMachine => "check that its services run again".to_owned(),
         Aim::Prepare(services) => format!("prepare {} for the change", services.join(", ")),
         Aim::Complete(services) => format!("complete the change in {}", services.join(", ")),
+        Aim::RunHookManually => "by running the hook there yourself: it contains a password".to_owned(),
         Aim::Reload(service) => format!("reload {service}"),
         Aim::Restart { service, unregistered } => again("restart", service, *unregistered),
         Aim::Recreate { service, unregistered, series } => {
@@ -234,6 +235,7 @@ pub(super) fn asked(request: Request<'_>) -> String {
         Request::AwaitMirrors => "rabbitmq-upgrade await_online_synchronized_mirror",
         Request::EnableFlags => "rabbitmqctl enable_feature_flag all",
         Request::FindTransientQueues => TRANSIENT,
+        Request::CheckOnlyCopies => erlang::CHECK_ONLY_COPIES,
         Request::Leave => "consul leave",
         Request::Hook(command) => return format!("sh -c {}", quoted(command)),
         Request::UseGossipKey => return use_gossip_key("/etc/hacc/consul.json"),

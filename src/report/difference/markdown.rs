@@ -9,8 +9,8 @@ use crate::report::clean;
 
 use super::hunks::Hunk;
 use super::{
-    CONSENT, Compared, FOLDED, Texts, alike, causes, commented, destructive, done, first, not_compared, place, texts,
-    told, waits, whole,
+    CONSENT, Compared, FOLDED, Texts, alike, causes, chained, commented, destructive, done, first, not_compared, place,
+    texts, told, waits, whole,
 };
 
 /// GitHub accepts comments of at most 65536 characters; text beyond this limit is left out.
@@ -88,7 +88,7 @@ fn impact(compared: &Compared<'_>, out: &mut String) {
     let step = |(n, step): (usize, &Step)| {
         let wait = waits(step).map(|wait| format!("; then {wait}")).unwrap_or_default();
         let mut item = format!("{}. on {}: {}{}\n", n + 1, cell(&step.host), cell(&step.what), cell(&wait));
-        fenced(&mut item, "   ", "sh", step.commands.iter().map(String::as_str));
+        fenced(&mut item, "   ", "sh", chained(step).iter().map(String::as_str));
         item
     };
     let rest = |left| format!("\n**and {left} more steps**, which `hacc diff` shows\n");

@@ -135,9 +135,19 @@ fn destructive<'a>(compared: &Compared<'a>) -> &'a [Destructive] {
     if impact.refused { &[] } else { &impact.destructive }
 }
 
+/// The commands of a step as lines for a shell, which stops at the first one that fails.
+fn chained(step: &Step) -> Vec<String> {
+    let last = step.commands.len().saturating_sub(1);
+    step.commands
+        .iter()
+        .enumerate()
+        .map(|(n, command)| format!("{command}{}", if n < last { " &&" } else { "" }))
+        .collect()
+}
+
 /// The commands of a step that destroys data, as comments: pasted into a shell, they do nothing.
 fn commented(step: &Step) -> Vec<String> {
-    step.commands.iter().map(|command| format!("# {command}")).collect()
+    chained(step).iter().map(|command| format!("# {command}")).collect()
 }
 
 /// What "no difference" between a topology and its output folder does not tell.

@@ -5,8 +5,8 @@ use crate::report::{Style, clean};
 
 use super::hunks::{Hunk, Line};
 use super::{
-    CONSENT, Compared, FOLDED, alike, causes, commented, destructive, done, first, not_compared, place, texts, told,
-    waits, whole,
+    CONSENT, Compared, FOLDED, alike, causes, chained, commented, destructive, done, first, not_compared, place, texts,
+    told, waits, whole,
 };
 
 /// How many folders with new or removed files are named; the rest are counted.
@@ -140,7 +140,7 @@ impl Page {
             self.part(&format!("IN THIS ORDER, {}", first(compared)));
             for (n, step) in impact.steps.iter().enumerate() {
                 self.line(2, &format!("{}. on {}: {}", n + 1, step.host, step.what));
-                for command in &step.commands {
+                for command in &chained(step) {
                     self.line(6, command);
                 }
                 if let Some(wait) = waits(step) {

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::plan::Object;
 use crate::system::System;
 
-use super::super::definitions::{Kind, Resource};
+use super::super::definitions::{DELAYED, Kind, Resource};
 use super::super::{Destructive, Side, Step};
 use super::{deletion, step};
 
@@ -141,7 +141,7 @@ impl<'a> Objects<'a> {
             "Vhost" => {
                 format!("the virtual host `{name}` is no longer declared. It stays in `{cluster}` with its queues")
             }
-            "Exchange" => format!(
+            "Exchange" if !is_delayed(object) => format!(
                 "the last step deletes the exchange `{name}` of `{vhost}` in `{cluster}`, with all its bindings: \
                  clients that publish to it are refused from then on"
             ),
@@ -152,9 +152,10 @@ impl<'a> Objects<'a> {
     fn unchangeable(object: &Object) -> Option<String> {
         let (name, vhost) = (object.text("name"), object.text("vhost"));
         Some(match object.kind.as_str() {
-            "Queue" => format!(
-                "the operator refuses another type or other arguments for the queue `{name}` of `{vhost}`. \
-                 `kubectl apply` reports an error for it until you run the step that deletes it with its messages"
+            kind if kind == "Queue" || is_delayed(object) => format!(
+                "the operator refuses another type or other arguments for the {} `{name}` of `{vhost}`. \
+                 `kubectl apply` reports an error for it until you run the step that deletes it with its messages",
+                kind.to_lowercase()
             ),
             "Exchange" => format!(
                 "the exchange `{name}` of `{vhost}` is deleted and created again: publishers are refused meanwhile, \
@@ -164,9 +165,9 @@ impl<'a> Objects<'a> {
         })
     }
 
-    /// Deletes what has to be created again. Not queues: that would delete messages.
+    /// Deletes what has to be created again, unless it holds messages.
     pub(super) fn before_applying(&self) -> Option<Step> {
-        let again = self.fixed.iter().filter(|object| object.kind != "Queue");
+        let again = self.fixed.iter().filter(|object| object.kind != "Queue" && !is_delayed(object));
         let what = "delete the objects that the operator cannot change; the next step creates them again";
         self.deletion(what, again.flat_map(|object| self.with_bindings(object)))
     }
@@ -179,21 +180,26 @@ impl<'a> Objects<'a> {
             step("let the operator read the new addresses and passwords of shovels and upstreams", [command])
         });
         let what = "when no client needs them any more, delete the objects that left the manifests";
-        refresh.into_iter().chain(self.deletion(what, self.gone.iter().copied()))
+        refresh.into_iter().chain(self.deletion(what, self.gone.iter().copied().filter(|of| !is_delayed(of))))
     }
 
-    /// Deletes the queues and vhosts that the operator retains, and creates changed queues again.
+    /// Deletes the queues and vhosts that the operator retains and exchanges with messages, and creates changed ones again.
     pub(super) fn destructive(&self) -> Vec<Destructive> {
         let destroy = |(object, stays): (&'a Object, bool)| {
             let resource = match object.kind.as_str() {
                 "Queue" => Resource::new(Kind::Queue, Some(object.text("vhost")), object.text("name")),
                 "Vhost" => Resource::new(Kind::Vhost, None, object.text("name")),
+                _ if is_delayed(object) => {
+                    Resource::new(Kind::Exchange, Some(object.text("vhost")), object.text("name"))
+                }
                 _ => return None,
             };
             let mut step = deletion(self.space, &object.cluster, &[resource]);
+            if stays || is_delayed(object) {
+                step.commands.insert(0, self.delete(self.with_bindings(object)));
+            }
             if stays {
                 step.what.push_str(", apply the manifests");
-                step.commands.insert(0, self.delete(self.with_bindings(object)));
                 step.commands.push(format!("kubectl apply -R -f {}", self.space));
             }
             let (id, destroys) = resource.loss(&object.cluster);
@@ -228,6 +234,11 @@ impl<'a> Objects<'a> {
         let names: Vec<String> = objects.map(Object::for_kubectl).collect();
         format!("kubectl delete --ignore-not-found -n {} {}", self.space, names.join(" "))
     }
+}
+
+/// Whether it is an exchange that stores messages. The operator deletes that with its object.
+fn is_delayed(object: &Object) -> bool {
+    object.kind == "Exchange" && object.text("type") == DELAYED
 }
 
 /// The virtual hosts in which each user has permissions, by cluster and user.
