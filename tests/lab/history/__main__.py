@@ -42,6 +42,7 @@ def arguments() -> argparse.Namespace:
     )
     parser.add_argument("system", choices=known)
     parser.add_argument("--seeds", type=seeds, default="1", help="such as 3 or 1-10,17; each gets a new cluster")
+    parser.add_argument("--one-cluster", action="store_true", help="run all seeds on one cluster, which saves its starts")
     parser.add_argument("--faults", type=int, default=6, help="in each history, besides a change of the password (default: 6)")
     parser.add_argument("--same-password", dest="password", action="store_false", help="leave that change out")
     parser.add_argument("--scenario", nargs="+", metavar="NAME", help="run these on one cluster, instead of random faults")
@@ -63,7 +64,7 @@ def log(text: str) -> None:
     print(f"     {time.strftime('%H:%M:%S')} {text}")
 
 
-def perform(history: History, options: argparse.Namespace, seed: int) -> None:
+def perform(history: History, options: argparse.Namespace, group: list[int]) -> None:
     cluster = history.cluster
     # A compiler may replace the program meanwhile.
     hacc = Path(shutil.copy(options.hacc, cluster.folder / "hacc"))
@@ -79,19 +80,20 @@ def perform(history: History, options: argparse.Namespace, seed: int) -> None:
         log(f"scenario {name}")
         scenarios.of(options.adapter)[name](history.system, history)
         history.recover()
-    if not options.scenario:
+    for seed in () if options.scenario else group:
+        log(f"seed {seed}")
         history.play(plan(seed, options.faults, options.password))
 
 
-def passes(options: argparse.Namespace, seed: int) -> bool:
-    what = " ".join(options.scenario or [f"seed {seed}, {options.faults} faults"])
+def passes(options: argparse.Namespace, group: list[int]) -> bool:
+    what = " ".join(options.scenario or [f"seed {' '.join(map(str, group))}, {options.faults} faults"])
     title, began = f"{options.system}, {'upgraded, ' if options.upgrade_from else ''}{what}", time.monotonic()
     with ExitStack() as cleanup:
         cluster = Cluster(options.hacc, cleanup, log)
-        history = History(options.adapter(cluster), seed)
+        history = History(options.adapter(cluster), group[0])
         log(f"{title}: containers {cluster.name}-*, files in {cluster.folder}, process {os.getpid()}")
         try:
-            perform(history, options, seed)
+            perform(history, options, group)
         except Exception as error:
             cluster.save_logs(*cluster.hosts)
             print(f"FAIL {title}: {error if isinstance(error, Failure) else traceback.format_exc()}\n     logs: {cluster.folder}")
@@ -120,7 +122,8 @@ def main() -> int:
     except Failure as error:
         print(error, file=sys.stderr)
         return 2
-    results = [passes(options, seed) for seed in options.seeds]
+    groups = [options.seeds] if options.one_cluster else [[seed] for seed in options.seeds]
+    results = [passes(options, group) for group in groups]
     print(f"{results.count(True)} passed, {results.count(False)} failed")
     return 0 if all(results) else 1
 

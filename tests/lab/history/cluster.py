@@ -12,7 +12,7 @@ from typing import Any
 
 import yaml
 
-from . import network
+from . import containers, network
 from .process import Failure, require, run, wait_for
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -39,6 +39,7 @@ class Cluster:
         self.hosts: dict[str, str] = {}  # of each node
         self.addresses: dict[str, str] = {}  # of each node
         self.machines: dict[str, str] = {}  # the address of each host, if there are several
+        self.recipes: dict[str, str] = {}  # the Dockerfile of each image that was built
         self._remove()
         cleanup.callback(self._remove)
 
@@ -103,14 +104,17 @@ class Cluster:
             (self.folder / f"compose-{host}.json").write_text(json.dumps(compose))
         # Compose would build an image once for each of its services, at the same time.
         for image, context in images.items():
-            run("env", "DOCKER_BUILDKIT=0", "docker", "build", "-q", "-t", image, context)
+            recipe = (context / "Dockerfile").read_text()
+            if self.recipes.get(image) != recipe:
+                run("env", "DOCKER_BUILDKIT=0", "docker", "build", "-q", "-t", image, context)
+                self.recipes[image] = recipe
 
     def _adapt(self, host: str, service: dict[str, Any]) -> None:
         # Several clusters run on this machine.
         service.pop("ports", None)
-        # On a busy machine, Docker alone can need more than the time limit to start a check.
-        if (timeout := os.environ.get("HACC_LAB_HEALTH_TIMEOUT")) and "healthcheck" in service:
-            service["healthcheck"]["timeout"] = timeout
+        # The harness runs the check when it needs the answer.
+        if "healthcheck" in service:
+            service["healthcheck"]["interval"] = "24h"
         if parent := os.environ.get("HACC_LAB_CGROUP"):
             service["cgroup_parent"] = parent
         if self.machines:
@@ -130,18 +134,24 @@ class Cluster:
     def set_secret(self, name: str, value: str) -> None:
         self.edit(rf'^secret "{name}" .*', f'secret "{name}" {json.dumps(value, ensure_ascii=False)}'.replace("\\", "\\\\"), "topo.secrets")
 
+    def diff(self) -> Any:
+        return json.loads(run(self.hacc, "diff", "--format", "json", cwd=self.folder, codes=(1,)))
+
     def change(self) -> dict[str, Any]:
         """Builds the edited topology and runs the steps of `hacc diff`; returns its JSON."""
-        diff: dict[str, Any] = json.loads(run(self.hacc, "diff", "--format", "json", cwd=self.folder, codes=(1,)))
+        diff: dict[str, Any] = self.diff()
         require(diff["steps"], f"hacc diff has no steps: {diff['outages']}")
         self.build()
-        for step in diff["steps"]:
+        self.follow(diff["steps"])
+        return diff
+
+    def follow(self, steps: list[Any]) -> None:
+        for step in steps:
             self.log(f"  step: {step['what']}")
             for command in step["commands"]:
                 self.shell(step["host"], command)
             if nodes := [name.removeprefix(self.name + "-") for name in step["healthy"]]:
                 self.wait_healthy(*nodes)
-        return diff
 
     def shell(self, host: str, command: str) -> str:
         """Runs a command as an operator does, in the folder of a host."""
@@ -156,6 +166,11 @@ class Cluster:
     def exec(self, node: str, *command: str, stdin: str = "") -> str:
         return run("docker", "exec", "-i", self.container(node), *command, stdin=stdin)
 
+    def refuses(self, node: str, command: str, because: str) -> None:
+        """Checks that a command fails in a container, with this text."""
+        output = self.exec(node, "sh", "-c", f"! {command} 2>&1")
+        require(because in output, f"{command} fails for another reason: {output}")
+
     def logs(self, node: str, since: str = "24h") -> str:
         return run("sh", "-c", 'docker logs -t --since "$0" "$1" 2>&1', since, self.container(node), codes=None)
 
@@ -166,7 +181,7 @@ class Cluster:
 
     def states(self, *nodes: str) -> dict[str, dict[str, Any]]:
         """`State` of `docker inspect`, by node."""
-        return {node: found["State"] for node, found in zip(nodes, json.loads(self.docker("inspect", *nodes) or "[]"))}
+        return {node: containers.inspect(self.container(node))["State"] for node in nodes}
 
     def having(self, status: str, *nodes: str) -> list[str]:
         """Those whose status in Docker is one of these words."""
@@ -177,15 +192,18 @@ class Cluster:
 
     def unhealthy(self, *nodes: str) -> list[str]:
         """Of these nodes, or of all."""
-        states = self.states(*(nodes or self.hosts)).items()
-        return [node for node, of in states if of["Status"] != "running" or of.get("Health", {}).get("Status") not in (None, "healthy")]
+        return [node for node in nodes or self.hosts if not containers.is_healthy(self.container(node))]
+
+    def is_healthy(self, *nodes: str) -> bool:
+        """Whether each of these nodes is, or of all. Proxies come first in a Compose file, and are rarely the reason."""
+        return not any(self.unhealthy(node) for node in nodes or reversed(self.hosts))
 
     def wait_healthy(self, *nodes: str) -> None:
-        wait_for(f"{', '.join(nodes) or 'all'} healthy", lambda: not self.unhealthy(*nodes), 420)
+        wait_for(f"{', '.join(nodes) or 'all'} healthy", lambda: self.is_healthy(*nodes), 420)
 
     def replace_disk(self, node: str) -> None:
         """Gives a node that has stopped a new container with new volumes."""
-        volumes = [mount["Name"] for mount in json.loads(self.docker("inspect", node))[0]["Mounts"] if mount["Type"] == "volume"]
+        volumes = [mount["Name"] for mount in containers.inspect(self.container(node))["Mounts"] if mount["Type"] == "volume"]
         require(volumes, f"{node} has no volume")
         self.save_logs(node)
         self.docker("rm", node)

@@ -165,7 +165,7 @@ class History:
     def recover(self) -> None:
         """Waits until a healed cluster serves, and checks its data and logins."""
         deadline = time.monotonic() + RECOVERY
-        while not (self.writer.advances(5, 3) and not self.cluster.unhealthy()):
+        while not (self.writer.advances(5, 3) and self.cluster.is_healthy()):
             if time.monotonic() > deadline:
                 require(False, f"no recovery in {RECOVERY} s; unhealthy: {self.cluster.unhealthy()}; {self.writer.last_error}")
             if action := self.system.intervene():
@@ -195,9 +195,10 @@ class History:
         self.log(f"serves: {len(confirmed)} writes confirmed, {len(self.excused)} lost within the bound")
 
     def check_logins(self) -> None:
+        # RabbitMQ can notice a partition after it has healed, and restart a broker then.
         for server, *_ in self.system.members:
-            wait_for(f"{server} accepts the password of the topology", lambda: self.system.accepts(server, self.system.login), 60)
+            wait_for(f"{server} accepts the password of the topology", lambda: self.system.accepts(server, self.system.login), RECOVERY)
             for login in self.revoked:
                 # The first answer counts.
-                [accepted] = wait_for(f"{server} answers a login", lambda: [self.system.accepts(server, login)], 60)
+                [accepted] = wait_for(f"{server} answers a login", lambda: [self.system.accepts(server, login)], RECOVERY)
                 require(not accepted, f"{server} accepts a REVOKED login of {login.user}")

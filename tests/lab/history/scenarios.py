@@ -1,4 +1,5 @@
 """Scenarios that several systems share. Those of one system are methods of its adapter."""
+import re
 import time
 from collections.abc import Callable
 
@@ -52,6 +53,17 @@ def rolling_change(system: System, history: History) -> None:
         require(found == "one two one", f"{node} lacks a part of the change: {found}")
 
 
+def skipped_step(system: System, history: History) -> None:
+    """In a container that was not recreated, the last step of a change fails: it would set the revoked password again."""
+    cluster, old = history.cluster, system.login
+    hook = re.findall(r'after-change "(.*)"', (PIECES / f"{system.name}.kdl").read_text())[0]
+    cluster.set_secret(system.secret, "Skipped1" * 3)
+    cluster.build()
+    cluster.refuses(system.members[0][0], hook, because="than its files")
+    cluster.set_secret(system.secret, old.password)
+    cluster.build()
+
+
 def five_servers(system: System, history: History) -> None:
     """Two servers join and get the data, and are removed again."""
     cluster, piece, three = history.cluster, f"pieces/{system.name}.kdl", system.members
@@ -69,7 +81,7 @@ def of(adapter: type[System]) -> dict[str, Callable[[System, History], None]]:
     """All scenarios of a system, by name."""
     found = [getattr(adapter, name) for name in dir(adapter) if name.startswith("scenario_")] + [failover]
     if (PIECES / f"{adapter.name}.kdl").exists():
-        found.append(rolling_change)
+        found += [rolling_change, skipped_step]
     # etcd and MongoDB store their members, and `hacc diff` leaves those to the operator.
     if adapter.name in ("galera", "redis"):
         found.append(five_servers)

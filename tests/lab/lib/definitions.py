@@ -1,7 +1,8 @@
 """Compares what a broker exports with the definitions that hacc built from the topology.
 
 usage: definitions.py BUILT <EXPORTED
-Prints one line with the differences, by name only, and fails if there are any. Queues of the lab's clients are ignored."""
+Prints one line with the differences, by name only, and fails if there are any. Queues of the lab's clients are ignored,
+and so are RabbitMQ's own exchanges."""
 import json
 import sys
 from typing import Any
@@ -24,7 +25,7 @@ def entries(definitions: dict[str, Any]) -> dict[str, list[Any]]:
     found = {}
     for kind, (keys, values) in FIELDS.items():
         for entry in definitions.get(kind, []):
-            if kind == "queues" and entry["name"].startswith("lab-"):
+            if (kind, entry.get("name", "")[:4]) in (("queues", "lab-"), ("exchanges", "amq.")):
                 continue
             found[":".join([kind, *(entry[key] for key in keys.split())])] = [entry[key] for key in values.split()]
     return found

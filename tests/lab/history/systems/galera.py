@@ -115,6 +115,13 @@ class Galera(System):
     def scenario_time_zones(self, _: History) -> None:
         self.verify()
 
+    def scenario_hung_script(self, _: History) -> None:
+        """A server whose state is no longer measured is not healthy."""
+        script = self.cluster.exec("db2", "pgrep", "-of", "^/bin/bash /etc/hacc/files/start").strip()
+        self.cluster.exec("db2", "kill", "-STOP", script)
+        wait_for("db2 is unhealthy", lambda: self.cluster.unhealthy("db2"), 120)
+        self.cluster.exec("db2", "kill", "-CONT", script)
+
     def scenario_unequal_crash(self, history: History) -> None:
         """All crash, the first one with old data. The history keeps its UUID, so its numbers stay comparable."""
         uuid = self.status("db1", "local_state_uuid")
@@ -183,6 +190,8 @@ class Galera(System):
         history.write()
         history.heal("db3")
         self.wait_for_log("db3", f"touch {DATA}/discard-data")
+        self.touch("db3", "start-alone")
+        self.wait_for_log("db3", "start-alone is refused")
         self.touch("db3", "discard-data")
         history.recover()
         require(-1 not in self.read()["db3"], "db3 differs from the cluster")

@@ -113,7 +113,7 @@ class Patroni(System):
         return old
 
     def intervene(self) -> str | None:
-        asking = [node for node in SERVERS if "patronictl failover" in self.cluster.logs(node, "15s")]
+        asking = [node for node in self.cluster.unhealthy(*SERVERS) if "patronictl failover" in self.cluster.logs(node, "15s")]
         if not asking:
             return None
         now = time.monotonic()

@@ -4,6 +4,7 @@ import http.client
 import json
 import re
 import socket
+import sys
 import time
 from typing import Any
 
@@ -11,7 +12,7 @@ import pika
 
 from ..cluster import ROOT, Cluster
 from ..history import History
-from ..process import require, wait_for
+from ..process import require, run, wait_for
 from ..scenarios import check_downtime
 from ..system import Login, System
 
@@ -135,13 +136,16 @@ class RabbitMQ(System):
         wait_for("each broker has a replica of the queue", self.is_replicated, 120)
         for broker in BROKERS:
             require(self.api("overview", broker)["rabbitmq_version"] == self.version, f"{broker} does not run {self.version}")
-            users = {user["name"] for user in self.api("users", broker)}
-            require(users == {self.user, f"visitor{self.visitor}"}, f"{broker} has the users {users}")
+            self.compare_definitions(broker)
         flags = self.api("feature-flags")
         enabled = {flag["name"] for flag in flags if flag["state"] == "enabled"}
         require(("khepri_db" in enabled) == self.khepri, "the metadata is in the wrong store")
         missing = {flag["name"] for flag in flags if flag["stability"] == "stable"} - enabled
         require(not missing, f"feature flags are not enabled: {missing}")
+
+    def compare_definitions(self, broker: str) -> None:
+        built = self.cluster.folder / "out/vm" / broker / "definitions.json"
+        run(sys.executable, ROOT / "tests/lab/lib/definitions.py", built, stdin=self.get(broker, 15672, "/api/definitions"))
 
     def log_since_start(self, broker: str) -> str:
         return self.cluster.logs(broker, self.cluster.states(broker)[broker]["StartedAt"])
@@ -166,7 +170,9 @@ class RabbitMQ(System):
                 for command in self.commands(LOST_DISK, broker):
                     if " grow " in command:
                         self.cluster.wait_healthy(broker)
-                    self.cluster.shell("vm", command)
+                        wait_for("the replicas are added", lambda: self.cluster.shell("vm", command))
+                    else:
+                        self.cluster.shell("vm", command)
                 wait_for(f"{broker} has a replica of the queue", self.is_replicated, 120)
                 return f"{LOST_DISK}: {broker}"
             if ALL_STOPPED in reason and all(map(self.waits_for_tables, others)):
@@ -202,6 +208,34 @@ class RabbitMQ(System):
         history.recover()
         self.restart_application("mq3")
         self.verify()
+
+    def scenario_removed_definitions(self, history: History) -> None:
+        """One definition of each kind enters the topology, and leaves it again."""
+        cluster = self.cluster
+        lines = (ROOT / "tests/data/lab/definitions.txt").read_text().replace("srm-mq", "visitor").replace("\\", "\\\\")
+        cluster.edit(r'node "mq3"\n', r"\g<0>" + lines.replace("172.30.7.2", cluster.addresses["mq1"]))
+        history.change()
+        self.verify()
+        cluster.edit(r"^.*// revoked\n", "")
+        cluster.follow(history.change()["destructive_steps"])
+        self.verify()
+
+    def scenario_only_copy(self, _: History) -> None:
+        """The step that removes a broker fails while that has messages in a queue without other replicas."""
+        cluster = self.cluster
+        cluster.edit('node "mq3"', '// node "mq3"')
+        check = next(step for step in cluster.diff()["steps"] if step["what"].startswith("remove mq3"))["commands"][0]
+        cluster.edit('// node "mq3"', 'node "mq3"')
+        for arguments in ({"x-queue-type": "classic"}, {"x-queue-type": "quorum", "x-quorum-initial-group-size": 1}):
+            with self.connect("mq3", self.login) as connection:
+                channel = connection.channel()
+                channel.confirm_delivery()
+                channel.queue_declare("alone", durable=True, arguments=arguments | {"x-queue-leader-locator": "client-local"})
+                channel.basic_publish("", "alone", "one")
+                wait_for("the step names the queue", lambda: "'alone'" in cluster.shell("vm", f"! {check} 2>&1"), 30)
+                channel.queue_delete("alone")
+        # A queue with replicas does not count, also on its leader.
+        cluster.shell("vm", check.replace("mq3", self.leader()))
 
     def restart_application(self, broker: str) -> None:
         self.cluster.exec(broker, "sh", "-c", "rabbitmqctl stop_app && rabbitmqctl start_app")

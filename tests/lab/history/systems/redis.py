@@ -9,7 +9,7 @@ from redis.retry import Retry
 
 from ..cluster import Cluster
 from ..history import History
-from ..process import require, run
+from ..process import require, run, wait_for
 from ..system import Fault, Login, System, Write, example
 
 # Seconds, from "What can be lost" in docs/databases/redis.md.
@@ -145,6 +145,9 @@ class Redis(System):
         history.write(100)
         history.stop_all()
         history.wipe(master)
+        history.heal(master, *self.sentinels)
+        wait_for(f"{master} answers", lambda: self.connect(master).ping())
+        self.cluster.refuses(master, PROMOTE, because="may have data")
         history.heal(*history.nodes)
 
     def scenario_stale_master(self, history: History) -> None:
@@ -158,6 +161,17 @@ class Redis(System):
         # Sentinels that start so late distrust both replicas.
         time.sleep(35)
         history.heal(*self.sentinels)
+
+    def scenario_silent_replicas(self, history: History) -> None:
+        """A master without replicas is not healthy. After a restart it waits for them: they can be newer than its disk."""
+        master, *replicas = [member[0] for member in history.ranked()]
+        history.pause(*replicas)
+        wait_for(f"{master} is unhealthy", lambda: self.cluster.unhealthy(master), 60)
+        history.kill(master)
+        history.heal(master)
+        wait_for(f"{master} waits", lambda: "may have newer data" in self.cluster.logs(master), 120)
+        require(not self.is_master(master), f"{master} has not waited")
+        history.heal(*replicas)
 
     def scenario_emptied_sentinels(self, history: History) -> None:
         """The first server is stale, all stop, and no Sentinel remembers the master."""
@@ -183,7 +197,7 @@ class Redis(System):
 
     def scenario_password(self, history: History) -> None:
         """A password with special characters replaces the old one, and stays after a crash."""
-        history.revoked += self.revoke("#a$b&c/d;e`f*%s>=0123456789")
+        history.revoked += self.revoke("#a$b&c/d;e`f*%s>=0123456")
         history.change()
         history.kill_all()
         history.heal(*history.nodes)
