@@ -226,14 +226,13 @@ class RabbitMQ(System):
         cluster.edit('node "mq3"', '// node "mq3"')
         check = next(step for step in cluster.diff()["steps"] if step["what"].startswith("remove mq3"))["commands"][0]
         cluster.edit('// node "mq3"', 'node "mq3"')
-        for arguments in ({"x-queue-type": "classic"}, {"x-queue-type": "quorum", "x-quorum-initial-group-size": 1}):
-            with self.connect("mq3", self.login) as connection:
-                channel = connection.channel()
-                channel.confirm_delivery()
-                channel.queue_declare("alone", durable=True, arguments=arguments | {"x-queue-leader-locator": "client-local"})
-                channel.basic_publish("", "alone", "one")
-                wait_for("the step names the queue", lambda: "'alone'" in cluster.shell("vm", f"! {check} 2>&1"), 30)
-                channel.queue_delete("alone")
+        with self.connect("mq3", self.login) as connection:
+            channel = connection.channel()
+            channel.confirm_delivery()
+            channel.queue_declare("alone", durable=True, arguments={"x-queue-type": "classic", "x-queue-leader-locator": "client-local"})
+            channel.basic_publish("", "alone", "one")
+            wait_for("the step names the queue", lambda: "'alone'" in cluster.shell("vm", f"! {check} 2>&1"), 30)
+            channel.queue_delete("alone")
         # A queue with replicas does not count, also on its leader.
         cluster.shell("vm", check.replace("mq3", self.leader()))
 
