@@ -2,7 +2,7 @@
 
 use std::io::Write as _;
 
-/// A fifth of the time of a large topology goes to the system's allocator otherwise (docs/performance.md).
+/// A fifth of the time of a large topology goes to the system's allocator otherwise (docs/internals/performance.md).
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

@@ -315,7 +315,7 @@ fn every_link_leads_to_a_file() {
 
 #[test]
 fn every_example_builds_without_findings() {
-    let (page, mut wrong) = (fs::read_to_string("docs/examples.md").unwrap(), String::new());
+    let (page, mut wrong) = (fs::read_to_string("docs/start/examples.md").unwrap(), String::new());
     let folder = Folder::new();
     for site in ["shop", "blog"] {
         folder.write(&format!("examples/web/certs/{site}.pem"), include_str!("data/tls/shop.pem"));
@@ -323,7 +323,7 @@ fn every_example_builds_without_findings() {
     }
     for entry in fs::read_dir("examples").unwrap() {
         let path = format!("{}/topo.kdl", entry.unwrap().path().display());
-        assert!(page.contains(&path), "docs/examples.md does not list {path}");
+        assert!(page.contains(&path), "docs/start/examples.md does not list {path}");
         wrong += &folder.run(&format!("hacc fmt --diff {path} && hacc lint {path} && hacc build {path} -o {path}.out"));
     }
     assert!(wrong.is_empty(), "{wrong}");
@@ -333,7 +333,7 @@ fn every_example_builds_without_findings() {
 #[test]
 fn every_example_of_json_is_valid() {
     for name in ["lint", "diff"] {
-        let page = fs::read_to_string(format!("docs/{name}-json.md")).unwrap();
+        let page = fs::read_to_string(format!("docs/reference/{name}-json.md")).unwrap();
         let schema = fs::read_to_string(format!("schemas/{name}.schema.json")).unwrap();
         let schema = jsonschema::validator_for(&serde_json::from_str(&schema).unwrap()).unwrap();
         let examples: Vec<Fence> = fences(&page).into_iter().filter(|fence| fence.language == "json").collect();
@@ -396,7 +396,7 @@ fn texts_name_who_does_what() {
     assert!(vague.is_empty(), "{vague}");
 }
 
-/// What `docs/architecture.md` says first. Unit tests may use all of the program.
+/// What `docs/internals/architecture.md` says first. Unit tests may use all of the program.
 #[test]
 fn a_module_imports_only_from_those_before_it() {
     let lib = fs::read_to_string("src/lib.rs").unwrap();

@@ -72,8 +72,8 @@ fn the_example() {
     let [mermaid, svg] = both(&system(SRM));
     insta::assert_snapshot!("srm_mermaid", mermaid);
     assert!(
-        svg == include_str!("../docs/srm.svg"),
-        "docs/srm.svg is old: hacc graph --format svg examples/srm/topo.kdl > docs/srm.svg"
+        svg == include_str!("../docs/start/srm.svg"),
+        "docs/start/srm.svg is old: hacc graph --format svg examples/srm/topo.kdl > docs/start/srm.svg"
     );
 }
 

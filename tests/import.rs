@@ -161,7 +161,7 @@ fn brokers_of_several_machines_share_a_network() {
 /// The page shows what the command writes.
 #[test]
 fn the_page_is_true() {
-    let page = std::fs::read_to_string("docs/import.md").unwrap();
+    let page = std::fs::read_to_string("docs/start/import.md").unwrap();
     let fence = |after: &str| {
         let rest = page.split_once(after).unwrap_or_else(|| panic!("{after}")).1;
         let text = rest.split_once('\n').unwrap().1;

@@ -46,7 +46,7 @@ enum Format {
     /// For people
     #[default]
     Text,
-    /// For programs: docs/diff-json.md
+    /// For programs: docs/reference/diff-json.md
     Json,
     /// For a comment on a pull request
     Markdown,

@@ -1,4 +1,4 @@
-/// How a command ends; docs/commands.md has a table.
+/// How a command ends; docs/reference/commands.md has a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
     /// 0: done, without findings or differences.

@@ -77,7 +77,7 @@ enum Command {
     Parse(parse::Arguments),
     /// Write the manual pages of all commands
     Man(man::Arguments),
-    /// Answer an editor: findings while you type, fixes, names, explanations (docs/editors.md)
+    /// Answer an editor: findings while you type, fixes, names, explanations (docs/guides/editors.md)
     Lsp(lsp::Arguments),
 }
 

@@ -57,7 +57,7 @@ enum Format {
     /// For people
     #[default]
     Text,
-    /// For programs: docs/prove-json.md
+    /// For programs: docs/reference/prove-json.md
     Json,
     /// For wikis and pull requests
     Markdown,

@@ -20,7 +20,7 @@ pub const OWN_HEARTBEAT: i64 = 60;
 pub const QUEUE_TYPE: &str = "classic";
 
 /// Seconds without a message from another broker, plus or minus a quarter, after which it counts as down. RabbitMQ's
-/// default is 60; a publisher waits that long for a confirm from a hung or disconnected broker (docs/failures.md).
+/// default is 60; a publisher waits that long for a confirm from a hung or disconnected broker (docs/operating/failures.md).
 /// Below 8, its manual warns of false alarms.
 pub const NET_TICKTIME: u64 = 20;
 

@@ -44,7 +44,7 @@ pub struct Inputs {
 }
 
 impl Default for Inputs {
-    /// The times are rounded from runs of the lab on two cores (docs/lab.md).
+    /// The times are rounded from runs of the lab on two cores (docs/internals/lab.md).
     fn default() -> Self {
         Self { boot: [25_000, 1_000, 1_000, 5_000, 5_000, 5_000], client: 10_000, sets: 50_000 }
     }

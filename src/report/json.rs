@@ -11,7 +11,7 @@ use super::{Item, Summary, may_show};
 
 pub(super) const FORMAT: Format = Format {
     name: "json",
-    about: "For programs: docs/lint-json.md",
+    about: "For programs: docs/reference/lint-json.md",
     for_people: false,
     write: |report, _| lint(report),
 };

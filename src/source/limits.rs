@@ -1,5 +1,5 @@
 //! How much is read at most: far more than a topology needs, and little enough to refuse larger input without much
-//! memory. 30,000 brokers with their balancers are 12 MB in 300,000 nodes. `docs/limits.md` lists these numbers.
+//! memory. 30,000 brokers with their balancers are 12 MB in 300,000 nodes. `docs/reference/limits.md` lists these numbers.
 
 /// Bytes of one text that people write: 64 MiB.
 pub const TEXT: usize = 64 << 20;

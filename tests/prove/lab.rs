@@ -1,4 +1,4 @@
-//! The outages that the lab saw (docs/lab.md), and those that follow from the timers.
+//! The outages that the lab saw (docs/internals/lab.md), and those that follow from the timers.
 
 use std::fs;
 
@@ -54,7 +54,7 @@ fn agrees(seen: f64, away: Away) -> bool {
 fn outages_of_the_lab_follow_from_the_timers() {
     let (mirrored, quorum) = (file("examples/srm/topo.kdl"), file("examples/quorum/topo.kdl"));
     let proofs = [answer(&quorum, 1, None), answer(&mirrored, 1, None)];
-    let page = fs::read_to_string("docs/lab.md").unwrap();
+    let page = fs::read_to_string("docs/internals/lab.md").unwrap();
     let row =
         |start: String| page.lines().find(|line| line.starts_with(&start)).unwrap_or_else(|| panic!("no {start}"));
     let mut wrong = Vec::new();
@@ -75,14 +75,14 @@ fn outages_of_the_lab_follow_from_the_timers() {
         let words = |away: Away| format!("{} / {}", seconds(away.usual), seconds(away.most));
         let line = format!("| `{scenario}` | {} | {} |", words(times[0]), words(times[1]));
         if !page.contains(&line) {
-            wrong.push(format!("docs/lab.md has another line than {line}"));
+            wrong.push(format!("docs/internals/lab.md has another line than {line}"));
         }
     }
     let (results, rest) = page.split_once("### Predicted outages").unwrap();
     let predictions = rest.split_once("\n## ").unwrap().0;
     for scenario in results.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next()) {
         if !predictions.contains(&format!("`{scenario}`")) {
-            wrong.push(format!("docs/lab.md has no prediction for {scenario}"));
+            wrong.push(format!("docs/internals/lab.md has no prediction for {scenario}"));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));

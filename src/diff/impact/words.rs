@@ -12,7 +12,7 @@ use super::packages::Packaged;
 use super::task::{Act, Aim, Container, DestructiveTask, Reader, Request, Task};
 use super::{Destructive, Side, Step};
 
-/// Marks steps that are based on documentation and source alone (`docs/upgrades.md`).
+/// Marks steps that are based on documentation and source alone (`docs/operating/upgrades.md`).
 const NOT_TRIED: &str = " (not tried)";
 
 /// Prints the queues that are neither durable nor exclusive, and fails if there is one.

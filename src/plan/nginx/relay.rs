@@ -8,7 +8,7 @@ use crate::values::Follow;
 use super::super::Planner;
 
 /// A local port of nginx that forwards the module's requests to all servers of a registry: the module supports only one
-/// address, and could not follow changes if that server fails. See `docs/applications.md`.
+/// address, and could not follow changes if that server fails. See `docs/guides/applications.md`.
 #[derive(Serialize)]
 pub(super) struct Relay {
     #[serde(skip)]

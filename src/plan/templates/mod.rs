@@ -189,7 +189,7 @@ impl Templates {
                 report
                     .label(Span::new(at(range.start).min(text.end), at(range.end).min(text.end)), "here")
                     .label(span, "for this node")
-                    .help("fix the template; `docs/templates.md` lists the variables of each")
+                    .help("fix the template; `docs/reference/templates.md` lists the variables of each")
             }
             _ => report.label(span, "for this node"),
         }

@@ -1,4 +1,4 @@
-"""The plans are what docs/histories.md says."""
+"""The plans are what docs/internals/histories.md says."""
 import unittest
 
 from .plan import ROLES, plan

@@ -1,6 +1,6 @@
 //! The effect on clusters that RabbitMQ's operators run on Kubernetes.
 //!
-//! `kubectl apply` deletes nothing, and the operators refuse some changes (`docs/kubernetes.md`). So a new name is a new, empty cluster
+//! `kubectl apply` deletes nothing, and the operators refuse some changes (`docs/guides/kubernetes.md`). So a new name is a new, empty cluster
 //! or queue, while the old one goes on with its messages. Only a step that needs consent deletes messages.
 
 mod objects;

@@ -11,7 +11,7 @@ from ..system import Fault, Login, System, Write, example
 
 DATA = "/var/lib/mysql"
 ACCESS_DENIED = 1045
-# The bounds of docs/databases/galera.md, in seconds: until a server has applied a write, and until HAProxy drops a single server.
+# The bounds of docs/guides/databases/galera.md, in seconds: until a server has applied a write, and until HAProxy drops a single server.
 APPLY_LAG, SERVES_ALONE = 2, 10
 UNDECIDED = "cannot tell which server has the newest data"
 

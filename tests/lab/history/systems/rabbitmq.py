@@ -303,7 +303,7 @@ class Oldest(RabbitMQ):
         self.upgrade(history, "4.1.3")
         self.khepri = True
         self.upgrade(history, "4.2.5")
-        # 4.3 cannot redeliver them: docs/upgrades.md.
+        # 4.3 cannot redeliver them: docs/operating/upgrades.md.
         wait_for("the messages of 3.12 are consumed", lambda: min(self.receive(last_of_old_format)) > last_of_old_format)
         self.upgrade(history, Khepri.version)
 

@@ -12,7 +12,7 @@ from ..history import History
 from ..process import require, run, wait_for
 from ..system import Fault, Login, System, Write, example
 
-# Seconds, from "What can be lost" in docs/databases/redis.md.
+# Seconds, from "What can be lost" in docs/guides/databases/redis.md.
 LAG = 1
 CUT_OFF = 12
 RETURNED = 5
