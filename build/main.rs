@@ -1,10 +1,7 @@
-//! Turns `schemas/` and the templates into tables of the program. Gives the binary a name for what it was made of, so that a newer hacc
+//! Turns `schemas/` and the pieces into tables of the program. Gives the binary a name for what it was made of, so that a newer hacc
 //! never takes an older one's output for its own, and the commit for `--version`.
 
 mod schema;
-#[path = "../src/plan/templates/syntax.rs"]
-mod syntax;
-mod templates;
 #[allow(dead_code)] // the program uses all of it
 #[path = "../src/schema/types.rs"]
 mod types;
@@ -19,7 +16,6 @@ const SCHEMAS: [&str; 7] = ["language", "rabbitmq", "haproxy", "nginx", "consul"
 fn main() -> io::Result<()> {
     let root = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default());
     language(&root)?;
-    templates(&root.join("stdlib/templates"))?;
     pieces(&root.join("stdlib/pieces"))?;
     let mut hash: u64 = 0xcbf2_9ce4_8422_2325;
     for folder in ["src", "stdlib", "schemas", "build"] {
@@ -57,23 +53,6 @@ fn language(root: &Path) -> io::Result<()> {
     match schema::compile(files.iter().map(|(text, path)| (path.as_str(), text.as_str()))) {
         Ok(code) => fs::write(Path::new(&env::var_os("OUT_DIR").unwrap_or_default()).join("schema.rs"), code)?,
         Err(errors) => errors.iter().for_each(|error| println!("cargo::error={error}")),
-    }
-    Ok(())
-}
-
-/// Writes the operations of each template. A mistake in one is an error of the compiler.
-fn templates(folder: &Path) -> io::Result<()> {
-    let out = Path::new(&env::var_os("OUT_DIR").unwrap_or_default()).join("templates");
-    let mut files = Vec::new();
-    collect(folder, &mut files)?;
-    for file in files.iter().filter(|file| file.extension().is_some_and(|ending| ending == "j2")) {
-        let name = file.strip_prefix(folder).unwrap_or(file);
-        let target = out.join(name).with_extension("rs");
-        fs::create_dir_all(target.parent().unwrap_or(&out))?;
-        match templates::compile(&name.to_string_lossy(), &fs::read_to_string(file)?) {
-            Ok(code) => fs::write(target, code)?,
-            Err(error) => println!("cargo::error={}: {error}", file.display()),
-        }
     }
     Ok(())
 }

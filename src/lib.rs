@@ -16,7 +16,6 @@ pub mod source;
 
 pub mod diagnostic;
 mod digest;
-mod huge_pages;
 mod suggest;
 mod threads;
 pub mod values;

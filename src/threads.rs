@@ -11,13 +11,9 @@ use rayon::prelude::*;
 use rayon::{ThreadBuilder, ThreadPool, ThreadPoolBuilder};
 use rustix::thread::{sched_getaffinity, sched_getcpu, sched_setaffinity};
 
-use crate::huge_pages;
-
 /// The threads that share large work, if there is more than one. They start at its first use: as many of the wanted ones as the system
 /// allows.
 static POOL: LazyLock<Option<ThreadPool>> = LazyLock::new(|| {
-    // Work that is worth threads needs much memory.
-    huge_pages::allow();
     let wanted = named().or_else(|| thread::available_parallelism().ok()).map_or(1, NonZero::get);
     if wanted == 1 {
         return None;

@@ -8,13 +8,9 @@
 //! * `// refused RULE…: …` the build is refused for findings (1),
 //! * `// found RULE…: …` the build is done, the lint is not content (1).
 
-#[path = "broken/case.rs"]
 mod case;
-#[path = "broken/fields.rs"]
 mod fields;
-#[path = "broken/mutations.rs"]
 mod mutations;
-#[path = "broken/place.rs"]
 mod place;
 
 use std::collections::BTreeSet;

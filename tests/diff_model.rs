@@ -1,11 +1,6 @@
 //! What `hacc diff` says of the model: pairs of topologies, one change each.
 
-#[allow(dead_code)] // of what several tests need, one thing
-mod common;
-#[path = "diff_model/everything.rs"]
 mod everything;
-#[path = "common/on_cpu.rs"]
-mod on_cpu;
 
 use std::fmt::Write as _;
 
@@ -22,7 +17,7 @@ const BASE: &str = include_str!("diff_model/base.kdl");
 fn side(name: &str, files: &[(&str, &str)], lock: &Lock, sources: &mut SourceMap) -> Result<Side, String> {
     let world = files.iter().fold(Memory::new(), |world, (path, text)| world.file(path, *text));
     let checked = hacc::check::check(&world, Utf8Path::new(files[0].0), lock, sources);
-    let checked = checked.map_err(|errors| common::plain(&errors, sources))?;
+    let checked = checked.map_err(|errors| crate::common::plain(&errors, sources))?;
     Ok(Side::new(name.to_owned(), checked))
 }
 
@@ -200,9 +195,9 @@ fn the_work_grows_with_the_size_alone() {
     };
     let time = |(old, new): &(Side, Side), count: usize| {
         let once = || {
-            let start = on_cpu::on_cpu();
+            let start = crate::common::on_cpu::on_cpu();
             assert_eq!(changes(old, new).len(), 2 * count);
-            on_cpu::on_cpu().saturating_sub(start)
+            crate::common::on_cpu::on_cpu().saturating_sub(start)
         };
         (0..5).map(|_| once()).min().unwrap_or_default()
     };

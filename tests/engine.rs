@@ -1,11 +1,9 @@
 //! The engine of rules: what is accepted, in which order findings come, and how the work grows.
 
-#[path = "common/on_cpu.rs"]
-mod on_cpu;
-
 use std::fmt::Write as _;
 use std::time::Duration;
 
+use crate::common::on_cpu::on_cpu;
 use camino::Utf8Path;
 use hacc::derive::Derived;
 use hacc::lint::{self, Outcome};
@@ -13,7 +11,6 @@ use hacc::source::SourceMap;
 use hacc::system::Lock;
 use hacc::topology::build;
 use hacc::world::Memory;
-use on_cpu::on_cpu;
 
 fn lint(text: &str) -> Outcome {
     let world = Memory::new().file("topo.kdl", text);

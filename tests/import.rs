@@ -1,10 +1,7 @@
 //! The way back: from the claims of a topology to a topology with the same claims.
 
-#[path = "import/habits.rs"]
 mod habits;
-#[path = "import/lost.rs"]
 mod lost;
-#[path = "import/passwords.rs"]
 mod passwords;
 
 use std::collections::BTreeMap;

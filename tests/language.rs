@@ -1,10 +1,8 @@
 //! The language: what can be said, and what hacc answers where it cannot.
 
-mod common;
-#[path = "language/random.rs"]
 mod random;
 
-use common::{errors, load};
+use crate::common::{errors, load};
 use hacc::system::Scope;
 use hacc::topology::{Topology, Via};
 use hacc::world::Memory;
@@ -19,7 +17,7 @@ fn with(text: &str) -> String {
 
 fn topology(text: &str) -> Topology {
     let (loaded, sources) = load(&Memory::new().file("main.kdl", text));
-    loaded.unwrap_or_else(|diagnostics| panic!("{}", common::plain(&diagnostics, &sources)))
+    loaded.unwrap_or_else(|diagnostics| panic!("{}", crate::common::plain(&diagnostics, &sources)))
 }
 
 macro_rules! wrong {
@@ -188,14 +186,14 @@ fn files_that_cannot_be_read() {
         .file("large.kdl", vec![b' '; (64 << 20) + 1])
         .file("a.kdl", "");
     let (loaded, sources) = load(&world);
-    insta::assert_snapshot!(common::plain(&loaded.unwrap_err(), &sources));
+    insta::assert_snapshot!(crate::common::plain(&loaded.unwrap_err(), &sources));
 }
 
 #[test]
 fn the_first_file_has_no_place() {
     let tell = |world: Memory| {
         let (loaded, sources) = load(&world);
-        common::plain(&loaded.unwrap_err(), &sources)
+        crate::common::plain(&loaded.unwrap_err(), &sources)
     };
     let told = [
         tell(Memory::new()),
@@ -248,7 +246,7 @@ fn includes_end_somewhere() {
     let many = (0..5000).fold(Memory::new().file("main.kdl", main), |world, n| world.file(format!("{n}.kdl"), ""));
     for (world, place) in [(chain, "63.kdl:1:9"), (many, "main.kdl:4097:9")] {
         let (loaded, sources) = load(&world);
-        let told = common::plain(&loaded.unwrap_err(), &sources);
+        let told = crate::common::plain(&loaded.unwrap_err(), &sources);
         assert!(told.starts_with("error[include-limit]"), "{told}");
         assert!(told.contains(place), "{told}");
         assert_eq!(told.matches("error[").count(), 1, "{told}");

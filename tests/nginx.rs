@@ -1,11 +1,8 @@
 //! What an nginx that follows an application is given: the configuration read as nginx reads it, `upsync` as the modules
 //! read it, the first dump as both do.
 
-#[path = "nginx/plan.rs"]
 mod plan;
-#[path = "nginx/reader.rs"]
 mod reader;
-#[path = "nginx/upsync.rs"]
 mod upsync;
 
 use std::fmt::Write as _;

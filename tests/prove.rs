@@ -1,16 +1,10 @@
 //! `hacc prove`: which failures clusters survive, why they break, and how long clients wait.
 
-#[path = "prove/databases.rs"]
 mod databases;
-#[path = "prove/facts.rs"]
 mod facts;
-#[path = "prove/files.rs"]
 mod files;
-#[path = "prove/lab.rs"]
 mod lab;
-#[path = "prove/output.rs"]
 mod output;
-#[path = "prove/random.rs"]
 mod random;
 
 use camino::Utf8Path;

@@ -102,7 +102,7 @@ fn the_pages_are_up_to_date() {
     for (name, text) in pages {
         assert!(
             fs::read_to_string(folder.join(&name)).unwrap() == text,
-            "docs/language/{name} is old; write the pages with INSTA_UPDATE=always cargo test --test reference"
+            "docs/language/{name} is old; write the pages with INSTA_UPDATE=always cargo test --test main reference"
         );
     }
 }

@@ -1,20 +1,16 @@
 //! Rendering: what people see of diagnostics, whatever the texts contain.
 
-#[path = "report/file_slips.rs"]
 mod file_slips;
-#[path = "common/on_cpu.rs"]
-mod on_cpu;
-#[path = "report/slips.rs"]
 mod slips;
 
 use std::fmt::Write as _;
 use std::time::Duration;
 
+use crate::common::on_cpu::on_cpu;
 use hacc::diagnostic::Diagnostic;
 use hacc::lint::{Confidence, Finding, Fix, Level};
 use hacc::report::{Item, Style, Summary, Text, json};
 use hacc::source::{SourceMap, Span};
-use on_cpu::on_cpu;
 use proptest::prelude::*;
 
 fn plain(map: &SourceMap, hidden: &[Span], diagnostic: &Diagnostic) -> String {

@@ -12,9 +12,6 @@ use hacc::source::SourceMap;
 use hacc::topology;
 use hacc::world::{Disk, Revision, World};
 
-#[allow(dead_code)] // others need more of it
-mod common;
-
 /// The disk, with a git that knows nothing of this machine.
 #[derive(Clone, Copy, Default)]
 struct Test {
@@ -267,7 +264,7 @@ fn every_refusal_tells_the_cause_and_the_way_out() {
     found.push(refused(&other, &place.path("moved.kdl"), "main"));
     let none = Test { program: Some("/none/git"), ..TEST };
     found.push(refused(&none, &place.path("moved.kdl"), "main"));
-    insta::assert_snapshot!(common::plain(&found, &SourceMap::new()).replace(place.dir.as_str(), "DIR"));
+    insta::assert_snapshot!(crate::common::plain(&found, &SourceMap::new()).replace(place.dir.as_str(), "DIR"));
 }
 
 /// git gives its hooks an environment that is about the hook's repository. No test can change its own: it runs itself again.
@@ -290,10 +287,11 @@ fn the_repository_is_that_of_the_topology_in_a_hook_too() {
         [("repo", "sub/topo.kdl", ".git", None), ("files", "sub/topo.kdl", "../bare", Some("."))]
     {
         let mut again = Command::new(std::env::current_exe().unwrap());
-        again.args(["--exact", "the_repository_is_that_of_the_topology_in_a_hook_too"]);
+        again.args(["--exact", "revision::the_repository_is_that_of_the_topology_in_a_hook_too"]);
         again.current_dir(place.dir.join(folder)).env(PATH, path).env("GIT_DIR", repository);
         again.env("GIT_INDEX_FILE", "/none").envs(tree.map(|tree| ("GIT_WORK_TREE", tree)));
         let output = again.output().unwrap();
-        assert!(output.status.success(), "{folder}: {}", String::from_utf8_lossy(&output.stdout));
+        let printed = String::from_utf8_lossy(&output.stdout);
+        assert!(printed.contains("ok. 1 passed"), "{folder}: {printed}");
     }
 }

@@ -36,9 +36,6 @@ use clap_complete::env::{CompleteEnv, Elvish, Fish, Powershell, Shells, Zsh};
 
 pub use exit::Exit;
 
-use crate::huge_pages;
-use crate::plan;
-use crate::threads::second;
 use crate::world::{Disk, World};
 use output::Output;
 
@@ -203,12 +200,6 @@ fn resolved(path: &Utf8Path) -> Utf8PathBuf {
 
 /// Runs the command that the process was started with.
 pub fn run() -> Exit {
-    huge_pages::forbid();
-    // Before the arguments are read: with a small topology, plan and rules begin a millisecond from now.
-    if std::env::args_os().nth(1).is_some_and(|command| command == "build") {
-        second::ahead(plan::preload);
-        second::ahead(crate::lint::preload);
-    }
     // A shell that asks for completions gets them, and the process ends.
     let shells = Shells(&[&bash::Bash, &Elvish, &Fish, &Powershell, &Zsh]);
     CompleteEnv::with_factory(Arguments::command).shells(shells).complete();

@@ -1,24 +1,24 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
+use petgraph::unionfind::UnionFind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::system::{Component, CookieClaim, Id, Segment, System, Unit, Vip, VrrpClaim};
 
-use super::union::Sets;
 use super::{Evidence, Group};
 
 /// VRRP members with the same addresses: declared together, or with one address on one segment.
 pub(super) fn vrrp(system: &System) -> Vec<Group<VrrpClaim>> {
     let ids: Vec<Id<VrrpClaim>> = system.vrrps.iter().map(|(id, _)| id).collect();
-    let mut sets = Sets::new(ids.len());
+    let mut sets = UnionFind::<usize>::new(ids.len());
     let mut declared: FxHashMap<Id<Vip>, usize> = FxHashMap::default();
     let mut holders: FxHashMap<(IpAddr, Id<Segment>), usize> = FxHashMap::default();
     // Addresses that joined members from different declarations, or from none: this evidence is not written anywhere.
     let mut shared: Vec<(usize, IpAddr, Id<Segment>)> = Vec::new();
     for (n, claim) in system.vrrps.values().enumerate() {
         if let Some(vip) = claim.declared {
-            sets.join(*declared.entry(vip).or_insert(n), n);
+            sets.union(*declared.entry(vip).or_insert(n), n);
         }
         for ip in claim.vips.iter().filter_map(|vip| vip.known()) {
             let first = *holders.entry((*ip, claim.segment)).or_insert(n);
@@ -26,7 +26,7 @@ pub(super) fn vrrp(system: &System) -> Vec<Group<VrrpClaim>> {
             if first != n && (claim.declared.is_none() || claim.declared != other.declared) {
                 shared.push((n, *ip, claim.segment));
             }
-            sets.join(first, n);
+            sets.union(first, n);
         }
     }
     // A group is sorted by its first member.

@@ -12,7 +12,6 @@ mod groups;
 mod names;
 mod ports;
 mod reach;
-mod union;
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;

@@ -2,7 +2,7 @@ use rustc_hash::FxHashSet;
 
 use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
-use crate::source::{Span, Spanned};
+use crate::source::Spanned;
 use crate::system::{Allow, Coverage, Form, System};
 use crate::threads;
 
@@ -117,15 +117,6 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
     outcome
 }
 
-/// Runs the rules on an empty system, so that Linux maps their code. For a small system, that is a quarter of their time.
-pub fn preload() {
-    let _ = of_nothing();
-}
-
-fn of_nothing() -> Outcome {
-    run(&System::new(Spanned::new(String::new(), Span::NONE), Span::NONE, Form::Topology), &Derived::default())
-}
-
 impl Outcome {
     fn take(&mut self, sink: Sink, allows: &mut Allows<'_>) {
         for mut finding in sink.into_findings() {
@@ -171,13 +162,4 @@ fn unknown_rules(allows: &[Allow]) -> Vec<Diagnostic> {
                 ))
         })
         .collect()
-}
-
-#[cfg(test)]
-mod tests {
-    /// Each build runs them so, on a thread that nothing waits for.
-    #[test]
-    fn no_rule_finds_anything_in_an_empty_system() {
-        assert_eq!(super::of_nothing().findings.len(), 0);
-    }
 }

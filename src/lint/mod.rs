@@ -37,7 +37,7 @@ mod widths;
 
 pub use catalogue::Entry;
 pub use context::Context;
-pub use engine::{Allowed, Outcome, WORTH_THREADS, preload, run};
+pub use engine::{Allowed, Outcome, WORTH_THREADS, run};
 pub use finding::{Confidence, Finding, Fix, Level};
 pub(crate) use proxies::{connecting, time, unnoticed};
 pub use rule::{Check, FindingBuilder, Rule, Sink};

@@ -41,11 +41,6 @@ static TABLE: LazyLock<FxHashMap<&str, Rule>> = LazyLock::new(|| {
     .collect()
 });
 
-/// Reads the table ahead of its first use.
-pub(super) fn preload() {
-    LazyLock::force(&TABLE);
-}
-
 /// The rule for a file of this template.
 #[must_use]
 pub fn rule(template: &str) -> Rule {

@@ -84,13 +84,6 @@ pub struct Input<'a> {
     pub files: &'a UserFiles,
 }
 
-/// Loads the tables and templates that most plans need. Without it, a plan loads each at its first use.
-pub fn preload() {
-    crate::releases::preload();
-    apply::preload();
-    templates::preload();
-}
-
 /// Creates all files that the machines need.
 ///
 /// # Errors

@@ -1,7 +1,7 @@
 //! Which policy applies to a classic queue: of those in its virtual host that match its name, the one with the highest
 //! priority (rabbitmq.com/docs/policies).
 
-use regex_lite::Regex;
+use fancy_regex::{BytesMode, Regex, RegexBuilder};
 use rustc_hash::FxHashMap;
 
 use crate::derive::Names;
@@ -16,34 +16,19 @@ const MOST_PATTERNS: usize = 100;
 pub(super) struct Policies<'a> {
     exact: FxHashMap<String, &'a PolicyClaim>,
     prefixes: FxHashMap<String, &'a PolicyClaim>,
-    patterns: Vec<(Pattern, &'a PolicyClaim)>,
+    patterns: Vec<(Regex, &'a PolicyClaim)>,
     /// The highest one whose pattern hacc cannot read. It is taken to match every name.
     pub unread: Option<&'a PolicyClaim>,
 }
 
-/// A regular expression, which may begin by excluding names: `^(?!tmp\.)`.
-struct Pattern {
-    not: Option<Regex>,
-    names: Regex,
-}
-
-impl Pattern {
-    fn of(text: &str) -> Option<Self> {
-        let Some(rest) = text.strip_prefix("^(?!") else {
-            return Some(Self { not: None, names: Regex::new(text).ok()? });
-        };
-        // The first `)` before which the expression is whole ends the exclusion.
-        let mut ends = rest.match_indices(')').take(MOST_PATTERNS).map(|(end, _)| rest.split_at(end));
-        let (not, names) =
-            ends.find_map(|(not, names)| Some((Regex::new(&format!("^(?:{not})")).ok()?, &names[1..])))?;
-        // After a `|`, the exclusion would not apply.
-        let names = Some(names).filter(|names| names.contains('(') || !names.contains('|'))?;
-        Some(Self { not: Some(not), names: Regex::new(&format!("^{names}")).ok()? })
-    }
-
-    fn matches(&self, name: &str) -> bool {
-        self.names.is_match(name) && !self.not.as_ref().is_some_and(|not| not.is_match(name))
-    }
+/// The pattern of a policy, with limits on its memory in bytes and on the steps of one match. RabbitMQ matches bytes.
+fn compile(pattern: &str) -> Option<Regex> {
+    RegexBuilder::new(pattern)
+        .bytes_mode(BytesMode::Ascii)
+        .delegate_size_limit(1 << 20)
+        .backtrack_limit(10_000)
+        .build()
+        .ok()
 }
 
 /// Of two policies with one priority, RabbitMQ takes either: the one without mirrors counts.
@@ -71,7 +56,7 @@ impl<'a> Policies<'a> {
             // Clients cannot declare names that begin with `amq.`.
             Some(Names::NotAmq) => self.prefixes.entry(String::new()).or_insert(claim),
             Some(Names::Other) | None => {
-                match text.filter(|_| self.patterns.len() < MOST_PATTERNS).and_then(|text| Pattern::of(text)) {
+                match text.filter(|_| self.patterns.len() < MOST_PATTERNS).and_then(|text| compile(text)) {
                     Some(pattern) => return self.patterns.push((pattern, claim)),
                     None => self.unread.get_or_insert(claim),
                 }
@@ -86,7 +71,9 @@ impl<'a> Policies<'a> {
     pub fn of(&self, name: &str) -> Option<&'a PolicyClaim> {
         let prefixes = name.char_indices().map(|(end, _)| &name[..end]).chain([name]);
         let plain = prefixes.filter_map(|prefix| self.prefixes.get(prefix)).chain(self.exact.get(name));
-        let others = self.patterns.iter().filter(|(pattern, _)| pattern.matches(name)).map(|(_, claim)| claim);
+        // A pattern that takes too many steps counts as one that hacc cannot read.
+        let others = self.patterns.iter().filter(|(pattern, _)| pattern.is_match(name.as_bytes()).unwrap_or(true));
+        let others = others.map(|(_, claim)| claim);
         plain.chain(others).chain(&self.unread).copied().max_by_key(|claim| rank(claim))
     }
 

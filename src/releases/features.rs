@@ -13,11 +13,6 @@ pub fn rabbitmq_has(feature: &str, version: Version) -> bool {
     rabbitmq().range(feature, version).is_some()
 }
 
-/// Reads the features of RabbitMQ ahead of their first use.
-pub fn preload() {
-    rabbitmq();
-}
-
 fn rabbitmq() -> &'static Table {
     static TABLE: LazyLock<Table> = LazyLock::new(|| Table::read(include_str!("../../stdlib/releases/rabbitmq.tsv")));
     &TABLE

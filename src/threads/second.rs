@@ -16,13 +16,6 @@ static SECOND: LazyLock<Option<ThreadPool>> = LazyLock::new(|| {
     has_processor.then(|| ThreadPoolBuilder::new().num_threads(1).spawn_handler(start).build().ok())?
 });
 
-/// Starts work that only saves time later. Without a second processor, it is not done.
-pub(crate) fn ahead(work: fn()) {
-    if let Some(second) = &*SECOND {
-        second.spawn(work);
-    }
-}
-
 /// Leaves work to the second thread if that runs already. Otherwise it is done here.
 pub(crate) fn or_here(work: impl FnOnce() + Send + 'static) {
     match LazyLock::get(&SECOND).and_then(Option::as_ref) {

@@ -1,7 +1,7 @@
 //! One wrong value in a service, a link or a piece: the error marks it, and nothing is written.
 
-use crate::case::Staged;
-use crate::place::diagnostics;
+use super::case::Staged;
+use super::place::diagnostics;
 
 /// `@NAME` stands where the cases of that name are put.
 const TOPOLOGY: &str = r#"topology "shop"

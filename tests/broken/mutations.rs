@@ -10,8 +10,8 @@ use hacc::source::SourceMap;
 use hacc::system::Lock;
 use hacc::world::Memory;
 
-use crate::case::Staged;
-use crate::place::diagnostics;
+use super::case::Staged;
+use super::place::diagnostics;
 
 const EXAMPLE: &str = include_str!("../../examples/srm/topo.kdl");
 

@@ -9,7 +9,7 @@ use hacc::syntax;
 use serde::Deserialize;
 use similar::{DiffTag, TextDiff};
 
-use crate::case::{Case, Side};
+use super::case::{Case, Side};
 
 /// A diagnostic, as programs read it.
 #[derive(Deserialize)]

@@ -6,10 +6,10 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::{Command, Output};
 
-use crate::forms::listing;
-use crate::hostile::{HOSTILE, kdl, planned};
-use crate::readers;
-use crate::site::{Said, Site, Tree};
+use super::forms::listing;
+use super::hostile::{HOSTILE, kdl, planned};
+use super::readers;
+use crate::common::site::{Said, Site, Tree};
 
 /// A tree without what belongs to others.
 fn of(site: &Site, wanted: impl Fn(&str) -> bool) -> Tree {

@@ -7,9 +7,9 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::Value;
 
-use crate::hostile::{kdl, planned};
-use crate::readers;
-use crate::site::{Site, Tree};
+use super::hostile::{kdl, planned};
+use super::readers;
+use crate::common::site::{Site, Tree};
 
 /// The services of all brokers, with the folder of each.
 fn brokers(tree: &Tree) -> Vec<(String, Value)> {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use crate::site::{Site, copy};
+use crate::common::site::{Site, copy};
 
 fn site(tls: &str, listen: &str) -> Site {
     let site = Site::of(&format!(

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::site::{Said, Site, inodes, said};
+use crate::common::site::{Said, Site, inodes, said};
 
 const CHECK: &[&str] = &["build", "topo.kdl", "-o", "out", "--check"];
 

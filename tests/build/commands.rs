@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 
 use serde_json::Value;
 
-use crate::site::{Site, hacc, said};
+use crate::common::site::{Site, hacc, said};
 
 const WARNS: &str =
     "topology \"t\"\nhost \"a\" address=\"10.0.0.1\"\nnetwork \"n\" on=\"a\" subnet=\"173.200.7.0/24\"\n";

@@ -5,8 +5,8 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::readers;
-use crate::site::{Site, Tree};
+use super::readers;
+use crate::common::site::{Site, Tree};
 
 /// Every topology here, built.
 fn trees() -> Vec<Tree> {

@@ -2,9 +2,9 @@
 
 use serde_json::Value;
 
-use crate::forms::listing;
-use crate::hostile::{HOSTILE, kdl, planned};
-use crate::site::{Said, Site, Tree};
+use super::forms::listing;
+use super::hostile::{HOSTILE, kdl, planned};
+use crate::common::site::{Said, Site, Tree};
 
 /// Three servers on a bridge of one host, of a release whose servers open another port by themselves.
 const THREE: &str = r#"topology "shop"
@@ -162,7 +162,7 @@ fn what_one_server_claims_is_written_for_that_one() {
     assert_eq!(said.code, Some(1), "{}", said.err);
     let said = site.run(&["build", "topo.kdl", "-o", "out", "--force"]);
     assert_eq!(said.code, Some(0), "{}", said.err);
-    let tree = crate::site::tree(&site.path("out"));
+    let tree = crate::common::site::tree(&site.path("out"));
     let claims = |server: &str| {
         let conf = conf(&tree, &format!("web/{server}/consul.json"));
         (conf["bootstrap_expect"].as_i64().unwrap(), conf["datacenter"].as_str().unwrap().to_owned())
@@ -281,7 +281,7 @@ fn gossip_is_published_over_both_of_its_protocols() {
         "address=\"172.30.9.12\" { publish \"serf\" port=8301; publish \"server\" port=8300; }",
     );
     let tree = site.build();
-    let compose = crate::readers::compose(&tree["web/docker-compose.yml"].text);
+    let compose = super::readers::compose(&tree["web/docker-compose.yml"].text);
     let ports: Vec<&str> =
         compose["services"]["c2"]["ports"].as_array().unwrap().iter().map(|p| p.as_str().unwrap()).collect();
     assert_eq!(ports, ["127.0.0.1:8301:8301", "127.0.0.1:8301:8301/udp", "127.0.0.1:8300:8300"]);

@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::Command;
 
-use crate::site::{Site, said};
+use crate::common::site::{Site, said};
 
 /// Without `-a`, Compose hides the containers that have stopped.
 #[test]

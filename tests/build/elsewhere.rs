@@ -1,6 +1,6 @@
 //! Servers that run elsewhere, and are named by their address.
 
-use crate::site::{Said, Site};
+use crate::common::site::{Said, Site};
 
 const HEAD: &str = r#"
 topology "ext"

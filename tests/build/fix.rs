@@ -3,7 +3,7 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 
-use crate::site::{Site, inodes, is_root, said};
+use crate::common::site::{Site, inodes, is_root, said};
 
 /// Two VRIDs for one address (a safe fix), an allow of nothing (a safe fix), a weight too small (one that changes behaviour).
 const MISTAKES: &str = r#"// What is said here stays.

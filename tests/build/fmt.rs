@@ -6,7 +6,7 @@ use std::io::Write as _;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, symlink};
 use std::process::Stdio;
 
-use crate::site::{Said, Site, inodes, is_root, said, tree};
+use crate::common::site::{Said, Site, inodes, is_root, said, tree};
 
 const UGLY: &str = "topology \"t\"; host \"a\" address=\"10.0.0.1\"// one\n\n\n\nhost \"bcd\" address=\"10.0.0.2\" {allow \"x\" reason=\"y\"}\n";
 const NEAT: &str = "topology \"t\"\nhost \"a\" address=\"10.0.0.1\" // one\n\nhost \"bcd\" address=\"10.0.0.2\" { allow \"x\" reason=\"y\"; }\n";

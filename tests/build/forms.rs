@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
-use crate::site::{MONITOR, Said, Site, Tree};
+use crate::common::site::{MONITOR, Said, Site, Tree};
 
 /// Every file with its mode; a body that came before is only named.
 pub fn listing(tree: &Tree) -> String {
@@ -177,7 +177,7 @@ fn a_secret_is_in_no_file_that_does_not_need_it_and_in_nothing_that_is_said() {
             spoken += &said.err;
         }
         spoken += &site.read("topo.lock");
-        let tree = crate::site::tree(&site.path("out"));
+        let tree = crate::common::site::tree(&site.path("out"));
         for (value, ends) in needed(wide) {
             assert!(!spoken.contains(value), "{value}");
             let mut met = 0;

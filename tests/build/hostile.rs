@@ -11,8 +11,8 @@ use hacc::system::Lock;
 use hacc::world::Memory;
 use serde_json::Value;
 
-use crate::readers;
-use crate::site::{File, Site, Tree};
+use super::readers;
+use crate::common::site::{File, Site, Tree};
 
 /// A topology with a place for every text that reaches a file and is not bound to a narrow form.
 const BASE: &str = r#"topology "t"

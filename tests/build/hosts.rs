@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use crate::readers;
-use crate::site::{Site, Tree};
+use super::readers;
+use crate::common::site::{Site, Tree};
 
 const HOSTS: [&str; 3] = ["m1", "m2", "m3"];
 

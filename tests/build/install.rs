@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::PathBuf;
 use std::process::Command;
 
-use crate::site::{Said, Site, said};
+use crate::common::site::{Said, Site, said};
 
 /// Commands of the machine. Each service that runs, and each that starts with the machine, has a file below `state`.
 const COMMANDS: &[(&str, &str)] = &[

@@ -12,7 +12,7 @@ use hacc::source::SourceMap;
 use hacc::store::LockFile;
 use hacc::world::Memory;
 
-use crate::site::{Site, changed, tree, without_retired};
+use crate::common::site::{Site, changed, tree, without_retired};
 
 const TEXT: &str = include_str!("../data/islands.kdl");
 

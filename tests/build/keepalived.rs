@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::hostile::planned;
 use super::readers;
-use super::site::{Site, Tree};
+use crate::common::site::{Site, Tree};
 
 /// The words of the lines of every keepalived.conf that the examples and the wide topology give.
 fn files() -> Vec<(String, Vec<Vec<String>>)> {

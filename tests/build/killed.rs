@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use crate::site::{Site, Tree, changed, tree, without_retired};
+use crate::common::site::{Site, Tree, changed, tree, without_retired};
 
 /// Clusters of five, on ten hosts: 200 brokers.
 fn large(balance: &str) -> String {

@@ -4,7 +4,7 @@
 #[path = "../../benches/topology.rs"]
 mod topology;
 
-use crate::site::{Site, changed, said, tree};
+use crate::common::site::{Site, changed, said, tree};
 use topology::{Spread, topology};
 
 /// Above every size from which threads are used: 64 KiB, 300 nodes at the top level, 200 containers, 2000 files.

@@ -5,8 +5,8 @@ use std::net::Ipv4Addr;
 
 use serde_json::Value;
 
-use crate::readers;
-use crate::site::{Site, Tree};
+use super::readers;
+use crate::common::site::{Site, Tree};
 
 /// What the compose files say of one container.
 #[derive(Debug)]

@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::site::{Said, Site, changed, inodes, tree};
+use crate::common::site::{Said, Site, changed, inodes, tree};
 
 const BUILD: &[&str] = &["build", "topo.kdl", "-o", "out"];
 
@@ -34,7 +34,7 @@ fn a_dry_run_writes_nothing_and_needs_no_secret() {
     fs::remove_file(site.path("secrets/stats")).unwrap();
     let before = inodes(&site.path("."));
     let mut command = site.command(&[BUILD, &["--dry-run"]].concat());
-    let dry = crate::site::said(command.env_remove("WIDE_MONITOR"));
+    let dry = crate::common::site::said(command.env_remove("WIDE_MONITOR"));
     assert_eq!((dry.code, dry.err.as_str()), (Some(0), ""));
     assert!(dry.out.starts_with("out: 1"), "{}", dry.out);
     assert!(dry.out.contains("would be: "), "{}", dry.out);
@@ -168,8 +168,9 @@ fn lost_secrets_are_an_error_and_new_ones_are_made_when_asked_for() {
             "web/c3/consul.json",
         ]
     );
-    let cookies =
-        |tree: &crate::site::Tree| ["mq2", "mq3", "mq4"].map(|mq| tree[&format!("vm/{mq}/.erlang.cookie")].clone());
+    let cookies = |tree: &crate::common::site::Tree| {
+        ["mq2", "mq3", "mq4"].map(|mq| tree[&format!("vm/{mq}/.erlang.cookie")].clone())
+    };
     assert!(cookies(&second).iter().all(|cookie| *cookie == cookies(&second)[0] && *cookie != cookies(&first)[0]));
     // One that is lost alone is the only new one.
     let kept: String = site
@@ -189,7 +190,7 @@ fn secrets_from_elsewhere_that_are_not_there_are_errors() {
     let site = Site::wide();
     let before = inodes(&site.path("."));
     let mut command = site.command(BUILD);
-    let said = crate::site::said(command.env_remove("WIDE_MONITOR"));
+    let said = crate::common::site::said(command.env_remove("WIDE_MONITOR"));
     assert_eq!((said.code, said.out.as_str()), (Some(2), ""));
     assert!(said.err.contains("WIDE_MONITOR"), "{}", said.err);
     fs::rename(site.path("secrets/stats"), site.path("stats")).unwrap();

@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::symlink;
 use std::process::Command;
 
-use crate::site::{Said, Site, changed, hacc, inodes, is_root, said, tree};
+use crate::common::site::{Said, Site, changed, hacc, inodes, is_root, said, tree};
 
 /// A build that must fail, change nothing below `out`, and name the way out.
 fn refused(site: &Site, out: &str, with: &str) {

@@ -3,7 +3,7 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
-use crate::site::{Said, Site};
+use crate::common::site::{Said, Site};
 
 /// The example with a folder of templates, one of them of this text.
 fn with(name: &str, text: &[u8]) -> Site {

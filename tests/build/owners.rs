@@ -6,7 +6,7 @@ use std::os::unix::fs::{MetadataExt as _, chown, symlink};
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 
-use crate::site::{Site, is_root, said};
+use crate::common::site::{Site, is_root, said};
 
 /// A user and a group that no system gives to a person.
 const ALICE: (u32, u32) = (61_234, 61_235);

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use crate::site::{Site, Tree};
+use crate::common::site::{Site, Tree};
 
 const SECRETS: &str = r#"hacc-secrets 1
 fingerprint-key "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8="

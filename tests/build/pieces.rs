@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use crate::site::{Site, copy};
+use crate::common::site::{Site, copy};
 
 const TOP: &str = r#"topology "shop"
 host "vm" address="192.168.10.10"

@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::Command;
 
-use crate::site::{Site, copy, inodes, said, tree};
+use crate::common::site::{Site, copy, inodes, said, tree};
 
 const TOPOLOGY: &str = r#"topology "shop"
 host "vm" address="192.168.10.10"

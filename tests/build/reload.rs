@@ -1,6 +1,6 @@
 //! `reload`: what is mounted, what runs, and what cannot be written.
 
-use crate::site::Site;
+use crate::common::site::Site;
 
 fn shop(application: &str) -> Site {
     Site::of(&format!(

@@ -7,7 +7,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use crate::site::{Site, Tree, changed, copy, hacc, is_root, said, tree};
+use crate::common::site::{Site, Tree, changed, copy, hacc, is_root, said, tree};
 
 /// What a site builds in its own folder; all else is compared with it.
 fn expected() -> Tree {
@@ -91,7 +91,7 @@ fn whatever_the_umask_is() {
         let script = format!("umask {umask}; exec \"$0\" build topo.kdl -o {out}");
         let mut command = Command::new("/bin/sh");
         command.args(["-c", &script, env!("CARGO_BIN_EXE_hacc")]).current_dir(site.path("."));
-        builds(command.env_clear().env("WIDE_MONITOR", crate::site::MONITOR));
+        builds(command.env_clear().env("WIDE_MONITOR", crate::common::site::MONITOR));
         assert_eq!(changed(&expected, &tree(&site.path(&out))), [""; 0], "{umask}");
     }
     // And what is written beside the topology: the lock for all, the secrets for nobody else.
@@ -127,7 +127,7 @@ fn whoever_builds() {
         // Copied by another process: one that this one had open for writing could not be run while a neighbour forks.
         assert!(Command::new("cp").arg(env!("CARGO_BIN_EXE_hacc")).arg(&copy).status().unwrap().success());
         let mut other = Command::new(copy);
-        other.env_clear().env("WIDE_MONITOR", crate::site::MONITOR).current_dir(site.path("."));
+        other.env_clear().env("WIDE_MONITOR", crate::common::site::MONITOR).current_dir(site.path("."));
         other.args(["build", "topo.kdl", "-o", "theirs"]).gid(65_534).uid(65_534);
         command = other;
     }

@@ -6,7 +6,7 @@ use std::process::Stdio;
 
 use hacc::source::Encoding;
 
-use crate::site::{Site, said};
+use crate::common::site::{Site, said};
 
 const WIDE: [Encoding; 2] = [Encoding::Utf16Le, Encoding::Utf16Be];
 
@@ -31,7 +31,9 @@ fn a_topology_in_utf_16_gives_the_same_files() {
         let said = site.run(&["build", "topo.kdl", "-o", "out"]);
         assert_eq!(said.code, Some(0), "{}", said.err);
         assert!(
-            crate::site::changed(&expected, &crate::site::tree(&site.path("out"))).iter().all(|p| p == "manifest.json")
+            crate::common::site::changed(&expected, &crate::common::site::tree(&site.path("out")))
+                .iter()
+                .all(|p| p == "manifest.json")
         );
         // What hacc keeps is replaced where it changes, whatever its encoding was.
         let text = format!("{}\nsecret \"one-more\" generate=20\n", text_of(&site, "topo.kdl").0);

@@ -5,7 +5,7 @@ use std::fs;
 use std::os::unix::process::CommandExt as _;
 use std::time::Duration;
 
-use crate::site::{Site, Tree, changed, copy, inodes, is_root, said, tree};
+use crate::common::site::{Site, Tree, changed, copy, inodes, is_root, said, tree};
 
 /// The lines of the lock that hold entries.
 fn lock(site: &Site) -> BTreeSet<String> {
@@ -243,7 +243,7 @@ fn a_renamed_node_keeps_what_was_chosen() {
             .collect();
         assert_eq!(locked(&site, from, to), renamed);
         // The word may stay, or go when it did its work.
-        let before = crate::site::without_retired(tree(&site.path("out")));
+        let before = crate::common::site::without_retired(tree(&site.path("out")));
         assert_eq!(locked(&site, &format!(" was=\"{old}\""), ""), renamed);
         assert_eq!(edited(&before, &tree(&site.path("out"))), [""; 0]);
     }
@@ -259,7 +259,7 @@ fn a_copy_of_everything_is_built_already() {
     );
     let folder = site.path("../").join(format!("{}-copy", site.path(".").file_name().unwrap().to_str().unwrap()));
     let stamps = inodes(&folder.join("out"));
-    let done = said(crate::site::hacc().current_dir(&folder).args(["build", "topo.kdl", "-o", "out"]));
+    let done = said(crate::common::site::hacc().current_dir(&folder).args(["build", "topo.kdl", "-o", "out"]));
     let after = tree(&folder.join("out"));
     let same = inodes(&folder.join("out")) == stamps;
     fs::remove_dir_all(&folder).unwrap();

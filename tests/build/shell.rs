@@ -4,7 +4,7 @@
 use std::iter::Peekable;
 use std::str::Chars;
 
-use crate::site::Site;
+use crate::common::site::Site;
 
 /// What the reader is inside of.
 enum In {

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::site::Site;
+use crate::common::site::Site;
 
 /// The parts of a report that a build and a comparison have in common.
 fn told(text: &str) -> Vec<&str> {

@@ -1,7 +1,7 @@
 //! Ports with TLS by their names, and what balancers ask of every port for clients.
 
-use crate::readers;
-use crate::site::Site;
+use super::readers;
+use crate::common::site::Site;
 
 /// Three brokers behind a balancer; `brokers` and `listens` are lines of theirs.
 fn shop(brokers: &str, listens: &str) -> Site {

@@ -1,6 +1,6 @@
 //! HTTPS, host names, redirects, pages for errors and statistics, at HAProxy and nginx.
 
-use crate::site::Site;
+use crate::common::site::Site;
 
 const CERTIFICATE: &str = include_str!("../data/tls/shop.pem");
 const KEY: &str = include_str!("../data/tls/shop.key");

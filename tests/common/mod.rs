@@ -1,5 +1,9 @@
 //! What several tests need.
 
+pub mod folder;
+pub mod on_cpu;
+pub mod site;
+
 use std::fmt::Write as _;
 
 use camino::Utf8Path;

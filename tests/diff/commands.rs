@@ -7,8 +7,8 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use crate::schema::Form;
-use crate::site::{Said, Site, inodes, is_root, said};
+use super::schema::Form;
+use crate::common::site::{Said, Site, inodes, is_root, said};
 
 /// The example, built.
 fn built() -> Site {

@@ -2,8 +2,8 @@
 
 use serde_json::Value;
 
-use crate::schema::Form;
-use crate::site::{Site, tree};
+use super::schema::Form;
+use crate::common::site::{Site, tree};
 
 const SRM: &str = include_str!("../../examples/srm/topo.kdl");
 const PACKAGES: &str = include_str!("../data/lab/packages.kdl");

@@ -7,9 +7,9 @@ use hacc::source::SourceMap;
 use hacc::store::LockFile;
 use hacc::world::Memory;
 
+use super::schema::Form;
+use super::secrets::{holds_none, values};
 use crate::common;
-use crate::schema::Form;
-use crate::secrets::{holds_none, values};
 
 pub const BASE: &str = include_str!("../diff_model/base.kdl");
 

@@ -1,6 +1,6 @@
 //! No value of a secret is shown, whatever differs and however it is shown.
 
-use crate::pairs::{BASE, Place, STORE, pairs, said};
+use super::pairs::{BASE, Place, STORE, pairs, said};
 
 /// Another store: every value in it is another one.
 const OTHER: &str = r#"hacc-secrets 1

@@ -2,7 +2,7 @@
 
 use hacc::diff::impact::Step;
 
-use crate::pairs::{Place, compared, said};
+use super::pairs::{Place, compared, said};
 
 const STORE: &str = r#"topology "shop"
 host "vm" address="192.168.10.10"

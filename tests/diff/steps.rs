@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hacc::diff::Side;
 use hacc::diff::impact::{Class, Step};
 
-use crate::pairs::{Place, compared, pairs};
+use super::pairs::{Place, compared, pairs};
 
 /// A container or a network, by its host and name.
 type Name = (String, String);

@@ -3,7 +3,7 @@
 
 use hacc::diff::impact::Step;
 
-use crate::pairs::{Place, compared};
+use super::pairs::{Place, compared};
 
 /// Three brokers, or others, of a release.
 fn brokers(version: &str, nodes: &str, inside: &str) -> String {

@@ -3,8 +3,8 @@
 use hacc::world::Memory;
 use proptest::prelude::*;
 
+use super::{BROKERS, EVERYTHING};
 use crate::common::{load, plain};
-use crate::{BROKERS, EVERYTHING};
 
 /// One change of a text; numbers are taken modulo what there is.
 #[derive(Clone, Debug)]

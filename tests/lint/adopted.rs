@@ -5,7 +5,7 @@ use std::fs;
 use hacc::source::Encoding;
 use serde_json::Value;
 
-use crate::folder::{Folder, SECRET, WARNS};
+use crate::common::folder::{Folder, SECRET, WARNS};
 
 fn keepalived(vrid: u8, more: &str) -> String {
     format!(

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::folder::Folder;
+use crate::common::folder::Folder;
 
 const HEAD: &str = "topology \"t\"\nhost \"a\" address=\"10.0.0.1\"\n";
 const ALLOW: &str = "// hacc: allow(public-subnet) reason=\"ours\"";

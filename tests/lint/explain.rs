@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::folder::Folder;
+use crate::common::folder::Folder;
 
 fn explain(arguments: &[&str]) -> String {
     let said = Folder::new(&[]).run(&[&["explain"], arguments].concat());

@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::folder::{BROKERS, CLEAN, Folder, TOPO, WRONG, said};
+use crate::common::folder::{BROKERS, CLEAN, Folder, TOPO, WRONG, said};
 
 /// Two findings with a safe fix each, and one whose fix changes how the cluster behaves.
 const MISTAKES: &str = r#"topology "t" { allow "public-subnet" reason="none is public"; }

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::folder::{CLEAN, Folder, TOPO, WARNS, WRONG, said};
+use crate::common::folder::{CLEAN, Folder, TOPO, WARNS, WRONG, said};
 
 /// The codes that are shown.
 fn shown(folder: &Folder, arguments: &[&str]) -> (Vec<String>, Option<i32>) {

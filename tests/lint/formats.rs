@@ -2,7 +2,7 @@
 
 use hacc::system::Form;
 
-use crate::folder::{CLEAN, Folder, SECRET};
+use crate::common::folder::{CLEAN, Folder, SECRET};
 
 fn whole(format: &str) -> String {
     let said = Folder::shop().lint(&["topo.kdl", "--format", format]);
@@ -55,7 +55,8 @@ const SOME: &str = "vrid-mismatch,vrid-duplicate,public-subnet,secret-literal";
 #[test]
 fn junit() {
     insta::assert_snapshot!(Folder::shop().lint(&["topo.kdl", "--format", "junit", "--select", SOME]).out);
-    let broken = Folder::new(&[("wrong.kdl", crate::folder::WRONG), ("warns.kdl", crate::folder::WARNS)]);
+    let broken =
+        Folder::new(&[("wrong.kdl", crate::common::folder::WRONG), ("warns.kdl", crate::common::folder::WARNS)]);
     let said = broken.lint(&["wrong.kdl", "warns.kdl", "nothing.kdl", "--format", "junit", "--select", SOME]);
     assert_eq!(said.code, Some(2));
     insta::assert_snapshot!(said.out);
@@ -111,7 +112,7 @@ fn columns_of_sarif_are_those_of_its_column_kind() {
     let log: serde_json::Value = serde_json::from_str(&said.out).unwrap();
     let run = &log["runs"][0];
     assert_eq!(run["columnKind"], "unicodeCodePoints");
-    let line = crate::folder::BROKERS.lines().next().unwrap();
+    let line = crate::common::folder::BROKERS.lines().next().unwrap();
     let region = &run["results"][0]["locations"][0]["physicalLocation"]["region"];
     let number = |key: &str| usize::try_from(region[key].as_u64().unwrap()).unwrap();
     let marked: String =
@@ -122,7 +123,7 @@ fn columns_of_sarif_are_those_of_its_column_kind() {
 #[test]
 fn fingerprints_stay_while_lines_move_and_tell_findings_apart() {
     let json = |topo: &str, format: &str| -> serde_json::Value {
-        let folder = Folder::new(&[("topo.kdl", topo), ("parts/brokers.kdl", crate::folder::BROKERS)]);
+        let folder = Folder::new(&[("topo.kdl", topo), ("parts/brokers.kdl", crate::common::folder::BROKERS)]);
         serde_json::from_str(&folder.lint(&["topo.kdl", "--format", format]).out).unwrap()
     };
     let text = |value: &serde_json::Value| value.as_str().unwrap().to_owned();
@@ -135,8 +136,8 @@ fn fingerprints_stay_while_lines_move_and_tell_findings_apart() {
         json(topo, "gitlab").as_array().unwrap().iter().map(|one| text(&one["fingerprint"])).collect()
     };
     for prints in [&sarif as &dyn Fn(&str) -> Vec<String>, &gitlab] {
-        let before = prints(crate::folder::TOPO);
-        assert_eq!(prints(&format!("\n// moved\n\n{}", crate::folder::TOPO)), before);
+        let before = prints(crate::common::folder::TOPO);
+        assert_eq!(prints(&format!("\n// moved\n\n{}", crate::common::folder::TOPO)), before);
         let mut apart = before.clone();
         apart.sort();
         apart.dedup();

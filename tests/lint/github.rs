@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use crate::folder::{Folder, WARNS, said};
+use crate::common::folder::{Folder, WARNS, said};
 
 /// One command: word, properties, message.
 type Command = (String, BTreeMap<String, String>, String);

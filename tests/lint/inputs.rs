@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::folder::{BROKERS, Folder, SECRET, TOPO, WARNS, WRONG, said};
+use crate::common::folder::{BROKERS, Folder, SECRET, TOPO, WARNS, WRONG, said};
 
 #[test]
 fn a_topology_on_standard_input() {

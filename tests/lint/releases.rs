@@ -1,6 +1,6 @@
 //! The releases of databases, and the releases that findings propose.
 
-use crate::folder::Folder;
+use crate::common::folder::Folder;
 
 fn lint(name: &str, text: &str) -> String {
     let said = Folder::new(&[(name, text)]).lint(&[name, "--pedantic", "--format", "json"]);

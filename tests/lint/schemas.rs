@@ -5,7 +5,7 @@ use std::fs;
 use jsonschema::Validator;
 use serde_json::{Value, json};
 
-use crate::folder::{CLEAN, Folder, Said, TOPO, WARNS, WRONG, said};
+use crate::common::folder::{CLEAN, Folder, Said, TOPO, WARNS, WRONG, said};
 
 fn read(path: &str) -> Value {
     serde_json::from_str(&fs::read_to_string(path).unwrap()).unwrap()

@@ -10,7 +10,7 @@ use hacc::source::SourceMap;
 use hacc::system::Lock;
 use hacc::world::Memory;
 
-use crate::folder::{Folder, Said};
+use crate::common::folder::{Folder, Said};
 
 /// What must not be seen; a part of it, so that no cut or escape hides a leak.
 const SEEN: &str = "S3cr3t";

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::editor::{Editor, edited, plain, pulling};
+use super::editor::{Editor, edited, plain, pulling};
 
 const SHOP: &str = r#"topology "shop"
 include "parts/mq.kdl"
@@ -167,7 +167,7 @@ fn what_exists_is_proposed() {
     let found = proposed(&mut editor, "    listen \"x\" to=\"m|q\"");
     let amqp = found.as_array().unwrap().iter().find(|item| item["label"] == "mq/amqp").unwrap();
     assert_eq!(amqp["textEdit"]["newText"], "mq/amqp");
-    assert_eq!(amqp["textEdit"]["range"], crate::editor::range([7, 19, 7, 21]));
+    assert_eq!(amqp["textEdit"]["range"], super::editor::range([7, 19, 7, 21]));
     editor.close();
 }
 

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::editor::{Editor, edited, plain, pulling};
+use super::editor::{Editor, edited, plain, pulling};
 
 const SHOP: &str = r#"topology "shop"
 include "parts/net.kdl"

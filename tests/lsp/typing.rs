@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::editor::{Editor, plain, pulling};
+use super::editor::{Editor, plain, pulling};
 
 const EXAMPLES: [&str; 2] =
     [include_str!("../../examples/quorum/topo.kdl"), include_str!("../../examples/three-hosts/topo.kdl")];

@@ -3,7 +3,7 @@
 //! `ngx_http_upsync_send_handler` (the request), `ngx_http_upsync_set_lb`, `ngx_http_upsync_check_key` (what an address
 //! looks like), `ngx_http_upsync_dump_server` (the dump). Times are those of `ngx_parse_time`.
 
-use crate::reader::{Directive, read as read_conf};
+use super::reader::{Directive, read as read_conf};
 
 /// What the module understood.
 pub struct Said {

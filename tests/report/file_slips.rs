@@ -8,7 +8,7 @@ use hacc::source::{Kind, SourceMap};
 use hacc::world::Memory;
 use rayon::prelude::*;
 
-use crate::slips::{Random, leaks, slip};
+use super::slips::{Random, leaks, slip};
 
 const FILES: [(&str, &str); 6] = [
     ("lb1/keepalived.conf", include_str!("files/lb1/keepalived.conf")),

@@ -1,6 +1,6 @@
 use std::fs;
 
-use crate::folder::{CLEAN, Folder, said};
+use crate::common::folder::{CLEAN, Folder, said};
 
 /// What bash would offer for the last word.
 fn offered(folder: &Folder, words: &[&str]) -> Vec<String> {

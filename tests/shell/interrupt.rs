@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::folder::Folder;
+use crate::common::folder::Folder;
 
 /// A template that does not end: hacc stops after 10 s.
 fn endless() -> String {

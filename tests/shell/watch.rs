@@ -6,8 +6,8 @@ use std::sync::mpsc::{self, Receiver};
 use std::thread;
 use std::time::Duration;
 
-use crate::folder::Folder;
-use crate::interrupt::interrupt;
+use super::interrupt::interrupt;
+use crate::common::folder::Folder;
 
 const TOPOLOGY: &str = "topology \"t\"\ninclude \"parts/net.kdl\"\nhost \"a\" address=\"10.0.0.1\"\n\
     haproxy \"lb\" version=\"3.2.26\" on=\"a\" { attach \"n\"; node \"lb1\"; listen \"l\" port=5600 to=\"10.0.0.9:3306\" { publish port=5600 bind=\"0.0.0.0\"; }; }\n";

@@ -2,8 +2,8 @@
 
 use hacc::syntax::print::canonical;
 
-use crate::layout::keeps_everything;
-use crate::support::{plain, read};
+use super::layout::keeps_everything;
+use super::support::{plain, read};
 
 fn check(cases: &[(&str, &str)]) {
     for (text, expected) in cases {

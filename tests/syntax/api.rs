@@ -3,7 +3,7 @@
 use hacc::source::SourceMap;
 use hacc::syntax::{self, Entry, Kind, Node, Value};
 
-use crate::support::read;
+use super::support::read;
 
 const SAMPLE: &str = "\u{FEFF}// é\n(t)\"näme\" 1 (u)\"two\" k = (v)0x1F k=#\"r\"# /-gone {\n    child -2.5 \\\n        \"a\\nb\" // why\n    /-gone 1\n}  ;\nlast\n";
 

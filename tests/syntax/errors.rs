@@ -1,6 +1,6 @@
 //! The words of the errors.
 
-use crate::support::{plain, read};
+use super::support::{plain, read};
 
 fn told(text: &str) -> String {
     let (_, problems) = read(text);

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use hacc::syntax::{MAX_DEPTH, print};
 
-use crate::on_cpu::on_cpu;
-use crate::support::read;
+use super::support::read;
+use crate::common::on_cpu::on_cpu;
 
 /// Reads and prints `text` in a thread with a stack of 2 MiB; returns how many nodes and errors there were.
 fn survive(name: &str, text: String) -> (usize, usize) {

@@ -5,8 +5,8 @@ use hacc::syntax::layout;
 use hacc::syntax::print::canonical;
 use proptest::prelude::*;
 
-use crate::oracle;
-use crate::support::{plain, read};
+use super::oracle;
+use super::support::{plain, read};
 
 fn laid_out(text: &str) -> String {
     let mut map = SourceMap::new();

@@ -9,7 +9,7 @@ use hacc::syntax::{Document, Entry, Kind, Node, Value};
 use kdl::{KdlDocument, KdlNode, KdlValue};
 use proptest::prelude::*;
 
-use crate::support::{plain, read};
+use super::support::{plain, read};
 
 fn same_value(ours: Value<'_>, theirs: &KdlValue) -> bool {
     match (ours.kind(), theirs) {

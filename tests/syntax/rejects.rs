@@ -1,6 +1,6 @@
 //! What is no KDL 2, and where the error is told.
 
-use crate::support::read;
+use super::support::read;
 
 /// Each text with `«»` around the place of its first error, which is its only one.
 fn check(cases: &[&str]) {

@@ -5,8 +5,8 @@ use std::ops::Range;
 use hacc::syntax::{Document, Entry, removal};
 use proptest::prelude::*;
 
-use crate::layout::{commented, ink};
-use crate::support::{plain, read};
+use super::layout::{commented, ink};
+use super::support::{plain, read};
 
 /// The text without one part of it; `None` where that cannot be.
 fn without(document: &Document, part: Range<usize>) -> Option<String> {

@@ -2,9 +2,9 @@
 
 use std::net::IpAddr;
 
+use petgraph::unionfind::UnionFind;
 use rustc_hash::FxHashMap;
 
-use crate::derive::union::Sets;
 use crate::system::{Fact, Id, SecretId, Segment, System, Value, VrrpClaim};
 use crate::values::{AuthType, SecretSource, Version};
 
@@ -118,12 +118,12 @@ impl Hearing {
     /// treated as an old one.
     pub(super) fn of(system: &System, members: &[Member<'_>], keepalived: Option<Version>) -> Self {
         // In a sync group, one instance that gets adverts keeps all others from taking over.
-        let mut sets = Sets::new(members.len());
+        let mut sets = UnionFind::<usize>::new(members.len());
         let mut first: FxHashMap<Terms<'_>, usize> = FxHashMap::default();
         for (place, member) in members.iter().enumerate() {
             let synced = member.group.iter().flat_map(|group| &group.members).map(|id| &system.vrrps[*id]);
             for claim in synced.chain([member.claim]) {
-                sets.join(*first.entry(Terms::of(system, claim, keepalived)).or_insert(place), place);
+                sets.union(*first.entry(Terms::of(system, claim, keepalived)).or_insert(place), place);
             }
         }
         let mut numbers: FxHashMap<usize, usize> = FxHashMap::default();

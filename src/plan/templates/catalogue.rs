@@ -1,6 +1,3 @@
-use minijinja::machinery::Instruction;
-
-use super::compiled::{Constant, Operation};
 use crate::plan::grammar::Grammar;
 
 /// A template: its name, the grammar of its file, and its text.
@@ -11,8 +8,6 @@ pub struct Template {
     pub grammar: Grammar,
     /// The text.
     pub text: &'static str,
-    /// The same, parsed.
-    pub(super) operations: &'static [Operation],
 }
 
 macro_rules! catalogue {
@@ -22,7 +17,6 @@ macro_rules! catalogue {
             name: $name,
             grammar: Grammar::$grammar,
             text: include_str!(concat!("../../../stdlib/templates/", $name, ".j2")),
-            operations: include!(concat!(env!("OUT_DIR"), "/templates/", $name, ".rs")),
         },)*];
     };
 }
@@ -81,12 +75,7 @@ catalogue! {
 
 /// The template with this name.
 pub(in crate::plan) fn find(name: &str) -> Option<&'static Template> {
-    position(name).map(|n| &CATALOGUE[n])
-}
-
-/// Its place in [`CATALOGUE`].
-pub(super) fn position(name: &str) -> Option<usize> {
-    CATALOGUE.binary_search_by(|template| template.name.cmp(name)).ok()
+    CATALOGUE.binary_search_by(|template| template.name.cmp(name)).ok().map(|n| &CATALOGUE[n])
 }
 
 #[cfg(test)]
@@ -97,6 +86,14 @@ mod tests {
     fn names_are_sorted_so_that_they_are_found() {
         assert!(CATALOGUE.windows(2).all(|pair| pair[0].name < pair[1].name));
         assert!(CATALOGUE.iter().all(|template| find(template.name).is_some_and(|found| found.name == template.name)));
+    }
+
+    #[test]
+    fn every_text_parses() {
+        let mut engine = super::super::engine();
+        for template in CATALOGUE {
+            engine.add_template(template.name, template.text).unwrap();
+        }
     }
 
     #[test]

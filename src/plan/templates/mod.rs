@@ -1,13 +1,12 @@
 //! hacc's templates, and those of the user that replace them.
 
 mod catalogue;
-mod compiled;
-mod syntax;
 mod write;
 
 use std::collections::BTreeMap;
 
 use camino::Utf8Path;
+use minijinja::syntax::SyntaxConfig;
 use minijinja::{Environment, ErrorKind, UndefinedBehavior, Value};
 
 use crate::diagnostic::Diagnostic;
@@ -18,7 +17,6 @@ use crate::world::World;
 
 pub(super) use catalogue::find;
 pub use catalogue::{CATALOGUE, Template};
-pub(super) use compiled::preload;
 
 /// Steps that a template of the user may take: far more than the largest topology needs, and few enough to end soon.
 const FUEL: u64 = 20_000_000;
@@ -38,8 +36,7 @@ pub(super) const ENDLESS: &str = "template-endless";
 
 /// All templates, ready to be filled.
 pub struct Templates {
-    /// Where the user names a folder: all templates, with a limit for their steps.
-    own: Option<Environment<'static>>,
+    engine: Environment<'static>,
     /// Base offset and text of each template that the user replaced.
     replaced: BTreeMap<String, Span>,
     /// Text of the replaced templates, for the fingerprint of a build.
@@ -49,7 +46,7 @@ pub struct Templates {
 impl Templates {
     /// hacc's own templates.
     pub fn standard() -> Self {
-        Self { own: None, replaced: BTreeMap::new(), texts: BTreeMap::new() }
+        Self { engine: engine(), replaced: BTreeMap::new(), texts: BTreeMap::new() }
     }
 
     /// hacc's templates with those that a folder of the user replaces: `DIR/rabbitmq/rabbitmq.conf.j2` replaces
@@ -65,8 +62,7 @@ impl Templates {
     ) -> Result<Self, Vec<Diagnostic>> {
         let mut templates = Self::standard();
         let Some(named) = dir else { return Ok(templates) };
-        let mut own = with_catalogue();
-        own.set_fuel(Some(FUEL));
+        templates.engine.set_fuel(Some(FUEL));
         let dir = base.join(&named.value);
         let at = named.span;
         let unreadable = |path: &Utf8Path, error: &std::io::Error| {
@@ -126,7 +122,7 @@ impl Templates {
                 templates.replaced.insert(name.to_owned(), sources.get(id).span());
             }
             templates.texts.insert(name.to_owned(), text.clone());
-            if let Err(error) = add(&mut own, name, text) {
+            if let Err(error) = add(&mut templates.engine, name, text) {
                 problems.push(templates.report(name, &error, Span::NONE));
             }
         }
@@ -135,7 +131,6 @@ impl Templates {
             let problem = Diagnostic::new("template-unknown", message).label(at, "in this folder");
             problems.push(problem.help("name a folder with only templates"));
         }
-        templates.own = Some(own);
         if problems.is_empty() { Ok(templates) } else { Err(problems) }
     }
 
@@ -146,10 +141,7 @@ impl Templates {
 
     /// Fills a template; `span` is the declaration for which it is filled.
     pub(super) fn render(&self, name: &'static str, context: &Value, span: Span) -> Result<String, Diagnostic> {
-        let text = match &self.own {
-            Some(environment) => environment.get_template(name).and_then(|template| template.render(context)),
-            None => compiled::render(name, context),
-        };
+        let text = self.engine.get_template(name).and_then(|template| template.render(context));
         let mut text = text.map_err(|error| self.report(name, &error, span))?;
         // hacc's own templates end like this; one of the user may not.
         if !text.is_empty() && !text.ends_with('\n') {
@@ -196,23 +188,20 @@ impl Templates {
     }
 }
 
-/// The engine without templates.
+/// The engine with all of hacc's templates, to which those of the user are added.
 fn engine() -> Environment<'static> {
     let mut environment = Environment::new();
     environment.set_undefined_behavior(UndefinedBehavior::Strict);
-    environment
-}
-
-/// The engine with all of hacc's templates, to which those of the user are added.
-fn with_catalogue() -> Environment<'static> {
-    let mut environment = engine();
     // Without it, a release build does not name an undefined variable.
     environment.set_debug(true);
     environment.set_auto_escape_callback(|_| minijinja::AutoEscape::None);
     environment.set_formatter(write::write);
-    environment.set_syntax(syntax::syntax());
+    // Blocks on their own lines leave no empty lines.
+    let syntax = SyntaxConfig::builder().trim_blocks(true).lstrip_blocks(true).keep_trailing_newline(true).build();
+    // The builder refuses nothing but odd delimiters, and these are the usual ones.
+    environment.set_syntax(syntax.unwrap_or_default());
     for template in CATALOGUE {
-        // They were parsed when hacc was compiled.
+        // A test parses them all.
         let _ = environment.add_template(template.name, template.text);
     }
     environment

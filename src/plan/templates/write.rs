@@ -12,13 +12,8 @@ pub(super) fn write(out: &mut Output<'_>, state: &mut State<'_, '_>, value: &Val
     let Some(template) = catalogue::find(state.name()) else {
         return Err(fail(format!("`{}` is not the name of a template", state.name())));
     };
-    write_in(template.grammar, out, value)
-}
-
-/// The same where the grammar is known.
-pub(super) fn write_in(grammar: Grammar, out: &mut Output<'_>, value: &Value) -> Result<(), Error> {
     let mut text = String::with_capacity(128);
-    write_value(&mut text, grammar, value, 0)?;
+    write_value(&mut text, template.grammar, value, 0)?;
     out.write_str(&text).map_err(|_| fail("the text cannot be written".to_owned()))
 }
 

@@ -1,0 +1,33 @@
+//! The integration tests, in one program: each further one would link the whole library again.
+//!
+//! `Cargo.toml` names the three that stand alone, and why.
+
+mod ansible;
+mod availability;
+mod beside;
+mod broken;
+mod build;
+mod catalogue;
+mod common;
+mod derive;
+mod diff;
+mod diff_model;
+mod docs;
+mod engine;
+mod folders;
+mod graph;
+mod import;
+mod kubernetes;
+mod language;
+mod lint;
+mod lsp;
+mod nginx;
+mod notes;
+mod partial;
+mod prove;
+mod reference;
+mod report;
+mod revision;
+mod shell;
+mod syntax;
+mod vrrp;
