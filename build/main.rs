@@ -1,5 +1,4 @@
-//! Turns `schemas/` and the pieces into tables of the program. Gives the binary a name for what it was made of, so that a newer hacc
-//! never takes an older one's output for its own, and the commit for `--version`.
+//! Turns `schemas/` and the pieces into tables of the program, and finds the commit for `--version`.
 
 mod schema;
 #[allow(dead_code)] // the program uses all of it
@@ -17,22 +16,9 @@ fn main() -> io::Result<()> {
     let root = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default());
     language(&root)?;
     pieces(&root.join("stdlib/pieces"))?;
-    let mut hash: u64 = 0xcbf2_9ce4_8422_2325;
-    for folder in ["src", "stdlib", "schemas", "build"] {
+    for folder in ["schemas", "stdlib/pieces"] {
         println!("cargo::rerun-if-changed={folder}");
-        let mut files = Vec::new();
-        collect(&root.join(folder), &mut files)?;
-        files.sort();
-        for file in files {
-            // FNV-1a over names and bytes; line ends as on every system.
-            let name = file.strip_prefix(&root).unwrap_or(&file).to_string_lossy().replace('\\', "/");
-            let bytes = fs::read(&file)?;
-            for byte in name.bytes().chain(bytes.into_iter().filter(|byte| *byte != b'\r')) {
-                hash = (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
-            }
-        }
     }
-    println!("cargo::rustc-env=HACC_SOURCE={hash:016x}");
     let version = env::var("CARGO_PKG_VERSION").unwrap_or_default();
     let made = if env::var("PROFILE").is_ok_and(|profile| profile == "release") {
         commit(&root).map_or_else(String::new, |commit| format!(" ({commit})"))

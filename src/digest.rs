@@ -20,21 +20,8 @@ pub(crate) fn add(hash: &mut Sha256, parts: impl IntoIterator<Item = impl AsRef<
 
 /// Lower-case hexadecimal.
 pub(crate) fn hex(bytes: &[u8]) -> String {
-    let mut text = String::with_capacity(bytes.len() * 2);
-    push_hex(&mut text, bytes);
-    text
-}
-
-/// The same at the end of a text.
-pub(crate) fn push_hex(text: &mut String, bytes: &[u8]) {
-    const DIGITS: &[u8; 16] = b"0123456789abcdef";
-    let mut digits = [[0; 2]; 32];
-    for part in bytes.chunks(digits.len()) {
-        for (pair, byte) in digits.iter_mut().zip(part) {
-            *pair = [DIGITS[usize::from(byte >> 4)], DIGITS[usize::from(byte & 15)]];
-        }
-        text.push_str(std::str::from_utf8(digits[..part.len()].as_flattened()).unwrap_or_default());
-    }
+    let digits = bytes.iter().flat_map(|byte| [byte >> 4, byte & 15]);
+    digits.map(|digit| char::from(b"0123456789abcdef"[usize::from(digit)])).collect()
 }
 
 #[cfg(test)]

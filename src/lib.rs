@@ -55,6 +55,8 @@ pub mod ready;
 
 pub mod diff;
 
+pub mod build;
+
 /// The topology for a cluster that exists: the way back from claims to KDL.
 pub mod import;
 

@@ -8,16 +8,14 @@ use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
 use crate::digest::{self, hex};
 use crate::plan::templates::Templates;
-use crate::plan::{self, Input, Stamps, Tree, UserFiles, plan};
+use crate::plan::{self, Input, Tree, UserFiles, plan};
 use crate::secrets::{self, Need, SecretValues, Wanted};
 use crate::source::SourceMap;
-use crate::store::{Facts, LockFile, SecretsFile, Standing};
+use crate::store::{Facts, LockFile, SecretsFile};
 use crate::world::World;
 
-mod islands;
-
-/// Name, version and sources of this program: the same generator writes the same bytes for the same input.
-pub const GENERATOR: &str = concat!("hacc ", env!("CARGO_PKG_VERSION"), "+", env!("HACC_SOURCE"));
+/// Name and version of this program, for the manifest.
+pub const GENERATOR: &str = concat!("hacc ", env!("CARGO_PKG_VERSION"));
 
 /// After the name of a topology in the manifest of a folder for Kubernetes. No name has a space.
 pub const FOR_KUBERNETES: &str = " for Kubernetes";
@@ -26,7 +24,7 @@ pub const FOR_KUBERNETES: &str = " for Kubernetes";
 pub const FOR_ANSIBLE: &str = " for Ansible";
 
 /// Everything from which the files of a checked topology are made, besides the topology.
-pub struct Ready {
+pub struct BuildInputs {
     /// Values that were chosen once, with those that this topology adds.
     pub lock: LockFile,
     /// The secret store, with new generated secrets.
@@ -49,16 +47,16 @@ pub enum Target {
     Kubernetes,
 }
 
-/// What [`Ready::of`] may do.
+/// What [`BuildInputs::of`] may do.
 #[derive(Clone, Copy, Debug)]
-pub struct Asked {
+pub struct SecretOptions {
     /// Which secrets need values.
     pub need: Need,
     /// Generate lost secrets again.
     pub new_secrets: bool,
 }
 
-impl Ready {
+impl BuildInputs {
     /// Reads the files beside the topology at `path`.
     ///
     /// # Errors
@@ -68,7 +66,7 @@ impl Ready {
         path: &Utf8Path,
         checked: &Checked,
         mut lock: LockFile,
-        asked: Asked,
+        options: SecretOptions,
         sources: &mut SourceMap,
     ) -> Result<Self, Vec<Diagnostic>> {
         let base = path.parent().unwrap_or(Utf8Path::new(""));
@@ -79,19 +77,19 @@ impl Ready {
             secrets: checked.system.secrets.values().as_slice(),
             salts: &plan::salts(&checked.system),
             base,
-            need: asked.need,
-            new_secrets: asked.new_secrets,
+            need: options.need,
+            new_secrets: options.new_secrets,
         };
-        let files = UserFiles::read(&checked.system, base, asked.need != Need::All, world)?;
-        let private = plan::private_values(&checked.system, base, asked.need == Need::All, world)?;
-        let tls = secrets::tls_values(&checked.system.tls_files(), base, asked.need, world);
+        let files = UserFiles::read(&checked.system, base, options.need != Need::All, world)?;
+        let private = plan::private_values(&checked.system, base, options.need == Need::All, world)?;
+        let tls = secrets::tls_values(&checked.system.tls_files(), base, options.need, world);
         let tls = tls.map(|tls| tls.into_iter().chain(private).collect::<BTreeMap<_, _>>());
         let values = secrets::resolve(&wanted, &mut kept.secrets, &mut lock.lock, world);
-        let pages = secrets::error_pages(&checked.system.error_pages(), base, asked.need, world);
+        let pages = secrets::error_pages(&checked.system.error_pages(), base, options.need, world);
         let values = match (values, tls, pages) {
             (Ok(values), Ok(tls), Ok(pages)) => {
                 let files = tls.into_iter().chain(pages).collect();
-                values.with_files(files, asked.need, &mut kept.secrets, world)?
+                values.with_files(files, options.need, &mut kept.secrets, world)?
             }
             (values, tls, pages) => {
                 return Err([values.err(), tls.err(), pages.err()].into_iter().flatten().flatten().collect());
@@ -100,45 +98,17 @@ impl Ready {
         Ok(Self { lock, kept, templates, values, files })
     }
 
-    /// The files of the machines, with these values in the place of the secrets.
+    /// The files for this target.
     ///
     /// # Errors
-    /// Values that a target grammar cannot hold, and templates that fail.
-    pub fn tree(&self, checked: &Checked, values: &SecretValues) -> Result<Tree, Vec<Diagnostic>> {
-        plan(&self.input(checked, values))
-    }
-
-    /// The files for this target. Those that the folder has as they would be written are [kept](plan::Artifact::kept).
-    ///
-    /// # Errors
-    /// As [`tree`](Self::tree), and what the target cannot run.
-    pub fn tree_for(
-        &self,
-        target: Target,
-        checked: &Checked,
-        facts: &Facts,
-        standing: &Standing,
-    ) -> Result<Tree, Vec<Diagnostic>> {
-        let input = self.input(checked, &self.values);
-        if target == Target::Kubernetes {
-            return plan::kubernetes(&input);
-        }
-        let islands = self.islands(checked, facts);
-        let reusable = standing.reusable(GENERATOR, &islands);
-        let mut stamps = Stamps::new(&self.templates, self.values.key(), reusable.stamps);
-        let mut tree = plan::plan_stamped(&input, &stamps, &reusable.hosts)?;
-        // A file may have the same text, and another mode or origin.
-        let misfits = standing.misfits(&tree);
-        if !misfits.is_empty() {
-            stamps.forget(&misfits);
-            tree = plan::plan_stamped(&input, &stamps, &reusable.hosts)?;
-        }
-        Ok(tree.with_islands(reusable.files, islands))
-    }
-
-    fn input<'a>(&'a self, checked: &'a Checked, secrets: &'a SecretValues) -> Input<'a> {
+    /// Values that a target grammar cannot hold, templates that fail, and what the target cannot run.
+    pub fn tree(&self, checked: &Checked, target: Target) -> Result<Tree, Vec<Diagnostic>> {
         let Checked { system, derived, .. } = checked;
-        Input { system, derived, secrets, templates: &self.templates, files: &self.files }
+        let input = Input { system, derived, secrets: &self.values, templates: &self.templates, files: &self.files };
+        match target {
+            Target::Docker => plan(&input),
+            Target::Kubernetes => plan::kubernetes(&input),
+        }
     }
 
     /// What decides the output, as the manifest keeps it.

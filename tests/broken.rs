@@ -40,6 +40,17 @@ const ELSEWHERE: &[(&str, &str)] = &[
     ("network-findings/unreachable", "an attach is one way out of several; it is named in the help"),
 ];
 
+/// Cases whose error is in a file or variable that only a build reads.
+const BESIDE_THE_TOPOLOGY: &[&str] = &[
+    "lock-and-store/secrets-",
+    "secrets/file-",
+    "secrets/lost-store",
+    "secrets/other-length",
+    "secrets/variable-not-set",
+    "services/files-missing",
+    "templates/",
+];
+
 /// Values of secrets in the cases: nothing may show them.
 const SECRETS: &[&str] = &["correct-horse", "7Wn4fM2kGqTz", "backup-secret", "k33p", "pa$$w0rd"];
 
@@ -127,6 +138,12 @@ fn broken(case: &Case) -> Vec<String> {
     if codes != expected || diagnostics.len() != case.codes.len() {
         let codes: Vec<&str> = diagnostics.iter().map(|diagnostic| diagnostic.code.as_str()).collect();
         wrong.push(format!("says {codes:?} instead of {:?}", case.codes));
+    }
+    if matches!(case.expected, Expected::Error) && !BESIDE_THE_TOPOLOGY.iter().any(|start| case.name.starts_with(start))
+    {
+        let linted = place::diagnostics(&staged.run("lint", "json").stdout);
+        let missing = codes.iter().filter(|code| linted.iter().all(|diagnostic| diagnostic.code != **code));
+        wrong.extend(missing.map(|code| format!("lint does not report {code}")));
     }
     let second = SECOND_LABEL.iter().any(|(name, _)| *name == case.name);
     if !ELSEWHERE.iter().any(|(name, _)| *name == case.name) {

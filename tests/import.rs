@@ -58,7 +58,7 @@ fn back(text: &str) -> Option<String> {
 }
 
 fn pages() -> impl Iterator<Item = (String, String)> {
-    let pages = hacc::lint::rules::ALL.iter();
+    let pages = hacc::lint::rules::all().iter();
     pages.flat_map(|rule| {
         let examples = hacc::lint::examples::examples(rule.page).unwrap().into_iter();
         let topologies = examples.filter(|example| example.form == hacc::system::Form::Topology);

@@ -5,22 +5,22 @@ use std::fmt::Write as _;
 use std::fs;
 
 use camino::Utf8Path;
-use hacc::check::{Judged, judge};
+use hacc::check::{LintResult, judge};
 use hacc::lint;
 use hacc::source::{SourceMap, limits};
 use hacc::syntax;
 use hacc::system::Lock;
 use hacc::world::Memory;
 
-fn run(files: &[(&str, &str)]) -> (Judged, SourceMap) {
+fn run(files: &[(&str, &str)]) -> (LintResult, SourceMap) {
     let world = files.iter().fold(Memory::new(), |world, (path, text)| world.file(path, *text));
     let mut sources = SourceMap::new();
-    let judged = judge(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut sources).0;
+    let judged = judge(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut sources);
     (judged, sources)
 }
 
 /// Findings by rule and line.
-fn said(judged: &Judged, sources: &SourceMap) -> BTreeSet<(&'static str, u32)> {
+fn said(judged: &LintResult, sources: &SourceMap) -> BTreeSet<(&'static str, u32)> {
     let all = judged.findings.findings.iter();
     let place = |finding: &lint::Finding| sources.place_of(finding.diagnostic.labels[0].span).unwrap().line;
     all.map(|finding| (finding.diagnostic.code, place(finding))).collect()
@@ -35,7 +35,7 @@ fn codes(text: &str) -> (Vec<&'static str>, Vec<&'static str>) {
 /// Every text of a page, and the examples.
 fn texts() -> Vec<(String, String)> {
     let mut texts = Vec::new();
-    for rule in lint::rules::ALL {
+    for rule in lint::rules::all() {
         for (n, part) in rule.page.split("\n```kdl ").skip(1).enumerate() {
             let text = part.split_once('\n').unwrap().1.split("\n```").next().unwrap();
             texts.push((format!("{} {n}", rule.name), text.to_owned()));

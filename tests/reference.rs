@@ -8,7 +8,7 @@ use hacc::check::check;
 use hacc::diagnostic::Diagnostic;
 use hacc::lint::{Confidence, Finding};
 use hacc::plan::Tree;
-use hacc::ready::{Asked, Ready};
+use hacc::ready::{BuildInputs, SecretOptions, Target};
 use hacc::report::{Item, Style, Text, language_pages};
 use hacc::schema::{Schema, Shape, Slot, Type};
 use hacc::secrets::Need;
@@ -221,8 +221,8 @@ fn built(text: &str, need: Need, sources: &mut SourceMap) -> Result<(Vec<Finding
     let path = Utf8Path::new("topo.kdl");
     let lock = LockFile::read(&world, sources, path)?;
     let checked = check(&world, path, &lock.lock, sources)?;
-    let ready = Ready::of(&world, path, &checked, lock, Asked { need, new_secrets: false }, sources)?;
-    let tree = ready.tree(&checked, &ready.values)?;
+    let ready = BuildInputs::of(&world, path, &checked, lock, SecretOptions { need, new_secrets: false }, sources)?;
+    let tree = ready.tree(&checked, Target::Docker)?;
     Ok((checked.findings.findings, tree))
 }
 

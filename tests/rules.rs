@@ -22,6 +22,14 @@ use hacc::system::{Form, Lock};
 use hacc::topology::build;
 use hacc::world::{Memory, Overlay};
 
+/// All rules, or the one that the variable `HACC_RULE` names.
+fn selected() -> Vec<&'static Rule> {
+    match std::env::var("HACC_RULE") {
+        Ok(name) => vec![lint::rule(&name).expect("HACC_RULE is the name of a rule")],
+        Err(_) => lint::rules::all().to_vec(),
+    }
+}
+
 fn examples(page: &str) -> Vec<Example<'_>> {
     lint::examples::examples(page).expect("a fence is `kdl` or `files`, and `bad` or `good`")
 }
@@ -177,7 +185,7 @@ fn judge(rule: &Rule, example: Example<'_>) -> String {
 #[test]
 fn every_page_is_true() {
     let mut wrong = String::new();
-    for rule in lint::rules::ALL {
+    for rule in selected() {
         let examples = examples(rule.page);
         let needed: &[(Form, bool)] = match rule.check {
             Check::Claims(_) | Check::Allows(_) => &[(Form::Topology, true), (Form::Topology, false)],
@@ -234,7 +242,7 @@ fn mended(rule: &Rule, example: Example<'_>, run: &Run, fix: &Fix) -> Result<Run
 fn every_fix_of_a_bad_example_mends_it() {
     let mut wrong = String::new();
     let mut rules = BTreeSet::new();
-    for rule in lint::rules::ALL {
+    for rule in selected() {
         for example in examples(rule.page).into_iter().filter(|example| example.bad) {
             let run = lint(rule, example).unwrap();
             let before = counts(&run.findings);
@@ -271,7 +279,7 @@ fn every_fix_of_a_bad_example_mends_it() {
         }
     }
     assert!(wrong.is_empty(), "{wrong}");
-    assert!(rules.len() >= 8, "only {rules:?} have fixes");
+    assert!(rules.len() >= 8 || selected().len() == 1, "only {rules:?} have fixes");
 }
 
 #[test]
@@ -282,9 +290,9 @@ fn every_rule_has_its_page_and_every_page_its_rule() {
         .map(|name| name.strip_suffix(".md").expect("only pages").to_owned())
         .collect();
     pages.sort();
-    let names: Vec<&str> = lint::rules::ALL.iter().map(|rule| rule.name).collect();
+    let names: Vec<&str> = lint::rules::all().iter().map(|rule| rule.name).collect();
     assert_eq!(pages, names, "pages and rules, both in alphabetical order");
-    for rule in lint::rules::ALL {
+    for rule in selected() {
         assert!(rule.name.bytes().all(|b| b.is_ascii_lowercase() || b == b'-'), "{}", rule.name);
         let head = format!("# {}\n\nLevel: {}\n\n", rule.name, rule.level.word());
         assert!(rule.page.starts_with(&head), "{}.md begins otherwise than {head:?}", rule.name);
@@ -297,7 +305,7 @@ fn every_rule_has_its_page_and_every_page_its_rule() {
 /// The text of every bad example's findings, for a reader.
 #[test]
 fn what_the_bad_examples_say() {
-    for rule in lint::rules::ALL {
+    for rule in selected() {
         let mut out = String::new();
         for example in examples(rule.page).into_iter().filter(|example| example.bad) {
             out.push_str(&lint(rule, example).unwrap().text());

@@ -8,7 +8,7 @@ use std::path::Path;
 use std::{fs, io};
 
 use hacc::lint::Check;
-use hacc::lint::rules::ALL;
+use hacc::lint::rules;
 
 use crate::count::{LIMIT, callgrind, of_each_size};
 use crate::everything::everything;
@@ -55,8 +55,8 @@ impl Growth {
 /// Where valgrind does not measure.
 pub fn measure(work: &Path, wanted: &dyn Fn(&str) -> bool) -> io::Result<Vec<String>> {
     // Rules for files alone have no topology in which they could be measured.
-    let of_topologies = (0..ALL.len()).filter(|rule| !matches!(ALL[*rule].check, Check::Files(_)));
-    let rules = of_topologies.filter(|rule| wanted(&format!("rule {}", ALL[*rule].name)));
+    let of_topologies = (0..rules::all().len()).filter(|rule| !matches!(rules::all()[*rule].check, Check::Files(_)));
+    let rules = of_topologies.filter(|rule| wanted(&format!("rule {}", rules::all()[*rule].name)));
     let jobs: Vec<Job> = rules.flat_map(|rule| (0..SHAPES.len()).map(move |shape| (rule, shape))).collect();
     let mut growths = growths(work, &jobs, 1)?;
     let mut suspects: Vec<usize> = (0..jobs.len()).filter(|n| growths[*n].a_doubling() > SUSPECT).collect();
@@ -70,7 +70,7 @@ pub fn measure(work: &Path, wanted: &dyn Fn(&str) -> bool) -> io::Result<Vec<Str
     }
     let mut faster = Vec::new();
     for (jobs, growths) in jobs.chunks(SHAPES.len()).zip(growths.chunks(SHAPES.len())) {
-        let name = ALL[jobs[0].0].name;
+        let name = rules::all()[jobs[0].0].name;
         let worst = growths.iter().zip(SHAPES).max_by(|(a, _), (b, _)| a.a_doubling().total_cmp(&b.a_doubling()));
         let Some((growth, (shape, _))) = worst.filter(|(growth, _)| growth.0[0] > 0.0) else {
             return Err(io::Error::other(format!("{name} was not measured: no function of its name was called")));
@@ -105,7 +105,7 @@ fn counts(folder: &Path, jobs: &[Job], factor: usize) -> io::Result<Vec<f64>> {
     let mut places = Vec::new();
     for (rule, shape) in jobs {
         places.push(match (SHAPES[*shape].1, all) {
-            (Some(copies), _) => write(many(ALL[*rule].page, COPIES * factor, copies))?,
+            (Some(copies), _) => write(many(rules::all()[*rule].page, COPIES * factor, copies))?,
             (None, Some(place)) => place,
             (None, None) => *all.insert(write(everything(OF_ALL * factor))?),
         });
@@ -121,7 +121,7 @@ fn counts(folder: &Path, jobs: &[Job], factor: usize) -> io::Result<Vec<f64>> {
     let count = |((rule, _), place): (&Job, usize)| -> io::Result<f64> {
         let dump = fs::read_to_string(folder.join(format!("counts.{place}")))?;
         // A rule that concludes from what is missing is not asked where copies of an example have errors.
-        Ok(inside(&dump).get(&ALL[*rule].name.replace('-', "_")).copied().unwrap_or_default())
+        Ok(inside(&dump).get(&rules::all()[*rule].name.replace('-', "_")).copied().unwrap_or_default())
     };
     jobs.iter().zip(places).map(count).collect()
 }
@@ -136,7 +136,7 @@ fn inside(dump: &str) -> HashMap<String, f64> {
         if let Some((who, name)) = line.split_once("fn=(").filter(|(who, _)| matches!(*who, "" | "c")) {
             let (number, name) = name.split_once(')').unwrap_or((name, ""));
             let function = name.trim_start().strip_prefix("hacc::lint::rules::");
-            if let Some(module) = function.and_then(|function| function.strip_suffix("::check")) {
+            if let Some(module) = function.and_then(|function| function.split_once("::")?.1.strip_suffix("::check")) {
                 rules.insert(number, module);
             }
             if who == "c" {

@@ -2,7 +2,7 @@
 
 use camino::Utf8PathBuf;
 
-use super::Judged;
+use super::LintResult;
 use crate::adopt::folder::Mapping;
 use crate::adopt::{self, Adopted};
 use crate::derive::Derived;
@@ -12,7 +12,7 @@ use crate::system::Coverage;
 use crate::world::World;
 
 /// Reads and checks all files below `paths` as one cluster. Their texts are added to `sources`.
-pub fn judge_files(world: &dyn World, paths: &[Utf8PathBuf], sources: &mut SourceMap) -> Judged {
+pub fn judge_files(world: &dyn World, paths: &[Utf8PathBuf], sources: &mut SourceMap) -> LintResult {
     judge_mapped(world, paths, &[], sources).1
 }
 
@@ -22,7 +22,7 @@ pub fn judge_mapped(
     paths: &[Utf8PathBuf],
     map: &[Mapping],
     sources: &mut SourceMap,
-) -> (Adopted, Judged) {
+) -> (Adopted, LintResult) {
     let adopted = adopt::read(world, paths, map, sources);
     let system = &adopted.system;
     let derived = Derived::of(system);
@@ -31,6 +31,6 @@ pub fn judge_mapped(
     let mut errors = adopted.folder.errors.clone();
     errors.append(&mut findings.errors);
     let complete = !matches!(&system.coverage, Coverage::Open { missing } if !missing.is_empty());
-    let judged = Judged { errors, complete, findings, hidden: system.secret_places.clone(), cover: None };
+    let judged = LintResult { errors, complete, findings, hidden: system.secret_places.clone() };
     (adopted, judged)
 }

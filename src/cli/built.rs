@@ -5,76 +5,37 @@ use std::fmt::Write as _;
 use camino::{Utf8Path, Utf8PathBuf};
 use serde::Serialize;
 
+use crate::build::{Built, Written};
 use crate::check::Checked;
-use crate::diagnostic::Diagnostic;
-use crate::lint;
+use crate::diff::effects;
 use crate::ready::Target;
-use crate::report::{self, Item, Summary};
+use crate::report::{self, Compared, Item, Summary};
 use crate::source::SourceMap;
 use crate::store::{Change, Outcome};
 
-use super::build::{Arguments, Built};
-use super::next;
-use super::output::{self, Output};
+use super::build::Arguments;
+use super::output::{self, Output, Results};
+use super::{Format, next};
 
 /// How many paths of one kind are named; the rest are counted.
 const SHOWN: usize = 10;
 
-/// The findings and errors for people; empty if there are none.
-pub(super) fn report(
-    arguments: &Arguments,
-    sources: &SourceMap,
-    checked: Option<&Checked>,
-    findings: &lint::Outcome,
-    errors: &[Diagnostic],
-    output: &Output,
-) -> String {
-    let items = items(findings, errors);
-    if items.is_empty() {
-        return String::new();
+/// Prints the result in the requested format.
+pub(super) fn print(arguments: &Arguments, built: &Built, output: &Output) {
+    output::warn(&built.warnings);
+    let checked = built.checked.as_deref();
+    let mut items = checked.map(|of| output::items(&of.findings)).unwrap_or_default();
+    items.extend(built.errors.iter().map(Item::from));
+    let allowed = checked.map_or(0, |of| of.findings.allowed.len());
+    if arguments.format == Format::Json {
+        return json(arguments, built, items, allowed);
     }
-    let hidden = checked.map_or(&[][..], |of| &of.hidden);
-    output.rendered(sources, hidden, arguments.topology.file().as_str(), items, findings.allowed.len())
-}
-
-fn items<'a>(findings: &'a lint::Outcome, errors: &'a [Diagnostic]) -> Vec<Item<'a>> {
-    let mut items = output::items(findings);
-    items.extend(errors.iter().map(Item::from));
-    items
-}
-
-pub(super) fn text(arguments: &Arguments, sources: &SourceMap, built: &Built, output: &Output) {
-    match built.report.as_ref().filter(|_| built.errors.is_empty()) {
-        Some(report) => output::say(report),
-        None => {
-            output::say(&report(arguments, sources, built.checked.as_deref(), &built.findings, &built.errors, output));
-        }
+    if !items.is_empty() {
+        let hidden = checked.map_or(&[][..], |of| &of.hidden);
+        output::say(&output.rendered(&built.sources, hidden, arguments.topology.file().as_str(), items, allowed));
     }
-    match &built.written.outcome {
-        Some(outcome) => {
-            output::result(&told(arguments, &arguments.out, &built.written.beside, outcome));
-            if let (Some(folder), Some(playbook)) = (&arguments.ansible, &built.written.playbook) {
-                output::result(&told(arguments, folder, &[], playbook));
-            }
-            output::result(built.written.told.as_ref().map_or("", |told| &told.text));
-            if is_first(arguments, outcome)
-                && let Some(checked) = &built.checked
-            {
-                let secrets = arguments.topology.file().with_extension("secrets");
-                let secrets = Some(secrets).filter(|secrets| secrets.exists());
-                output::result(&match (arguments.target, &arguments.ansible) {
-                    (Target::Docker, Some(folder)) => next::after_first_playbook(folder),
-                    (Target::Docker, None) => next::after_first_build(checked, &arguments.out, secrets.as_deref()),
-                    (Target::Kubernetes, _) => next::after_first_manifests(&arguments.out),
-                });
-            }
-            if arguments.check && built.written.is_stale() {
-                let out = arguments.out.as_str().escape_debug();
-                let how =
-                    if outcome.count(Change::Behind) > 0 { "hacc build --overwrite-edited" } else { "hacc build" };
-                output::say(&format!("hacc: {out} is out of date; run `{how}`\n"));
-            }
-        }
+    match checked.zip(built.written.as_ref()) {
+        Some((checked, written)) => text(arguments, &built.sources, checked, written),
         None if built.errors.is_empty() => output::say(
             "hacc: build refused because of findings of level error. Fix them, accept them with a reason\n\
              (`allow RULE reason=\"…\"`), or build anyway with --force\n",
@@ -84,13 +45,40 @@ pub(super) fn text(arguments: &Arguments, sources: &SourceMap, built: &Built, ou
     }
 }
 
+/// The result for the files, the steps of a change, and what to do next.
+fn text(arguments: &Arguments, sources: &SourceMap, checked: &Checked, written: &Written) {
+    let Written { outcome, playbook, sidecars, sides } = written;
+    output::result(&summary(arguments, &arguments.out, sidecars, outcome));
+    if let (Some(folder), Some(playbook)) = (&arguments.ansible, playbook) {
+        output::result(&summary(arguments, folder, &[], playbook));
+    }
+    if let Some((old, new)) = sides {
+        let (findings, difference) = (&checked.findings, &effects(old, new));
+        let compared = Compared { sources, old, new, findings, difference, unfolded: false };
+        output::result(&report::consequences(&compared, Results::detect().style()));
+    }
+    if is_first(arguments, outcome) {
+        let secrets = Some(arguments.topology.file().with_extension("secrets")).filter(|secrets| secrets.exists());
+        output::result(&match (arguments.target, &arguments.ansible) {
+            (Target::Docker, Some(folder)) => next::after_first_playbook(folder),
+            (Target::Docker, None) => next::after_first_build(checked, &arguments.out, secrets.as_deref()),
+            (Target::Kubernetes, _) => next::after_first_manifests(&arguments.out),
+        });
+    }
+    if arguments.check && written.is_stale() {
+        let out = arguments.out.as_str().escape_debug();
+        let how = if outcome.count(Change::Behind) > 0 { "hacc build --overwrite-edited" } else { "hacc build" };
+        output::say(&format!("hacc: {out} is out of date; run `{how}`\n"));
+    }
+}
+
 /// Whether nothing was built in that folder before.
 fn is_first(arguments: &Arguments, outcome: &Outcome) -> bool {
     outcome.changed && !arguments.writes_nothing() && outcome.count(Change::Created) == outcome.files.len()
 }
 
 /// The result for the files, in a few lines.
-fn told(arguments: &Arguments, out: &Utf8Path, beside: &[Utf8PathBuf], outcome: &Outcome) -> String {
+fn summary(arguments: &Arguments, out: &Utf8Path, sidecars: &[Utf8PathBuf], outcome: &Outcome) -> String {
     let mut text = String::new();
     let out = out.as_str().escape_debug();
     let written = [Change::Created, Change::Replaced, Change::Mode, Change::Removed];
@@ -118,7 +106,7 @@ fn told(arguments: &Arguments, out: &Utf8Path, beside: &[Utf8PathBuf], outcome: 
         (false, false) => writeln!(text, "{out}: {files} files: {}", counts.join(", ")),
         (false, true) => writeln!(text, "{out}: {files} files, would be: {}", counts.join(", ")),
     };
-    for path in beside {
+    for path in sidecars.iter().filter(|_| arguments.check) {
         let _ = writeln!(text, "{}: would be written", path.as_str().escape_debug());
     }
     if arguments.writes_nothing() {
@@ -192,13 +180,13 @@ fn files_of(outcome: &Outcome) -> Vec<File<'_>> {
     outcome.files.iter().map(|file| File { path: &file.path, change: file.change.word() }).collect()
 }
 
-pub(super) fn json(arguments: &Arguments, sources: &SourceMap, built: &Built) {
-    let allowed = built.findings.allowed.len();
-    let items = report::distinct(sources, items(&built.findings, &built.errors));
-    let outcome = built.written.outcome.as_ref();
+fn json(arguments: &Arguments, built: &Built, items: Vec<Item<'_>>, allowed: usize) {
+    let (sources, written) = (&built.sources, built.written.as_ref());
+    let items = report::distinct(sources, items);
+    let outcome = written.map(|of| &of.outcome);
     let report = Report {
         result: match outcome {
-            Some(_) if arguments.check && built.written.is_stale() => "stale",
+            Some(_) if arguments.check && written.is_some_and(Written::is_stale) => "stale",
             Some(outcome) if outcome.changed && arguments.dry_run => "planned",
             Some(outcome) if outcome.changed => "built",
             Some(_) => "unchanged",
@@ -209,7 +197,7 @@ pub(super) fn json(arguments: &Arguments, sources: &SourceMap, built: &Built) {
         diagnostics: report::Json::new(sources, &items, Summary::of(&items, allowed)),
         files: outcome.map(files_of).unwrap_or_default(),
         foreign: outcome.map_or(&[], |outcome| &outcome.foreign),
-        ansible: built.written.playbook.as_ref().map(files_of),
+        ansible: written.and_then(|of| of.playbook.as_ref()).map(files_of),
     };
     let mut text = serde_json::to_string_pretty(&report).unwrap_or_default();
     text.push('\n');

@@ -20,7 +20,7 @@ pub(super) fn folders() -> ArgValueCompleter {
 
 /// Names of rules, each with what it finds.
 pub(super) fn rules() -> ArgValueCandidates {
-    ArgValueCandidates::new(|| rules::ALL.iter().map(|rule| candidate(rule.name, &summary(rule))).collect())
+    ArgValueCandidates::new(|| rules::all().iter().map(|rule| candidate(rule.name, &summary(rule))).collect())
 }
 
 /// The kinds of components, each with the `=` after which its value follows.
@@ -32,7 +32,7 @@ pub(super) fn programs(programs: &'static [Program]) -> ArgValueCandidates {
 pub(super) fn topics() -> ArgValueCandidates {
     ArgValueCandidates::new(|| {
         let schema = Schema::builtin();
-        let rules = rules::ALL.iter().map(|rule| candidate(rule.name, &summary(rule)));
+        let rules = rules::all().iter().map(|rule| candidate(rule.name, &summary(rule)));
         let words = schema.all_topics().map(|topic: Topic<'_>| candidate(&topic.name(), topic.doc()));
         rules.chain(words).chain([candidate(LANGUAGE, "All nodes of a topology")]).collect()
     })

@@ -4,9 +4,9 @@ use clap::ValueEnum;
 use crate::check::check;
 use crate::diagnostic::Diagnostic;
 use crate::diff::model::changes;
-use crate::diff::{Difference, Half, LeftOut, Side, compare, compare_models, sides};
+use crate::diff::{Difference, LeftOut, Side, UnrenderedSide, compare, compare_models, sides};
 use crate::import::Existing;
-use crate::ready::{Asked, Ready};
+use crate::ready::{BuildInputs, SecretOptions, Target};
 use crate::report::{Compared, difference_json, difference_markdown, difference_text};
 use crate::secrets::{FingerprintKey, Need};
 use crate::source::SourceMap;
@@ -133,8 +133,9 @@ fn between_files(files: &Files, world: &dyn World, sources: &mut SourceMap) -> R
         std::iter::once(first).chain(errors).collect::<Vec<_>>()
     })?;
     // The built files count, so that a rule in a template of the user is not missed.
-    let ready = Ready::of(world, topology, &new, lock, Asked { need: Need::AtHand, new_secrets: false }, sources);
-    let tree = ready.and_then(|ready| ready.tree(&new, &ready.values)).ok();
+    let inputs =
+        BuildInputs::of(world, topology, &new, lock, SecretOptions { need: Need::AtHand, new_secrets: false }, sources);
+    let tree = inputs.and_then(|inputs| inputs.tree(&new, Target::Docker)).ok();
     let sides = (Side::new(folder.to_string(), old.checked.clone()), Side::new(topology.to_string(), new));
     let built = tree.as_ref().map(|tree| (&*sides.1.checked, tree));
     let left_out = existing.left_out(&files.sources, &old, built, !changes(&sides.0, &sides.1).is_empty());
@@ -142,7 +143,11 @@ fn between_files(files: &Files, world: &dyn World, sources: &mut SourceMap) -> R
 }
 
 /// Both sides, the older one first.
-fn read(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) -> Result<(Half, Half), Vec<Diagnostic>> {
+fn read(
+    arguments: &Arguments,
+    world: &dyn World,
+    sources: &mut SourceMap,
+) -> Result<(UnrenderedSide, UnrenderedSide), Vec<Diagnostic>> {
     let named = arguments.first.as_deref().unwrap_or_else(|| Utf8Path::new(super::TOPOLOGY));
     let first = super::resolved(named);
     if let Some(revision) = &arguments.reference {
@@ -152,8 +157,8 @@ fn read(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) -> Re
             then => then,
         };
         let then = then.map_err(|problem| vec![problem])?;
-        let old = Half::topology(&then, then.topology(), sources)?;
-        return Ok((old, Half::topology(world, &first, sources)?));
+        let old = UnrenderedSide::topology(&then, then.topology(), sources)?;
+        return Ok((old, UnrenderedSide::topology(world, &first, sources)?));
     }
     let second = arguments.second.clone().unwrap_or_else(|| Utf8PathBuf::from(super::build::OUT));
     let both = [named, &second];
@@ -170,18 +175,18 @@ fn read(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) -> Re
     let (first, second) = (file_or_folder(named), file_or_folder(&second));
     Ok(match (first.is_dir(), second.is_dir()) {
         (true, true) => {
-            let old = Half::folder(world, &first, None, sources)?;
-            (old, Half::folder(world, &second, None, sources)?)
+            let old = UnrenderedSide::folder(world, &first, None, sources)?;
+            (old, UnrenderedSide::folder(world, &second, None, sources)?)
         }
         (false, false) if arguments.second.is_some() => {
-            let old = Half::topology(world, &first, sources)?;
-            (old, Half::topology(world, &second, sources)?)
+            let old = UnrenderedSide::topology(world, &first, sources)?;
+            (old, UnrenderedSide::topology(world, &second, sources)?)
         }
         (is_folder, _) => {
             let (topology, out) = if is_folder { (&second, &first) } else { (&first, &second) };
-            let new = Half::topology(world, topology, sources)?;
+            let new = UnrenderedSide::topology(world, topology, sources)?;
             let key: Option<FingerprintKey> = new.key().cloned();
-            (Half::folder(world, out, key, sources)?, new)
+            (UnrenderedSide::folder(world, out, key, sources)?, new)
         }
     })
 }

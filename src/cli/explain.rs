@@ -1,6 +1,7 @@
 use clap::ValueEnum;
 
-use crate::lint::{self, Entry, rules};
+use crate::check::Entry;
+use crate::lint::{self, rules};
 use crate::report;
 use crate::schema::{LANGUAGE, Schema, Topic, shown};
 use crate::topology;
@@ -33,7 +34,7 @@ enum Form {
 
 pub(super) fn run(arguments: &Arguments) -> Exit {
     let Some(name) = &arguments.name else {
-        let all = || rules::ALL.iter().map(|rule| Entry::of(rule)).collect::<Vec<_>>();
+        let all = || rules::all().iter().map(|rule| Entry::of(rule)).collect::<Vec<_>>();
         output::result(&match arguments.format {
             Form::Text => report::rule_list(),
             Form::Markdown => report::rule_table(&all()),

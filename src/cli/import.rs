@@ -5,6 +5,7 @@ use std::io::ErrorKind;
 use camino::{Utf8Path, Utf8PathBuf};
 use clap::ValueHint;
 
+use crate::build::gitignore;
 use crate::diagnostic::Diagnostic;
 use crate::diff::model::Change;
 use crate::import::{Beside, Existing, Imported, Outcome};
@@ -16,7 +17,7 @@ use crate::values::Version;
 use crate::world::{World, why};
 
 use super::output::{self, Output};
-use super::{Exit, complete, file_name, gitignore, progress};
+use super::{Exit, complete, file_name, progress};
 
 /// Write a topology for the configuration files that you have.
 #[derive(Debug, clap::Args)]
@@ -104,7 +105,9 @@ fn write(
     let lock = LockFile::read(world, sources, out)?;
     secrets.add(&imported.secrets);
     if secrets.is_changed() {
-        gitignore::file(secrets.path(), world);
+        let mut warnings = Vec::new();
+        gitignore::file(secrets.path(), world, &mut warnings);
+        output::warn(&warnings);
     }
     store::save(&secrets, &lock)?;
     store::create(out, &imported.text).map_err(|error| match error.kind() {

@@ -12,7 +12,6 @@ use signal_hook::low_level::emulate_default_handler;
 
 use super::output;
 use crate::store;
-use crate::threads::second;
 
 /// Ctrl-C and `kill`.
 const SIGNALS: [i32; 2] = [SIGINT, SIGTERM];
@@ -28,13 +27,11 @@ pub(super) fn listen() {
     works(true);
     // Without a handler, the signals end the process at once, as by default. With one, they wait until the thread has started.
     let Ok(signals) = Signals::new(SIGNALS) else { return };
-    second::or_here(|| {
-        if thread::Builder::new().spawn(|| wait(signals)).is_err() {
-            for signal in SIGNALS {
-                let _ = register_conditional_default(signal, Arc::new(AtomicBool::new(true)));
-            }
+    if thread::Builder::new().spawn(|| wait(signals)).is_err() {
+        for signal in SIGNALS {
+            let _ = register_conditional_default(signal, Arc::new(AtomicBool::new(true)));
         }
-    });
+    }
 }
 
 /// Waits for a signal, then for what is being written, and ends the process.

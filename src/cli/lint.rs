@@ -7,14 +7,13 @@ use clap::ValueHint;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
 use crate::adopt::folder::Mapping;
-use crate::check::{Judged, Understood, judge, judge_mapped};
+use crate::check::{LintResult, judge, judge_mapped};
 use crate::diagnostic::Diagnostic;
 use crate::lint::{Finding, Level};
 use crate::report::{self, FORMATS, Item, Report, Summary};
 use crate::source::{SourceMap, Span};
 use crate::store::LockFile;
 use crate::system::{Form, Lock};
-use crate::threads::second;
 use crate::world::{Piped, World};
 
 use super::exit::leave;
@@ -180,12 +179,9 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
             [(judged.len() > usize::from(!adopted.is_empty()), Form::Topology), (!adopted.is_empty(), Form::Files)];
         let forms: Vec<Form> = forms.into_iter().filter_map(|(is_there, form)| is_there.then_some(form)).collect();
         let rules = selection.rules(&forms);
-        // It knows only the texts of its own topology.
-        let cover = judged.first().filter(|_| judged.len() == 1).and_then(|(_, judged)| judged.cover.as_ref());
         let report = Report {
             sources: &sources,
             hidden: &hidden,
-            cover,
             checkout: checkout(world),
             topologies,
             rules,
@@ -204,7 +200,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
 }
 
 /// All paths that were checked. The hand-written files are the last of `judged`, under their first path.
-fn named<'p>(judged: &[(&'p str, Judged)], adopted: &'p [Utf8PathBuf]) -> Vec<report::Judged<'p>> {
+fn named<'p>(judged: &[(&'p str, LintResult)], adopted: &'p [Utf8PathBuf]) -> Vec<report::Judged<'p>> {
     let mut all: Vec<_> =
         judged.iter().map(|(path, judged)| report::Judged { path, complete: judged.complete }).collect();
     if let Some(last) = all.last().copied() {
@@ -228,9 +224,9 @@ struct Together<'j> {
     possible: usize,
 }
 
-fn together<'j>(judged: &'j [(&str, Judged)], selection: &Selection) -> Together<'j> {
+fn together<'j>(judged: &'j [(&str, LintResult)], selection: &Selection) -> Together<'j> {
     let mut all = Together { items: Vec::new(), allowed: Vec::new(), possible: 0 };
-    for (_, Judged { errors, findings, .. }) in judged {
+    for (_, LintResult { errors, findings, .. }) in judged {
         all.items.extend(errors.iter().map(Item::from));
         for finding in &findings.findings {
             match selection.judge(finding) {
@@ -293,7 +289,7 @@ fn explain_inputs(arguments: &Arguments, world: &dyn World, adopted: &[Utf8PathB
 }
 
 /// Whether a text that is no topology may be the file of another program.
-fn may_be_other(path: &str, judged: &Judged) -> bool {
+fn may_be_other(path: &str, judged: &LintResult) -> bool {
     let named = Utf8Path::new(path).extension().is_some_and(|ending| ending != "kdl");
     named && judged.errors.iter().any(|error| error.code == "syntax")
 }
@@ -333,22 +329,14 @@ fn inputs<'p>(
 }
 
 /// The result for each topology, with its name.
-fn judge_all<'p>(inputs: Vec<Input<'p>>, world: &dyn World, sources: &mut SourceMap) -> Vec<(&'p str, Judged)> {
-    let mut last: Option<Understood> = None;
+fn judge_all<'p>(inputs: Vec<Input<'p>>, world: &dyn World, sources: &mut SourceMap) -> Vec<(&'p str, LintResult)> {
     let one = |input: Input<'p>| {
-        // Only the claims of the last one stay in memory.
-        if let Some(earlier) = last.take() {
-            second::or_here(|| drop(earlier));
-        }
-        let (mut judged, understood) = match input.lock {
+        let mut judged = match input.lock {
             Ok(lock) => judge(world, &input.file, &lock, sources),
-            Err(errors) => (Judged { errors, ..Judged::default() }, Understood::default()),
+            Err(errors) => LintResult { errors, ..LintResult::default() },
         };
-        last = Some(understood);
         judged.errors.extend(input.unwritten);
         (input.name, judged)
     };
-    let all = inputs.into_iter().map(one).collect();
-    leave(last);
-    all
+    inputs.into_iter().map(one).collect()
 }

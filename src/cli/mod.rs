@@ -1,17 +1,14 @@
 //! The command line.
 
-mod ansible;
 mod bash;
 mod build;
 mod built;
 mod complete;
 mod diff;
-mod endless;
 mod exit;
 mod explain;
 mod fix;
 mod fmt;
-mod gitignore;
 mod graph;
 mod import;
 mod init;
@@ -26,8 +23,8 @@ mod parse;
 mod progress;
 mod prove;
 mod select;
-mod told;
 mod watch;
+mod watchdog;
 
 use camino::{Utf8Path, Utf8PathBuf};
 use clap::builder::{NonEmptyStringValueParser, TypedValueParser};

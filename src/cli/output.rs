@@ -138,6 +138,13 @@ pub(super) fn say(text: &str) {
     let _ = progress::beside(|| io::stderr().lock().write_all(text.as_bytes()));
 }
 
+/// Prints each sentence as a message of hacc.
+pub(super) fn warn(warnings: &[String]) {
+    for warning in warnings {
+        say(&format!("hacc: {warning}\n"));
+    }
+}
+
 /// A file, or standard input, that cannot be read.
 pub(super) fn unreadable(path: &str, error: &io::Error) -> Diagnostic {
     Diagnostic::new("unreadable", format!("cannot read {path}: {error}"))

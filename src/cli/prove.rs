@@ -168,10 +168,9 @@ fn subject(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) ->
             let lock = LockFile::read(world, sources, path)?;
             let topology = topology::load(world, path, sources)?;
             let hidden = secrecy::literals(&topology);
-            let (built, cover) = Cover::beside(sources, Some(&hidden), || topology::build(&topology, &lock.lock));
-            let system = built?.system;
+            let system = topology::build(&topology, &lock.lock)?.system;
             let derived = Derived::of(&system);
-            let cover = cover.unwrap_or_else(|| Cover::new(sources, &hidden));
+            let cover = Cover::new(sources, &hidden);
             leave(topology);
             Ok(Subject { system, derived, cover, errors: Vec::new() })
         }

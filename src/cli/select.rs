@@ -30,8 +30,8 @@ impl Selection {
     pub(super) fn unknown(&self) -> String {
         let mut wrong = String::new();
         for (flag, names) in [("--select", &self.select), ("--ignore", &self.ignore)] {
-            for name in names.iter().filter(|name| !rules::ALL.iter().any(|rule| matches(name, rule.name))) {
-                let family = !name.is_empty() && rules::ALL.iter().any(|rule| rule.name.starts_with(name.as_str()));
+            for name in names.iter().filter(|name| !rules::all().iter().any(|rule| matches(name, rule.name))) {
+                let family = !name.is_empty() && rules::all().iter().any(|rule| rule.name.starts_with(name.as_str()));
                 let hint = if family { format!("`{name}*` is every rule that begins with it") } else { hint(name) };
                 let _ = writeln!(wrong, "hacc: {flag}: there is no rule `{}`; {hint}", name.escape_debug());
             }
@@ -42,7 +42,7 @@ impl Selection {
     /// The rules that check clusters in one of these forms, and may have findings that are shown.
     pub(super) fn rules(&self, forms: &[Form]) -> Vec<&'static str> {
         let runs = |rule: &&&Rule| forms.iter().any(|form| rule.check.is_for(*form));
-        let rules = rules::ALL.iter().filter(runs).filter(|rule| rule.level >= self.level && self.has(rule.name));
+        let rules = rules::all().iter().filter(runs).filter(|rule| rule.level >= self.level && self.has(rule.name));
         rules.map(|rule| rule.name).collect()
     }
 

@@ -19,13 +19,10 @@ mod machines;
 pub mod model;
 mod pairs;
 mod read;
-mod rebuild;
-mod scope;
 
 pub use findings::Findings;
 pub use hidden::Secrecy;
-pub use read::{Half, sides};
-pub use rebuild::{MOST_CONTAINERS, Rebuild, Untold};
+pub use read::{UnrenderedSide, sides, sides_of_build};
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -36,7 +33,6 @@ use crate::ready::Target;
 use crate::source::Spanned;
 use crate::store::ManualEdit;
 use crate::system::System;
-use crate::threads;
 
 /// One of the two clusters that are compared.
 pub struct Side {
@@ -44,8 +40,6 @@ pub struct Side {
     pub name: String,
     /// The checked topology, and what follows from it.
     pub checked: Arc<Checked>,
-    /// The whole topology, if `checked` is only the part of it that a [build](Rebuild) concerns.
-    whole: Option<Arc<Checked>>,
     /// Its files. They hold the names of secrets instead of the values.
     pub tree: Tree,
     /// What its files are for.
@@ -73,7 +67,6 @@ impl Side {
         Self {
             name,
             checked: checked.into(),
-            whole: None,
             tree: Tree::default(),
             target: Target::Docker,
             services: Vec::new(),
@@ -84,12 +77,6 @@ impl Side {
             renamed_hosts: Vec::new(),
             secrets: Secrecy::default(),
         }
-    }
-
-    /// Its topology, with the parts that were not compared.
-    #[must_use]
-    pub fn whole(&self) -> &Checked {
-        self.whole.as_ref().unwrap_or(&self.checked)
     }
 }
 
@@ -187,27 +174,14 @@ pub fn compare_models<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
 /// Compares two sides.
 #[must_use]
 pub fn compare<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
-    let shared = is_large(&old.checked, &new.checked);
-    let (effects, (files, findings)) = threads::both(
-        shared,
-        || effects(old, new),
-        || threads::both(shared, || files::changes(old, new), || findings::findings(old, new)),
-    );
-    Difference { by_hand: files::by_hand(old, new, &files), files, findings, ..effects }
-}
-
-/// With fewer containers, threads cost a comparison more time than they save.
-const WORTH_THREADS: usize = 30;
-
-fn is_large(old: &Checked, new: &Checked) -> bool {
-    threads::pay(old.system.units.len().max(new.system.units.len()), WORTH_THREADS)
+    let (files, findings) = (files::changes(old, new), findings::findings(old, new));
+    Difference { by_hand: files::by_hand(old, new, &files), files, findings, ..effects(old, new) }
 }
 
 /// Only the changes of the model, and their effect on running containers. Files and findings are not compared: their lists are empty.
 #[must_use]
 pub fn effects<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
-    let shared = is_large(&old.checked, &new.checked);
-    let (mut model, mut impact) = threads::both(shared, || model::changes(old, new), || impact::impact(old, new));
+    let (mut model, mut impact) = (model::changes(old, new), impact::impact(old, new));
     hidden::tell(old, new, &mut model);
     hidden::redact_impact(new, &mut impact);
     if new.target == Target::Kubernetes {

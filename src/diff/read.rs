@@ -9,49 +9,43 @@ use std::sync::Arc;
 use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashMap;
 
-use crate::check::{Checked, check, without_rules};
+use crate::check::{Checked, check};
 use crate::diagnostic::Diagnostic;
 use crate::plan::templates::Templates;
-use crate::plan::{COMPOSE, Fill, Input, Planned, Tree, UserFiles, hashes, manifests, masks, planned, top};
-use crate::ready::{Asked, FOR_ANSIBLE, FOR_KUBERNETES, GENERATOR, Ready, Target};
-use crate::secrecy::{ANOTHER, KnownValues, NOT_SHOWN, by_name, in_texts, instead_of_names, is_withheld, repeated};
+use crate::plan::{COMPOSE, Input, Planned, Tree, UserFiles, hashes, manifests, masks, planned};
+use crate::ready::{BuildInputs, FOR_ANSIBLE, FOR_KUBERNETES, SecretOptions, Target};
+use crate::secrecy::{ANOTHER, KnownValues, NOT_SHOWN, by_name, in_texts, instead_of_names, repeated};
 use crate::secrets::{FingerprintKey, Need};
 use crate::source::SourceMap;
-use crate::store::{Facts, LockFile, ManualEdit, Standing};
-use crate::system::{Lock, Secret, System};
-use crate::threads;
+use crate::store::{LockFile, ManualEdit, OutputDir};
+use crate::system::{Secret, System};
 use crate::values::SecretSource;
 use crate::world::{World, why};
 
 use super::hidden::hide_clear;
 use super::machines::follow;
-use super::{ByHand, Secrecy, Side, is_large};
+use super::{ByHand, Secrecy, Side};
 
 /// A side that was read, before its files are created: only both sides together show which secrets changed.
-pub struct Half {
+pub struct UnrenderedSide {
     name: String,
     /// Secrets that are known to have changed, whatever their fingerprints.
     made: BTreeSet<String>,
     checked: Arc<Checked>,
-    /// The whole topology, if `checked` is a part of it.
-    whole: Option<Arc<Checked>>,
     origin: Origin,
     /// What its files are for; a topology has files for both targets.
     target: Option<Target>,
 }
 
-/// How a topology is read: with the rules or without.
-type Reading = fn(&dyn World, &Utf8Path, &Lock, &mut SourceMap) -> Result<Checked, Vec<Diagnostic>>;
-
 /// Where a side comes from.
 enum Origin {
     /// A topology with the files beside it.
-    Topology(Arc<Ready>),
+    Topology(Arc<BuildInputs>),
     /// An output folder.
-    Folder(Arc<Standing>),
+    Folder(Arc<OutputDir>),
 }
 
-impl Half {
+impl UnrenderedSide {
     /// The topology at `path`; `world` may be a past revision.
     ///
     /// # Errors
@@ -59,31 +53,25 @@ impl Half {
     pub fn topology(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> Result<Self, Vec<Diagnostic>> {
         let lock = LockFile::read(world, sources, path)?;
         let checked = check(world, path, &lock.lock, sources)?;
-        let asked = Asked { need: Need::AtHand, new_secrets: false };
-        let ready = Ready::of(world, path, &checked, lock, asked, sources)?;
-        Ok(Self::ready(world.name(path).into_string(), Arc::new(checked), Arc::new(ready)))
+        let options = SecretOptions { need: Need::AtHand, new_secrets: false };
+        let inputs = BuildInputs::of(world, path, &checked, lock, options, sources)?;
+        Ok(Self::from_inputs(world.name(path).into_string(), Arc::new(checked), Arc::new(inputs)))
     }
 
     /// A topology that was read before. Secrets that were generated again for it count as changed, and so do stored
     /// ones with another length than the declared one, which have no fingerprint.
     #[must_use]
-    pub fn ready(name: String, checked: Arc<Checked>, ready: Arc<Ready>) -> Self {
-        let known: BTreeSet<&str> = ready.values.known().map(|(name, _)| name).collect();
-        let stored: BTreeSet<&str> = ready.kept.secrets.values().map(|(name, _)| name).collect();
+    pub fn from_inputs(name: String, checked: Arc<Checked>, inputs: Arc<BuildInputs>) -> Self {
+        let known: BTreeSet<&str> = inputs.values.known().map(|(name, _)| name).collect();
+        let stored: BTreeSet<&str> = inputs.kept.secrets.values().map(|(name, _)| name).collect();
         let generated = checked.system.secrets.values().filter(|of| matches!(of.source, SecretSource::Generate(_)));
         let unfit = generated.map(|of| &*of.name.value).filter(|name| stored.contains(name) && !known.contains(name));
-        let made = ready.kept.made().chain(unfit).map(str::to_owned).collect();
-        Self { name, made, checked, whole: None, origin: Origin::Topology(ready), target: None }
+        let made = inputs.kept.made().chain(unfit).map(str::to_owned).collect();
+        Self { name, made, checked, origin: Origin::Topology(inputs), target: None }
     }
 
-    /// The same, of which only this part is compared.
-    pub(super) fn only(self, part: Checked) -> Self {
-        Self { checked: Arc::new(part), whole: Some(self.checked), ..self }
-    }
-
-    /// All its claims. A secret in one part stays hidden in the others.
     fn system(&self) -> &System {
-        &self.whole.as_ref().unwrap_or(&self.checked).system
+        &self.checked.system
     }
 
     /// The topology from which the output folder `out` was built. `key` is the key of the fingerprints there, if
@@ -97,31 +85,12 @@ impl Half {
         key: Option<FingerprintKey>,
         sources: &mut SourceMap,
     ) -> Result<Self, Vec<Diagnostic>> {
-        Self::built(world, out, Arc::new(Standing::look(out, key)?), (None, check), sources)
+        Self::built(world, Arc::new(OutputDir::look(out, key)?), sources)
     }
 
-    /// The same for a folder that is open, without findings. `said` is its topology, or a part of it.
-    ///
-    /// # Errors
-    /// As for [`Half::folder`].
-    pub(super) fn standing(
-        world: &dyn World,
-        out: &Utf8Path,
-        standing: Arc<Standing>,
-        said: &str,
-        sources: &mut SourceMap,
-    ) -> Result<Self, Vec<Diagnostic>> {
-        Self::built(world, out, standing, (Some(said), without_rules), sources)
-    }
-
-    fn built(
-        world: &dyn World,
-        out: &Utf8Path,
-        standing: Arc<Standing>,
-        (said, read): (Option<&str>, Reading),
-        sources: &mut SourceMap,
-    ) -> Result<Self, Vec<Diagnostic>> {
-        let (facts, _) = standing.built().map_err(|problem| vec![*problem])?;
+    fn built(world: &dyn World, dir: Arc<OutputDir>, sources: &mut SourceMap) -> Result<Self, Vec<Diagnostic>> {
+        let out = dir.path();
+        let (facts, _) = dir.built().map_err(|problem| vec![*problem])?;
         if facts.topology.ends_with(FOR_ANSIBLE) {
             return Err(vec![
                 Diagnostic::new("out-for-ansible", format!("`{out}` holds a playbook, not the files of the hosts"))
@@ -129,19 +98,19 @@ impl Half {
             ]);
         }
         let target = if facts.topology.ends_with(FOR_KUBERNETES) { Target::Kubernetes } else { Target::Docker };
-        let built = Built { below: world, out, said: said.unwrap_or(&facts.said), lock: &facts.lock };
+        let built = Built { below: world, out, said: &facts.said, lock: &facts.lock };
         let path = out.join(SAID);
         let lock = LockFile::read(&built, sources, &path)?;
-        let checked = read(&built, &path, &lock.lock, sources)
+        let checked = check(&built, &path, &lock.lock, sources)
             .map_err(|problems| not_understood(out, &facts.generator, problems))?;
-        let (name, origin) = (out.to_string(), Origin::Folder(standing));
-        Ok(Self { name, made: BTreeSet::new(), checked: Arc::new(checked), whole: None, origin, target: Some(target) })
+        let (name, origin) = (out.to_string(), Origin::Folder(dir));
+        Ok(Self { name, made: BTreeSet::new(), checked: Arc::new(checked), origin, target: Some(target) })
     }
 
     /// The key of the fingerprints of its secrets.
     pub fn key(&self) -> Option<&FingerprintKey> {
         match &self.origin {
-            Origin::Topology(ready) => ready.values.key(),
+            Origin::Topology(inputs) => inputs.values.key(),
             Origin::Folder(_) => None,
         }
     }
@@ -150,8 +119,8 @@ impl Half {
     /// of their key.
     fn prints(&self, key: &FingerprintKey) -> (String, BTreeMap<String, String>) {
         match &self.origin {
-            Origin::Topology(ready) => (key.id(), ready.values.prints(key)),
-            Origin::Folder(standing) => match standing.built() {
+            Origin::Topology(inputs) => (key.id(), inputs.values.prints(key)),
+            Origin::Folder(dir) => match dir.built() {
                 Ok((facts, Some(id))) => (id.to_owned(), facts.values.clone()),
                 _ => (String::new(), BTreeMap::new()),
             },
@@ -160,7 +129,7 @@ impl Half {
 
     fn templates(&self) -> Option<&Templates> {
         match &self.origin {
-            Origin::Topology(ready) => Some(&ready.templates),
+            Origin::Topology(inputs) => Some(&inputs.templates),
             Origin::Folder(_) => None,
         }
     }
@@ -170,22 +139,21 @@ impl Half {
         target: Target,
         templates: &Templates,
         changed: &BTreeSet<String>,
-        fill: Fill<'_>,
     ) -> Result<Planned, Vec<Diagnostic>> {
         let checked = &*self.checked;
         let secrets = masks(&checked.system, changed);
         let built;
         let files = match &self.origin {
-            Origin::Topology(ready) => &ready.files,
-            Origin::Folder(standing) => {
-                built = UserFiles::built(&checked.system, standing.copies());
+            Origin::Topology(inputs) => &inputs.files,
+            Origin::Folder(dir) => {
+                built = UserFiles::built(&checked.system, dir.copies());
                 &built
             }
         };
         let Checked { system, derived, .. } = checked;
         let input = Input { system, derived, secrets: &secrets, templates, files };
         match target {
-            Target::Docker => planned(&input, fill),
+            Target::Docker => planned(&input),
             Target::Kubernetes => manifests(&input),
         }
     }
@@ -195,108 +163,77 @@ impl Half {
 ///
 /// # Errors
 /// Values that a target grammar cannot hold, templates that fail, a folder that cannot be read.
-pub fn sides(old: Half, new: Half) -> Result<(Side, Side), Vec<Diagnostic>> {
-    Plans::of(old, new, None)?.sides()
+pub fn sides(old: UnrenderedSide, new: UnrenderedSide) -> Result<(Side, Side), Vec<Diagnostic>> {
+    let target = old.target.or(new.target).unwrap_or_default();
+    if new.target.is_some_and(|other| other != target) {
+        let message =
+            format!("one of `{}` and `{}` is for Kubernetes, and the other for hosts with Docker", old.name, new.name);
+        return Err(vec![
+            Diagnostic::new("targets-differ", message)
+                .note("they have no file in common")
+                .help("compare each of them with the topology"),
+        ]);
+    }
+    // If nothing was generated yet there is no key; no fingerprint is shown or stored, so any key will do.
+    let key = old.key().or(new.key()).cloned().unwrap_or_else(|| FingerprintKey::new([0; 32]));
+    let ((old_id, before), (new_id, after)) = (old.prints(&key), new.prints(&key));
+    let differs =
+        |(name, print): (&String, &String)| before.get(name).is_some_and(|old| old != print).then(|| name.clone());
+    let mut changed: BTreeSet<String> =
+        if old_id == new_id { after.iter().filter_map(differs).collect() } else { BTreeSet::new() };
+    changed.extend(new.made.iter().filter(|name| before.contains_key(*name)).cloned());
+    changed.extend(generated_again(old.system(), new.system()));
+    // A folder does not store the user's templates: if it was built with some, those of the other side stand in.
+    let standard = Templates::standard();
+    let [here, there] = [(&old, &new), (&new, &old)].map(|(own, other)| {
+        let borrowed = other.templates().filter(|_| own.system().templates.is_some());
+        own.templates().or(borrowed).unwrap_or(&standard)
+    });
+    let (old_plan, new_plan) = (old.plan(target, here, &BTreeSet::new())?, new.plan(target, there, &changed)?);
+    let mut known = KnownValues::default();
+    new.tell(&mut known, &changed);
+    old.tell(&mut known, &BTreeSet::new());
+    let compared = withheld::compare([(&old, &old_plan.tree), (&new, &new_plan.tree)], target);
+    for (side, plan, mask) in [(&old, &old_plan, NOT_SHOWN), (&new, &new_plan, ANOTHER)] {
+        side.recover(&plan.tree, mask, &mut known);
+        let system = side.system();
+        let again = repeated(system, [old.system(), new.system()]);
+        in_texts(system).chain(instead_of_names(system)).chain(again).for_each(|value| known.add(mask, value));
+    }
+    let known = Arc::new(known);
+    let mut old = old.complete(old_plan, Secrecy { known: Arc::clone(&known), ..Secrecy::default() })?;
+    let mut new = new.complete(new_plan, Secrecy { changed, known, withheld: false })?;
+    (old.target, new.target) = (target, target);
+    withheld::settle(compared, &mut old.tree, &new.tree);
+    follow(&mut old, &new);
+    let systems = [&old.checked.system, &new.checked.system];
+    (old.tree, new.tree) = hide_clear(systems, std::mem::take(&mut old.tree), std::mem::take(&mut new.tree));
+    Ok((old, new))
 }
 
-/// The paths of the only files that can differ between two sides.
-pub(super) type Touched<'a> = &'a BTreeSet<&'a str>;
-
-/// Two sides with their planned files.
-pub(super) struct Plans<'a> {
-    halves: [(Half, Planned); 2],
-    target: Target,
-    /// Secrets with another value.
-    changed: BTreeSet<String>,
-    touched: Option<Touched<'a>>,
+/// The same for a build of the topology at `path`, before it writes into `out`.
+///
+/// # Errors
+/// As for [`sides`] and [`UnrenderedSide::folder`].
+pub fn sides_of_build(
+    world: &dyn World,
+    out: &Arc<OutputDir>,
+    path: &Utf8Path,
+    checked: &Arc<Checked>,
+    inputs: &Arc<BuildInputs>,
+    sources: &mut SourceMap,
+) -> Result<(Side, Side), Vec<Diagnostic>> {
+    let new = UnrenderedSide::from_inputs(world.name(path).into_string(), Arc::clone(checked), Arc::clone(inputs));
+    sides(UnrenderedSide::built(world, Arc::clone(out), sources)?, new)
 }
 
-impl<'a> Plans<'a> {
-    /// Plans both sides. If it is known which files are `touched`, the others get a text only if the [impact](super::impact) needs it.
-    pub(super) fn of(old: Half, new: Half, touched: Option<Touched<'a>>) -> Result<Self, Vec<Diagnostic>> {
-        let target = old.target.or(new.target).unwrap_or_default();
-        if new.target.is_some_and(|other| other != target) {
-            let message = format!(
-                "one of `{}` and `{}` is for Kubernetes, and the other for hosts with Docker",
-                old.name, new.name
-            );
-            return Err(vec![
-                Diagnostic::new("targets-differ", message)
-                    .note("they have no file in common")
-                    .help("compare each of them with the topology"),
-            ]);
-        }
-        // If nothing was generated yet there is no key; no fingerprint is shown or stored, so any key will do.
-        let key = old.key().or(new.key()).cloned().unwrap_or_else(|| FingerprintKey::new([0; 32]));
-        let ((old_id, before), (new_id, after)) = (old.prints(&key), new.prints(&key));
-        let differs =
-            |(name, print): (&String, &String)| before.get(name).is_some_and(|old| old != print).then(|| name.clone());
-        let mut changed: BTreeSet<String> =
-            if old_id == new_id { after.iter().filter_map(differs).collect() } else { BTreeSet::new() };
-        changed.extend(new.made.iter().filter(|name| before.contains_key(*name)).cloned());
-        changed.extend(generated_again(old.system(), new.system()));
-        // A folder does not store the user's templates: if it was built with some, those of the other side stand in.
-        let standard = Templates::standard();
-        let [here, there] = [(&old, &new), (&new, &old)].map(|(own, other)| {
-            let borrowed = other.templates().filter(|_| own.system().templates.is_some());
-            own.templates().or(borrowed).unwrap_or(&standard)
-        });
-        // On a host with packages, a file gets its path after its text.
-        let hosts = [&old, &new].into_iter().flat_map(|half| half.checked.system.hosts.values());
-        let packaged: BTreeSet<&str> =
-            hosts.filter(|of| of.packages.is_some()).map(|of| of.name.value.as_str()).collect();
-        let may_differ =
-            |path: &str, _: &str| touched.is_none_or(|paths| paths.contains(path)) || packaged.contains(top(path));
-        let is_needed = |path: &str, template: &str| template == COMPOSE || may_differ(path, template);
-        let (old_plan, new_plan) = threads::both(
-            is_large(&old.checked, &new.checked),
-            || old.plan(target, here, &BTreeSet::new(), Fill::Only(&may_differ)),
-            || new.plan(target, there, &changed, Fill::Only(&is_needed)),
-        );
-        let (mut old_plan, new_plan) = (old_plan?, new_plan?);
-        if touched.is_some() {
-            old_plan.tree.take_kept(&new_plan.tree);
-        }
-        Ok(Self { halves: [(old, old_plan), (new, new_plan)], target, changed, touched })
-    }
-
-    /// The files of the new side.
-    pub(super) const fn new_files(&self) -> &Tree {
-        &self.halves[1].1.tree
-    }
-
-    /// Both sides, complete.
-    pub(super) fn sides(self) -> Result<(Side, Side), Vec<Diagnostic>> {
-        let Self { halves: [(old, old_plan), (new, new_plan)], target, changed, touched } = self;
-        let mut known = KnownValues::default();
-        new.tell(&mut known, &changed);
-        old.tell(&mut known, &BTreeSet::new());
-        let compared = withheld::compare([(&old, &old_plan.tree), (&new, &new_plan.tree)], target);
-        for (side, plan, mask) in [(&old, &old_plan, NOT_SHOWN), (&new, &new_plan, ANOTHER)] {
-            side.recover(&plan.tree, mask, &mut known);
-            let system = side.system();
-            let again = repeated(system, [old.system(), new.system()]);
-            in_texts(system).chain(instead_of_names(system)).chain(again).for_each(|value| known.add(mask, value));
-        }
-        let known = Arc::new(known);
-        let mut old = old.complete(old_plan, Secrecy { known: Arc::clone(&known), ..Secrecy::default() }, touched)?;
-        let mut new = new.complete(new_plan, Secrecy { changed, known, withheld: false }, touched)?;
-        (old.target, new.target) = (target, target);
-        withheld::settle(compared, &mut old.tree, &new.tree);
-        follow(&mut old, &new);
-        let systems = [&old.checked.system, &new.checked.system];
-        (old.tree, new.tree) = hide_clear(systems, std::mem::take(&mut old.tree), std::mem::take(&mut new.tree));
-        Ok((old, new))
-    }
-}
-
-impl Half {
+impl UnrenderedSide {
     /// Adds the available values of secrets, in all forms that files hold, under their names.
     fn tell(&self, known: &mut KnownValues, changed: &BTreeSet<String>) {
-        if let Origin::Topology(ready) = &self.origin {
-            let hashes = hashes(self.system(), &ready.values);
+        if let Origin::Topology(inputs) = &self.origin {
+            let hashes = hashes(self.system(), &inputs.values);
             let hashes: Vec<(String, String)> = hashes.map(|(name, hash)| (name.to_owned(), hash)).collect();
-            let values = ready.values.known().chain(ready.kept.secrets.values());
+            let values = inputs.values.known().chain(inputs.kept.secrets.values());
             let hashes = hashes.iter().map(|(name, hash)| (name.as_str(), hash.as_str()));
             for (name, value) in values.chain(hashes) {
                 known.add(&by_name(name, changed), value);
@@ -304,30 +241,21 @@ impl Half {
         }
     }
 
-    fn complete(
-        self,
-        plan: Planned,
-        mut secrets: Secrecy,
-        touched: Option<Touched<'_>>,
-    ) -> Result<Side, Vec<Diagnostic>> {
-        let Self { name, checked, whole, origin, .. } = self;
+    fn complete(self, plan: Planned, mut secrets: Secrecy) -> Result<Side, Vec<Diagnostic>> {
+        let Self { name, checked, origin, .. } = self;
         let Planned { tree, services, objects } = plan;
         let is_built = matches!(origin, Origin::Folder(_));
         secrets.withheld = is_built;
         let own_compose = match &origin {
-            Origin::Topology(ready) => ready.templates.replaced().any(|(name, _)| name == COMPOSE),
+            Origin::Topology(inputs) => inputs.templates.replaced().any(|(name, _)| name == COMPOSE),
             // The templates of that build are not known.
             Origin::Folder(_) => checked.system.templates.is_some(),
         };
         let (tree, by_hand) = match origin {
             Origin::Topology(_) => (tree, Vec::new()),
-            Origin::Folder(standing) => {
-                let exact = |facts: &Facts| facts.generator == GENERATOR && !is_withheld(&facts.said);
-                let exact = standing.built().is_ok_and(|(facts, _)| exact(facts));
-                as_written(&standing, &name, tree, exact && checked.system.templates.is_none(), touched)?
-            }
+            Origin::Folder(dir) => as_written(&dir, &name, tree)?,
         };
-        Ok(Side { whole, tree, services, objects, own_compose, is_built, by_hand, secrets, ..Side::new(name, checked) })
+        Ok(Side { tree, services, objects, own_compose, is_built, by_hand, secrets, ..Side::new(name, checked) })
     }
 }
 
@@ -344,50 +272,38 @@ fn generated_again<'a>(old: &'a System, new: &'a System) -> impl Iterator<Item =
 
 /// The files of an output folder as they were written, and their changes since. If this hacc would write another text
 /// today (or its templates are no longer available), the text on the disk counts; files with secrets are never read.
-/// `exact`: that cannot happen.
-fn as_written(
-    standing: &Standing,
-    name: &str,
-    tree: Tree,
-    exact: bool,
-    touched: Option<Touched<'_>>,
-) -> Result<(Tree, Vec<ByHand>), Vec<Diagnostic>> {
+fn as_written(dir: &OutputDir, name: &str, tree: Tree) -> Result<(Tree, Vec<ByHand>), Vec<Diagnostic>> {
     let unreadable = |error: &io::Error| {
         let message = format!("`{name}` cannot be read: {}", why(error));
         vec![Diagnostic::new("out-unreadable", message).help("run hacc as a user that can read the whole folder")]
     };
-    let is_wanted = |path: &str| touched.is_none_or(|paths| paths.contains(path));
-    let changed = standing.changed_by_hand(&is_wanted).map_err(|error| unreadable(&error))?;
+    let changed = dir.changed_by_hand().map_err(|error| unreadable(&error))?;
     let edited: BTreeSet<&str> = changed.iter().map(|(path, _)| path.as_str()).collect();
-    let is_compared = |path: &str| is_wanted(path) && !edited.contains(path);
-    // A part of a topology may give other texts than the whole one did.
-    let exact = exact && touched.is_none();
-    let tree =
-        if exact { tree } else { as_it_stands(standing, tree, is_compared).map_err(|error| unreadable(&error))? };
+    let is_compared = |path: &str| !edited.contains(path);
+    let tree = as_it_stands(dir, tree, is_compared).map_err(|error| unreadable(&error))?;
     let mut by_hand = Vec::with_capacity(changed.len());
     for (path, hand) in changed {
         let text = match hand {
-            ManualEdit::Edited => standing.text(&path).map_err(|error| unreadable(&error))?,
+            ManualEdit::Edited => dir.text(&path).map_err(|error| unreadable(&error))?,
             ManualEdit::Mode | ManualEdit::Removed => Vec::new(),
         };
-        let secret =
-            standing.held_secret(&path) || tree.get(path.as_str().into()).is_none_or(|artifact| artifact.secret);
+        let secret = dir.held_secret(&path) || tree.get(path.as_str().into()).is_none_or(|artifact| artifact.secret);
         by_hand.push(ByHand { path, hand, text, secret });
     }
     Ok((tree, by_hand))
 }
 
 /// The tree with the texts of the folder where others would be written today.
-fn as_it_stands(standing: &Standing, tree: Tree, is_compared: impl Fn(&str) -> bool) -> io::Result<Tree> {
+fn as_it_stands(dir: &OutputDir, tree: Tree, is_compared: impl Fn(&str) -> bool) -> io::Result<Tree> {
     let mut artifacts = tree.into_artifacts();
     for artifact in &mut artifacts {
         let path = artifact.path().as_str();
         if !artifact.is_masked()
             && is_compared(path)
-            && !standing.held_secret(path)
-            && standing.wrote(path, &artifact.body.bytes()) == Some(false)
+            && !dir.held_secret(path)
+            && dir.wrote(path, &artifact.body.bytes()) == Some(false)
         {
-            artifact.body = standing.text(path)?.into();
+            artifact.body = dir.text(path)?.into();
         }
     }
     Ok(Tree::new(artifacts).unwrap_or_default())

@@ -9,7 +9,7 @@ use super::shorten::without;
 use crate::check::{Checked, check};
 use crate::diagnostic::Diagnostic;
 use crate::plan::Tree;
-use crate::ready::{Asked, Ready};
+use crate::ready::{BuildInputs, SecretOptions, Target};
 use crate::secrecy::{passwords_in, secrets_in, without_secrets};
 use crate::secrets::Need;
 use crate::source::{SourceMap, Span};
@@ -120,8 +120,15 @@ pub(super) fn made(text: &str, secrets: &BTreeMap<String, String>) -> Result<(Ch
     }
     let world = variables(&checked.system).fold(world, |world, name| world.var(name, "stand-in"));
     let lock = LockFile::read(&world, &mut sources, path)?;
-    let ready = Ready::of(&world, path, &checked, lock, Asked { need: Need::All, new_secrets: true }, &mut sources)?;
-    let tree = ready.tree(&checked, &ready.values)?;
+    let inputs = BuildInputs::of(
+        &world,
+        path,
+        &checked,
+        lock,
+        SecretOptions { need: Need::All, new_secrets: true },
+        &mut sources,
+    )?;
+    let tree = inputs.tree(&checked, Target::Docker)?;
     Ok((checked, tree))
 }
 

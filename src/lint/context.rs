@@ -1,13 +1,13 @@
 //! What rules read: the claims, what follows from them, and tables that several rules need.
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
-use std::sync::OnceLock;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::derive::availability::Clusters;
 use crate::derive::{BrokerConf, Derived, Group};
-use crate::system::{Component, Id, ProcessClaim, System, Unit, VrrpClaim};
+use crate::system::{Component, Coverage, Id, ProcessClaim, System, Unit, VrrpClaim};
 
 use super::chains::{Chain, chains};
 use super::clients::Clients;
@@ -28,19 +28,25 @@ pub struct Context<'a> {
 /// Each table is made by the first rule that asks for it.
 #[derive(Default)]
 pub(super) struct Tables<'a> {
-    broker_clusters: OnceLock<Vec<brokers::Cluster<'a>>>,
-    consul_clusters: OnceLock<Vec<servers::Cluster<'a>>>,
-    availability: OnceLock<Clusters<'a>>,
-    settings: OnceLock<Settings<'a>>,
-    confs: OnceLock<BTreeMap<Id<Component>, BrokerConf<'a>>>,
-    chains: OnceLock<Vec<Chain<'a>>>,
-    clients: OnceLock<Clients<'a>>,
-    forwarding: OnceLock<Forwarding<'a>>,
-    likely: OnceLock<Likely<'a>>,
-    processes: OnceLock<FxHashMap<Id<Unit>, &'a ProcessClaim>>,
+    broker_clusters: OnceCell<Vec<brokers::Cluster<'a>>>,
+    consul_clusters: OnceCell<Vec<servers::Cluster<'a>>>,
+    availability: OnceCell<Clusters<'a>>,
+    settings: OnceCell<Settings<'a>>,
+    confs: OnceCell<BTreeMap<Id<Component>, BrokerConf<'a>>>,
+    chains: OnceCell<Vec<Chain<'a>>>,
+    clients: OnceCell<Clients<'a>>,
+    forwarding: OnceCell<Forwarding<'a>>,
+    likely: OnceCell<Likely<'a>>,
+    processes: OnceCell<FxHashMap<Id<Unit>, &'a ProcessClaim>>,
 }
 
 impl<'a> Context<'a> {
+    /// Whether every part of the cluster was read. A rule that concludes from a missing part asks this first; `tests/partial.rs`
+    /// finds one that does not.
+    pub fn is_complete(&self) -> bool {
+        self.system.coverage == Coverage::Closed
+    }
+
     /// VRRP groups in which each unit occurs once. A unit with two instances for one address is reported by
     /// `vip-declared-twice`; comparing these two as peers would only repeat that.
     pub fn groups(&self) -> impl Iterator<Item = &'a Group<VrrpClaim>> {

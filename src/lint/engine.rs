@@ -4,7 +4,6 @@ use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
 use crate::source::Spanned;
 use crate::system::{Allow, Coverage, Form, System};
-use crate::threads;
 
 use super::allow::Allows;
 use super::context::{Context, Tables};
@@ -45,25 +44,10 @@ impl Outcome {
     }
 }
 
-/// Rules that conclude from what is *missing* in other components. They do not run if a part of the topology could not
-/// be read. `tests/partial.rs` breaks every good example of every page, part by part: it fails if a rule is missing
-/// here.
-const CONCLUDE_FROM_ABSENCE: &[&str] = &[
-    "entry-narrower-than-balancer",
-    "expectation-unmet",
-    "port-unused",
-    "published-on-loopback",
-    "registration-unread",
-    "vip-bypassed",
-];
-
 /// Rules whose findings depend on the date, or on files that only some checkouts have. Their `allow` is never unused.
 const DEPEND_ON_CHECKOUT: &[&str] = &["certificate-expired", "certificate-unchecked", "tls-file-unusable"];
 
-/// With fewer containers, threads cost more time than they save.
-pub const WORTH_THREADS: usize = 200;
-
-/// Runs every rule. If the system's coverage is open, those that conclude from missing parts are left out.
+/// Runs every rule.
 #[must_use]
 pub fn run(system: &System, derived: &Derived) -> Outcome {
     let tables = Tables::default();
@@ -71,25 +55,12 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
     let mut accepted = Allows::new(&system.allows);
     let mut outcome = Outcome { errors: unknown_rules(&system.allows), ..Outcome::default() };
 
-    let open = system.coverage != Coverage::Closed;
-    let judge = |rule: &&'static Rule| {
-        let mut sink = Sink::new(rule, system.form);
-        if let Check::Claims(check) | Check::Files(check) | Check::Both(check) = rule.check
-            && rule.check.is_for(system.form)
-            && !(open && CONCLUDE_FROM_ABSENCE.contains(&rule.name))
-        {
+    for rule in rules::all().iter().filter(|rule| rule.check.is_for(system.form)) {
+        if let Check::Claims(check) | Check::Files(check) | Check::Both(check) = rule.check {
+            let mut sink = Sink::new(rule, system.form);
             check(&context, &mut sink);
+            outcome.take(sink, &mut accepted);
         }
-        sink
-    };
-    let sinks: Vec<Sink> = if threads::pay(system.units.len(), WORTH_THREADS) {
-        threads::lots(rules::ALL, 1, |rule| judge(&rule[0]))
-    } else {
-        rules::ALL.iter().map(judge).collect()
-    };
-    outcome.findings.reserve(sinks.iter().map(Sink::count).sum());
-    for sink in sinks {
-        outcome.take(sink, &mut accepted);
     }
     let mut unused = accepted.unused();
     unused.retain(|allow| !DEPEND_ON_CHECKOUT.contains(&allow.rule.value.as_str()));
@@ -97,7 +68,7 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
         Coverage::Closed => true,
         Coverage::Open { missing } => system.form == Form::Files && missing.is_empty(),
     };
-    for rule in rules::ALL.iter().filter(|_| all_read) {
+    for rule in rules::all().iter().filter(|_| all_read) {
         if let Check::Allows(check) = rule.check {
             let mut sink = Sink::new(rule, system.form);
             check(&context, &unused, &mut sink);
@@ -149,7 +120,7 @@ fn sort<T>(list: &mut [T], finding: fn(&T) -> &Finding) {
 }
 
 fn unknown_rules(allows: &[Allow]) -> Vec<Diagnostic> {
-    let known = |name: &str| rules::ALL.iter().any(|rule: &&Rule| rule.name == name);
+    let known = |name: &str| rules::all().iter().any(|rule: &&Rule| rule.name == name);
     let unknown = allows.iter().filter(|allow| !known(&allow.rule.value));
     unknown
         .map(|allow| {

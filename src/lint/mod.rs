@@ -1,4 +1,4 @@
-//! Rules: one Rust file and one Markdown page each, registered by one line in `rules/mod.rs`.
+//! Rules: one Rust file and one Markdown page each, registered in the `mod.rs` of its folder.
 //!
 //! A rule reads the claims and what is derived from them, and reports [findings](Finding); the [engine](run) sorts them
 //! and removes those that an `allow` accepts. Every rule is linear in the number of claims: members are grouped by
@@ -8,7 +8,6 @@ mod allow;
 mod apart;
 mod balancers;
 mod brokers;
-mod catalogue;
 mod chains;
 mod clients;
 mod context;
@@ -35,9 +34,8 @@ mod servers;
 mod settings;
 mod widths;
 
-pub use catalogue::Entry;
 pub use context::Context;
-pub use engine::{Allowed, Outcome, WORTH_THREADS, run};
+pub use engine::{Allowed, Outcome, run};
 pub use finding::{Confidence, Finding, Fix, Level};
 pub(crate) use proxies::{connecting, time, unnoticed};
 pub use rule::{Check, FindingBuilder, Rule, Sink};
@@ -45,11 +43,11 @@ pub use rule::{Check, FindingBuilder, Rule, Sink};
 /// The rule with this name.
 #[must_use]
 pub fn rule(name: &str) -> Option<&'static Rule> {
-    rules::ALL.iter().copied().find(|rule| rule.name == name)
+    rules::all().iter().copied().find(|rule| rule.name == name)
 }
 
 /// The name of the rule that was probably meant by `name`.
 #[must_use]
 pub fn similar_rule(name: &str) -> Option<&'static str> {
-    crate::suggest::closest(name, rules::ALL.iter().map(|rule| rule.name))
+    crate::suggest::closest(name, rules::all().iter().map(|rule| rule.name))
 }

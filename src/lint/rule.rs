@@ -56,11 +56,6 @@ impl Sink {
         Self { rule, form, findings: Vec::new() }
     }
 
-    /// How many findings it has.
-    pub(super) const fn count(&self) -> usize {
-        self.findings.len()
-    }
-
     /// The findings. Members that use one file have the same mistakes in it: each is there once.
     pub(super) fn into_findings(mut self) -> Vec<Finding> {
         if self.form == Form::Files {

@@ -1,13 +1,12 @@
 //! What is known of one cluster, as its files are now.
 
-use std::borrow::Cow;
 use std::cell::OnceCell;
 
 use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashSet;
 
 use super::targets::Target;
-use crate::check::{Judged, Understood, judge_files, understand};
+use crate::check::{LintResult, judge_files, understand};
 use crate::diagnostic::Diagnostic;
 use crate::report::{self, Item};
 use crate::schema::{Mention, Schema, mentions};
@@ -23,14 +22,14 @@ pub(super) struct Analysis {
     target: Target,
     pub sources: SourceMap,
     /// Of a topology.
-    understood: Option<Understood>,
+    understood: Option<crate::check::Analysis>,
     /// What hacc chose for it at earlier builds.
     pub lock: Lock,
     /// The texts of a topology, as KDL.
     documents: OnceCell<Vec<Document>>,
     /// The pieces that `use` brings in, with their values.
     pieces: OnceCell<Vec<Document>>,
-    judged: OnceCell<Judged>,
+    judged: OnceCell<LintResult>,
 }
 
 impl Analysis {
@@ -81,7 +80,7 @@ impl Analysis {
     }
 
     /// Errors and findings.
-    pub(super) fn judged(&self) -> &Judged {
+    pub(super) fn judged(&self) -> &LintResult {
         self.judged.get_or_init(|| self.understood.as_ref().map(|found| found.judge(&self.sources)).unwrap_or_default())
     }
 
@@ -91,16 +90,13 @@ impl Analysis {
     }
 
     /// What `hacc lint` shows, and what hides secrets in it.
-    pub(super) fn items(&self) -> (Vec<Item<'_>>, Cow<'_, Cover>) {
+    pub(super) fn items(&self) -> (Vec<Item<'_>>, Cover) {
         let judged = self.judged();
         let items = judged.errors.iter().map(Item::from).chain(judged.findings.likely().map(Item::from)).collect();
         let items = report::distinct(&self.sources, items);
         let places = || items.iter().flat_map(|item| &item.diagnostic.labels).map(|label| label.span).collect();
-        let cover = match self.understood.as_ref().and_then(|found| found.cover.as_ref()) {
-            Some(cover) => Cow::Borrowed(cover),
-            None if items.is_empty() => Cow::default(),
-            None => Cow::Owned(Cover::near(&self.sources, &judged.hidden, places())),
-        };
+        let cover =
+            if items.is_empty() { Cover::default() } else { Cover::near(&self.sources, &judged.hidden, places()) };
         (items, cover)
     }
 

@@ -149,7 +149,7 @@ impl Proposals<'_> {
                 found.extend(shape.release.map(|release| (release.to_owned(), CompletionItemKind::Value, "")));
             }
             Type::Ref(RefKind::Rule) => {
-                let rules = rules::ALL.iter();
+                let rules = rules::all().iter();
                 found.extend(rules.map(|rule| (rule.name.to_owned(), CompletionItemKind::Reference, rule.page)));
             }
             Type::Ref(kind) => {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use camino::Utf8Path;
 
-use super::{Apply, Body, Stamp};
+use super::{Apply, Body};
 
 /// One file to write, with everything that the store needs.
 #[derive(Clone, PartialEq, Eq)]
@@ -25,11 +25,6 @@ pub struct Artifact {
     pub template: &'static str,
     /// The node of the topology that the file comes from, such as `rabbitmq/mq/mq3`.
     pub from: Arc<str>,
-    /// What its text is made from; `None`: not recorded.
-    pub stamp: Option<Stamp>,
-    /// Whether the file in the output folder stays as it is. Its template was not filled then; on a host that was not
-    /// planned, it is not known.
-    pub kept: bool,
 }
 
 /// The owner of a file after it was written.
@@ -65,23 +60,16 @@ impl Artifact {
     /// If `path` is not a relative path of normal components, so that no file can leave the output folder.
     pub fn new(path: impl AsRef<str>, body: impl Into<Body>, from: impl Into<Arc<str>>) -> Result<Self, PathError> {
         check(path.as_ref().into())?;
-        Ok(Self::checked(path.as_ref().into(), body.into(), from.into()))
-    }
-
-    /// The same for a path that has passed [`check`].
-    pub(crate) const fn checked(path: Arc<str>, body: Body, from: Arc<str>) -> Self {
-        Self {
-            path,
-            body,
+        Ok(Self {
+            path: path.as_ref().into(),
+            body: body.into(),
             mode: 0o644,
             secret: false,
             keep: Keep::Managed,
             apply: Apply::Restart,
             template: "",
-            from,
-            stamp: None,
-            kept: false,
-        }
+            from: from.into(),
+        })
     }
 
     /// The same in the folder of another host of a plan.

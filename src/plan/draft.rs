@@ -1,14 +1,11 @@
-use std::cell::RefCell;
-use std::rc::Rc;
 use std::sync::Arc;
 
 use minijinja::Value;
-use rustc_hash::FxHashMap;
 use serde::Serialize;
 
 use crate::source::Span;
 
-use super::{Apply, Fill, Keep, Stamp, rule};
+use super::{Apply, Keep, rule};
 
 /// A file before its text is made: the template, its variables, and the settings of the file.
 pub(super) struct Draft {
@@ -16,12 +13,8 @@ pub(super) struct Draft {
     pub path: String,
     /// Name of the template.
     pub template: &'static str,
-    /// The variables of the template; `None`: it is [not filled](Fill).
-    pub context: Option<Value>,
-    /// Its stamp, if the build keeps stamps.
-    pub stamp: Option<Stamp>,
-    /// The stamp of its template and variables, without its path: files with an equal one have the same text.
-    pub of_text: Option<Stamp>,
+    /// The variables of the template.
+    pub context: Value,
     /// Permission bits.
     pub mode: u32,
     /// Whether the text holds the value of a secret.
@@ -38,22 +31,11 @@ pub(super) struct Draft {
 
 impl Draft {
     /// A managed file, mode 0644.
-    pub(super) fn new(path: String, template: &'static str, context: &impl Serialize, from: &Provenance<'_>) -> Self {
-        let (stamps, is_built) = match from.fill {
-            Fill::All => (None, false),
-            Fill::New(stamps) => {
-                let both = stamps.of(&path, template, context);
-                (both, both.is_some_and(|(stamp, _)| stamps.is_built(stamp)))
-            }
-            Fill::Only(is_wanted) => (None, !is_wanted(&path, template)),
-        };
-        let (stamp, of_text) = stamps.unzip();
+    pub(super) fn new(path: String, template: &'static str, context: &impl Serialize, from: &Provenance) -> Self {
         Self {
             path,
             template,
-            context: (!is_built).then(|| from.recent.value(template, of_text, context)),
-            stamp,
-            of_text,
+            context: Value::from(minijinja::value::Serde(context)),
             mode: 0o644,
             secret: false,
             keep: Keep::Managed,
@@ -91,30 +73,9 @@ impl Draft {
 }
 
 /// The declaration that a file comes from.
-pub(super) struct Provenance<'a> {
+pub(super) struct Provenance {
     /// As in the manifest: `rabbitmq/mq/mq3`.
     pub path: Arc<str>,
     /// Its place in the topology.
     pub span: Span,
-    /// Which of its files get a text.
-    pub fill: Fill<'a>,
-    /// The variables of the files before.
-    pub recent: Recent,
-}
-
-/// The last variables of each template, with their stamp: the members of a component have many equal files.
-#[derive(Clone, Default)]
-pub(super) struct Recent(Rc<RefCell<FxHashMap<&'static str, (Stamp, Value)>>>);
-
-impl Recent {
-    /// The variables as the engine needs them.
-    fn value(&self, template: &'static str, of_text: Option<Stamp>, context: &impl Serialize) -> Value {
-        let mut last = self.0.borrow_mut();
-        if let Some((_, value)) = last.get(template).filter(|(stamp, _)| Some(*stamp) == of_text) {
-            return value.clone();
-        }
-        let value = Value::from(minijinja::value::Serde(context));
-        last.extend(of_text.map(|stamp| (template, (stamp, value.clone()))));
-        value
-    }
 }

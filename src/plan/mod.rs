@@ -1,7 +1,7 @@
 //! From the system to a tree of artifacts: what each machine needs, as bytes.
 //!
 //! Every component has a folder here that turns its declaration and its claims into [drafts](draft) (a template and
-//! what fills it) and into services of its host's compose file. Components are planned and rendered in [lots], then hosts.
+//! what fills it) and into services of its host's compose file. Components are planned and rendered in [batches](batch), then hosts.
 
 pub mod grammar;
 pub mod templates;
@@ -10,6 +10,7 @@ mod ansible;
 mod application;
 mod apply;
 mod artifact;
+mod batch;
 mod body;
 mod comments;
 mod compose;
@@ -18,13 +19,11 @@ mod draft;
 mod haproxy;
 mod key_path;
 mod kubernetes;
-mod lots;
 mod nginx;
 mod own;
 mod packages;
 mod rabbitmq;
 mod render;
-mod stamp;
 mod tables;
 mod tls;
 mod tree;
@@ -44,13 +43,12 @@ pub(crate) use own::private_values;
 pub use own::{UserFiles, private_files, private_name};
 pub use rabbitmq::salts;
 pub(crate) use rabbitmq::{OwnFile, hashes, limits};
-pub(crate) use stamp::Fill;
-pub use stamp::{Islands, Stamp, Stamps};
 pub(crate) use tree::top;
 pub use tree::{Clash, Tree};
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
+use std::sync::LazyLock;
 
 use crate::derive::{Derived, Way};
 use crate::diagnostic::Diagnostic;
@@ -60,11 +58,10 @@ use crate::system::{
     Component, Fact, ForwardClaim, Host, Id, ListenClaim, MEMBER_PORT, OPEN_FILES, Program, ProxyClaim, System,
     Transport, Unit,
 };
-use crate::threads;
 use crate::values::{ErrorPage, Restart, Version};
 
 use compose::{Log, ServiceNetwork};
-use draft::{Draft, Provenance, Recent};
+use draft::{Draft, Provenance};
 use grammar::Grammar;
 use tables::Tables;
 use templates::Templates;
@@ -89,16 +86,7 @@ pub struct Input<'a> {
 /// # Errors
 /// Values that a target grammar cannot hold, and templates that fail; all of them.
 pub fn plan(input: &Input<'_>) -> Result<Tree, Vec<Diagnostic>> {
-    planned(input, Fill::All).map(|planned| planned.tree)
-}
-
-/// The same with a stamp on each file. Those that `stamps` knows are [kept](Artifact::kept), and have no text. The hosts in `skipped` get
-/// no files; they share no component with the others.
-///
-/// # Errors
-/// As for [`plan`].
-pub fn plan_stamped(input: &Input<'_>, stamps: &Stamps, skipped: &BTreeSet<&str>) -> Result<Tree, Vec<Diagnostic>> {
-    planned_without(input, Fill::New(stamps), skipped).map(|planned| planned.tree)
+    planned(input).map(|planned| planned.tree)
 }
 
 /// The files of the machines, with data about the containers that they describe.
@@ -110,65 +98,42 @@ pub(crate) struct Planned {
     pub(crate) objects: Vec<Object>,
 }
 
-/// As [`plan`], with the texts that `fill` asks for.
-pub(crate) fn planned(input: &Input<'_>, fill: Fill<'_>) -> Result<Planned, Vec<Diagnostic>> {
-    planned_without(input, fill, &BTreeSet::new())
+/// As [`plan`], with the services.
+pub(crate) fn planned(input: &Input<'_>) -> Result<Planned, Vec<Diagnostic>> {
+    render_all(&Tables::new(input.system, input.derived, input.secrets), input.templates, input.files)
 }
 
-fn planned_without(input: &Input<'_>, fill: Fill<'_>, skipped: &BTreeSet<&str>) -> Result<Planned, Vec<Diagnostic>> {
-    let system = input.system;
-    let tables = Tables { fill, ..Tables::new(system, input.derived, input.secrets) };
-    let is_skipped = |unit: &Id<Unit>| skipped.contains(system.hosts[system.units[*unit].host].name.value.as_str());
-    let components = system.components.iter().filter(|(_, of)| !of.units.first().is_some_and(is_skipped));
-    let components: Vec<(Id<Component>, Program)> = components.map(|(id, of)| (id, of.program)).collect();
-    let mut made = lots::plan(
-        &components,
-        lots::COMPONENTS,
-        &tables,
-        input.templates,
-        |planner, drafts, services, (id, program)| {
-            planner.component(*id, *program, drafts, services);
-        },
-    );
-    let mut counts = vec![0; system.hosts.len()];
-    made.services.iter().for_each(|(host, _)| counts[host.index()] += 1);
-    let mut services: Vec<Vec<Service>> = counts.into_iter().map(Vec::with_capacity).collect();
-    for (host, service) in std::mem::take(&mut made.services) {
-        services[host.index()].push(service);
+/// The errors of [`plan`] that follow from the topology alone: with hacc's templates, and the secrets that are written in it.
+#[must_use]
+pub fn validate(system: &System, derived: &Derived) -> Vec<Diagnostic> {
+    static TEMPLATES: LazyLock<Templates> = LazyLock::new(Templates::standard);
+    let secrets = masks(system, &BTreeSet::new()).with_literals(system.secrets.values());
+    let tables = Tables { is_validation: true, ..Tables::new(system, derived, &secrets) };
+    render_all(&tables, &TEMPLATES, &UserFiles::default()).err().unwrap_or_default()
+}
+
+fn render_all(tables: &Tables<'_>, templates: &Templates, files: &UserFiles) -> Result<Planned, Vec<Diagnostic>> {
+    let system = tables.system;
+    let components: Vec<_> = system.components.iter().collect();
+    let mut output = batch::render(&components, tables, templates, |planner, drafts, services, (id, component)| {
+        planner.component(*id, component.program, drafts, services);
+    });
+    let mut hosts: Vec<(Id<Host>, Vec<Service>)> = system.hosts.iter().map(|(host, _)| (host, Vec::new())).collect();
+    for (host, service) in std::mem::take(&mut output.services) {
+        hosts[host.index()].1.push(service);
     }
-    let hosts = system.hosts.iter().map(|(host, _)| host).zip(services).filter(|(_, here)| !here.is_empty());
-    let hosts: Vec<(Id<Host>, Vec<Service>)> = hosts.collect();
-    let installed = made.installed(&tables.packaged);
-    // As many parts as have the work of one lot of components. Those of a small topology are one lot.
-    let lot = (2 * lots::COMPONENTS * hosts.len() / components.len().max(1)).max(1);
-    let parts: Vec<_> =
-        [false, true].into_iter().flat_map(|is_readme| hosts.iter().map(move |of| (of, is_readme))).collect();
-    made.add(lots::plan(&parts, lot, &tables, input.templates, |planner, drafts, _, ((host, services), is_readme)| {
+    hosts.retain(|(_, services)| !services.is_empty());
+    let installed = output.installed(&tables.packaged);
+    output.add(batch::render(&hosts, tables, templates, |planner, drafts, _, (host, services)| {
         match installed.get(system.hosts[*host].name.value.as_str()) {
-            _ if *is_readme => drafts.push(planner.readme(*host)),
             Some(files) => drafts.extend(planner.packages(*host, services, files)),
             None => drafts.extend(planner.compose(*host, services)),
         }
+        drafts.push(planner.readme(*host));
     }));
-    let copies = own::artifacts(system, input.files)?;
-    made.copies(copies.into_iter().filter(|copy| !skipped.contains(top(copy.path().as_str()))));
-    // A build, which has stamps, needs only the files.
-    let is_build = matches!(fill, Fill::New(_));
-    let services = || hosts.into_iter().flat_map(|(_, services)| services).filter(|_| !is_build).collect();
-    let (tree, services) = threads::both(threads::pay(made.files(), tree::WORTH_THREADS), || made.tree(), services);
-    Ok(Planned { tree: tree?, services, objects: Vec::new() })
-}
-
-/// The errors of [`plan`] that need neither the values of secrets nor templates, found without writing a file.
-#[must_use]
-pub fn refused(system: &System, derived: &Derived) -> Vec<Diagnostic> {
-    let secrets = masks(system, &BTreeSet::new());
-    let tables = Tables::new(system, derived, &secrets);
-    let mut planner = Planner::new(&tables);
-    for (id, component) in system.components.iter() {
-        planner.component(id, component.program, &mut Vec::new(), &mut Services::new());
-    }
-    lots::once(planner.problems)
+    output.artifacts.extend(own::artifacts(system, files)?);
+    let services = hosts.into_iter().flat_map(|(_, services)| services).collect();
+    Ok(Planned { tree: output.tree()?, services, objects: Vec::new() })
 }
 
 /// Names in the place of the values of all secrets and TLS files; those in `changed` differ from before.
@@ -197,11 +162,10 @@ struct Server {
     unit: Option<(Id<Unit>, bool)>,
 }
 
-/// Plans one lot of components or hosts.
+/// Plans one batch of components or hosts.
 struct Planner<'a> {
     tables: &'a Tables<'a>,
     problems: Vec<Diagnostic>,
-    recent: Recent,
 }
 
 impl<'a> std::ops::Deref for Planner<'a> {
@@ -214,7 +178,7 @@ impl<'a> std::ops::Deref for Planner<'a> {
 
 impl<'a> Planner<'a> {
     fn new(tables: &'a Tables<'a>) -> Self {
-        Self { tables, problems: Vec::new(), recent: Recent::default() }
+        Self { tables, problems: Vec::new() }
     }
 
     /// The files and services of one component.
@@ -230,6 +194,12 @@ impl<'a> Planner<'a> {
         self.own(id, drafts, &mut services[first..]);
         self.protect_settings(id, &mut drafts[first_draft..]);
         self.place(drafts);
+    }
+
+    /// The members that each member's files list. A validation needs only a sample, and stays linear so: every grammar can hold
+    /// their names and addresses.
+    fn listed<'m, T>(&self, members: &'m [T]) -> &'m [T] {
+        if self.is_validation { &members[..members.len().min(2)] } else { members }
     }
 
     /// Makes a rabbitmq.conf with a password private. One that is written in the topology needs no keyed fingerprint.
@@ -280,7 +250,7 @@ impl<'a> Planner<'a> {
         self.secret(grammar, &reference, what)
     }
 
-    fn from(&self, unit: Id<Unit>) -> Provenance<'a> {
+    fn from(&self, unit: Id<Unit>) -> Provenance {
         let unit = &self.system.units[unit];
         let component = &self.system.components[unit.component];
         let (program, component) = (component.program.word(), &component.name.value);
@@ -289,15 +259,11 @@ impl<'a> Planner<'a> {
         } else {
             format!("{program}/{component}/{}", unit.name.value)
         };
-        self.provenance(path, unit.name.span)
+        Provenance { path: path.into(), span: unit.name.span }
     }
 
-    fn of_host(&self, name: &Spanned<String>) -> Provenance<'a> {
-        self.provenance(format!("host/{}", name.value), name.span)
-    }
-
-    fn provenance(&self, path: String, span: Span) -> Provenance<'a> {
-        Provenance { path: path.into(), span, fill: self.fill, recent: self.recent.clone() }
+    fn of_host(name: &Spanned<String>) -> Provenance {
+        Provenance { path: format!("host/{}", name.value).into(), span: name.span }
     }
 
     /// `HOST/UNIT`, the folder of a unit's files.

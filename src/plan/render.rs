@@ -6,33 +6,23 @@ use crate::diagnostic::Diagnostic;
 
 use super::draft::Draft;
 use super::templates::Templates;
-use super::{Artifact, Body, Clash, Stamp};
+use super::{Artifact, Body, Clash};
 
 /// Fills the templates of drafts, one after the other.
 pub(super) struct Renderer<'a> {
     templates: &'a Templates,
     /// The last texts of each template that were like no other: the next ones are mostly like one of them.
     bases: FxHashMap<&'static str, Vec<Arc<[u8]>>>,
-    /// The texts that were made: many files are the same for all members of a component.
-    made: FxHashMap<Stamp, Body>,
 }
 
 impl<'a> Renderer<'a> {
     pub(super) fn new(templates: &'a Templates) -> Self {
-        Self { templates, bases: FxHashMap::default(), made: FxHashMap::default() }
+        Self { templates, bases: FxHashMap::default() }
     }
 
     /// The file of a draft.
     pub(super) fn render(&mut self, draft: Draft) -> Result<Artifact, Diagnostic> {
-        let body = match (&draft.context, draft.of_text.and_then(|stamp| self.made.get(&stamp))) {
-            (None, _) => Body::default(),
-            (Some(_), Some(body)) => body.clone(),
-            (Some(context), None) => {
-                let body = self.shared(draft.template, &self.templates.render(draft.template, context, draft.span)?);
-                self.made.extend(draft.of_text.map(|stamp| (stamp, body.clone())));
-                body
-            }
-        };
+        let body = self.shared(draft.template, &self.templates.render(draft.template, &draft.context, draft.span)?);
         let path = draft.path;
         let mut artifact = Artifact::new(&path, body, draft.from).map_err(|error| {
             Diagnostic::new("path-refused", format!("`{path}` cannot be a path: {error}"))
@@ -44,8 +34,6 @@ impl<'a> Renderer<'a> {
         artifact.keep = draft.keep;
         artifact.apply = draft.apply;
         artifact.template = draft.template;
-        artifact.stamp = draft.stamp;
-        artifact.kept = draft.context.is_none();
         Ok(artifact)
     }
 

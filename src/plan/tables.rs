@@ -3,7 +3,6 @@ use std::net::IpAddr;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::Fill;
 use crate::derive::{BrokerConf, Derived};
 use crate::secrets::SecretValues;
 use crate::system::{
@@ -19,7 +18,8 @@ pub(super) struct Tables<'a> {
     pub(super) system: &'a System,
     pub(super) derived: &'a Derived,
     pub(super) secrets: &'a SecretValues,
-    pub(super) fill: Fill<'a>,
+    /// Whether the files are only [validated](super::validate).
+    pub(super) is_validation: bool,
     /// How the brokers of each cluster are configured.
     pub(super) confs: BTreeMap<Id<Component>, BrokerConf<'a>>,
     pub(super) broker_of: FxHashMap<Id<Unit>, &'a BrokerClaim>,
@@ -121,7 +121,7 @@ impl<'a> Tables<'a> {
             system,
             derived,
             secrets,
-            fill: Fill::All,
+            is_validation: false,
             confs: BrokerConf::all(system),
             broker_of: system.brokers.values().map(|claim| (claim.unit, claim)).collect(),
             cookie_of: system.cookies.values().map(|claim| (claim.unit, claim)).collect(),

@@ -21,7 +21,7 @@ impl Planner<'_> {
         template: &'static str,
         files: &TlsFiles,
         parts: &[Part],
-        from: &Provenance<'_>,
+        from: &Provenance,
     ) -> Option<Draft> {
         let texts = parts.iter().filter_map(|part| self.secrets.get(&part.name(&files.file(*part)?.value)));
         let lines: Vec<&str> = texts.flat_map(|value| value.text.lines()).collect();

@@ -2,20 +2,15 @@ use std::borrow::Cow;
 use std::collections::hash_map::Entry;
 
 use camino::{Utf8Path, Utf8PathBuf};
-use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+use rustc_hash::{FxBuildHasher, FxHashMap};
 
-use super::{Artifact, Islands};
-use crate::threads;
-
-/// With fewer files, threads cost more time than they save.
-pub(super) const WORTH_THREADS: usize = 2000;
+use super::Artifact;
 
 /// All files of one build, in the order of their paths (bytewise). No two have the same path, none has the path of
 /// another's folder, and no two names differ only in case, so that the tree fits every file system.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tree {
     artifacts: Vec<Artifact>,
-    islands: Islands,
 }
 
 /// Two files that cannot be in one tree.
@@ -45,27 +40,9 @@ impl Tree {
     /// # Errors
     /// Every pair that cannot be in one tree.
     pub fn new(mut artifacts: Vec<Artifact>) -> Result<Self, Vec<Clash>> {
-        let order = |a: &Artifact, b: &Artifact| a.path().as_str().cmp(b.path().as_str());
-        threads::sort(artifacts.len() >= WORTH_THREADS, &mut artifacts, order);
+        artifacts.sort_by(|a, b| a.path().as_str().cmp(b.path().as_str()));
         let clashes = clashes(&artifacts);
-        if clashes.is_empty() { Ok(Self { artifacts, islands: Islands::new() }) } else { Err(clashes) }
-    }
-
-    /// Adds the kept files of the hosts that were not planned, sorted by path, and the stamps of all hosts.
-    #[must_use]
-    pub(crate) fn with_islands(self, mut others: Vec<Artifact>, islands: Islands) -> Self {
-        if others.is_empty() {
-            return Self { islands, ..self };
-        }
-        // Two sorted runs, which a stable sort only merges.
-        others.extend(self.artifacts);
-        others.sort_by(|a, b| a.path().as_str().cmp(b.path().as_str()));
-        Self { artifacts: others, islands }
-    }
-
-    /// The stamps of its hosts, if they are known.
-    pub const fn islands(&self) -> &Islands {
-        &self.islands
+        if clashes.is_empty() { Ok(Self { artifacts }) } else { Err(clashes) }
     }
 
     /// The files in the order of their paths.
@@ -87,13 +64,6 @@ impl Tree {
     pub fn get(&self, path: &Utf8Path) -> Option<&Artifact> {
         let index = self.artifacts.binary_search_by(|a| a.path().as_str().cmp(path.as_str())).ok()?;
         self.artifacts.get(index)
-    }
-
-    /// Gives its [kept](Artifact::kept) files the texts that they have in `other`.
-    pub(crate) fn take_kept(&mut self, other: &Self) {
-        for artifact in self.artifacts.iter_mut().filter(|artifact| artifact.kept) {
-            artifact.body = other.get(artifact.path()).map(|same| same.body.clone()).unwrap_or_default();
-        }
     }
 
     /// The number of files.
@@ -122,17 +92,6 @@ pub(crate) fn top(path: &str) -> &str {
 }
 
 fn clashes(artifacts: &[Artifact]) -> Vec<Clash> {
-    // Files of different hosts can clash only if the names of the hosts do.
-    let hosts: Vec<&[Artifact]> = artifacts.chunk_by(|a, b| top(a.path().as_str()) == top(b.path().as_str())).collect();
-    let names: FxHashSet<Cow<'_, str>> = hosts.iter().map(|files| fold(top(files[0].path().as_str()))).collect();
-    if names.len() != hosts.len() {
-        return among(artifacts);
-    }
-    let lot = (WORTH_THREADS * hosts.len() / artifacts.len().max(1)).max(1);
-    threads::lots(&hosts, lot, |hosts| hosts.iter().copied().flat_map(among).collect::<Vec<_>>()).concat()
-}
-
-fn among(artifacts: &[Artifact]) -> Vec<Clash> {
     let mut found = Vec::new();
     let mut names: FxHashMap<Cow<'_, str>, Taken<'_>> =
         FxHashMap::with_capacity_and_hasher(artifacts.len() * 5 / 4, FxBuildHasher);

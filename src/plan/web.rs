@@ -53,7 +53,7 @@ impl Planner<'_> {
         folder: &str,
         template: &'static str,
         ending: &str,
-        from: &Provenance<'_>,
+        from: &Provenance,
     ) -> Vec<Draft> {
         let draft = |page: &ErrorPage| {
             let status = page.status.value;

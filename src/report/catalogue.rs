@@ -2,7 +2,8 @@ use std::fmt::Write as _;
 
 use serde::Serialize;
 
-use crate::lint::{Confidence, Entry, Level};
+use crate::check::Entry;
+use crate::lint::{Confidence, Level};
 
 use super::explain::summary;
 

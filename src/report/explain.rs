@@ -39,9 +39,9 @@ pub fn summary(rule: &Rule) -> String {
 /// All rules, one per line: name, level and summary.
 #[must_use]
 pub fn rule_list() -> String {
-    let width = rules::ALL.iter().map(|rule| rule.name.len()).max().unwrap_or_default();
+    let width = rules::all().iter().map(|rule| rule.name.len()).max().unwrap_or_default();
     let mut out = String::new();
-    for rule in rules::ALL {
+    for rule in rules::all() {
         let _ = writeln!(out, "{:width$}  {:7}  {}", rule.name, rule.level.word(), summary(rule));
     }
     out

@@ -1,5 +1,3 @@
-use std::borrow::Cow;
-
 use camino::Utf8PathBuf;
 
 use crate::secrecy::Cover;
@@ -15,8 +13,6 @@ pub struct Report<'a> {
     pub sources: &'a SourceMap,
     /// Places of secrets in plain text, which must never be printed.
     pub hidden: &'a [Span],
-    /// The cover of these texts and places, if it is ready.
-    pub cover: Option<&'a Cover>,
     /// The repository that a CI job works in.
     pub checkout: Option<Checkout>,
     /// The checked topologies, in the order in which they were named.
@@ -40,7 +36,7 @@ pub struct Checkout {
     pub here: Utf8PathBuf,
 }
 
-impl<'a> Report<'a> {
+impl Report<'_> {
     /// A path as services for code reviews need it: from the top of the repository.
     pub(super) fn in_repository(&self, path: &str) -> String {
         let below =
@@ -49,16 +45,13 @@ impl<'a> Report<'a> {
     }
 
     /// Hides secrets in printed lines and in messages.
-    pub(super) fn cover(&self) -> Cow<'a, Cover> {
-        match self.cover {
-            Some(cover) => Cow::Borrowed(cover),
-            // Without errors and findings, no text is read.
-            None if self.items.is_empty() && self.allowed.is_empty() => Cow::default(),
-            None => {
-                let places = self.items.iter().chain(&self.allowed).flat_map(|item| &item.diagnostic.labels);
-                Cow::Owned(Cover::near(self.sources, self.hidden, places.map(|label| label.span).collect()))
-            }
+    pub(super) fn cover(&self) -> Cover {
+        // Without errors and findings, no text is read.
+        if self.items.is_empty() && self.allowed.is_empty() {
+            return Cover::default();
         }
+        let places = self.items.iter().chain(&self.allowed).flat_map(|item| &item.diagnostic.labels);
+        Cover::near(self.sources, self.hidden, places.map(|label| label.span).collect())
     }
 }
 

@@ -7,7 +7,6 @@ use miette::{GraphicalReportHandler, GraphicalTheme, LabeledSpan, Severity, Them
 use crate::lint::{Confidence, Level};
 use crate::secrecy::Cover;
 use crate::source::{SourceMap, Span};
-use crate::threads;
 
 use super::format::{Format, Report as Whole};
 use super::snippet::Snippets;
@@ -24,7 +23,7 @@ pub(super) const FORMAT: Format =
 /// The output of `hacc lint`: every error and finding, their count, what could not be checked, and where to read more.
 fn lint(report: &Whole<'_>, style: Style) -> String {
     let names: Vec<&str> = report.topologies.iter().map(|topology| topology.path).collect();
-    let text = Text::covered(report.sources, report.cover(), style).of(&names.join(" "));
+    let text = Text::covered(report.sources, Cow::Owned(report.cover()), style).of(&names.join(" "));
     let mut out = text.report(&report.items, report.summary);
     for topology in report.topologies.iter().filter(|topology| !topology.complete) {
         let path = clean::line(topology.path, !style.unicode);
@@ -124,17 +123,10 @@ impl<'a> Text<'a> {
     pub fn report(&self, items: &[Item<'_>], summary: Summary) -> String {
         let items = worst_first(items, SHOWN);
         let (shown, rest) = items.split_at(items.len().min(SHOWN));
-        let rendered = |items: &[&Item<'_>]| {
-            let mut out = String::new();
-            for item in items {
-                self.render(**item, &mut out);
-            }
-            out
-        };
-        let (first, second) = shown.split_at(shown.len() / 2);
-        let (mut out, second) =
-            threads::both(threads::pay(shown.len(), SHOWN), || rendered(first), || rendered(second));
-        out.push_str(&second);
+        let mut out = String::new();
+        for item in shown {
+            self.render(**item, &mut out);
+        }
         if !rest.is_empty() {
             let left_out = Summary::of(rest.iter().copied(), 0).levels();
             let topologies = &self.topologies;

@@ -4,7 +4,6 @@ use std::borrow::Cow;
 
 use crate::diagnostic::{Diagnostic, Label};
 use crate::source::{Kind, Source, SourceMap, Span};
-use crate::threads::second;
 
 use super::files::Lines;
 use super::first_tried::is_tried_first;
@@ -41,14 +40,6 @@ impl Cover {
         places.sort_unstable();
         places.dedup();
         Self::read(map, hidden, Some(&places))
-    }
-
-    /// The result of `work`, and the cover of `map`, which another thread reads in the meantime. There is none without `hidden`, and
-    /// for short texts or on one processor, where a thread costs more time than it saves.
-    pub fn beside<T>(map: &SourceMap, hidden: Option<&[Span]>, work: impl FnOnce() -> T) -> (T, Option<Self>) {
-        const WORTH_THREAD: usize = 64 << 10;
-        let size: usize = map.iter().map(|(_, source)| source.text().len()).sum();
-        second::beside(hidden.is_some() && size >= WORTH_THREAD, work, || Self::new(map, hidden.unwrap_or_default()))
     }
 
     fn read(map: &SourceMap, hidden: &[Span], places: Option<&[Span]>) -> Self {

@@ -2,6 +2,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{FingerprintKey, SecretValue, SecretValues, Secrets};
 use crate::secrecy::by_name;
+use crate::system::Secret;
+use crate::values::SecretSource;
 
 impl SecretValues {
     /// Values that replace secrets in shown files: each is its [name](by_name).
@@ -9,6 +11,17 @@ impl SecretValues {
     pub fn masks<'a>(names: impl Iterator<Item = &'a str>, changed: &BTreeSet<String>) -> Self {
         let mask = |name: &'a str| (name.to_owned(), SecretValue { text: by_name(name, changed), known: false });
         Self { values: names.map(mask).collect(), salts: BTreeMap::new(), key: None }
+    }
+
+    /// The same with the values of those secrets that are written in the topology.
+    #[must_use]
+    pub(crate) fn with_literals<'a>(mut self, secrets: impl Iterator<Item = &'a Secret>) -> Self {
+        for secret in secrets {
+            if let SecretSource::Literal(text) = &secret.source {
+                self.values.insert(secret.name.value.clone(), SecretValue { text: text.value.clone(), known: true });
+            }
+        }
+        self
     }
 
     /// The real values, by name.

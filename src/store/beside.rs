@@ -8,8 +8,8 @@ use crate::diagnostic::Diagnostic;
 use crate::source::Encoding;
 use crate::world::{World, why};
 
+use super::errors;
 use super::replace::{Refused, replace};
-use super::trouble;
 
 /// A file beside the topology, as it was when it was read.
 #[derive(Clone, PartialEq, Eq)]
@@ -70,7 +70,7 @@ impl Beside {
         let failed = |error: &io::Error| {
             let note = "the file is unchanged, and nothing was written to the output folder";
             let help = "make the folder of the topology writable for the user that runs hacc";
-            Box::new(trouble::unwritable(&self.path, error, note, help))
+            Box::new(errors::unwritable(&self.path, error, note, help))
         };
         let before = self.text.as_deref().map(|text| self.encoding.encode(text));
         replace(&self.path, before.as_deref(), text.as_bytes(), mode).map_err(|refused| match refused {

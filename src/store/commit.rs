@@ -8,11 +8,11 @@ use rustc_hash::FxHashSet;
 
 use super::MANIFEST;
 use super::folder::{Folder, Modes, Writer};
-use super::judge::{Deed, Judgement, Verdict};
 use super::manifest::Manifest;
-use super::standing::{LOT, Past};
+use super::output_dir::{CHUNK, Past};
+use super::reconcile::{Decision, Decisions, FileAction};
 use super::walk::{Stop, Walk, split};
-use super::{Out, trouble};
+use super::{Out, errors};
 use crate::diagnostic::Diagnostic;
 use crate::plan::Artifact;
 use crate::threads;
@@ -33,10 +33,10 @@ pub(super) fn pending_number(name: &str) -> Option<u32> {
 
 /// Makes the output folder and locks it.
 pub(super) fn make_root(writer: Writer<'_>, out: Out<'_>) -> Result<Folder, Box<Diagnostic>> {
-    let made = writer.make_root(out.path).map_err(|error| trouble::cannot_make(out, &error))?;
-    let Some(root) = made else { return Err(trouble::busy(out).into()) };
-    let locked = root.lock().map_err(|error| trouble::cannot_open(out, &error))?;
-    if locked { Ok(root) } else { Err(trouble::busy(out).into()) }
+    let made = writer.make_root(out.path).map_err(|error| errors::cannot_make(out, &error))?;
+    let Some(root) = made else { return Err(errors::busy(out).into()) };
+    let locked = root.lock().map_err(|error| errors::cannot_open(out, &error))?;
+    if locked { Ok(root) } else { Err(errors::busy(out).into()) }
 }
 
 /// Where a commit failed.
@@ -93,7 +93,7 @@ impl<'a> Commit<'a> {
     pub(super) fn new(
         root: &'a Folder,
         writer: Writer<'a>,
-        judgement: &'a Judgement<'a>,
+        decisions: &'a Decisions<'a>,
         past: &'a Past,
         manifest: &'a Manifest,
     ) -> Self {
@@ -115,7 +115,7 @@ impl<'a> Commit<'a> {
             emptied: BTreeSet::new(),
             littered: BTreeSet::new(),
         };
-        commit.sort_out(&judgement.verdicts);
+        commit.sort_out(&decisions.paths);
         if !past.leftovers.is_empty() {
             let known = past.states().flat_map(|state| &state.entries).map(|entry| &*entry.path);
             commit.littered = known.map(|path| split(path).0).collect();
@@ -123,29 +123,29 @@ impl<'a> Commit<'a> {
         commit
     }
 
-    fn sort_out(&mut self, verdicts: &'a [Verdict<'a>]) {
-        let written = verdicts.iter().filter(|v| v.deed == Deed::Write).map(|v| v.path);
+    fn sort_out(&mut self, paths: &'a [Decision<'a>]) {
+        let written = paths.iter().filter(|v| v.action == FileAction::Write).map(|v| v.path);
         // Only removed files can be in the way.
-        let removes = verdicts.iter().any(|v| v.deed == Deed::Remove);
+        let removes = paths.iter().any(|v| v.action == FileAction::Remove);
         let written: FxHashSet<&str> = if removes { written.collect() } else { FxHashSet::default() };
         let folders: FxHashSet<&str> = written.iter().flat_map(|path| ancestors(path)).collect();
-        self.jobs.reserve(verdicts.iter().filter(|v| v.deed == Deed::Write).count());
-        for verdict in verdicts {
-            match (verdict.deed, verdict.artifact) {
-                (Deed::Write, Some(artifact)) => self.add_job(artifact),
-                (Deed::Chmod, Some(artifact)) => self.chmods.push(artifact),
-                (Deed::Remove, _) => {
-                    let makes_room = folders.contains(verdict.path)
-                        || ancestors(verdict.path).any(|folder| written.contains(folder));
-                    if makes_room { self.early.push(verdict.path) } else { self.removals.push(verdict.path) }
+        self.jobs.reserve(paths.iter().filter(|v| v.action == FileAction::Write).count());
+        for decision in paths {
+            match (decision.action, decision.artifact) {
+                (FileAction::Write, Some(artifact)) => self.add_job(artifact),
+                (FileAction::Chmod, Some(artifact)) => self.chmods.push(artifact),
+                (FileAction::Remove, _) => {
+                    let makes_room = folders.contains(decision.path)
+                        || ancestors(decision.path).any(|folder| written.contains(folder));
+                    if makes_room { self.early.push(decision.path) } else { self.removals.push(decision.path) }
                 }
                 _ => {}
             }
-            if verdict.over_folder {
-                self.hollow.push(verdict.path);
+            if decision.over_folder {
+                self.hollow.push(decision.path);
             }
-            if verdict.artifact.is_none() {
-                self.emptied.extend(ancestors(verdict.path));
+            if decision.artifact.is_none() {
+                self.emptied.extend(ancestors(decision.path));
             }
         }
     }
@@ -179,28 +179,19 @@ impl<'a> Commit<'a> {
         self.jobs.push(Job { artifact, folder: folder.into(), temporary: Some(temporary.into()) });
     }
 
-    /// New folders of the top: they hold only what this build wrote.
-    pub(super) fn fresh(&self) -> impl Iterator<Item = &'a str> {
-        self.stages.iter().map(|(_, top)| *top)
-    }
-
-    /// Runs all steps, and `last_look` before the first one that changes or removes a file of the last build.
-    pub(super) fn run(&self, last_look: &dyn Fn()) -> Result<(), Failure> {
-        if !self.early.is_empty() {
-            last_look();
-        }
+    /// Runs all steps.
+    pub(super) fn run(&self) -> Result<(), Failure> {
         self.clean().map_err(|(path, error)| Failure { path, error, undone: false })?;
         let mut made = Vec::new();
         if let Err((path, error)) = self.prepare(&mut made) {
             let undone = self.early.is_empty() && self.hollow.is_empty() && self.take_back(&made).is_ok();
             return Err(Failure { path, error, undone });
         }
-        last_look();
         self.place().map_err(|(path, error)| Failure { path, error, undone: false })
     }
 
     /// Removes the leftovers of killed builds, except for their pending manifests.
-    fn clean(&self) -> Result<(), Trouble> {
+    fn clean(&self) -> Result<(), PathError> {
         let mut walk = Walk::new(self.root);
         for at in &self.littered {
             let folder = match walk.folder(at) {
@@ -224,27 +215,21 @@ impl<'a> Commit<'a> {
     }
 
     /// The first phase: everything is written, nothing is in its place yet.
-    fn prepare(&self, made: &mut Vec<String>) -> Result<(), Trouble> {
-        // After a kill, the pending manifest tells where to look for leftovers. Stages are found without it.
-        let only_stages =
-            self.early.is_empty() && self.hollow.is_empty() && self.jobs.iter().all(|job| job.temporary.is_none());
-        if only_stages && threads::pay(self.jobs.len(), LOT + 1) {
-            let (pending, files) = threads::both(true, || self.write_pending(), || self.write_files(made));
-            return pending.and(files);
-        }
+    fn prepare(&self, made: &mut Vec<String>) -> Result<(), PathError> {
+        // After a kill, the pending manifest tells where to look for leftovers.
         self.write_pending()?;
         self.write_files(made)
     }
 
-    fn write_pending(&self) -> Result<(), Trouble> {
+    fn write_pending(&self) -> Result<(), PathError> {
         let temporary = format!("{TEMPORARY}pending");
-        let manifest = |file: &mut (dyn io::Write + Send)| self.manifest.write(file);
+        let manifest = |file: &mut dyn io::Write| self.manifest.write(file);
         self.writer.create(self.root, &temporary, 0o644, Modes::Set, &manifest).map_err(at_path(MANIFEST))?;
         self.writer.rename(self.root, &temporary, &self.pending).map_err(at_path(MANIFEST))?;
         self.writer.sync(self.root).map_err(at_path(""))
     }
 
-    fn write_files(&self, made: &mut Vec<String>) -> Result<(), Trouble> {
+    fn write_files(&self, made: &mut Vec<String>) -> Result<(), PathError> {
         self.make_room()?;
         let mut modes = Modes::Given;
         for (stage, top) in &self.stages {
@@ -255,7 +240,7 @@ impl<'a> Commit<'a> {
         let create = |walk: &mut Walk<'_>, job: &Job<'_>| {
             let artifact = job.artifact;
             let (folder, modes) = if job.temporary.is_none() && modes == Modes::Given {
-                // The first thread creates it; two lots may need the same folder.
+                // The first thread creates it; two chunks may need the same folder.
                 let make = |at: &Folder, name: &str| self.writer.make_folder(at, name, modes).map(drop);
                 (walk.folder_after(&job.folder, make), modes)
             } else {
@@ -263,7 +248,7 @@ impl<'a> Commit<'a> {
             };
             self.writer
                 .create(
-                    folder.map_err(Stop::trouble)?,
+                    folder.map_err(Stop::into_error)?,
                     job.temporary.as_deref().unwrap_or_else(|| job.name()),
                     artifact.mode,
                     modes,
@@ -271,13 +256,13 @@ impl<'a> Commit<'a> {
                 )
                 .map_err(at_path(artifact.path().as_str()))
         };
-        in_lots(&self.jobs, self.root, create)?;
+        in_chunks(&self.jobs, self.root, create)?;
         if self.writer.durable { self.sync_folders() } else { Ok(()) }
     }
 
     /// Creates the folders for new files, except for those in stages that can wait: if permissions have to be set, no
     /// other user may write there in between.
-    fn make_folders(&self, made: &mut Vec<String>, of_stages: Modes) -> Result<(), Trouble> {
+    fn make_folders(&self, made: &mut Vec<String>, of_stages: Modes) -> Result<(), PathError> {
         let now = self.jobs.iter().filter(|job| job.temporary.is_some() || of_stages == Modes::Set);
         let mut folders: Vec<&str> = now.flat_map(|job| ancestors(&job.folder).chain([&*job.folder])).collect();
         folders.sort_unstable();
@@ -285,7 +270,7 @@ impl<'a> Commit<'a> {
         let mut walk = Walk::new(self.root);
         for path in folders.into_iter().filter(|path| !path.is_empty()) {
             let (at, name) = split(path);
-            let parent = walk.folder(at).map_err(Stop::trouble)?;
+            let parent = walk.folder(at).map_err(Stop::into_error)?;
             match parent.look(name).map_err(at_path(path))? {
                 Some(look) if look.is_folder() => {}
                 _ => {
@@ -304,13 +289,13 @@ impl<'a> Commit<'a> {
     }
 
     /// Undoes the first phase.
-    fn take_back(&self, made: &[String]) -> Result<(), Trouble> {
+    fn take_back(&self, made: &[String]) -> Result<(), PathError> {
         let mut walk = Walk::new(self.root);
         for (job, temporary) in self.temporaries() {
             match walk.folder(&job.folder) {
                 Ok(folder) => self.writer.unlink(folder, temporary).map_err(at_path(&job.folder))?,
                 Err(stop) if stop.is_absent() => {}
-                Err(stop) => return Err(stop.trouble()),
+                Err(stop) => return Err(stop.into_error()),
             }
         }
         for (stage, _) in &self.stages {
@@ -328,18 +313,18 @@ impl<'a> Commit<'a> {
     }
 
     /// The second phase: everything goes to its place, the manifest last.
-    fn place(&self) -> Result<(), Trouble> {
+    fn place(&self) -> Result<(), PathError> {
         let waiting: Vec<_> = self.temporaries().collect();
-        in_lots(&waiting, self.root, |walk, (job, temporary)| {
-            let folder = walk.folder(&job.folder).map_err(Stop::trouble)?;
+        in_chunks(&waiting, self.root, |walk, (job, temporary)| {
+            let folder = walk.folder(&job.folder).map_err(Stop::into_error)?;
             self.writer.rename(folder, temporary, job.name()).map_err(at_path(job.artifact.path().as_str()))
         })?;
         for (stage, top) in &self.stages {
             self.writer.rename(self.root, stage, top).map_err(at_path(top))?;
         }
-        in_lots(&self.chmods, self.root, |walk, artifact| {
+        in_chunks(&self.chmods, self.root, |walk, artifact| {
             let (at, name) = split(artifact.path().as_str());
-            let folder = walk.folder(at).map_err(Stop::trouble)?;
+            let folder = walk.folder(at).map_err(Stop::into_error)?;
             self.writer.chmod(folder, name, artifact.mode).map_err(at_path(artifact.path().as_str()))
         })?;
         self.remove(&self.removals)?;
@@ -351,7 +336,6 @@ impl<'a> Commit<'a> {
             self.sync_folders()?;
         }
         self.writer.rename(self.root, &self.pending, MANIFEST).map_err(at_path(MANIFEST))?;
-        self.root.seal(MANIFEST);
         self.writer.sync(self.root).map_err(at_path(""))?;
         for name in self.past.leftovers.iter().filter(|name| pending_number(name).is_some()) {
             self.writer.unlink(self.root, name).map_err(at_path(name))?;
@@ -360,13 +344,13 @@ impl<'a> Commit<'a> {
     }
 
     /// Removes files in the place of new folders, and folders with only files of hacc in the place of new files.
-    fn make_room(&self) -> Result<(), Trouble> {
+    fn make_room(&self) -> Result<(), PathError> {
         self.remove(&self.early)?;
         let mut folders: Vec<String> = self.hollow.iter().map(|path| (*path).to_owned()).collect();
         let mut walk = Walk::new(self.root);
         let mut next = 0;
         while let Some(at) = folders.get(next).cloned() {
-            let inner = walk.folder(&at).map_err(Stop::trouble)?.names().map_err(at_path(&at))?;
+            let inner = walk.folder(&at).map_err(Stop::into_error)?.names().map_err(at_path(&at))?;
             let inner = inner.iter().filter(|(_, kind)| *kind == rustix::fs::FileType::Directory);
             folders.extend(inner.map(|(name, _)| format!("{at}/{name}")));
             next += 1;
@@ -374,16 +358,16 @@ impl<'a> Commit<'a> {
         folders.iter().rev().try_for_each(|folder| remove_folder(self.root, self.writer, folder))
     }
 
-    fn remove(&self, paths: &[&str]) -> Result<(), Trouble> {
-        in_lots(paths, self.root, |walk, path| {
+    fn remove(&self, paths: &[&str]) -> Result<(), PathError> {
+        in_chunks(paths, self.root, |walk, path| {
             let (at, name) = split(path);
-            let folder = walk.folder(at).map_err(Stop::trouble)?;
+            let folder = walk.folder(at).map_err(Stop::into_error)?;
             self.writer.unlink(folder, name).map_err(at_path(path))
         })
     }
 
     /// Syncs every folder that was touched, those above it, and the root.
-    fn sync_folders(&self) -> Result<(), Trouble> {
+    fn sync_folders(&self) -> Result<(), PathError> {
         let mut folders: BTreeSet<&str> = BTreeSet::from([""]);
         for job in &self.jobs {
             folders.extend(ancestors(&job.folder).chain([&*job.folder]));
@@ -397,7 +381,7 @@ impl<'a> Commit<'a> {
             match walk.folder(path) {
                 Ok(folder) => self.writer.sync(folder).map_err(at_path(path))?,
                 Err(stop) if stop.is_absent() || stop.is_no_folder() => {}
-                Err(stop) => return Err(stop.trouble()),
+                Err(stop) => return Err(stop.into_error()),
             }
         }
         Ok(())
@@ -405,26 +389,26 @@ impl<'a> Commit<'a> {
 }
 
 /// A path and the system's error.
-type Trouble = (String, io::Error);
+type PathError = (String, io::Error);
 
-fn at_path(path: &str) -> impl FnOnce(io::Error) -> Trouble {
+fn at_path(path: &str) -> impl FnOnce(io::Error) -> PathError {
     move |error| (path.to_owned(), error)
 }
 
 impl Stop {
-    fn trouble(self) -> Trouble {
+    fn into_error(self) -> PathError {
         (self.at, self.error)
     }
 }
 
 /// Removes a folder if it exists and is empty.
-fn remove_folder(root: &Folder, writer: Writer<'_>, path: &str) -> Result<(), Trouble> {
+fn remove_folder(root: &Folder, writer: Writer<'_>, path: &str) -> Result<(), PathError> {
     let (at, name) = split(path);
     let mut walk = Walk::new(root);
     let parent = match walk.folder(at) {
         Ok(parent) => parent,
         Err(stop) if stop.is_absent() || stop.is_no_folder() => return Ok(()),
-        Err(stop) => return Err(stop.trouble()),
+        Err(stop) => return Err(stop.into_error()),
     };
     if parent.look(name).map_err(at_path(path))?.is_some_and(|look| look.is_folder()) {
         writer.remove_folder(parent, name).map_err(at_path(path))?;
@@ -437,27 +421,18 @@ fn ancestors(path: &str) -> impl Iterator<Item = &str> {
     path.match_indices('/').map(|(at, _)| &path[..at])
 }
 
-/// Does the same to each item of a list; all but short lists are split between threads. Of several failures, it returns the
+/// Does the same to each item of a list, on all processors. Of several failures, it returns the
 /// first in the order of the list.
-fn in_lots<T: Sync>(
+fn in_chunks<T: Sync>(
     list: &[T],
     root: &Folder,
-    act: impl Fn(&mut Walk<'_>, &T) -> Result<(), Trouble> + Sync,
-) -> Result<(), Trouble> {
-    /// For fewer items, the second thread wakes too late.
-    const WORTH_THREAD: usize = 24;
-    let lot = |lot: &mut dyn Iterator<Item = &T>| {
+    act: impl Fn(&mut Walk<'_>, &T) -> Result<(), PathError> + Sync,
+) -> Result<(), PathError> {
+    let chunk = |chunk: &[T]| {
         let mut walk = Walk::new(root);
-        for one in lot {
-            act(&mut walk, one)?;
-        }
-        Ok(())
+        chunk.iter().try_for_each(|one| act(&mut walk, one))
     };
-    if list.len() <= LOT {
-        return threads::second::from_both_ends(list.len() >= WORTH_THREAD, list, lot);
-    }
-    // Each act takes long: with small lots, the threads end together.
-    threads::lots(list, LOT / 4, |part| lot(&mut part.iter())).into_iter().collect()
+    threads::map_chunks(list, CHUNK, chunk).into_iter().collect()
 }
 
 #[cfg(test)]

@@ -1,15 +1,14 @@
 //! Changes to the files since the last build: for comparisons, which write nothing.
 
-use std::collections::BTreeSet;
 use std::io;
 
+use super::digest::Digest;
 use super::manifest::Entry;
-use super::print::Print;
-use super::standing::{LOT, Standing, Written};
+use super::output_dir::{CHUNK, OutputDir, Written};
 use super::walk::{Walk, split};
-use super::{Facts, trouble};
+use super::{Facts, errors};
 use crate::diagnostic::Diagnostic;
-use crate::plan::{Keep, Tree};
+use crate::plan::Keep;
 use crate::threads;
 
 /// How a file differs from what hacc wrote there.
@@ -23,43 +22,40 @@ pub enum ManualEdit {
     Removed,
 }
 
-impl Standing {
+impl OutputDir {
     /// What the last build was made from, and the name of the key of its fingerprints.
     ///
     /// # Errors
     /// If nothing was built there, if a build did not finish, or if an older hacc did not record it.
     pub fn built(&self) -> Result<(&Facts, Option<&str>), Box<Diagnostic>> {
         if !self.past.leftovers.is_empty() {
-            return Err(trouble::half_built(&self.out).into());
+            return Err(errors::half_built(&self.out).into());
         }
-        let manifest = &self.past.manifest.as_ref().ok_or_else(|| trouble::not_built(&self.out))?.manifest;
+        let manifest = &self.past.manifest.as_ref().ok_or_else(|| errors::not_built(&self.out))?.manifest;
         if manifest.facts.said.is_empty() {
-            return Err(trouble::built_without_a_word(&self.out, &manifest.facts.generator).into());
+            return Err(errors::built_without_a_word(&self.out, &manifest.facts.generator).into());
         }
         Ok((&manifest.facts, manifest.key.as_deref()))
     }
 
-    /// Every file with a wanted path that differs from what hacc wrote, sorted. Files that belong to a program count only if they were
+    /// Every file that differs from what hacc wrote, sorted. Files that belong to a program count only if they were
     /// deleted.
     ///
     /// # Errors
     /// If the system refuses to read a file or folder.
-    pub(crate) fn changed_by_hand(
-        &self,
-        wanted: &(dyn Fn(&str) -> bool + Sync),
-    ) -> io::Result<Vec<(String, ManualEdit)>> {
+    pub(crate) fn changed_by_hand(&self) -> io::Result<Vec<(String, ManualEdit)>> {
         let (Some(root), Some(written)) = (&self.root, &self.past.manifest) else { return Ok(Vec::new()) };
-        let lot = |lot: &[Entry]| -> io::Result<Vec<(String, Look)>> {
+        let chunk = |chunk: &[Entry]| -> io::Result<Vec<(String, Look)>> {
             let mut walk = Walk::new(root);
             let mut found = Vec::new();
-            for entry in lot.iter().filter(|entry| wanted(&entry.path)) {
+            for entry in chunk {
                 let look = self.look_at(&mut walk, written, entry)?;
                 found.extend((look != Look::Same).then(|| (entry.path.to_string(), look)));
             }
             Ok(found)
         };
         let entries = &written.manifest.entries;
-        let found = threads::lots(entries, LOT, lot).into_iter().collect::<io::Result<Vec<_>>>()?.concat();
+        let found = threads::map_chunks(entries, CHUNK, chunk).into_iter().collect::<io::Result<Vec<_>>>()?.concat();
         // In a copy of a folder all files are new, so their age proves nothing.
         let is_copy = found.iter().any(|(_, look)| *look == Look::SameButYounger);
         let hand = |(path, look): (String, Look)| match look {
@@ -68,23 +64,6 @@ impl Standing {
             Look::Same | Look::SameButYounger | Look::Younger => None,
         };
         Ok(found.into_iter().filter_map(hand).collect())
-    }
-
-    /// The files that may change if this tree is written: they are not [kept](crate::plan::Artifact::kept), or are gone. For a tree that
-    /// was planned without stamps, these are all files.
-    pub fn touched<'a>(&'a self, tree: &'a Tree) -> BTreeSet<&'a str> {
-        let mut touched = BTreeSet::new();
-        let mut entries = self.past.manifest.iter().flat_map(|written| &written.manifest.entries).peekable();
-        for artifact in tree {
-            let path = artifact.path().as_str();
-            // Both lists are sorted.
-            while let Some(entry) = entries.next_if(|entry| *entry.path <= *path) {
-                touched.extend((*entry.path != *path).then_some(&*entry.path));
-            }
-            touched.extend((!artifact.kept).then_some(path));
-        }
-        touched.extend(entries.map(|entry| &*entry.path));
-        touched
     }
 
     /// The present text of a file.
@@ -103,7 +82,7 @@ impl Standing {
         let is_copy = |entry: &&Entry| {
             let mut parts = entry.path.split('/').skip(1);
             match (parts.next(), parts.next()) {
-                (Some("images"), _) | (_, Some("files" | "mounts")) => !matches!(entry.print, Print::Keyed(_)),
+                (Some("images"), _) | (_, Some("files" | "mounts")) => !matches!(entry.digest, Digest::Keyed(_)),
                 _ => false,
             }
         };
@@ -114,20 +93,20 @@ impl Standing {
     /// cannot be compared.
     pub fn wrote(&self, path: &str, bytes: &[u8]) -> Option<bool> {
         let manifest = &self.past.manifest.as_ref()?.manifest;
-        manifest.get(path)?.print.fits(bytes, self.key_of(manifest))
+        manifest.get(path)?.digest.fits(bytes, self.key_of(manifest))
     }
 
     /// Whether hacc wrote the same bytes at this path of both folders. `None`: their fingerprints cannot be compared.
     pub fn wrote_like(&self, other: &Self, path: &str) -> Option<bool> {
         let (own, others) = (&self.past.manifest.as_ref()?.manifest, &other.past.manifest.as_ref()?.manifest);
-        let is_same = own.get(path)?.print == others.get(path)?.print;
+        let is_same = own.get(path)?.digest == others.get(path)?.digest;
         (is_same || own.key == others.key).then_some(is_same)
     }
 
     /// Whether hacc wrote a secret into the file at this path.
     pub fn held_secret(&self, path: &str) -> bool {
         let entry = self.past.manifest.as_ref().and_then(|written| written.manifest.get(path));
-        entry.is_some_and(|entry| matches!(entry.print, Print::Keyed(_)))
+        entry.is_some_and(|entry| matches!(entry.digest, Digest::Keyed(_)))
     }
 
     fn look_at(&self, walk: &mut Walk<'_>, written: &Written, entry: &Entry) -> io::Result<Look> {
@@ -144,18 +123,14 @@ impl Standing {
         if !look.is_file() || look.size != entry.size {
             return Ok(Look::Changed(ManualEdit::Edited));
         }
-        let text = if !entry.edited && written.is_older(&look) {
-            Look::Same
-        } else {
-            match entry.print.fits(&folder.read(name)?, self.key_of(&written.manifest)) {
-                Some(true) if written.is_no_younger(&look) => Look::Same,
-                Some(true) => Look::SameButYounger,
-                Some(false) => Look::Changed(ManualEdit::Edited),
-                // Without the key of the manifest, only the time of change of a file with a secret is known.
-                None if entry.edited => Look::Changed(ManualEdit::Edited),
-                None if written.is_no_younger(&look) => Look::Same,
-                None => Look::Younger,
-            }
+        let text = match entry.digest.fits(&folder.read(name)?, self.key_of(&written.manifest)) {
+            Some(true) if written.is_no_younger(&look) => Look::Same,
+            Some(true) => Look::SameButYounger,
+            Some(false) => Look::Changed(ManualEdit::Edited),
+            // Without the key of the manifest, only the time of change of a file with a secret is known.
+            None if entry.edited => Look::Changed(ManualEdit::Edited),
+            None if written.is_no_younger(&look) => Look::Same,
+            None => Look::Younger,
         };
         let is_changed = matches!(text, Look::Changed(_));
         Ok(if look.mode == entry.mode || is_changed { text } else { Look::Changed(ManualEdit::Mode) })

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use camino::{Utf8Path, Utf8PathBuf};
 
 use super::folder::Act;
-use super::{Change, Facts, Options, Outcome, Standing};
+use super::{Change, Facts, Options, Outcome, OutputDir};
 use crate::diagnostic::Diagnostic;
 use crate::plan::{Artifact, Keep, Tree};
 use crate::secrets::FingerprintKey;
@@ -96,12 +96,12 @@ fn build(
             _ => Ok(()),
         }
     };
-    let done = open(out).write_watched(tree, &facts(model), Options::default(), (|| Ok(()), &|| ()), Some(&watch));
+    let done = open(out).write_watched(tree, &facts(model), Options::default(), || Ok(()), Some(&watch));
     (done, acts.into_inner())
 }
 
-fn open(out: &Utf8Path) -> Standing {
-    Standing::open(out, Some(KEY)).unwrap()
+fn open(out: &Utf8Path) -> OutputDir {
+    OutputDir::open(out, Some(KEY)).unwrap()
 }
 
 /// Everything below a folder: text and mode of files, `None` for folders.
@@ -172,12 +172,12 @@ fn a_kill_at_any_act_leaves_whole_files_and_the_next_build_repairs_the_tree() {
             assert_eq!(snapshot(&out), after);
             return;
         }
-        assert!(!Standing::open(&out, Some(KEY)).unwrap().is_current(&facts("new")), "act {at}");
+        assert!(!OutputDir::open(&out, Some(KEY)).unwrap().is_current(&new(), &facts("new")), "act {at}");
         // Forward on odd acts, back to the old tree on even ones.
         let (tree, model, goal) = if at % 2 == 1 { (new(), "new", &after) } else { (old(), "old", &before) };
         build(&out, &tree, model, None).0.unwrap();
         assert_eq!(&snapshot(&out), goal, "act {at}");
-        assert!(Standing::open(&out, Some(KEY)).unwrap().is_current(&facts(model)), "act {at}");
+        assert!(OutputDir::open(&out, Some(KEY)).unwrap().is_current(&tree, &facts(model)), "act {at}");
         at += 1;
     }
 }
@@ -267,8 +267,8 @@ fn files_and_folders_are_synced_where_that_was_asked_for_and_only_there() {
             Ok(())
         };
         let options = Options { durable, ..Options::default() };
-        let standing = Standing::open(&out, Some(KEY)).unwrap();
-        standing.write_watched(&new(), &facts("new"), options, (|| Ok(()), &|| ()), Some(&watch)).unwrap();
+        let dir = OutputDir::open(&out, Some(KEY)).unwrap();
+        dir.write_watched(&new(), &facts("new"), options, || Ok(()), Some(&watch)).unwrap();
         let acts = acts.into_inner().unwrap();
         let count = |wanted: Act| acts.iter().filter(|act| **act == wanted).count();
         if durable {

@@ -3,15 +3,13 @@
 
 use std::fs::File;
 use std::io::{self, Write};
-use std::mem::MaybeUninit;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 
 use camino::{Utf8Path, Utf8PathBuf};
-use rustix::fs::{AtFlags, FileType, FlockOperation, Mode, OFlags, RawDir, SeekFrom, Stat, Timespec, Timestamps};
+use rustix::fs::{AtFlags, Dir, FileType, FlockOperation, Mode, OFlags, RawMode, Stat};
 use rustix::io::Errno;
 
 use super::owner::Owner;
-use super::sealed::{Time, is_marked, marked, with_only_ours};
 use crate::world::{LIMIT, read_regular};
 
 /// A folder held open.
@@ -25,9 +23,7 @@ pub(super) struct Look {
     pub(super) mode: u32,
     pub(super) size: u64,
     /// Time of the last change of the inode, in seconds and nanoseconds: no program can set it at will.
-    pub(super) ctime: Time,
-    /// Time of the last change of the text, unless a program has set another.
-    pub(super) mtime: Time,
+    pub(super) ctime: (i64, i64),
 }
 
 /// What the store is about to do to the disk. Tests let it fail here.
@@ -47,7 +43,7 @@ pub(super) enum Act {
 pub(super) type Watch<'w> = dyn Fn(Act) -> io::Result<()> + Sync + 'w;
 
 /// Writes the bytes of a new file.
-pub(super) type WriteBytes<'f> = dyn Fn(&mut (dyn Write + Send)) -> io::Result<()> + 'f;
+pub(super) type WriteBytes<'f> = dyn Fn(&mut dyn Write) -> io::Result<()> + 'f;
 
 /// How new files and folders get exactly the wanted permissions and owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -94,25 +90,6 @@ impl Folder {
         }
     }
 
-    /// Gives a file the [marked] time of its last change. If that fails, the next build reads all files.
-    pub(super) fn seal(&self, name: &str) {
-        let Ok(Some(look)) = self.look(name) else { return };
-        self.set_time(name, marked(look.ctime));
-    }
-
-    /// Gives a sealed file the [second mark](with_only_ours).
-    pub(super) fn seal_only_ours(&self, name: &str) {
-        if let Some(look) = self.look(name).ok().flatten().filter(|look| is_marked(look.mtime)) {
-            self.set_time(name, with_only_ours(look.mtime));
-        }
-    }
-
-    fn set_time(&self, name: &str, (tv_sec, tv_nsec): Time) {
-        let time = Timespec { tv_sec, tv_nsec };
-        let times = Timestamps { last_access: time, last_modification: time };
-        let _ = rustix::fs::utimensat(&self.0, name, &times, AtFlags::SYMLINK_NOFOLLOW);
-    }
-
     /// Reads a regular file; a link is not followed.
     pub(super) fn read(&self, name: &str) -> io::Result<Vec<u8>> {
         let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::NOCTTY | OFlags::CLOEXEC;
@@ -122,11 +99,7 @@ impl Folder {
     /// The names in this folder, sorted; those that are not Unicode are shown as far as they are.
     pub(super) fn names(&self) -> io::Result<Vec<(String, FileType)>> {
         let mut names = Vec::new();
-        // Without an open folder of its own, as `Dir` has: every folder of a large tree is listed.
-        let mut buffer = [const { MaybeUninit::uninit() }; 8192];
-        rustix::fs::seek(&self.0, SeekFrom::Start(0))?;
-        let mut entries = RawDir::new(&self.0, &mut buffer);
-        while let Some(entry) = entries.next() {
+        for entry in Dir::read_from(&self.0)? {
             let entry = entry?;
             let name = entry.file_name().to_string_lossy();
             if name == "." || name == ".." {
@@ -140,11 +113,6 @@ impl Folder {
         }
         names.sort_unstable_by(|a, b| a.0.cmp(&b.0));
         Ok(names)
-    }
-
-    /// The state of the folder itself.
-    pub(super) fn own_look(&self) -> io::Result<Look> {
-        Ok(Look::of(&rustix::fs::fstat(&self.0)?))
     }
 
     /// Locks the folder for this process until it is closed. `false`: another process has it, and did not release it
@@ -168,13 +136,13 @@ impl Folder {
 }
 
 impl Look {
+    #[allow(clippy::useless_conversion)] // the types of the fields differ between systems
     fn of(stat: &Stat) -> Self {
         Self {
             kind: FileType::from_raw_mode(stat.st_mode),
-            mode: stat.st_mode & 0o7777,
+            mode: u32::from(stat.st_mode) & 0o7777,
             size: u64::try_from(stat.st_size).unwrap_or(0),
             ctime: (stat.st_ctime, i64::try_from(stat.st_ctime_nsec).unwrap_or(0)),
-            mtime: (stat.st_mtime, i64::try_from(stat.st_mtime_nsec).unwrap_or(0)),
         }
     }
 
@@ -227,8 +195,12 @@ impl Writer<'_> {
     /// Creates the output folder itself, under the umask, and opens it. `None`: it exists already.
     pub(super) fn make_root(&self, path: &Utf8Path) -> io::Result<Option<Folder>> {
         self.announce(Act::MakeFolder)?;
-        // Other users pass through it, but need not list it.
-        let flags = OFlags::PATH | OFlags::DIRECTORY | OFlags::CLOEXEC;
+        // Other users pass through it, but need not list it. Only Linux can open such a folder.
+        #[cfg(target_os = "linux")]
+        let access = OFlags::PATH;
+        #[cfg(not(target_os = "linux"))]
+        let access = OFlags::RDONLY;
+        let flags = access | OFlags::DIRECTORY | OFlags::CLOEXEC;
         let parent = Folder(rustix::fs::open(parent_of(path).as_std_path(), flags, Mode::empty())?);
         let Some(name) = path.file_name() else { return Ok(None) };
         match rustix::fs::mkdirat(&parent.0, name, Mode::from_raw_mode(0o777)) {
@@ -254,7 +226,7 @@ impl Writer<'_> {
         self.announce(Act::Create)?;
         let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::EXCL | OFlags::NOFOLLOW | OFlags::CLOEXEC;
         let first = if modes == Modes::Given { mode } else { mode & 0o600 };
-        let mut file = File::from(rustix::fs::openat(&at.0, name, flags, Mode::from_raw_mode(first))?);
+        let mut file = File::from(rustix::fs::openat(&at.0, name, flags, permissions(first))?);
         if modes == Modes::Set {
             Owner::of_new(at).inspect(|owner| owner.take_file(&file));
         }
@@ -268,7 +240,7 @@ impl Writer<'_> {
         fill(&mut file)?;
         if modes == Modes::Set {
             // A umask may have removed even the owner's bits.
-            rustix::fs::fchmod(&file, Mode::from_raw_mode(mode))?;
+            rustix::fs::fchmod(&file, permissions(mode))?;
         }
         if self.durable {
             self.announce(Act::Sync)?;
@@ -288,7 +260,7 @@ impl Writer<'_> {
         };
         let file = open(OFlags::RDONLY)
             .or_else(|error| if error == Errno::ACCESS { open(OFlags::WRONLY) } else { Err(error) })?;
-        rustix::fs::fchmod(&file, Mode::from_raw_mode(mode))?;
+        rustix::fs::fchmod(&file, permissions(mode))?;
         if self.durable {
             self.announce(Act::Sync)?;
             rustix::fs::fsync(&file)?;
@@ -358,6 +330,11 @@ impl Writer<'_> {
         }
         Ok(())
     }
+}
+
+/// Permission bits in the type of the system, which has 16 bits on macOS.
+pub(super) const fn permissions(mode: u32) -> Mode {
+    Mode::from_raw_mode((mode & 0o7777) as RawMode)
 }
 
 /// The folder above a path.

@@ -7,7 +7,6 @@ use std::ops::Range;
 use camino::Utf8Path;
 use memchr::memmem;
 
-use super::Standing;
 use super::replace::{Refused, replace};
 use crate::world::{Disk, World as _};
 
@@ -99,11 +98,4 @@ fn pattern(path: &str) -> String {
 fn path(pattern: &str) -> String {
     let mut chars = pattern.chars().skip(1);
     std::iter::from_fn(|| chars.next().and_then(|c| if c == '\\' { chars.next() } else { Some(c) })).collect()
-}
-
-impl Standing {
-    /// The path and the mode of each file of the last build.
-    pub fn modes(&self) -> impl Iterator<Item = (&str, u32)> {
-        self.past.manifest.iter().flat_map(|written| &written.manifest.entries).map(|entry| (&*entry.path, entry.mode))
-    }
 }

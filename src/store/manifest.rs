@@ -2,19 +2,16 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
-use std::io;
+use std::io::{self, BufWriter, Write};
 use std::sync::Arc;
 
 use camino::Utf8Path;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use super::Facts;
-use super::print::{Print, unhex};
-use super::standing::LOT;
-use crate::digest::{hex, push_hex};
-use crate::plan::{Apply, Islands, Keep, Stamp};
-use crate::threads;
+use super::digest::{Digest, unhex};
+use crate::digest::hex;
+use crate::plan::{Apply, Keep};
 
 /// The version of the format.
 const FORMAT: u32 = 1;
@@ -23,10 +20,8 @@ const FORMAT: u32 = 1;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Manifest {
     pub(super) facts: Facts,
-    /// The name of the key of keyed prints.
+    /// The name of the key of keyed digests.
     pub(super) key: Option<String>,
-    /// What the files of each host were made from, [with their hashes](super::reuse::with_file_hashes); empty: not recorded.
-    pub(super) islands: Islands,
     /// Sorted by path, bytewise; no two with one path.
     pub(super) entries: Vec<Entry>,
     /// Files of removed containers that were [kept](super::Change::Retired); sorted like the entries.
@@ -40,10 +35,9 @@ pub(super) struct Entry {
     pub(super) from: Arc<str>,
     pub(super) mode: u32,
     pub(super) size: u64,
-    pub(super) print: Print,
+    pub(super) digest: Digest,
     pub(super) keep: Keep,
     pub(super) apply: Apply,
-    pub(super) stamp: Option<Stamp>,
     /// The file on disk was edited, and kept. The entry records what hacc wrote last.
     pub(super) edited: bool,
 }
@@ -60,16 +54,7 @@ pub(super) enum Unfit {
 impl Manifest {
     /// The entry of a path.
     pub(super) fn get(&self, path: &str) -> Option<&Entry> {
-        self.get_next(&mut 0, path)
-    }
-
-    /// The same for paths in their order: it is mostly the entry with the number `next`, which is advanced.
-    pub(super) fn get_next(&self, next: &mut usize, path: &str) -> Option<&Entry> {
-        if self.entries.get(*next).is_none_or(|entry| *entry.path != *path) {
-            *next = self.entries.binary_search_by(|entry| (*entry.path).cmp(path)).ok()?;
-        }
-        *next += 1;
-        self.entries.get(*next - 1)
+        self.entries.get(self.entries.binary_search_by(|entry| (*entry.path).cmp(path)).ok()?)
     }
 
     /// The entry of a path among the retired ones.
@@ -77,11 +62,10 @@ impl Manifest {
         self.retired.get(self.retired.binary_search_by(|entry| (*entry.path).cmp(path)).ok()?)
     }
 
-    /// Writes the file, piece by piece: that of a large cluster has more than 100 MB.
-    pub(super) fn write(&self, file: &mut (dyn io::Write + Send)) -> io::Result<()> {
-        let mut out = String::new();
-        // Writing into a String cannot fail.
-        let _ = write!(out, "{{\n  \"format\": {FORMAT},\n");
+    /// Writes the file.
+    pub(super) fn write(&self, file: &mut dyn Write) -> io::Result<()> {
+        let out = &mut BufWriter::with_capacity(64 << 10, file);
+        write!(out, "{{\n  \"format\": {FORMAT}")?;
         for (name, value) in [
             ("generator", Some(&self.facts.generator)),
             ("topology", Some(&self.facts.topology)),
@@ -90,47 +74,20 @@ impl Manifest {
             ("key", self.key.as_ref()),
         ] {
             if let Some(value) = value {
-                let _ = write!(out, "  \"{name}\": ");
-                string(&mut out, value);
-                out.push_str(",\n");
+                write!(out, ",\n  \"{name}\": {}", serde_json::to_string(value)?)?;
             }
         }
-        let islands = self.islands.iter().map(|(host, stamp)| (host.clone(), hex(&stamp.0))).collect();
-        for (name, map) in [("values", &self.facts.values), ("islands", &islands)] {
-            if !map.is_empty() {
-                // A map of strings always has a JSON form.
-                let _ = writeln!(out, "  \"{name}\": {},", serde_json::to_string(map).unwrap_or_default());
-            }
+        if !self.facts.values.is_empty() {
+            write!(out, ",\n  \"values\": {}", serde_json::to_string(&self.facts.values)?)?;
         }
-        out.push_str("  \"files\": [");
-        file.write_all(std::mem::take(&mut out).as_bytes())?;
-        let lines_of = |lot: &[Entry]| {
-            let mut text = String::with_capacity(lot.len() * 320);
-            for entry in lot {
-                entry.write(&mut text);
-            }
-            text
-        };
-        // One part is written while the next one is put into words.
-        let shared = threads::pay(self.entries.len(), 2 * LOT);
-        let (mut texts, mut is_first) = (Vec::<String>::new(), true);
-        for part in self.entries.chunks(4 * LOT).chain([&[][..]]) {
-            // No comma is before the first one.
-            let mut one =
-                |text: &String| file.write_all(&text.as_bytes()[usize::from(std::mem::take(&mut is_first))..]);
-            let (written, next) =
-                threads::both(shared, || texts.iter().try_for_each(&mut one), || threads::lots(part, LOT, lines_of));
-            written?;
-            texts = next;
+        write_list(out, "files", self.entries.iter().map(Entry::raw))?;
+        if !self.retired.is_empty() {
+            write_list(out, "retired", self.retired.iter().map(Entry::raw))?;
         }
-        out.push_str(if self.entries.is_empty() { "]" } else { "\n  ]" });
-        if let Some(retired) = lines_of(&self.retired).strip_prefix(',') {
-            let _ = write!(out, ",\n  \"retired\": [{retired}\n  ]");
-        }
-        lines(&mut out, file, "said", &self.facts.said)?;
-        lines(&mut out, file, "lock", &self.facts.lock)?;
-        out.push_str("\n}\n");
-        file.write_all(out.as_bytes())
+        write_list(out, "said", self.facts.said.lines())?;
+        write_list(out, "lock", self.facts.lock.lines())?;
+        out.write_all(b"\n}\n")?;
+        out.flush()
     }
 
     /// Reads the bytes of the file. They may have been edited: a path that leads out of the folder is refused.
@@ -142,11 +99,7 @@ impl Manifest {
         if raw.format != FORMAT {
             return Err(Unfit::Version(raw.format));
         }
-        let lots = threads::lots(&raw.files, LOT, |lot| lot.iter().map(RawEntry::check).collect::<Result<Vec<_>, _>>());
-        let mut entries = Vec::with_capacity(raw.files.len());
-        for lot in lots {
-            entries.extend(lot?);
-        }
+        let entries = raw.files.iter().map(RawEntry::check).collect::<Result<Vec<_>, _>>()?;
         let retired = raw.retired.iter().map(RawEntry::check).collect::<Result<Vec<_>, _>>()?;
         for pair in entries.windows(2).chain(retired.windows(2)) {
             if pair[0].path >= pair[1].path {
@@ -164,8 +117,6 @@ impl Manifest {
                 lock: text(&raw.lock),
             },
             key: raw.key.map(Cow::into_owned),
-            // Without its stamp, a host is planned again.
-            islands: raw.islands.into_iter().filter_map(|(host, stamp)| Some((host, Stamp(unhex(&stamp)?)))).collect(),
             entries,
             retired,
         })
@@ -173,28 +124,22 @@ impl Manifest {
 }
 
 impl Entry {
-    /// Adds its line, after a comma.
-    fn write(&self, out: &mut String) {
-        out.push_str(",\n    {\"path\":");
-        string(out, &self.path);
-        out.push_str(",\"from\":");
-        string(out, &self.from);
-        let (name, bytes) = match &self.print {
-            Print::Plain(bytes) => ("sha256", bytes),
-            Print::Keyed(bytes) => ("hmac-sha256", bytes),
+    fn raw(&self) -> RawEntry<'_> {
+        let (sha256, hmac) = match &self.digest {
+            Digest::Plain(bytes) => (Some(hex(bytes)), None),
+            Digest::Keyed(bytes) => (None, Some(hex(bytes))),
         };
-        out.push_str(",\"mode\":\"");
-        out.extend([9, 6, 3, 0].map(|shift| char::from(b"01234567"[(self.mode >> shift & 7) as usize])));
-        let _ = write!(out, "\",\"size\":{}", self.size);
-        out.extend([",\"", name, "\":\""]);
-        push_hex(out, bytes);
-        out.extend(["\",\"keep\":\"", self.keep.word(), "\",\"apply\":\"", self.apply.word(), "\""]);
-        if let Some(Stamp(bytes)) = &self.stamp {
-            out.push_str(",\"stamp\":\"");
-            push_hex(out, bytes);
-            out.push('"');
+        RawEntry {
+            path: Cow::Borrowed(&self.path),
+            from: Cow::Borrowed(&self.from),
+            mode: format!("{:04o}", self.mode).into(),
+            size: self.size,
+            sha256,
+            hmac,
+            keep: self.keep.word().into(),
+            apply: self.apply.word().into(),
+            edited: self.edited,
         }
-        out.push_str(if self.edited { ",\"edited\":true}" } else { "}" });
     }
 }
 
@@ -211,8 +156,6 @@ struct Raw<'a> {
     secrets: Option<Cow<'a, str>>,
     #[serde(default)]
     values: BTreeMap<String, String>,
-    #[serde(default)]
-    islands: BTreeMap<String, String>,
     #[serde(borrow, default)]
     key: Option<Cow<'a, str>>,
     #[serde(borrow)]
@@ -225,7 +168,7 @@ struct Raw<'a> {
     lock: Vec<Cow<'a, str>>,
 }
 
-#[derive(Deserialize)]
+#[derive(Deserialize, Serialize)]
 struct RawEntry<'a> {
     #[serde(borrow)]
     path: Cow<'a, str>,
@@ -234,17 +177,15 @@ struct RawEntry<'a> {
     #[serde(borrow)]
     mode: Cow<'a, str>,
     size: u64,
-    #[serde(borrow, default)]
-    sha256: Option<&'a str>,
-    #[serde(borrow, default, rename = "hmac-sha256")]
-    hmac: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sha256: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none", rename = "hmac-sha256")]
+    hmac: Option<String>,
     #[serde(borrow)]
     keep: Cow<'a, str>,
     #[serde(borrow)]
     apply: Cow<'a, str>,
-    #[serde(borrow, default)]
-    stamp: Option<&'a str>,
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     edited: bool,
 }
 
@@ -254,19 +195,17 @@ impl RawEntry<'_> {
         crate::plan::check_path(Utf8Path::new(&self.path))
             .map_err(|why| Unfit::Broken(format!("the path `{}`: {why}", self.path.escape_debug())))?;
         let mode = u32::from_str_radix(&self.mode, 8).ok().filter(|mode| *mode <= 0o777);
-        let print = match (self.sha256, self.hmac) {
-            (Some(plain), None) => unhex(plain).map(Print::Plain),
-            (None, Some(keyed)) => unhex(keyed).map(Print::Keyed),
+        let digest = match (&self.sha256, &self.hmac) {
+            (Some(plain), None) => unhex(plain).map(Digest::Plain),
+            (None, Some(keyed)) => unhex(keyed).map(Digest::Keyed),
             _ => None,
         };
         Ok(Entry {
             mode: mode.ok_or_else(|| broken("the mode"))?,
             size: self.size,
-            print: print.ok_or_else(|| broken("the hash"))?,
+            digest: digest.ok_or_else(|| broken("the hash"))?,
             keep: Keep::from_word(&self.keep).ok_or_else(|| broken("`keep`"))?,
             apply: Apply::from_word(&self.apply).ok_or_else(|| broken("`apply`"))?,
-            // Without one, the file is made again.
-            stamp: self.stamp.and_then(unhex).map(Stamp),
             edited: self.edited,
             path: Arc::from(&*self.path),
             from: Arc::from(&*self.from),
@@ -274,44 +213,21 @@ impl RawEntry<'_> {
     }
 }
 
-/// A text as a list of its lines, so that a comparison of two manifests shows the changed ones.
-fn lines(out: &mut String, file: &mut dyn io::Write, name: &str, text: &str) -> io::Result<()> {
-    let _ = write!(out, ",\n  \"{name}\": [");
-    for (n, line) in text.lines().enumerate() {
-        out.push_str(if n == 0 { "\n    " } else { ",\n    " });
-        string(out, line);
-        flush_full(out, file)?;
+/// Writes a field with one item on each line, so that a comparison of two manifests shows the changed ones.
+fn write_list(out: &mut impl Write, name: &str, items: impl Iterator<Item = impl Serialize>) -> io::Result<()> {
+    write!(out, ",\n  \"{name}\": [")?;
+    let (mut separator, mut end) = ("\n    ", "]");
+    for item in items {
+        out.write_all(separator.as_bytes())?;
+        serde_json::to_writer(&mut *out, &item)?;
+        (separator, end) = (",\n    ", "\n  ]");
     }
-    out.push_str(if text.is_empty() { "]" } else { "\n  ]" });
-    Ok(())
-}
-
-/// Moves `out` into the file once that is worth a call of the system.
-fn flush_full(out: &mut String, file: &mut dyn io::Write) -> io::Result<()> {
-    if out.len() >= 128 << 10 {
-        file.write_all(out.as_bytes())?;
-        out.clear();
-    }
-    Ok(())
+    out.write_all(end.as_bytes())
 }
 
 /// The text with these lines.
 fn text(lines: &[Cow<'_, str>]) -> String {
     lines.iter().flat_map(|line| [line.as_ref(), "\n"]).collect()
-}
-
-fn string(out: &mut String, text: &str) {
-    if text.bytes().fold(false, |any, byte| any | matches!(byte, ..b' ' | b'\\')) {
-        // A &str always has a JSON form.
-        return out.push_str(&serde_json::to_string(text).unwrap_or_default());
-    }
-    out.push('"');
-    let mut start = 0;
-    for quote in memchr::memchr_iter(b'"', text.as_bytes()) {
-        out.extend([&text[start..quote], "\\"]);
-        start = quote;
-    }
-    out.extend([&text[start..], "\""]);
 }
 
 #[cfg(test)]
@@ -337,7 +253,7 @@ mod tests {
             said: "host a\nhost \"b c\"\n".into(),
             lock: "\n".into(),
         };
-        Manifest { facts, key: None, islands: Islands::new(), entries, retired: Vec::new() }
+        Manifest { facts, key: None, entries, retired: Vec::new() }
     }
 
     fn entry(path: &str) -> Entry {
@@ -346,10 +262,9 @@ mod tests {
             from: "rabbitmq/mq".into(),
             mode: 0o644,
             size: 3,
-            print: Print::plain(path.as_bytes()),
+            digest: Digest::plain(path.as_bytes()),
             keep: Keep::Managed,
             apply: Apply::Reload,
-            stamp: None,
             edited: false,
         }
     }
@@ -357,19 +272,11 @@ mod tests {
     #[test]
     fn one_file_is_one_line() {
         let mut second = entry("vm/b");
-        second.print = Print::Keyed([7; 32]);
+        second.digest = Digest::Keyed([7; 32]);
         second.edited = true;
         let text = manifest(vec![entry("vm/a"), second]).render();
         insta::assert_snapshot!(text);
         assert_eq!(Manifest::parse(manifest(vec![]).render().as_bytes()), Ok(manifest(vec![])));
-    }
-
-    #[test]
-    fn one_of_many_pieces_is_whole() {
-        let mut long = manifest((1000..3000).map(|n| entry(&format!("vm/{n}"))).collect());
-        long.islands = [("vm".to_owned(), Stamp([7; 16]))].into();
-        long.facts.said = "host \"a\"\n".repeat(20_000).into();
-        assert!(Manifest::parse(long.render().as_bytes()) == Ok(long));
     }
 
     #[test]
@@ -407,9 +314,8 @@ mod tests {
             names in proptest::collection::btree_set("[^/\\\\\\p{Cc}.]{1,20}", 0..9),
             from in any::<String>(),
             size in any::<u64>(),
-            stamp in any::<Option<[u8; 16]>>(),
         ) {
-            let entries = names.iter().map(|name| Entry { from: from.as_str().into(), size, stamp: stamp.map(Stamp), ..entry(&format!("h/{name}")) });
+            let entries = names.iter().map(|name| Entry { from: from.as_str().into(), size, ..entry(&format!("h/{name}")) });
             let before = manifest(entries.collect());
             prop_assert_eq!(Manifest::parse(before.render().as_bytes()), Ok(before));
         }

@@ -1,44 +1,38 @@
 //! The only writer: puts a [`Tree`](crate::plan::Tree) into a folder, and keeps the few files beside the topology.
 //!
-//! A build goes through an output folder in three steps.
+//! A build goes through an output folder in two steps.
 //!
-//! 1. [`Standing::open`] locks the folder and reads `manifest.json`: what hacc wrote there last.
-//! 2. [`Standing::is_current`] checks, with one look at each file's inode, whether all files are unchanged and were
-//!    made from the same input. Then there is nothing to plan and nothing to write, not even to a read-only folder.
-//!    Otherwise [`Standing::reusable`] and [`Standing::misfits`] tell which files need not be made again.
-//! 3. [`Standing::write`] decides on every path before it changes one. Edited files are kept. Files that hacc did not
-//!    write are never changed, and if one is in the way, nothing is written at all.
+//! 1. [`OutputDir::open`] locks the folder and reads `manifest.json`: what hacc wrote there last.
+//! 2. [`OutputDir::write`] decides on every path before it changes one. Edited files are kept. Files that hacc did not
+//!    write are never changed, and if one is in the way, nothing is written at all. Nor is it if all is as planned.
 //!
 //! Writing is done in two phases. In the first one, the new manifest is written as `.hacc-pending-N`, then every new file
-//! beside its place. A new folder of the top is written beside its place with all its files; that need not wait for the
-//! manifest. If this phase fails, for example on a full disk, it is undone. Then everything is renamed into place, files
+//! beside its place. A new folder of the top is written beside its place with all its files.
+//! If this phase fails, for example on a full disk, it is undone. Then everything is renamed into place, files
 //! that are no longer planned are removed, and last the pending manifest becomes the manifest. After a kill at any
 //! moment, the next build knows from the two manifests which bytes are hacc's, and repairs the tree.
 //!
-//! The store is made for Linux, and tested there. On a file system that ignores case, two names of one build cannot
+//! On a file system that ignores case, two names of one build cannot
 //! collide, but a name can whose case changed since the last build.
 
 mod beside;
 mod commit;
 mod create;
+mod digest;
 mod drift;
+mod errors;
 mod folder;
-mod foreign;
 mod ignore;
-mod judge;
 mod lock;
 mod manifest;
 mod outcome;
+mod output_dir;
 mod owner;
-mod print;
+mod reconcile;
 mod replace;
-mod reuse;
 mod rewrite;
-mod sealed;
 mod secrets;
-mod standing;
-mod survey;
-mod trouble;
+mod untracked;
 mod walk;
 mod writing;
 
@@ -53,10 +47,9 @@ pub use drift::ManualEdit;
 pub use ignore::ignore;
 pub use lock::LockFile;
 pub use outcome::{Change, FileOutcome, Outcome};
-pub use reuse::Reusable;
+pub use output_dir::{Out, OutputDir};
 pub use rewrite::Rewrite;
 pub use secrets::SecretsFile;
-pub use standing::{Out, Standing};
 pub use writing::{Writing, end, forget};
 
 /// The file in an output folder that lists what hacc wrote there.
@@ -105,7 +98,7 @@ pub enum Run {
 }
 
 /// Writes the files beside the topology if they changed: the secrets first, then the lock, so that a kill between the
-/// two loses no secret. Pass it to [`Standing::write_after`]: then everything that the output uses is kept before the
+/// two loses no secret. Pass it to [`OutputDir::write_after`]: then everything that the output uses is kept before the
 /// output is written, and nothing is written if the output cannot be.
 ///
 /// # Errors

@@ -10,6 +10,7 @@ use rustix::io::Errno;
 use super::Writing;
 use super::create::give_to_folder;
 use super::folder::parent_of;
+use super::folder::permissions;
 use crate::world::{Disk, World};
 
 /// Why a file was not replaced; it is unchanged.
@@ -135,10 +136,10 @@ fn lock_file(path: &Utf8Path) -> io::Result<File> {
 }
 
 fn fill(file: &mut File, text: &[u8], mode: u32) -> io::Result<()> {
-    rustix::fs::fchmod(&*file, Mode::from_raw_mode(mode & 0o600))?;
+    rustix::fs::fchmod(&*file, permissions(mode & 0o600))?;
     file.set_len(0)?;
     file.write_all(text)?;
-    rustix::fs::fchmod(&*file, Mode::from_raw_mode(mode))?;
+    rustix::fs::fchmod(&*file, permissions(mode))?;
     // Rare and small. If a power cut lost a secret that the output already has, logins to the cluster would be
     // impossible.
     file.sync_all()

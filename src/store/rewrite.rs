@@ -7,8 +7,8 @@ use crate::diagnostic::Diagnostic;
 use crate::source::Encoding;
 use crate::world::{Disk, World};
 
+use super::errors;
 use super::replace::{self, Refused};
-use super::trouble;
 
 /// A file of the user that gets a new text at the user's request.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,7 +48,7 @@ impl Rewrite {
             )),
             Err(Refused::Failed(error)) => {
                 let help = "make the file and its folder writable for the user that runs hacc";
-                Err(Box::new(trouble::unwritable(path, &error, "the file is unchanged", help)))
+                Err(Box::new(errors::unwritable(path, &error, "the file is unchanged", help)))
             }
         }
     }

@@ -16,7 +16,6 @@ mod cursor;
 mod document;
 mod entries;
 mod forbidden;
-mod halves;
 pub mod layout;
 mod lexer;
 mod lookalikes;

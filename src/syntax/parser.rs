@@ -1,10 +1,8 @@
-use std::ops::Range;
-
 use super::document::{Document, EntryData, NONE, NodeData, Tag, TypeData, Word};
 use super::lexer::{Lexeme, Lexer, Role, offset};
 use super::node::NO_WORD;
 use super::problems::{Problems, clip, error};
-use super::{blocks, forbidden, halves};
+use super::{blocks, forbidden};
 use crate::diagnostic::Diagnostic;
 use crate::source::{Source, limits};
 
@@ -20,33 +18,12 @@ const BYTES_AN_ENTRY: usize = 12;
 /// their places, and one more if there are others.
 #[must_use]
 pub fn read(source: &Source) -> (Document, Vec<Diagnostic>) {
-    if let Some(document) = halves::read(source) {
-        return (document, Vec::new());
-    }
-    let (mut document, problems) = understood(source, 0..source.text().len());
-    match (!problems.is_empty()).then(|| conflict(source.base(), source.text())).flatten() {
-        Some(conflict) => {
-            // The two sides of a conflict are not two nodes.
-            document.nodes.clear();
-            (document, vec![conflict])
-        }
-        None => (document, problems),
-    }
-}
-
-/// The same for whole lines of a text, and where a merge left both sides: with the nodes of both.
-pub(super) fn understood(source: &Source, part: Range<usize>) -> (Document, Vec<Diagnostic>) {
     let text = source.shared_text();
-    let mut lexer = Lexer::new(&text[..part.end], source.base());
-    if part.start > 0 {
-        (lexer.pos, lexer.line_start) = (part.start, part.start);
-    }
-    // The first part has room for those after it.
-    let rest = text.len() - part.start;
+    let lexer = Lexer::new(&text, source.base());
     let mut parser = Parser {
         lexer: if source.is_past() { lexer.lenient() } else { lexer },
-        nodes: Vec::with_capacity(rest / BYTES_A_NODE),
-        entries: Vec::with_capacity(rest / BYTES_AN_ENTRY),
+        nodes: Vec::with_capacity(text.len() / BYTES_A_NODE),
+        entries: Vec::with_capacity(text.len() / BYTES_AN_ENTRY),
         types: Vec::new(),
         frames: Vec::new(),
         too_deep: None,
@@ -55,7 +32,7 @@ pub(super) fn understood(source: &Source, part: Range<usize>) -> (Document, Vec<
         odd_node: None,
     };
     let mut invisible = Problems::new(source.base());
-    forbidden::check(&text[..part.end], parser.lexer.pos, &mut invisible);
+    forbidden::check(&text, parser.lexer.pos, &mut invisible);
     parser.document();
     let Parser { lexer, mut nodes, mut entries, types, .. } = parser;
     let mut problems = lexer.problems.finish(invisible);
@@ -65,10 +42,15 @@ pub(super) fn understood(source: &Source, part: Range<usize>) -> (Document, Vec<
         first.note = Some("the file is marked as KDL 1, but hacc reads KDL 2".into());
     }
     let (decoded, remarks) = (lexer.decoded, lexer.remarks);
-    if part == (0..text.len()) {
-        nodes.shrink_to_fit();
-        entries.shrink_to_fit();
+    if !problems.is_empty()
+        && let Some(conflict) = conflict(source.base(), &text)
+    {
+        // The two sides of a conflict are not two nodes.
+        nodes.clear();
+        problems = vec![conflict];
     }
+    nodes.shrink_to_fit();
+    entries.shrink_to_fit();
     let document =
         Document { base: source.base(), past: source.is_past(), nodes, entries, types, decoded, remarks, text };
     (document, problems)

@@ -6,11 +6,9 @@ use crate::diagnostic::Diagnostic;
 use crate::schema::{self, Schema};
 use crate::source::{SourceMap, Span};
 use crate::syntax::Document;
-use crate::threads;
 use crate::world::World;
 
 use super::include::Files;
-use super::lower::WORTH_THREADS;
 use super::piece::at_their_use;
 use super::{Topology, lower};
 
@@ -78,10 +76,7 @@ pub fn read(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> Read
         .collect();
     let complete = found.is_empty();
     let start = complete.then(|| Span::new(root.document.base(), root.document.base()));
-    // Most topologies have no errors: a large one is read as such while it is checked.
-    let shared = complete && threads::pay(nodes.len(), WORTH_THREADS);
-    let check = || schema::check(schema, nodes.iter().copied(), start);
-    let (faultless, said) = threads::both(shared, || shared.then(|| lower(schema, &nodes, Vec::new())), check);
+    let said = schema::check(schema, nodes.iter().copied(), start);
     // If braces do not match, nodes are in the wrong blocks.
     let doubtful =
         |diagnostic: &Diagnostic| diagnostic.code.starts_with("missing-") || diagnostic.code == "misplaced-node";
@@ -96,9 +91,8 @@ pub fn read(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> Read
     };
     let mut faults = [labels(&found), labels(&said)].concat();
     faults.sort_unstable();
-    let is_faultless = faults.is_empty();
     found.extend(said.into_iter().filter(|diagnostic| !follows(diagnostic)));
-    let (mut topology, said) = faultless.filter(|_| is_faultless).unwrap_or_else(|| lower(schema, &nodes, faults));
+    let (mut topology, said) = lower(schema, &nodes, faults);
     files.widen(&mut topology.allows);
     found.extend(said.into_iter().filter(|diagnostic| !follows(diagnostic)));
     // Stable: what was found at one place stays in the order in which it was found.

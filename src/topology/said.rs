@@ -1,10 +1,7 @@
 use std::collections::BTreeMap;
 
-use crate::schema::Schema;
 use crate::source::Span;
 use crate::syntax::{Document, Node, print};
-
-use super::{Topology, lower};
 
 /// A topology as one canonical text: without comments and layout, and with the content of each included file in the
 /// place of its `include`. `documents` are its texts, in the order of reading. Values in `hidden` (sorted) are left out,
@@ -18,13 +15,6 @@ pub fn said(documents: &[Document], hidden: &[Span], redacted: &BTreeMap<Span, S
         print::canonical_node(&mut out, node, hidden, redacted);
     }
     out
-}
-
-/// What some nodes of a topology without errors declare. `is_kept` gets the number of each node at the top of the text that is [`said`].
-#[must_use]
-pub fn part(documents: &[Document], is_kept: impl Fn(usize) -> bool) -> Topology {
-    let kept = nodes(documents).into_iter().enumerate().filter(|(n, _)| is_kept(*n));
-    lower(Schema::builtin(), &kept.map(|(_, node)| node).collect::<Vec<_>>(), Vec::new()).0
 }
 
 /// The nodes of the top level of all texts.

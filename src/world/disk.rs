@@ -1,5 +1,6 @@
 use std::fs::File;
 use std::io::{self, Read};
+use std::os::unix::fs::MetadataExt as _;
 use std::process::Command;
 
 use camino::{Utf8Path, Utf8PathBuf};
@@ -92,7 +93,7 @@ impl World for Disk {
     }
 
     fn mode(&self, path: &Utf8Path) -> io::Result<u32> {
-        Ok(rustix::fs::stat(path.as_std_path())?.st_mode & 0o7777)
+        Ok(path.metadata()?.mode() & 0o7777)
     }
 
     fn git(&self, dir: &Utf8Path) -> io::Result<Command> {

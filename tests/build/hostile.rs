@@ -1,7 +1,7 @@
 //! Values that try to break out of their place: each is refused, with a label on it, or read back as it was written.
 
 use camino::Utf8Path;
-use hacc::check::check;
+use hacc::check::{check, judge};
 use hacc::diagnostic::Diagnostic;
 use hacc::plan::templates::Templates;
 use hacc::plan::{self, Input};
@@ -357,6 +357,11 @@ fn values_are_refused_where_they_stand_or_read_back_as_they_were() {
                         .filter(|text| *text == kdl(hostile) || place.instead.is_some_and(|name| *text == kdl(name)));
                     if there.next().is_none() {
                         wrong.push(format!("{what} is refused elsewhere: {}", errors[0].message));
+                    }
+                    let world = Memory::new().file("topo.kdl", with(&places, place.name, hostile));
+                    let linted = judge(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut SourceMap::new());
+                    if !errors.iter().all(|error| linted.errors.contains(error)) {
+                        wrong.push(format!("{what} is refused by a build only"));
                     }
                     refused += 1;
                 }

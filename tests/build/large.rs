@@ -1,4 +1,4 @@
-//! Large topologies are read, checked and written by several threads: the result is that of one thread.
+//! No result depends on the number of threads, or on the size of a cluster.
 
 #[allow(dead_code)] // the benches have more shapes
 #[path = "../../benches/topology.rs"]
@@ -6,13 +6,6 @@ mod topology;
 
 use crate::common::site::{Site, changed, said, tree};
 use topology::{Spread, topology};
-
-/// Above every size from which threads are used: 64 KiB, 300 nodes at the top level, 200 containers, 2000 files.
-fn large() -> String {
-    let text = topology(180, Spread::TenAHost);
-    assert!(text.len() > 64 << 10);
-    text
-}
 
 /// The exit code and both outputs.
 fn run(site: &Site, threads: &str, arguments: &[&str]) -> (Option<i32>, String, String) {
@@ -22,8 +15,7 @@ fn run(site: &Site, threads: &str, arguments: &[&str]) -> (Option<i32>, String, 
 
 #[test]
 fn threads_change_no_file() {
-    // The second half of the nodes has the name.
-    let site = Site::of(&(large().replacen("topology \"large\"\n", "", 1) + "topology \"late\"\n"));
+    let site = Site::of(&topology(180, Spread::TenAHost));
     assert_eq!(run(&site, "1", &["build", "topo.kdl", "-o", "one"]).0, Some(0));
     assert_eq!(run(&site, "3", &["build", "topo.kdl", "-o", "three"]).0, Some(0));
     let one = tree(&site.path("one"));
@@ -32,21 +24,17 @@ fn threads_change_no_file() {
 }
 
 #[test]
-fn threads_change_no_report() {
-    let text = large();
-    // Each half of the nodes has one.
-    let twice = |from: &str, to: &str| text.replace(&from.replace('N', "1"), to).replace(&from.replace('N', "59"), to);
-    for (text, code) in [
-        (text.replace("\"3.10.8\"", "\"4.1.2\""), "policy-rejected-by-version"),
-        (twice("secret \"appN\" generate=24", "secret \"app\" generate=24"), "duplicate-name"),
-        // With the misspelt property, the secret has no source: that follows, and is not reported.
-        (twice("secret \"cookieN\" generate=32", "secret \"c\" generat=32"), "unknown-property"),
-        (format!("{text}topology \"late\"\n"), "repeated-node"),
-    ] {
-        let site = Site::of(&text);
-        let one = run(&site, "1", &["lint", "topo.kdl", "--pedantic"]);
-        assert!(one.1.contains(code), "{code}: {one:?}");
-        assert!(one == run(&site, "3", &["lint", "topo.kdl", "--pedantic"]), "{code}");
+fn lint_reports_what_a_build_refuses_at_every_size() {
+    for count in [1, 50, 51, 200] {
+        let nodes = (0..count).map(|n| format!("node \"db{n}\"")).collect::<Vec<_>>().join("\n");
+        let site = Site::of(&format!(
+            "topology \"t\"\nhost \"vm\" address=\"192.168.10.10\"\n\
+             service \"db\" image=\"db:1.2.3\" {{\nenv \"1 BAD\" \"x\"\n{nodes}\n}}\n"
+        ));
+        for (command, threads) in [("lint", "1"), ("lint", "3"), ("build", "3")] {
+            let (code, out, _) = run(&site, threads, &[command, "topo.kdl", "--format", "json"]);
+            assert!(code == Some(2) && out.contains("cannot-be-written"), "{command}, {count} nodes: {out}");
+        }
     }
 }
 

@@ -6,7 +6,7 @@ use std::os::unix::fs::{MetadataExt as _, chown, symlink};
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 
-use crate::common::site::{Site, is_root, said};
+use crate::common::site::{Site, said};
 
 /// A user and a group that no system gives to a person.
 const ALICE: (u32, u32) = (61_234, 61_235);
@@ -26,16 +26,10 @@ fn owners(top: &Path) -> BTreeSet<(u32, u32)> {
 }
 
 #[test]
+#[ignore = "needs root; .ci/run runs it"]
 fn what_root_builds_in_a_folder_of_somebody_else_is_theirs() {
     let site = Site::of(include_str!("../../examples/srm/topo.kdl"));
     let top = site.path(".");
-    if !is_root() {
-        // Nobody else may give files away, and nobody tries to.
-        site.build();
-        let own = fs::metadata(&top).unwrap();
-        assert_eq!(owners(&top), BTreeSet::from([(own.uid(), own.gid())]));
-        return;
-    }
     for path in [&top, &site.path("topo.kdl")] {
         chown(path, Some(ALICE.0), Some(ALICE.1)).unwrap();
     }
@@ -60,10 +54,8 @@ fn what_root_builds_in_a_folder_of_somebody_else_is_theirs() {
 }
 
 #[test]
+#[ignore = "needs root; .ci/run runs it"]
 fn no_link_and_no_other_name_gives_a_file_away() {
-    if !is_root() {
-        return;
-    }
     let site = Site::of(include_str!("../../examples/srm/topo.kdl"));
     let elsewhere = Site::of("root's own");
     let kept = elsewhere.path("topo.kdl");

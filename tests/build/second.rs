@@ -268,7 +268,6 @@ fn a_copy_of_everything_is_built_already() {
     assert!(same, "nothing is written twice");
 }
 
-/// Files whose stamp is the same are not made again: the folder is that of a first build all the same.
 #[test]
 fn a_build_after_an_edit_equals_a_first_one() {
     let site = Site::srm();
@@ -283,7 +282,7 @@ fn a_build_after_an_edit_equals_a_first_one() {
         fs::remove_dir_all(site.path("out")).unwrap();
         assert_eq!(changed(&second, &site.build()), [""; 0], "{to}");
     }
-    // Nor does a stamp hide that a file is gone, or has another mode.
+    // Also if a file is gone, or has another mode.
     let whole = site.build();
     fs::remove_file(site.path("out/vm/mq2/start")).unwrap();
     site.chmod("out/vm/mq3/start", 0o600);
@@ -291,19 +290,14 @@ fn a_build_after_an_edit_equals_a_first_one() {
 }
 
 #[test]
-fn only_files_with_a_new_stamp_are_made() {
+fn no_time_of_a_file_hides_an_edit() {
     let site = Site::srm();
     site.build();
-    // With another hash in the manifest, a file that is made again gets its own back.
-    let manifest = site.read("out/manifest.json");
-    let line = manifest.lines().find(|line| line.contains("\"vm/mq2/start\"")).unwrap();
-    let (hash, other) = (&line.split_once("\"sha256\":\"").unwrap().1[..64], "0".repeat(64));
-    let time = site.path("out/manifest.json").metadata().unwrap().modified().unwrap();
-    site.write("out/manifest.json", &manifest.replace(hash, &other));
-    // Clearly after all files, and with the mark of hacc in its nanoseconds: else they would be read.
-    std::fs::File::open(site.path("out/manifest.json")).unwrap().set_modified(time + Duration::from_secs(1)).unwrap();
-    site.edit("port=15673", "port=15679");
-    assert!(site.build()["manifest.json"].text.contains(&other));
+    let manifest = fs::File::open(site.path("out/manifest.json")).unwrap();
+    site.write("out/vm/mq2/hostname", &site.read("out/vm/mq2/hostname").replace("mq2", "mq9"));
+    manifest.set_modified(manifest.metadata().unwrap().modified().unwrap() + Duration::from_hours(1)).unwrap();
+    let said = site.run(&["build", "topo.kdl"]).out;
+    assert!(said.contains("edited by hand") && said.contains("vm/mq2/hostname"), "{said}");
 }
 
 #[test]
@@ -323,11 +317,8 @@ fn files_of_others_are_named_wherever_they_are() {
         let mine = format!("{folder}/{}", ["mine", "new/mine"][n % 2]);
         let parent = site.path(&format!("out/{mine}")).parent().unwrap().to_owned();
         fs::create_dir_all(&parent).unwrap();
-        // The clock of a file system is coarse.
-        std::thread::sleep(Duration::from_millis(20));
         assert_eq!(named(), None);
         site.write(&format!("out/{mine}"), "");
-        std::thread::sleep(Duration::from_millis(20));
         assert_eq!([named(), named()], [Some(mine.clone()), Some(mine.clone())]);
         fs::remove_file(site.path(&format!("out/{mine}"))).unwrap();
         if n % 2 == 1 {

@@ -1,4 +1,4 @@
-//! A build looks only at the part of a topology that its change concerns; `hacc diff` looks at all. They tell the same.
+//! A build and `hacc diff` report the same changes and steps.
 
 use std::fmt::Write as _;
 
@@ -116,12 +116,11 @@ fn for_clusters_on_one_host() {
 }
 
 #[test]
-fn for_one_cluster_among_more_than_a_thousand_containers() {
-    let site =
-        tells_the_same(&clusters(201), &[("every=\"150s\"", "every=\"1s\""), ("haproxy \"lb7\"", "haproxy \"front\"")]);
+fn for_more_than_a_thousand_containers() {
+    let site = tells_the_same(&clusters(201), &[]);
     site.write("topo.kdl", &site.read("topo.kdl").replace("3.2.26", "3.2.25"));
     let said = site.run(&["build", "topo.kdl", "--force"]).out;
-    assert!(said.contains("no steps are shown: the change concerns more than 1000 containers"), "{said}");
+    assert!(said.contains("IN THIS ORDER"), "{said}");
 }
 
 /// A comparison has the name of an error page in the place of its text; the folder has the text.

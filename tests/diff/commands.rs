@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 use std::fs;
 use std::os::unix::fs::symlink;
+use std::os::unix::process::CommandExt as _;
 use std::process::Command;
 
 use serde_json::Value;
@@ -430,13 +431,18 @@ fn what_cannot_be_compared() {
 
 #[test]
 fn a_folder_that_nobody_may_read() {
-    if is_root() {
-        return;
-    }
     let site = built();
+    let mut command = Command::new(site.program("hacc", env!("CARGO_BIN_EXE_hacc")));
+    command.current_dir(site.path(".")).args(["diff", "topo.kdl"]);
+    // Permissions do not stop root.
+    if is_root() {
+        assert!(Command::new("chown").args(["-R", "65534:65534"]).arg(site.path(".")).status().unwrap().success());
+        command.gid(65_534).uid(65_534);
+    }
+    assert_eq!(said(&mut command).code, Some(0));
     for (path, mode) in [("out/vm/edge", 0o000), ("out/manifest.json", 0o000), ("out", 0o000)] {
         site.chmod(path, mode);
-        let said = site.run(&["diff", "topo.kdl"]);
+        let said = said(&mut command);
         assert!(said.code == Some(2) && said.err.contains("denied") && said.out.is_empty(), "{path}: {said:?}");
         site.chmod(path, if path.ends_with("json") { 0o644 } else { 0o755 });
     }

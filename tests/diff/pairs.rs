@@ -1,7 +1,7 @@
 //! Pairs of topologies, one change each, through the whole of it: the base and the changes are those of `tests/diff_model/`.
 
 use camino::Utf8Path;
-use hacc::diff::{Half, compare, sides};
+use hacc::diff::{UnrenderedSide, compare, sides};
 use hacc::report::{Compared, Style, difference_json, difference_markdown, difference_text};
 use hacc::source::SourceMap;
 use hacc::store::LockFile;
@@ -56,8 +56,8 @@ pub fn compared<T>(old: Place<'_>, new: Place<'_>, ask: impl FnOnce(&Compared<'_
     let mut read = || {
         let mut lock = LockFile::read(&world, &mut sources, path)?;
         lock.lock = hacc::check::check(&world, path, &lock.lock, &mut sources)?.lock;
-        let old = Half::topology(&old.world(&lock.text()), path, &mut sources)?;
-        let new = Half::topology(&new.world(&lock.text()), path, &mut sources)?;
+        let old = UnrenderedSide::topology(&old.world(&lock.text()), path, &mut sources)?;
+        let new = UnrenderedSide::topology(&new.world(&lock.text()), path, &mut sources)?;
         sides(old, new)
     };
     let (old, new) = read().map_err(|errors| common::plain(&errors, &sources))?;

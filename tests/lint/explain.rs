@@ -31,9 +31,9 @@ fn every_rule() {
     let json: Value = serde_json::from_str(&explain(&["--format", "json"])).unwrap();
     let table = explain(&["--format", "markdown"]);
     let rows = json["rules"].as_array().unwrap();
-    assert_eq!(rows.len(), hacc::lint::rules::ALL.len());
+    assert_eq!(rows.len(), hacc::lint::rules::all().len());
     assert_eq!(table.lines().count(), rows.len() + 2);
-    for (row, (rule, line)) in rows.iter().zip(hacc::lint::rules::ALL.iter().zip(table.lines().skip(2))) {
+    for (row, (rule, line)) in rows.iter().zip(hacc::lint::rules::all().iter().zip(table.lines().skip(2))) {
         assert_eq!(row["name"], rule.name);
         assert_eq!(row["page"], rule.page);
         assert!(row["levels"].as_array().unwrap().contains(&row["level"]), "{row}");

@@ -74,12 +74,12 @@ fn tests_are_the_rules_that_ran() {
     };
     let (topology, files) = (names(&["clean.kdl"]), names(&["lb"]));
     let has = |names: &[String], form: Form| {
-        let rules = hacc::lint::rules::ALL;
+        let rules = hacc::lint::rules::all();
         rules.iter().all(|rule| names.iter().any(|name| name == rule.name) == rule.check.is_for(form))
     };
     assert!(has(&topology, Form::Topology) && has(&files, Form::Files));
     assert_ne!(topology, files);
-    assert_eq!(names(&["clean.kdl", "lb"]).len(), hacc::lint::rules::ALL.len());
+    assert_eq!(names(&["clean.kdl", "lb"]).len(), hacc::lint::rules::all().len());
     assert_eq!(
         names(&["clean.kdl", "--select", "vrid-*", "--ignore", "vrid-mismatch"])
             .iter()

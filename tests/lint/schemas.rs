@@ -68,7 +68,7 @@ fn outputs(format: &str) -> Vec<(String, Value)> {
 
     // Every finding of every rule, and every error of the collection.
     let mut files: Vec<(String, String)> = Vec::new();
-    for rule in hacc::lint::rules::ALL {
+    for rule in hacc::lint::rules::all() {
         for (n, part) in rule.page.split("\n```kdl bad\n").skip(1).enumerate() {
             files.push((format!("{}-{n}.kdl", rule.name), part.split("\n```").next().unwrap().to_owned()));
         }

@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use camino::Utf8Path;
-use hacc::check::{Judged, judge};
+use hacc::check::{LintResult, judge};
 use hacc::report::{self, FORMATS, Item, Report, Style, Summary, Text};
 use hacc::source::SourceMap;
 use hacc::system::Lock;
@@ -44,14 +44,13 @@ const SOUND: Case = Case { cookie: "cookie=\"cookie\"", broker: "", app: "", top
 fn every_format(text: &str) -> Vec<(&'static str, String)> {
     let world = Memory::new().file("topo.kdl", text);
     let mut sources = SourceMap::new();
-    let Judged { errors, findings, hidden, .. } =
-        judge(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut sources).0;
+    let LintResult { errors, findings, hidden, .. } =
+        judge(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut sources);
     let items: Vec<Item<'_>> = errors.iter().map(Item::from).chain(findings.findings.iter().map(Item::from)).collect();
     let summary = Summary::of(&items, 0);
     let mut said = vec![("errors", Text::new(&sources, &[], Style::default()).report(&items, summary))];
     said.push(("diff", report::diff("topo.kdl", text, &text.replace("   ", " "))));
     let report = Report {
-        cover: None,
         checkout: None,
         sources: &sources,
         hidden: &hidden,

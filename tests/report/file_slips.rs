@@ -40,7 +40,6 @@ fn shown(path: &str, text: &str, judged: bool) -> Vec<(&'static str, String)> {
     }
     let (summary, hidden) = (Summary::of(&items, 0), &judged.hidden);
     let report = Report {
-        cover: None,
         checkout: None,
         sources: &sources,
         hidden,

@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 
 use camino::Utf8Path;
-use hacc::check::{Judged, check, judge};
+use hacc::check::{LintResult, check, judge};
 use hacc::derive::graph::Graph;
-use hacc::diff::{Half, compare, sides};
+use hacc::diff::{UnrenderedSide, compare, sides};
 use hacc::mend::{Limits, mend};
 use hacc::report::{self, Compared, FORMATS, Item, Report, Style, Summary, Text};
 use hacc::source::SourceMap;
@@ -162,7 +162,7 @@ fn outputs(text: &str, before: Option<&str>) -> Vec<(&'static str, String)> {
     let path = Utf8Path::new("topo.kdl");
     let world = Memory::new().file(path, text);
     let mut sources = SourceMap::new();
-    let Judged { errors, findings, hidden, .. } = judge(&world, path, &Lock::default(), &mut sources).0;
+    let LintResult { errors, findings, hidden, .. } = judge(&world, path, &Lock::default(), &mut sources);
     let items: Vec<Item<'_>> = errors.iter().map(Item::from).chain(findings.findings.iter().map(Item::from)).collect();
     let allowed: Vec<Item<'_>> = findings.allowed.iter().map(Item::from).collect();
     let summary = Summary::of(&items, 0);
@@ -173,7 +173,6 @@ fn outputs(text: &str, before: Option<&str>) -> Vec<(&'static str, String)> {
         said.push(("build --format json", report::json(&sources, &items, summary)));
     }
     let report = Report {
-        cover: None,
         checkout: None,
         sources: &sources,
         hidden: &hidden,
@@ -213,7 +212,7 @@ fn outputs(text: &str, before: Option<&str>) -> Vec<(&'static str, String)> {
 fn differences(old: &str, new: &str) -> Vec<(&'static str, String)> {
     let path = Utf8Path::new("topo.kdl");
     let mut sources = SourceMap::new();
-    let mut read = |text: &str| Half::topology(&Memory::new().file(path, text), path, &mut sources);
+    let mut read = |text: &str| UnrenderedSide::topology(&Memory::new().file(path, text), path, &mut sources);
     let sides = read(old).and_then(|old| read(new).map(|new| (old, new))).and_then(|(old, new)| sides(old, new));
     let Ok((old, new)) = sides else { return Vec::new() };
     let difference = compare(&old, &new);

@@ -140,8 +140,8 @@ fn a_new_fingerprint_key_makes_no_file_look_edited() {
     std::fs::write(at.path.join("manifest.json"), manifest).unwrap();
     let plan = Tree::new(vec![secret("vm/s", "new"), secret("vm/t", "t")]).unwrap();
     let new_key = Some(FingerprintKey::new([6; 32]));
-    let standing = Standing::open(&at.path, new_key.clone()).unwrap();
-    let outcome = standing.write(&plan, &facts("m"), Options::default()).unwrap();
+    let dir = OutputDir::open(&at.path, new_key.clone()).unwrap();
+    let outcome = dir.write(&plan, &facts("m"), Options::default()).unwrap();
     assert_eq!(changes(&outcome), [("vm/s", Change::Replaced), ("vm/t", Change::Unchanged)]);
-    assert!(Standing::open(&at.path, new_key).unwrap().is_current(&facts("m")));
+    assert!(OutputDir::open(&at.path, new_key).unwrap().is_current(&plan, &facts("m")));
 }

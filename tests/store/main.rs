@@ -12,7 +12,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 use hacc::diagnostic::Diagnostic;
 use hacc::plan::{Artifact, Keep, Tree};
 use hacc::secrets::FingerprintKey;
-use hacc::store::{Change, Facts, Options, Outcome, Run, Standing};
+use hacc::store::{Change, Facts, Options, Outcome, OutputDir, Run};
 use hacc::world::{Disk, World};
 use sha2::{Digest, Sha256};
 
@@ -59,11 +59,11 @@ impl Out {
 
     /// The model is the tree itself, as in a build.
     fn try_build(&self, tree: &Tree, options: Options) -> Result<Outcome, Vec<Diagnostic>> {
-        Standing::open(&self.path, key())?.write(tree, &facts(&model(tree)), options)
+        OutputDir::open(&self.path, key())?.write(tree, &facts(&model(tree)), options)
     }
 
     fn is_current(&self, tree: &Tree) -> bool {
-        Standing::open(&self.path, key()).unwrap().is_current(&facts(&model(tree)))
+        OutputDir::open(&self.path, key()).unwrap().is_current(tree, &facts(&model(tree)))
     }
 
     fn put(&self, path: &str, text: &str) {

@@ -45,13 +45,13 @@ fn an_output_folder_that_is_none_is_told_plainly() {
     assert!(only_open(&at).contains("is a symbolic link, but its target is not a folder"));
     std::fs::remove_file(&at.path).unwrap();
     // Before anything is made for a build that could not be written.
-    let error = only(Standing::open(&at.dir.join("no/such/out"), None).map(|_| Outcome::default()));
+    let error = only(OutputDir::open(&at.dir.join("no/such/out"), None).map(|_| Outcome::default()));
     assert!(error.message.contains("does not exist") && error.help.unwrap().contains("mkdir -p"));
     assert!(!at.dir.join("no").exists());
 }
 
 fn only_open(at: &Out) -> String {
-    only(Standing::open(&at.path, None).map(|_| Outcome::default())).message
+    only(OutputDir::open(&at.path, None).map(|_| Outcome::default())).message
 }
 
 #[test]
@@ -89,8 +89,8 @@ fn the_folder_of_another_topology_is_left_alone() {
     let at = out();
     at.build(&tree(&[("vm/a", "a")]));
     let other = Facts { topology: "other".into(), ..facts("m") };
-    let standing = Standing::open(&at.path, key()).unwrap();
-    let error = only(standing.write(&tree(&[("x/a", "a")]), &other, OVERWRITE));
+    let dir = OutputDir::open(&at.path, key()).unwrap();
+    let error = only(dir.write(&tree(&[("x/a", "a")]), &other, OVERWRITE));
     assert_eq!(error.code, "out-other-topology");
     assert_eq!(at.names(), ["manifest.json", "vm/a"]);
 }
@@ -99,15 +99,15 @@ fn the_folder_of_another_topology_is_left_alone() {
 fn two_builds_at_once_do_not_mix() {
     let at = out();
     at.build(&tree(&[("vm/a", "a")]));
-    let first = Standing::open(&at.path, key()).unwrap();
+    let first = OutputDir::open(&at.path, key()).unwrap();
     let error = only(at.try_build(&tree(&[("vm/a", "b")]), Options::default()));
     assert_eq!(error.code, "out-busy");
-    Standing::look(&at.path, key()).unwrap().write(&tree(&[("vm/a", "b")]), &facts("m"), DRY).unwrap();
+    OutputDir::look(&at.path, key()).unwrap().write(&tree(&[("vm/a", "b")]), &facts("m"), DRY).unwrap();
     drop(first);
     at.build(&tree(&[("vm/a", "b")]));
     // Neither is there a folder yet: one of them makes it.
     let at = out();
-    let (one, two) = (Standing::open(&at.path, key()).unwrap(), Standing::open(&at.path, key()).unwrap());
+    let (one, two) = (OutputDir::open(&at.path, key()).unwrap(), OutputDir::open(&at.path, key()).unwrap());
     one.write(&tree(&[("vm/a", "a")]), &facts("m"), Options::default()).unwrap();
     assert_eq!(only(two.write(&tree(&[("vm/a", "b")]), &facts("m"), Options::default())).code, "out-busy");
     assert_eq!(at.text("vm/a"), "a");

@@ -2,10 +2,11 @@
 
 use super::*;
 
-/// Mounts `what`; the guard takes the mount away. `None` where that is not allowed here.
-fn mount(arguments: &[&str], at: &Utf8Path) -> Option<Mounted> {
-    let done = Command::new("mount").args(arguments).arg(at).output().ok()?;
-    done.status.success().then(|| Mounted(at.to_owned()))
+/// Mounts something at a folder, until the guard is dropped.
+fn mount(arguments: &[&str], at: &Utf8Path) -> Mounted {
+    let done = Command::new("mount").args(arguments).arg(at).output().unwrap();
+    assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
+    Mounted(at.to_owned())
 }
 
 struct Mounted(Utf8PathBuf);
@@ -22,7 +23,7 @@ fn the_umask_changes_nothing() {
     if let Some(dir) = std::env::var_os("HACC_TEST_UMASK") {
         let out = Utf8PathBuf::from_path_buf(dir.into()).unwrap();
         let tree = Tree::new(vec![file("vm/a", "a"), secret("vm/sub/b", "b")]).unwrap();
-        Standing::open(&out, key()).unwrap().write(&tree, &facts("m"), Options::default()).unwrap();
+        OutputDir::open(&out, key()).unwrap().write(&tree, &facts("m"), Options::default()).unwrap();
         return;
     }
     for umask in ["000", "077", "777"] {
@@ -42,11 +43,12 @@ fn the_umask_changes_nothing() {
 }
 
 #[test]
+#[ignore = "needs root; .ci/run runs it"]
 fn a_build_with_nothing_to_change_succeeds_on_a_read_only_mount() {
     let at = out();
     let plan = tree(&[("vm/a", "a"), ("x/b", "b")]);
     at.build(&plan);
-    let Some(_first) = mount(&["--bind", at.path.as_str()], &at.path) else { return };
+    let _first = mount(&["--bind", at.path.as_str()], &at.path);
     let done = Command::new("mount").args(["-o", "remount,bind,ro", at.path.as_str()]).output().unwrap();
     assert!(done.status.success());
     assert!(std::fs::write(at.path.join("x"), "").is_err(), "it is not read-only");
@@ -58,10 +60,11 @@ fn a_build_with_nothing_to_change_succeeds_on_a_read_only_mount() {
 }
 
 #[test]
+#[ignore = "needs root; .ci/run runs it"]
 fn a_full_disk_changes_nothing() {
     let at = out();
     std::fs::create_dir(&at.path).unwrap();
-    let Some(_mounted) = mount(&["-t", "tmpfs", "-o", "size=256k", "tmpfs"], &at.path) else { return };
+    let _mounted = mount(&["-t", "tmpfs", "-o", "size=256k", "tmpfs"], &at.path);
     let small = tree(&[("vm/a", "a"), ("vm/b", "b")]);
     at.build(&small);
     let large = "x".repeat(100_000);
@@ -83,7 +86,7 @@ fn a_process_killed_at_any_time_leaves_whole_files() {
         let at = Utf8PathBuf::from_path_buf(dir.into()).unwrap();
         for body in ["a", "b", "c"].iter().cycle() {
             let tree = plan(body, if *body == "b" { 200 } else { 300 });
-            Standing::open(&at, key()).unwrap().write(&tree, &facts(body), Options::default()).unwrap();
+            OutputDir::open(&at, key()).unwrap().write(&tree, &facts(body), Options::default()).unwrap();
         }
     }
     let at = out();

@@ -22,7 +22,7 @@ fn a_tree_is_written_with_exact_modes_and_then_left_alone() {
     let outcome = at.build(&tree);
     assert!(!outcome.changed && outcome.count(Change::Unchanged) == 4);
     assert_eq!(at.path.join("manifest.json").metadata().unwrap().ctime_nsec(), manifest.ctime_nsec());
-    assert_eq!(Standing::open(&at.path, key()).unwrap().outcome(true), outcome);
+    assert_eq!(OutputDir::open(&at.path, key()).unwrap().write(&tree, &facts(&model(&tree)), DRY).unwrap(), outcome);
 }
 
 fn hex(text: &str) -> String {
@@ -95,8 +95,8 @@ fn a_dry_run_without_secrets_says_what_it_cannot_know() {
     let at = out();
     at.build(&Tree::new(vec![secret("vm/s", "s"), file("vm/a", "a")]).unwrap());
     let plan = Tree::new(vec![secret("vm/s", "placeholder"), secret("vm/t", "x"), file("vm/a", "A")]).unwrap();
-    let standing = Standing::look(&at.path, None).unwrap();
-    let outcome = standing.write(&plan, &facts("m"), Options { run: Run::DryWithoutSecrets, ..DRY }).unwrap();
+    let dir = OutputDir::look(&at.path, None).unwrap();
+    let outcome = dir.write(&plan, &facts("m"), Options { run: Run::DryWithoutSecrets, ..DRY }).unwrap();
     assert_eq!(changes(&outcome), [("vm/a", Change::Replaced), ("vm/s", Change::Unknown), ("vm/t", Change::Created)]);
 }
 

@@ -242,7 +242,7 @@ pub(super) mod tests {
     use camino::Utf8Path;
 
     use super::*;
-    use crate::diff::{Half, sides};
+    use crate::diff::{UnrenderedSide, sides};
     use crate::source::SourceMap;
     use crate::world::Memory;
 
@@ -273,7 +273,7 @@ pub(super) mod tests {
             [include_str!("../../../examples/srm/topo.kdl"), include_str!("../../../examples/three-hosts/topo.kdl")]
         {
             let world = Memory::new().file("topo.kdl", text);
-            let half = || Half::topology(&world, Utf8Path::new("topo.kdl"), &mut SourceMap::new()).ok();
+            let half = || UnrenderedSide::topology(&world, Utf8Path::new("topo.kdl"), &mut SourceMap::new()).ok();
             let (mut side, _) = sides(half().unwrap(), half().unwrap()).ok().unwrap();
             side.own_compose = true;
             let read = format!("{:#?}", stacks(&side));

@@ -41,7 +41,7 @@ pub(super) fn tell<'a>(
     }
     let program = |unit: &'a Unit| (unit.name.value.as_str(), systems[1].components[unit.component].program);
     let units = systems[1].units.values().map(program).collect();
-    let several = words::several(systems, &new.whole().system);
+    let several = words::several(systems);
     let packaged =
         systems[1].components.values().filter(|of| of.units.iter().any(|unit| systems[1].is_packaged(*unit)));
     let packaged = packaged.map(|of| of.name.value.as_str()).collect();

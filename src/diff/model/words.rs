@@ -10,12 +10,11 @@ use super::items::{Item, Kind};
 use super::portrait::HOST;
 
 /// Programs of which a side has several components: only then the component of a port is named.
-/// `whole` is the new side with the components that were not compared, which both sides have.
-pub(super) fn several([old, new]: [&System; 2], whole: &System) -> FxHashSet<Program> {
+pub(super) fn several([old, new]: [&System; 2]) -> FxHashSet<Program> {
     let count = |system: &System, program| system.components.values().filter(|of| of.program == program).count();
     let programs: FxHashSet<Program> =
         old.components.values().chain(new.components.values()).map(|of| of.program).collect();
-    let has_several = |of: &Program| count(whole, *of) + count(old, *of).saturating_sub(count(new, *of)) > 1;
+    let has_several = |of: &Program| count(old, *of).max(count(new, *of)) > 1;
     programs.into_iter().filter(has_several).collect()
 }
 

@@ -3,29 +3,29 @@
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::plan::{self, Artifact, Input, Tree};
+use crate::plan::{Artifact, Tree};
 use crate::ready::Target;
 use crate::secrecy::{KnownValues, NOT_SHOWN, WITHHELD, is_withheld, passwords_in};
-use crate::store::Standing;
+use crate::store::OutputDir;
 
-use super::{Half, Origin};
+use super::{Origin, UnrenderedSide};
 
 /// How many bytes before a password, and after it, identify its place in a file.
 const CONTEXT: usize = 16;
 
-impl Half {
+impl UnrenderedSide {
     /// Its folder, if that lacks values of the topology.
-    fn withholding(&self) -> Option<&Standing> {
-        let Origin::Folder(standing) = &self.origin else { return None };
-        standing.built().is_ok_and(|(facts, _)| is_withheld(&facts.said)).then_some(standing)
+    fn withholding(&self) -> Option<&OutputDir> {
+        let Origin::Folder(dir) = &self.origin else { return None };
+        dir.built().is_ok_and(|(facts, _)| is_withheld(&facts.said)).then_some(dir)
     }
 
     /// Adds the passwords of commands that only the files of its folder have.
     pub(super) fn recover(&self, planned: &Tree, mask: &str, known: &mut KnownValues) {
-        let Some(standing) = self.withholding() else { return };
+        let Some(dir) = self.withholding() else { return };
         known.add(NOT_SHOWN, WITHHELD);
         for artifact in planned.iter().filter(|of| of.text().contains(WITHHELD)) {
-            let Ok(written) = standing.text(artifact.path().as_str()) else { continue };
+            let Ok(written) = dir.text(artifact.path().as_str()) else { continue };
             let (planned, written) = (artifact.text(), String::from_utf8_lossy(&written));
             let parts: Vec<&str> = planned.split(WITHHELD).collect();
             for pair in parts.windows(2) {
@@ -51,25 +51,22 @@ impl Half {
 
     /// The files of a topology with the real values of its secrets.
     fn unmasked(&self, target: Target) -> Option<Tree> {
-        let Origin::Topology(ready) = &self.origin else { return None };
-        let checked = self.whole.as_ref().unwrap_or(&self.checked);
-        let (system, derived) = (&checked.system, &checked.derived);
-        let input = Input { system, derived, secrets: &ready.values, templates: &ready.templates, files: &ready.files };
-        if target == Target::Docker { plan::plan(&input) } else { plan::kubernetes(&input) }.ok()
+        let Origin::Topology(inputs) = &self.origin else { return None };
+        inputs.tree(&self.checked, target).ok()
     }
 }
 
 /// The paths of the files that lack a value on one side, each with whether both sides write the same bytes there.
-pub(super) fn compare(halves: [(&Half, &Tree); 2], target: Target) -> Vec<(String, bool)> {
+pub(super) fn compare(halves: [(&UnrenderedSide, &Tree); 2], target: Target) -> Vec<(String, bool)> {
     let [old, new] = halves;
     let ((folder, planned), (other, _)) = if old.0.withholding().is_some() { (old, new) } else { (new, old) };
-    let Some(standing) = folder.withholding() else { return Vec::new() };
+    let Some(dir) = folder.withholding() else { return Vec::new() };
     let unmasked = LazyCell::new(|| other.unmasked(target));
     let compared = |artifact: &Artifact| {
         let path = artifact.path().as_str();
         let is_same = match &other.origin {
-            Origin::Folder(other) => standing.wrote_like(other, path)?,
-            Origin::Topology(_) => standing.wrote(path, &unmasked.as_ref()?.get(artifact.path())?.body.bytes())?,
+            Origin::Folder(other) => dir.wrote_like(other, path)?,
+            Origin::Topology(_) => dir.wrote(path, &unmasked.as_ref()?.get(artifact.path())?.body.bytes())?,
         };
         Some((path.to_owned(), is_same))
     };

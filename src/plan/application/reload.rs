@@ -12,7 +12,7 @@ struct Script<'a> {
 }
 
 /// Makes an instance restart when its files change: the script runs first in its container.
-pub(super) fn reload(reloads: &[Reload], folder: &str, from: &Provenance<'_>, service: &mut Service) -> Option<Draft> {
+pub(super) fn reload(reloads: &[Reload], folder: &str, from: &Provenance, service: &mut Service) -> Option<Draft> {
     if reloads.is_empty() {
         return None;
     }

@@ -78,7 +78,7 @@ impl Planner<'_> {
     /// The compose file and the project's name of one host.
     pub(super) fn compose(&self, host: Id<Host>, services: &[Service]) -> Vec<Draft> {
         let name = &self.system.hosts[host].name;
-        let from = self.of_host(name);
+        let from = Self::of_host(name);
         let file = File {
             services,
             networks: self.networks_of(host),

@@ -168,7 +168,7 @@ impl Planner<'_> {
         };
         for (id, here) in &self.units_on[host.index()] {
             let component = &self.system.components[*id];
-            let away = || component.units.iter().filter(|unit| self.system.units[**unit].host != host);
+            let away = || self.listed(&component.units).iter().filter(|unit| self.system.units[**unit].host != host);
             match component.program {
                 Program::Rabbitmq => {
                     let version = component.release.version.known().copied();
@@ -224,7 +224,7 @@ impl Planner<'_> {
             }
         }
         (readme.vips, readme.by_hand) = self.vips(host);
-        let from = self.of_host(name);
+        let from = Self::of_host(name);
         let packages = self.packaged.contains(name.value.as_str());
         let template = if packages { "packages/README.txt" } else { "host/README.txt" };
         Draft::new(format!("{}/README.txt", name.value), template, &readme, &from)
@@ -234,7 +234,7 @@ impl Planner<'_> {
         let (mut vips, mut ways) = (Vec::new(), Vec::new());
         for (component, here) in &self.units_on[host.index()] {
             let (Some(declared), Some(first)) = (self.vips_of.get(component), here.first()) else { continue };
-            let away = self.system.components[*component].units.iter();
+            let away = self.listed(&self.system.components[*component].units).iter();
             let away = away.filter(|unit| self.system.units[**unit].host != host);
             let holders = || here.iter().map(|unit| self.named(*unit)).collect();
             let addressed = declared.iter().filter_map(|vip| Some((vip, vip.addresses.first()?)));

@@ -73,7 +73,12 @@ impl Planner<'_> {
                 serf_wan: port("serf-wan")?,
             },
             grpc_tls: consul_has("grpc-tls", version),
-            retry_join: servers.iter().filter(|(server, _)| *server != unit).map(|(_, ip)| ip.to_string()).collect(),
+            retry_join: self
+                .listed(servers)
+                .iter()
+                .filter(|(server, _)| *server != unit)
+                .map(|(_, ip)| ip.to_string())
+                .collect(),
             encrypt,
         })
     }

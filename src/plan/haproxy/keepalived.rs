@@ -265,7 +265,7 @@ impl Planner<'_> {
             garp,
             mcast_src_ip: source.clone().filter(|_| !unicast),
             unicast_src_ip: source.filter(|_| unicast),
-            unicast_peers: claim.peers.iter().filter_map(Fact::known).map(ToString::to_string).collect(),
+            unicast_peers: self.listed(&claim.peers).iter().filter_map(Fact::known).map(ToString::to_string).collect(),
             virtual_addresses: vips,
             track_scripts,
             track_interfaces,

@@ -109,7 +109,7 @@ impl Planner<'_> {
             if with_recipe.insert(host) && self.own_of(component).is_none_or(|own| own.recipe.is_none()) {
                 let host = &self.system.hosts[host].name.value;
                 let recipe = Recipe { base_image: base_image.clone(), vrrp, old_debian: version.major < 3 };
-                let of = self.provenance(format!("haproxy/{image}"), name.span);
+                let of = Provenance { path: format!("haproxy/{image}").into(), span: name.span };
                 let path = format!("{host}/images/{image}/Dockerfile");
                 drafts.push(Draft::new(path, "haproxy/Dockerfile", &recipe, &of));
             }
@@ -169,7 +169,7 @@ impl Planner<'_> {
     }
 
     /// One script for each VIP of the unit.
-    fn fallbacks(&self, unit: Id<Unit>, seats: &[Seat], folder: &str, from: &Provenance<'_>) -> Vec<Draft> {
+    fn fallbacks(&self, unit: Id<Unit>, seats: &[Seat], folder: &str, from: &Provenance) -> Vec<Draft> {
         let mut drafts = Vec::new();
         let claims = self.vrrps_of.get(&unit).map_or(&[][..], Vec::as_slice);
         for claim in claims.iter().map(|claim| &self.system.vrrps[*claim]) {

@@ -21,7 +21,7 @@ use crate::diagnostic::Diagnostic;
 use crate::secrets::SecretValues;
 use crate::system::{Component, Id, Program, VolumeClaim};
 
-use super::lots::once;
+use super::batch::once;
 use super::tables::Tables;
 use super::{Artifact, Input, Planned, Planner, Tree, render, yaml};
 

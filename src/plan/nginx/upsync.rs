@@ -126,7 +126,7 @@ impl Planner<'_> {
         unit: Id<Unit>,
         seeds: &[Seed],
         folder: &str,
-        from: &Provenance<'_>,
+        from: &Provenance,
         service: &mut Service,
     ) -> Vec<Draft> {
         let names: Vec<&str> = seeds.iter().map(|seed| seed.name.as_str()).collect();

@@ -50,7 +50,7 @@ impl Planner<'_> {
     /// What a host with packages has besides the files of its programs.
     pub(super) fn packages(&mut self, host: Id<Host>, services: &[Service], files: &[Installed]) -> Vec<Draft> {
         let name = &self.system.hosts[host].name;
-        let from = self.of_host(name);
+        let from = Self::of_host(name);
         let mut drafts = self.systemd(host, services);
         let folder = format!("{}/", name.value);
         let mut files: Vec<Installed> = files.to_vec();

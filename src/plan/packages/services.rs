@@ -97,7 +97,7 @@ impl Planner<'_> {
         drafts
     }
 
-    fn broker_environment(&self, host: &str, unit: Id<Unit>, from: &Provenance<'_>) -> Draft {
+    fn broker_environment(&self, host: &str, unit: Id<Unit>, from: &Provenance) -> Draft {
         let tls = self.broker_of.get(&unit).and_then(|broker| broker.tls.as_deref());
         let environment = BrokerEnvironment {
             node: format!("rabbit@{}", self.system.units[unit].name.value),

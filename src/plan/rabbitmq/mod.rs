@@ -214,7 +214,7 @@ impl Planner<'_> {
         let conf = self.conf((cluster.conf, version), &cluster.names, unit, ram);
         let packages = self.system.is_packaged(unit);
         let health = Health { state: if packages { "/run/hacc/broker/health" } else { "/run/hacc/health" } };
-        let wait = Self::wait(cluster, n, packages);
+        let wait = self.wait(cluster, n, packages);
         let start = Start {
             packages,
             conf_d: rabbitmq_has("conf-d", version),
@@ -231,7 +231,7 @@ impl Planner<'_> {
             wait: (n > 0).then_some(wait),
             distribution: self.distribution(cluster, unit),
         };
-        let others = cluster.names.iter().enumerate().filter(|(other, _)| *other != n);
+        let others = self.listed(&cluster.names).iter().enumerate().filter(|(other, _)| *other != n);
         let join = Join {
             own: &cluster.names[n],
             peers: others.map(|(_, name)| name.as_str()).collect::<Vec<_>>().join(" "),
@@ -241,7 +241,7 @@ impl Planner<'_> {
         };
         let path = |file: &str| [&folder, "/", file].concat();
         let hostname = Hostname { hostname: &self.system.units[unit].name.value };
-        let hosts = Hosts { hosts: &cluster.hosts };
+        let hosts = Hosts { hosts: self.listed(&cluster.hosts) };
         let plugins = Plugins { plugins: cluster.plugins.clone() };
         drafts.extend([
             Draft::new(path(".erlang.cookie"), "rabbitmq/.erlang.cookie", &cookie, &from).secret(),
@@ -277,7 +277,8 @@ impl Planner<'_> {
         // A broker transfers its queue leaders before it stops. A container with host networking has the names of the
         // host, not its own.
         let own_too = service.network_mode.is_some();
-        service.extra_hosts = cluster.hosts.iter().filter(|host| own_too || host.name != *name).cloned().collect();
+        service.extra_hosts =
+            self.listed(&cluster.hosts).iter().filter(|host| own_too || host.name != *name).cloned().collect();
         let volume = format!("{name}-data");
         service.volumes.push(format!("{volume}:/var/lib/rabbitmq"));
         service.named_volumes.push((volume.clone(), format!("{}-{volume}", self.system.name.value)));
@@ -292,12 +293,12 @@ impl Planner<'_> {
         service
     }
 
-    fn wait(cluster: &Cluster<'_>, n: usize, packages: bool) -> Wait {
+    fn wait(&self, cluster: &Cluster<'_>, n: usize, packages: bool) -> Wait {
         // From 3.13 on, a broker with an empty disk itself waits for a second one, and all choose the one whose VM
         // started first. So the others start clearly later, when that VM runs, but not only when it serves, because it
         // would wait for them.
         let early = rabbitmq_has("discovery-wants-two", cluster.version);
-        let others = cluster.units.iter().enumerate().filter(|(other, _)| *other != n);
+        let others = self.listed(&cluster.units).iter().enumerate().filter(|(other, _)| *other != n);
         let peers: Vec<String> =
             others.filter_map(|(_, unit)| Some(cluster.addresses.get(unit)?.to_string())).collect();
         Wait {
@@ -334,7 +335,7 @@ impl Planner<'_> {
         Gate {
             port: port.copied().unwrap_or(crate::system::MEMBER_PORT),
             bind: bind.join(" "),
-            nodes: cluster.names.join(" "),
+            nodes: self.listed(&cluster.names).join(" "),
             members: availability::majority(size),
             connected: availability::enough(size),
             leaves,

@@ -52,10 +52,7 @@ impl<'a> At<'a> {
     pub fn prop(self, key: &str) -> Field<'a> {
         debug_assert!(self.shape.prop(key).is_some(), "no property {key} of {}", self.shape.path);
         used::slot(&self.shape.path, key);
-        let value = self.node.prop(key).map(Prop::value);
-        // Most are not written: only the assertions need their slots.
-        let slot = (value.is_some() || cfg!(debug_assertions)).then(|| self.shape.prop(key)).flatten();
-        Field { slot, value }
+        Field { slot: self.shape.prop(key), value: self.node.prop(key).map(Prop::value) }
     }
 
     /// The property with this key, whatever its type; empty if the schema has none here.

@@ -31,17 +31,12 @@ use crate::diagnostic::Diagnostic;
 use crate::schema::{Hosts, Schema};
 use crate::source::{Span, Spanned};
 use crate::syntax::Node;
-use crate::threads;
 use crate::values::Distribution;
 
 use super::Topology;
 use at::At;
 
-/// With fewer nodes at the top level, threads cost more time than they save.
-pub(super) const WORTH_THREADS: usize = 300;
-
 /// What is found while nodes are read.
-#[derive(Clone)]
 struct Lowering<'s> {
     schema: &'s Schema,
     /// Hosts whose programs run as packages.
@@ -59,25 +54,10 @@ struct Lowering<'s> {
 pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (Topology, Vec<Diagnostic>) {
     let distributions = packages::distributions(schema, nodes);
     let mut lowering = Lowering { schema, hosts: Hosts::of(nodes), distributions, found: Vec::new(), faults };
-    let lot = |lot: &[Node<'s>]| {
-        let mut lowering = lowering.clone();
-        let is_first = lot.as_ptr() == nodes.as_ptr();
-        // The others are appended to the first.
-        let mut topology = Topology::with_room(if is_first { nodes } else { lot });
-        for node in lot {
-            lowering.top(&mut topology, *node);
-        }
-        (topology, lowering.found)
-    };
-    // In eight lots: another thread checks all nodes first, and then takes those that are left.
-    let size = if nodes.len() < WORTH_THREADS { WORTH_THREADS } else { nodes.len().div_ceil(8) };
-    let mut lots = threads::lots(nodes, size, lot).into_iter();
-    let (mut topology, mut found) = lots.next().unwrap_or_else(|| lot(&[]));
-    for (rest, more) in lots {
-        topology.append(rest);
-        found.extend(more);
+    let mut topology = Topology::empty();
+    for node in nodes {
+        lowering.top(&mut topology, *node);
     }
-    lowering.found = found;
     lowering.allows(&mut topology, nodes);
     places::settle(&mut topology, &mut lowering);
     servers::check(&topology, &mut lowering);
@@ -88,17 +68,15 @@ pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (T
 }
 
 impl Topology {
-    /// An empty one, with room for what these nodes of the top level declare: lists that grow are copied, and these have large items.
-    fn with_room(nodes: &[Node<'_>]) -> Self {
-        let count = |word| nodes.iter().filter(|node| node.is(word)).count();
+    fn empty() -> Self {
         Self {
             name: Spanned::new(String::new(), Span::NONE),
             hosts: Vec::new(),
             networks: Vec::new(),
             secrets: Vec::new(),
-            rabbitmqs: Vec::with_capacity(count("rabbitmq")),
-            haproxies: Vec::with_capacity(count("haproxy")),
-            nginxes: Vec::with_capacity(count("nginx")),
+            rabbitmqs: Vec::new(),
+            haproxies: Vec::new(),
+            nginxes: Vec::new(),
             consuls: Vec::new(),
             applications: Vec::new(),
             allows: Vec::new(),
@@ -106,39 +84,6 @@ impl Topology {
             templates: None,
             span: Span::NONE,
         }
-    }
-
-    /// Adds what the nodes after its own declare.
-    fn append(&mut self, rest: Self) {
-        let Self {
-            name,
-            hosts,
-            networks,
-            secrets,
-            rabbitmqs,
-            haproxies,
-            nginxes,
-            consuls,
-            applications,
-            allows,
-            expects,
-            templates,
-            span,
-        } = rest;
-        if !self.span.is_some() {
-            (self.name, self.span) = (name, span);
-        }
-        self.templates = self.templates.take().or(templates);
-        self.hosts.extend(hosts);
-        self.networks.extend(networks);
-        self.secrets.extend(secrets);
-        self.rabbitmqs.extend(rabbitmqs);
-        self.haproxies.extend(haproxies);
-        self.nginxes.extend(nginxes);
-        self.consuls.extend(consuls);
-        self.applications.extend(applications);
-        self.allows.extend(allows);
-        self.expects.extend(expects);
     }
 }
 

@@ -1,0 +1,69 @@
+//! Keeps the files with secrets out of git.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use camino::Utf8Path;
+
+use crate::check::Checked;
+use crate::plan::{Tree, top};
+use crate::secrecy::check_requests;
+use crate::store;
+use crate::world::{World, why};
+
+/// The files of a build that hold a secret, or may hold a password that is written in the topology.
+pub(super) fn with_secrets(checked: &Checked, tree: &Tree) -> Vec<String> {
+    let system = &checked.system;
+    // A setting is only in rabbitmq.conf, whose mode tells.
+    let settings: BTreeSet<_> = system.settings.values().map(|claim| claim.value.span).collect();
+    let literals = checked.unsaid.iter().filter(|span| !settings.contains(span));
+    let literals: BTreeSet<u32> = literals.map(|span| span.start).collect();
+    let mut names: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+    for component in system.components.values().filter(|of| literals.range(of.span.start..of.span.end).next().is_some())
+    {
+        for unit in component.units.iter().map(|unit| &system.units[*unit]) {
+            let of_host = names.entry(&system.hosts[unit.host].name.value).or_default();
+            of_host.extend(["docker-compose.yml", "keepalived.conf", &unit.name.value, &component.name.value]);
+        }
+    }
+    // A balancer runs the checks that other components declare.
+    for proxy in system.proxies.values().filter(|of| check_requests(of).any(|(at, _)| literals.contains(&at.start))) {
+        names.entry(&system.hosts[system.units[proxy.unit].host].name.value).or_default().insert("haproxy.cfg");
+    }
+    let has_literal =
+        |path: &str| names.get(top(path)).is_some_and(|of| path.split('/').skip(1).any(|name| of.contains(name)));
+    let private = tree.iter().filter(|file| file.mode & 0o004 == 0 || has_literal(file.path().as_str()));
+    private.map(|file| file.path().to_string()).collect()
+}
+
+/// Makes git ignore one file, which need not exist yet, and the file to which it links.
+pub(crate) fn file(path: &Utf8Path, world: &dyn World, warnings: &mut Vec<String>) {
+    if path.is_symlink()
+        && let Ok(target) = path.canonicalize_utf8()
+    {
+        file(&target, world, warnings);
+    }
+    let folder = path.parent().filter(|folder| !folder.as_str().is_empty()).unwrap_or(Utf8Path::new("."));
+    files(folder, &Vec::from_iter(path.file_name().map(str::to_owned)), world, warnings);
+}
+
+/// Makes git ignore files of a folder. A failure is only a warning: the folder of a topology may be read-only.
+pub(super) fn files(folder: &Utf8Path, paths: &[String], world: &dyn World, warnings: &mut Vec<String>) {
+    let changed = store::ignore(folder, paths);
+    let in_git = || folder.canonicalize_utf8().is_ok_and(|real| real.ancestors().any(|of| of.join(".git").exists()));
+    if matches!(changed, Ok(false)) || paths.is_empty() || !in_git() {
+        return;
+    }
+    if let Err(error) = changed {
+        let (file, why) = (folder.join(".gitignore"), why(&error));
+        warnings.push(format!("`{file}` cannot be written: {why}. Keep the files with secrets out of git yourself"));
+    }
+    // A pattern has no effect on a file that git tracks.
+    let Ok(listed) = world.git(folder).and_then(|mut git| git.args(["ls-files", "-z"]).output()) else { return };
+    let tracked: BTreeSet<&[u8]> = listed.stdout.split(|byte| *byte == 0).collect();
+    for path in paths.iter().filter(|path| tracked.contains(path.as_bytes())) {
+        let path = folder.join(path);
+        warnings.push(format!(
+            "git tracks `{path}`, which holds a secret. Run `git rm --cached` on it, and replace secrets that were pushed"
+        ));
+    }
+}

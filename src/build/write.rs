@@ -1,0 +1,70 @@
+//! Writes the output folder, the files beside the topology and their `.gitignore`, in an order that survives an interruption.
+
+use camino::{Utf8Path, Utf8PathBuf};
+
+use crate::diagnostic::Diagnostic;
+use crate::plan::Tree;
+use crate::ready::BuildInputs;
+use crate::store::{self, Facts, Options, Outcome, OutputDir, Run};
+use crate::world::{World, plain};
+
+use super::{Request, gitignore};
+
+/// Opens the output folder, and locks it unless this is a dry run.
+pub(super) fn open(request: &Request<'_>, inputs: &BuildInputs) -> Result<OutputDir, Vec<Diagnostic>> {
+    for (folder, option) in std::iter::once((request.out, "-o")).chain(request.ansible.map(|of| (of, "--ansible"))) {
+        if ["lock", "secrets"].iter().any(|ending| plain(folder) == plain(&request.topology.with_extension(ending))) {
+            let message = format!("`{folder}` is the name of a file that hacc keeps beside the topology");
+            let refused = Diagnostic::new("out-unusable", message).note("nothing was written");
+            return Err(vec![refused.help(format!("name another folder with `{option}`"))]);
+        }
+    }
+    let key = inputs.values.key().cloned();
+    if request.options.run == Run::Real { OutputDir::open(request.out, key) } else { OutputDir::look(request.out, key) }
+}
+
+/// Those of the lock and the secret store of `topology` that differ from what was read.
+pub(super) fn changed_sidecars(topology: &Utf8Path, inputs: &BuildInputs) -> Vec<Utf8PathBuf> {
+    let files = [("lock", inputs.lock.is_changed()), ("secrets", inputs.kept.is_changed())];
+    files.iter().filter(|(_, changed)| *changed).map(|(ending, _)| topology.with_extension(ending)).collect()
+}
+
+/// Makes `out` hold the tree, and makes git ignore the secret store and the `private` files.
+pub(super) fn files(
+    request: &Request<'_>,
+    out: &OutputDir,
+    (tree, facts): (&Tree, &Facts),
+    inputs: &BuildInputs,
+    private: &[String],
+    world: &dyn World,
+    warnings: &mut Vec<String>,
+) -> Result<Outcome, Vec<Diagnostic>> {
+    if request.options.run != Run::Real {
+        let run = if inputs.values.are_known() { Run::Dry } else { Run::DryWithoutSecrets };
+        return out.write(tree, facts, Options { run, ..request.options });
+    }
+    let is_new = !request.out.exists();
+    let first = || {
+        require_unchanged(world)?;
+        if inputs.kept.is_changed() || inputs.kept.path().exists() {
+            gitignore::file(inputs.kept.path(), world, warnings);
+        }
+        store::save(&inputs.kept, &inputs.lock)?;
+        gitignore::files(request.out, private, world, warnings);
+        Ok(())
+    };
+    let outcome = out.write_after(first, tree, facts, request.options);
+    // Again, to drop the lines of files that are gone. A build that was undone leaves nothing behind.
+    let has_changed = store::ignore(request.out, if outcome.is_ok() { private } else { &[] });
+    if outcome.is_err() && is_new && has_changed.unwrap_or(false) {
+        let _ = std::fs::remove_dir(request.out);
+    }
+    outcome
+}
+
+/// Fails if a file has changed since it was read: the output may be from two states of the topology.
+fn require_unchanged(world: &dyn World) -> Result<(), Vec<Diagnostic>> {
+    let Some(changed) = world.changed().into_iter().next() else { return Ok(()) };
+    let message = format!("`{changed}` changed while hacc read the topology");
+    Err(vec![Diagnostic::new("changed-meanwhile", message).note("nothing was written")])
+}

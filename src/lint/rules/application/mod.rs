@@ -1,0 +1,19 @@
+//! Rules about applications and services.
+
+mod bootstrap_stays;
+mod env_path_relative;
+mod init_path_unusable;
+mod no_health_check;
+mod service_quorum;
+mod start_does_not_stay;
+mod start_needs_bash;
+
+pub(super) const RULES: &[super::Rule] = &[
+    bootstrap_stays::RULE,
+    env_path_relative::RULE,
+    init_path_unusable::RULE,
+    no_health_check::RULE,
+    service_quorum::RULE,
+    start_does_not_stay::RULE,
+    start_needs_bash::RULE,
+];

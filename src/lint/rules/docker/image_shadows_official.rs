@@ -1,0 +1,62 @@
+use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::system::{Form, Program};
+
+/// Every HAProxy is built as TOPOLOGY/COMPONENT:VERSION, with keepalived or without; `library/…` is Docker Hub's own name
+/// of official images.
+pub const RULE: Rule = Rule {
+    name: "image-shadows-official",
+    level: Level::Warning,
+    page: include_str!("../../../../docs/rules/image-shadows-official.md"),
+    check: Check::Both(check),
+};
+
+/// Official images that other hosts may pull under such a name.
+const OFFICIAL: [&str; 4] = ["haproxy", "nginx", "rabbitmq", "consul"];
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    if system.form == Form::Files {
+        return in_files(context, sink);
+    }
+    if system.name.value != "library" {
+        return;
+    }
+    for haproxy in system.components.values().filter(|component| component.program == Program::Haproxy) {
+        let name = haproxy.name.value.as_str();
+        let Some(version) = haproxy.release.version.known().filter(|_| OFFICIAL.contains(&name)) else { continue };
+        sink.finding(format!(
+            "the image that hacc builds has the name of an official one: `library/{name}:{version}`"
+        ))
+        .label(haproxy.name.span, "the second part of its name")
+        .label(system.name.span, "the first part")
+        .note(
+            "the balancer does not start on a host without the built image; Docker pulls the official one, which has \
+             no keepalived and may have no socat",
+        )
+        .help("rename the topology or the component")
+        .emit();
+    }
+}
+
+/// The official image of HAProxy has no keepalived. With a configuration for it, an image of this name was built on some machine.
+fn in_files(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    for service in system.services.values().filter(|service| !service.is_built) {
+        let unit = &system.units[service.unit];
+        let image = &system.components[unit.component].release.image;
+        let name = image.known().and_then(|image| image.split([':', '@']).next());
+        let name = name.map(|name| name.strip_prefix("library/").unwrap_or(name));
+        let (Some(name), Some(keepalived)) = (name.filter(|name| OFFICIAL.contains(name)), service.keepalived) else {
+            continue;
+        };
+        sink.finding(format!("the official image `{name}` has no keepalived, which `{}` needs", unit.name.value))
+            .label(image.span(), "the name of the official image")
+            .label(keepalived, "the configuration of keepalived in this container")
+            .note(
+                "if you built an image with this name, only this machine has it: on any other, Docker pulls the official \
+                 one, and the VIP never moves there",
+            )
+            .help_in_files("write `build:` beside `image:`, and give the image a name of its own")
+            .emit();
+    }
+}

@@ -1,0 +1,61 @@
+use rustc_hash::FxHashSet;
+
+use crate::lint::proxies::{component, containers, time};
+use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::system::{Component, Form, Id, Program};
+
+/// Docker kills a container that has not ended in time. A broker transfers its queue leaders and closes files; a
+/// balancer needs up to 3 s to release its VIPs.
+pub const RULE: Rule = Rule {
+    name: "stop-grace-too-short",
+    level: Level::Warning,
+    page: include_str!("../../../../docs/rules/stop-grace-too-short.md"),
+    check: Check::Both(check),
+};
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    let vips: FxHashSet<Id<Component>> =
+        system.vrrps.values().map(|claim| system.units[claim.unit].component).collect();
+    for claim in containers(context).filter(|claim| claim.stop_grace.is_written()) {
+        let of = component(system, claim.unit);
+        let (least, note) = match of.program {
+            Program::Rabbitmq => (
+                30_000,
+                "the broker is killed while it transfers queue leaders and closes files: it has to repair them at the \
+                 next start, and clients lose unconfirmed messages",
+            ),
+            // In files, keepalived sends its last advert at once.
+            Program::Haproxy if system.form == Form::Topology && vips.contains(&system.units[claim.unit].component) => {
+                (
+                    5_000,
+                    "no member has the VIP until the others miss the adverts: keepalived is killed before it can tell them \
+                 that it stops",
+                )
+            }
+            Program::Consul => {
+                (5_000, "the server is killed before it has left the cluster, which still counts it as a member")
+            }
+            _ => continue,
+        };
+        let Some(grace) = claim.stop_grace.known().copied().filter(|grace| *grace < least) else { continue };
+        let at = claim.stop_grace.span();
+        sink.finding(format!("Docker kills `{}` only {} after the stop signal", of.name.value, time(grace)))
+            .label(at, format!("{} or more", time(least)))
+            .confidence(Confidence::Likely)
+            .note(note)
+            .help("leave stop-grace= out: Docker waits only as long as the container needs")
+            .fix(Some(Fix {
+                title: format!("wait {}", time(least)),
+                safe: true,
+                edits: vec![(at, format!("\"{}\"", time(least)))],
+            }))
+            .help_in_files(format!("write `stop_grace_period: {}`, or more", time(least)))
+            .fix_in_files(Some(Fix {
+                title: format!("wait {}", time(least)),
+                safe: true,
+                edits: vec![(at, time(least))],
+            }))
+            .emit();
+    }
+}

@@ -1,0 +1,27 @@
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+
+/// `echo -e` is an addition of bash. In dash, which is `/bin/sh` of Debian and Ubuntu, `-e` is a part of the text.
+pub const RULE: Rule = Rule {
+    name: "echo-option-written",
+    level: Level::Warning,
+    page: include_str!("../../../../docs/rules/echo-option-written.md"),
+    check: Check::Files(check),
+};
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    for script in context.system.scripts.values() {
+        let shell = script.shell.known().map(String::as_str);
+        if !matches!(shell, Some("/bin/sh" | "/usr/bin/env sh" | "/bin/dash")) {
+            continue;
+        }
+        for option in &script.echoes {
+            sink.finding("the first variable of this file can get a wrong name")
+                .confidence(Confidence::Likely)
+                .label(*option, "a part of the text for some shells")
+                .label(script.shell.span(), "dash on Debian and Ubuntu, busybox on Alpine")
+                .note("on Debian and Ubuntu, the program that reads the file does not find its first variable: dash writes `-e NAME=…`")
+                .help_in_files("write `printf '%s\\n' \"NAME=$value\"` with one argument for each line")
+                .emit();
+        }
+    }
+}

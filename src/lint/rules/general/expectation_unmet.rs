@@ -1,0 +1,24 @@
+use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::prove::{Inputs, missed};
+
+/// An `expect` that the cluster does not meet.
+pub const RULE: Rule = Rule {
+    name: "expectation-unmet",
+    level: Level::Error,
+    page: include_str!("../../../../docs/rules/expectation-unmet.md"),
+    check: Check::Claims(check),
+};
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    if !context.is_complete() {
+        return;
+    }
+    for missed in missed(context.system, context.derived, Inputs::default()) {
+        let told = missed.told();
+        let mut draft = sink.finding(told.message);
+        for label in told.labels {
+            draft = draft.label(label.span, label.text);
+        }
+        draft.note(told.note.unwrap_or_default()).help(told.help.unwrap_or_default()).emit();
+    }
+}

@@ -1,0 +1,43 @@
+//! Rules about any program: releases, single points of failure, files and values.
+
+mod echo_option_written;
+mod expectation_unmet;
+mod file_refused;
+mod node_name_duplicate;
+mod part_ignored;
+mod release_drift;
+mod release_not_packaged;
+mod release_too_old;
+mod release_unknown;
+mod release_unmaintained;
+mod release_vulnerable;
+mod releases_differ;
+mod secret_literal;
+mod spof_entry;
+mod spof_host;
+mod time_never_over;
+mod unused_allow;
+mod upgrade_skips_release;
+mod value_too_long;
+
+pub(super) const RULES: &[super::Rule] = &[
+    echo_option_written::RULE,
+    expectation_unmet::RULE,
+    file_refused::RULE,
+    node_name_duplicate::RULE,
+    part_ignored::RULE,
+    release_drift::RULE,
+    release_not_packaged::RULE,
+    release_too_old::RULE,
+    release_unknown::RULE,
+    release_unmaintained::RULE,
+    release_vulnerable::RULE,
+    releases_differ::RULE,
+    secret_literal::RULE,
+    spof_entry::RULE,
+    spof_host::RULE,
+    time_never_over::RULE,
+    unused_allow::RULE,
+    upgrade_skips_release::RULE,
+    value_too_long::RULE,
+];

@@ -1,0 +1,47 @@
+use crate::lint::members::{by_place, names};
+use crate::lint::scripts::{file_name, program};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::system::{Form, VrrpClaim};
+use crate::values::Tracked;
+
+/// A check that tests only whether a process exists.
+pub const RULE: Rule = Rule {
+    name: "check-only-process",
+    level: Level::Advice,
+    page: include_str!("../../../../docs/rules/check-only-process.md"),
+    check: Check::Both(check),
+};
+
+/// Programs that find processes, but do not test whether they answer.
+const FINDERS: [&str; 5] = ["kill", "killall", "pgrep", "pidof", "ps"];
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    for (span, (), who) in by_place(context, |claim| only_process(claim).map(|span| (span, ()))) {
+        sink.finding(format!("the check of {} tests only whether a process exists", names(&who)))
+            // Many people who write files have chosen it.
+            .confidence(if context.system.form == Form::Files { Confidence::Possible } else { Confidence::Likely })
+            .label(span, "shows that it runs, not that it answers")
+            .note("a HAProxy that hangs, or has no free connections left, keeps the VIP, and every connection hangs")
+            .help_in_files("test the port to which clients connect, or ask HAProxy through its socket")
+            .help(
+                "leave it out: hacc's own check asks HAProxy through its socket; or test the port to which clients \
+                 connect",
+            )
+            .emit();
+    }
+}
+
+/// The place of such a check, if the member has no other one that tests more.
+fn only_process(claim: &VrrpClaim) -> Option<crate::source::Span> {
+    let finds = |script| program(script).is_some_and(|program| FINDERS.contains(&file_name(program)));
+    let mut at = None;
+    // hacc's own check has no script.
+    for check in claim.commands() {
+        if !finds(&check.script) {
+            return None;
+        }
+        at.get_or_insert(check.script.span());
+    }
+    let process = claim.tracks.iter().find(|track| track.what == Tracked::Process);
+    at.or(process.map(|track| track.name.span()))
+}

@@ -1,0 +1,90 @@
+use std::collections::BTreeSet;
+
+use crate::lint::members::name_of;
+use crate::lint::scripts::{commands, file_name, program};
+use crate::lint::{Check, Context, Level, Rule, Sink};
+
+/// A command that the image does not have: keepalived turns off a check that it cannot find, and reports nothing about
+/// a missing notify program (seen with 2.1.5 to 2.3.4).
+pub const RULE: Rule = Rule {
+    name: "script-missing",
+    level: Level::Error,
+    page: include_str!("../../../../docs/rules/script-missing.md"),
+    check: Check::Claims(check),
+};
+
+/// Programs of Debian packages that neither HAProxy's official image nor hacc's recipe has, and the package.
+const ABSENT: [(&str, &str); 22] = [
+    ("curl", "curl"),
+    ("dig", "bind9-dnsutils"),
+    ("fuser", "psmisc"),
+    ("ifconfig", "net-tools"),
+    ("jq", "jq"),
+    ("killall", "psmisc"),
+    ("lsof", "lsof"),
+    ("nc", "netcat-openbsd"),
+    ("ncat", "ncat"),
+    ("netcat", "netcat-openbsd"),
+    ("netstat", "net-tools"),
+    ("nmap", "nmap"),
+    ("nslookup", "bind9-dnsutils"),
+    ("ping", "iputils-ping"),
+    ("pgrep", "procps"),
+    ("pkill", "procps"),
+    ("ps", "procps"),
+    ("python3", "python3-minimal"),
+    ("sendmail", "msmtp-mta"),
+    ("systemctl", "systemd"),
+    ("telnet", "telnet"),
+    ("wget", "wget"),
+];
+
+/// Folders whose programs come with packages.
+const OF_PACKAGES: [&str; 4] = ["/usr/bin/", "/usr/sbin/", "/bin/", "/sbin/"];
+
+/// What hacc puts there.
+const OF_HACC: [&str; 2] = ["/etc/hacc/", "/usr/local/sbin/hacc-check"];
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    // With a Dockerfile template of the user, hacc does not know what is in the image.
+    if context.system.templates.is_some() {
+        return;
+    }
+    let mut seen = BTreeSet::new();
+    for claim in system.vrrps.values() {
+        let image = &system.components[system.units[claim.unit].component].release.image;
+        // A machine can have any program.
+        if image.is_written() || system.is_packaged(claim.unit) {
+            continue;
+        }
+        for (command, what) in commands(claim) {
+            let Some(program) = program(command) else { continue };
+            let packaged = !program.starts_with('/') || OF_PACKAGES.iter().any(|folder| program.starts_with(folder));
+            let package =
+                ABSENT.iter().find(|(name, _)| packaged && *name == file_name(program)).map(|(_, package)| *package);
+            let own = !packaged && !OF_HACC.iter().any(|place| program.starts_with(place));
+            if (package.is_none() && !own) || !seen.insert(command.span()) {
+                continue;
+            }
+            let why = match package {
+                Some(package) => format!("comes with the package {package}, which the image does not have"),
+                None => "no such file in the image".to_owned(),
+            };
+            let note = if what == "check" {
+                "keepalived turns the check off (\"Disabling track script since not found/accessible\"), and the VIP \
+                 stays on a member whose HAProxy is dead"
+            } else {
+                "the program never runs at a failover, and keepalived reports no error"
+            };
+            sink.finding(format!("the {what} of `{}` is not in its image: `{program}`", name_of(system, claim)))
+                .label(command.span(), why)
+                .note(note)
+                .help(
+                    "leave it out if hacc's own check is enough; otherwise set image= to an image that has it, or \
+                     write your own template for haproxy/Dockerfile",
+                )
+                .emit();
+        }
+    }
+}

@@ -1,0 +1,37 @@
+use rustc_hash::FxHashSet;
+
+use crate::lint::members::{by_place, names};
+use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::values::Tracked;
+
+/// The kernel reports processes only in its initial namespaces: a keepalived in a container gets no events, also with
+/// host networking, and stays in FAULT (seen with 2.3.4; `cn_proc_mcast_ctl` of the kernel).
+pub const RULE: Rule = Rule {
+    name: "track-process-in-container",
+    level: Level::Error,
+    page: include_str!("../../../../docs/rules/track-process-in-container.md"),
+    check: Check::Claims(check),
+};
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    // A keepalived that runs directly on a machine sees its processes.
+    let contained: FxHashSet<_> = context.system.containers.values().map(|claim| claim.unit).collect();
+    let found = by_place(context, |claim| {
+        if !contained.contains(&claim.unit) {
+            return None;
+        }
+        let process = claim.tracks.iter().find(|track| track.what == Tracked::Process)?;
+        Some((process.name.span(), process.name.known().map(String::as_str).unwrap_or_default()))
+    });
+    for (span, process, who) in found {
+        sink.finding(format!("tracking the process `{process}` does not work inside a container: {}", names(&who)))
+            .label(span, "tracked as a process")
+            .note(
+                "the member stays in FAULT: the kernel reports no processes to containers, so keepalived treats the \
+                 process as dead; keepalived -t accepts the file",
+            )
+            .help_in_files("track a script that asks the program, in place of its process")
+            .help("leave it out: `check` already checks HAProxy; for another program, write a `track script=…`")
+            .emit();
+    }
+}

@@ -1,0 +1,91 @@
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use crate::lint::members::{name_of, names, place};
+use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::source::Span;
+use crate::system::{Form, Id, Segment, VrrpClaim};
+use crate::values::is_outside;
+
+/// An address has to lie in the subnet of its network.
+pub const RULE: Rule = Rule {
+    name: "address-outside-subnet",
+    level: Level::Error,
+    page: include_str!("../../../../docs/rules/address-outside-subnet.md"),
+    check: Check::Both(check),
+};
+
+/// The network and the place of an address, and the address.
+type WrittenAddress = (Id<Segment>, Span, IpAddr);
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    let mut outside: BTreeMap<WrittenAddress, (&'static str, Vec<&str>)> = BTreeMap::new();
+    let strange = |segment: Id<Segment>, ip: &IpAddr| {
+        system.segments[segment].subnet.known().is_some_and(|subnet| is_outside(subnet, ip))
+    };
+    for claim in system.addresses.values() {
+        let unit = &system.units[claim.unit];
+        if let Some(ip) = claim.ip.known().filter(|ip| strange(claim.segment, ip)) {
+            let key = (claim.segment, place(&claim.ip, unit.name.span), *ip);
+            outside.entry(key).or_insert(("the address", Vec::new())).1.push(&unit.name.value);
+        }
+    }
+    // With several networks, the files do not tell on which one a VIP is.
+    let is_sure = |claim: &VrrpClaim| system.form == Form::Topology || system.units[claim.unit].addresses.len() == 1;
+    for claim in system.vrrps.values().filter(|claim| is_sure(claim)) {
+        for vip in &claim.vips {
+            if let Some(ip) = vip.known().filter(|ip| strange(claim.segment, ip)) {
+                let key = (claim.segment, place(vip, claim.span), *ip);
+                outside.entry(key).or_insert(("the VIP", Vec::new())).1.push(name_of(system, claim));
+            }
+        }
+    }
+    for (id, segment) in system.segments.iter() {
+        if let Some(ip) = segment.gateway.known().filter(|ip| strange(id, ip)) {
+            let key = (id, place(&segment.gateway, segment.name.span), *ip);
+            outside.entry(key).or_insert(("the gateway", Vec::new()));
+        }
+        if let (Some(pool), Some(subnet)) = (segment.pool.known(), segment.subnet.known())
+            && !subnet.contains(pool)
+        {
+            let key = (id, place(&segment.pool, segment.name.span), pool.network().into());
+            outside.entry(key).or_insert(("the pool", Vec::new()));
+        }
+    }
+    for ((id, span, ip), (what, who)) in outside {
+        let segment = &system.segments[id];
+        let Some(subnet) = segment.subnet.known() else { continue };
+        let network = &segment.name.value;
+        let lan = segment.host().is_none();
+        let of = if who.is_empty() { String::new() } else { format!(" of {}", names(&who)) };
+        let note = match what {
+            "the VIP" => {
+                "clients cannot connect to the VIP: keepalived accepts the address, but no machine on that network \
+                 looks for it there"
+            }
+            _ if lan => {
+                "the program does not start: it binds to an address that its machine does not have on this network"
+            }
+            _ => "Docker refuses the address when it creates the containers; `docker compose config` does not check it",
+        };
+        sink.finding(format!("{what}{of} is outside network `{network}`: {ip} is not in {subnet}"))
+            .label(span, format!("not in {subnet}"))
+            .label(place(&segment.subnet, segment.name.span), format!("the subnet of `{network}`"))
+            .note(note)
+            .help(match what {
+                "the VIP" => format!(
+                    "write an address of {subnet}, or attach the component to the network that has this address"
+                ),
+                _ if lan => format!(
+                    "write the address of {subnet} that the machine has, or leave it out: hacc then uses that of its \
+                     host"
+                ),
+                _ => {
+                    format!("write an address of {subnet}, or leave it out: hacc then assigns a free one and keeps it")
+                }
+            })
+            .help_in_files(format!("write an address of {subnet}"))
+            .emit();
+    }
+}

@@ -1,0 +1,51 @@
+use crate::lint::members::place;
+use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::system::SegmentKind;
+
+/// A subnet that is too small for its network, or larger than any private range.
+pub const RULE: Rule = Rule {
+    name: "subnet-size",
+    level: Level::Error,
+    page: include_str!("../../../../docs/rules/subnet-size.md"),
+    check: Check::Both(check),
+};
+
+/// The longest prefix that leaves an address beside the network's own, the broadcast's and the bridge's.
+const LONGEST: u8 = 30;
+
+/// The shortest prefix of a private network (RFC 1918).
+const SHORTEST: u8 = 8;
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    for segment in context.system.segments.values() {
+        let Some(subnet) = segment.subnet.known() else { continue };
+        let lan = segment.kind == SegmentKind::Lan;
+        let (label, note) = match subnet.prefix_len() {
+            length if length > LONGEST && lan => (
+                "no room for two machines",
+                "the addresses of the hosts and the VIPs are outside of this subnet, so they are not neighbours on it",
+            ),
+            length if length > LONGEST => (
+                "no room for a container",
+                "no container on it starts, because the bridge itself needs the only free address",
+            ),
+            // `public-subnet` reports such bridges.
+            length if length < SHORTEST && lan => (
+                "larger than any private network",
+                "every address then counts as a neighbour on this network, so hacc cannot find VIPs that are outside \
+                 of it",
+            ),
+            _ => continue,
+        };
+        sink.finding(format!("network `{}` cannot have the size of {subnet}", segment.name.value))
+            .label(place(&segment.subnet, segment.name.span), label)
+            .note(note)
+            .help(if lan {
+                "write the subnet that the machines have (ip address shows it), usually a /24"
+            } else {
+                "write a /24, for instance"
+            })
+            .help_in_files("write a /24, for instance")
+            .emit();
+    }
+}

@@ -1,0 +1,69 @@
+use std::collections::{BTreeMap, BTreeSet};
+
+use rustc_hash::FxHashMap;
+
+use crate::lint::members::{few, names};
+use crate::lint::proxies::program;
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::source::Span;
+use crate::system::{Id, LookupClaim, Named, Program, Unit};
+
+/// nginx looks up the host names of servers when it starts, and then keeps their addresses, unless the name is in a variable or has
+/// `resolve` (<https://nginx.org/en/docs/http/ngx_http_upstream_module.html#resolve>). Docker can give a container another address when it
+/// creates it again.
+pub const RULE: Rule = Rule {
+    name: "name-resolved-once",
+    level: Level::Advice,
+    page: include_str!("../../../../docs/rules/name-resolved-once.md"),
+    check: Check::Files(check),
+};
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    let mut kept: BTreeMap<Id<Unit>, Vec<(&LookupClaim, Span)>> = BTreeMap::new();
+    for claim in system.lookups.values().filter(|claim| !claim.again && program(system, claim.unit) == Program::Nginx) {
+        if let Named::Container { service, fixed: false } = claim.found {
+            kept.entry(claim.unit).or_default().push((claim, service));
+        }
+    }
+    // A server can be called by the name of its container, and `depends_on` needs that of the service.
+    let services: FxHashMap<Span, &str> =
+        system.services.values().map(|claim| (claim.span, claim.name.as_str())).collect();
+    for (unit, mut claims) in kept {
+        // One place for each container.
+        let mut seen = BTreeSet::new();
+        claims.retain(|(_, service)| seen.insert(*service));
+        let who: Vec<&str> = claims.iter().map(|(claim, _)| claim.name.value.as_str()).collect();
+        let names = names(&who);
+        let looked_up =
+            claims.iter().map(|(claim, _)| (claim.name.span, "nginx looks it up only when it starts".to_owned()));
+        let found = claims.iter().map(|(_, service)| (*service, "has no fixed address".to_owned()));
+        let needed: Vec<&str> = claims.iter().filter_map(|(_, span)| services.get(span).copied()).collect();
+        let several = if claims.len() == 1 { "the address" } else { "the addresses" };
+        sink.finding(format!("`{}` keeps {several} that {names} had at its start", system.units[unit].name.value))
+            .confidence(Confidence::Likely)
+            .labels(few(looked_up))
+            .labels(few(found))
+            .note(
+                "after an update, requests can fail (502) or reach another container: Docker gives a new container any \
+                 free address",
+            )
+            .help_in_files(help(&needed))
+            .emit();
+    }
+}
+
+fn help(services: &[&str]) -> String {
+    const RESTART: &str = "{condition: service_started, restart: true}";
+    match services {
+        [only] => format!(
+            "write `depends_on: {{{only}: {RESTART}}}` for nginx: Compose then restarts it as well; or set an \
+             `ipv4_address`"
+        ),
+        _ => format!(
+            "in `depends_on` of nginx, write `{RESTART}` for {}: Compose then restarts it as well; or set an \
+             `ipv4_address` for each",
+            names(services)
+        ),
+    }
+}

@@ -1,0 +1,75 @@
+use std::collections::BTreeMap;
+
+use crate::lint::proxies::proxies;
+use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::source::Span;
+use crate::system::{Component, Id, Program, ProxyClaim};
+use crate::values::Mode;
+
+/// Web services of nginx, and listens of HAProxy, that share a port are distinguished by their host names.
+pub const RULE: Rule = Rule {
+    name: "server-name-duplicate",
+    level: Level::Error,
+    page: include_str!("../../../../docs/rules/server-name-duplicate.md"),
+    check: Check::Claims(check),
+};
+
+/// The place of a server name, and the service that has it.
+type Service<'a> = (Span, &'a str);
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    let mut by_port: BTreeMap<(Id<Component>, i64), Vec<&ProxyClaim>> = BTreeMap::new();
+    for proxy in proxies(context) {
+        if let Some(port) = system.listens[proxy.listen].port.known() {
+            by_port.entry((system.units[proxy.unit].component, *port)).or_default().push(proxy);
+        }
+    }
+    for ((of, port), proxies) in by_port {
+        let nginx = system.components[of].program == Program::Nginx;
+        let is_web = |proxy: &&ProxyClaim| proxy.mode.known() == Some(&Mode::Http);
+        // Other listeners on one port are `port-listened-twice`.
+        let shared =
+            if nginx { proxies.iter().all(is_web) } else { proxies.iter().any(|proxy| proxy.names().count() > 0) };
+        if proxies.len() < 2 || !shared {
+            continue;
+        }
+        // Both programs compare names in lower case.
+        let mut by_name: BTreeMap<String, Vec<Service<'_>>> = BTreeMap::new();
+        for proxy in proxies {
+            let mut names: Vec<String> = proxy.names().map(str::to_ascii_lowercase).collect();
+            names.sort_unstable();
+            names.dedup();
+            let at = if names.is_empty() { unnamed(proxy) } else { proxy.server_name.span() };
+            if names.is_empty() {
+                names.push("_".to_owned());
+            }
+            for name in names {
+                by_name.entry(name).or_default().push((at, &system.listens[proxy.listen].name));
+            }
+        }
+        let word = if nginx { "web services" } else { "listens" };
+        for (name, claims) in by_name.into_iter().filter(|(_, claims)| claims.len() > 1) {
+            let labels = claims.iter().rev().map(|(at, http)| (*at, format!("`{http}`")));
+            let message = if name == "_" {
+                format!("{} {word} on port {port} accept any server name", claims.len())
+            } else {
+                format!("{} {word} on port {port} have the server name `{name}`", claims.len())
+            };
+            sink.finding(message)
+                .labels(labels)
+                .note(if nginx {
+                    "nginx forwards every request to the first one; if they accept any name, it does not start"
+                } else {
+                    "HAProxy forwards every request to the first one"
+                })
+                .help("give each one its own server-name=, or its own port")
+                .emit();
+        }
+    }
+}
+
+/// Where a service without a name is shown.
+fn unnamed(proxy: &ProxyClaim) -> Span {
+    if proxy.mode.is_written() { proxy.span } else { proxy.mode.span() }
+}

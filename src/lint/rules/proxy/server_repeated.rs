@@ -1,0 +1,53 @@
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::lint::members::few;
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::system::{ForwardClaim, Id, ServerAddressClaim, Unit};
+
+/// Two servers of one port with the same address: usually a copied line.
+pub const RULE: Rule = Rule {
+    name: "server-repeated",
+    level: Level::Warning,
+    page: include_str!("../../../../docs/rules/server-repeated.md"),
+    check: Check::Files(check),
+};
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    let mut first: FxHashMap<(Id<ForwardClaim>, IpAddr, i64), &ServerAddressClaim> = FxHashMap::default();
+    // One habit of a file is one finding.
+    let mut found: BTreeMap<Id<Unit>, Vec<(&ServerAddressClaim, &ServerAddressClaim)>> = BTreeMap::new();
+    for server in system.server_addresses.values() {
+        let (Ok(ip), Some(port)) = (server.host.value.parse::<IpAddr>(), server.port.known()) else { continue };
+        let Some(before) = first.insert((server.forward, ip, *port), server) else { continue };
+        // One line for several servers.
+        if before.host.span != server.host.span {
+            found.entry(system.forwards[server.forward].unit).or_default().push((server, before));
+        }
+    }
+    for (_, mut pairs) in found {
+        // Several ports can lead to the same servers.
+        let mut seen = FxHashSet::default();
+        pairs.retain(|(server, _)| seen.insert(server.host.span));
+        let Some((server, before)) = pairs.first() else { continue };
+        let address = |server: &ServerAddressClaim| {
+            format!("{}:{}", server.host.value, server.port.known().copied().unwrap_or_default())
+        };
+        let message = match pairs.len() {
+            1 => format!("two servers have the address {}", address(server)),
+            more => format!("{more} servers have the address of another one"),
+        };
+        let rest = pairs.iter().skip(1).map(|(server, _)| (server.host.span, format!("{} again", address(server))));
+        sink.finding(message)
+            .confidence(Confidence::Likely)
+            .label(server.host.span, format!("`{}`", server.name.value))
+            .label(before.host.span, format!("`{}`", before.name.value))
+            .labels(few(rest))
+            .note("this server gets twice as many clients, and another one probably none: if it fails, both are down")
+            .help_in_files("write the address of the other server; for a larger share, write `weight`")
+            .emit();
+    }
+}

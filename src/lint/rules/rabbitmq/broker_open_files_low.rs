@@ -1,0 +1,42 @@
+use crate::lint::proxies::{component, containers, program};
+use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::system::Program;
+
+/// A broker that runs out of open files before it runs out of memory.
+pub const RULE: Rule = Rule {
+    name: "broker-open-files-low",
+    level: Level::Warning,
+    page: include_str!("../../../../docs/rules/broker-open-files-low.md"),
+    check: Check::Both(check),
+};
+
+/// Too few even for a test: each connection and each queue needs one (rabbitmq.com/docs/production-checklist, "Open
+/// File Handle Limit").
+const LEAST: i64 = 4_096;
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    for claim in containers(context).filter(|claim| program(system, claim.unit) == Program::Rabbitmq) {
+        // Less than 1 is `limit-out-of-range`.
+        let is = claim.open_files.known().filter(|is| (1..LEAST).contains(*is) && claim.open_files.is_written());
+        let Some(is) = is else { continue };
+        let name = &component(system, claim.unit).name.value;
+        let at = claim.open_files.span();
+        sink.finding(format!("the brokers of `{name}` can open only {is} files each"))
+            .confidence(Confidence::Likely)
+            .label(at, "connections, queues and segments of messages together")
+            .note(
+                "each connection is an open file. When one broker fails, its clients connect to the others. These \
+                 refuse new connections and become slow, because they close one file to open the next",
+            )
+            .help("leave it out (16384 by default), or write 65536 for thousands of clients")
+            .fix(Some(Fix { title: "write 65536".to_owned(), safe: true, edits: vec![(at, "65536".to_owned())] }))
+            .help_in_files("write 65536: enough for thousands of clients")
+            .fix_in_files(Some(Fix {
+                title: "write 65536".to_owned(),
+                safe: true,
+                edits: vec![(at, "65536".to_owned())],
+            }))
+            .emit();
+    }
+}

@@ -1,0 +1,77 @@
+use std::collections::BTreeMap;
+
+use rustc_hash::FxHashMap;
+
+use crate::lint::secrets::Identity;
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::system::{Component, Fact, Id, LoginClaim, UserClaim};
+
+/// A program logs in with a user, a password or a vhost that the brokers do not have.
+pub const RULE: Rule = Rule {
+    name: "login-refused",
+    level: Level::Error,
+    page: include_str!("../../../../docs/rules/login-refused.md"),
+    check: Check::Files(check),
+};
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    let mut users: FxHashMap<Id<Component>, BTreeMap<&str, Vec<&UserClaim>>> = FxHashMap::default();
+    for claim in system.users.values() {
+        users.entry(claim.cluster).or_default().entry(&claim.name.value).or_default().push(claim);
+    }
+    let mut vhosts: FxHashMap<Id<Component>, Vec<&str>> = FxHashMap::default();
+    for claim in system.vhosts.values() {
+        vhosts.entry(claim.cluster).or_default().push(&claim.name.value);
+    }
+    for claim in system.logins.values() {
+        let (Some(user), Some(known)) = (claim.user.known(), users.get(&claim.cluster)) else { continue };
+        match known.get(user.as_str()) {
+            None => no_user(claim, user, known, sink),
+            Some(same) => {
+                wrong_password(context, claim, same, sink);
+                if let Some(vhosts) = vhosts.get(&claim.cluster) {
+                    no_vhost(claim, vhosts, sink);
+                }
+            }
+        }
+    }
+}
+
+fn no_user(claim: &LoginClaim, user: &str, known: &BTreeMap<&str, Vec<&UserClaim>>, sink: &mut Sink) {
+    let Some(first) = known.values().flatten().next() else { return };
+    let near = crate::suggest::closest(user, known.keys().copied());
+    // An operator can add users by hand, but does not add `guest` again.
+    let surely = user == "guest" || near.is_some();
+    sink.finding(format!("`{}` logs in as `{user}`, and the brokers have no such user", claim.by))
+        .confidence(if surely { Confidence::Likely } else { Confidence::Possible })
+        .label(claim.user.span(), format!("as `{user}`"))
+        .label(first.name.span, format!("the brokers have `{}`", first.name.value))
+        .note("the brokers refuse the connection: ACCESS_REFUSED")
+        .help_in_files(format!("write `{}`, or add the user", near.unwrap_or(&first.name.value)))
+        .emit();
+}
+
+fn wrong_password(context: &Context<'_>, claim: &LoginClaim, same: &[&UserClaim], sink: &mut Sink) {
+    let value = |fact: &Fact<String>| Identity::of(context, fact, None);
+    let Some(given) = value(&claim.password) else { return };
+    let right: Vec<_> = same.iter().filter_map(|user| Some((value(&user.password)?, &user.password))).collect();
+    let Some((_, first)) = right.first().filter(|_| right.iter().all(|(right, _)| *right != given)) else { return };
+    sink.finding(format!("`{}` logs in with another password than the brokers have", claim.by))
+        .label(claim.password.span(), "this password")
+        .label(first.span(), "that of the user")
+        .note("the brokers refuse the connection: ACCESS_REFUSED")
+        .help_in_files("write the same password, or one variable in both places")
+        .emit();
+}
+
+fn no_vhost(claim: &LoginClaim, vhosts: &[&str], sink: &mut Sink) {
+    let Some(vhost) = claim.vhost.known().filter(|vhost| !vhosts.contains(&vhost.as_str())) else { return };
+    let near = crate::suggest::closest(vhost, vhosts.iter().copied());
+    sink.finding(format!("`{}` opens vhost `{vhost}`, which the brokers do not have", claim.by))
+        .confidence(if near.is_some() || vhost == "/" { Confidence::Likely } else { Confidence::Possible })
+        .label(claim.vhost.span(), format!("vhost `{vhost}`"))
+        .note("the brokers close the connection: vhost not found")
+        .help_in_files(format!("write `{}`, or add the vhost", near.or(vhosts.first().copied()).unwrap_or("/")))
+        .emit();
+}

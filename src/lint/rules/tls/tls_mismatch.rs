@@ -1,0 +1,191 @@
+use rustc_hash::FxHashMap;
+
+use crate::lint::members::place;
+use crate::lint::proxies::{Hops, component, program, proxies};
+use crate::lint::settings::Settings;
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::releases::{Protocol, SERVICES, Service};
+use crate::source::Span;
+use crate::system::{Form, Id, ListenClaim, Program, ProxyClaim, System, TlsClaim};
+use crate::values::Mode;
+
+/// One side of a connection uses TLS, and the other one does not; or a required client certificate is missing.
+pub const RULE: Rule = Rule {
+    name: "tls-mismatch",
+    level: Level::Error,
+    page: include_str!("../../../../docs/rules/tls-mismatch.md"),
+    check: Check::Both(check),
+};
+
+const CLOSED: &str = "the server closes every connection during the handshake: no client can connect through this port";
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    let settings = context.settings();
+    let mut relays = Hops::of_relays(context);
+    let from: FxHashMap<Id<ListenClaim>, &ProxyClaim> =
+        system.proxies.values().map(|proxy| (proxy.listen, proxy)).collect();
+    for proxy in proxies(context) {
+        let Some((id, end)) = relays.end_of(proxy) else { continue };
+        // hacc knows what brokers and balancers that decrypt expect.
+        let tls = match from.get(&id) {
+            Some(hop) => hop.tls.is_some(),
+            None if end.protocol.is_some() => end.tls,
+            None => continue,
+        };
+        let decrypts = proxy.tls.is_some();
+        let encrypts = proxy.send_tls.is_some();
+        let http = proxy.mode.known() == Some(&Mode::Http);
+        match (tls, encrypts) {
+            (true, false) if decrypts => plain_to_tls(system, proxy, end, sink),
+            (true, false) if http && end.protocol.is_none_or(Protocol::begins_with_request) => {
+                requests_to_tls(system, proxy, end, sink);
+            }
+            (false, true) => tls_to_plain(system, proxy, end, sink),
+            (true, true) => without_certificate(system, settings, proxy, end, sink),
+            (false, false) if !decrypts && end.protocol.is_some() => named_for_tls(system, proxy, end, sink),
+            _ => {}
+        }
+    }
+}
+
+/// Where a proxy asks for TLS.
+fn word(tls: Option<&TlsClaim>, proxy: &ProxyClaim) -> Span {
+    tls.map_or(proxy.span, |tls| tls.span)
+}
+
+/// A balancer that decrypts, and forwards plain text to a port with TLS.
+fn plain_to_tls(system: &System, proxy: &ProxyClaim, end: &ListenClaim, sink: &mut Sink) {
+    let haproxy = program(system, proxy.unit) == Program::Haproxy;
+    sink.finding(format!("`{}` sends plain text to a port that expects TLS", system.listens[proxy.listen].name))
+        .label(word(proxy.tls.as_ref(), proxy), "decrypts what clients send")
+        .label(system.forwards[proxy.forward].to.span, format!("forwards to port `{}`", end.name))
+        .note(CLOSED)
+        .help(if haproxy {
+            "write send-tls { authority file=\"…\"; } to encrypt it again, forward to the port in plain text, or \
+             remove `tls` here: HAProxy then forwards the encrypted bytes"
+        } else {
+            "forward to the port in plain text, or write `stream` without `tls` instead of `http`: nginx then forwards \
+             the encrypted bytes"
+        })
+        .help_in_files(
+            "write `ssl` at each server to encrypt it again, or remove `ssl` from `bind`: HAProxy then forwards the \
+             encrypted bytes",
+        )
+        .emit();
+}
+
+/// Requests in plain text to a port with TLS.
+fn requests_to_tls(system: &System, proxy: &ProxyClaim, end: &ListenClaim, sink: &mut Sink) {
+    let haproxy = program(system, proxy.unit) == Program::Haproxy;
+    // A line of rabbitmq.conf could open the port before `tls` could: such a topology still builds.
+    let by_line = end.protocol.is_some() && end.port.is_written();
+    sink.finding(format!(
+        "`{}` sends HTTP in plain text to a port that expects TLS",
+        system.listens[proxy.listen].name
+    ))
+    .level(if by_line { Level::Warning } else { Level::Error })
+    .label(place(&proxy.mode, proxy.span), "sends each request in plain text")
+    .label(system.forwards[proxy.forward].to.span, format!("forwards to port `{}`", end.name))
+    .note("the server closes every connection during the handshake: each request fails")
+    .help(if haproxy {
+        "write send-tls { authority file=\"…\"; } to encrypt the requests, forward to the port in plain text, or \
+         remove `mode=`: HAProxy then forwards the encrypted bytes"
+    } else {
+        "forward to the port in plain text, or write `stream` instead of `http`: nginx then forwards the encrypted \
+         bytes"
+    })
+    .help_in_files(if haproxy {
+        "write `ssl` at each server to encrypt the requests, or forward to a port in plain text"
+    } else {
+        "write `proxy_pass https://…`, or forward to a port in plain text"
+    })
+    .emit();
+}
+
+/// TLS to a port in plain text.
+fn tls_to_plain(system: &System, proxy: &ProxyClaim, end: &ListenClaim, sink: &mut Sink) {
+    sink.finding(format!("`{}` sends TLS to a port in plain text", system.listens[proxy.listen].name))
+        .label(word(proxy.send_tls.as_ref(), proxy), "encrypts what it sends to the servers")
+        .label(system.forwards[proxy.forward].to.span, format!("forwards to port `{}`", end.name))
+        .note(CLOSED)
+        .help("forward to the port with TLS, such as `amqps`, or remove `send-tls`")
+        .help_in_files("forward to the port with TLS, or remove `ssl` from the servers")
+        .emit();
+}
+
+/// A server that requires a certificate of its clients, and a balancer that has none.
+fn without_certificate(
+    system: &System,
+    settings: &Settings<'_>,
+    proxy: &ProxyClaim,
+    end: &ListenClaim,
+    sink: &mut Sink,
+) {
+    if proxy.send_tls.as_ref().is_some_and(|tls| tls.files.certificate.is_some()) {
+        return;
+    }
+    // Ports for browsers and operators have settings of their own.
+    let start = end.key.as_deref().and_then(|key| key.strip_suffix(".port")).unwrap_or("ssl_options");
+    let key = format!("{start}.fail_if_no_peer_cert");
+    let cluster = system.units[end.unit].component;
+    let Some(demand) = settings.get(cluster, &key).filter(|claim| claim.value.value.line() == "true") else { return };
+    sink.finding(format!("`{}` has no certificate to present to the brokers", system.listens[proxy.listen].name))
+        .label(word(proxy.send_tls.as_ref(), proxy), "without `certificate`")
+        .label(demand.value.span, format!("`{}` refuses clients without one", component(system, end.unit).name.value))
+        .note(
+            "the broker closes every connection during the handshake, while HAProxy shows its servers as up: the \
+             membership check uses a port of its own",
+        )
+        .help(
+            "write certificate file=\"…\" and key file=\"…\" inside `send-tls`: a certificate that the brokers' \
+             authority signed",
+        )
+        .help_in_files("write `crt` at each server, with a certificate that the brokers' authority signed")
+        .emit();
+}
+
+/// Clients that expect TLS by the name or number of a port, and reach plain text.
+fn named_for_tls(system: &System, proxy: &ProxyClaim, end: &ListenClaim, sink: &mut Sink) {
+    let listen = &system.listens[proxy.listen];
+    let name = listen.name.replace("ssl", "tls");
+    let services = SERVICES.iter().filter(|service| Some(service.protocol) == end.protocol);
+    let named = |service: &&Service| {
+        name == service.tls || name.strip_suffix("-tls").is_some_and(|plain| plain == service.name)
+    };
+    let Some((service, by_name)) = services.clone().find(named).map(|service| (service, true)).or_else(|| {
+        // Those of services over HTTP are neighbours of their ports in plain text: such a number is often chance.
+        let mut usual = services.filter(|service| !service.protocol.begins_with_request());
+        let usual = usual.find(|service| Some(&service.tls_port) == listen.port.known())?;
+        Some((usual, false))
+    }) else {
+        return;
+    };
+    let cluster = &component(system, end.unit).name.value;
+    let (tls, haproxy) = (service.tls, program(system, proxy.unit) == Program::Haproxy);
+    let decrypt =
+        if haproxy { "; or decrypt here with tls { certificate file=\"…\"; key file=\"…\"; }" } else { "" };
+    sink.finding(format!("clients with TLS reach plain text through `{}`", listen.name))
+        .level(Level::Warning)
+        // In files, a neighbour of the usual port is often only a free one.
+        .confidence(match (by_name, system.form) {
+            (true, _) => Confidence::Certain,
+            (false, Form::Topology) => Confidence::Likely,
+            (false, Form::Files) => Confidence::Possible,
+        })
+        .label(
+            place(&listen.port, proxy.span),
+            if by_name { format!("`{}` means TLS", listen.name) } else { format!("the usual port of `{tls}`") },
+        )
+        .label(system.forwards[proxy.forward].to.span, format!("ends at port `{}`, in plain text", end.name))
+        .note(
+            "nothing decrypts on the way: the handshake of such a client fails, and clients without TLS send their \
+             passwords in plain text",
+        )
+        .help(format!(
+            "forward to `{cluster}/{tls}`, which `tls` in `{cluster}` opens{decrypt}; or give this port another name \
+             and number"
+        ))
+        .help_in_files("forward to the port of the brokers with TLS, or decrypt here with `ssl crt FILE` at `bind`")
+        .emit();
+}
