@@ -32,7 +32,7 @@ load_begin() {
 		fi
 		sleep 0.1
 	done
-	# A quorum queue is in no table on disk in the first half second of its life (docs/internals/lab.md).
+	# A quorum queue is in no table on disk in the first half second of its life (docs/operating/failures.md).
 	sleep 3
 }
 
