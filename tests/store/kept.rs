@@ -143,5 +143,6 @@ fn a_new_fingerprint_key_makes_no_file_look_edited() {
     let dir = OutputDir::open(&at.path, new_key.clone()).unwrap();
     let outcome = dir.write(&plan, &facts("m"), Options::default()).unwrap();
     assert_eq!(changes(&outcome), [("vm/s", Change::Replaced), ("vm/t", Change::Unchanged)]);
+    drop(dir);
     assert!(OutputDir::open(&at.path, new_key).unwrap().is_current(&plan, &facts("m")));
 }
