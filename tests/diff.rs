@@ -2,6 +2,7 @@
 
 mod commands;
 mod deletions;
+mod execution;
 mod pairs;
 mod schema;
 mod secrets;

@@ -71,9 +71,9 @@ pub(super) fn tell(old: &Side, new: &Side, changes: &mut Vec<Change>) {
     }
 }
 
-/// Removes known values from the sentences about outages and steps.
-pub(super) fn redact_impact(side: &Side, impact: &mut Impact) {
-    for text in impact.outages.iter_mut().chain(impact.steps.iter_mut().map(|step| &mut step.what)) {
+/// Removes known values from the sentences about outages.
+pub(super) fn redact_impact(side: &Side, impact: &mut Impact<'_>) {
+    for text in &mut impact.outages {
         if let Cow::Owned(redacted) = side.shown(text) {
             *text = redacted;
         }

@@ -113,7 +113,7 @@ pub struct Difference<'a> {
     /// Changes of the topology.
     pub model: Vec<model::Change>,
     /// The effect on running containers.
-    pub impact: impact::Impact,
+    pub impact: impact::Impact<'a>,
     /// Changes of the files.
     pub files: Vec<files::FileChange>,
     /// Changes by hand in an output folder.

@@ -23,8 +23,13 @@ service "db" image="shop/db:1.0" needs=2 {
 
 /// Each step with what it waits for, and the outages.
 fn impact(old: &str, new: &str) -> (Vec<String>, Vec<String>) {
-    let tell = |step: &Step| [std::slice::from_ref(&step.what), &step.healthy[..]].concat().join("; ");
     compared(Place::of(old), Place::of(new), |compared| {
+        let topology = &compared.new.checked.system.name.value;
+        let tell = |step: &Step| {
+            step.waits
+                .iter()
+                .fold(step.description(compared.new), |text, wait| format!("{text}; {topology}-{}", wait.service))
+        };
         let impact = &compared.difference.impact;
         (impact.steps.iter().map(tell).collect(), impact.outages.clone())
     })
@@ -162,7 +167,7 @@ fn hooks_run_around_the_restarts() {
         "complete the change in db1, db2, db3",
     ];
     assert_eq!(impact(&hooked, &changed), (all.map(String::from).to_vec(), Vec::new()));
-    let first = compared(Place::of(&hooked), Place::of(&changed), |of| of.difference.impact.steps[0].commands.clone());
+    let first = compared(Place::of(&hooked), Place::of(&changed), |of| of.difference.impact.steps[0].commands());
     assert_eq!(first.unwrap()[2], r"docker exec shop-db3 sh -c 'dbctl '\''flush all'\'''");
 
     // Containers without the hook cannot prepare, so the secret is left to the operator.
@@ -177,8 +182,11 @@ fn a_hook_with_a_password_is_left_to_the_operator() {
     for word in ["MadeUp1xK9", hacc::secrecy::WITHHELD] {
         let old = STORE.replace("    health", &format!("    after-change \"dbctl --password {word}\"\n    health"));
         let new = old.replace("secret=\"app\"", "secret=\"stats\"");
-        let steps = compared(Place::of(&old), Place::of(&new), |of| of.difference.impact.steps.clone()).unwrap();
-        let last = steps.last().unwrap();
-        assert!(last.commands.is_empty() && last.what.contains("yourself"), "{last:?}");
+        compared(Place::of(&old), Place::of(&new), |of| {
+            let last = of.difference.impact.steps.last().unwrap();
+            assert!(last.is_manual() && last.commands().is_empty(), "{last:?}");
+            assert!(last.description(of.new).contains("yourself"), "{last:?}");
+        })
+        .unwrap();
     }
 }

@@ -89,7 +89,7 @@ fn subnet(network: &str) -> Option<ipnet::Ipv4Net> {
 impl Docker {
     fn run(&mut self, step: &Step, command: &str) -> Result<(), String> {
         let words: Vec<&str> = command.split(' ').collect();
-        let at = |name: &str| (step.host.clone(), name.to_owned());
+        let at = |name: &str| (step.host.to_owned(), name.to_owned());
         match words.as_slice() {
             // What is to lie there is the user's affair.
             ["ls", _, ..] => Ok(()),
@@ -217,11 +217,12 @@ fn every_step_can_be_done() {
                 let mut docker = Docker { files, containers, networks: before.networks };
                 let impact = &compared.difference.impact;
                 for step in &impact.steps {
-                    for command in &step.commands {
+                    for command in &step.commands() {
                         docker.run(step, command).map_err(|error| format!("{command}: {error}"))?;
                         done += 1;
                     }
-                    for name in &step.healthy {
+                    for wait in &step.waits {
+                        let name = &format!("{}-{}", docker.files.name, wait.service);
                         if !docker.containers.iter().any(|((_, of), container)| of == name && container.runs) {
                             return Err(format!("{name} cannot be healthy"));
                         }
@@ -236,7 +237,7 @@ fn every_step_can_be_done() {
                 }
                 let forgotten = |name: &str| {
                     let command = format!("rabbitmqctl forget_cluster_node rabbit@{name}");
-                    impact.steps.iter().flat_map(|step| &step.commands).any(|of| of.ends_with(&command))
+                    impact.steps.iter().flat_map(Step::commands).any(|of| of.ends_with(&command))
                 };
                 if let Some(name) = left(compared.old, compared.new).into_iter().find(|name| !forgotten(name)) {
                     return Err(format!("{name} is never forgotten"));
@@ -255,7 +256,7 @@ fn every_step_can_be_done() {
                     let needs = if effect.class == Class::Reload { Class::Reload } else { Class::Recreate };
                     // One broker imports for its cluster.
                     let imported =
-                        |step: &Step| step.commands.iter().any(|command| command.contains("import_definitions"));
+                        |step: &Step| step.commands().iter().any(|command| command.contains("import_definitions"));
                     let defined = effect.because.iter().all(|cause| cause.what == "definitions.json");
                     if effect.class == Class::Reload && defined && !impact.steps.iter().any(imported) {
                         return Err(format!("no import for {name:?}"));
@@ -279,8 +280,8 @@ fn every_step_can_be_done() {
 fn impact(title: &str, back: bool) -> (Vec<String>, Vec<String>) {
     let (_, old, new) = pairs().into_iter().find(|(of, ..)| *of == title).unwrap();
     let (old, new) = if back { (new.as_str(), old) } else { (old, new.as_str()) };
-    let tell = |step: &Step| format!("{}: {}", step.host, step.what);
     compared(Place::of(old), Place::of(new), |compared| {
+        let tell = |step: &Step| format!("{}: {}", step.host, step.description(compared.new));
         let impact = &compared.difference.impact;
         (impact.steps.iter().map(tell).collect(), impact.outages.clone())
     })
@@ -345,7 +346,7 @@ fn a_broker_goes_before_the_others_get_another_cookie() {
     let new = new.replace("secret \"vrrp\"", "secret \"other\" generate=32\nsecret \"vrrp\"");
     let new = new.replace("cookie=\"cookie\"", "cookie=\"other\"");
     let steps: Vec<String> = compared(Place::of(old), Place::of(&new), |compared| {
-        compared.difference.impact.steps.iter().map(|step| step.what.clone()).collect()
+        compared.difference.impact.steps.iter().map(|step| step.description(compared.new)).collect()
     })
     .unwrap();
     assert_eq!(steps[..2], ["remove mq4, let `mq` forget mq4", "stop mq2, mq3"], "{steps:#?}");
@@ -358,7 +359,7 @@ fn servers_of_consul_take_their_leave() {
     let stays = |line: &&str| !line.contains("node \"c2\"") && !line.contains("node \"c3\"");
     let new = old.lines().filter(stays).collect::<Vec<_>>().join("\n");
     let commands: Vec<String> = compared(Place::of(old), Place::of(&new), |compared| {
-        compared.difference.impact.steps.iter().flat_map(|step| &step.commands).map(ToString::to_string).collect()
+        compared.difference.impact.steps.iter().flat_map(Step::commands).collect()
     })
     .unwrap();
     let at = |command: &str| commands.iter().position(|of| of == command).unwrap_or_else(|| panic!("{commands:#?}"));
@@ -376,7 +377,7 @@ fn brokers_go_one_at_a_time() {
     let stays = |line: &&str| !line.contains("node \"mq2\"") && !line.contains("node \"mq4\"");
     let new = old.lines().filter(stays).collect::<Vec<_>>().join("\n");
     let commands: Vec<String> = compared(Place::of(old), Place::of(&new), |compared| {
-        compared.difference.impact.steps.iter().flat_map(|step| &step.commands).map(ToString::to_string).collect()
+        compared.difference.impact.steps.iter().flat_map(Step::commands).collect()
     })
     .unwrap();
     let about = commands.iter().filter(|command| command.contains("mq2") || command.contains("mq4"));

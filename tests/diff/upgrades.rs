@@ -25,8 +25,8 @@ fn servers(version: &str) -> String {
 
 /// The steps, each with its commands, and the outages.
 fn impact(old: &str, new: &str) -> (Vec<(String, Vec<String>)>, Vec<String>) {
-    let told = |step: &Step| (step.what.clone(), step.commands.iter().map(ToString::to_string).collect());
     compared(Place::of(old), Place::of(new), |compared| {
+        let told = |step: &Step| (step.description(compared.new), step.commands());
         let impact = &compared.difference.impact;
         (impact.steps.iter().map(told).collect(), impact.outages.clone())
     })

@@ -9,7 +9,7 @@ use crate::system::{Component, Id, Program, System};
 
 use super::services::{Services, Shared};
 use super::stack::Stacks;
-use super::task::{Act, Aim, Task};
+use super::step::{Action, Manual, Purpose, Step};
 use super::{Class, Side};
 
 /// A host with another address, and the services on it.
@@ -118,23 +118,23 @@ pub(super) fn down(services: &Services<'_>, old: &System, system: &System) -> BT
     stopped(services, system).into_iter().filter_map(is_down).collect()
 }
 
-/// One step per machine, before all others except those of members that leave their cluster. A machine that releases an
+/// Two steps per machine, before all others except those of members that leave their cluster. A machine that releases an
 /// address comes before the one that gets it.
-pub(super) fn readdress<'a>(services: &Services<'a>) -> Vec<Task<'a>> {
+pub(super) fn readdress<'a>(services: &Services<'a>) -> Vec<Step<'a>> {
     let all = &services.readdressed;
     let holders: BTreeMap<IpAddr, &str> = all.iter().map(|(host, of)| (of.before, *host)).collect();
     let mut seen = BTreeSet::new();
-    let mut tasks = Vec::with_capacity(all.len());
+    let mut steps = Vec::with_capacity(all.len());
     for host in all.keys() {
         let next = |host: &&str| holders.get(&all.get(host)?.address).copied();
         let way: Vec<&str> = std::iter::successors(Some(*host), next).take_while(|host| seen.insert(*host)).collect();
-        tasks.extend(way.into_iter().rev().map(|host| task(host, &all[host])));
+        steps.extend(way.into_iter().rev().flat_map(|host| stop_and_readdress(services, host, &all[host])));
     }
-    tasks
+    steps
 }
 
-fn task<'a>(host: &'a str, of: &Readdressed<'a>) -> Task<'a> {
-    let services: Vec<&str> = of.services.iter().copied().collect();
-    let aim = Aim::Readdress { services: services.clone(), address: of.address };
-    Task::new(host, &services, aim, vec![Act::Stop(services.clone())])
+fn stop_and_readdress<'a>(services: &Services<'a>, host: &'a str, of: &Readdressed<'a>) -> [Step<'a>; 2] {
+    let names: Vec<&str> = of.services.iter().copied().collect();
+    let stop = services.step(host, &names, Purpose::Stop(names.clone()), vec![Action::Stop(names.clone())]);
+    [stop, services.manual(host, &names, Manual::Readdress(of.address))]
 }

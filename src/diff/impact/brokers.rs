@@ -8,7 +8,7 @@ use crate::system::{Component, Id, Program, Unit};
 use super::Class;
 use super::rollout::Rollout;
 use super::services::Service;
-use super::task::{Act, Aim, Container, Request, Task};
+use super::step::{Action, Container, Precondition, Purpose, Request, Step};
 
 impl<'a> Rollout<'a, '_> {
     /// The component that a unit belonged to.
@@ -31,32 +31,35 @@ impl<'a> Rollout<'a, '_> {
     }
 
     /// Waits until no queue needs a broker that is about to stop: the health check covers members, not replicas.
-    /// [`leave_out_vain_waits`] removes some of these waits.
-    pub(super) fn spare(&self, service: &Service<'a>) -> Vec<Act<'a>> {
+    /// [`drop_unsatisfiable_waits`] removes some of these waits.
+    pub(super) fn require_replicas(&self, service: &Service<'a>) -> Vec<Action<'a>> {
         let (Some(was), Some(is)) = (service.was, self.component(service.unit)) else { return Vec::new() };
         let runs = self.former(was).release.version.known().copied();
         let (Program::Rabbitmq, Some(version)) = (is.program, runs) else { return Vec::new() };
-        let waits = [("quorum-queues", Request::AwaitQuorum), ("mirrored-queues", Request::AwaitMirrors)];
+        let broker = Container::New(service.name);
+        let waits = [
+            ("quorum-queues", Precondition::QuorumWithout(broker)),
+            ("mirrored-queues", Precondition::MirrorsWithout(broker)),
+        ];
         let waits = waits
-            .iter()
+            .into_iter()
             .filter(|(feature, _)| rabbitmq_has("quorum-queues", version) && rabbitmq_has(feature, version));
-        waits.map(|(_, wait)| Act::Ask(Container::New(service.name), *wait)).collect()
+        waits.map(|(_, wait)| Action::Require(wait)).collect()
     }
 
     /// Removes one container. If it is a broker whose cluster stays, `gone`, its replicas of quorum queues are removed
     /// while it still runs: of two replicas, the remaining one has no majority, not even to remove the other.
-    pub(super) fn leave(&self, host: &'a str, name: &'a str, gone: Option<Id<Unit>>) -> Vec<Task<'a>> {
+    pub(super) fn leave(&self, host: &'a str, name: &'a str, gone: Option<Id<Unit>>) -> Vec<Step<'a>> {
         let forget = gone.and_then(|unit| self.forget(unit));
-        let mut away = Self::away(host, &[name]);
+        let mut away = self.remove(host, &[name]);
         let gone = gone.filter(|_| forget.is_some());
         let version = gone.and_then(|unit| self.former(unit).release.version.known());
         if let Some(version) = version.filter(|version| rabbitmq_has("quorum-queues", **version)) {
             // Later releases do this when a broker is forgotten.
             let streams = rabbitmq_has("streams", *version) && !rabbitmq_has("streams-forgotten", *version);
-            let drop = [Request::CheckOnlyCopies, Request::DropReplicas(name)]
-                .into_iter()
-                .chain(streams.then_some(Request::DropStreams(name)));
-            away.acts.splice(0..0, drop.map(|drop| Act::Ask(Container::Old(name), drop)));
+            let drop = [Request::DropReplicas(name)].into_iter().chain(streams.then_some(Request::DropStreams(name)));
+            away.actions.splice(0..0, drop.map(|drop| Action::Exec(Container::Old(name), drop)));
+            away.actions.insert(0, Action::Require(Precondition::NoSoleCopies(Container::Old(name))));
         }
         std::iter::once(away).chain(forget).collect()
     }
@@ -84,7 +87,7 @@ impl<'a> Rollout<'a, '_> {
 
     /// Queues that lost a replica with a broker get another one; otherwise they stop at the next restart. From 3.13 on,
     /// RabbitMQ does that automatically.
-    pub(super) fn refill(&self, gone: &[&Service<'a>]) -> Vec<Task<'a>> {
+    pub(super) fn refill(&self, gone: &[&Service<'a>]) -> Vec<Step<'a>> {
         let (was, is) = (&self.old.checked.system, &self.new.checked.system);
         let mut clusters = BTreeMap::new();
         for unit in gone.iter().filter(|service| service.class == Class::Stop).filter_map(|service| service.was) {
@@ -98,25 +101,26 @@ impl<'a> Rollout<'a, '_> {
             let other = self.stays(unit).filter(|_| needs)?;
             let names = component.units.iter().map(|unit| was.units[*unit].name.value.as_str());
             let left: Vec<&str> = names.filter(|name| self.brokers.contains_key(name)).collect();
-            let add = |name: &&'a str| Act::Ask(Container::New(&other.name.value), Request::AddLostReplicas(name));
-            let aim = Aim::Refill { cluster: &component.name.value };
+            let add = |name: &&'a str| Action::Exec(Container::New(&other.name.value), Request::AddLostReplicas(name));
+            let purpose = Purpose::Refill { cluster: &component.name.value };
             let add = left.iter().map(add).collect();
-            (left.len() > 2).then(|| Task::new(&is.hosts[other.host].name.value, &[&other.name.value], aim, add))
+            (left.len() > 2)
+                .then(|| self.services.step(&is.hosts[other.host].name.value, &[&other.name.value], purpose, add))
         };
         clusters.into_iter().filter_map(refill).collect()
     }
 
     /// The others have to forget a removed broker.
-    pub(super) fn forget(&self, gone: Id<Unit>) -> Option<Task<'a>> {
+    pub(super) fn forget(&self, gone: Id<Unit>) -> Option<Step<'a>> {
         let other = self.stays(gone)?;
         let (broker, cluster) = (&self.old.checked.system.units[gone].name.value, &self.former(gone).name.value);
         let host = &self.new.checked.system.hosts[other.host].name.value;
-        let forget = Act::Ask(Container::New(&other.name.value), Request::Forget(broker));
-        Some(Task::new(host, &[&other.name.value], Aim::Forget { cluster, broker }, vec![forget]))
+        let forget = Action::Exec(Container::New(&other.name.value), Request::Forget(broker));
+        Some(self.services.step(host, &[&other.name.value], Purpose::Forget { cluster, broker }, vec![forget]))
     }
 
     /// A broker that joined others has no replicas of quorum queues and streams until an operator adds them.
-    pub(super) fn grow(&self, service: &Service<'a>) -> Option<Task<'a>> {
+    pub(super) fn grow(&self, service: &Service<'a>) -> Option<Step<'a>> {
         let component = self.component(service.unit)?;
         let names = component.units.iter().map(|unit| self.new.checked.system.units[*unit].name.value.as_str());
         let others = names.filter(|name| *name != service.name).any(|name| self.brokers.contains_key(name));
@@ -127,8 +131,8 @@ impl<'a> Rollout<'a, '_> {
         let (broker, streams) = (service.name, rabbitmq_has("streams", version));
         let add =
             [Request::AddReplicas(broker)].into_iter().chain(streams.then_some(Request::AddStreams(broker, version)));
-        let add = add.map(|add| Act::Ask(Container::New(broker), add)).collect();
-        Some(Task::new(service.host, &[broker], Aim::Replicate { broker, streams }, add))
+        let add = add.map(|add| Action::Exec(Container::New(broker), add)).collect();
+        Some(self.services.step(service.host, &[broker], Purpose::Replicate { broker, streams }, add))
     }
 }
 
@@ -141,7 +145,7 @@ struct Cluster<'a> {
 
 /// Leaves out waits that would time out. Queues need both of two members, and while one of three is stopped, both of
 /// the others (`list_with_minimum_quorum` in `rabbit_quorum_queue.erl` of 3.8.35 to 4.2.9).
-pub(super) fn leave_out_vain_waits<'a>(rollout: &Rollout<'a, '_>, way: &mut [Task<'a>]) {
+pub(super) fn drop_unsatisfiable_waits<'a>(rollout: &Rollout<'a, '_>, plan: &mut [Step<'a>]) {
     let (was, is) = (&rollout.old.checked.system, &rollout.new.checked.system);
     let mut cluster_of: BTreeMap<&str, Id<Component>> = BTreeMap::new();
     let mut clusters: BTreeMap<Id<Component>, Cluster<'a>> = BTreeMap::new();
@@ -157,16 +161,16 @@ pub(super) fn leave_out_vain_waits<'a>(rollout: &Rollout<'a, '_>, way: &mut [Tas
             clusters.entry(home).or_default().members.insert(name);
         }
     }
-    for task in way {
-        task.acts.retain(|act| {
-            let (names, change): (&[&str], fn(&mut Cluster<'a>, &'a str)) = match act {
-                Act::Ask(container, request) if request.waits_for_queues() => {
-                    let cluster = cluster_of.get(container.service()).and_then(|home| clusters.get(home));
+    for step in plan {
+        step.actions.retain(|action| {
+            let (names, change): (&[&str], fn(&mut Cluster<'a>, &'a str)) = match action {
+                Action::Require(Precondition::QuorumWithout(broker) | Precondition::MirrorsWithout(broker)) => {
+                    let cluster = cluster_of.get(broker.service()).and_then(|home| clusters.get(home));
                     return cluster.is_some_and(|cluster| cluster.members.len() > 2 && cluster.stopped.is_empty());
                 }
-                Act::Stop(names) | Act::Pause(names) => (names, Cluster::stop),
-                Act::Remove(names) => (names, Cluster::lose),
-                Act::Start { services, .. } => (services, Cluster::start),
+                Action::Stop(names) | Action::Pause(names) => (names, Cluster::stop),
+                Action::Remove(names) => (names, Cluster::lose),
+                Action::Start { services, .. } => (services, Cluster::start),
                 _ => return true,
             };
             for name in names {

@@ -13,7 +13,8 @@ use super::Side;
 
 /// The kinds of things to delete in a broker, in the order of their deletion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Kind {
+#[allow(missing_docs, reason = "RabbitMQ's own terms")]
+pub enum Kind {
     Shovel,
     Upstream,
     User,
@@ -32,14 +33,15 @@ pub(super) enum Kind {
 
 /// One thing in a cluster of brokers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Resource<'a> {
-    pub(super) kind: Kind,
+pub struct Resource<'a> {
+    /// What it is.
+    pub kind: Kind,
     /// `None`: it belongs to the whole cluster.
-    pub(super) vhost: Option<&'a str>,
+    pub vhost: Option<&'a str>,
     /// Of permissions and connections the user, of a binding its source.
-    pub(super) name: &'a str,
+    pub name: &'a str,
     /// Destination and routing key of a binding.
-    pub(super) route: Option<[&'a str; 2]>,
+    pub route: Option<[&'a str; 2]>,
 }
 
 impl<'a> Resource<'a> {

@@ -7,37 +7,37 @@ use std::collections::BTreeSet;
 use crate::releases::rabbitmq_has;
 use crate::system::Component;
 
-use super::Class;
 use super::definitions::{Kind, Leftovers, Resource};
-use super::erlang::batches;
 use super::outages::listed;
 use super::rollout::Rollout;
-use super::task::{Act, Aim, Container, DestructiveTask, Task, joined};
+use super::step::{Action, Container, Purpose, Step, batches, merged};
+use super::{Class, Destructive};
 
 impl<'a> Rollout<'a, '_> {
     /// Deletes what left the topology and holds no data.
-    pub(super) fn delete_leftovers(&self, clusters: &[Leftovers<'a>]) -> Vec<Task<'a>> {
+    pub(super) fn delete_leftovers(&self, clusters: &[Leftovers<'a>]) -> Vec<Step<'a>> {
         let (mut links, mut rest) = (Vec::new(), Vec::new());
         for Leftovers { cluster, removed, needs_import, .. } in clusters {
             // Links stop before their users are deleted, which can be in another cluster.
             let (first, then) = removed.split_at(removed.partition_point(|of| of.kind <= Kind::Upstream));
-            links.extend(self.delete(cluster, first));
+            links.extend(self.delete(cluster, first, false));
             let after = needs_import.then(|| self.redeclare(cluster)).flatten();
-            rest.extend([self.delete(cluster, then), after].into_iter().flatten());
+            rest.extend([self.delete(cluster, then, false), after].into_iter().flatten());
         }
         links.extend(rest);
         links
     }
 
     /// Deletes queues and vhosts, and declares changed queues and exchanges again.
-    pub(super) fn destroy_leftovers(&self, clusters: &[Leftovers<'a>]) -> Vec<DestructiveTask<'a>> {
+    pub(super) fn destroy_leftovers(&self, clusters: &[Leftovers<'a>]) -> Vec<Destructive<'a>> {
         let mut all = Vec::new();
         for Leftovers { cluster, with_data, changed, .. } in clusters {
             for (resource, stays) in changed.iter().map(|of| (of, true)).chain(with_data.iter().map(|of| (of, false))) {
-                let tasks = [self.delete(cluster, &[*resource]), stays.then(|| self.redeclare(cluster)).flatten()];
-                let task = joined(tasks.into_iter().flatten().collect()).pop();
+                let steps =
+                    [self.delete(cluster, &[*resource], true), stays.then(|| self.redeclare(cluster)).flatten()];
+                let step = merged(steps.into_iter().flatten().collect()).pop();
                 let (id, destroys) = resource.loss(&cluster.name.value);
-                all.extend(task.map(|task| DestructiveTask { id, destroys, task }));
+                all.extend(step.map(|step| Destructive { id, destroys, step }));
             }
         }
         all
@@ -45,19 +45,19 @@ impl<'a> Rollout<'a, '_> {
 
     /// Adds one import for each cluster with other definitions, when the last of its brokers has them. A restart is not
     /// enough: a broker skips the file of its last boot, whatever was imported since (`definitions.skip_if_unchanged`).
-    pub(super) fn add_imports(&self, way: &mut Vec<Task<'a>>) {
+    pub(super) fn add_imports(&self, plan: &mut Vec<Step<'a>>) {
         let mut seen = BTreeSet::new();
-        for task in std::mem::take(way).into_iter().rev() {
-            let updates = task.starts() || task.aims.iter().any(|aim| matches!(aim, Aim::Reload(_)));
-            let services = task.services.iter().filter_map(|name| self.services.all.get(&(task.host, *name)));
+        for step in std::mem::take(plan).into_iter().rev() {
+            let updates = step.starts() || step.purposes.iter().any(|purpose| matches!(purpose, Purpose::Reload(_)));
+            let services = step.services.iter().filter_map(|name| self.services.all.get(&(step.host, *name)));
             for broker in services.filter(|of| updates && of.definitions && of.class <= Class::Recreate) {
                 if self.component(broker.unit).is_some_and(|of| can_import(of) && seen.insert(&of.name.value)) {
-                    way.push(import(broker.host, broker.name));
+                    plan.push(self.import(broker.host, broker.name));
                 }
             }
-            way.push(task);
+            plan.push(step);
         }
-        way.reverse();
+        plan.reverse();
     }
 
     /// The broker that runs commands for its cluster, after its host.
@@ -67,27 +67,36 @@ impl<'a> Rollout<'a, '_> {
         Some((&system.hosts[unit.host].name.value, &unit.name.value))
     }
 
-    fn delete(&self, cluster: &'a Component, resources: &[Resource<'a>]) -> Option<Task<'a>> {
+    fn delete(&self, cluster: &'a Component, resources: &[Resource<'a>], with_data: bool) -> Option<Step<'a>> {
         let (host, broker) = self.first_broker(cluster).filter(|_| !resources.is_empty())?;
-        let acts = batches(resources).map(|batch| Act::Delete(Container::New(broker), batch.to_vec())).collect();
-        let aim = Aim::Delete { cluster: &cluster.name.value, resources: resources.to_vec() };
-        Some(Task::new(host, &[broker], aim, acts))
+        let actions = delete_actions(broker, resources, with_data);
+        let purpose = Purpose::Delete { cluster: &cluster.name.value, resources: resources.to_vec() };
+        Some(self.services.step(host, &[broker], purpose, actions))
     }
 
     /// Declares again what was deleted, but is in the definitions.
-    fn redeclare(&self, cluster: &'a Component) -> Option<Task<'a>> {
+    fn redeclare(&self, cluster: &'a Component) -> Option<Step<'a>> {
         let (host, broker) = self.first_broker(cluster)?;
         if can_import(cluster) {
-            return Some(import(host, broker));
+            return Some(self.import(host, broker));
         }
-        let aim = Aim::Restart { service: broker, unregistered: false };
-        let restart = Act::Start { services: vec![broker], build: false, recreate: true };
-        Some(Task { healthy: vec![broker], ..Task::new(host, &[broker], aim, vec![restart]) })
+        let purpose = Purpose::Restart { service: broker, unregistered: false };
+        let restart = Action::Start { services: vec![broker], build: false, recreate: true, upgrade: false };
+        Some(Step {
+            waits: vec![self.services.wait(host, broker)],
+            ..self.services.step(host, &[broker], purpose, vec![restart])
+        })
+    }
+
+    fn import(&self, host: &'a str, broker: &'a str) -> Step<'a> {
+        self.services.step(host, &[broker], Purpose::Import, vec![Action::Import(Container::New(broker))])
     }
 }
 
-fn import<'a>(host: &'a str, broker: &'a str) -> Task<'a> {
-    Task::new(host, &[broker], Aim::Import, vec![Act::Import(Container::New(broker))])
+/// The actions with which a broker deletes sorted resources.
+pub(super) fn delete_actions<'a>(broker: &'a str, resources: &[Resource<'a>], with_data: bool) -> Vec<Action<'a>> {
+    let broker = Container::New(broker);
+    batches(resources).map(|batch| Action::Delete { broker, resources: batch.to_vec(), with_data }).collect()
 }
 
 /// Whether its brokers import definitions while they run, and not only when they boot.

@@ -7,7 +7,7 @@ use crate::system::{Component, Program, System, Unit};
 use crate::values::{Distribution, Version};
 
 use super::services::Services;
-use super::task::{Act, Aim, Task};
+use super::step::{Action, Manual, Purpose, Step};
 use super::upgrades::is_direct;
 use super::{Cause, Class};
 
@@ -52,23 +52,24 @@ pub(super) fn upgraded<'a>(systems: [&'a System; 2], services: &mut Services<'a>
 
 /// The first steps, one machine after the other. The old files are right for the newer releases too, so the new ones follow in their
 /// usual order.
-pub(super) fn upgrade_machines<'a>(systems: [&'a System; 2]) -> Vec<Task<'a>> {
-    let tasks = |(host, Machine { from, to, nodes }): (&'a str, Machine<'a>)| {
+pub(super) fn upgrade_machines<'a>(systems: [&'a System; 2], services: &Services<'a>) -> Vec<Step<'a>> {
+    let steps = |(host, Machine { from, to, nodes }): (&'a str, Machine<'a>)| {
         let nodes: Vec<&str> = nodes.iter().map(|node| node.name.value.as_str()).collect();
+        let waits = services.waits(host, &nodes);
         if !is_in_place(from, to) {
-            let by_hand = Task::new(host, &nodes, Aim::Reinstall { to }, Vec::new());
-            let start = Act::Start { services: nodes.clone(), build: false, recreate: false };
-            let aim = Aim::Start { services: nodes.clone(), empty: false, instead: Vec::new() };
-            let start = Task { healthy: nodes.clone(), ..Task::new(host, &nodes, aim, vec![start]) };
-            return vec![by_hand].into_iter().chain((!nodes.is_empty()).then_some(start)).collect();
+            let manual = services.manual(host, &nodes, Manual::Reinstall(to));
+            let start = Action::Start { services: nodes.clone(), build: false, recreate: false, upgrade: false };
+            let purpose = Purpose::Start { services: nodes.clone(), empty: false, instead: Vec::new() };
+            let start = Step { waits, ..services.step(host, &nodes, purpose, vec![start]) };
+            return vec![manual].into_iter().chain((!nodes.is_empty()).then_some(start)).collect();
         }
-        let by_hand = Task::new(host, &nodes, Aim::UpgradeMachine { from, to }, Vec::new());
+        let manual = services.manual(host, &nodes, Manual::UpgradeMachine(from, to));
         // A step of its own: the playbook stops at a step by hand, and goes on with the next one.
-        let check = Task::new(host, &nodes, Aim::CheckMachine, vec![Act::Resume(nodes.clone())]);
-        let check = (!nodes.is_empty()).then_some(Task { healthy: nodes, ..check });
-        vec![by_hand].into_iter().chain(check).collect::<Vec<_>>()
+        let check = services.step(host, &nodes, Purpose::CheckMachine, vec![Action::Resume(nodes.clone())]);
+        let check = (!nodes.is_empty()).then_some(Step { waits, ..check });
+        vec![manual].into_iter().chain(check).collect::<Vec<_>>()
     };
-    machines(systems).into_iter().flat_map(tasks).collect()
+    machines(systems).into_iter().flat_map(steps).collect()
 }
 
 /// Whether the distribution supports this upgrade of a machine.

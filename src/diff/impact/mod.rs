@@ -1,15 +1,16 @@
 //! The effect of a change on each service, and the steps in an order in which the cluster stays up.
 //!
 //! The effect on a service follows from the files, and the parts of the compose file, that differ ([`rule`]); that on
-//! its data from the systems; the [order] from the connections between services. Steps are [data](task) until the end,
-//! when they are put into [words].
+//! its data from the systems; the [order] from the connections between services. Each [`Step`] is data, of which
+//! reports and the playbook are views.
 
 mod addresses;
 mod brokers;
 mod definitions;
 mod deletions;
 mod distributions;
-mod erlang;
+mod handover;
+mod hosts;
 mod kubernetes;
 mod members;
 mod networks;
@@ -21,17 +22,20 @@ mod packages;
 mod places;
 mod reach;
 mod rollout;
-mod room;
 mod services;
 mod stack;
-mod task;
+mod step;
 mod together;
 mod upgrades;
 mod vips;
 mod volumes;
-mod words;
 
+pub use definitions::{Kind, Resource};
 pub(super) use packages::data_folder;
+pub use step::{
+    Action, Container, HEALTH_LIMIT_SECONDS, Kubectl, Manual, Platform, Precondition, Proxy, Purpose, Request, Step,
+    Storage, Wait,
+};
 pub(super) use upgrades::retyped;
 
 use crate::plan::{Apply, Rule};
@@ -41,13 +45,13 @@ use super::Side;
 
 /// The effects of a change.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Impact {
+pub struct Impact<'a> {
     /// One for each affected service: hosts in their order, services by name.
     pub effects: Vec<Effect>,
     /// What to do after the new files are written, step by step.
-    pub steps: Vec<Step>,
+    pub steps: Vec<Step<'a>>,
     /// What is left to do after the steps, and needs consent. It is listed also if they are refused.
-    pub destructive: Vec<Destructive>,
+    pub destructive: Vec<Destructive<'a>>,
     /// Whether there are no steps because a cluster cannot be upgraded from its present release to the new one, or
     /// because a host changes between containers and packages.
     pub refused: bool,
@@ -102,44 +106,24 @@ pub struct Cause {
     pub source: &'static str,
 }
 
-/// One step.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Step {
-    /// Where it is done: in the folder of this host.
-    pub host: String,
-    /// The services that it changes.
-    pub services: Vec<String>,
-    /// What is done, in a few words.
-    pub what: String,
-    /// The commands, for the folder of that host.
-    pub commands: Vec<String>,
-    /// Containers that have to be healthy before the next step.
-    pub healthy: Vec<String>,
-    /// The command that shows whether they are, for the folder of that host.
-    pub shows_health: String,
-    /// Whether it only makes running brokers match the new definitions, and can be repeated.
-    pub definitions: bool,
-}
-
 /// A step that destroys data. No other step depends on it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Destructive {
+pub struct Destructive<'a> {
     /// What it deletes, as one word that is the same in every comparison: `queue/mq/%2F/orders`.
     pub id: String,
     /// The data that are lost.
     pub destroys: &'static str,
     /// What to do.
-    pub step: Step,
+    pub step: Step<'a>,
 }
 
 /// The effects of the change from one side to the other.
 #[must_use]
-pub fn impact(old: &Side, new: &Side) -> Impact {
+pub fn impact<'a>(old: &'a Side, new: &'a Side) -> Impact<'a> {
     if new.target == Target::Kubernetes {
         return kubernetes::impact(old, new);
     }
-    let stacks = [stack::stacks(old), stack::stacks(new)];
-    let mut services = services::services(old, new, &stacks);
+    let mut services = services::services(old, new);
     places::places(old, new, &mut services);
     distributions::upgraded([&old.checked.system, &new.checked.system], &mut services);
     addresses::renumbered(old, new, &mut services);

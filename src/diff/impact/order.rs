@@ -11,10 +11,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::system::{Component, Id, Unit};
 
 use super::addresses::{down, readdress, renumbering};
-use super::brokers::leave_out_vain_waits;
+use super::brokers::drop_unsatisfiable_waits;
 use super::definitions::leftovers;
 use super::deletions;
 use super::distributions::{stuck, upgrade_machines};
+use super::handover::{order_handovers, order_replacements, vacating};
 use super::members::Members;
 use super::networks::Remade;
 use super::outages::{self, Up};
@@ -22,36 +23,34 @@ use super::own_services;
 use super::packages::switched;
 use super::reach::{moved, priorities, ranks};
 use super::rollout::Rollout;
-use super::room::{in_turn, make_room, vacating};
 use super::services::{Service, Services, Shared};
-use super::task::{Aim, Task, joined, waiting_last};
+use super::step::{Purpose, Step, merged, waiting_last};
 use super::together::{leave_first, together};
 use super::upgrades::{Upgrade, queue_types, upgrades};
-use super::words::{destructive, written};
 use super::{Class, Effect, Impact, Side};
 
 /// Services for which there is a step, by host and name.
 pub(super) type Done<'a> = BTreeSet<(&'a str, &'a str)>;
 
-pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) -> Impact {
+pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) -> Impact<'a> {
     let rollout = Rollout::new(old, new, &services);
     let system = &new.checked.system;
     let upgrades = upgrades(old, new, &services);
-    let mut way: Vec<Task<'_>> = upgrades.iter().flat_map(|upgrade| upgrade.before(&rollout)).collect();
+    let mut plan: Vec<Step<'_>> = upgrades.iter().flat_map(|upgrade| upgrade.before(&rollout)).collect();
     let mut outages: Vec<String> = upgrades.iter().flat_map(|upgrade| upgrade.outages(new)).collect();
     outages.extend(queue_types(old, new));
     outages.extend(outages::strangers(old, new));
     let mut done = Done::new();
 
-    way.extend(upgrade_machines([&old.checked.system, system]));
-    way.extend(rollout.put());
-    way.extend(leave_first(&rollout, &mut done));
-    way.extend(readdress(&services));
+    plan.extend(upgrade_machines([&old.checked.system, system], &services));
+    plan.extend(rollout.require_own_files());
+    plan.extend(leave_first(&rollout, &mut done));
+    plan.extend(readdress(&services));
     let down = down(&services, &old.checked.system, system);
     outages.extend(outages::readdressed(system, &services, &down));
-    remake(&rollout, &mut done, &mut way);
+    remake(&rollout, &mut done, &mut plan);
     outages.extend(services.remade.iter().map(outages::remade));
-    together(&rollout, &mut done, &mut way, &mut outages);
+    together(&rollout, &mut done, &mut plan, &mut outages);
 
     let (ranks, priorities) = (ranks(system), priorities(system));
     let rank =
@@ -73,14 +72,14 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
         .partition(|service| service.class == Class::Start && service.instead.is_empty());
     let (late, new_ones): (Vec<&Service<'_>>, Vec<&Service<'_>>) =
         new_ones.into_iter().partition(|service| members.comes_last(service));
-    way.extend(start(&rollout, &new_ones));
-    let (replacing, circles) = in_turn(&services, replacing);
+    plan.extend(start(&rollout, &new_ones));
+    let (replacing, circles) = order_replacements(&services, replacing);
     for service in replacing {
         done.extend(&service.instead);
         if rollout.is_carried(service) {
             continue;
         }
-        way.extend(rollout.replace(service));
+        plan.extend(rollout.replace(service));
     }
 
     let moved = moved(old, new);
@@ -92,28 +91,28 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     });
     let mut up = Up { answering: outages::answering(old, &services, &last), down };
     outages::pairs(old, new, &services, &done, &mut up, &mut outages);
-    way.extend(stop(&rollout, first.iter().copied()));
-    way.extend(rollout.refill(&first));
-    way.extend(changes(&rollout, &left, &moved));
-    way.extend(start(&rollout, &late));
-    way.extend(stop(&rollout, last.iter().copied()));
-    way.extend(rollout.refill(&last));
-    way.extend(services.gone.iter().map(|(host, networks)| Rollout::remove(host, networks)));
+    plan.extend(stop(&rollout, first.iter().copied()));
+    plan.extend(rollout.refill(&first));
+    plan.extend(changes(&rollout, &left, &moved));
+    plan.extend(start(&rollout, &late));
+    plan.extend(stop(&rollout, last.iter().copied()));
+    plan.extend(rollout.refill(&last));
+    plan.extend(services.gone.iter().map(|(host, networks)| rollout.remove_networks(host, networks)));
     let leftovers = leftovers(old, new);
-    way.extend(rollout.delete_leftovers(&leftovers));
+    plan.extend(rollout.delete_leftovers(&leftovers));
     // Every broker of the cluster has to know the flags, so those of the old release have been removed.
-    way.extend(upgrades.iter().filter_map(|upgrade| upgrade.after(&rollout)));
+    plan.extend(upgrades.iter().filter_map(|upgrade| upgrade.after(&rollout)));
 
-    let (mut way, mut swapping) = make_room(old, &services, way);
-    leave_out_vain_waits(&rollout, &mut way);
-    own_services::wait_together(&rollout, &mut way);
-    rollout.add_imports(&mut way);
-    own_services::add_hooks(&rollout, &mut way);
-    way.splice(0..0, rollout.check_storage());
+    let (mut plan, mut swapping) = order_handovers(old, &services, plan);
+    drop_unsatisfiable_waits(&rollout, &mut plan);
+    own_services::wait_together(&rollout, &mut plan);
+    rollout.add_imports(&mut plan);
+    own_services::add_hooks(&rollout, &mut plan);
+    plan.splice(0..0, rollout.check_storage());
     let impossible = [switched, stuck].map(|reasons| reasons([&old.checked.system, system])).concat();
     let refused = upgrades.iter().any(Upgrade::is_refused) || !impossible.is_empty();
     if refused {
-        way.clear();
+        plan.clear();
     }
     swapping.extend(circles.iter().map(|id| system.components[*id].name.value.as_str()));
     outages.extend(swapping.iter().map(outages::swapping));
@@ -136,13 +135,11 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     outages::deaf(new, &services, &done, &mut outages);
     outages::lost(old, new, emptied, &mut outages);
     let packages = !services.all.is_empty() && services.all.keys().all(|(host, _)| services.packaged.has(host));
-    let steps = written(old, new, &services.packaged, &way);
-    let losses = rollout.destroy_leftovers(&leftovers).into_iter().chain(rollout.destroy_storage()).collect();
-    let destructive = destructive(old, new, &services.packaged, losses);
+    let destructive = rollout.destroy_leftovers(&leftovers).into_iter().chain(rollout.destroy_storage()).collect();
     if !impossible.is_empty() {
         outages = impossible;
     }
-    Impact { effects: effects(services), steps, destructive, refused, outages, packages }
+    Impact { effects: effects(services), steps: plan, destructive, refused, outages, packages }
 }
 
 fn effects(services: Services<'_>) -> Vec<Effect> {
@@ -156,44 +153,45 @@ fn effects(services: Services<'_>) -> Vec<Effect> {
 }
 
 /// Removes networks with all containers on them, and recreates them.
-fn remake<'a>(rollout: &Rollout<'a, '_>, done: &mut Done<'a>, way: &mut Vec<Task<'a>>) {
+fn remake<'a>(rollout: &Rollout<'a, '_>, done: &mut Done<'a>, plan: &mut Vec<Step<'a>>) {
     let (mut downs, mut ups) = (Vec::new(), Vec::new());
     for Remade { host, networks, old, new } in &rollout.services.remade {
         // Some have left their cluster.
         let before: Vec<&str> = old.iter().copied().filter(|name| !done.contains(&(*host, *name))).collect();
         let after: Vec<&str> = new.iter().copied().collect();
-        let mut down = vec![Rollout::away(host, &before)];
+        let mut down = vec![rollout.remove(host, &before)];
         if !networks.is_empty() {
-            down.push(Rollout::remove(host, networks));
+            down.push(rollout.remove_networks(host, networks));
         }
         let up = (!after.is_empty()).then(|| rollout.up(host, &after, true));
         done.extend(old.iter().chain(new).map(|name| (*host, *name)));
         if rollout.renamed() {
             // Members that start with an empty disk must not reach former members.
-            downs.extend(joined(down));
+            downs.extend(merged(down));
             ups.extend(up);
             continue;
         }
-        let mut tasks = joined(down.into_iter().chain(up).collect());
-        if let Some(task) = tasks.first_mut() {
-            let aim = if networks.is_empty() { Aim::RemakeHost } else { Aim::RemakeNetworks(networks.clone()) };
-            task.aims = vec![aim];
+        let mut steps = merged(down.into_iter().chain(up).collect());
+        if let Some(step) = steps.first_mut() {
+            let purpose =
+                if networks.is_empty() { Purpose::RecreateHost } else { Purpose::RecreateNetworks(networks.clone()) };
+            step.purposes = vec![purpose];
         }
-        way.extend(tasks);
+        plan.extend(steps);
         // Members that started with an empty disk replaced the removed ones.
         let rejoins = after.iter().filter_map(|name| rollout.services.all.get(&(*host, *name)));
         for service in rejoins.filter(|service| service.class == Class::Rejoin) {
-            way.extend(service.was.and_then(|unit| rollout.forget(unit)));
-            way.extend(rollout.grow(service));
+            plan.extend(service.was.and_then(|unit| rollout.forget(unit)));
+            plan.extend(rollout.grow(service));
         }
     }
-    way.extend(downs);
-    way.extend(waiting_last(ups));
+    plan.extend(downs);
+    plan.extend(waiting_last(ups));
 }
 
 /// New services: those of one host at once, because members of a cluster wait for each other. Then those that
 /// [join](Rollout::joins) others, one at a time.
-fn start<'a>(rollout: &Rollout<'a, '_>, new_ones: &[&Service<'a>]) -> Vec<Task<'a>> {
+fn start<'a>(rollout: &Rollout<'a, '_>, new_ones: &[&Service<'a>]) -> Vec<Step<'a>> {
     let (joining, new_ones): (Vec<&Service<'_>>, Vec<&Service<'_>>) =
         new_ones.iter().partition(|service| rollout.joins(service));
     let mut hosts: BTreeMap<&'a str, (Vec<&'a str>, bool)> = BTreeMap::new();
@@ -202,25 +200,25 @@ fn start<'a>(rollout: &Rollout<'a, '_>, new_ones: &[&Service<'a>]) -> Vec<Task<'
         names.push(service.name);
         *build |= service.build;
     }
-    let tasks = hosts.iter().map(|(host, (names, build))| rollout.up(host, names, *build)).collect();
-    let mut tasks = waiting_last(tasks);
-    tasks.extend(new_ones.iter().filter_map(|service| rollout.grow(service)));
-    tasks.extend(joining.iter().map(|service| rollout.up(service.host, &[service.name], service.build)));
-    tasks
+    let steps = hosts.iter().map(|(host, (names, build))| rollout.up(host, names, *build)).collect();
+    let mut steps = waiting_last(steps);
+    steps.extend(new_ones.iter().filter_map(|service| rollout.grow(service)));
+    steps.extend(joining.iter().map(|service| rollout.up(service.host, &[service.name], service.build)));
+    steps
 }
 
 /// Removed services: registers first, because they deregister in Consul; then proxies before their servers.
 pub(super) fn stop<'s, 'a: 's>(
     rollout: &Rollout<'a, '_>,
     left: impl Iterator<Item = &'s Service<'a>>,
-) -> Vec<Task<'a>> {
+) -> Vec<Step<'a>> {
     let mut hosts: BTreeMap<&'a str, [Vec<&Service<'a>>; 2]> = BTreeMap::new();
     for service in left.filter(|service| service.class == Class::Stop) {
         hosts.entry(service.host).or_default()[usize::from(service.registers.is_none())].push(service);
     }
-    let mut way = Vec::new();
+    let mut plan = Vec::new();
     for (host, services) in hosts {
-        let mut tasks: Vec<Task<'_>> = Vec::new();
+        let mut steps: Vec<Step<'_>> = Vec::new();
         for services in services.iter().filter(|services| !services.is_empty()) {
             let mut groups: Vec<(Option<Id<Component>>, Vec<&'a str>)> = Vec::new();
             for service in services.iter().filter(|service| !rollout.leaves(service)) {
@@ -230,18 +228,18 @@ pub(super) fn stop<'s, 'a: 's>(
                     None => groups.push((component, vec![service.name])),
                 }
             }
-            tasks.extend(groups.iter().map(|(_, names)| Rollout::away(host, names)));
+            steps.extend(groups.iter().map(|(_, names)| rollout.remove(host, names)));
         }
-        let mut tasks = joined(tasks);
-        if let Some(task) = tasks.first_mut() {
-            task.aims = vec![Aim::TakeAway(task.services.clone())];
+        let mut steps = merged(steps);
+        if let Some(step) = steps.first_mut() {
+            step.purposes = vec![Purpose::Remove(step.services.clone())];
         }
-        way.extend(tasks);
+        plan.extend(steps);
         // One member at a time: the others have to agree on it.
         let leaving = services.iter().flatten().filter(|service| rollout.leaves(service));
-        way.extend(leaving.flat_map(|service| joined(rollout.retire(service))));
+        plan.extend(leaving.flat_map(|service| merged(rollout.retire(service))));
     }
-    way
+    plan
 }
 
 /// Services that stay and change, one after the other.
@@ -249,23 +247,23 @@ fn changes<'a>(
     rollout: &Rollout<'a, '_>,
     left: &[&Service<'a>],
     moved: &BTreeMap<Id<Component>, bool>,
-) -> Vec<Task<'a>> {
+) -> Vec<Step<'a>> {
     let system = &rollout.new.checked.system;
-    let (mut way, mut late, mut told) = (Vec::new(), Vec::new(), BTreeSet::new());
+    let (mut plan, mut late, mut told) = (Vec::new(), Vec::new(), BTreeSet::new());
     let mut turned = BTreeSet::new();
-    let changes: Vec<(Option<Id<Unit>>, &Service<'a>, Task<'a>)> = left
+    let changes: Vec<(Option<Id<Unit>>, &Service<'a>, Step<'a>)> = left
         .iter()
         .filter(|service| !rollout.is_carried(service))
         .filter_map(|service| Some((service.unit, *service, rollout.change(service)?)))
         .collect();
-    for (n, (unit, service, task)) in changes.iter().enumerate() {
+    for (n, (unit, service, step)) in changes.iter().enumerate() {
         let component = unit.map(|unit| system.units[unit].component);
         if service.shared == Some(Shared::GossipKey) && told.insert(component) {
-            way.push(Rollout::tell_key(service));
+            plan.push(rollout.install_gossip_key(service));
         }
         let turn = component.and_then(|id| rollout.services.turns.get(&id));
         if let Some(turn) = turn.filter(|_| turned.insert(component)) {
-            way.extend(turn.tasks());
+            plan.extend(turn.steps(rollout.services));
         }
         let follows = changes.get(n + 1).and_then(|(unit, ..)| unit.map(|unit| system.units[unit].component));
         // A member has to answer at the old address until its clients have changed.
@@ -278,11 +276,11 @@ fn changes<'a>(
         if turn.is_some_and(|turn| turn.is_holder(service)) && service.class == Class::Reload {
             // Its reload came before the others.
         } else if held && follows != component {
-            late.push(task.clone());
+            late.push(step.clone());
         } else {
-            way.push(task.clone());
+            plan.push(step.clone());
         }
     }
-    way.extend(late);
-    way
+    plan.extend(late);
+    plan
 }

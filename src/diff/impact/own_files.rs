@@ -7,11 +7,11 @@ use crate::plan::OwnFile;
 use crate::system::{Component, Id, System};
 
 use super::rollout::Rollout;
-use super::task::{Act, Aim, Task};
+use super::step::{Action, Precondition, Purpose, Step};
 
 impl<'a> Rollout<'a, '_> {
     /// For each host, the files to copy into the folders of brokers that are new, or that read them from now on.
-    pub(super) fn put(&self) -> Vec<Task<'a>> {
+    pub(super) fn require_own_files(&self) -> Vec<Step<'a>> {
         let mut hosts: BTreeMap<&'a str, BTreeMap<Vec<String>, Vec<&'a str>>> = BTreeMap::new();
         let (old, new) = (&self.old.checked.system, &self.new.checked.system);
         let (had, has) = (own(old), own(new));
@@ -25,16 +25,16 @@ impl<'a> Rollout<'a, '_> {
                 hosts.entry(service.host).or_default().entry(wanted).or_default().push(service.name);
             }
         }
-        let task = |(host, groups): (&'a str, BTreeMap<Vec<String>, Vec<&'a str>>)| {
+        let step = |(host, groups): (&'a str, BTreeMap<Vec<String>, Vec<&'a str>>)| {
             let services: Vec<&str> = groups.values().flatten().copied().collect();
             let find = groups.iter().flat_map(|(files, into)| {
                 into.iter().flat_map(move |service| files.iter().map(move |file| (*service, file.clone())))
             });
-            let acts = vec![Act::Find(find.collect())];
-            let aims = groups.into_iter().map(|(files, into)| Aim::Put { files, into }).collect();
-            Task { host, services, aims, acts, healthy: Vec::new() }
+            let actions = vec![Action::Require(Precondition::FilesExist(find.collect()))];
+            let purposes = groups.into_iter().map(|(files, into)| Purpose::CopyFiles { files, into }).collect();
+            Step { host, platform: self.services.platform(host), services, purposes, actions, waits: Vec::new() }
         };
-        hosts.into_iter().map(task).collect()
+        hosts.into_iter().map(step).collect()
     }
 }
 

@@ -9,7 +9,7 @@ use crate::system::{ApplicationClaim, Component, Id, Program, System, Unit};
 use super::order::Done;
 use super::outages::{Up, listed};
 use super::rollout::Rollout;
-use super::task::{Act, Aim, Container, Request, Task};
+use super::step::{Action, Container, Manual, Purpose, Request, Step, Wait};
 use super::{Class, Side};
 
 /// A service on one side of a change.
@@ -107,29 +107,29 @@ pub(super) fn outages(rollout: &Rollout<'_, '_>, done: &Done<'_>, up: &Up<'_>) -
 
 /// The nodes of a new service that needs several of them become healthy together, and so do the brokers of a new
 /// cluster: only the last start waits, for all.
-pub(super) fn wait_together<'a>(rollout: &Rollout<'a, '_>, way: &mut [Task<'a>]) {
+pub(super) fn wait_together<'a>(rollout: &Rollout<'a, '_>, plan: &mut [Step<'a>]) {
     let new = declared(rollout.new).filter(|(name, is)| is.needs() > 1 && !rollout.majorities.contains(name));
     let service_of: BTreeMap<&str, &str> =
         new.flat_map(|(name, is)| is.nodes().map(move |(_, node)| (node, name))).chain(rollout.founders()).collect();
-    let mut waits: BTreeMap<&str, (usize, Vec<&'a str>)> = BTreeMap::new();
-    for (n, task) in way.iter().enumerate() {
-        for (node, service) in task.healthy.iter().filter_map(|node| Some((*node, *service_of.get(node)?))) {
+    let mut waits: BTreeMap<&str, (usize, Vec<Wait<'a>>)> = BTreeMap::new();
+    for (n, step) in plan.iter().enumerate() {
+        for (wait, service) in step.waits.iter().filter_map(|wait| Some((wait, *service_of.get(wait.service)?))) {
             let (last, nodes) = waits.entry(service).or_default();
             *last = n;
-            nodes.push(node);
+            nodes.push(wait.clone());
         }
     }
-    for (n, task) in way.iter_mut().enumerate() {
-        task.healthy.retain(|node| service_of.get(node).is_none_or(|service| waits[service].0 == n));
+    for (n, step) in plan.iter_mut().enumerate() {
+        step.waits.retain(|wait| service_of.get(wait.service).is_none_or(|service| waits[service].0 == n));
     }
     for (last, nodes) in waits.into_values() {
-        let there: BTreeSet<&str> = way[last].healthy.iter().copied().collect();
-        way[last].healthy.splice(0..0, nodes.into_iter().filter(|node| !there.contains(node)));
+        let there: BTreeSet<&str> = plan[last].waits.iter().map(|wait| wait.service).collect();
+        plan[last].waits.splice(0..0, nodes.into_iter().filter(|wait| !there.contains(wait.service)));
     }
 }
 
 /// Puts `before-change` and `after-change` of the services whose nodes are recreated around all other steps.
-pub(super) fn add_hooks<'a>(rollout: &Rollout<'a, '_>, way: &mut Vec<Task<'a>>) {
+pub(super) fn add_hooks<'a>(rollout: &Rollout<'a, '_>, plan: &mut Vec<Step<'a>>) {
     let mut first = Vec::new();
     for (_, was, is) in staying(rollout.old, rollout.new) {
         if !is.nodes().any(|node| starts_again(rollout, node)) {
@@ -140,32 +140,34 @@ pub(super) fn add_hooks<'a>(rollout: &Rollout<'a, '_>, way: &mut Vec<Task<'a>>) 
         if let Some(command) = hooks.before.as_ref().filter(|_| was.claim.own.hooks.before.is_some()) {
             let running: BTreeSet<_> = was.nodes().collect();
             let nodes = is.nodes().filter(|node| running.contains(node));
-            first.extend(hook_tasks(nodes, &command.value, Aim::Prepare));
+            first.extend(hook_steps(rollout, nodes, &command.value, Purpose::Prepare));
         }
         if let Some(command) = &hooks.after {
-            way.extend(hook_tasks(is.nodes(), &command.value, Aim::Complete));
+            plan.extend(hook_steps(rollout, is.nodes(), &command.value, Purpose::Complete));
         }
     }
-    way.splice(0..0, first);
+    plan.splice(0..0, first);
 }
 
 /// Runs a command in the nodes, in their order. Neighbours on one host share a step.
-fn hook_tasks<'a>(
+fn hook_steps<'a>(
+    rollout: &Rollout<'a, '_>,
     nodes: impl Iterator<Item = (&'a str, &'a str)>,
     command: &'a str,
-    aim: fn(Vec<&'a str>) -> Aim<'a>,
-) -> Vec<Task<'a>> {
-    let task = |nodes: &[(&'a str, &'a str)]| {
+    purpose: fn(Vec<&'a str>) -> Purpose<'a>,
+) -> Vec<Step<'a>> {
+    let step = |nodes: &[(&'a str, &'a str)]| {
         let names: Vec<&str> = nodes.iter().map(|(_, name)| *name).collect();
         // A step may not show the password, and must not run a placeholder instead.
         if has_or_had_password(command) {
-            let aims = vec![aim(names.clone()), Aim::RunHookManually];
-            return Task { host: nodes[0].0, services: names, aims, acts: Vec::new(), healthy: Vec::new() };
+            let mut step = rollout.services.manual(nodes[0].0, &names, Manual::RunHook);
+            step.purposes.insert(0, purpose(names));
+            return step;
         }
-        let acts = names.iter().map(|name| Act::Ask(Container::New(name), Request::Hook(command))).collect();
-        Task::new(nodes[0].0, &names, aim(names.clone()), acts)
+        let actions = names.iter().map(|name| Action::Exec(Container::New(name), Request::Hook(command))).collect();
+        rollout.services.step(nodes[0].0, &names, purpose(names.clone()), actions)
     };
-    nodes.collect::<Vec<_>>().chunk_by(|a, b| a.0 == b.0).map(task).collect()
+    nodes.collect::<Vec<_>>().chunk_by(|a, b| a.0 == b.0).map(step).collect()
 }
 
 /// Whether the change restarts or recreates a node, which is given with its host.

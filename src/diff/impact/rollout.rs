@@ -7,7 +7,7 @@ use crate::values::{Follow, Version};
 
 use super::own_services::majorities;
 use super::services::{Service, Services};
-use super::task::{Act, Aim, Container, Reader, Request, Task, joined};
+use super::step::{Action, Container, Proxy, Purpose, Request, Step, merged};
 use super::{Class, Side};
 
 /// Both sides, with the effect on each service.
@@ -47,58 +47,67 @@ impl<'a, 's> Rollout<'a, 's> {
         unit.map(|unit| &system.components[system.units[unit].component])
     }
 
-    /// Services whose health can be waited for.
-    fn healthy(&self, host: &str, services: &[&'a str]) -> Vec<&'a str> {
-        let Some(stack) = self.services.stacks[1].get(host) else { return Vec::new() };
-        let is_checked = |name: &&str| stack.services.get(name).is_some_and(|service| service.is_checked);
-        services.iter().copied().filter(is_checked).collect()
-    }
-
     /// Removes existing containers.
-    pub(super) fn away(host: &'a str, services: &[&'a str]) -> Task<'a> {
-        let acts = vec![Act::Stop(services.to_vec()), Act::Remove(services.to_vec())];
-        Task::new(host, services, Aim::TakeAway(services.to_vec()), acts)
+    pub(super) fn remove(&self, host: &'a str, services: &[&'a str]) -> Step<'a> {
+        let actions = vec![Action::Stop(services.to_vec()), Action::Remove(services.to_vec())];
+        self.services.step(host, services, Purpose::Remove(services.to_vec()), actions)
     }
 
     /// Removes networks without containers.
-    pub(super) fn remove(host: &'a str, networks: &BTreeSet<&'a str>) -> Task<'a> {
-        Task::new(host, &[], Aim::RemoveNetworks(networks.clone()), vec![Act::RemoveNetworks(networks.clone())])
+    pub(super) fn remove_networks(&self, host: &'a str, networks: &BTreeSet<&'a str>) -> Step<'a> {
+        self.services.step(
+            host,
+            &[],
+            Purpose::RemoveNetworks(networks.clone()),
+            vec![Action::RemoveNetworks(networks.clone())],
+        )
     }
 
     /// Starts services with their new files.
-    pub(super) fn up(&self, host: &'a str, services: &[&'a str], build: bool) -> Task<'a> {
-        let aim = Aim::Start { services: services.to_vec(), empty: false, instead: Vec::new() };
-        let start = Act::Start { services: services.to_vec(), build, recreate: false };
-        Task { healthy: self.healthy(host, services), ..Task::new(host, services, aim, vec![start]) }
+    pub(super) fn up(&self, host: &'a str, services: &[&'a str], build: bool) -> Step<'a> {
+        let purpose = Purpose::Start { services: services.to_vec(), empty: false, instead: Vec::new() };
+        let start = self.start(host, services, build, false);
+        Step { waits: self.services.waits(host, services), ..self.services.step(host, services, purpose, vec![start]) }
+    }
+
+    fn start(&self, host: &'a str, services: &[&'a str], build: bool, recreate: bool) -> Action<'a> {
+        let mut changed = services.iter().filter_map(|name| self.services.all.get(&(host, *name)));
+        // The stronger classes start with an empty disk.
+        let upgrade = changed.any(|service| service.class <= Class::Recreate && self.newer_series(service).is_some());
+        Action::Start { services: services.to_vec(), build, recreate, upgrade }
     }
 
     /// What a service needs that does not move.
-    pub(super) fn change(&self, service: &Service<'a>) -> Option<Task<'a>> {
+    pub(super) fn change(&self, service: &Service<'a>) -> Option<Step<'a>> {
         let (host, name) = (service.host, service.name);
         let register = self.register(service);
         let unregistered = register.is_some();
-        let aim = match service.class {
+        let purpose = match service.class {
             Class::Reload => {
                 // `install --healthy` asks the program. Docker would only repeat what it saw before the reload.
-                let healthy = if self.services.packaged.has(host) { self.healthy(host, &[name]) } else { Vec::new() };
-                return Some(Task { healthy, ..Task::new(host, &[name], Aim::Reload(name), self.reload(service)) });
+                let waits =
+                    if self.services.packaged.has(host) { self.services.waits(host, &[name]) } else { Vec::new() };
+                return Some(Step {
+                    waits,
+                    ..self.services.step(host, &[name], Purpose::Reload(name), self.reload(service))
+                });
             }
-            Class::Restart => Aim::Restart { service: name, unregistered },
-            Class::Recreate => Aim::Recreate { service: name, unregistered, series: self.newer_series(service) },
+            Class::Restart => Purpose::Restart { service: name, unregistered },
+            Class::Recreate => Purpose::Recreate { service: name, unregistered, series: self.newer_series(service) },
             _ => return None,
         };
-        let again = |service, build| Act::Start { services: vec![service], build, recreate: true };
-        let mut task = Task::new(host, &[name], aim, Vec::new());
+        let again = |service, build| self.start(host, &[service], build, true);
+        let mut step = self.services.step(host, &[name], purpose, Vec::new());
         if let Some(register) = register {
             // nginx follows at once, so it sends no requests there meanwhile.
-            task.services.push(register);
-            task.acts = vec![Act::Pause(vec![register]), again(name, service.build), again(register, false)];
+            step.services.push(register);
+            step.actions = vec![Action::Pause(vec![register]), again(name, service.build), again(register, false)];
         } else {
-            task.acts = self.spare(service);
-            task.acts.push(again(name, service.build));
+            step.actions = self.require_replicas(service);
+            step.actions.push(again(name, service.build));
         }
-        task.healthy = self.healthy(host, &task.services);
-        Some(task)
+        step.waits = self.services.waits(host, &step.services);
+        Some(step)
     }
 
     /// The release with which a member of RabbitMQ or Consul reads the data of an older series.
@@ -124,48 +133,48 @@ impl<'a, 's> Rollout<'a, 's> {
         })
     }
 
-    fn reload(&self, service: &Service<'a>) -> Vec<Act<'a>> {
+    fn reload(&self, service: &Service<'a>) -> Vec<Action<'a>> {
         let requests = match self.component(service.unit).map(|component| component.program) {
             Some(Program::Nginx) if service.unit.is_some_and(|unit| self.followers.contains(&unit)) => {
-                vec![Request::Reload(Reader::Follower)]
+                vec![Request::Reload(Proxy::Follower)]
             }
-            Some(Program::Nginx) => vec![Request::Reload(Reader::Nginx)],
+            Some(Program::Nginx) => vec![Request::Reload(Proxy::Nginx)],
             Some(Program::Rabbitmq) => {
                 let copy = service.definitions.then_some(Request::CopyDefinitions);
                 // The start script copies the files, and Erlang forgets what it read of the old ones.
-                let renew = [Request::CopyCertificates, Request::ForgetCertificates];
+                let renew = [Request::CopyCertificates, Request::ClearCertificateCache];
                 copy.into_iter().chain(renew.into_iter().filter(|_| service.certificates)).collect()
             }
-            _ => vec![Request::Reload(Reader::Balancer)],
+            _ => vec![Request::Reload(Proxy::Balancer)],
         };
-        requests.into_iter().map(|request| Act::Ask(Container::New(service.name), request)).collect()
+        requests.into_iter().map(|request| Action::Exec(Container::New(service.name), request)).collect()
     }
 
     /// A service that replaces others; an instance together with the service that registers it.
-    pub(super) fn replace(&self, service: &Service<'a>) -> Vec<Task<'a>> {
+    pub(super) fn replace(&self, service: &Service<'a>) -> Vec<Step<'a>> {
         let register = self.services.register_of(service.name);
         let register = register.and_then(|register| self.services.all.get(&(service.host, register)));
         let register = register.filter(|of| of.class == Class::Start);
-        let (mut tasks, mut places) = (Vec::new(), Vec::new());
+        let (mut steps, mut places) = (Vec::new(), Vec::new());
         for (host, name) in register.into_iter().chain([service]).flat_map(|service| &service.instead) {
             places.push(*name);
             let gone = self.services.all.get(&(*host, *name)).and_then(|gone| gone.was);
-            tasks.extend(self.leave(host, name, gone.filter(|_| service.class != Class::DataLost)));
+            steps.extend(self.leave(host, name, gone.filter(|_| service.class != Class::DataLost)));
         }
         let names: Vec<&str> = std::iter::once(service.name).chain(register.map(|of| of.name)).collect();
         let mut up = self.up(service.host, &names, service.build);
         let empty = matches!(service.class, Class::Rejoin | Class::DataLost);
-        let start = |instead| vec![Aim::Start { services: names.clone(), empty, instead }];
-        up.aims = start(Vec::new());
-        tasks.push(up);
-        let mut tasks = joined(tasks);
-        if let [task] = tasks.as_mut_slice()
+        let start = |instead| vec![Purpose::Start { services: names.clone(), empty, instead }];
+        up.purposes = start(Vec::new());
+        steps.push(up);
+        let mut steps = merged(steps);
+        if let [step] = steps.as_mut_slice()
             && !places.is_empty()
         {
-            task.aims = start(places);
+            step.purposes = start(places);
         }
-        tasks.extend(self.grow(service));
-        tasks
+        steps.extend(self.grow(service));
+        steps
     }
 
     /// Whether a removed service has to leave a cluster whose other members stay.
@@ -193,19 +202,20 @@ impl<'a, 's> Rollout<'a, 's> {
 
     /// Removes a member for good. A Consul server that only stops still counts: if two of three stop like this, there
     /// is no majority.
-    pub(super) fn retire(&self, service: &Service<'a>) -> Vec<Task<'a>> {
-        let mut tasks = self.leave(service.host, service.name, service.was);
-        if let Some(away) = tasks.first_mut().filter(|_| service.was.is_some_and(|unit| self.is_peer(unit))) {
+    pub(super) fn retire(&self, service: &Service<'a>) -> Vec<Step<'a>> {
+        let mut steps = self.leave(service.host, service.name, service.was);
+        if let Some(away) = steps.first_mut().filter(|_| service.was.is_some_and(|unit| self.is_peer(unit))) {
             // Docker would restart it, and it would rejoin.
-            let leave = [Act::StayStopped(service.name), Act::Ask(Container::Old(service.name), Request::Leave)];
-            away.acts.splice(0..0, leave);
+            let leave =
+                [Action::DisableRestart(service.name), Action::Exec(Container::Old(service.name), Request::Leave)];
+            away.actions.splice(0..0, leave);
         }
-        tasks
+        steps
     }
 
     /// Running servers get the new gossip key before the first one restarts with it.
-    pub(super) fn tell_key(service: &Service<'a>) -> Task<'a> {
-        let tell = Act::Ask(Container::New(service.name), Request::UseGossipKey);
-        Task::new(service.host, &[service.name], Aim::TellGossipKey, vec![tell])
+    pub(super) fn install_gossip_key(&self, service: &Service<'a>) -> Step<'a> {
+        let install = Action::Exec(Container::New(service.name), Request::UseGossipKey);
+        self.services.step(service.host, &[service.name], Purpose::InstallGossipKey, vec![install])
     }
 }

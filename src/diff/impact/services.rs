@@ -1,15 +1,17 @@
 //! The effect on each service, from its files and its part of the compose file.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use crate::plan::{Apply, Artifact, Body, COMPOSE, Keep, Rule, only_comments_differ, rule};
 use crate::releases::rabbitmq_has;
 use crate::system::{Component, ConsulClaim, Id, System, Unit};
 
 use super::addresses::{Readdressed, readdressed};
+use super::hosts::startup_seconds;
 use super::networks::{Remade, networks};
 use super::packages::Packaged;
-use super::stack::{Stack, Stacks};
+use super::stack::{Stack, Stacks, stacks};
 use super::vips::Turn;
 use super::{Cause, Class, Side};
 use crate::diff::pairs::pairs;
@@ -70,14 +72,16 @@ pub(super) struct Services<'a> {
     /// Networks that are no longer needed, by host.
     pub(super) gone: Vec<(&'a str, BTreeSet<&'a str>)>,
     /// What runs on each host, on both sides.
-    pub(super) stacks: &'a [Stacks<'a>; 2],
+    pub(super) stacks: Rc<[Stacks<'a>; 2]>,
     /// Instances, each by the service that registers it, and the other way round.
     registered: BTreeMap<&'a str, &'a str>,
     registers: BTreeMap<&'a str, &'a str>,
     /// The secrets with which Consul servers encrypt, on both sides.
     gossip_keys: [BTreeMap<&'a str, &'a str>; 2],
     units: [BTreeMap<&'a str, Id<Unit>>; 2],
-    sides: [&'a Side; 2],
+    /// Seconds that the health checks of the topology give each node to become healthy.
+    pub(super) startup_seconds: BTreeMap<&'a str, u64>,
+    pub(super) sides: [&'a Side; 2],
 }
 
 const ENV: &str = "compose/env";
@@ -90,7 +94,8 @@ const CONSUL: &str = "consul/consul.json";
 /// A file in which only comments differ.
 const COMMENTS: Rule = Rule { apply: Apply::Nothing, why: "only its comments differ", source: "" };
 
-pub(super) fn services<'a>(old: &'a Side, new: &'a Side, stacks: &'a [Stacks<'a>; 2]) -> Services<'a> {
+pub(super) fn services<'a>(old: &'a Side, new: &'a Side) -> Services<'a> {
+    let stacks = Rc::new([stacks(old), stacks(new)]);
     let planned = old.services.iter().chain(&new.services);
     let registered: BTreeMap<&str, &str> =
         planned.filter_map(|service| Some((service.name.as_str(), service.registers.as_deref()?))).collect();
@@ -98,19 +103,20 @@ pub(super) fn services<'a>(old: &'a Side, new: &'a Side, stacks: &'a [Stacks<'a>
         all: BTreeMap::new(),
         remade: Vec::new(),
         turns: BTreeMap::new(),
-        readdressed: readdressed(&old.checked.system, &new.checked.system, stacks),
+        readdressed: readdressed(&old.checked.system, &new.checked.system, &stacks),
         packaged: Packaged::of([&old.checked.system, &new.checked.system]),
         gone: Vec::new(),
-        stacks,
+        stacks: Rc::clone(&stacks),
         registers: registered.iter().map(|(register, instance)| (*instance, *register)).collect(),
         registered,
         gossip_keys: [gossip_keys(&old.checked.system), gossip_keys(&new.checked.system)],
         units: [units(&old.checked.system), units(&new.checked.system)],
+        startup_seconds: startup_seconds(&new.checked.system),
         sides: [old, new],
     };
     let projects = [projects(old), projects(new)];
     let none = Stack::default();
-    let [before, after] = stacks;
+    let [before, after] = &*stacks;
     for host in before.keys().chain(after.keys()).copied().collect::<BTreeSet<&str>>() {
         let (was, is) = (before.get(host).unwrap_or(&none), after.get(host).unwrap_or(&none));
         found.stack(host, was, is);
@@ -248,7 +254,8 @@ impl<'a> Services<'a> {
         } else if before.zip(after).is_some_and(|(before, after)| only_sources_differ(before, after)) {
             rule = Rule { why: "only the sources of its packages differ", ..COMMENTS };
         }
-        let [was, is] = self.stacks.each_ref().map(|side| side.get(host));
+        let stacks = Rc::clone(&self.stacks);
+        let [was, is] = stacks.each_ref().map(|side| side.get(host));
         let Some(stack) = is.or(was) else { return };
         if folder == "images" {
             let image = rest.rsplit_once('/').map_or(rest, |(folder, _)| folder);

@@ -9,12 +9,12 @@ use super::addresses::waiting;
 use super::order::{Done, stop};
 use super::rollout::Rollout;
 use super::services::{Service, Shared};
-use super::task::{Act, Aim, Task, joined, waiting_last};
+use super::step::{Action, Purpose, Step, merged, waiting_last};
 use super::{Class, outages};
 
 /// Members that are removed while the others get another cookie or other addresses, or their machine or network another
 /// address. Afterwards the others could not reach them, and would wait for them, because they ran last.
-pub(super) fn leave_first<'a>(rollout: &Rollout<'a, '_>, done: &mut Done<'a>) -> Vec<Task<'a>> {
+pub(super) fn leave_first<'a>(rollout: &Rollout<'a, '_>, done: &mut Done<'a>) -> Vec<Step<'a>> {
     let (was, all) = (&rollout.old.checked.system, &rollout.services.all);
     let cluster = |service: &Service<'_>| service.was.map(|unit| was.units[unit].component);
     let changed: BTreeSet<_> = all
@@ -36,9 +36,9 @@ pub(super) fn leave_first<'a>(rollout: &Rollout<'a, '_>, done: &mut Done<'a>) ->
     };
     let going: Vec<&Service<'a>> = all.values().filter(goes).collect();
     done.extend(going.iter().map(|service| (service.host, service.name)));
-    let mut way = stop(rollout, going.iter().copied());
-    way.extend(rollout.refill(&going));
-    way
+    let mut plan = stop(rollout, going.iter().copied());
+    plan.extend(rollout.refill(&going));
+    plan
 }
 
 /// Members of a cluster that cannot connect to unchanged ones, or that have no member to copy their data from: all of
@@ -46,7 +46,7 @@ pub(super) fn leave_first<'a>(rollout: &Rollout<'a, '_>, done: &mut Done<'a>) ->
 pub(super) fn together<'a>(
     rollout: &Rollout<'a, '_>,
     done: &mut Done<'a>,
-    way: &mut Vec<Task<'a>>,
+    plan: &mut Vec<Step<'a>>,
     outages: &mut Vec<String>,
 ) {
     let system = &rollout.new.checked.system;
@@ -71,14 +71,15 @@ pub(super) fn together<'a>(
         if services.len() == 1 && !is_stopped(services[0]) {
             continue;
         }
-        let mut stops: BTreeMap<&str, Vec<Task<'a>>> = BTreeMap::new();
+        let mut stops: BTreeMap<&str, Vec<Step<'a>>> = BTreeMap::new();
         let mut gone: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
         let mut starts = Vec::new();
         for (host, here) in hosts {
             let stay = || here.iter().filter(|service| service.class != Class::DataLost);
             let run: Vec<&str> = stay().filter(|service| !is_stopped(service)).map(|service| service.name).collect();
             if !run.is_empty() {
-                let stop = Task::new(host, &run, Aim::Stop(run.clone()), vec![Act::Pause(run.clone())]);
+                let stop =
+                    rollout.services.step(host, &run, Purpose::Stop(run.clone()), vec![Action::Pause(run.clone())]);
                 stops.entry(host).or_default().push(stop);
             }
             for (at, name) in here.iter().flat_map(|service| &service.instead) {
@@ -87,17 +88,17 @@ pub(super) fn together<'a>(
             }
             let names: Vec<&str> = here.iter().map(|service| service.name).collect();
             let mut up = rollout.up(host, &names, here.iter().any(|service| service.build));
-            if let [Act::Start { recreate, .. }] = up.acts.as_mut_slice() {
+            if let [Action::Start { recreate, .. }] = up.actions.as_mut_slice() {
                 *recreate = stay().next().is_some();
             }
             starts.push(up);
             done.extend(names.iter().map(|name| (host, *name)));
         }
         for (host, names) in gone {
-            stops.entry(host).or_default().push(Rollout::away(host, &names));
+            stops.entry(host).or_default().push(rollout.remove(host, &names));
         }
-        way.extend(stops.into_values().flat_map(joined));
-        way.extend(waiting_last(starts));
+        plan.extend(stops.into_values().flat_map(merged));
+        plan.extend(waiting_last(starts));
         if services.len() > 1 {
             outages.extend(outages::together(&system.components[cluster], &services));
         }

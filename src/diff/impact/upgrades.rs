@@ -10,7 +10,7 @@ use crate::values::{PolicyValue, Version};
 
 use super::rollout::Rollout;
 use super::services::Services;
-use super::task::{Act, Aim, Container, Request, Task};
+use super::step::{Action, Container, Precondition, Purpose, Request, Step};
 use super::{Class, Side};
 
 /// A cluster that gets another release and keeps its data.
@@ -90,7 +90,7 @@ impl<'s> Upgrade<'s> {
     }
 
     /// Whether brokers get a newer series.
-    fn is_newer_series(&self) -> bool {
+    pub(super) fn is_newer_series(&self) -> bool {
         self.is.program == Program::Rabbitmq && self.from.series() < self.to.series()
     }
 
@@ -110,38 +110,43 @@ impl<'s> Upgrade<'s> {
         rabbitmq_until("transient-queues-denied", self.to).filter(|_| refuses)
     }
 
-    /// What one member is asked while every member still runs the old release.
-    pub(super) fn preparations<'a>(&self, new: &Side) -> impl Iterator<Item = (Aim<'a>, Request<'a>)> {
+    /// What one member does while every member still runs the old release.
+    pub(super) fn preparations<'a>(
+        &self,
+        new: &Side,
+        member: Container<'a>,
+    ) -> impl Iterator<Item = (Purpose<'a>, Action<'a>)> {
         let (of, next) = (self.from, self.to);
-        let flags = self.has_flags().then_some((Aim::EnableFlagsFor { of, next }, Request::EnableFlags));
+        let flags = self
+            .has_flags()
+            .then_some((Purpose::EnableFlagsFor { of, next }, Action::Exec(member, Request::EnableFlags)));
         let transient = self.refuses_transient(new);
-        flags.into_iter().chain(transient.map(|_| (Aim::DeleteTransientQueues { next }, Request::FindTransientQueues)))
+        let check = Action::Require(Precondition::NoTransientQueues(member));
+        flags.into_iter().chain(transient.map(|_| (Purpose::DeleteTransientQueues { next }, check)))
     }
 
-    /// What one member is asked after every member runs the new release.
-    pub(super) fn completion<'a>(&self) -> Option<(Aim<'a>, Request<'a>)> {
+    /// What one member does after every member runs the new release.
+    pub(super) fn completion<'a>(&self, member: Container<'a>) -> Option<(Purpose<'a>, Action<'a>)> {
         let has_flags = self.is_newer_series() && rabbitmq_has("feature-flags", self.to);
-        has_flags.then_some((Aim::EnableFlags { of: self.to }, Request::EnableFlags))
+        has_flags.then_some((Purpose::EnableFlags { of: self.to }, Action::Exec(member, Request::EnableFlags)))
     }
 
     /// The steps while every member still runs the old release.
-    pub(super) fn before<'a>(&self, rollout: &Rollout<'a, '_>) -> Vec<Task<'a>> {
+    pub(super) fn before<'a>(&self, rollout: &Rollout<'a, '_>) -> Vec<Step<'a>> {
         let system = &rollout.old.checked.system;
         let unit = &system.units[self.first];
-        let task = |(aim, request)| {
-            let ask = vec![Act::Ask(Container::Old(&unit.name.value), request)];
-            Task::new(&system.hosts[unit.host].name.value, &[&unit.name.value], aim, ask)
+        let step = |(purpose, action)| {
+            rollout.services.step(&system.hosts[unit.host].name.value, &[&unit.name.value], purpose, vec![action])
         };
-        self.preparations(rollout.new).map(task).collect()
+        self.preparations(rollout.new, Container::Old(&unit.name.value)).map(step).collect()
     }
 
     /// The steps after every member runs the new release.
-    pub(super) fn after<'a>(&self, rollout: &Rollout<'a, '_>) -> Option<Task<'a>> {
-        let (aim, request) = self.completion()?;
+    pub(super) fn after<'a>(&self, rollout: &Rollout<'a, '_>) -> Option<Step<'a>> {
         let system = &rollout.new.checked.system;
         let unit = &system.units[self.last];
-        let ask = vec![Act::Ask(Container::New(&unit.name.value), request)];
-        Some(Task::new(&system.hosts[unit.host].name.value, &[&unit.name.value], aim, ask))
+        let (purpose, action) = self.completion(Container::New(&unit.name.value))?;
+        Some(rollout.services.step(&system.hosts[unit.host].name.value, &[&unit.name.value], purpose, vec![action]))
     }
 
     /// Outages that no order of steps avoids.

@@ -8,7 +8,7 @@ use crate::system::{Component, Fact, Id, Program, System, Unit, VrrpClaim};
 use crate::values::AuthType;
 
 use super::services::{Service, Services, Shared};
-use super::task::{Act, Aim, Container, Reader, Request, Task};
+use super::step::{Action, Container, Proxy, Purpose, Request, Step};
 use super::{Cause, Class, Side};
 
 /// The source that decides which adverts keepalived drops, and what it treats as the same instance after a reload
@@ -174,18 +174,18 @@ impl<'a> Turn<'a> {
     }
 
     /// The steps before the others restart.
-    pub(super) fn tasks(&self) -> Vec<Task<'a>> {
+    pub(super) fn steps(&self, services: &Services<'a>) -> Vec<Step<'a>> {
         let (host, holder) = self.holder;
         let mut hosts: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
         for (host, name) in &self.others {
             hosts.entry(host).or_default().push(name);
         }
-        let stop = |(host, services): (&'a str, Vec<&'a str>)| {
-            let aim = Aim::StopBeside { services: services.clone(), holder };
-            Task::new(host, &services, aim, vec![Act::Pause(services.clone())])
+        let stop = |(host, names): (&'a str, Vec<&'a str>)| {
+            let purpose = Purpose::StopBeside { services: names.clone(), holder };
+            services.step(host, &names, purpose, vec![Action::Pause(names.clone())])
         };
-        let reload = Act::Ask(Container::New(holder), Request::Reload(Reader::Balancer));
-        let reload = Task::new(host, &[holder], Aim::Reload(holder), vec![reload]);
+        let reload = Action::Exec(Container::New(holder), Request::Reload(Proxy::Balancer));
+        let reload = services.step(host, &[holder], Purpose::Reload(holder), vec![reload]);
         hosts.into_iter().map(stop).chain([reload]).collect()
     }
 

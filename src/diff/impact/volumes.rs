@@ -4,20 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::system::{Program, Unit};
 
-use super::Side;
 use super::rollout::Rollout;
-use super::task::{Act, Aim, DestructiveTask, Task};
-
-/// Where a node keeps data on its host.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Storage<'a> {
-    /// A volume of Docker, by its name.
-    Volume(&'a str),
-    /// The folder of a broker that runs as a package, by the broker's name.
-    Broker(&'a str),
-    /// The folder of a Consul server that runs as a package.
-    Consul,
-}
+use super::step::{Action, Precondition, Purpose, Step, Storage};
+use super::{Destructive, Side};
 
 /// All storage of a side, each after its host, with the node that uses it.
 fn storage(side: &Side) -> BTreeMap<(&str, Storage<'_>), &Unit> {
@@ -40,7 +29,7 @@ fn storage(side: &Side) -> BTreeMap<(&str, Storage<'_>), &Unit> {
 impl<'a> Rollout<'a, '_> {
     /// Checks that nodes which join a running cluster find no data of a removed node of their name: with them, they
     /// would act as members that the others have forgotten.
-    pub(super) fn check_storage(&self) -> Vec<Task<'a>> {
+    pub(super) fn check_storage(&self) -> Vec<Step<'a>> {
         let (before, after) = (storage(self.old), storage(self.new));
         let kept = || after.iter().filter(|(at, _)| before.contains_key(at)).map(|(_, unit)| *unit);
         let running: BTreeSet<_> = kept().map(|unit| unit.component).collect();
@@ -53,13 +42,18 @@ impl<'a> Rollout<'a, '_> {
         };
         let check = |(&(host, storage), unit): (&(&'a str, Storage<'a>), &&'a Unit)| {
             let node = unit.name.value.as_str();
-            Task::new(host, &[node], Aim::CheckStorage(node), vec![Act::CheckStorage(storage)])
+            self.services.step(
+                host,
+                &[node],
+                Purpose::CheckStorage(node),
+                vec![Action::Require(Precondition::NoStaleData(storage))],
+            )
         };
         after.iter().filter(|(_, unit)| joins(unit)).map(check).collect()
     }
 
     /// Deletes the storage that no node uses any more.
-    pub(super) fn destroy_storage(&self) -> Vec<DestructiveTask<'a>> {
+    pub(super) fn destroy_storage(&self) -> Vec<Destructive<'a>> {
         let after = storage(self.new);
         let destroy = |((host, storage), unit): ((&'a str, Storage<'a>), &'a Unit)| {
             let node = unit.name.value.as_str();
@@ -67,54 +61,14 @@ impl<'a> Rollout<'a, '_> {
                 Storage::Volume(name) => format!("volume/{host}/{name}"),
                 Storage::Broker(_) | Storage::Consul => format!("data/{host}/{node}"),
             };
-            let task = Task::new(host, &[node], Aim::DeleteStorage(storage), vec![Act::DeleteStorage(storage)]);
-            DestructiveTask { id, destroys: "all that the node has stored there", task }
+            let step = self.services.step(
+                host,
+                &[node],
+                Purpose::DeleteStorage(storage),
+                vec![Action::DeleteStorage(storage)],
+            );
+            Destructive { id, destroys: "all that the node has stored there", step }
         };
         storage(self.old).into_iter().filter(|(at, _)| !after.contains_key(at)).map(destroy).collect()
-    }
-}
-
-impl Storage<'_> {
-    /// Its name in a sentence.
-    pub(super) fn name(self) -> String {
-        match self {
-            Self::Volume(name) => format!("the volume {name}"),
-            Self::Broker(name) => format!("/var/lib/rabbitmq/mnesia/rabbit@{name}"),
-            Self::Consul => "the content of /var/lib/consul".to_owned(),
-        }
-    }
-
-    /// A command that fails if it exists, and no container or installed service uses it.
-    pub(super) fn check(self) -> String {
-        let is_stale = match self {
-            Self::Volume(name) => format!("docker volume ls -q -f dangling=true | grep -qxF {name}"),
-            Self::Broker(_) => format!("{}test -d {}", self.if_unused(), self.name()),
-            Self::Consul => format!("{}test -d /var/lib/consul/raft", self.if_unused()),
-        };
-        format!(
-            "if {is_stale}; then echo 'Data of a removed node would keep the new one from joining. Save what you need, \
-             delete {}, and repeat this step.' >&2; false; fi",
-            self.name()
-        )
-    }
-
-    /// A command that deletes it, and fails if it is in use.
-    pub(super) fn delete(self) -> String {
-        self.if_unused()
-            + &match self {
-                Self::Volume(name) => format!("docker volume rm -f {name}"),
-                Self::Broker(_) => format!("rm -rf {0} {0}-feature_flags {0}-plugins-expand", self.name()),
-                Self::Consul => "find /var/lib/consul -mindepth 1 -delete".to_owned(),
-            }
-    }
-
-    /// The start of a command that goes on only if the list of `install` lacks its service. Docker checks that itself.
-    fn if_unused(self) -> String {
-        let line = match self {
-            Self::Volume(_) => return String::new(),
-            Self::Broker(name) => format!("{name} service rabbitmq-server"),
-            Self::Consul => "service consul".to_owned(),
-        };
-        format!("test -z \"$(grep -sF ' {line}' /var/lib/hacc/installed)\" && ")
     }
 }

@@ -2,13 +2,13 @@ use std::borrow::Cow;
 
 use serde::Serialize;
 
-use crate::diff::impact;
+use crate::diff::impact::{self, Action};
 use crate::lint::Finding;
 use crate::source::{SourceMap, Span};
 use crate::store::ManualEdit;
 
-use super::Compared;
 use super::hunks::{Hunk, hunks};
+use super::{Compared, containers};
 
 /// The whole comparison for programs. The form is stable: fields may be added, none is renamed or removed without a new
 /// `version`. `schemas/diff.schema.json` describes it.
@@ -23,6 +23,8 @@ struct Report<'a> {
     model: Vec<Change<'a>>,
     effects: Vec<Effect<'a>>,
     outages: &'a [String],
+    /// Whether no steps lead to the new side; `outages` says why.
+    refused: bool,
     steps: Vec<Step<'a>>,
     /// Not among `steps`, so that a reader which runs all of those destroys nothing.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -81,14 +83,40 @@ struct Cause<'a> {
 }
 
 #[derive(Serialize)]
+#[allow(clippy::struct_excessive_bools, reason = "the fields of the format")]
 struct Step<'a> {
     host: &'a str,
-    services: &'a [String],
-    what: &'a str,
-    commands: &'a [String],
-    healthy: &'a [String],
+    platform: &'static str,
+    services: &'a [&'a str],
+    what: String,
+    manual: bool,
+    repeatable: bool,
+    destructive: bool,
+    irreversible: bool,
+    preconditions: Vec<Precondition>,
+    /// The kind of each command, or of the work of a manual step.
+    actions: Vec<&'static str>,
+    commands: Vec<String>,
+    waits: Vec<Wait<'a>>,
+    healthy: Vec<String>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     definitions: bool,
+}
+
+#[derive(Serialize)]
+struct Precondition {
+    kind: &'static str,
+    /// In `commands`. `None`: a person confirms it.
+    command_index: Option<usize>,
+    limit_seconds: Option<u64>,
+}
+
+#[derive(Serialize)]
+struct Wait<'a> {
+    host: &'a str,
+    service: &'a str,
+    command: String,
+    limit_seconds: u64,
 }
 
 #[derive(Serialize)]
@@ -166,7 +194,7 @@ pub fn json(compared: &Compared<'_>) -> String {
     let destructive = difference.impact.destructive.iter().map(|of| Destructive {
         id: &of.id,
         destroys: of.destroys,
-        step: step(&of.step),
+        step: step(compared, &of.step),
     });
     let files = difference.files.iter().map(|file| File {
         path: &file.path,
@@ -203,7 +231,8 @@ pub fn json(compared: &Compared<'_>) -> String {
         model: model.collect(),
         effects: effects.collect(),
         outages: &difference.impact.outages,
-        steps: difference.impact.steps.iter().map(step).collect(),
+        refused: difference.impact.refused,
+        steps: difference.impact.steps.iter().map(|of| step(compared, of)).collect(),
         destructive_steps: destructive.collect(),
         findings: Findings {
             new: found(compared, &difference.findings.new),
@@ -219,9 +248,38 @@ pub fn json(compared: &Compared<'_>) -> String {
     text
 }
 
-fn step(step: &impact::Step) -> Step<'_> {
-    let impact::Step { host, services, what, commands, healthy, .. } = step;
-    Step { host, services, what, commands, healthy, definitions: step.definitions }
+fn step<'a>(compared: &Compared<'_>, step: &'a impact::Step<'a>) -> Step<'a> {
+    let (mut actions, commands): (Vec<&Action<'_>>, Vec<String>) = step.script().into_iter().unzip();
+    if step.is_manual() {
+        actions.extend(&step.actions);
+    }
+    let preconditions = step.preconditions().map(|precondition| Precondition {
+        kind: precondition.word(),
+        command_index: actions.iter().position(|action| matches!(action, Action::Require(of) if of == precondition)),
+        limit_seconds: precondition.limit_seconds(),
+    });
+    let waits = step.waits.iter().map(|wait| Wait {
+        host: wait.host,
+        service: wait.service,
+        command: wait.command(),
+        limit_seconds: wait.limit_seconds,
+    });
+    Step {
+        host: step.host,
+        platform: step.platform.word(),
+        services: &step.services,
+        what: step.description(compared.new),
+        manual: step.is_manual(),
+        repeatable: step.is_repeatable(),
+        destructive: step.is_destructive(),
+        irreversible: step.is_irreversible(),
+        preconditions: preconditions.collect(),
+        actions: actions.into_iter().map(Action::word).collect(),
+        commands,
+        waits: waits.collect(),
+        healthy: containers(compared, step),
+        definitions: step.only_syncs_definitions(),
+    }
 }
 
 fn found<'a>(compared: &Compared<'a>, findings: &[&'a Finding]) -> Vec<Found<'a>> {

@@ -85,10 +85,13 @@ fn impact(compared: &Compared<'_>, out: &mut String) {
     }
     let first = first(compared).replace("`hacc build`", "<code>hacc build</code>");
     let _ = writeln!(out, "<details><summary>In this order, {first}</summary>\n");
-    let step = |(n, step): (usize, &Step)| {
-        let wait = waits(step).map(|wait| format!("; then {wait}")).unwrap_or_default();
-        let mut item = format!("{}. on {}: {}{}\n", n + 1, cell(&step.host), cell(&step.what), cell(&wait));
-        fenced(&mut item, "   ", "sh", chained(step).iter().map(String::as_str));
+    let step = |(n, step): (usize, &Step<'_>)| {
+        let wait = waits(compared, step).map(|wait| format!("; then {wait}")).unwrap_or_default();
+        let mut item =
+            format!("{}. on {}: {}{}\n", n + 1, cell(&step.host), cell(&step.description(compared.new)), cell(&wait));
+        if !step.is_manual() {
+            fenced(&mut item, "   ", "sh", chained(step).iter().map(String::as_str));
+        }
         item
     };
     let rest = |left| format!("\n**and {left} more steps**, which `hacc diff` shows\n");
@@ -98,8 +101,9 @@ fn impact(compared: &Compared<'_>, out: &mut String) {
         return;
     }
     let _ = writeln!(out, ":warning: **Steps that destroy data**: {CONSENT}\n");
-    let item = |Destructive { destroys, step, .. }: &Destructive| {
-        let mut item = format!("* on {}: {}; destroys {destroys}\n", cell(&step.host), cell(&step.what));
+    let item = |Destructive { destroys, step, .. }: &Destructive<'_>| {
+        let mut item =
+            format!("* on {}: {}; destroys {destroys}\n", cell(&step.host), cell(&step.description(compared.new)));
         fenced(&mut item, "  ", "sh", commented(step).iter().map(String::as_str));
         item
     };

@@ -8,7 +8,7 @@ mod text;
 use std::collections::BTreeMap;
 
 use crate::diff::files::{FileChange, HandChange, Planned};
-use crate::diff::impact::{Cause, Class, Destructive, Effect, Step};
+use crate::diff::impact::{Cause, Class, Destructive, Effect, Platform, Step};
 use crate::diff::model::{Change, Sort};
 use crate::diff::{Difference, Side};
 use crate::lint::{Level, Outcome};
@@ -130,23 +130,20 @@ const CONSENT: &str =
     "run them after the other steps, and only if you no longer need the data. To consent, remove the `#`";
 
 /// The steps that destroy data, unless there are no steps that lead to them.
-fn destructive<'a>(compared: &Compared<'a>) -> &'a [Destructive] {
+fn destructive<'a>(compared: &Compared<'a>) -> &'a [Destructive<'a>] {
     let impact = &compared.difference.impact;
     if impact.refused { &[] } else { &impact.destructive }
 }
 
 /// The commands of a step as lines for a shell, which stops at the first one that fails.
-fn chained(step: &Step) -> Vec<String> {
-    let last = step.commands.len().saturating_sub(1);
-    step.commands
-        .iter()
-        .enumerate()
-        .map(|(n, command)| format!("{command}{}", if n < last { " &&" } else { "" }))
-        .collect()
+fn chained(step: &Step<'_>) -> Vec<String> {
+    let commands = step.commands();
+    let last = commands.len().saturating_sub(1);
+    commands.iter().enumerate().map(|(n, command)| format!("{command}{}", if n < last { " &&" } else { "" })).collect()
 }
 
 /// The commands of a step that destroys data, as comments: pasted into a shell, they do nothing.
-fn commented(step: &Step) -> Vec<String> {
+fn commented(step: &Step<'_>) -> Vec<String> {
     chained(step).iter().map(|command| format!("# {command}")).collect()
 }
 
@@ -159,14 +156,23 @@ fn not_compared(compared: &Compared<'_>) -> Option<&'static str> {
 }
 
 /// The wait after a step.
-fn waits(step: &Step) -> Option<String> {
-    let here = step.healthy.len() <= step.services.len();
-    match step.healthy.as_slice() {
-        [] => None,
-        [_] if here => Some(format!("wait until it is healthy: {}", step.shows_health)),
-        _ if here => Some(format!("wait until all are healthy: {}", step.shows_health)),
-        all => Some(format!("wait until these are healthy, each on its host: {}", all.join(", "))),
-    }
+fn waits(compared: &Compared<'_>, step: &Step<'_>) -> Option<String> {
+    let names = containers(compared, step);
+    // "it" and "all" refer to the services of the step.
+    let here = names.len() <= step.services.len() && step.waits.iter().all(|wait| wait.host == step.host);
+    Some(match step.waits.as_slice() {
+        [] => return None,
+        _ if names.is_empty() => format!("wait until all brokers are ready: {}", step.status_command()),
+        [_] if here => format!("wait until it is healthy: {}", step.status_command()),
+        _ if here => format!("wait until all are healthy: {}", step.status_command()),
+        _ => format!("wait until these are healthy, each on its host: {}", names.join(", ")),
+    })
+}
+
+/// The services that a step waits for, named like containers. A cluster on Kubernetes has no such name.
+fn containers(compared: &Compared<'_>, step: &Step<'_>) -> Vec<String> {
+    let on_hosts = step.waits.iter().filter(|wait| !matches!(wait.platform, Platform::Kubernetes { .. }));
+    on_hosts.map(|wait| format!("{}-{}", compared.new.checked.system.name.value, wait.service)).collect()
 }
 
 /// Files that are new, removed, or get other permissions: those of one folder together.

@@ -139,11 +139,11 @@ impl Page {
         if !impact.steps.is_empty() {
             self.part(&format!("IN THIS ORDER, {}", first(compared)));
             for (n, step) in impact.steps.iter().enumerate() {
-                self.line(2, &format!("{}. on {}: {}", n + 1, step.host, step.what));
+                self.line(2, &format!("{}. on {}: {}", n + 1, step.host, step.description(compared.new)));
                 for command in &chained(step) {
                     self.line(6, command);
                 }
-                if let Some(wait) = waits(step) {
+                if let Some(wait) = waits(compared, step) {
                     self.line(6, &format!("({wait})"));
                 }
             }
@@ -152,9 +152,10 @@ impl Page {
             self.part(&format!("STEPS THAT DESTROY DATA: {CONSENT}"));
         }
         for of in destructive(compared) {
-            self.line(2, &format!("on {}: {}", of.step.host, of.step.what));
+            self.line(2, &format!("on {}: {}", of.step.host, of.step.description(compared.new)));
             self.line(6, &format!("(destroys {})", of.destroys));
-            for line in commented(&of.step).into_iter().chain(waits(&of.step).map(|wait| format!("({wait})"))) {
+            for line in commented(&of.step).into_iter().chain(waits(compared, &of.step).map(|wait| format!("({wait})")))
+            {
                 self.line(6, &line);
             }
         }

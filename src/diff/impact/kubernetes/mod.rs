@@ -12,11 +12,10 @@ use crate::values::size;
 
 use self::objects::Objects;
 use super::definitions::{Resource, leftovers};
-use super::erlang;
+use super::deletions::delete_actions;
 use super::outages::logins;
-use super::task::{Aim, Request};
+use super::step::{Action, Container, HEALTH_LIMIT_SECONDS, Kubectl, Platform, Precondition, Purpose, Wait};
 use super::upgrades::{Upgrade, queue_types};
-use super::words::{aim, asked};
 use super::{Cause, Class, Effect, Impact, Side, Step};
 
 /// Where it happens.
@@ -32,8 +31,30 @@ struct Cluster<'a> {
     volume: Option<&'a VolumeClaim>,
 }
 
+impl<'a> Cluster<'a> {
+    /// Bytes of each volume.
+    fn storage(self) -> u64 {
+        self.volume.and_then(|of| of.size.known().copied()).unwrap_or(STORAGE)
+    }
+
+    /// Whether it has more brokers or larger volumes than before. The operator [refuses](refused) the way back.
+    fn has_grown(self, was: Self) -> bool {
+        self.component.units.len() > was.component.units.len() || self.storage() > was.storage()
+    }
+
+    /// Seconds for a rollout, in which one broker starts after the other.
+    fn limit_seconds(self) -> u64 {
+        HEALTH_LIMIT_SECONDS * self.component.units.len() as u64
+    }
+
+    fn rolled_out(self) -> Action<'a> {
+        let cluster = &self.component.name.value;
+        Action::Require(Precondition::RolledOut { cluster, limit_seconds: self.limit_seconds() })
+    }
+}
+
 /// The effects of applying the manifests of `new` to a cluster that has those of `old`.
-pub(super) fn impact(old: &Side, new: &Side) -> Impact {
+pub(super) fn impact<'a>(old: &'a Side, new: &'a Side) -> Impact<'a> {
     let (before, after) = (&old.checked.system, &new.checked.system);
     let (space, next) = (before.name.value.as_str(), after.name.value.as_str());
     let (was, is) = (clusters(before), clusters(after));
@@ -42,11 +63,11 @@ pub(super) fn impact(old: &Side, new: &Side) -> Impact {
     let mut impact = Impact { effects: effects(old, new, [&was, &is], &kept), ..Impact::default() };
     impact.outages.extend(objects.left_behind());
 
-    let upgrade = |name: &&str| {
+    let upgrade = |name: &&'a str| {
         let units = [*was[name].component.units.first()?, *is[name].component.units.last()?];
-        Some(((*name).to_owned(), Upgrade::of(old, new, units)?))
+        Some((*name, Upgrade::of(old, new, units)?))
     };
-    let upgrades: Vec<(String, Upgrade<'_>)> = kept.iter().filter_map(upgrade).collect();
+    let upgrades: Vec<(&str, Upgrade<'_>)> = kept.iter().filter_map(upgrade).collect();
     impact.outages.extend(upgrades.iter().flat_map(|(_, upgrade)| upgrade.outages(new)));
     impact.outages.extend(kept.iter().flat_map(|name| refused(name, was[name], is[name])));
     impact.outages.extend(objects.outages());
@@ -59,43 +80,35 @@ pub(super) fn impact(old: &Side, new: &Side) -> Impact {
         return impact;
     }
 
-    let ask = |name: &str, (why, request): (Aim<'_>, Request<'_>)| step(aim(&why), [exec(next, name, &asked(request))]);
     for (name, upgrade) in &upgrades {
-        impact.steps.extend(upgrade.preparations(new).map(|preparation| ask(name, preparation)));
+        let preparations = upgrade.preparations(new, Container::Old(name));
+        impact.steps.extend(preparations.map(|(purpose, action)| step(next, purpose, [action])));
     }
     impact.steps.extend(objects.before_applying());
-    impact.steps.push(apply(old, new, is.keys().copied()));
-    for (name, upgrade) in &upgrades {
-        if let Some(mut last) = upgrade.completion().map(|completion| ask(name, completion)) {
-            last.commands.insert(0, format!("kubectl rollout status -n {next} statefulset/{name}-server"));
-            // Until the operator has changed the StatefulSet, its last rollout counts as complete.
-            if let Some(image) = is.get(name.as_str()).and_then(|cluster| cluster.component.release.image.known()) {
-                let has = format!("--for=jsonpath='{{.spec.template.spec.containers[0].image}}'={image}");
-                last.commands.insert(0, format!("kubectl wait -n {next} statefulset/{name}-server {has} --timeout=5m"));
-            }
-            impact.steps.push(last);
-        }
+    let irreversible = upgrades.iter().any(|(_, upgrade)| upgrade.is_newer_series())
+        || kept.iter().any(|name| is[name].has_grown(was[name]));
+    impact.steps.push(apply(old, new, &is, irreversible));
+    for (cluster, upgrade) in &upgrades {
+        let Some((purpose, action)) = upgrade.completion(Container::New(cluster)) else { continue };
+        // Until the operator has changed the StatefulSet, its last rollout counts as complete.
+        let image = is[cluster].component.release.image.known();
+        let updated = image.map(|image| Action::Require(Precondition::ImageUpdated { cluster, image }));
+        impact.steps.push(step(next, purpose, updated.into_iter().chain([is[cluster].rolled_out(), action])));
     }
     for name in kept.iter().filter(|name| secret_settings_differ(old, new, name)) {
-        let commands =
-            ["restart", "status"].map(|verb| format!("kubectl rollout {verb} -n {next} statefulset/{name}-server"));
-        impact.steps.push(step(
-            format!("restart the brokers of `{name}`, which read secret settings at their start"),
-            commands,
-        ));
+        let actions = [Action::Kubectl(Kubectl::Restart(name)), is[name].rolled_out()];
+        impact.steps.push(step(next, Purpose::RestartPods(name), actions));
     }
     impact.steps.extend(objects.after_applying());
     for cluster in leftovers(old, new).iter().filter(|of| kept.contains(of.cluster.name.value.as_str())) {
         let connections: Vec<_> = cluster.removed.iter().copied().filter(Resource::is_connections).collect();
         if !connections.is_empty() {
-            let close = deletion(next, &cluster.cluster.name.value, &connections);
-            impact.steps.push(Step { what: format!("when the operator has applied all: {}", close.what), ..close });
+            let mut close = deletion(next, &cluster.cluster.name.value, &connections, false);
+            close.actions.insert(0, Action::Require(Precondition::Reconciled));
+            impact.steps.push(close);
         }
     }
     impact.destructive = objects.destructive();
-    for step in &mut impact.steps {
-        step.shows_health = format!("kubectl get rabbitmqcluster -n {next}");
-    }
     impact
 }
 
@@ -122,11 +135,7 @@ fn effects(old: &Side, new: &Side, [was, is]: [&BTreeMap<&str, Cluster<'_>>; 2],
         tell(name, Class::Nothing, "cluster.yaml", "the cluster runs on until you delete it");
     }
     for name in kept {
-        let differs = |file: &str| {
-            let path = format!("{}/{name}/{file}", new.checked.system.name.value);
-            let text = |side: &Side| side.tree.get(path.as_str().into()).map(|of| of.body.clone());
-            text(old) != text(new)
-        };
+        let differs = |file| file_differs(old, new, name, file);
         if differs("cluster.yaml") {
             let why = "the operator restarts one broker after the other, if its pod or its settings change";
             tell(name, Class::Restart, "cluster.yaml", why);
@@ -151,38 +160,48 @@ fn secret_settings_differ(old: &Side, new: &Side, cluster: &str) -> bool {
     lines(old).zip(lines(new)).is_some_and(|(before, after)| before != after)
 }
 
-fn step(what: impl Into<String>, commands: impl IntoIterator<Item = String>) -> Step {
+/// Whether a file of a cluster in the new namespace is new, removed or changed.
+fn file_differs(old: &Side, new: &Side, cluster: &str, file: &str) -> bool {
+    let path = format!("{}/{cluster}/{file}", new.checked.system.name.value);
+    let [before, after] = [old, new].map(|side| side.tree.get(path.as_str().into()).map(|of| &of.body));
+    before != after
+}
+
+fn step<'a>(namespace: &'a str, purpose: Purpose<'a>, actions: impl IntoIterator<Item = Action<'a>>) -> Step<'a> {
     Step {
-        host: PLACE.to_owned(),
+        host: PLACE,
+        platform: Platform::Kubernetes { namespace },
         services: Vec::new(),
-        what: what.into(),
-        commands: commands.into_iter().collect(),
-        healthy: Vec::new(),
-        shows_health: String::new(),
-        definitions: false,
+        purposes: vec![purpose],
+        actions: actions.into_iter().collect(),
+        waits: Vec::new(),
     }
 }
 
 /// Deletes in the brokers what the operator leaves there.
-fn deletion(space: &str, cluster: &str, resources: &[Resource<'_>]) -> Step {
-    let commands = erlang::batches(resources).map(|batch| exec(space, cluster, &erlang::delete(batch)));
-    step(aim(&Aim::Delete { cluster, resources: resources.to_vec() }), commands)
+fn deletion<'a>(namespace: &'a str, cluster: &'a str, resources: &[Resource<'a>], with_data: bool) -> Step<'a> {
+    let purpose = Purpose::Delete { cluster, resources: resources.to_vec() };
+    step(namespace, purpose, delete_actions(cluster, resources, with_data))
 }
 
-/// A command in the first broker of a cluster.
-fn exec(space: &str, cluster: &str, command: &str) -> String {
-    format!("kubectl exec -n {space} {cluster}-server-0 -c rabbitmq -- {command}")
-}
-
-fn apply<'a>(old: &Side, new: &Side, clusters: impl Iterator<Item = &'a str>) -> Step {
-    let (space, next) = (&old.checked.system.name.value, &new.checked.system.name.value);
-    let namespace = (space != next).then(|| format!("{next}/namespace.yaml"));
-    // The operators refuse a user whose secret is not there yet.
-    let body = |side: &Side, file: &str| side.tree.get(file.into()).map(|of| of.body.clone());
-    let secrets = clusters.map(|name| format!("{next}/{name}/secrets.yaml"));
-    let secrets = secrets.filter(|file| body(new, file).is_some_and(|text| body(old, file) != Some(text)));
-    let first = namespace.into_iter().chain(secrets).map(|file| format!("kubectl apply -f {file}"));
-    step("apply the manifests, in the output folder", first.chain([format!("kubectl apply -R -f {next}")]))
+/// Applies the manifests, and waits for the clusters whose pods start or restart.
+fn apply<'a>(old: &Side, new: &'a Side, clusters: &BTreeMap<&'a str, Cluster<'_>>, irreversible: bool) -> Step<'a> {
+    let namespace = new.checked.system.name.value.as_str();
+    let mut changes = Vec::from_iter((old.checked.system.name.value != namespace).then_some(Kubectl::ApplyNamespace));
+    let mut waits = Vec::new();
+    for (name, cluster) in clusters {
+        // The operators refuse a user whose secret is not there yet.
+        let has_secrets = new.tree.get(format!("{namespace}/{name}/secrets.yaml").as_str().into()).is_some();
+        if has_secrets && file_differs(old, new, name, "secrets.yaml") {
+            changes.push(Kubectl::ApplySecrets(name));
+        }
+        if file_differs(old, new, name, "cluster.yaml") {
+            let platform = Platform::Kubernetes { namespace };
+            waits.push(Wait { host: PLACE, platform, service: name, limit_seconds: cluster.limit_seconds() });
+        }
+    }
+    changes.push(Kubectl::ApplyAll { irreversible });
+    Step { waits, ..step(namespace, Purpose::ApplyManifests, changes.into_iter().map(Action::Kubectl)) }
 }
 
 /// What the cluster operator refuses or ignores (`scaleDown`, `Scale` and `StatefulSetBuilder.Update` of 2.22).
@@ -193,7 +212,7 @@ fn refused(name: &str, was: Cluster<'_>, is: Cluster<'_>) -> Vec<String> {
     if few < many {
         found.push(format!("`{name}` keeps its {many} brokers: the operator refuses to remove any, {STUCK}"));
     }
-    let [large, small] = [was, is].map(|of| of.volume.and_then(|of| of.size.known().copied()).unwrap_or(STORAGE));
+    let [large, small] = [was, is].map(Cluster::storage);
     if small < large {
         let (large, small) = (size(large), size(small));
         found.push(format!("`{name}` keeps its volumes of {large}: the operator refuses {small}, {STUCK}"));

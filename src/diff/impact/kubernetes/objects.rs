@@ -9,7 +9,7 @@ use crate::plan::Object;
 use crate::system::System;
 
 use super::super::definitions::{DELAYED, Kind, Resource};
-use super::super::{Destructive, Side, Step};
+use super::super::{Action, Destructive, Kubectl, Precondition, Purpose, Side, Step};
 use super::{deletion, step};
 
 /// The order of deletion: each kind before those that it refers to.
@@ -106,7 +106,7 @@ impl<'a> Objects<'a> {
                 "`{name}` in the namespace `{space}` is no longer in the manifests. It runs on with its messages and \
                  users: move the messages before you delete it (kubectl delete rabbitmqcluster {name} -n {space}), \
                  which deletes them. Then delete its other objects: {}",
-                self.delete(objects.iter().copied())
+                delete(objects.iter().copied()).command(space)
             )
         })
     }
@@ -166,25 +166,24 @@ impl<'a> Objects<'a> {
     }
 
     /// Deletes what has to be created again, unless it holds messages.
-    pub(super) fn before_applying(&self) -> Option<Step> {
+    pub(super) fn before_applying(&self) -> Option<Step<'a>> {
         let again = self.fixed.iter().filter(|object| object.kind != "Queue" && !is_delayed(object));
-        let what = "delete the objects that the operator cannot change; the next step creates them again";
-        self.deletion(what, again.flat_map(|object| self.with_bindings(object)))
+        self.deletion(Purpose::DeleteImmutableObjects, again.flat_map(|object| self.with_bindings(object)))
     }
 
-    pub(super) fn after_applying(&self) -> impl Iterator<Item = Step> {
+    pub(super) fn after_applying(&self) -> impl Iterator<Item = Step<'a>> {
         let stale: Vec<String> = self.stale.iter().map(|object| object.for_kubectl()).collect();
-        let refresh = (!stale.is_empty()).then(|| {
-            let (space, stale) = (self.space, stale.join(" "));
-            let command = format!("kubectl annotate --overwrite -n {space} {stale} hacc/applied=\"$(date +%s)\"");
-            step("let the operator read the new addresses and passwords of shovels and upstreams", [command])
-        });
-        let what = "when no client needs them any more, delete the objects that left the manifests";
-        refresh.into_iter().chain(self.deletion(what, self.gone.iter().copied().filter(|of| !is_delayed(of))))
+        let refresh = (!stale.is_empty())
+            .then(|| step(self.space, Purpose::RefreshLinks, [Action::Kubectl(Kubectl::Reconcile(stale))]));
+        let mut prune = self.deletion(Purpose::PruneObjects, self.gone.iter().copied().filter(|of| !is_delayed(of)));
+        if let Some(prune) = &mut prune {
+            prune.actions.insert(0, Action::Require(Precondition::ObjectsUnused));
+        }
+        refresh.into_iter().chain(prune)
     }
 
     /// Deletes the queues and vhosts that the operator retains and exchanges with messages, and creates changed ones again.
-    pub(super) fn destructive(&self) -> Vec<Destructive> {
+    pub(super) fn destructive(&self) -> Vec<Destructive<'a>> {
         let destroy = |(object, stays): (&'a Object, bool)| {
             let resource = match object.kind.as_str() {
                 "Queue" => Resource::new(Kind::Queue, Some(object.text("vhost")), object.text("name")),
@@ -194,13 +193,13 @@ impl<'a> Objects<'a> {
                 }
                 _ => return None,
             };
-            let mut step = deletion(self.space, &object.cluster, &[resource]);
+            let mut step = deletion(self.space, &object.cluster, &[resource], true);
             if stays || is_delayed(object) {
-                step.commands.insert(0, self.delete(self.with_bindings(object)));
+                step.actions.insert(0, Action::Kubectl(delete(self.with_bindings(object))));
             }
             if stays {
-                step.what.push_str(", apply the manifests");
-                step.commands.push(format!("kubectl apply -R -f {}", self.space));
+                step.purposes.push(Purpose::ReapplyManifests);
+                step.actions.push(Action::Kubectl(Kubectl::ApplyAll { irreversible: false }));
             }
             let (id, destroys) = resource.loss(&object.cluster);
             Some(Destructive { id, destroys, step })
@@ -221,19 +220,21 @@ impl<'a> Objects<'a> {
     }
 
     /// One command for each kind: kubectl waits until the operator has deleted all of a command.
-    fn deletion(&self, what: &str, objects: impl Iterator<Item = &'a Object>) -> Option<Step> {
+    fn deletion(&self, purpose: Purpose<'a>, objects: impl Iterator<Item = &'a Object>) -> Option<Step<'a>> {
         let mut kinds: BTreeMap<Option<usize>, BTreeMap<&str, &Object>> = BTreeMap::new();
         for object in objects {
             let rank = KINDS.iter().position(|kind| *kind == object.kind);
             kinds.entry(rank).or_default().insert(&object.name, object);
         }
-        (!kinds.is_empty()).then(|| step(what, kinds.into_values().map(|kind| self.delete(kind.into_values()))))
+        let actions: Vec<_> = kinds.into_values().map(|kind| Action::Kubectl(delete(kind.into_values()))).collect();
+        (!actions.is_empty()).then(|| step(self.space, purpose, actions))
     }
+}
 
-    fn delete(&self, objects: impl Iterator<Item = &'a Object>) -> String {
-        let names: Vec<String> = objects.map(Object::for_kubectl).collect();
-        format!("kubectl delete --ignore-not-found -n {} {}", self.space, names.join(" "))
-    }
+fn delete<'a>(objects: impl Iterator<Item = &'a Object>) -> Kubectl<'a> {
+    let objects: Vec<&Object> = objects.collect();
+    let with_data = objects.iter().copied().any(is_delayed);
+    Kubectl::Delete { objects: objects.into_iter().map(Object::for_kubectl).collect(), with_data }
 }
 
 /// Whether it is an exchange that stores messages. The operator deletes that with its object.

@@ -7,9 +7,8 @@ use std::fmt::Write as _;
 
 use sha2::{Digest as _, Sha256};
 
+use crate::diff::impact::{Kind, Resource};
 use crate::digest::hex;
-
-use super::definitions::{Kind, Resource};
 
 /// Resources in one command. With four names of 255 escaped bytes each, it stays below Linux's 128 KiB for an argument.
 const BATCH: usize = 25;
@@ -23,7 +22,9 @@ pub(super) const CHECK_ONLY_COPIES: &str = "rabbitmqctl eval 'true = rabbit:is_r
     unicode:characters_to_binary(lists:join(\", \", L))])}) end.'";
 
 /// Splits sorted resources into those of one command each.
-pub(super) fn batches<'r, 'a>(resources: &'r [Resource<'a>]) -> impl Iterator<Item = &'r [Resource<'a>]> {
+pub(in crate::diff::impact) fn batches<'r, 'a>(
+    resources: &'r [Resource<'a>],
+) -> impl Iterator<Item = &'r [Resource<'a>]> {
     resources.chunk_by(|a, b| a.kind == b.kind).flat_map(|kind| kind.chunks(BATCH))
 }
 

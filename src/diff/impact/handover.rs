@@ -8,13 +8,17 @@ use crate::system::{Component, Id, System};
 use super::Side;
 use super::services::{Service, Services};
 use super::stack::Hold;
-use super::task::{Act, Task};
+use super::step::{Action, Step};
 
 /// An address or a port, with its host.
 type Thing<'a> = (&'a str, Hold<'a>);
 
 /// What a service holds on the old side (0) or on the new one (1).
-fn held<'a>(services: &Services<'a>, side: usize, at: (&'a str, &str)) -> impl Iterator<Item = Thing<'a>> + use<'a> {
+fn held<'a, 's>(
+    services: &'s Services<'a>,
+    side: usize,
+    at: (&'a str, &str),
+) -> impl Iterator<Item = Thing<'a>> + use<'a, 's> {
     let service = services.stacks[side].get(at.0).and_then(|stack| stack.services.get(at.1));
     service.into_iter().flat_map(|service| &service.holds).map(move |hold| (at.0, *hold))
 }
@@ -27,12 +31,12 @@ struct Occupancy<'a, 's> {
 
 impl<'a> Occupancy<'a, '_> {
     /// Services that hold what a step needs, and are not part of it.
-    fn in_the_way(&self, task: &Task<'a>) -> BTreeSet<&'a str> {
-        if !task.starts() {
+    fn blockers(&self, step: &Step<'a>) -> BTreeSet<&'a str> {
+        if !step.starts() {
             return BTreeSet::new();
         }
-        let own: BTreeSet<&str> = task.services.iter().copied().collect();
-        let needs = task.services.iter().flat_map(|service| held(self.services, 1, (task.host, service)));
+        let own: BTreeSet<&str> = step.services.iter().copied().collect();
+        let needs = step.services.iter().flat_map(|service| held(self.services, 1, (step.host, service)));
         let holders = needs.filter_map(|thing| self.now.get(&thing).copied());
         holders.filter(|holder| !own.contains(holder)).collect()
     }
@@ -46,15 +50,15 @@ impl<'a> Occupancy<'a, '_> {
         }
     }
 
-    fn done(&mut self, task: &Task<'a>) {
-        if !task.starts() && !task.stops() {
+    fn done(&mut self, step: &Step<'a>) {
+        if !step.starts() && !step.stops() {
             return;
         }
-        for service in &task.services {
-            self.free((task.host, service));
+        for service in &step.services {
+            self.free((step.host, service));
         }
-        for service in task.services.iter().filter(|_| task.starts()) {
-            self.now.extend(held(self.services, 1, (task.host, service)).map(|thing| (thing, *service)));
+        for service in step.services.iter().filter(|_| step.starts()) {
+            self.now.extend(held(self.services, 1, (step.host, service)).map(|thing| (thing, *service)));
         }
     }
 }
@@ -74,7 +78,7 @@ pub(super) fn vacating<'a>(services: &Services<'a>) -> BTreeSet<(&'a str, &'a st
 
 /// Services that replace others, each before the one that gets its old place; with the components in which they swap
 /// places in a circle.
-pub(super) fn in_turn<'s, 'a>(
+pub(super) fn order_replacements<'s, 'a>(
     services: &Services<'a>,
     replacing: Vec<&'s Service<'a>>,
 ) -> (Vec<&'s Service<'a>>, BTreeSet<Id<Component>>) {
@@ -107,11 +111,11 @@ pub(super) fn in_turn<'s, 'a>(
 
 /// Puts steps before others that need what they free. If that is impossible, as between two that swap their addresses,
 /// the holder stops until its turn. Also returns the components with too few running members then.
-pub(super) fn make_room<'a>(
+pub(super) fn order_handovers<'a>(
     old: &'a Side,
     services: &Services<'a>,
-    way: Vec<Task<'a>>,
-) -> (Vec<Task<'a>>, BTreeSet<&'a str>) {
+    plan: Vec<Step<'a>>,
+) -> (Vec<Step<'a>>, BTreeSet<&'a str>) {
     let mut stopped: BTreeSet<(&str, &str)> = BTreeSet::new();
     let mut down = BTreeSet::new();
     let mut holders = Occupancy { services, now: BTreeMap::new() };
@@ -120,51 +124,52 @@ pub(super) fn make_room<'a>(
         holders.now.extend(all);
     }
     let mut turns: BTreeMap<(&str, &str), usize> = BTreeMap::new();
-    for (n, task) in way.iter().enumerate().filter(|(_, task)| task.starts()) {
-        turns.extend(task.services.iter().map(|service| ((task.host, *service), n)));
+    for (n, step) in plan.iter().enumerate().filter(|(_, step)| step.starts()) {
+        turns.extend(step.services.iter().map(|service| ((step.host, *service), n)));
     }
-    let mut left: Vec<Option<Task<'a>>> = way.into_iter().map(Some).collect();
+    let mut left: Vec<Option<Step<'a>>> = plan.into_iter().map(Some).collect();
     let mut out = Vec::with_capacity(left.len());
     for n in 0..left.len() {
-        let Some(mut task) = left[n].take() else { continue };
-        for holder in holders.in_the_way(&task) {
-            let at = (task.host, holder);
+        let Some(mut step) = left[n].take() else { continue };
+        for holder in holders.blockers(&step) {
+            let at = (step.host, holder);
             let turn = turns.get(&at).copied();
-            let earlier = turn.and_then(|turn| left[turn].take_if(|other| holders.in_the_way(other).is_empty()));
+            let earlier = turn.and_then(|turn| left[turn].take_if(|other| holders.blockers(other).is_empty()));
             if let Some(earlier) = earlier {
                 holders.done(&earlier);
                 out.push(earlier);
                 continue;
             }
             let stop = match turn {
-                Some(turn) if left[turn].is_some() => Act::Pause(vec![holder]),
-                _ if !services.has(1, at) => Act::Stop(vec![holder]),
+                Some(turn) if left[turn].is_some() => Action::Pause(vec![holder]),
+                _ if !services.has(1, at) => Action::Stop(vec![holder]),
                 // Both need it: a finding reports that.
                 _ => continue,
             };
             stopped.insert(at);
-            task.acts.insert(0, stop);
+            step.actions.insert(0, stop);
             holders.free(at);
         }
         if !stopped.is_empty() {
-            let own: Vec<&str> = task.services.clone();
+            let own: Vec<&str> = step.services.clone();
             // Commands cannot run in a stopped container until it starts again.
-            let mut silent: BTreeSet<&str> =
-                own.iter().copied().filter(|service| stopped.remove(&(task.host, *service))).collect();
-            task.acts.retain(|act| match act {
-                Act::Ask(container, _) => !silent.contains(container.service()),
-                Act::Start { services, .. } => {
-                    silent.retain(|service| !services.contains(service));
+            let mut offline: BTreeSet<&str> =
+                own.iter().copied().filter(|service| stopped.remove(&(step.host, *service))).collect();
+            step.actions.retain(|action| match action {
+                Action::Exec(container, _) => !offline.contains(container.service()),
+                Action::Require(check) => check.broker().is_none_or(|broker| !offline.contains(broker.service())),
+                Action::Start { services, .. } => {
+                    offline.retain(|service| !services.contains(service));
                     true
                 }
                 _ => true,
             });
-            if task.starts() {
+            if step.starts() {
                 down.extend(too_few(&old.checked.system, stopped.iter().map(|(_, name)| *name).chain(own)));
             }
         }
-        holders.done(&task);
-        out.push(task);
+        holders.done(&step);
+        out.push(step);
     }
     (out, down)
 }

@@ -1,0 +1,242 @@
+//! The actions of steps, and which of them are repeatable, destructive or irreversible.
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+use crate::diff::impact::Resource;
+use crate::values::{Distribution, Version};
+
+use super::{Precondition, Storage};
+
+/// One part of a step: at most one command.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Action<'a> {
+    /// Changes nothing. The following actions and steps run only if this holds.
+    Require(Precondition<'a>),
+    /// Work for a person; the only action of its step.
+    Manual(Manual),
+    /// Services of the old side stop.
+    Stop(Vec<&'a str>),
+    /// Stopped services of the old side are removed; their data stay.
+    Remove(Vec<&'a str>),
+    /// Docker no longer starts this container of the old side once it has stopped.
+    DisableRestart(&'a str),
+    /// Networks of the old side are removed.
+    RemoveNetworks(BTreeSet<&'a str>),
+    /// Services of the new side stop until a later action starts them.
+    Pause(Vec<&'a str>),
+    /// Services of the new side start with the files that they have, unless they run.
+    Resume(Vec<&'a str>),
+    /// Services of the new side start with their new files.
+    Start {
+        /// Their names.
+        services: Vec<&'a str>,
+        /// Whether their image is built again.
+        build: bool,
+        /// Whether containers are replaced although their part of the file did not change.
+        recreate: bool,
+        /// Whether a broker or Consul server among them converts its data to a newer release series.
+        upgrade: bool,
+    },
+    /// A command for a running program.
+    Exec(Container<'a>, Request<'a>),
+    /// A broker deletes resources, for the whole cluster.
+    Delete {
+        /// Where the command runs.
+        broker: Container<'a>,
+        /// All of one kind.
+        resources: Vec<Resource<'a>>,
+        /// Whether messages can be lost with them.
+        with_data: bool,
+    },
+    /// A broker imports the definitions that it already has.
+    Import(Container<'a>),
+    /// Storage is deleted, unless it is in use.
+    DeleteStorage(Storage<'a>),
+    /// Objects of Kubernetes change.
+    Kubectl(Kubectl<'a>),
+}
+
+/// Work for which hacc has no command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Manual {
+    /// Give the machine this address.
+    Readdress(IpAddr),
+    /// Upgrade the machine in place, from the first distribution to the second.
+    UpgradeMachine(Distribution, Distribution),
+    /// Set the machine up again, with a distribution to which no upgrade leads.
+    Reinstall(Distribution),
+    /// Run a hook that contains a password.
+    RunHook,
+}
+
+/// A change on Kubernetes. Objects are named `KIND/NAME`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Kubectl<'a> {
+    /// Create the namespace.
+    ApplyNamespace,
+    /// Apply the secrets of this cluster.
+    ApplySecrets(&'a str),
+    /// Apply all manifests.
+    ApplyAll {
+        /// Whether a cluster gets a newer release series, more brokers or larger volumes.
+        irreversible: bool,
+    },
+    /// Restart the brokers of this cluster, one after the other.
+    Restart(&'a str),
+    /// Make the operator read these objects and their secrets again.
+    Reconcile(Vec<String>),
+    /// Delete those of some objects that exist.
+    Delete {
+        /// In the order of their deletion.
+        objects: Vec<String>,
+        /// Whether the operator deletes messages with them.
+        with_data: bool,
+    },
+}
+
+/// Where a command for a service runs: in its container, on its machine, or in the first pod of its cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Container<'a> {
+    /// A service of the old side.
+    Old(&'a str),
+    /// A service of the new side.
+    New(&'a str),
+}
+
+/// A command for a running program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Request<'a> {
+    /// Read its configuration again.
+    Reload(Proxy),
+    /// Replace the copy of the definitions that the broker imports when it boots or resumes.
+    CopyDefinitions,
+    /// Copy certificates and keys to where the broker reads them.
+    CopyCertificates,
+    /// Read certificates and keys again.
+    ClearCertificateCache,
+    /// Remove all replicas of quorum queues from a broker.
+    DropReplicas(&'a str),
+    /// Remove all replicas of streams from a broker.
+    DropStreams(&'a str),
+    /// Add a replica of every quorum queue on a broker.
+    AddReplicas(&'a str),
+    /// Add a replica on a broker to every quorum queue with an even number of them.
+    AddLostReplicas(&'a str),
+    /// Add a replica of every stream on a broker of this release.
+    AddStreams(&'a str, Version),
+    /// Forget a removed broker.
+    Forget(&'a str),
+    /// Enable all feature flags.
+    EnableFlags,
+    /// Run a shell command of the topology.
+    Hook(&'a str),
+    /// Leave the Consul cluster for good.
+    Leave,
+    /// Have all servers of Consul use the gossip key that the files have now.
+    UseGossipKey,
+}
+
+/// A program that reads its configuration again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Proxy {
+    /// nginx.
+    Nginx,
+    /// nginx that [follows](crate::values::Follow::Upsync) an application with the upsync module.
+    Follower,
+    /// HAProxy, with keepalived.
+    Balancer,
+}
+
+impl<'a> Container<'a> {
+    /// Its service.
+    pub const fn service(self) -> &'a str {
+        match self {
+            Self::Old(service) | Self::New(service) => service,
+        }
+    }
+}
+
+/// Whether an action can be undone.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Risk {
+    Reversible,
+    Irreversible,
+    /// Irreversible, and data are deleted.
+    Destructive,
+}
+
+/// The name of an action in JSON, whether it is repeatable, and its risk.
+struct Properties(&'static str, bool, Risk);
+
+const REPEATABLE: bool = true;
+const ONCE: bool = false;
+
+impl Action<'_> {
+    /// Its name in JSON.
+    pub fn word(&self) -> &'static str {
+        self.properties().0
+    }
+
+    /// As [`Step::is_repeatable`](super::Step::is_repeatable), before the next action.
+    pub fn is_repeatable(&self) -> bool {
+        self.properties().1
+    }
+
+    /// As [`Step::is_destructive`](super::Step::is_destructive).
+    pub fn is_destructive(&self) -> bool {
+        self.properties().2 == Risk::Destructive
+    }
+
+    /// As [`Step::is_irreversible`](super::Step::is_irreversible).
+    pub fn is_irreversible(&self) -> bool {
+        self.properties().2 != Risk::Reversible
+    }
+
+    /// No arm matches several kinds by a wildcard, so that a new action needs a decision.
+    fn properties(&self) -> Properties {
+        use Risk::{Destructive, Irreversible, Reversible};
+        let safe = |word| Properties(word, REPEATABLE, Reversible);
+        match self {
+            Self::Require(_) => safe("check"),
+            Self::Manual(Manual::Readdress(_)) => safe("readdress"),
+            Self::Manual(Manual::UpgradeMachine(..)) => Properties("upgrade-machine", ONCE, Irreversible),
+            Self::Manual(Manual::Reinstall(_)) => Properties("reinstall", ONCE, Destructive),
+            // The language requires that hooks are safe to repeat.
+            Self::Manual(Manual::RunHook) | Self::Exec(_, Request::Hook(_)) => safe("hook"),
+            Self::Stop(_) | Self::Pause(_) => safe("stop"),
+            // Commands for what is already removed fail, or reach its replacement.
+            Self::Remove(_) => Properties("remove", ONCE, Reversible),
+            Self::RemoveNetworks(_) => Properties("remove-networks", ONCE, Reversible),
+            Self::DisableRestart(_) => safe("disable-restart"),
+            Self::Resume(_) | Self::Start { upgrade: false, .. } => safe("start"),
+            Self::Start { upgrade: true, .. } => Properties("start", REPEATABLE, Irreversible),
+            Self::Exec(_, Request::Reload(_) | Request::ClearCertificateCache) => safe("reload"),
+            Self::Exec(_, Request::CopyDefinitions | Request::CopyCertificates) => safe("copy-files"),
+            Self::Exec(_, Request::DropReplicas(_) | Request::DropStreams(_)) => safe("remove-replicas"),
+            Self::Exec(_, Request::AddReplicas(_) | Request::AddLostReplicas(_) | Request::AddStreams(..)) => {
+                safe("add-replicas")
+            }
+            // It fails for a broker that is no member. The broker cannot return with its data.
+            Self::Exec(_, Request::Forget(_)) => Properties("forget-member", ONCE, Irreversible),
+            // No flag can be disabled. One of them moves the metadata to Khepri.
+            Self::Exec(_, Request::EnableFlags) => Properties("enable-feature-flags", REPEATABLE, Irreversible),
+            // The agent exits.
+            Self::Exec(_, Request::Leave) => Properties("leave-cluster", ONCE, Reversible),
+            Self::Exec(_, Request::UseGossipKey) => safe("install-gossip-key"),
+            Self::Delete { with_data: false, .. } => safe("delete-definitions"),
+            // A second run would delete what was declared again, with its new messages.
+            Self::Delete { with_data: true, .. } => Properties("delete-definitions", ONCE, Destructive),
+            Self::Import(_) => safe("import-definitions"),
+            Self::DeleteStorage(_) => Properties("delete-storage", REPEATABLE, Destructive),
+            Self::Kubectl(change) => match change {
+                Kubectl::ApplyAll { irreversible: true } => Properties("apply", REPEATABLE, Irreversible),
+                Kubectl::ApplyNamespace | Kubectl::ApplySecrets(_) | Kubectl::ApplyAll { .. } => safe("apply"),
+                Kubectl::Restart(_) => safe("restart"),
+                Kubectl::Reconcile(_) => safe("reconcile"),
+                Kubectl::Delete { with_data: false, .. } => safe("delete-objects"),
+                Kubectl::Delete { with_data: true, .. } => Properties("delete-objects", ONCE, Destructive),
+            },
+        }
+    }
+}

@@ -1,0 +1,141 @@
+//! Steps as data, for Docker, packages and Kubernetes. Sentences and shell commands are functions of a [`Step`].
+
+mod action;
+mod erlang;
+mod purpose;
+mod shell;
+mod storage;
+mod wait;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+pub use action::{Action, Container, Kubectl, Manual, Proxy, Request};
+pub(super) use erlang::batches;
+pub use purpose::Purpose;
+pub use storage::Storage;
+pub use wait::{HEALTH_LIMIT_SECONDS, Precondition, Wait};
+
+/// What is done on one host. To execute it, run its actions in order until one fails, then wait for all of `waits`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Step<'a> {
+    /// The host in whose folder the commands run. `Kubernetes`: they run in the output folder.
+    pub host: &'a str,
+    /// What runs the services of that host.
+    pub platform: Platform<'a>,
+    /// The services that it changes.
+    pub services: Vec<&'a str>,
+    /// What it is for, in order.
+    pub purposes: Vec<Purpose<'a>>,
+    /// What is done, in order, with each [precondition](Action::Require) before the actions that it guards.
+    pub actions: Vec<Action<'a>>,
+    /// Services, on any host, that have to be healthy before the next step. Those without a health check are left out.
+    pub waits: Vec<Wait<'a>>,
+}
+
+/// What runs services, with the names that its commands need.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Platform<'a> {
+    /// Docker Compose. The names of containers and networks begin with that of the topology.
+    Docker {
+        /// The name of the old topology.
+        old: &'a str,
+        /// The name of the new topology.
+        new: &'a str,
+    },
+    /// systemd, with the script `install` in the host's folder.
+    Packages {
+        /// The systemd units of each node of the host, on both sides, in the order in which they stop.
+        units: BTreeMap<&'a str, Vec<&'static str>>,
+    },
+    /// RabbitMQ's operators. A service is a whole cluster there.
+    Kubernetes {
+        /// The namespace of all objects.
+        namespace: &'a str,
+    },
+}
+
+impl Platform<'_> {
+    /// Its name in JSON.
+    pub const fn word(&self) -> &'static str {
+        match self {
+            Self::Docker { .. } => "docker",
+            Self::Packages { .. } => "packages",
+            Self::Kubernetes { .. } => "kubernetes",
+        }
+    }
+}
+
+impl<'a> Step<'a> {
+    /// The preconditions among its actions, in order.
+    pub fn preconditions(&self) -> impl Iterator<Item = &Precondition<'a>> {
+        self.actions.iter().filter_map(|action| match action {
+            Action::Require(precondition) => Some(precondition),
+            _ => None,
+        })
+    }
+
+    /// Whether a person has to do it. Then it has no commands and no waits.
+    pub fn is_manual(&self) -> bool {
+        self.actions.iter().any(|action| matches!(action, Action::Manual(_)))
+    }
+
+    /// Whether it can run again before the next step: it succeeds, loses no data, and at most restarts its services or
+    /// closes connections once more.
+    pub fn is_repeatable(&self) -> bool {
+        self.actions.iter().all(Action::is_repeatable)
+    }
+
+    /// Whether it deletes messages or stored data.
+    pub fn is_destructive(&self) -> bool {
+        self.actions.iter().any(Action::is_destructive)
+    }
+
+    /// Whether the steps back to the old topology cannot undo it. hacc does not know what the hooks and images of a
+    /// `service` do to its data, so they do not count.
+    pub fn is_irreversible(&self) -> bool {
+        self.actions.iter().any(Action::is_irreversible)
+    }
+
+    /// Whether it only makes running brokers match the new definitions. On Kubernetes, the operator does that.
+    pub fn only_syncs_definitions(&self) -> bool {
+        !matches!(self.platform, Platform::Kubernetes { .. })
+            && self.actions.iter().all(|of| matches!(of, Action::Delete { with_data: false, .. } | Action::Import(_)))
+    }
+
+    /// Whether services start.
+    pub(super) fn starts(&self) -> bool {
+        self.actions.iter().any(|action| matches!(action, Action::Start { .. }))
+    }
+
+    /// Whether services stop.
+    pub(super) fn stops(&self) -> bool {
+        self.actions.iter().any(|action| matches!(action, Action::Stop(_) | Action::Pause(_)))
+    }
+}
+
+/// Merges steps on one host without a wait between them.
+pub(super) fn merged(steps: Vec<Step<'_>>) -> Vec<Step<'_>> {
+    let mut out: Vec<Step<'_>> = Vec::new();
+    for step in steps {
+        match out.last_mut().filter(|last| last.host == step.host && last.waits.is_empty()) {
+            Some(last) => {
+                last.purposes.extend(step.purposes);
+                let known: BTreeSet<&str> = last.services.iter().copied().collect();
+                last.services.extend(step.services.into_iter().filter(|name| !known.contains(name)));
+                last.actions.extend(step.actions);
+                last.waits = step.waits;
+            }
+            None => out.push(step),
+        }
+    }
+    out
+}
+
+/// Moves all waits to the last of these steps: members of one cluster become healthy together.
+pub(super) fn waiting_last(mut steps: Vec<Step<'_>>) -> Vec<Step<'_>> {
+    let all = steps.iter_mut().flat_map(|step| std::mem::take(&mut step.waits)).collect();
+    if let Some(last) = steps.last_mut() {
+        last.waits = all;
+    }
+    steps
+}
