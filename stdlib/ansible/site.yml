@@ -114,11 +114,9 @@
         # An upgrade that needs a release between the two, for example.
         - name: Refuse a change for which hacc has no steps
           ansible.builtin.assert:
-            that: hacc_steps | length > 0 or hacc_effects | rejectattr('class', 'equalto', 'nothing') | length == 0
+            that: not (hacc_compared.results[0].stdout | from_json).refused
             fail_msg: "{{ ['hacc has no steps for this change.'] + hacc_outages }}"
             quiet: true
-          vars:
-            hacc_effects: "{{ (hacc_compared.results[0].stdout | from_json).effects }}"
 
         # The last run did some of its steps, perhaps with other files. What it left to do still counts, unless it is no longer wanted.
         # The brokers can have definitions of each build since the last complete run.
@@ -128,7 +126,14 @@
               {{ hacc_left if hacc_found.results[1].stat.checksum == hacc_found.results[2].stat.checksum
               else hacc_both | rejectattr('definitions', 'defined') | list + hacc_all | selectattr('definitions', 'defined') | list }}
           vars:
-            hacc_both: "{{ hacc_again + (hacc_left | select('in', hacc_steps) | reject('in', hacc_again) | list) }}"
+            hacc_both: >-
+              {{ hacc_again + hacc_left | zip(hacc_ids[0]) | selectattr(1, 'in', hacc_ids[1]) | rejectattr(1, 'in', hacc_ids[2])
+              | map('first') | list }}
+            # Only these fields identify a step: left.json can be from a release that lacks the others.
+            hacc_ids: >-
+              {{ [hacc_left, hacc_steps, hacc_again] | map('map', 'dict2items')
+              | map('map', 'selectattr', 'key', 'in', ['host', 'services', 'what', 'commands', 'healthy'])
+              | map('map', 'list') | map('map', 'items2dict') | map('list') | list }}
             hacc_all: "{{ hacc_compared.results | map(attribute='stdout') | map('from_json') | map(attribute='steps') | flatten }}"
             hacc_left: "{{ lookup('ansible.builtin.file', hacc_state + '/begun/left.json') | from_json }}"
             hacc_again: "{{ (hacc_compared.results[1].stdout | from_json).steps }}"
@@ -191,7 +196,7 @@
               cp "$file" "$copy"
             done' sh {} +
           cp "$INVENTORY" begun.part/inventory.yml
-          printf '%s\n' "$LEFT" >begun.part/left.json
+          cat >begun.part/left.json
           if [ -f begun/manifest.json ] && ! cmp -s begun/manifest.json begun.part/manifest.json; then
             mkdir -p interrupted
             copy=interrupted/$(cksum <begun/manifest.json | tr ' ' -)
@@ -199,11 +204,11 @@
           fi
           rm -rf begun
           mv begun.part begun
+        stdin: "{{ hacc_steps | to_json }}"
       environment:
         STATE: "{{ hacc_state }}"
         NEW: "{{ hacc_new }}"
         INVENTORY: "{{ playbook_dir }}/inventory.yml"
-        LEFT: "{{ hacc_steps | to_json }}"
       changed_when: false
 
     - name: Make a folder that only you can read

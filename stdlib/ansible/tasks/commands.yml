@@ -25,3 +25,4 @@
   loop: "{{ hacc_step.healthy }}"
   loop_control:
     loop_var: hacc_service
+    index_var: hacc_wait

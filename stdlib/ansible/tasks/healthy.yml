@@ -3,6 +3,8 @@
 - name: "Find its host: {{ hacc_service }}"
   ansible.builtin.set_fact:
     hacc_at: "{{ (hacc_with | first).inventory_hostname }}"
+    # The default is for waits outside of steps, and for steps that an earlier release left to do.
+    hacc_retries: "{{ (hacc_step.waits[hacc_wait].limit_seconds | default(900) + 4) // 5 }}"
   vars:
     hacc_with: "{{ hacc_hosts | map('extract', hostvars) | selectattr('hacc_services', 'contains', hacc_service) }}"
 
@@ -21,7 +23,7 @@
   delegate_to: "{{ hacc_at }}"
   register: hacc_health
   until: hacc_health.stdout | length > 0
-  retries: 180
+  retries: "{{ hacc_retries }}"
   delay: 5
   changed_when: false
   when: hostvars[hacc_at].hacc_kind == 'docker'
@@ -33,7 +35,7 @@
   delegate_to: "{{ hacc_at }}"
   register: hacc_health
   until: hacc_health.rc == 0
-  retries: 180
+  retries: "{{ hacc_retries }}"
   delay: 5
   changed_when: false
   when: hostvars[hacc_at].hacc_kind == 'packages'

@@ -13,4 +13,5 @@
 - name: Stop for a step by hand
   ansible.builtin.fail:
     msg: "On {{ hacc_step.host }}: {{ hacc_step.what }}. hacc has no command for it. Do it, then run this playbook again: it continues with the next step."
-  when: hacc_step.commands | length == 0
+  # Steps that an earlier release left to do have no `manual`.
+  when: hacc_step.manual | default(hacc_step.commands | length == 0)
