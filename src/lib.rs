@@ -9,7 +9,7 @@
 //!                                                                     └─► import ─► topo.kdl
 //! ```
 //!
-//! Phases are pure functions. Each module imports only from those above it in this file, and from [`secrecy`]. [`world`] is
+//! Phases are pure functions. Each module imports only from those above it in this file. [`world`] is
 //! the only door to the outside; [`store`] writes output folders, locks and secrets.
 
 pub mod source;
@@ -22,6 +22,7 @@ pub mod values;
 
 mod pieces;
 mod releases;
+mod sensitive;
 
 pub mod world;
 

@@ -400,10 +400,7 @@ fn texts_name_who_does_what() {
 #[test]
 fn a_module_imports_only_from_those_before_it() {
     let lib = fs::read_to_string("src/lib.rs").unwrap();
-    let order: Vec<&str> = lib
-        .lines()
-        .filter_map(|line| line.trim_start_matches("pub ").strip_prefix("mod ")?.strip_suffix(';'))
-        .collect();
+    let order: Vec<&str> = lib.lines().filter_map(|line| line.split_once("mod ")?.1.strip_suffix(';')).collect();
     let mut wrong = Vec::new();
     for (n, module) in order.iter().enumerate() {
         let mut paths = vec![PathBuf::from(format!("src/{module}")), PathBuf::from(format!("src/{module}.rs"))];
@@ -414,13 +411,51 @@ fn a_module_imports_only_from_those_before_it() {
             }
             paths.extend(fs::read_dir(&path).into_iter().flatten().map(|entry| entry.unwrap().path()));
             let text = fs::read_to_string(&path).unwrap_or_default();
-            let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap().lines();
-            let used =
-                code.filter(|line| !line.trim_start().starts_with("//")).flat_map(|line| line.split("crate::").skip(1));
-            let used = used.filter_map(|rest| rest.split(|c: char| !c.is_alphanumeric() && c != '_').next());
-            let later = used.filter(|used| *used != "secrecy" && order[n + 1..].contains(used));
+            let depth = path.components().count() - 1 - usize::from(path.ends_with("mod.rs"));
+            let used = imported_modules(&text, depth).into_iter();
+            let later = used.filter(|used| !order[..=n].contains(&used.as_str()));
             wrong.extend(later.map(|used| format!("{} imports {used}", path.display())));
         }
     }
     assert!(order.contains(&"cli") && wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// The top-level modules that a file names outside of comments and unit tests. `depth`: how many `super` lead from
+/// it to the root of the crate. A glob or an alias of the root gives a name that no module has.
+fn imported_modules(text: &str, depth: usize) -> Vec<String> {
+    let (before, tests) = text.split_once("#[cfg(test)]\nmod tests {").unwrap_or((text, ""));
+    let after = tests.split_once("\n}\n").map_or("", |(_, after)| after);
+    let code: String =
+        before.lines().chain(after.lines()).filter(|line| !line.trim_start().starts_with("//")).collect();
+    let code = code.replace(&vec!["super"; depth].join("::"), "crate").replace("use crate as ", "crate::self ");
+    let name =
+        |path: &str| path.trim_start().chars().take_while(|c| c.is_alphanumeric() || "_*".contains(*c)).collect();
+    let mut found: Vec<String> = Vec::new();
+    for path in code.split("crate::").skip(1) {
+        found.push(name(path));
+        let mut open = 0;
+        for (at, c) in path.char_indices() {
+            open += i32::from(c == '{') - i32::from(c == '}');
+            match (open, c) {
+                (0, _) => break,
+                (1, '{' | ',') => found.push(name(&path[at + 1..])),
+                _ => {}
+            }
+        }
+    }
+    found.retain(|name| !name.is_empty());
+    found
+}
+
+#[test]
+fn every_form_of_import_is_seen() {
+    for (text, modules) in [
+        ("use crate::a::{x, y};\nfn f() { crate::b::g(1, z) }", "a b"),
+        ("use crate::{\n    a::{x, y},\n    b as c,\n};", "a b"),
+        ("use super::x;\nuse super::super::{a, b::y};", "a b"),
+        ("use crate::*;\nuse crate as root;", "* self"),
+        ("/// [`crate::x`]\n#[cfg(test)]\nmod tests {\n    use crate::y;\n}\nuse crate::a;", "a"),
+    ] {
+        assert_eq!(imported_modules(text, 2).join(" "), modules, "{text}");
+    }
 }

@@ -2,14 +2,14 @@
 
 use std::ops::Range;
 
+use crate::sensitive::commands::{passwords_in, passwords_in_words};
+use crate::sensitive::harmless::{is_harmless, is_plain};
+use crate::sensitive::names::{behind_name, is_swapped, may_be_secret, may_name_secret, names_secret};
 use crate::source::Span;
 use crate::system::{OwnClaim, ProxyClaim, Secret, StepClaim, System, Told};
 use crate::topology::{Topology, Variable, VariableValue};
 use crate::values::{PolicyValue, Recipe, SecretSource};
 
-use super::commands::{passwords_in, passwords_in_words};
-use super::harmless::{is_harmless, is_plain};
-use super::names::{behind_name, is_swapped, may_be_secret, may_name_secret, names_secret};
 use super::{KnownValues, NOT_SHOWN};
 
 /// The places of all secrets in plain text in the topology: no output may show them, and an output folder does not

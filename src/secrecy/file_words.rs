@@ -2,11 +2,10 @@
 
 use std::ops::Range;
 
+use crate::sensitive::harmless::{is_path, is_random};
+use crate::sensitive::names::{is_open_address, may_be_secret, names_secret};
+use crate::sensitive::within::is_reference;
 use crate::suggest::is_one_step;
-
-use super::harmless::{is_mixed, is_path};
-use super::names::{is_open_address, may_be_secret, names_secret};
-use super::within::is_reference;
 
 /// What a word of a doubtful line is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -243,28 +242,6 @@ pub(super) fn meaning(text: &str, place: Range<usize>) -> Meaning {
 /// Whether a word looks like the name of a setting: `disk_free_limit.absolute`. In the place of a value, both were swapped.
 pub(super) fn is_setting(word: &str) -> bool {
     word.contains('_') && word.bytes().all(|byte| byte.is_ascii_lowercase() || b"_.".contains(&byte))
-}
-
-/// Whether a word looks as if a program had made it: a key in base64, a UUID, `Kq7vT2`.
-pub(super) fn is_random(word: &str) -> bool {
-    /// No name that people write is as long, and has small letters, capitals and digits.
-    const LONG: usize = 24;
-    let has = |is: fn(&u8) -> bool| word.as_bytes().iter().any(is);
-    if word.len() < 6 || !has(u8::is_ascii_digit) {
-        return false;
-    }
-    if word.len() >= LONG && word.bytes().all(|byte| byte.is_ascii_hexdigit()) && has(u8::is_ascii_alphabetic) {
-        return true;
-    }
-    let dashes = word.len() == 36 && [8, 13, 18, 23].iter().all(|at| word.as_bytes()[*at] == b'-');
-    if dashes && word.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-') {
-        return true;
-    }
-    has(u8::is_ascii_uppercase)
-        && has(u8::is_ascii_lowercase)
-        && word
-            .split(|c: char| !(c.is_ascii_alphanumeric() || c == '+'))
-            .any(|part| part.len() >= LONG || is_mixed(part))
 }
 
 /// The places of the words of a text that look like generated keys, whatever stands before them.

@@ -8,18 +8,19 @@ use std::ops::Range;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::sensitive::commands::passwords_in;
+use crate::sensitive::harmless::is_random;
+use crate::sensitive::names::may_have_login;
+use crate::sensitive::within::{has_login, secrets_within};
 use crate::source::{Source, Span};
 
-use super::commands::passwords_in;
 use super::file_words::{
-    Meaning, begins_section, behind_user, is_in_braces, is_lone_setting, is_open_word, is_random, is_setting,
-    is_variable_name, joins_to_secret, may_name, meaning, names_for_certain, names_user, shows_stats,
+    Meaning, begins_section, behind_user, is_in_braces, is_lone_setting, is_open_word, is_setting, is_variable_name,
+    joins_to_secret, may_name, meaning, names_for_certain, names_user, shows_stats,
 };
 use super::first_tried::is_tried_first;
 use super::headers::header_values;
 use super::known::KnownValues;
-use super::names::may_have_login;
-use super::within::{has_login, secrets_within};
 
 /// Longer lines are read in parts: JSON without line breaks.
 const LONG: usize = 500;

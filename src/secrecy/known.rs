@@ -9,7 +9,7 @@ use base64::engine::general_purpose::{STANDARD_NO_PAD, URL_SAFE_NO_PAD};
 use rustc_hash::FxHashSet;
 
 use super::NOT_SHOWN;
-use super::harmless::{is_harmless, is_plain};
+use crate::sensitive::harmless::{is_harmless, is_plain};
 use crate::values::encoded;
 
 /// The fewest bytes of a value that is searched for: two bytes would match everywhere.

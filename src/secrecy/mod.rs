@@ -3,21 +3,17 @@
 //! ```text
 //!  cover     what a report may quote of a source text, and repeat in a message
 //!  ├─ reader     which values of a text are covered
-//!  ├─ fitting    valid nodes of the language           └─ harmless  which texts cannot be secrets
+//!  ├─ fitting    valid nodes of the language
 //!  ├─ language   which places may hold a secret
 //!  ├─ files      lines of the files of other programs, with file_words and headers
 //!  declared  values of a topology that could be read
 //!  known     values that are available, found in other texts
-//!  names     secrets by the names and forms of values
-//!  within    secrets within longer texts
-//!  commands  passwords after the options of certain programs
 //!  stored    commands as an output folder keeps them
 //!  emitted, edited  files of hacc in a comparison, as written and after an edit
 //!  statements   lines of other programs that an import lists
 //!  first_tried  passwords that are no secrets
 //! ```
 
-mod commands;
 mod cover;
 mod declared;
 mod edited;
@@ -26,17 +22,16 @@ mod file_words;
 mod files;
 mod first_tried;
 mod fitting;
-mod harmless;
 mod headers;
 mod known;
 mod language;
-mod names;
 mod reader;
 mod statements;
 mod stored;
-mod within;
 
-pub use commands::passwords_in;
+pub use crate::sensitive::commands::passwords_in;
+pub use crate::sensitive::names::{is_secret_itself, is_secret_setting, may_be_secret, names_secret};
+pub use crate::sensitive::within::{has_password, secrets_within};
 pub use cover::Cover;
 pub use declared::{
     check_requests, hides_value, in_commands, in_texts, instead_of_names, literals, named_like_secrets, repeated,
@@ -46,9 +41,7 @@ pub use emitted::{ANOTHER, ClearValues, by_name};
 pub use file_words::random_words;
 pub use first_tried::{is_tried_first, looks_generated};
 pub use known::KnownValues;
-pub use names::{is_secret_itself, is_secret_setting, may_be_secret, names_secret};
 pub use statements::{covered, secrets_in, without_passwords, without_secrets};
 pub use stored::{WITHHELD, has_or_had_password, is_withheld, may_stand_for, redacted_commands};
-pub use within::{has_password, secrets_within};
 
 pub use crate::syntax::print::HIDDEN as NOT_SHOWN;

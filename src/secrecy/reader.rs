@@ -3,15 +3,15 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::schema::{RefKind, Schema, Shape, Slot, Type};
+use crate::sensitive::harmless::{doubtful, is_harmless, is_mixed, is_number, is_plain, odd, suspect};
+use crate::sensitive::names::{behind_name, is_swapped, may_be_secret, may_have_login};
+use crate::sensitive::within::{secrets_in_commands, secrets_within};
 use crate::source::{Source, Span};
 use crate::suggest::closest_within;
 
 use super::fitting::Fitting;
-use super::harmless::{doubtful, is_harmless, is_mixed, is_number, is_plain, odd, suspect};
 use super::known::KnownValues;
 use super::language::{Content, LANGUAGE};
-use super::names::{behind_name, is_swapped, may_be_secret, may_have_login};
-use super::within::{secrets_in_commands, secrets_within};
 use crate::syntax::loose::{Kind, Token};
 
 /// Reads nodes, as far as possible.

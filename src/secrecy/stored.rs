@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use crate::sensitive::commands::{merged, passwords_in, passwords_in_words};
 use crate::source::Span;
 use crate::syntax::{Document, Node, Value};
 
-use super::commands::{merged, passwords_in, passwords_in_words};
 use super::declared::{between_placeholders, distinctive};
 use super::{NOT_SHOWN, names_secret};
 

@@ -4,7 +4,7 @@ use rustc_hash::FxHashMap;
 
 use super::Builder;
 use crate::adopt::compose::{Healthcheck, MountKind, Service, Text};
-use crate::secrecy::names_secret;
+use crate::sensitive::names::names_secret;
 use crate::source::Spanned;
 use crate::system::{ApplicationClaim, Component, Fact, FilesClaim, HealthClaim, Id, OwnClaim, Program};
 

@@ -10,7 +10,7 @@ use crate::adopt::dockerfile;
 use crate::adopt::folder::{Kind, Tree};
 use crate::adopt::machines::Member;
 use crate::adopt::yaml::Typed;
-use crate::secrecy::names_secret;
+use crate::sensitive::names::names_secret;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Id, Program, RedefinedClaim, ServiceClaim, Unit};
 

@@ -16,7 +16,7 @@ use super::running::{Deploy, Healthcheck, Limits, Ulimit, deploy, healthcheck, l
 use super::setting::{Origin, Setting, Text};
 use super::units::duration;
 use crate::diagnostic::Diagnostic;
-use crate::secrecy::names_secret;
+use crate::sensitive::names::names_secret;
 
 /// The code of a problem with which Compose goes on.
 pub const NO_VARIABLE: &str = "no-variable";

@@ -202,8 +202,11 @@ impl<'a> Reader<'a> {
             let words = command.as_ref().map_or(&[][..], |command| &command.words);
             let Some(first) = words.first() else { continue };
             let line = words.iter().map(Text::masked).collect::<Vec<_>>().join(" ");
-            let concern =
-                if crate::secrecy::passwords_in(&line).is_empty() { Concern::Container } else { Concern::Access };
+            let concern = if crate::sensitive::commands::passwords_in(&line).is_empty() {
+                Concern::Container
+            } else {
+                Concern::Access
+            };
             sheet.add(first.span, concern, key(Part::Start)).said(word);
         }
         let check = service

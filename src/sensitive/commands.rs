@@ -71,7 +71,7 @@ pub fn passwords_in(line: &str) -> Vec<Range<usize>> {
 }
 
 /// Sorts places, and joins those that touch.
-pub(super) fn merged(mut found: Vec<Range<usize>>) -> Vec<Range<usize>> {
+pub fn merged(mut found: Vec<Range<usize>>) -> Vec<Range<usize>> {
     found.sort_by_key(|range| range.start);
     let mut apart: Vec<Range<usize>> = Vec::new();
     for range in found {
@@ -84,7 +84,7 @@ pub(super) fn merged(mut found: Vec<Range<usize>>) -> Vec<Range<usize>> {
 }
 
 /// The same for a command that is a list of words: the number of a word, and a place in it.
-pub(super) fn passwords_in_words(words: &[&str]) -> Vec<(usize, Range<usize>)> {
+pub fn passwords_in_words(words: &[&str]) -> Vec<(usize, Range<usize>)> {
     let (mut passwords, mut start) = (passwords_in(&words.join(" ")).into_iter().peekable(), 0);
     let mut found = Vec::new();
     for (n, word) in words.iter().enumerate() {

@@ -7,7 +7,7 @@ use super::names::{is_open_address, may_be_secret, may_have_login, may_name_secr
 
 /// Whether a text is too short for a secret, an address, a number with or without a unit, a version, a path, or the name of a
 /// variable.
-pub(super) fn is_harmless(text: &str) -> bool {
+pub fn is_harmless(text: &str) -> bool {
     text.chars().nth(2).is_none()
         || is_number(text)
         || text.parse::<Ipv6Addr>().is_ok()
@@ -17,7 +17,7 @@ pub(super) fn is_harmless(text: &str) -> bool {
 }
 
 /// Numbers, IPv4 addresses and networks, versions, sizes, times. A number of more than five digits may be a password.
-pub(super) fn is_number(text: &str) -> bool {
+pub fn is_number(text: &str) -> bool {
     const UNITS: [&str; 16] =
         ["", "%", "ms", "s", "m", "h", "d", "B", "k", "kB", "MB", "GB", "TB", "KiB", "MiB", "GiB"];
     let text = text.strip_prefix('-').unwrap_or(text);
@@ -36,7 +36,7 @@ fn is_variable(text: &str) -> bool {
 }
 
 /// Paths of small letters, with two parts or an ending; base64 has capitals.
-pub(super) fn is_path(text: &str) -> bool {
+pub fn is_path(text: &str) -> bool {
     let begins = ["/", "./", "../", "~/"].iter().any(|start| text.starts_with(start));
     begins
         && text.len() > 1
@@ -45,7 +45,7 @@ pub(super) fn is_path(text: &str) -> bool {
 }
 
 /// Whether a word looks like a normal word or a name: letters, `-` and `.`, and digits only at its end.
-pub(super) fn is_plain(word: &str) -> bool {
+pub fn is_plain(word: &str) -> bool {
     let word = word.trim_matches(|c: char| c.is_ascii_punctuation() || "“”‘’…–→".contains(c));
     let letters = word.trim_end_matches(|c: char| c.is_ascii_digit());
     let digits = word.len() - letters.len();
@@ -62,7 +62,7 @@ pub(super) fn is_plain(word: &str) -> bool {
 
 /// The parts of a sentence or a command that may be secrets: text that is neither a word nor harmless, and everything
 /// after a word for a secret.
-pub(super) fn doubtful(text: &str, known: impl Fn(&str) -> bool) -> Vec<Range<usize>> {
+pub fn doubtful(text: &str, known: impl Fn(&str) -> bool) -> Vec<Range<usize>> {
     let mut found = Vec::new();
     let mut before = "";
     let mut at = 0;
@@ -90,7 +90,7 @@ pub(super) fn doubtful(text: &str, known: impl Fn(&str) -> bool) -> Vec<Range<us
 }
 
 /// The parts of a text at a known place that may be secrets: values after an option for one, and random words.
-pub(super) fn suspect(text: &str) -> Vec<Range<usize>> {
+pub fn suspect(text: &str) -> Vec<Range<usize>> {
     let is_command = text.split_whitespace().any(|word| word.starts_with('-'));
     let (mut found, mut before, mut at) = (Vec::new(), "", 0);
     for piece in text.split_inclusive(char::is_whitespace) {
@@ -115,7 +115,7 @@ pub(super) fn suspect(text: &str) -> Vec<Range<usize>> {
 }
 
 /// Whether a word switches between small letters, capitals and digits as often as random text.
-pub(super) fn is_mixed(word: &str) -> bool {
+pub fn is_mixed(word: &str) -> bool {
     const SHORTEST: usize = 6;
     let kind = |byte: &u8| (byte.is_ascii_lowercase(), byte.is_ascii_uppercase(), byte.is_ascii_digit());
     let turns = || word.as_bytes().windows(2).filter(|pair| kind(&pair[0]) != kind(&pair[1])).count();
@@ -128,7 +128,7 @@ pub(super) fn is_mixed(word: &str) -> bool {
 
 /// The parts of a comment that do not look like words. Text after a word for a secret is mostly prose about it, except
 /// directly after its colon: `old password: tulip`.
-pub(super) fn odd(text: &str, known: impl Fn(&str) -> bool) -> Vec<Range<usize>> {
+pub fn odd(text: &str, known: impl Fn(&str) -> bool) -> Vec<Range<usize>> {
     let names = |word: &str| matches!(word.to_ascii_lowercase().as_str(), "pw" | "pwd") || may_name_secret(word);
     let (mut at, mut found, mut is_value) = (0, Vec::new(), false);
     for piece in text.split_inclusive(char::is_whitespace) {
@@ -161,6 +161,28 @@ fn is_range(text: &str) -> bool {
 
 /// Longer ones are names joined with a value.
 const LONGEST_NAME: usize = 16;
+
+/// Whether a word looks as if a program had made it: a key in base64, a UUID, `Kq7vT2`.
+pub fn is_random(word: &str) -> bool {
+    /// No name that people write is as long, and has small letters, capitals and digits.
+    const LONG: usize = 24;
+    let has = |is: fn(&u8) -> bool| word.as_bytes().iter().any(is);
+    if word.len() < 6 || !has(u8::is_ascii_digit) {
+        return false;
+    }
+    if word.len() >= LONG && word.bytes().all(|byte| byte.is_ascii_hexdigit()) && has(u8::is_ascii_alphabetic) {
+        return true;
+    }
+    let dashes = word.len() == 36 && [8, 13, 18, 23].iter().all(|at| word.as_bytes()[*at] == b'-');
+    if dashes && word.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-') {
+        return true;
+    }
+    has(u8::is_ascii_uppercase)
+        && has(u8::is_ascii_lowercase)
+        && word
+            .split(|c: char| !(c.is_ascii_alphanumeric() || c == '+'))
+            .any(|part| part.len() >= LONG || is_mixed(part))
+}
 
 #[cfg(test)]
 mod tests {

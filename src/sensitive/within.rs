@@ -4,8 +4,7 @@ use std::ops::Range;
 
 use memchr::memmem;
 
-use super::file_words::is_random;
-use super::harmless::is_path;
+use super::harmless::{is_path, is_random};
 use super::names::may_name_secret;
 
 /// The most signs between a name and its value.
@@ -26,7 +25,7 @@ pub fn secrets_within(text: &str) -> Vec<Range<usize>> {
 }
 
 /// The same for a text whose names are next to their values anyway: only names of options count.
-pub(super) fn secrets_in_commands(text: &str) -> Vec<Range<usize>> {
+pub fn secrets_in_commands(text: &str) -> Vec<Range<usize>> {
     let mut found = in_addresses(text);
     found.extend(in_logins(text));
     found.extend(behind_names(text, signs_after_options(text), true));
@@ -39,7 +38,7 @@ pub fn has_password(value: &str) -> bool {
 }
 
 /// Whether the password of an address can be told from the rest of it.
-pub(super) fn has_login(value: &str) -> bool {
+pub fn has_login(value: &str) -> bool {
     !in_addresses(value).is_empty()
 }
 
@@ -206,7 +205,7 @@ fn leads_elsewhere(value: &str) -> bool {
 }
 
 /// Whether the value at this place is a variable or a placeholder. Without its closing bracket, `${` begins a password.
-pub(super) fn is_reference(text: &str, place: &Range<usize>) -> bool {
+pub fn is_reference(text: &str, place: &Range<usize>) -> bool {
     /// More than a name and its default need; lines can be very long.
     const LONGEST: usize = 1024;
     let value = &text[place.clone()];
