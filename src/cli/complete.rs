@@ -24,8 +24,16 @@ pub(super) fn rules() -> ArgValueCandidates {
 }
 
 /// The kinds of components, each with the `=` after which its value follows.
-pub(super) fn programs(programs: &'static [Program]) -> ArgValueCandidates {
-    ArgValueCandidates::new(|| programs.iter().map(|of| CompletionCandidate::new(format!("{}=", of.word()))).collect())
+pub(super) fn programs(programs: impl IntoIterator<Item = Program>) -> ArgValueCandidates {
+    let words: Vec<String> = programs.into_iter().map(|of| format!("{}=", of.word())).collect();
+    ArgValueCandidates::new(move || words.iter().map(CompletionCandidate::new).collect())
+}
+
+/// The same choices in an error message.
+pub(super) fn program_list(programs: impl IntoIterator<Item = Program>) -> String {
+    let mut words: Vec<&str> = programs.into_iter().map(Program::word).collect();
+    let last = words.pop().unwrap_or_default();
+    format!("the programs are {} and {last}", words.join(", "))
 }
 
 /// Everything that `hacc explain` explains.

@@ -29,19 +29,17 @@ pub(super) struct Arguments {
     #[arg(short, long, default_value = super::TOPOLOGY, value_name = "TOPOLOGY", value_parser = file_name(), add = complete::topologies())]
     out: Utf8PathBuf,
     /// The release of a program that the files do not tell: `rabbitmq=3.10.8`
-    #[arg(long, value_name = "PROGRAM=RELEASE", value_parser = release, add = complete::programs(&PROGRAMS))]
+    #[arg(long, value_name = "PROGRAM=RELEASE", value_parser = release, add = complete::programs(Program::builtin()))]
     release: Vec<(Program, Version)>,
 }
-
-const PROGRAMS: [Program; 4] = [Program::Rabbitmq, Program::Haproxy, Program::Nginx, Program::Consul];
 
 /// How many statements that are left out the report has, unless more are access rules. The topology has all.
 const SHOWN: usize = 30;
 
 fn release(text: &str) -> Result<(Program, Version), String> {
     let (program, version) = text.split_once('=').ok_or("write PROGRAM=RELEASE, like rabbitmq=3.10.8")?;
-    let known = PROGRAMS.into_iter().find(|known| known.word() == program);
-    let program = known.ok_or("the programs are rabbitmq, haproxy, nginx and consul")?;
+    let known = Program::builtin().find(|known| known.word() == program);
+    let program = known.ok_or_else(|| complete::program_list(Program::builtin()))?;
     let version = Version::parse(version).ok_or("a release has three numbers, like 3.10.8")?;
     Ok((program, version))
 }

@@ -38,7 +38,7 @@ pub(super) struct Arguments {
     #[arg(long, value_enum, default_value_t)]
     format: Format,
     /// How long a program needs from its start until it serves: `rabbitmq=40s`
-    #[arg(long, value_name = "PROGRAM=TIME", value_parser = boot, add = complete::programs(&Program::ALL))]
+    #[arg(long, value_name = "PROGRAM=TIME", value_parser = boot, add = complete::programs(Program::ALL))]
     boot: Vec<(String, u64)>,
     /// After which time clients close an idle connection, and connect again [default: 10s]
     #[arg(long, value_name = "TIME", value_parser = duration)]
@@ -75,7 +75,7 @@ fn boot(text: &str) -> Result<(String, u64), String> {
     if Inputs::default().set_boot(program, time) {
         Ok((program.to_owned(), time))
     } else {
-        Err("the programs are rabbitmq, haproxy, nginx, consul, application and service".to_owned())
+        Err(complete::program_list(Program::ALL))
     }
 }
 

@@ -2,7 +2,7 @@ use std::net::IpAddr;
 
 use rustc_hash::FxHashMap;
 
-use crate::system::{Form, Id, ListenClaim, Program, SegmentKind, System, Unit};
+use crate::system::{Bind, Form, Id, ListenClaim, Program, SegmentKind, System, Unit};
 use crate::values::{ANY_ADDRESS, LOOPBACK};
 
 /// The addresses of its host on which each port of a unit with host networking listens. On a bridge, a port listens on
@@ -43,24 +43,11 @@ fn lan_addresses(system: &System, unit: Id<Unit>) -> Vec<IpAddr> {
 
 /// Where the port `name` of `program` listens; `asked`: another component connects there.
 fn addresses(program: Program, name: &str, lan: Vec<IpAddr>, asked: bool) -> Vec<IpAddr> {
-    let with_local = |mut lan: Vec<IpAddr>| {
-        lan.insert(0, LOOPBACK);
-        lan
-    };
-    match (program, name) {
-        // Each plugin of RabbitMQ listens on one address.
-        (Program::Rabbitmq, "management" | "management-tls" | "prometheus") => {
-            lan.into_iter().next().filter(|_| asked).map_or_else(|| vec![LOOPBACK], |ip| vec![ip])
-        }
-        // Ports that are only for other machines. (Of several networks, Erlang's distribution is on the one that all
-        // brokers share.)
-        (Program::Rabbitmq, "dist" | "health") | (Program::Consul, "server" | "serf" | "serf-wan") => lan,
-        (Program::Haproxy, "stats") if !asked => vec![LOOPBACK],
-        (Program::Rabbitmq, "amqp" | "amqps" | "mqtts" | "stomps" | "stream-tls" | "epmd")
-        | (Program::Consul, _)
-        | (Program::Haproxy, "stats") => with_local(lan),
-        // Other ports of plugins and lines of rabbitmq.conf are on every address, which is their default. So are ports
-        // for clients: they are also reached through a VIP, which can move here.
-        _ => vec![ANY_ADDRESS],
+    match (program.info().bind)(name, asked) {
+        Bind::Any => vec![ANY_ADDRESS],
+        Bind::Loopback => vec![LOOPBACK],
+        Bind::Lan => lan,
+        Bind::FirstLan => vec![lan.first().copied().unwrap_or(LOOPBACK)],
+        Bind::LanAndLoopback => [LOOPBACK].into_iter().chain(lan).collect(),
     }
 }

@@ -113,7 +113,7 @@ impl Writer<'_> {
 
     /// Ports of a proxy that every member publishes at the same port and address.
     fn published_alike(&self, component: &Component) -> FxHashSet<String> {
-        if !matches!(component.program, Program::Haproxy | Program::Nginx) {
+        if !component.program.is_proxy() {
             return FxHashSet::default();
         }
         let of = |unit: &Id<Unit>| -> Vec<(&str, Option<i64>, String)> {

@@ -218,13 +218,14 @@ impl<'a> Writer<'a> {
                 ));
             }
         }
+        #[allow(clippy::match_wildcard_for_single_variants, reason = "a program without own code is a service")]
         let mut node = match self.system.components[id].program {
             Program::Rabbitmq => self.rabbitmq(id),
             Program::Haproxy => self.haproxy(id),
             Program::Nginx => self.nginx(id),
             Program::Consul => self.consul(id),
             Program::Application => self.application(id),
-            Program::Service => self.service(id),
+            _ => self.service(id),
         };
         self.own(id, &mut node);
         Some(node)

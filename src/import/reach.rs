@@ -251,9 +251,7 @@ fn named(system: &System, targets: &[Target], forwarding: &FxHashSet<Id<ListenCl
     for target in targets {
         let port = port(system, target);
         // The ports of a proxy are those that forward.
-        if !matches!(system.components[port.0].program, Program::Haproxy | Program::Nginx)
-            || forwarding.contains(&target.listen)
-        {
+        if !system.components[port.0].program.is_proxy() || forwarding.contains(&target.listen) {
             let (units, by_vip) = units.entry(port).or_default();
             units.insert(system.listens[target.listen].unit);
             *by_vip |= target.vip.is_some();

@@ -3,7 +3,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::source::Span;
-use crate::system::{Component, Host, Id, ListenClaim, Program, PublishClaim, Segment, SegmentKind, System, Unit};
+use crate::system::{Component, Host, Id, ListenClaim, PublishClaim, Segment, SegmentKind, System, Unit};
 
 use super::Context;
 
@@ -91,7 +91,7 @@ impl<'a> Clients<'a> {
         let listens = component.units.iter().flat_map(|unit| &self.system.units[*unit].listens);
         let mut ports = listens
             .map(|listen| self.system.listens[*listen].name.as_str())
-            .filter(|port| for_clients(component.program, port));
+            .filter(|port| (component.program.info().is_client_port)(port));
         // It has no port for clients.
         ports.clone().next()?;
         if ports.clone().any(|port| self.reach(id, port)) || component.units.iter().any(|unit| self.beside(*unit)) {
@@ -99,20 +99,6 @@ impl<'a> Clients<'a> {
         }
         let local = ports.find_map(|port| self.local.get(&(id, port)));
         Some(local.map_or(WayIn::Bridge, |publish| WayIn::Host(*publish)))
-    }
-}
-
-/// Whether clients connect to a port of this name. The port of an application may have no clients: some only consume.
-fn for_clients(program: Program, port: &str) -> bool {
-    match program {
-        Program::Rabbitmq => {
-            let operators = port.starts_with("management") || port.starts_with("prometheus");
-            !operators && !matches!(port, "health" | "epmd" | "dist")
-        }
-        Program::Haproxy => port != "stats",
-        Program::Nginx => true,
-        Program::Consul => matches!(port, "http" | "dns"),
-        Program::Application | Program::Service => false,
     }
 }
 

@@ -189,7 +189,7 @@ impl<'a> Planner<'a> {
             Program::Haproxy => self.haproxy(id, drafts, services),
             Program::Nginx => self.nginx(id, drafts, services),
             Program::Consul => self.consul(id, drafts, services),
-            Program::Application | Program::Service => self.application(id, drafts, services),
+            _ => self.application(id, drafts, services),
         }
         self.own(id, drafts, &mut services[first..]);
         self.protect_settings(id, &mut drafts[first_draft..]);

@@ -34,9 +34,8 @@ impl Away {
 /// What decides an answer and is in no file.
 #[derive(Clone, Copy, Debug)]
 pub struct Inputs {
-    /// Milliseconds from the start of a container until its program serves, for RabbitMQ, HAProxy, nginx, Consul,
-    /// applications and services.
-    pub boot: [u64; 6],
+    /// Milliseconds from the start of a container until its program serves, in the order of [`Program::ALL`].
+    pub boot: [u64; Program::ALL.len()],
     /// Milliseconds after which a client gives up an idle connection, and connects again.
     pub client: u64,
     /// The most sets of failures of one size that are tried for an entry; 1 or more.
@@ -44,26 +43,21 @@ pub struct Inputs {
 }
 
 impl Default for Inputs {
-    /// The times are rounded from runs of the lab on two cores (docs/internals/lab.md).
     fn default() -> Self {
-        Self { boot: [25_000, 1_000, 1_000, 5_000, 5_000, 5_000], client: 10_000, sets: 50_000 }
+        Self { boot: Program::ALL.map(|program| program.info().boot), client: 10_000, sets: 50_000 }
     }
 }
-
-/// The programs, in the order of [`Inputs::boot`].
-pub(super) const PROGRAMS: [Program; 6] =
-    [Program::Rabbitmq, Program::Haproxy, Program::Nginx, Program::Consul, Program::Application, Program::Service];
 
 impl Inputs {
     /// Milliseconds that a program needs to start.
     #[must_use]
     pub fn boot_of(&self, program: Program) -> u64 {
-        PROGRAMS.iter().position(|known| *known == program).map_or(0, |n| self.boot[n])
+        Program::ALL.iter().position(|known| *known == program).map_or(0, |n| self.boot[n])
     }
 
     /// Sets the time that a program needs to start; false: there is no such program.
     pub fn set_boot(&mut self, program: &str, time: u64) -> bool {
-        let place = PROGRAMS.iter().position(|known| known.word() == program);
+        let place = Program::ALL.iter().position(|known| known.word() == program);
         if let Some(place) = place {
             self.boot[place] = time;
         }

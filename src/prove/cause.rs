@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use crate::derive::availability::{self, Failures, Served};
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
-use crate::system::{Component, Form, Id, Program, System, VrrpClaim};
+use crate::system::{Component, Form, Id, System, VrrpClaim};
 
 use super::Breaking;
 use super::copies::Copies;
@@ -267,11 +267,7 @@ fn minority(search: &Search<'_, '_>, cluster: Id<Component>, set: &[Failed], ref
     let (name, size) = (&component.name.value, component.units.len());
     let down = search.lost(cluster, set);
     let left = size.saturating_sub(down);
-    let (members, more) = match component.program {
-        Program::Rabbitmq => ("brokers", "a cluster of five survives two"),
-        Program::Consul => ("servers", "five servers survive the loss of two"),
-        _ => ("nodes", "more nodes survive more failures"),
-    };
+    let (members, more) = component.program.info().members;
     let step = if down == 0 {
         format!("the {members} of `{name}` cannot reach each other")
     } else {

@@ -1,7 +1,7 @@
 //! What can fail, and how.
 
 use crate::derive::availability::Failure;
-use crate::system::{Host, Id, Program, Segment, System, Unit, VrrpClaim};
+use crate::system::{Host, Id, Segment, System, Unit, VrrpClaim};
 use crate::values::FailureKind;
 
 /// Something that can fail.
@@ -119,13 +119,7 @@ impl Thing {
     pub fn fails(self, fault: Fault, system: &System) -> String {
         let name = format!("`{}`", self.name(system));
         let program = match self {
-            Self::Unit(unit) => match system.components[system.units[unit].component].program {
-                Program::Rabbitmq => "RabbitMQ",
-                Program::Haproxy => "HAProxy",
-                Program::Nginx => "nginx",
-                Program::Consul => "Consul",
-                Program::Application | Program::Service => "the program",
-            },
+            Self::Unit(unit) => system.program(unit).info().title,
             _ => "",
         };
         match fault {

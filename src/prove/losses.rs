@@ -36,8 +36,8 @@ pub(super) fn losses(search: &Search<'_, '_>, set: &[Failed]) -> Vec<Loss> {
         // A machine that is lost takes its disks along.
         let disks = count(|fault| matches!(fault, Fault::Disk | Fault::Lost));
         if component.program != Program::Rabbitmq {
-            if component.program == Program::Consul && disks >= majority(size) {
-                lose(format!("the keys in `{name}`"), component.name.span);
+            if let Some(contents) = component.program.info().contents.filter(|_| disks >= majority(size)) {
+                lose(format!("{contents} in `{name}`"), component.name.span);
             }
             continue;
         }

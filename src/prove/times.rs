@@ -25,10 +25,6 @@ const ELECTION: Away = Away::between(200, 1_200);
 /// HAProxy repeats a refused connection after a second, three times at most (`retries`, `option redispatch`).
 const RETRIES: u64 = 3_000;
 
-/// The milliseconds until a Consul server starts an election, for each `raft_multiplier`
-/// (developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general, `raft_multiplier`).
-const RAFT: u64 = 1_000;
-
 /// Timers of a system, by the things that have them.
 #[derive(Debug)]
 pub(super) struct Times<'a> {
@@ -150,13 +146,12 @@ impl<'a> Times<'a> {
         if component.units.len() < 2 {
             return Away::default();
         }
-        match component.program {
-            Program::Rabbitmq => {}
-            Program::Consul => {
-                let multiplier = if self.system.form == Form::Topology { 1 } else { 5 };
-                return Away::between(RAFT * multiplier, 3 * RAFT * multiplier);
-            }
-            _ => return Away::default(),
+        if let Some((own, default)) = component.program.info().election_timeout {
+            let timeout = if self.system.form == Form::Topology { own } else { default };
+            return Away::between(timeout, 3 * timeout);
+        }
+        if component.program != Program::Rabbitmq {
+            return Away::default();
         }
         let copies = self.copies.get(&cluster).map_or(&[][..], Vec::as_slice);
         let is_quorum = copies.iter().all(|copies| copies.kind == Kind::Quorum);

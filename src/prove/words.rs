@@ -6,7 +6,6 @@ use crate::derive::availability::{Entry, Notices, is_reversed};
 use crate::source::Span;
 use crate::system::{Coverage, Form, OwnClaim, Program, System};
 
-use super::away::PROGRAMS;
 use super::names::{few, list};
 use super::policies::Policies;
 use super::{Proved, Question};
@@ -55,9 +54,8 @@ pub fn assumptions(system: &System, question: &Question, proved: &[Proved]) -> V
     found.extend(queues(system));
     found.extend(databases(system));
     let used: BTreeSet<Program> = system.components.values().map(|component| component.program).collect();
-    let boots = PROGRAMS.iter().filter(|program| used.contains(program));
     let boots: Vec<String> =
-        boots.map(|of| format!("{} {}", of.word(), seconds(question.inputs.boot_of(*of)))).collect();
+        used.iter().map(|of| format!("{} {}", of.word(), seconds(question.inputs.boot_of(*of)))).collect();
     if !boots.is_empty() {
         found.push((
             format!("a program needs this time to start: {} (--boot PROGRAM=TIME)", list(&boots, "and")),

@@ -20,6 +20,7 @@ mod membership;
 mod nginx;
 mod own;
 mod problem;
+mod program;
 mod proxy;
 mod registry;
 mod script;
@@ -52,6 +53,7 @@ pub use membership::{HostsClaim, JoinClaim, Leads, LoadClaim, LoginClaim, Peer, 
 pub use nginx::{NginxBuild, NginxClaim};
 pub use own::{FilesClaim, HealthClaim, Hooks, OwnClaim, RoleClaim, Told};
 pub use problem::{Happens, ProblemClaim};
+pub use program::{Bind, Package, Program, ProgramInfo, Role};
 pub use proxy::{
     AskClaim, OWN_FALL, OWN_INTER, OWN_RISE, ProbeClaim, ProcessClaim, ProxyClaim, ServerClaim, StatsClaim, StepClaim,
     TimeoutClaims, USUAL_WEIGHT,
@@ -64,7 +66,7 @@ pub use secret::{Secret, SecretId};
 pub use service::{RedefinedClaim, ServiceClaim};
 pub use settings::Visitor;
 pub use tls::{CertificateFile, Certificates, TlsClaim, UnusableFile};
-pub use unit::{Component, Coverage, Host, Program, Segment, SegmentKind, Unit};
+pub use unit::{Component, Coverage, Host, Segment, SegmentKind, Unit};
 pub use vrrp::{CheckClaim, GarpClaim, REVERSED, SyncGroup, TrackClaim, Vip, VrrpClaim, VrrpSettings};
 
 use std::collections::BTreeSet;
@@ -282,10 +284,16 @@ impl System {
         self.hosts[self.units[unit].host].packages.is_some()
     }
 
-    /// The number of Consul clusters.
+    /// The program of a unit.
+    #[must_use]
+    pub fn program(&self, unit: Id<Unit>) -> Program {
+        self.components[self.units[unit].component].program
+    }
+
+    /// The number of clusters in which instances can register.
     #[must_use]
     pub fn registries(&self) -> usize {
-        self.components.values().filter(|of| of.program == Program::Consul).count()
+        self.components.values().filter(|of| of.program.info().role == Role::Registry).count()
     }
 
     /// Whether two hosts are certainly different machines.

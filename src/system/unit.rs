@@ -5,7 +5,7 @@ use ipnet::Ipv4Net;
 use crate::source::{Span, Spanned};
 use crate::values::Distribution;
 
-use super::{AddressClaim, Fact, Id, ListenClaim};
+use super::{AddressClaim, Fact, Id, ListenClaim, Program};
 
 /// Whether what is not claimed does not exist.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -88,51 +88,6 @@ pub struct Component {
     pub whole: bool,
     /// The declaration as a whole.
     pub span: Span,
-}
-
-/// The program of a unit.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Program {
-    /// A RabbitMQ broker.
-    Rabbitmq,
-    /// HAProxy, with keepalived if it has VIPs.
-    Haproxy,
-    /// nginx.
-    Nginx,
-    /// A Consul server.
-    Consul,
-    /// A program of the user.
-    Application,
-    /// Any other program, such as a database.
-    Service,
-}
-
-impl Program {
-    /// Every program.
-    pub const ALL: [Self; 6] =
-        [Self::Rabbitmq, Self::Haproxy, Self::Nginx, Self::Consul, Self::Application, Self::Service];
-
-    /// The word that declares it, also the name of its image and of its folder in the standard library.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Rabbitmq => "rabbitmq",
-            Self::Haproxy => "haproxy",
-            Self::Nginx => "nginx",
-            Self::Consul => "consul",
-            Self::Application => "application",
-            Self::Service => "service",
-        }
-    }
-
-    /// Whether hacc knows nothing about the program but what the user says.
-    pub const fn is_foreign(self) -> bool {
-        matches!(self, Self::Application | Self::Service)
-    }
-
-    /// Whether its members need a majority to serve.
-    pub const fn needs_majority(self) -> bool {
-        matches!(self, Self::Rabbitmq | Self::Consul)
-    }
 }
 
 /// One member of a component: a container with its own network identity.

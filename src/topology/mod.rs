@@ -48,7 +48,8 @@ pub use crate::values::Reload;
 use std::net::IpAddr;
 
 use crate::source::{Span, Spanned};
-use crate::system::{Allow, ExpectClaim, Secret};
+use crate::system::{Allow, ExpectClaim, Program, Secret};
+use crate::values::Version;
 
 /// One whole topology: the file and everything it includes.
 #[derive(Clone, Debug)]
@@ -97,11 +98,16 @@ impl Topology {
     /// The common part of every component: brokers first, then proxies, then the rest; each kind in the order of
     /// declaration.
     pub fn components(&self) -> impl Iterator<Item = &Component> {
-        (self.rabbitmqs.iter().map(|of| &of.component))
-            .chain(self.haproxies.iter().map(|of| &of.component))
-            .chain(self.nginxes.iter().map(|of| &of.component))
-            .chain(self.consuls.iter().map(|of| &of.component))
-            .chain(self.applications.iter().map(|of| &of.component))
+        self.programs().map(|(_, component, _)| component)
+    }
+
+    /// The same, each with its program and, if hacc knows that program, its release.
+    fn programs(&self) -> impl Iterator<Item = (Program, &Component, Option<&Spanned<Version>>)> {
+        (self.rabbitmqs.iter().map(|of| (Program::Rabbitmq, &of.component, Some(&of.version))))
+            .chain(self.haproxies.iter().map(|of| (Program::Haproxy, &of.component, Some(&of.version))))
+            .chain(self.nginxes.iter().map(|of| (Program::Nginx, &of.component, Some(&of.version))))
+            .chain(self.consuls.iter().map(|of| (Program::Consul, &of.component, Some(&of.version))))
+            .chain(self.applications.iter().map(|of| (of.program, &of.component, None)))
     }
 
     /// The `server` nodes of all proxies.

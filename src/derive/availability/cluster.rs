@@ -128,17 +128,13 @@ impl<'a> Clusters<'a> {
     #[must_use]
     pub fn needs(&self, component: Id<Component>) -> usize {
         let of = &self.system.components[component];
-        if of.program.needs_majority() {
-            majority(of.units.len())
-        } else {
-            self.needs.get(&component).copied().unwrap_or(1)
-        }
+        if of.program.is_store() { majority(of.units.len()) } else { self.needs.get(&component).copied().unwrap_or(1) }
     }
 
     /// Whether a member alone cannot serve.
     #[must_use]
     pub fn needs_others(&self, component: Id<Component>) -> bool {
-        self.system.components[component].program.needs_majority() || self.needs.contains_key(&component)
+        self.system.components[component].program.is_store() || self.needs.contains_key(&component)
     }
 
     /// How much clients get while `left` of `size` members run and are connected. The membership check of brokers
@@ -161,7 +157,7 @@ impl<'a> Clusters<'a> {
         if let Some(needs) = self.needs.get(&component) {
             return if left >= *needs { Served::Everything } else { Served::Nothing };
         }
-        if !program.needs_majority() || left >= majority(size) {
+        if !program.is_store() || left >= majority(size) {
             return Served::Everything;
         }
         match self.minority(component) {

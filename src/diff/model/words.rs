@@ -20,15 +20,7 @@ pub(super) fn several([old, new]: [&System; 2]) -> FxHashSet<Program> {
 
 /// A member of a component.
 pub(super) fn unit(program: Program, name: &str) -> String {
-    let word = match program {
-        Program::Rabbitmq => "broker",
-        Program::Haproxy => "balancer",
-        Program::Nginx => "nginx",
-        Program::Consul => "Consul server",
-        Program::Application => "instance",
-        Program::Service => "node",
-    };
-    format!("{word} {name}")
+    format!("{} {name}", program.info().member)
 }
 
 /// A thing in words.

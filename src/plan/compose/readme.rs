@@ -209,7 +209,6 @@ impl Planner<'_> {
                 }
                 Program::Haproxy => readme.balancers.extend(here.iter().map(|unit| self.named(*unit))),
                 Program::Nginx => readme.proxies.extend(here.iter().map(|unit| self.proxy(*unit))),
-                Program::Application | Program::Service => readme.applications.push(self.deployed(*id, here)),
                 Program::Consul => readme.servers.extend(here.iter().map(|unit| {
                     let service = self.system.units[*unit].name.value.clone();
                     let claim = self.consul_of.get(unit).map(|claim| &self.system.consuls[*claim]);
@@ -221,6 +220,7 @@ impl Planner<'_> {
                         service,
                     }
                 })),
+                _ => readme.applications.push(self.deployed(*id, here)),
             }
         }
         (readme.vips, readme.by_hand) = self.vips(host);

@@ -5,7 +5,6 @@ use crate::system::{Host, Id, Program, Unit};
 
 use super::super::Planner;
 use super::place::place;
-use super::services::service_of;
 
 /// The variables of the script that sets up a machine.
 #[derive(Serialize)]
@@ -127,14 +126,8 @@ impl Planner<'_> {
             program: program.word(),
             packages,
             series: own.map_or_else(String::new, |of| format!("{}.{}", of.newest.major, of.newest.minor)),
-            services: if vrrp { "haproxy keepalived" } else { service_of(program) },
-            health: match program {
-                Program::Rabbitmq => "/usr/local/sbin/hacc-rabbitmq-health",
-                Program::Haproxy => "/usr/local/sbin/hacc-check",
-                Program::Nginx => "/usr/local/sbin/hacc-nginx-health",
-                Program::Consul => "/usr/local/sbin/hacc-consul-health",
-                Program::Application | Program::Service => "true",
-            },
+            services: if vrrp { "haproxy keepalived" } else { program.info().package.service },
+            health: program.info().package.health,
         }
     }
 

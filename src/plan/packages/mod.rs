@@ -7,7 +7,7 @@ mod install;
 mod place;
 mod services;
 
-use crate::system::{Host, Id, Program, Unit};
+use crate::system::{Host, Id, Unit};
 
 use super::compose::Service;
 use super::draft::Draft;
@@ -21,11 +21,8 @@ const IN_CONTAINER: &str = "/etc/hacc";
 impl Planner<'_> {
     /// The folder with the files of a unit's program, as its configuration names it.
     pub(super) fn home(&self, unit: Id<Unit>) -> &'static str {
-        match self.system.components[self.system.units[unit].component].program {
-            Program::Haproxy if self.system.is_packaged(unit) => "/etc/haproxy",
-            Program::Nginx if self.system.is_packaged(unit) => "/etc/nginx",
-            _ => IN_CONTAINER,
-        }
+        let folder = self.system.program(unit).info().package.config_folder;
+        folder.filter(|_| self.system.is_packaged(unit)).unwrap_or(IN_CONTAINER)
     }
 
     /// Moves the files of hosts with packages to their places on the machine, and leaves out those for containers.

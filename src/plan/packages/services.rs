@@ -49,20 +49,6 @@ fn line(key: &'static str, value: impl Into<String>) -> Line {
     Line { key, value: value.into() }
 }
 
-/// How long a broker may take to start, in seconds: it may wait for others, and then for their data.
-const BROKER_START: &str = "1800";
-
-/// The packages' service of a program.
-pub(super) const fn service_of(program: Program) -> &'static str {
-    match program {
-        Program::Rabbitmq => "rabbitmq-server",
-        Program::Haproxy => "haproxy",
-        Program::Nginx => "nginx",
-        Program::Consul => "consul",
-        Program::Application | Program::Service => "",
-    }
-}
-
 impl Planner<'_> {
     /// The drop-ins of a host, with the files that they name.
     pub(super) fn systemd(&self, host: Id<Host>, services: &[Service]) -> Vec<Draft> {
@@ -72,7 +58,7 @@ impl Planner<'_> {
             let program = self.system.components[*component].program;
             for unit in units.iter().copied() {
                 let from = self.from(unit);
-                let service = service_of(program);
+                let service = program.info().package.service;
                 let planned = services.iter().find(|service| service.name == self.system.units[unit].name.value);
                 let vrrp = program == Program::Haproxy && self.vips_of.contains_key(component);
                 let path = |service: &str| format!("{name}/etc/systemd/system/{service}.service.d/hacc.conf");
@@ -123,29 +109,14 @@ impl Planner<'_> {
         let cpus = planned.and_then(|planned| planned.cpus.as_ref()).and_then(|cpus| cpus.parse::<f64>().ok());
         service.extend(cpus.map(|cpus| line("CPUQuota", format!("{:.0}%", cpus * 100.0))));
         let grace = kept.and_then(|kept| kept.stop_grace.known()).map(|ms| ms.div_ceil(1_000).to_string());
-        match program {
-            Program::Haproxy => {
-                if vrrp {
-                    // Services stop in the opposite order: HAProxy closes its connections while the VIP is still here.
-                    unit.push(line("After", "keepalived.service"));
-                }
-                service.extend([line("RestartSec", "1"), line("RuntimeDirectory", "hacc")]);
-                service.extend([line("RuntimeDirectoryPreserve", "yes"), line("RuntimeDirectoryMode", "0755")]);
-                service.extend(grace.map(|seconds| line("TimeoutStopSec", seconds)));
-            }
-            Program::Rabbitmq => {
-                service.extend([line("RestartSec", "5"), line("RuntimeDirectory", "hacc/broker")]);
-                service.push(line("TimeoutStartSec", BROKER_START));
-                service.extend(grace.map(|seconds| line("TimeoutStopSec", seconds)));
-            }
-            Program::Consul => service.extend(grace.map(|seconds| line("TimeoutStopSec", seconds))),
-            Program::Nginx | Program::Application | Program::Service => {}
+        if vrrp {
+            // Services stop in the opposite order: HAProxy closes its connections while the VIP is still here.
+            unit.push(line("After", "keepalived.service"));
         }
-        DropIn {
-            unit,
-            service,
-            command: (program == Program::Rabbitmq).then_some("/usr/local/lib/hacc/rabbitmq-start"),
-        }
+        let package = &program.info().package;
+        service.extend(package.settings.iter().map(|&(key, value)| line(key, value)));
+        service.extend(grace.filter(|_| package.sets_stop_timeout).map(|seconds| line("TimeoutStopSec", seconds)));
+        DropIn { unit, service, command: package.start }
     }
 }
 

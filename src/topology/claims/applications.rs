@@ -2,7 +2,7 @@ use camino::Utf8Path;
 
 use crate::diagnostic::Diagnostic;
 use crate::source::Spanned;
-use crate::system::{Component, Fact, ForwardClaim, Id, InitClaim, Program, RegisterClaim, Target};
+use crate::system::{Component, Fact, ForwardClaim, Id, InitClaim, RegisterClaim, Role, Target};
 use crate::topology::{Application, Init};
 
 use super::defaults::{EXT_INIT, FAIL_TIMEOUT, INIT_TYPE, INSTANCE_CHECK, MAX_FAILS, REGISTER_KEY, TTL, WEIGHT};
@@ -48,7 +48,7 @@ impl<'a> Builder<'a> {
     pub(super) fn registry(&mut self, reference: &'a Spanned<String>) -> Option<Id<Component>> {
         let component = self.components.resolve(reference, &mut self.problems)?;
         let found = &self.system.components[component];
-        if found.program == Program::Consul {
+        if found.program.info().role == Role::Registry {
             return Some(component);
         }
         self.problems.push(

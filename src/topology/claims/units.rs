@@ -27,16 +27,12 @@ struct Declared<'a> {
 
 impl<'a> Declared<'a> {
     fn all(topology: &'a Topology) -> impl Iterator<Item = Self> {
-        let of = move |program, component, version| Self { program, component, version, previous: None, topology };
-        let brokers = move |c: &'a topology::Rabbitmq| Self {
-            previous: c.upgrade_from.as_ref(),
-            ..of(Program::Rabbitmq, &c.component, Some(&c.version))
-        };
-        (topology.rabbitmqs.iter().map(brokers))
-            .chain(topology.haproxies.iter().map(move |c| of(Program::Haproxy, &c.component, Some(&c.version))))
-            .chain(topology.nginxes.iter().map(move |c| of(Program::Nginx, &c.component, Some(&c.version))))
-            .chain(topology.consuls.iter().map(move |c| of(Program::Consul, &c.component, Some(&c.version))))
-            .chain(topology.applications.iter().map(move |c| of(c.program, &c.component, None)))
+        // Brokers come first.
+        let mut previous = topology.rabbitmqs.iter().map(|of| of.upgrade_from.as_ref());
+        topology.programs().map(move |(program, component, version)| {
+            let previous = previous.next().flatten();
+            Self { program, component, version, previous, topology }
+        })
     }
 
     /// `distributions` are the places where hosts name theirs.
@@ -331,11 +327,6 @@ pub(super) const MAIN: &str = "main";
 
 /// The official image of a version, as Docker Hub names it.
 fn official_image(program: Program, version: Version) -> String {
-    match program {
-        Program::Rabbitmq => format!("rabbitmq:{version}-management"),
-        Program::Consul => format!("hashicorp/consul:{version}"),
-        Program::Haproxy | Program::Nginx | Program::Application | Program::Service => {
-            format!("{}:{version}", program.word())
-        }
-    }
+    let (name, variant) = program.info().image;
+    format!("{name}:{version}{variant}")
 }

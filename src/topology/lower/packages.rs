@@ -96,14 +96,9 @@ pub(super) fn check(topology: &Topology, lowering: &mut Lowering<'_>) {
                 .help("remove `on=`: the network is then the LAN between the hosts, and programs use its addresses"),
         );
     }
-    let kinds = (topology.rabbitmqs.iter().map(|of| (Program::Rabbitmq, &of.component)))
-        .chain(topology.haproxies.iter().map(|of| (Program::Haproxy, &of.component)))
-        .chain(topology.nginxes.iter().map(|of| (Program::Nginx, &of.component)))
-        .chain(topology.consuls.iter().map(|of| (Program::Consul, &of.component)))
-        .chain(topology.applications.iter().map(|of| (of.program, &of.component)));
     // A distribution has one service for each program.
     let mut taken: BTreeMap<(&str, Program), Span> = BTreeMap::new();
-    for (program, component) in kinds {
+    for (program, component, _) in topology.programs() {
         let (mut here, mut elsewhere) = (None, false);
         for Member { name, host, at } in members(component) {
             let Some((_, distribution)) = hosts.get(host) else {

@@ -25,8 +25,7 @@ pub(super) fn topology_renamed(was: &System) -> Option<String> {
 /// The volume or folder with the data of a unit, if it has one.
 fn data(program: Program, system: &System, unit: &Unit) -> Option<String> {
     let volume = || format!("the volume `{}-{}-data`", system.name.value, unit.name.value);
-    matches!(program, Program::Rabbitmq | Program::Consul)
-        .then(|| data_folder(system, unit).map_or_else(volume, str::to_owned))
+    program.is_store().then(|| data_folder(system, unit).map_or_else(volume, str::to_owned))
 }
 
 pub(super) fn unit_renamed(program: Program, (system, unit): (&System, &Unit), name: &str) -> Option<String> {
@@ -75,8 +74,10 @@ pub(super) fn of(draft: &RawChange<'_, '_>, packaged: bool) -> Option<String> {
             ("cookie", ..) => Some(cookie(draft.things.1?)),
             _ => None,
         },
-        (Sort::Changed, Kind::Component(Program::Consul)) if what == "version" => match (draft.old, draft.new) {
-            (Some(FactValue::Version(old)), Some(FactValue::Version(new))) => upgrade::consul(*old, *new),
+        (Sort::Changed, Kind::Component(program)) if what == "version" => match (draft.old, draft.new) {
+            (Some(FactValue::Version(old)), Some(FactValue::Version(new))) => {
+                upgrade::way(program.info().upgrade_path?(*old, *new))
+            }
             _ => None,
         },
         (Sort::Changed, Kind::Component(Program::Consul)) if what == "encrypt" => Some(match (draft.old, draft.new) {
@@ -123,7 +124,7 @@ fn moved(program: Program, draft: &RawChange<'_, '_>) -> Option<String> {
             "starts with an empty disk there, because the data remain on {host}; the cluster has to forget the old \
              member first (`rabbitmqctl forget_cluster_node`)"
         )),
-        Program::Consul => Some(format!("starts with an empty disk there, because the data remain on {host}")),
+        _ if program.is_store() => Some(format!("starts with an empty disk there, because the data remain on {host}")),
         _ => None,
     }
 }

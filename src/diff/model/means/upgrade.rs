@@ -1,6 +1,6 @@
 //! What another release of RabbitMQ or Consul means for a cluster that keeps its data.
 
-use crate::releases::{consul_stops, rabbitmq_has, rabbitmq_stops};
+use crate::releases::{rabbitmq_has, rabbitmq_stops};
 use crate::values::Version;
 
 pub(super) fn rabbitmq(old: Version, new: Version) -> Option<String> {
@@ -31,11 +31,7 @@ pub(super) fn packaged(old: Version, new: Version) -> Option<String> {
     rabbitmq(old, new)
 }
 
-pub(super) fn consul(old: Version, new: Version) -> Option<String> {
-    way(consul_stops(old, new))
-}
-
-fn way(stops: Option<Vec<impl ToString>>) -> Option<String> {
+pub(super) fn way(stops: Option<Vec<impl ToString>>) -> Option<String> {
     let stops: Vec<String> = stops.into_iter().flatten().map(|stop| stop.to_string()).collect();
     (!stops.is_empty()).then(|| format!("not possible in one step: upgrade first to {}", stops.join(", then to ")))
 }

@@ -13,7 +13,7 @@ impl<'a> Painter<'a, '_> {
                 Program::Haproxy => self.haproxy(id),
                 Program::Nginx => self.nginx(id),
                 Program::Consul => self.consul(id),
-                Program::Application | Program::Service => self.application(id),
+                _ => self.application(id),
             }
         }
     }
@@ -81,7 +81,7 @@ impl<'a> Painter<'a, '_> {
             };
             tell(What(ADDRESS, network), FactValue::Ip(*ip), claim.ip.span(), grade);
         }
-        let own_ports = !matches!(component.program, Program::Haproxy | Program::Nginx);
+        let own_ports = !component.program.is_proxy();
         for listen in &unit.listens {
             let name = system.listens[*listen].name.as_str();
             // Ports that are declared have their publishes with them.

@@ -10,8 +10,10 @@ pub const RULE: Rule = Rule {
     check: Check::Both(check),
 };
 
-/// Official images that other hosts may pull under such a name.
-const OFFICIAL: [&str; 4] = ["haproxy", "nginx", "rabbitmq", "consul"];
+/// Whether other hosts may pull an official image under this name.
+fn is_official(name: &str) -> bool {
+    Program::builtin().any(|program| program.word() == name)
+}
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
@@ -23,7 +25,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     }
     for haproxy in system.components.values().filter(|component| component.program == Program::Haproxy) {
         let name = haproxy.name.value.as_str();
-        let Some(version) = haproxy.release.version.known().filter(|_| OFFICIAL.contains(&name)) else { continue };
+        let Some(version) = haproxy.release.version.known().filter(|_| is_official(name)) else { continue };
         sink.finding(format!(
             "the image that hacc builds has the name of an official one: `library/{name}:{version}`"
         ))
@@ -46,7 +48,7 @@ fn in_files(context: &Context<'_>, sink: &mut Sink) {
         let image = &system.components[unit.component].release.image;
         let name = image.known().and_then(|image| image.split([':', '@']).next());
         let name = name.map(|name| name.strip_prefix("library/").unwrap_or(name));
-        let (Some(name), Some(keepalived)) = (name.filter(|name| OFFICIAL.contains(name)), service.keepalived) else {
+        let (Some(name), Some(keepalived)) = (name.filter(|name| is_official(name)), service.keepalived) else {
             continue;
         };
         sink.finding(format!("the official image `{name}` has no keepalived, which `{}` needs", unit.name.value))

@@ -40,11 +40,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let sizes = schema::range("rabbitmq", "memory");
     for claim in containers(context) {
         let Some(memory) = claim.memory.known() else { continue };
-        let needs = match program(system, claim.unit) {
-            Program::Rabbitmq => "a broker needs, such as \"2GiB\"",
-            Program::Haproxy | Program::Nginx => "a proxy needs, such as \"256MiB\"",
-            Program::Consul | Program::Application | Program::Service => "an instance needs",
-        };
+        let needs = program(system, claim.unit).info().memory_hint;
         if !sizes.contains(*memory) {
             // For Docker, zero means no limit.
             let happens = if *memory == 0 { "for Docker, zero means no limit" } else { NOT_CREATED };

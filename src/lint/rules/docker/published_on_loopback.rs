@@ -4,7 +4,7 @@ use crate::lint::clients::WayIn;
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, program, proxies};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
-use crate::system::{Component, Id, Program};
+use crate::system::{Component, Id, Program, Role};
 
 /// A component whose ports for clients are published only on 127.0.0.1.
 pub const RULE: Rule = Rule {
@@ -30,9 +30,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         .filter(|proxy| hops.end(proxy).is_some_and(|end| program(system, end.unit) == Program::Rabbitmq))
         .map(|proxy| system.units[proxy.unit].component)
         .collect();
-    // Consul asks its clients for no password: there 127.0.0.1 is right.
-    let others =
-        |(id, component): &(Id<Component>, &Component)| component.program != Program::Consul && !vips.contains(id);
+    // A registry asks its clients for no password: there 127.0.0.1 is right.
+    let others = |(id, component): &(Id<Component>, &Component)| {
+        component.program.info().role != Role::Registry && !vips.contains(id)
+    };
     for (id, component) in system.components.iter().filter(others) {
         let Some(WayIn::Host(publish)) = clients.way_in(id) else { continue };
         let publish = &system.publishes[publish];

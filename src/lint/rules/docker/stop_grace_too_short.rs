@@ -2,7 +2,7 @@ use rustc_hash::FxHashSet;
 
 use crate::lint::proxies::{component, containers, time};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
-use crate::system::{Component, Form, Id, Program};
+use crate::system::{Component, Form, Id};
 
 /// Docker kills a container that has not ended in time. A broker transfers its queue leaders and closes files; a
 /// balancer needs up to 3 s to release its VIPs.
@@ -19,24 +19,15 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         system.vrrps.values().map(|claim| system.units[claim.unit].component).collect();
     for claim in containers(context).filter(|claim| claim.stop_grace.is_written()) {
         let of = component(system, claim.unit);
-        let (least, note) = match of.program {
-            Program::Rabbitmq => (
-                30_000,
-                "the broker is killed while it transfers queue leaders and closes files: it has to repair them at the \
-                 next start, and clients lose unconfirmed messages",
-            ),
+        let (least, note) = match of.program.info().min_stop_grace {
+            Some(least) => least,
             // In files, keepalived sends its last advert at once.
-            Program::Haproxy if system.form == Form::Topology && vips.contains(&system.units[claim.unit].component) => {
-                (
-                    5_000,
-                    "no member has the VIP until the others miss the adverts: keepalived is killed before it can tell them \
+            None if system.form == Form::Topology && vips.contains(&system.units[claim.unit].component) => (
+                5_000,
+                "no member has the VIP until the others miss the adverts: keepalived is killed before it can tell them \
                  that it stops",
-                )
-            }
-            Program::Consul => {
-                (5_000, "the server is killed before it has left the cluster, which still counts it as a member")
-            }
-            _ => continue,
+            ),
+            None => continue,
         };
         let Some(grace) = claim.stop_grace.known().copied().filter(|grace| *grace < least) else { continue };
         let at = claim.stop_grace.span();

@@ -65,7 +65,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         .emit();
     }
     for (id, component) in system.components.iter() {
-        let has_clients = matches!(component.program, Program::Rabbitmq | Program::Consul);
+        let has_clients = component.program.is_store();
         let way = has_clients.then(|| clients.way_in(id)).flatten();
         if way != Some(WayIn::Bridge) {
             continue;

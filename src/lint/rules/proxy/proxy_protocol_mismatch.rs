@@ -35,7 +35,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             let listen = &system.listens[target.listen];
             let of = component(system, listen.unit);
             let reader = match program(system, listen.unit) {
-                Program::Haproxy | Program::Nginx => match hops.forwarding(target.listen) {
+                program if program.is_proxy() => match hops.forwarding(target.listen) {
                     // For some clients only.
                     Some(inner) if inner.accept_proxy.known().is_none() => continue,
                     Some(inner) => Reader {
@@ -58,8 +58,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                     }
                 }
                 // hacc does not know what the application understands.
-                Program::Application | Program::Service => continue,
-                Program::Consul => Reader { expects: false, span: of.name.span, name: format!("`{}`", of.name.value) },
+                program if program.is_foreign() => continue,
+                _ => Reader { expects: false, span: of.name.span, name: format!("`{}`", of.name.value) },
             };
             let Some(sends) = proxy.send_proxy.known().copied() else { continue };
             if sends == reader.expects {
