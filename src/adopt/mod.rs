@@ -23,9 +23,11 @@ pub mod keys;
 pub mod machines;
 mod names;
 pub mod nginx;
+mod problems;
 pub mod rabbitmq;
 pub mod shell;
 pub mod statements;
+mod template;
 pub mod yaml;
 
 use camino::Utf8PathBuf;

@@ -2,7 +2,7 @@
 
 use super::file::Directive;
 use super::parser::Parser;
-use crate::adopt::shell::problems::{clip, error};
+use crate::adopt::problems::{clip, error};
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
 

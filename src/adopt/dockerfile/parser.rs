@@ -3,7 +3,7 @@ use rustc_hash::FxHashMap;
 use super::errors;
 use super::file::{Directive, File, Instruction, Keyword, Stage};
 use super::variables::Scope;
-use crate::adopt::shell::problems::Problems;
+use crate::adopt::problems::Problems;
 use crate::adopt::shell::{Text, offset};
 use crate::diagnostic::Diagnostic;
 use crate::source::{BYTE_ORDER_MARK, Source, Span, Spanned};

@@ -24,8 +24,8 @@ use std::collections::BTreeSet;
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::adopt::haproxy::NO_LINE_FEED;
-use crate::adopt::haproxy::template::placeholder;
 use crate::adopt::json::REPEATED;
+use crate::adopt::template::placeholder;
 use crate::diagnostic::Diagnostic;
 use crate::source::limits::{ADOPTED_FILES, ADOPTED_TEXT, TEXT};
 use crate::source::{Encoding, Kind as SourceKind, SourceId, SourceMap, Span};

@@ -11,12 +11,10 @@
 mod branch;
 mod file;
 mod line;
-pub(in crate::adopt) mod problems;
 mod reader;
 mod refused;
 mod scan;
 mod section;
-pub(in crate::adopt) mod template;
 #[cfg(test)]
 mod tests;
 mod word;

@@ -1,8 +1,8 @@
 use super::branch::{BranchData, MAX_BRANCHES};
 use super::file::{File, LineData, NONE};
-use super::problems::Problems;
 use super::scan::{Piece, is_blank, piece};
 use super::section::begins_section;
+use crate::adopt::problems::Problems;
 use crate::diagnostic::Diagnostic;
 use crate::source::{BYTE_ORDER_MARK, Source};
 

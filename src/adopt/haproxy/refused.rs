@@ -1,10 +1,10 @@
 //! What HAProxy refuses, and how to correct it.
 
 use super::branch::MAX_BRANCHES;
-use super::problems::{clip, error};
 use super::reader::{MAX_WORDS, Reader};
 use super::scan::Fault;
-use super::template::is_template;
+use crate::adopt::problems::{clip, error};
+use crate::adopt::template::is_template;
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
 

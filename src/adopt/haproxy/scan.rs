@@ -10,7 +10,7 @@
 //! The end of the line, or a carriage return, ends the word in each column. The placeholder of a template, such as `{{ name }}`, is a part
 //! of a bare word, although HAProxy would split it at its blanks.
 
-use super::template::placeholder;
+use crate::adopt::template::placeholder;
 
 /// A piece of a word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

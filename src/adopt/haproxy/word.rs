@@ -2,7 +2,7 @@ use std::borrow::Cow;
 
 use super::file::File;
 use super::scan::{self, Piece, piece};
-use super::template::has_placeholder;
+use crate::adopt::template::has_placeholder;
 use crate::source::Span;
 
 /// A word of a line.

@@ -3,7 +3,7 @@
 use super::file::{DirectiveData, NONE, NOWHERE, Range, piece};
 use super::reader::{Reader, offset};
 use super::scan::{self, is_blank, takes_command};
-use crate::adopt::haproxy::template::placeholder;
+use crate::adopt::template::placeholder;
 
 /// How many blocks may be inside each other. Real configurations have up to five.
 pub const MAX_DEPTH: usize = 64;

@@ -7,7 +7,7 @@ use super::definition::DefinitionData;
 use super::expand::{Pending, Value};
 use super::file::{DirectiveData, File, NONE, NOWHERE, Origin, Range, piece};
 use super::scan::{self, Line, is_blank};
-use crate::adopt::haproxy::problems::Problems;
+use crate::adopt::problems::Problems;
 use crate::diagnostic::Diagnostic;
 use crate::source::{BYTE_ORDER_MARK, Source};
 

@@ -4,8 +4,8 @@ use super::blocks::{Frame, MAX_DEPTH, byte};
 use super::file::{NOWHERE, Range, piece, span};
 use super::reader::{Input, Reader, offset, range};
 use super::scan::Line;
-use crate::adopt::haproxy::problems::{clip, error};
-use crate::adopt::haproxy::template::is_template;
+use crate::adopt::problems::{clip, error};
+use crate::adopt::template::is_template;
 use crate::source::Span;
 
 /// How many bytes of a line keepalived reads, without its line feed.

@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 
-use crate::adopt::haproxy::template::placeholder;
+use crate::adopt::template::placeholder;
 
 /// A line of the text.
 #[derive(Clone, Copy, Debug)]

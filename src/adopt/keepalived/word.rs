@@ -2,7 +2,7 @@ use std::borrow::Cow;
 
 use super::file::{File, NOWHERE, Range};
 use super::scan::{self, starts_name};
-use crate::adopt::haproxy::template::has_placeholder;
+use crate::adopt::template::has_placeholder;
 use crate::source::Span;
 
 /// A name or an argument.

@@ -2,7 +2,7 @@
 
 use super::lexer::MAX_WORD;
 use super::parser::{Frame, MAX_DEPTH, Parser};
-use crate::adopt::shell::problems::{clip, error};
+use crate::adopt::problems::{clip, error};
 
 /// What follows from every error here.
 const EFFECT: &str = "nginx does not start with this file, and a reload keeps the old configuration";

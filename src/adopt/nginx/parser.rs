@@ -2,7 +2,7 @@ use super::file::{DirectiveData, File, NONE};
 use super::lexer::{Token, offset};
 use super::word::unquoted;
 use super::{lua, names};
-use crate::adopt::shell::problems::Problems;
+use crate::adopt::problems::Problems;
 use crate::diagnostic::Diagnostic;
 use crate::source::{Source, Span};
 

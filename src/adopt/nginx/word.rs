@@ -1,7 +1,7 @@
 use std::borrow::Cow;
 
 use super::file::File;
-use crate::adopt::haproxy::template::has_placeholder;
+use crate::adopt::template::has_placeholder;
 use crate::source::{Span, Spanned};
 
 /// A name or an argument.

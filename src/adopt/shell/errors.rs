@@ -1,8 +1,8 @@
 //! What the shell refuses, and how reading goes on.
 
 use super::parser::{Compound, CompoundKind, MAX_DEPTH, Parser};
-use super::problems::{Problems, clip, error};
 use super::script::{ItemData, PartKind};
+use crate::adopt::problems::{Problems, clip, error};
 use crate::source::{Source, Span};
 
 /// What follows from most errors here.

@@ -18,7 +18,6 @@ mod invocation;
 mod options;
 mod packages;
 mod parser;
-pub(in crate::adopt) mod problems;
 mod redirects;
 mod resolve;
 mod script;

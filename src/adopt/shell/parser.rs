@@ -1,10 +1,10 @@
 use super::errors::Cut;
-use super::problems::Problems;
 use super::script::{
     Assigned, AssignmentData, BlockData, BlockKind, CommandData, HeredocData, ItemData, NONE, Part, Script, Separator,
 };
 use super::text::{Text, offset};
 use super::variables;
+use crate::adopt::problems::Problems;
 use crate::diagnostic::Diagnostic;
 use crate::source::{Source, Span};
 

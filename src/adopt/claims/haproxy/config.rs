@@ -4,8 +4,8 @@ use rustc_hash::FxHashMap;
 
 use super::options::{Opt, Options};
 use super::settings::Settings;
-use crate::adopt::haproxy::template::has_placeholder;
 use crate::adopt::haproxy::{File, Line, Section, Word};
+use crate::adopt::template::has_placeholder;
 
 /// A `listen`, `frontend` or `backend`.
 #[derive(Debug)]

@@ -142,7 +142,7 @@ impl<'c> Config<'c> {
             }
         }
         out.push_str(rest);
-        certain &= !crate::adopt::haproxy::template::has_placeholder(&out);
+        certain &= !crate::adopt::template::has_placeholder(&out);
         (Cow::Owned(out), certain)
     }
 

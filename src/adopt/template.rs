@@ -10,7 +10,7 @@ use crate::source::Span;
 const MAX_LENGTH: usize = 256;
 
 /// How long the placeholder is that starts here. It ends in the same line.
-pub(in crate::adopt) fn placeholder(bytes: &[u8]) -> Option<usize> {
+pub fn placeholder(bytes: &[u8]) -> Option<usize> {
     let end = match bytes.get(..2)? {
         // Of several braces in a row, the last two.
         b"{{" if bytes.get(2) != Some(&b'{') => b"}}",
@@ -26,7 +26,7 @@ pub(in crate::adopt) fn placeholder(bytes: &[u8]) -> Option<usize> {
 }
 
 /// Whether a word contains a placeholder.
-pub(in crate::adopt) fn has_placeholder(word: &str) -> bool {
+pub fn has_placeholder(word: &str) -> bool {
     let bytes = word.as_bytes();
     // `(?<name>…)` is a group of a regular expression.
     let is_group = |at: usize| at > 0 && matches!(bytes[at - 1], b'?' | b'P');
@@ -53,7 +53,7 @@ fn is_named(bytes: &[u8]) -> bool {
 }
 
 /// The error for the first placeholder of a file.
-pub(in crate::adopt) fn is_template(span: Span, program: &str) -> Diagnostic {
+pub fn is_template(span: Span, program: &str) -> Diagnostic {
     error("this file is a template")
         .label(span, "another program replaces this")
         .note(format!("{program} refuses the file as it is, and hacc cannot check what it does not see"))

@@ -1,20 +1,19 @@
 //! The syntax errors of one text: how many are reported, and how a part of the text is quoted in them.
 
 use crate::diagnostic::Diagnostic;
-use crate::source::Span;
 
 /// How many syntax errors of one file are reported. A file with more of them is probably of another format.
-pub(in crate::adopt) const MAX_PROBLEMS: usize = 100;
+pub const MAX_PROBLEMS: usize = 100;
 
 /// The syntax errors of one text.
 #[derive(Debug, Default)]
-pub(in crate::adopt) struct Problems {
+pub struct Problems {
     list: Vec<Diagnostic>,
 }
 
 impl Problems {
-    /// Keeps the error that `make` builds. After too many errors, `make` is not called.
-    pub(in crate::adopt) fn push(&mut self, make: impl FnOnce() -> Diagnostic) {
+    /// Keeps the error that `make` builds, or only counts it if there are too many: then `make` is not called.
+    pub fn push(&mut self, make: impl FnOnce() -> Diagnostic) {
         // One more than is reported, to know that there are more.
         if self.list.len() <= MAX_PROBLEMS {
             self.list.push(make());
@@ -22,29 +21,27 @@ impl Problems {
     }
 
     /// The errors in the order of their places. If there are too many, the last one says so; `kind` names the expected format.
-    pub(in crate::adopt) fn finish(self, kind: &str) -> Vec<Diagnostic> {
-        let place = |problem: &Diagnostic| problem.labels.first().map_or(Span::NONE, |label| label.span);
+    pub fn finish(self, kind: &str) -> Vec<Diagnostic> {
         let mut list = self.list;
-        list.sort_by_key(place);
-        if let Some(next) = list.get(MAX_PROBLEMS).map(place) {
+        list.sort_by_key(|problem| problem.labels.first().map(|label| label.span));
+        if list.len() > MAX_PROBLEMS {
+            let next = list[MAX_PROBLEMS].labels.first().map(|label| label.span);
             list.truncate(MAX_PROBLEMS);
-            list.push(
-                error(format!("this file has more than {MAX_PROBLEMS} syntax errors: the rest is not shown"))
-                    .label(next, "the next error is here")
-                    .help(format!("check that this is {kind}")),
-            );
+            let more = error(format!("this file has more than {MAX_PROBLEMS} syntax errors: the rest is not shown"));
+            let more = next.into_iter().fold(more, |more, span| more.label(span, "the next error is here"));
+            list.push(more.help(format!("check that this is {kind}")));
         }
         list
     }
 }
 
 /// A syntax error without places.
-pub(in crate::adopt) fn error(message: impl Into<String>) -> Diagnostic {
+pub fn error(message: impl Into<String>) -> Diagnostic {
     Diagnostic::new("syntax", message)
 }
 
 /// A part of the text as it is quoted in a message: in one line, and at most 40 characters long.
-pub(in crate::adopt) fn clip(text: &str) -> String {
+pub fn clip(text: &str) -> String {
     const LIMIT: usize = 40;
     let mut out = String::new();
     for (n, c) in text.chars().enumerate() {
@@ -63,23 +60,24 @@ pub(in crate::adopt) fn clip(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::source::Span;
 
     #[test]
-    fn errors_are_sorted_and_limited() {
+    fn errors_are_in_the_order_of_their_places_and_limited() {
         let mut problems = Problems::default();
         for start in (0..200).rev() {
             problems.push(|| error("x").label(Span::new(start, start + 1), ""));
         }
-        let list = problems.finish("a HAProxy configuration");
+        let list = problems.finish("a shell script");
         assert_eq!(list.len(), MAX_PROBLEMS + 1);
         assert!(list[..MAX_PROBLEMS].is_sorted_by_key(|problem| problem.labels[0].span.start));
         assert!(list[MAX_PROBLEMS].message.contains("more than 100"));
-        assert_eq!(list[MAX_PROBLEMS].help.as_deref(), Some("check that this is a HAProxy configuration"));
+        assert_eq!(list[MAX_PROBLEMS].help.as_deref(), Some("check that this is a shell script"));
     }
 
     #[test]
     fn quoted_text_is_short_and_in_one_line() {
-        assert_eq!(clip("a\nb\u{202e}c"), "a\\u{a}b\\u{202e}c");
+        assert_eq!(clip("a\u{202e}b"), "a\\u{202e}b");
         assert_eq!(clip(&"é".repeat(50)), format!("{}…", "é".repeat(40)));
     }
 }
