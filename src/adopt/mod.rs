@@ -7,11 +7,16 @@
 //! statements all that they say, also what the system has no place for
 //! ```
 //!
-//! Each format has a folder of its own beside these. Its `read` turns a text into a tree in which every part has its place, and which
+//! These four stages ask the adapters in `ADAPTERS` about programs. Each program has one folder with its readers, `adapter`, `claims` and
+//! `statements`. Formats that programs share have their own folders.
+//!
+//! A format's `read` turns a text into a tree in which every part has its place, and which
 //! prints the same bytes again. A line that cannot be read costs that line, and what is not known is kept.
 
+mod adapter;
 pub mod claims;
 pub mod compose;
+pub mod consul;
 pub mod dockerfile;
 pub mod folder;
 pub mod haproxy;
@@ -19,7 +24,6 @@ pub mod hcl;
 pub mod hosts;
 pub mod json;
 pub mod keepalived;
-pub mod keys;
 pub mod machines;
 mod names;
 pub mod nginx;
@@ -32,12 +36,17 @@ pub mod yaml;
 
 use camino::Utf8PathBuf;
 
+use adapter::Adapter;
 use folder::{Folder, Mapping};
 use machines::Machines;
 
 use crate::source::SourceMap;
 use crate::system::System;
 use crate::world::World;
+
+/// Every program whose files hacc reads. Where two of them fit a file or a container, the first one wins.
+static ADAPTERS: &[&Adapter] =
+    &[&haproxy::ADAPTER, &keepalived::ADAPTER, &nginx::ADAPTER, &rabbitmq::ADAPTER, &consul::ADAPTER];
 
 /// The cluster that all files below `paths` describe together. Their texts are added to `sources`.
 pub fn system(world: &dyn World, paths: &[Utf8PathBuf], sources: &mut SourceMap) -> System {
@@ -62,4 +71,9 @@ pub fn read(world: &dyn World, paths: &[Utf8PathBuf], map: &[Mapping], sources: 
     machines.assign(&folder);
     let system = claims::build(&folder, &machines);
     Adopted { folder, machines, system }
+}
+
+/// Whether a word is in a list with blanks between its words.
+fn among(list: &str, word: &str) -> bool {
+    list.split_ascii_whitespace().any(|known| known == word)
 }

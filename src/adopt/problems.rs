@@ -5,6 +5,9 @@ use crate::diagnostic::Diagnostic;
 /// How many syntax errors of one file are reported. A file with more of them is probably of another format.
 pub const MAX_PROBLEMS: usize = 100;
 
+/// The code of the error that HAProxy has only since 2.3; before, it starts.
+pub const NO_LINE_FEED: &str = "no-line-feed";
+
 /// The syntax errors of one text.
 #[derive(Debug, Default)]
 pub struct Problems {

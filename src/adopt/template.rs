@@ -6,6 +6,9 @@ use super::problems::error;
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
 
+/// The message with which a reader reports a template. The folder then skips the file.
+pub const IS_TEMPLATE: &str = "this file is a template";
+
 /// How many bytes a placeholder may have. Without a limit, a long line of `{` would be searched again and again.
 const MAX_LENGTH: usize = 256;
 
@@ -54,7 +57,7 @@ fn is_named(bytes: &[u8]) -> bool {
 
 /// The error for the first placeholder of a file.
 pub fn is_template(span: Span, program: &str) -> Diagnostic {
-    error("this file is a template")
+    error(IS_TEMPLATE)
         .label(span, "another program replaces this")
         .note(format!("{program} refuses the file as it is, and hacc cannot check what it does not see"))
         .help("give hacc the file that is made from the template")

@@ -10,7 +10,7 @@ use crate::adopt::statements::{Concern, Keys, Reading};
 use crate::diff::LeftOut;
 use crate::secrecy::{Cover, covered};
 use crate::source::{SourceMap, Span};
-use crate::system::{Program, System};
+use crate::system::System;
 
 /// The most characters of a statement that are shown.
 const LONGEST: usize = 120;
@@ -38,10 +38,7 @@ pub(super) fn left_out(
     let mut left: Vec<Left> =
         missing.map(|of| Left { concern: of.concern, at: of.at, said: of.said, note: of.note }).collect();
     for member in &files.dropped {
-        let note = match member.program {
-            Program::Consul => "a topology has only the servers of Consul: keep this client as it is",
-            _ => "this nginx forwards nothing: keep it as it is",
-        };
+        let note = member.unsupported(&adopted.folder).unwrap_or("keep it as it is");
         for used in &member.files {
             let (at, said) = (adopted.folder.files[used.file].span, Some("the whole file".to_owned()));
             left.push(Left { concern: Concern::Traffic, at, said, note });

@@ -3,10 +3,10 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::adopt::Adopted;
-use crate::adopt::claims::is_consul_server;
 use crate::adopt::folder::{Folder, Tree};
+use crate::adopt::keepalived::{only_finds_haproxy, process_of};
 use crate::adopt::machines::{Machines, Member};
-use crate::adopt::statements::{only_finds_haproxy, plugins_of, process_of, queue_types};
+use crate::adopt::rabbitmq::{plugins_of, queue_types};
 use crate::releases::newest;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Origin, PluginClaim, Program, ReleaseClaim, System, Value};
@@ -19,12 +19,7 @@ const LAST_MINOR: u32 = 40;
 pub(super) fn sort_out(folder: &Folder, machines: &mut Machines, foreign: &FxHashSet<&str>) -> Vec<Member> {
     let mut dropped = Vec::new();
     for mut member in std::mem::take(&mut machines.members) {
-        let mut trees = member.files.iter().map(|used| &folder.files[used.file].tree);
-        let forwards = trees.any(|tree| matches!(tree, Tree::Nginx(file) if file.named("proxy_pass").next().is_some()));
-        if (member.program == Program::Nginx && !forwards)
-            || (member.program == Program::Consul && !is_consul_server(folder, &member))
-            || foreign.contains(member.name.value.as_str())
-        {
+        if member.unsupported(folder).is_some() || foreign.contains(member.name.value.as_str()) {
             if member.service.is_none() {
                 dropped.push(member);
                 continue;

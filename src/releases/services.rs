@@ -154,3 +154,6 @@ pub fn tls_versions(version: Version, minimum: Option<TlsVersion>) -> Vec<&'stat
         vec!["tlsv1.2"]
     }
 }
+
+/// Ports on which brokers usually offer AMQP, also several on one machine. No plugin listens there.
+pub const AMQP_PORTS: std::ops::RangeInclusive<i64> = 5_670..=5_699;

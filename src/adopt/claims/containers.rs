@@ -6,8 +6,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Builder;
 use super::networks::fact;
+use crate::adopt::Adapter;
 use crate::adopt::compose::{Port, PortRange, Service, Setting, Text};
-use crate::releases::SERVICES;
 use crate::source::Span;
 use crate::system::{
     ContainerClaim, Fact, Host, Id, ListenClaim, Origin, Program, PublishClaim, Transport, Unit, Value,
@@ -81,14 +81,7 @@ impl<'f> Builder<'f> {
     fn unnamed(&mut self, unit: Id<Unit>, port: i64, from: Span) -> Id<ListenClaim> {
         let program = self.system.components[self.system.units[unit].component].program;
         // Without files, the programs have their usual ports.
-        let usual = match (program, port) {
-            (Program::Consul, 8_300) => Some("server"),
-            (Program::Consul, 8_301) => Some("serf"),
-            (Program::Consul, 8_500) => Some("http"),
-            (Program::Consul, 8_600) => Some("dns"),
-            (Program::Rabbitmq, _) => SERVICES.iter().find(|of| of.port == port).map(|of| of.name),
-            _ => None,
-        };
+        let usual = (Adapter::of(program).port_name)(port);
         self.listen(ListenClaim {
             unit,
             name: usual.map_or_else(|| port.to_string(), str::to_owned),
@@ -134,10 +127,9 @@ fn tcp_ports(service: &Service) -> impl Iterator<Item = &Port> {
 
 fn container(unit: Id<Unit>, program: Program, service: &Service) -> ContainerClaim {
     let files = service.ulimits.iter().find(|limit| limit.name.written() == "nofile");
-    // HAProxy raises its own limit as far as it may.
-    let files = files.and_then(|limit| match program {
-        Program::Haproxy => limit.hard.as_ref().or(limit.soft.as_ref()),
-        _ => limit.soft.as_ref().or(limit.hard.as_ref()),
+    let files = files.and_then(|limit| {
+        let (soft, hard) = (limit.soft.as_ref(), limit.hard.as_ref());
+        if Adapter::of(program).raises_file_limit { hard.or(soft) } else { soft.or(hard) }
     });
     let deploy = service.deploy.as_ref();
     let memory = service.limits.memory.as_ref().or_else(|| deploy?.limits.memory.as_ref());

@@ -3,44 +3,41 @@
 //! Every value keeps the place where it is written. What is not written has the default of its program, and what cannot be known is
 //! [unresolved](crate::system::Value::Unresolved): no rule concludes from it.
 
-mod closed;
+pub(super) mod closed;
 mod commands;
-mod consul;
 mod containers;
-pub(super) mod haproxy;
 mod hosts;
-mod keepalived;
-mod keys;
 mod lookups;
 mod names;
 mod networks;
-pub(super) mod nginx;
 pub(crate) mod own;
 mod problems;
-mod rabbitmq;
 mod scripts;
 mod served;
-mod servers;
+pub(super) mod servers;
 mod services;
 mod shells;
 #[cfg(test)]
 mod tests;
-mod units;
-mod web;
-
-pub use consul::is_consul_server;
+pub(super) mod units;
+pub(super) mod web;
 
 use std::net::IpAddr;
 
 use rustc_hash::FxHashMap;
 
-use crate::adopt::folder::{File, Folder};
+use crate::adopt::Adapter;
+use crate::adopt::dockerfile;
+use crate::adopt::folder::{File, Folder, Tree};
 use crate::adopt::machines::{Machines, Member};
+use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    Coverage, Fact, Form, Host, Id, ListenClaim, Secret, SecretId, Segment, SegmentKind, System, Unit, secret_fact,
+    Coverage, Fact, Form, Happens, Host, Id, ListenClaim, Secret, SecretId, Segment, SegmentKind, System, Unit,
+    secret_fact,
 };
 use crate::values::{SecretForm, SecretSource};
+use closed::{Closed, Destination, Ports};
 use names::Names;
 use servers::Wanted;
 
@@ -58,48 +55,75 @@ pub fn build_whole(folder: &Folder, machines: &Machines) -> System {
 
 fn claims(mut builder: Builder<'_>) -> System {
     let (folder, machines) = (builder.folder, builder.machines);
-    let brokers = rabbitmq::Brokers::of(folder, machines);
+    let mut passes: Vec<_> = Adapter::sidecars_first().map(|of| (of.claims)(folder, machines)).collect();
     builder.hosts();
-    builder.units(&brokers);
+    builder.units(&passes);
     builder.networks();
     builder.addresses();
     for (member, unit) in machines.members.iter().zip(builder.units.clone()) {
-        builder.keepalived(member, unit);
-        builder.haproxy(member, unit);
-        builder.nginx(member, unit);
-        builder.consul(member, unit);
+        for pass in &mut passes {
+            pass.member(&mut builder, member, unit);
+        }
     }
-    builder.consul_clusters();
     builder.lookups();
-    builder.keys();
     builder.shells();
     builder.commands();
     builder.own();
-    builder.brokers(&brokers);
-    builder.vrrp_networks();
-    builder.added();
+    // Sidecars end last, when all about the programs beside them is known.
+    for pass in passes.iter_mut().rev() {
+        pass.finish(&mut builder);
+    }
     builder.containers();
     builder.services();
     builder.served();
     builder.servers();
-    builder.closed();
-    builder.problems();
+    builder.closed(&passes);
+    builder.problems(&passes);
     builder.system.allows.clone_from(&folder.allows);
     builder.system
 }
 
-struct Builder<'f> {
-    folder: &'f Folder,
-    machines: &'f Machines,
-    system: System,
+/// One program's pass over a folder, with its own state. The methods are called in this order.
+pub(super) trait ClaimPass<'f> {
+    /// The number of the first member in the cluster of this one, if the program's files prove its clusters.
+    fn cluster_of(&self, _member: usize) -> Option<usize> {
+        None
+    }
+
+    /// Adds the claims of one member. It is called for the members of all programs.
+    fn member(&mut self, _builder: &mut Builder<'f>, _member: &'f Member, _unit: Id<Unit>) {}
+
+    /// Adds the claims that need all members.
+    fn finish(&mut self, _builder: &mut Builder<'f>) {}
+
+    /// For each destination, the member of this program that certainly does not listen there.
+    fn closed_ports(&self, _: &Builder<'f>, _: &Ports, _: &[Destination]) -> Vec<Option<Closed>> {
+        Vec::new()
+    }
+
+    /// Whether a problem in the file with this number affects the program, if that depends on its release.
+    fn happens(&self, _builder: &Builder<'f>, _problem: &Diagnostic, _file: usize) -> Option<Happens> {
+        None
+    }
+}
+
+impl ClaimPass<'_> for () {}
+
+type Passes<'f> = [Box<dyn ClaimPass<'f> + 'f>];
+
+/// The system under construction, and what all programs share.
+pub(super) struct Builder<'f> {
+    pub folder: &'f Folder,
+    pub machines: &'f Machines,
+    pub system: System,
     /// Whether the claims are for an import.
-    whole: bool,
+    pub whole: bool,
     /// The hosts of the machines, in their order.
     hosts: Vec<Id<Host>>,
     /// The units of the members, in their order.
-    units: Vec<Id<Unit>>,
+    pub units: Vec<Id<Unit>>,
     /// The network between the machines.
-    lan: Id<Segment>,
+    pub lan: Id<Segment>,
     /// The networks of projects: by the number of the project and the key.
     networks: FxHashMap<(usize, String), Id<Segment>>,
     /// The networks of Docker by their names.
@@ -109,19 +133,13 @@ struct Builder<'f> {
     /// Hosts by their addresses.
     hosts_at: FxHashMap<IpAddr, Vec<Id<Host>>>,
     /// Who answers at an address or a name.
-    names: Names,
+    pub names: Names,
     /// Passwords and the like that are written in files: equal ones are one secret.
     secrets: FxHashMap<String, SecretId>,
     /// Forwards whose servers are not known yet.
-    wanted: Vec<Wanted>,
+    pub wanted: Vec<Wanted>,
     /// Ports to which proxies connect, and which may be closed.
-    destinations: Vec<closed::Destination>,
-    /// VRRP instances whose networks are not known yet.
-    speakers: Vec<keepalived::Speaker<'f>>,
-    /// What scripts tell about the commands of keepalived.
-    scripts: keepalived::Scripts,
-    /// What Dockerfiles tell about releases of HAProxy.
-    releases: haproxy::Releases,
+    pub destinations: Vec<Destination>,
 }
 
 impl<'f> Builder<'f> {
@@ -153,20 +171,34 @@ impl<'f> Builder<'f> {
             secrets: FxHashMap::default(),
             wanted: Vec::new(),
             destinations: Vec::new(),
-            speakers: Vec::new(),
-            scripts: keepalived::Scripts::of(folder),
-            releases: haproxy::Releases::of(folder),
         }
     }
 
     /// The files that a member uses, in the order in which its programs read them.
-    fn files_of(&self, member: &'f Member) -> impl Iterator<Item = &'f File> + use<'f> {
+    pub fn files_of(&self, member: &'f Member) -> impl Iterator<Item = &'f File> + use<'f> {
         let folder = self.folder;
         member.files.iter().map(|used| &folder.files[used.file])
     }
 
+    /// The Dockerfile of a member's image, if it is in the folder.
+    pub fn dockerfile(&self, member: &Member) -> Option<&dockerfile::File> {
+        let (project, service) = member.service?;
+        let build = self.folder.projects[project].model.services[service].build.as_ref()?;
+        let name = match &build.dockerfile {
+            Some(name) => name.known()?,
+            None => "Dockerfile",
+        };
+        let path = build.path.as_ref()?.join(name);
+        // `./nginx` is `nginx`.
+        let parts = path.components().filter(|part| part.as_str() != ".");
+        let path: camino::Utf8PathBuf = parts.collect();
+        // They are in the order of their paths.
+        let n = self.folder.files.binary_search_by(|file| file.path.cmp(&path)).ok()?;
+        if let Tree::Dockerfile(file) = &self.folder.files[n].tree { Some(file) } else { None }
+    }
+
     /// A port on which a unit listens.
-    fn listen(&mut self, claim: ListenClaim) -> Id<ListenClaim> {
+    pub fn listen(&mut self, claim: ListenClaim) -> Id<ListenClaim> {
         let unit = claim.unit;
         let id = self.system.listens.push(claim);
         self.system.units[unit].listens.push(id);
@@ -174,7 +206,7 @@ impl<'f> Builder<'f> {
     }
 
     /// The secret that is written here: its value is never shown, but compared.
-    fn secret(&mut self, value: &str, span: Span) -> Fact<String> {
+    pub fn secret(&mut self, value: &str, span: Span) -> Fact<String> {
         self.system.secret_places.push(span);
         let id = *self.secrets.entry(value.to_owned()).or_insert_with(|| {
             self.system.secrets.push(Secret {

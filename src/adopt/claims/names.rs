@@ -21,7 +21,7 @@ type Attached = (Id<Unit>, Id<Segment>);
 
 /// Everything that answers, by address and by name. Of two things with one name none is certain: `None`.
 #[derive(Default)]
-pub(super) struct Names {
+pub(in crate::adopt) struct Names {
     /// The ports in each space.
     ports: FxHashMap<(Space, i64), Id<ListenClaim>>,
     /// Published ports.
@@ -216,7 +216,7 @@ impl Builder<'_> {
     }
 
     /// The container that has this name or address on a network of `from`, whatever its ports are.
-    pub(super) fn container_at(&self, from: Id<Unit>, host: &str) -> Option<Id<Unit>> {
+    pub(in crate::adopt) fn container_at(&self, from: Id<Unit>, host: &str) -> Option<Id<Unit>> {
         let here = &self.system.units[from];
         let mut segments = here.addresses.iter().map(|claim| self.system.addresses[*claim].segment);
         if let Ok(ip) = host.parse::<IpAddr>() {
@@ -232,13 +232,13 @@ impl Builder<'_> {
     }
 
     /// The first member of the VIP with this address.
-    pub(super) fn holder_of(&self, host: &str) -> Option<Id<Unit>> {
+    pub(in crate::adopt) fn holder_of(&self, host: &str) -> Option<Id<Unit>> {
         let claim = self.names.vips.get(&host.parse().ok()?)?.first()?;
         Some(self.system.vrrps[*claim].unit)
     }
 
     /// The machine that has this name or address. If no file tells whose address it is, `called` is the name that others give it.
-    pub(super) fn machine_at(&self, host: &str, called: &str) -> Option<Id<Host>> {
+    pub(in crate::adopt) fn machine_at(&self, host: &str, called: &str) -> Option<Id<Host>> {
         let by_name = |name: &str| self.names.machines.get(name).copied().flatten();
         let Ok(ip) = host.parse::<IpAddr>() else { return by_name(host) };
         if ip.is_loopback() || self.names.containers.contains_key(&ip) || self.names.vips.contains_key(&ip) {

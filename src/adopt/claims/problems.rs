@@ -2,19 +2,17 @@
 
 use rustc_hash::FxHashSet;
 
-use super::Builder;
 use super::scripts::started;
+use super::{Builder, Passes};
 use crate::adopt::compose::NO_VARIABLE;
-use crate::adopt::folder::{File, HARMLESS, Kind, UNREADABLE};
-use crate::adopt::haproxy::NO_LINE_FEED;
+use crate::adopt::folder::{File, FileType, HARMLESS, Tree, UNREADABLE};
 use crate::adopt::json::REPEATED;
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
 use crate::system::{Coverage, Happens, ProblemClaim};
-use crate::values::Version;
 
-impl Builder<'_> {
-    pub(super) fn problems(&mut self) {
+impl<'f> Builder<'f> {
+    pub(super) fn problems(&mut self, passes: &Passes<'f>) {
         let mut missing = Vec::new();
         let started = started(self.folder, self.machines);
         for problem in &self.folder.problems {
@@ -24,66 +22,49 @@ impl Builder<'_> {
                 continue;
             }
             let file = problem.labels.first().and_then(|label| self.folder.file_at(label.span));
-            let (refused, effect) = match file.map(|file| file.kind) {
+            let (refused, effect) = match file.map(|file| &file.tree) {
                 // hacc reads the common part of shells; only those of a member are certainly run by one of them.
-                Some(Kind::Shell) if !self.is_used(problem) => continue,
-                Some(Kind::Keepalived | Kind::Hosts | Kind::Hostname) => {
+                Some(Tree::Shell(_)) if !self.is_used(problem) => continue,
+                _ if file.is_some_and(|file| file.kind.is_lenient) => {
                     (problem.code == UNREADABLE, "the program ignores this part of the file")
                 }
                 _ if problem.code == NO_VARIABLE => {
                     (false, "Compose takes the value for a part of the name: the container lacks the variable")
                 }
-                Some(Kind::Dockerfile) => (true, "Docker does not build the image"),
-                Some(Kind::Shell) => (true, "the shell stops here"),
-                Some(Kind::Compose) | None => (true, "Docker Compose refuses the file: no container of it starts"),
+                Some(Tree::Dockerfile(_)) => (true, "Docker does not build the image"),
+                Some(Tree::Shell(_)) => (true, "the shell stops here"),
+                Some(Tree::Compose) | None => (true, "Docker Compose refuses the file: no container of it starts"),
                 Some(_) => (true, "the program does not start with this file"),
             };
             let refused = refused && problem.code != REPEATED;
             let mut text = problem.clone();
             text.note.get_or_insert_with(|| effect.to_owned().into());
             text.help.get_or_insert("correct this place, or remove it".into());
-            let happens = file.map_or(Happens::Yes, |file| self.happens(problem, file, &started));
+            let happens = file.map_or(Happens::Yes, |file| self.happens(problem, file, &started, passes));
             self.system.problems.push(ProblemClaim { refused, happens, text });
         }
         self.system.coverage = Coverage::Open { missing };
     }
 
-    /// A file that includes itself; `refused`: the effect, if the program does not start.
-    pub(super) fn circle(&mut self, at: Span, refused: Option<&'static str>) {
+    /// A file that includes itself; `refused`: whether the program does not start.
+    pub(in crate::adopt) fn circle(&mut self, at: Span, refused: bool, effect: &'static str) {
         let text = Diagnostic::new("include-circle", "this file includes itself")
             .label(at, "leads back to this line")
-            .note(refused.unwrap_or("keepalived reads it again and again, until it can open no more files"))
+            .note(effect)
             .help("remove this line, or the one that includes this file");
-        self.system.problems.push(ProblemClaim { refused: refused.is_some(), happens: Happens::Yes, text });
+        self.system.problems.push(ProblemClaim { refused, happens: Happens::Yes, text });
     }
 
     /// Whether the program that reads this file has the problem; `started`: the scripts that are.
-    fn happens(&self, problem: &Diagnostic, file: &File, started: &FxHashSet<usize>) -> Happens {
+    fn happens(&self, problem: &Diagnostic, file: &File, started: &FxHashSet<usize>, passes: &Passes<'f>) -> Happens {
         let number = self.folder.files.partition_point(|other| other.span.start < file.span.start);
-        if file.kind == Kind::Shell {
+        if file.kind == FileType::SHELL {
             return if started.contains(&number) { Happens::Yes } else { Happens::Later };
         }
         if problem.code == HARMLESS {
             return Happens::Later;
         }
-        if problem.code != NO_LINE_FEED {
-            return Happens::Yes;
-        }
-        let members = self.machines.members.iter().zip(&self.units);
-        let readers = members.filter(|(member, _)| member.files.iter().any(|used| used.file == number));
-        let releases: Vec<_> = readers.map(|(member, unit)| self.haproxy_release(member, *unit)).collect();
-        let since = |release: &Option<Version>| release.is_some_and(|release| release.at_least(2, 3, 0));
-        if releases.iter().any(since) {
-            Happens::Yes
-        } else if !releases.is_empty() && !releases.contains(&None) {
-            Happens::Later
-        } else {
-            // It is probably for another HAProxy of the folder, whose mount depends on a variable.
-            let members = self.machines.members.iter().zip(&self.units);
-            let all = members.filter_map(|(member, unit)| self.haproxy_release(member, *unit)).map(Some);
-            let newest = all.max().flatten();
-            if newest.is_some() && !since(&newest) { Happens::Later } else { Happens::Unknown }
-        }
+        passes.iter().find_map(|pass| pass.happens(self, problem, number)).unwrap_or(Happens::Yes)
     }
 
     fn is_used(&self, problem: &Diagnostic) -> bool {

@@ -5,24 +5,18 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::adopt::compose::{Service, Text};
 use crate::adopt::dockerfile::{self, Keyword};
 use crate::adopt::folder::{Folder, Tree};
-use crate::adopt::haproxy::Line;
 use crate::adopt::machines::Machines;
 
 /// Files and folders whose scripts an image starts automatically: `docker-entrypoint.sh`, `docker-entrypoint.d`, `cont-init.d`.
 const BY_THE_IMAGE: [&str; 3] = ["entrypoint", "cont-init.d", "services.d"];
 
-/// The numbers of the scripts that a service, a Dockerfile, keepalived or HAProxy starts, also through other scripts.
+/// The numbers of the scripts that a service, a Dockerfile or a configuration starts, also through other scripts.
 pub(super) fn started(folder: &Folder, machines: &Machines) -> FxHashSet<usize> {
     let mut named: FxHashSet<&str> = FxHashSet::default();
     for file in &folder.files {
         match &file.tree {
-            Tree::Keepalived(file) => named.extend(names(file.print())),
-            Tree::Haproxy(file) => {
-                let lines = file.lines().filter(|line| line.keyword() == "external-check");
-                named.extend(lines.flat_map(Line::words).flat_map(|word| names(word.raw())));
-            }
             Tree::Dockerfile(file) => named.extend(commands(file).flat_map(names)),
-            _ => {}
+            tree => named.extend((file.kind.commands)(tree).into_iter().flat_map(names)),
         }
     }
     let services = folder.projects.iter().flat_map(|project| &project.model.services);

@@ -6,11 +6,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Builder;
 use super::names::Names;
+use crate::adopt::Adapter;
 use crate::adopt::folder::Tree;
 use crate::system::{Fact, Id, ListenClaim, Origin, Program, Transport, Unit, Value};
-
-/// The ports for management and metrics. Another image than the official one does not show its plugins; hacc's brokers have both.
-const OF_EVERY_BROKER: [i64; 2] = [15_672, 15_692];
 
 impl Builder<'_> {
     /// Gives applications the ports to which proxies connect: `expose` is optional. Servers elsewhere get the addresses of their names.
@@ -42,8 +40,8 @@ impl Builder<'_> {
                 let unit = self.container_at(from, host).or_else(|| by_name.get(host).copied().flatten());
                 let program = |unit: &Id<Unit>| self.system.components[self.system.units[*unit].component].program;
                 let may_listen = |unit: &Id<Unit>| match program(unit) {
-                    Program::Rabbitmq => OF_EVERY_BROKER.contains(&port),
-                    other => other == Program::Application,
+                    Program::Application => true,
+                    other => Adapter::of(other).implied_ports.contains(&port),
                 };
                 match unit.filter(may_listen) {
                     Some(unit) if added.insert((unit, port)) => {

@@ -8,7 +8,7 @@ use crate::source::Spanned;
 use crate::system::{Elsewhere, Fact, ForwardClaim, Id, ProxyClaim, ServerAddressClaim, ServerClaim};
 
 /// A forward whose servers are known by their addresses only.
-pub(super) struct Wanted {
+pub(in crate::adopt) struct Wanted {
     /// The forward, without targets.
     pub forward: Id<ForwardClaim>,
     /// Its settings, without servers.
@@ -18,7 +18,7 @@ pub(super) struct Wanted {
 }
 
 /// A server as a proxy names it.
-pub(super) struct Server {
+pub(in crate::adopt) struct Server {
     /// Its name; for a program that has no such names, its address.
     pub name: Spanned<String>,
     /// Its address or host name.

@@ -36,14 +36,12 @@ impl Builder<'_> {
                 let path = mount.path.as_ref().filter(|path| project.missing.contains(*path))?;
                 Some(Spanned::new(path.to_string(), mount.source.as_ref()?.span))
             });
-            let keepalived = member.files.iter().find(|used| self.folder.files[used.file].kind == Kind::Keepalived);
+            let keepalived = member.files.iter().find(|used| self.folder.files[used.file].kind.is_sidecar);
             let writable = service.volumes.iter().filter(|mount| !mount.read_only).map(|mount| mount.target.span);
             let own = |place: &Span| {
                 let mut used = member.files.iter().filter(|used| used.from == *place);
                 // The image of RabbitMQ writes into its own folders.
-                used.any(|used| {
-                    matches!(self.folder.files[used.file].kind, Kind::Haproxy | Kind::Keepalived | Kind::Nginx)
-                })
+                used.any(|used| self.folder.files[used.file].kind.is_for_proxy())
             };
             let writable = writable.filter(own).collect();
             let cut: Vec<_> = service.environment.iter().filter_map(cut).collect();
@@ -105,7 +103,7 @@ impl Builder<'_> {
     fn unseen(&self, member: &Member) -> Vec<Spanned<Program>> {
         let Some((p, s)) = member.service else { return Vec::new() };
         let service = &self.folder.projects[p].model.services[s];
-        let has_config = member.files.iter().any(|used| self.folder.files[used.file].kind == Kind::Keepalived);
+        let has_config = member.files.iter().any(|used| self.folder.files[used.file].kind.is_sidecar);
         if !has_config || service.pid.is_some() {
             return Vec::new();
         }
@@ -122,14 +120,13 @@ impl Builder<'_> {
             let others = self.machines.members.iter().filter(|other| other.service.is_some_and(|of| of.0 == p));
             let mut others = others.filter(|other| !other.is_guess && other.service != member.service);
             // keepalived alone counts as a balancer too.
-            let kind = if program == Program::Haproxy { Kind::Haproxy } else { Kind::Nginx };
-            let has_config = |other: &Member| other.files.iter().any(|used| self.folder.files[used.file].kind == kind);
+            let is_own = |kind: Kind| kind.program == Some(program) && !kind.is_sidecar;
+            let has_config = |other: &Member| other.files.iter().any(|used| is_own(self.folder.files[used.file].kind));
             others
                 .find(|other| other.program == program && has_config(other))
                 .map(|other| Spanned::new(program, other.name.span))
         };
-        let all = [Program::Haproxy, Program::Nginx].into_iter();
-        all.filter(|program| !is_here(program.word())).filter_map(elsewhere).collect()
+        Program::proxies().filter(|program| !is_here(program.word())).filter_map(elsewhere).collect()
     }
 
     /// Where scripts start themselves, because they are mounted over the program that they call.
@@ -176,7 +173,7 @@ fn health(member: &Member, service: &Service) -> Fact<bool> {
     let image = service.image.as_ref().and_then(Text::known).unwrap_or("");
     let name = image.split([':', '@']).next().unwrap_or("");
     let official = name.strip_prefix("library/").unwrap_or(name);
-    let official = official == member.program.word() || official == "hashicorp/consul";
+    let official = official == member.program.word() || official == member.program.info().image.0;
     if official && service.build.is_none() && member.program != Program::Application {
         return Fact::usual(false);
     }

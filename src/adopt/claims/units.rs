@@ -2,9 +2,8 @@
 
 use rustc_hash::FxHashMap;
 
-use super::Builder;
 use super::networks::fact;
-use super::rabbitmq::Brokers;
+use super::{Builder, Passes};
 use crate::adopt::compose::Service;
 use crate::adopt::machines::{Member, stem};
 use crate::releases::{Published, newest, published};
@@ -15,8 +14,8 @@ use crate::values::Version;
 /// What members of one component have in common.
 #[derive(PartialEq, Eq, Hash)]
 enum Role {
-    /// The first broker of their cluster.
-    Broker(usize),
+    /// The first member of their cluster.
+    Cluster(usize),
     Other {
         /// Whether they are containers, and the row of their machines.
         place: (bool, usize),
@@ -36,15 +35,15 @@ impl Builder<'_> {
     }
 
     /// Members with one program, one image and one role are a component: such as a pair of balancers.
-    /// Which brokers are a cluster, their files prove.
-    pub(super) fn units(&mut self, brokers: &Brokers<'_>) {
+    /// A program whose files prove its clusters decides itself.
+    pub(super) fn units(&mut self, passes: &Passes<'_>) {
         let mut roles: FxHashMap<Role, Id<Component>> = FxHashMap::default();
         for (number, member) in self.machines.members.iter().enumerate() {
             let service = member.service.map(|(p, s)| &self.folder.projects[p].model.services[s]);
             let release = release(member, service);
             let row = self.machines.machines[member.machine].row;
-            let role = if member.program == Program::Rabbitmq {
-                Role::Broker(brokers.first_of(number))
+            let role = if let Some(first) = passes.iter().find_map(|pass| pass.cluster_of(number)) {
+                Role::Cluster(first)
             } else {
                 Role::Other {
                     place: (member.service.is_some(), row),
@@ -97,7 +96,7 @@ impl Builder<'_> {
 }
 
 /// The release that an image has by its tag.
-pub(super) fn release(member: &Member, service: Option<&Service>) -> ReleaseClaim {
+pub(in crate::adopt) fn release(member: &Member, service: Option<&Service>) -> ReleaseClaim {
     let absent = || Fact::absent();
     let is_built = member.base.is_some() || service.is_some_and(|service| service.build.is_some());
     let built = is_built.then_some(&member.base);
@@ -115,7 +114,7 @@ pub(super) fn release(member: &Member, service: Option<&Service>) -> ReleaseClai
 }
 
 /// The release in the tag of an image of `program`. An image of another name can have numbers of its own.
-pub(super) fn version(program: Program, image: &str, at: Span) -> Option<Fact<Version>> {
+pub(in crate::adopt) fn version(program: Program, image: &str, at: Span) -> Option<Fact<Version>> {
     let word = program.word();
     let (name, tag) = image.split('@').next()?.rsplit_once(':')?;
     if program == Program::Application || name.rsplit('/').next() != Some(word) || tag.contains('/') {

@@ -8,14 +8,14 @@ use crate::system::{Id, ListenClaim, Unit};
 use crate::values::{ERROR_STATUSES, ErrorPage};
 
 /// A port for plain HTTP that only redirects to HTTPS, and the host names for which it does.
-pub(super) struct Redirect {
+pub(in crate::adopt) struct Redirect {
     pub listen: Id<ListenClaim>,
     pub names: Vec<String>,
 }
 
 impl Builder<'_> {
     /// Gives each port that redirects to one with TLS: one with the same names, if there is one.
-    pub(super) fn redirects(&mut self, unit: Id<Unit>, redirects: &[Redirect]) {
+    pub(in crate::adopt) fn redirects(&mut self, unit: Id<Unit>, redirects: &[Redirect]) {
         // The ports of this unit were added last. They stay in this order, so that the first one is at the end.
         let own: Vec<_> = self.system.proxies.iter().rev().take_while(|(_, proxy)| proxy.unit == unit).collect();
         let mut known: FxHashSet<Id<ListenClaim>> = own.iter().filter_map(|(_, proxy)| proxy.redirect).collect();
@@ -50,7 +50,7 @@ fn first(numbers: &mut Vec<usize>, taken: &[bool]) -> Option<usize> {
 }
 
 /// Adds a page for a status, unless there is one, or hacc has none for it.
-pub(super) fn add_page(pages: &mut Vec<ErrorPage>, status: Spanned<&str>, file: Spanned<String>) {
+pub(in crate::adopt) fn add_page(pages: &mut Vec<ErrorPage>, status: Spanned<&str>, file: Spanned<String>) {
     let Ok(code) = status.value.parse::<i64>() else { return };
     let known = ERROR_STATUSES.iter().any(|(known, _)| *known == code);
     if known && pages.iter().all(|page| page.status.value != code) {

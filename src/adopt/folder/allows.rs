@@ -8,17 +8,6 @@ use crate::source::{Source, Span};
 use crate::syntax::{after_hacc, allow_comment, looks_like_allow, strip_word};
 use crate::system::{Allow, Scope};
 
-/// What begins a comment in a file of this kind. Formats without comments are accepted in `hacc.kdl`.
-const fn marks(kind: Kind) -> &'static [&'static str] {
-    match kind {
-        Kind::Definitions | Kind::Cookie | Kind::Hostname => &[],
-        Kind::Keepalived => &["#", "!"],
-        Kind::RabbitmqTerms | Kind::Plugins => &["%"],
-        Kind::Consul => &["#", "//"],
-        _ => &["#"],
-    }
-}
-
 /// A comment that speaks of hacc.
 struct Comment<'t> {
     mark: &'static str,
@@ -35,7 +24,7 @@ struct Comment<'t> {
 
 /// Reads the allows of a text; what is wrong with one is an error.
 pub(super) fn allows(kind: Kind, source: &Source, errors: &mut Vec<Diagnostic>) -> Vec<Allow> {
-    let (text, marks) = (source.text(), marks(kind));
+    let (text, marks) = (source.text(), kind.comments);
     let mut places: Vec<usize> =
         ["hacc", "Hacc", "HACC"].iter().flat_map(|word| memmem::find_iter(text.as_bytes(), word)).collect();
     if places.is_empty() || marks.is_empty() {

@@ -2,8 +2,8 @@
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use super::Kind;
 use super::walk::for_people;
+use super::{FileType, Kind};
 use crate::suggest::closest;
 
 /// One statement about a file, or about all files below a folder.
@@ -44,13 +44,14 @@ impl Mapping {
         if user == Some("") || (kind.is_empty() && user.is_none()) {
             return Err(form.to_owned());
         }
+        let names = || FileType::all().map(|kind| kind.name);
         let take = match kind {
             "" => None,
             "none" => Some(Take::Never),
-            word => Some(Take::As(Kind::named(word).ok_or_else(|| {
-                let near = closest(word, Kind::names());
+            word => Some(Take::As(FileType::all().find(|kind| kind.name == word).ok_or_else(|| {
+                let near = closest(word, names());
                 near.map_or_else(
-                    || format!("`{word}` is no kind of file: {}, none", Kind::names().collect::<Vec<_>>().join(", ")),
+                    || format!("`{word}` is no kind of file: {}, none", names().collect::<Vec<_>>().join(", ")),
                     |near| format!("`{word}` is no kind of file; did you mean `{near}`?"),
                 )
             })?)),

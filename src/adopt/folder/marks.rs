@@ -17,17 +17,7 @@ pub(crate) const ONLY_CR: &str = "the lines of the file end with CR alone";
 pub(super) fn problem(kind: Kind, source: &Source, encoding: Encoding) -> Option<Diagnostic> {
     let first = source.text().strip_prefix(BYTE_ORDER_MARK)?.lines().next().unwrap_or_default().trim();
     let is_wide = matches!(encoding, Encoding::Utf16Le | Encoding::Utf16Be);
-    let (code, note) = match kind {
-        Kind::Haproxy => ("syntax", "HAProxy does not start with this file, and a reload keeps the old configuration"),
-        Kind::Keepalived if is_wide => (UNREADABLE, "keepalived understands no line of it: this machine holds no VIP"),
-        Kind::Keepalived if first.is_empty() || first.starts_with(['!', '#']) => {
-            (HARMLESS, "keepalived logs an unknown keyword and goes on, but `keepalived -t` refuses the file")
-        }
-        Kind::Keepalived => {
-            ("syntax", "keepalived does not know the first keyword with it, and ignores its whole block")
-        }
-        _ => return None,
-    };
+    let (code, note) = (kind.byte_order_mark)(first, is_wide)?;
     let message = if is_wide { "the file is in UTF-16" } else { "the file starts with a byte order mark" };
     let length = u32::try_from(BYTE_ORDER_MARK.len_utf8()).ok()?;
     let problem = Diagnostic::new(code, message)
@@ -40,16 +30,16 @@ pub(super) fn problem(kind: Kind, source: &Source, encoding: Encoding) -> Option
 /// The text as an editor shows it, and whether its lines end with CR alone. Each byte keeps its place.
 pub(super) fn with_line_feeds(kind: Kind, text: String) -> (String, bool) {
     let inner = text.trim_end();
-    if matches!(kind, Kind::Keepalived | Kind::RabbitmqConf) && !inner.contains('\n') && inner.contains('\r') {
+    if kind.needs_line_feeds.is_some() && !inner.contains('\n') && inner.contains('\r') {
         (text.replace('\r', "\n"), true)
     } else {
         (text, false)
     }
 }
 
-/// What the program makes of line ends of only CR: both end a line at LF.
+/// What the program makes of line ends of only CR.
 pub(super) fn line_ends(kind: Kind, source: &Source) -> Diagnostic {
-    let program = if kind == Kind::Keepalived { "keepalived" } else { "RabbitMQ" };
+    let program = kind.needs_line_feeds.unwrap_or_default();
     Diagnostic::new(UNREADABLE, ONLY_CR)
         .label(Span::new(source.base(), source.base()), "editors show several lines")
         .note(format!("{program} reads the whole file as one line, so its settings do not apply"))

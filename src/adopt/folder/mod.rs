@@ -3,10 +3,10 @@
 //! Nothing is guessed: a file whose program is not certain is left out, and [`Folder::skipped`] says so.
 
 mod allows;
-mod cookies;
 mod kind;
 mod map;
 mod marks;
+mod mounted;
 mod name;
 mod overlays;
 mod own;
@@ -17,31 +17,30 @@ mod tests;
 mod tree;
 mod undefined;
 mod walk;
-mod words;
-
-use std::collections::BTreeSet;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use crate::adopt::haproxy::NO_LINE_FEED;
 use crate::adopt::json::REPEATED;
-use crate::adopt::template::placeholder;
+use crate::adopt::problems::NO_LINE_FEED;
+use crate::adopt::template::IS_TEMPLATE;
 use crate::diagnostic::Diagnostic;
 use crate::source::limits::{ADOPTED_FILES, ADOPTED_TEXT, TEXT};
 use crate::source::{Encoding, Kind as SourceKind, SourceId, SourceMap, Span};
 use crate::system::Allow;
 use crate::world::World;
 
-pub use kind::Kind;
+pub use kind::{FileType, Kind};
 pub use map::{Mapping, Take};
 pub(crate) use marks::ONLY_CR;
 pub(super) use marks::{HARMLESS, UNREADABLE};
 pub use projects::Project;
+pub(super) use recognise::{LINES, MANUAL, Sample, Syntax, Verdict, first_word};
 pub use tree::Tree;
+pub(super) use tree::wrap;
 
 use name::Name;
 use own::Own;
-use recognise::{OTHER, Verdict, recognise};
+use recognise::{OTHER, recognise};
 use walk::Found;
 
 /// The files of one or more folders, read.
@@ -80,6 +79,18 @@ pub struct File {
     pub user: Option<String>,
     /// What it says.
     pub tree: Tree,
+}
+
+impl File {
+    /// Whether a command in it has this text.
+    pub fn mentions(&self, text: &str) -> bool {
+        (self.kind.commands)(&self.tree).iter().any(|command| command.contains(text))
+    }
+
+    /// The folder that contains it.
+    pub fn parent(&self) -> &Utf8Path {
+        self.path.parent().unwrap_or(Utf8Path::new(""))
+    }
 }
 
 /// A file or a folder that was not read.
@@ -125,16 +136,16 @@ impl Folder {
     pub fn read_as(world: &dyn World, paths: &[Utf8PathBuf], map: &[Mapping], sources: &mut SourceMap) -> Self {
         let mut folder = Self::default();
         let found = walk::files(world, paths, &mut folder.skipped);
-        let cookies = cookies::mounted(world, &found);
-        folder.with(world, found, (map, &cookies), sources)
+        let mounted = mounted::kinds(world, &found);
+        folder.with(world, found, (map, &mounted), sources)
     }
 
-    /// Reads these files. `cookies`: those that are Erlang cookies, whatever their names are.
+    /// Reads these files.
     fn with(
         self,
         world: &dyn World,
         found: Vec<Found>,
-        (map, cookies): (&[Mapping], &BTreeSet<Utf8PathBuf>),
+        (map, mounted): (&[Mapping], &mounted::ByMount),
         sources: &mut SourceMap,
     ) -> Self {
         let mut folder = self;
@@ -149,7 +160,7 @@ impl Folder {
                 folder.skipped.push(Skipped { path: found.path, why, failed: true });
                 break;
             }
-            match taken(world, &found, &names, &map, cookies.contains(&found.path)) {
+            match taken(world, &found, &names, &map, mounted.get(&found.path).copied()) {
                 Ok((kind, why, text)) => {
                     size += text.0.len();
                     let user = map::said(&map, &found.path, |mapping| mapping.user.clone());
@@ -178,9 +189,8 @@ impl Folder {
             self.skipped.push(Skipped { path, why, failed: true });
             return;
         };
-        let (tree, problems) = Tree::read(kind, sources.get(source));
-        let is_unfilled = kind == Kind::Nginx && !problems.is_empty() && has_tags(sources.get(source).text());
-        if is_unfilled || problems.iter().any(is_template) {
+        let (tree, problems) = (kind.read)(sources.get(source));
+        if problems.iter().any(is_template) {
             self.skipped.push(Skipped { path, why: TEMPLATE.to_owned(), failed: false });
             return;
         }
@@ -206,27 +216,11 @@ fn beside(world: &dyn World, found: &[Found]) -> Vec<Utf8PathBuf> {
 
 /// The readers report placeholders of templates: what stands in their place is in no file.
 fn is_template(problem: &Diagnostic) -> bool {
-    problem.message == "this file is a template"
-}
-
-/// Whether a line that is no comment has a tag of Jinja, Go or ERB. In quotes, nginx takes them as text.
-fn has_tags(text: &str) -> bool {
-    text.lines().filter_map(|line| line.split(['#', '"', '\'']).next()).any(|line| {
-        let line = line.as_bytes();
-        memchr::memchr2_iter(b'{', b'<', line).any(|at| placeholder(&line[at..]).is_some())
-    })
+    problem.message == IS_TEMPLATE
 }
 
 fn in_templates(path: &Utf8Path) -> bool {
     path.parent().is_some_and(|folder| folder.ends_with("templates"))
-}
-
-/// Whether a `keepalived.conf` has variables as values, such as `interface $interface`, and defines none: a script fills them in.
-fn has_variables(text: &str) -> bool {
-    let lines = || text.lines().filter_map(|line| line.split(['#', '!', '"', '\'']).next()).map(str::trim);
-    let is_variable = |word: &str| word.strip_prefix('$').is_some_and(|name| name.starts_with(char::is_alphabetic));
-    lines().flat_map(str::split_whitespace).any(is_variable)
-        && !lines().any(|line| line.starts_with('$') && line.contains('='))
 }
 
 /// What a file is, how hacc knows, and its text.
@@ -238,14 +232,16 @@ fn taken(
     found: &Found,
     names: &[Utf8PathBuf],
     map: &[Mapping],
-    is_cookie: bool,
+    by_mount: Option<(Kind, &'static str)>,
 ) -> Result<(Kind, &'static str, Text), (String, bool)> {
     let path = &found.path;
     match map::said(map, path, |mapping| mapping.take) {
         Some(Take::Never) => return Err(("--map leaves it out".to_owned(), false)),
         Some(Take::As(kind)) => return Ok((kind, "--map says so", text(world, path)?)),
-        None if is_cookie => return Ok((Kind::Cookie, "a service has it as its cookie", text(world, path)?)),
         None => {}
+    }
+    if let Some((kind, why)) = by_mount {
+        return Ok((kind, why, text(world, path)?));
     }
     if found.in_folder {
         if path.file_name() == Some(own::NAME) {
@@ -269,7 +265,7 @@ fn taken(
         let whole = start.len() < LOOK_AT;
         let start = beginning(start);
         match recognise(path, &start, whole) {
-            Verdict::Is(Kind::Keepalived, _) if in_templates(path) && has_variables(&start) => {
+            Verdict::Is(kind, _) if in_templates(path) && (kind.is_template)(&start) => {
                 return Err((TEMPLATE.to_owned(), false));
             }
             Verdict::Not(why) => return Err((why.to_owned(), false)),

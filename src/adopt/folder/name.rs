@@ -2,6 +2,8 @@
 
 use camino::{Utf8Path, Utf8PathBuf};
 
+use crate::adopt::{ADAPTERS, among};
+
 /// The name of a file, without endings that people and programs add.
 #[derive(Debug)]
 pub(super) struct Name {
@@ -69,134 +71,14 @@ const ENDINGS: [(&[&str], &str); 3] = [
 ];
 
 /// Endings of the source of programs.
-const SOURCES: [&str; 14] =
-    ["cs", "ex", "go", "java", "js", "kt", "lua", "mjs", "php", "pl", "py", "rb", "scala", "ts"];
-
-/// Parts of the names of sources that register instances: `RegisterServiceListener.php`, `consul.js`.
-const REGISTERS: [&str; 3] = ["consul", "discovery", "regist"];
+const SOURCES: &str = "cs ex go java js kt lua mjs php pl py rb scala ts";
 
 /// Endings of files that no program of a cluster reads.
-const FOREIGN: [&str; 115] = [
-    "7z",
-    "adoc",
-    "avi",
-    "beam",
-    "bin",
-    "bmp",
-    "bz2",
-    "c",
-    "cc",
-    "cer",
-    "class",
-    "cmake",
-    "cpp",
-    "crt",
-    "cs",
-    "csr",
-    "css",
-    "csv",
-    "dat",
-    "db",
-    "deb",
-    "der",
-    "diff",
-    "doc",
-    "docx",
-    "dot",
-    "drawio",
-    "erl",
-    "ex",
-    "exe",
-    "exs",
-    "gif",
-    "go",
-    "gradle",
-    "gz",
-    "h",
-    "hpp",
-    "hs",
-    "htm",
-    "html",
-    "ico",
-    "iml",
-    "ini",
-    "ipynb",
-    "iso",
-    "jar",
-    "java",
-    "jpeg",
-    "jpg",
-    "js",
-    "jsonl",
-    "jsx",
-    "kdl",
-    "key",
-    "kt",
-    "less",
-    "lock",
-    "log",
-    "lua",
-    "m4",
-    "map",
-    "markdown",
-    "md",
-    "mjs",
-    "mk",
-    "mod",
-    "mov",
-    "mp3",
-    "mp4",
-    "ndjson",
-    "o",
-    "odt",
-    "p12",
-    "parquet",
-    "patch",
-    "pdf",
-    "pem",
-    "pfx",
-    "php",
-    "pid",
-    "pl",
-    "plist",
-    "png",
-    "pptx",
-    "properties",
-    "proto",
-    "ps1",
-    "pub",
-    "puml",
-    "py",
-    "pyc",
-    "rb",
-    "rpm",
-    "rs",
-    "rst",
-    "scala",
-    "scss",
-    "so",
-    "sql",
-    "sqlite",
-    "sum",
-    "svg",
-    "swift",
-    "tar",
-    "tf",
-    "tfvars",
-    "tgz",
-    "toml",
-    "ts",
-    "tsv",
-    "tsx",
-    "ttf",
-    "vue",
-    "woff",
-    "woff2",
-];
-
-/// Programs whose files have examples with names like `docker-compose.example.yml`.
-const PROGRAMS: [&str; 8] =
-    ["docker-compose", "compose", "haproxy", "keepalived", "nginx", "rabbitmq", "definitions", "consul"];
+const FOREIGN: &str = "7z adoc avi beam bin bmp bz2 c cc cer class cmake cpp crt cs csr css csv dat db deb der \
+    diff doc docx dot drawio erl ex exe exs gif go gradle gz h hpp hs htm html ico iml ini ipynb iso jar java jpeg \
+    jpg js jsonl jsx kdl key kt less lock log lua m4 map markdown md mjs mk mod mov mp3 mp4 ndjson o odt p12 parquet \
+    patch pdf pem pfx php pid pl plist png pptx properties proto ps1 pub puml py pyc rb rpm rs rst scala scss so sql \
+    sqlite sum svg swift tar tf tfvars tgz toml ts tsv tsx ttf vue woff woff2";
 
 impl Name {
     pub(super) fn of(path: &Utf8Path) -> Self {
@@ -207,7 +89,9 @@ impl Name {
             unused = unused.or(Some(why));
         }
         let words = || plain.split(|c: char| !c.is_alphanumeric());
-        if PROGRAMS.iter().any(|program| plain.starts_with(program))
+        // Examples also have names like `docker-compose.example.yml`.
+        let prefixes = ADAPTERS.iter().flat_map(|of| of.file_prefixes.split_whitespace().chain([of.name]));
+        if prefixes.chain(["docker-compose", "compose"]).any(|prefix| plain.starts_with(prefix))
             && let Some(why) = words().find_map(|word| {
                 let (_, why) =
                     ENDINGS[1..].iter().find(|(endings, _)| endings[..2].contains(&word) || word == "template")?;
@@ -217,6 +101,7 @@ impl Name {
             unused = unused.or(Some(why));
         }
         let ending = plain.rsplit_once('.').map_or("", |(_, ending)| ending);
+        let sources = || ADAPTERS.iter().flat_map(|of| of.source_words.split_whitespace());
         let format = match ending {
             // Programs in other languages, which may write a configuration.
             _ if ["jenkinsfile", "makefile", "rakefile", "vagrantfile"].contains(&plain.as_str()) => Format::Foreign,
@@ -225,8 +110,8 @@ impl Name {
             "hcl" => Format::Hcl,
             "sh" | "bash" => Format::Shell,
             "txt" | "text" => Format::Notes,
-            _ if SOURCES.contains(&ending) && REGISTERS.iter().any(|word| plain.contains(word)) => Format::Source,
-            _ if FOREIGN.binary_search(&ending).is_ok() => Format::Foreign,
+            _ if among(SOURCES, ending) && sources().any(|word| plain.contains(word)) => Format::Source,
+            _ if among(FOREIGN, ending) => Format::Foreign,
             _ => Format::Open,
         };
         // `haproxy.cfg.txt`, as editors of Windows save it.
@@ -268,7 +153,6 @@ mod tests {
 
     #[test]
     fn names_of_copies_examples_and_templates() {
-        assert!(FOREIGN.is_sorted());
         for (name, plain, unused) in [
             ("HAProxy.cfg", "haproxy.cfg", None),
             ("haproxy.cfg.bak", "haproxy.cfg", Some(COPY)),

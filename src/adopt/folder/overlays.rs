@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashSet;
 
-use super::{File, Kind};
+use super::{File, FileType};
 use crate::adopt::compose::{self, Files, Request, Service};
 
 /// Words in the names of files that are not for the cluster that serves.
@@ -15,7 +15,7 @@ const TRIALS: [&str; 8] = ["ci", "debug", "dev", "development", "local", "overri
 /// that for production.
 pub(super) fn of<'f>(files: &'f [File], open: &mut dyn Files) -> BTreeMap<&'f Utf8Path, usize> {
     let mut folders: BTreeMap<&Utf8Path, Vec<usize>> = BTreeMap::new();
-    for (n, file) in files.iter().enumerate().filter(|(_, file)| file.kind == Kind::Compose) {
+    for (n, file) in files.iter().enumerate().filter(|(_, file)| file.kind == FileType::COMPOSE) {
         folders.entry(file.path.parent().unwrap_or(Utf8Path::new(""))).or_default().push(n);
     }
     let has = |n: usize, words: &[&str]| {

@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashMap;
 
-use super::{File, Kind, overlays, undefined};
+use super::{File, FileType, overlays, undefined};
 use crate::adopt::compose::{self, Files, Request};
 use crate::diagnostic::Diagnostic;
 use crate::source::{Kind as SourceKind, Source, SourceId, SourceMap};
@@ -38,13 +38,13 @@ pub(super) fn read(
     let mut is_default = Vec::new();
     let mut done = vec![false; files.len()];
     for n in 0..files.len() {
-        if done[n] || files[n].kind != Kind::Compose {
+        if done[n] || files[n].kind != FileType::COMPOSE {
             continue;
         }
         let folder = files[n].path.parent().unwrap_or(Utf8Path::new(""));
         let default = compose::default_files(folder, |path| numbers.contains_key(path.as_str()));
         let number = |path: &Utf8PathBuf| numbers.get(path.as_str()).copied();
-        let together = default.iter().filter_map(number).filter(|n| files[*n].kind == Kind::Compose);
+        let together = default.iter().filter_map(number).filter(|n| files[*n].kind == FileType::COMPOSE);
         let together: Vec<usize> = together.chain(overlays.get(folder).copied()).collect();
         is_default.push(together.contains(&n));
         let together = if together.contains(&n) { together } else { vec![n] };
@@ -85,7 +85,7 @@ fn missing(world: &dyn World, files: &[File], home: &Utf8Path, project: &compose
         let has_neighbour = || {
             let after = files.partition_point(|file| file.path.as_path() < folder);
             let below = files[after..].iter().take_while(|file| file.path.starts_with(folder));
-            below.take(MOST).any(|file| file.path.parent() == Some(folder) && file.kind != Kind::Compose)
+            below.take(MOST).any(|file| file.path.parent() == Some(folder) && file.kind != FileType::COMPOSE)
         };
         let is_written = |folder: &Utf8Path| folder != home && written.iter().any(|path| path.as_path() == folder);
         let is_made = || {

@@ -7,7 +7,7 @@ fn read(files: &[(&str, &[u8])], paths: &[&str], map: &[&str]) -> Vec<(String, S
     let paths: Vec<Utf8PathBuf> = paths.iter().map(Into::into).collect();
     let map: Vec<Mapping> = map.iter().map(|text| Mapping::parse(text).unwrap()).collect();
     let folder = Folder::read_as(&world, &paths, &map, &mut SourceMap::new());
-    let files = folder.files.iter().map(|file| (file.path.to_string(), format!("{:?}", file.kind)));
+    let files = folder.files.iter().map(|file| (file.path.to_string(), file.kind.name.to_owned()));
     files.chain(folder.skipped.iter().map(|skipped| (skipped.path.to_string(), skipped.why.clone()))).collect()
 }
 
@@ -15,57 +15,57 @@ const KEEPALIVED: &[u8] = b"! lb1\nvrrp_instance VI_1 {\n    virtual_router_id 5
 
 #[test]
 fn every_kind_is_recognised_by_its_content() {
-    use Kind::{
-        Compose, Consul, Cookie, Definitions, Dockerfile, Haproxy, Hostname, Hosts, Keepalived, Nginx, Plugins,
-        RabbitmqConf, RabbitmqEnv, RabbitmqTerms, Shell,
-    };
     for (path, text, kind) in [
-        ("master.conf", "! x\nvrpp_instance VI_1 {\n virtual_router_id 51\n}\n", Some(Keepalived)),
-        ("lb.cfg", "global\n    daemon\ndefaults\n    mode tcp\n", Some(Haproxy)),
-        ("conf.d/10-web", "backend web\n    server a 10.0.0.1:80 check\n", Some(Haproxy)),
-        ("sites-enabled/shop.example.com", "server {\n  listen 80;\n}\n", Some(Nginx)),
-        ("x.conf", "upstream a { server 10.0.0.1:80; }\n", Some(Nginx)),
-        ("snippets/proxy", "proxy_set_header Host $host; # x\nproxy_http_version 1.1;\n", Some(Nginx)),
-        ("servers.conf", "server 10.0.0.1:80 weight=1;\n", Some(Nginx)),
-        ("10-defaults.conf", "## x\nlisteners.tcp.default = 5672\nlog.console = true\n", Some(RabbitmqConf)),
-        ("rabbitmq/x.conf", "log.console = true\n", Some(RabbitmqConf)),
+        ("master.conf", "! x\nvrpp_instance VI_1 {\n virtual_router_id 51\n}\n", Some("keepalived")),
+        ("lb.cfg", "global\n    daemon\ndefaults\n    mode tcp\n", Some("haproxy")),
+        ("conf.d/10-web", "backend web\n    server a 10.0.0.1:80 check\n", Some("haproxy")),
+        ("sites-enabled/shop.example.com", "server {\n  listen 80;\n}\n", Some("nginx")),
+        ("x.conf", "upstream a { server 10.0.0.1:80; }\n", Some("nginx")),
+        ("snippets/proxy", "proxy_set_header Host $host; # x\nproxy_http_version 1.1;\n", Some("nginx")),
+        ("servers.conf", "server 10.0.0.1:80 weight=1;\n", Some("nginx")),
+        ("10-defaults.conf", "## x\nlisteners.tcp.default = 5672\nlog.console = true\n", Some("rabbitmq.conf")),
+        ("rabbitmq/x.conf", "log.console = true\n", Some("rabbitmq.conf")),
         ("app.conf", "log.console = true\n", None),
         ("sysctl.conf", "net.core.somaxconn = 1024\n", None),
         ("my.cnf", "[mysqld]\nport = 3306\n", None),
         ("www.conf", "; PHP-FPM\n[www]\nuser = www-data\nlisten = 9000\npm = dynamic\n", None),
         ("pool.d/shop", "user = www-data\nlisten = 127.0.0.1:9000\n", None),
-        ("advanced.config", "%% x\n[\n  {rabbit, [{tcp_listeners, [5672]}]}\n].\n", Some(RabbitmqTerms)),
-        ("rabbitmq-env.conf", "NODENAME=rabbit@mq1\n", Some(RabbitmqEnv)),
-        ("plugins", "[rabbitmq_management,rabbitmq_shovel].\n", Some(Plugins)),
-        ("export.json", "{\"users\": [], \"rabbit_version\": \"3.13\"}", Some(Definitions)),
-        ("definitions.json", "{\"queues\": [], \"policies\": []}", Some(Definitions)),
+        ("advanced.config", "%% x\n[\n  {rabbit, [{tcp_listeners, [5672]}]}\n].\n", Some("advanced.config")),
+        ("rabbitmq-env.conf", "NODENAME=rabbit@mq1\n", Some("rabbitmq-env.conf")),
+        ("plugins", "[rabbitmq_management,rabbitmq_shovel].\n", Some("enabled_plugins")),
+        ("export.json", "{\"users\": [], \"rabbit_version\": \"3.13\"}", Some("definitions")),
+        ("definitions.json", "{\"queues\": [], \"policies\": []}", Some("definitions")),
         ("package.json", "{\"name\": \"x\", \"services\": {}}", None),
-        ("server.json", "{\"bootstrap_expect\": 3, \"datacenter\": \"dc1\"}", Some(Consul)),
-        ("consul/web.json", "{\"service\": {\"name\": \"web\"}}", Some(Consul)),
-        ("agent.hcl", "datacenter = \"dc1\"\nretry_join = [\"a\"]\n", Some(Consul)),
+        ("server.json", "{\"bootstrap_expect\": 3, \"datacenter\": \"dc1\"}", Some("consul")),
+        ("consul/web.json", "{\"service\": {\"name\": \"web\"}}", Some("consul")),
+        ("agent.hcl", "datacenter = \"dc1\"\nretry_join = [\"a\"]\n", Some("consul")),
         ("nomad.hcl", "datacenter = \"dc1\"\ndata_dir = \"/x\"\nserver {\n}\n", None),
-        ("3/.erlang.cookie", "XXGQZI0GOIUETCEJIQDM", Some(Cookie)),
-        ("3/hosts", "127.0.0.1 localhost\n::1 ip6\n172.200.7.x mq3\n", Some(Hosts)),
+        ("3/.erlang.cookie", "XXGQZI0GOIUETCEJIQDM", Some("cookie")),
+        ("3/hosts", "127.0.0.1 localhost\n::1 ip6\n172.200.7.x mq3\n", Some("hosts")),
         ("inventory/hosts", "[web]\n10.0.0.1 ansible_user=x\n", None),
-        ("3/hostname", "mq3", Some(Hostname)),
-        ("join", "#!/usr/bin/env bash\nrabbitmqctl stop_app\n", Some(Shell)),
-        ("join.sh", "rabbitmqctl stop_app\n", Some(Shell)),
+        ("3/hostname", "mq3", Some("hostname")),
+        ("join", "#!/usr/bin/env bash\nrabbitmqctl stop_app\n", Some("shell")),
+        ("join.sh", "rabbitmqctl stop_app\n", Some("shell")),
         ("run", "#!/usr/bin/env python3\n", None),
-        ("Dockerfile.lb", "ARG X\nFROM haproxy:3.2\n", Some(Dockerfile)),
-        ("build/image", "FROM haproxy:3.2\nRUN apk add keepalived\n", Some(Dockerfile)),
-        ("stack.yml", "x-a: &a\n  image: b\nservices:\n  # x\n  mq1:\n    image: rabbitmq\n", Some(Compose)),
-        ("docker-compose.prod.yml", "include:\n  - a.yml\n", Some(Compose)),
+        ("Dockerfile.lb", "ARG X\nFROM haproxy:3.2\n", Some("dockerfile")),
+        ("build/image", "FROM haproxy:3.2\nRUN apk add keepalived\n", Some("dockerfile")),
+        ("stack.yml", "x-a: &a\n  image: b\nservices:\n  # x\n  mq1:\n    image: rabbitmq\n", Some("compose")),
+        ("docker-compose.prod.yml", "include:\n  - a.yml\n", Some("compose")),
         ("config/services.yaml", "services:\n  _defaults:\n    autowire: true\n  App\\Foo:\n    class: X\n", None),
         (".gitlab-ci.yml", "services:\n  - docker:dind\nbuild:\n  image: x\n", None),
         ("README.md", "vrrp_instance VI_1 {\n", None),
         ("notes.txt", "vrrp_instance VI_1 {\n", None),
-        ("haproxy.cfg.txt", "global\n daemon\n", Some(Haproxy)),
+        ("haproxy.cfg.txt", "global\n daemon\n", Some("haproxy")),
         ("odd.conf", "topology \"x\"\nhaproxy \"lb\" {\n server 1;\n}\n", None),
         ("named.conf", "options {\n directory \"/x\";\n};\nzone \"a\" { type master; };\n", None),
-        ("haproxy.cfg", "", Some(Haproxy)),
+        ("haproxy.cfg", "", Some("haproxy")),
     ] {
-        assert_eq!(Kind::of(path.into(), text), kind, "{path}");
-        assert_eq!(Kind::of(path.into(), &format!("\u{FEFF}{}", text.replace('\n', "\r\n"))), kind, "{path}");
+        assert_eq!(FileType::of(path.into(), text).map(|of| of.name), kind, "{path}");
+        assert_eq!(
+            FileType::of(path.into(), &format!("\u{FEFF}{}", text.replace('\n', "\r\n"))).map(|of| of.name),
+            kind,
+            "{path}"
+        );
     }
 }
 
@@ -87,10 +87,10 @@ fn what_is_not_in_use_is_left_out_with_a_reason() {
         &[],
     );
     let is = |path: &str| found.iter().find(|(found, _)| found == path).map(|(_, is)| is.as_str());
-    assert_eq!(is("c/lb1/keepalived.conf"), Some("Keepalived"));
+    assert_eq!(is("c/lb1/keepalived.conf"), Some("keepalived"));
     assert_eq!(is("c/lb1/keepalived.conf.bak"), Some("a copy: no program reads it under this name"));
     assert_eq!(is("c/lb1/keepalived.conf.backup"), Some("a copy of the file beside it"));
-    assert_eq!(is("c/lb2/keepalived.conf.backup"), Some("Keepalived"));
+    assert_eq!(is("c/lb2/keepalived.conf.backup"), Some("keepalived"));
     assert_eq!(is("c/lb3/keepalived.conf"), Some("a template: hacc reads the file that is made from it"));
     assert_eq!(is("c/.git"), Some("the history of a repository"));
     assert_eq!(is("c/out"), Some("hacc wrote these files: it checks their topology"));
@@ -101,9 +101,9 @@ fn what_is_not_in_use_is_left_out_with_a_reason() {
 #[test]
 fn a_file_that_was_named_is_read_whatever_its_name() {
     let files: &[(&str, &[u8])] = &[("a/keepalived.conf.bak", KEEPALIVED), ("a/x.txt", b"global\n")];
-    assert_eq!(read(files, &["./a/keepalived.conf.bak"], &[])[0].1, "Keepalived");
+    assert_eq!(read(files, &["./a/keepalived.conf.bak"], &[])[0].1, "keepalived");
     let mapped = read(files, &["a"], &["a/x.txt=haproxy", "a/keepalived.conf.bak=none"]);
-    assert_eq!(mapped[0], ("a/x.txt".to_owned(), "Haproxy".to_owned()));
+    assert_eq!(mapped[0], ("a/x.txt".to_owned(), "haproxy".to_owned()));
     assert_eq!(mapped[1].1, "--map leaves it out");
 }
 
@@ -112,7 +112,7 @@ fn the_encoding_of_a_comment_changes_nothing() {
     let text = "! für\r\nvrrp_instance VI_1 {\r\n    virtual_router_id 51\r\n}\r\n";
     let latin: Vec<u8> = text.chars().map(|c| u8::try_from(u32::from(c)).unwrap()).collect();
     for bytes in [text.as_bytes().to_vec(), latin, Encoding::Utf16Le.encode(text), Encoding::Utf16Be.encode(text)] {
-        assert_eq!(read(&[("a/x.conf", &bytes)], &["a"], &[])[0].1, "Keepalived");
+        assert_eq!(read(&[("a/x.conf", &bytes)], &["a"], &[])[0].1, "keepalived");
     }
 }
 
@@ -158,4 +158,13 @@ fn what_cannot_be_read_costs_its_own_line() {
 fn a_last_line_without_an_end_counts() {
     let world = Memory::new().file("a/haproxy.cfg", "global\n  daemon").file("a/b/haproxy.cfg", "global\r\n");
     assert_eq!(Folder::read_as(&world, &["a".into()], &[], &mut SourceMap::new()).lines, 3);
+}
+
+#[test]
+fn adapters_are_found_by_their_names() {
+    let names: std::collections::BTreeSet<&str> = FileType::all().map(|kind| kind.name).collect();
+    assert_eq!(names.len(), FileType::all().count(), "two types of files have one name");
+    for adapter in crate::adopt::ADAPTERS.iter().filter(|of| !of.is_sidecar()) {
+        assert_eq!(adapter.program().unwrap().word(), adapter.name);
+    }
 }

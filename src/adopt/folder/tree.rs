@@ -1,8 +1,7 @@
-use super::Kind;
-use crate::adopt::rabbitmq::{conf, cookie, env, plugins, terms};
-use crate::adopt::{dockerfile, haproxy, hcl, hosts, json, keepalived, keys, nginx, shell};
+use std::any::Any;
+
+use crate::adopt::{dockerfile, hosts, json, shell};
 use crate::diagnostic::Diagnostic;
-use crate::source::Source;
 
 /// What a file says, in the form of its syntax.
 #[derive(Debug)]
@@ -11,58 +10,31 @@ pub enum Tree {
     Compose,
     /// A Dockerfile.
     Dockerfile(dockerfile::File),
-    /// `haproxy.cfg`.
-    Haproxy(haproxy::File),
-    /// `keepalived.conf`.
-    Keepalived(keepalived::File),
-    /// `nginx.conf`, or a file that it includes.
-    Nginx(nginx::File),
-    /// `rabbitmq.conf`.
-    RabbitmqConf(conf::Conf),
-    /// `advanced.config`, or the old `rabbitmq.config`.
-    RabbitmqTerms(terms::Terms),
-    /// `rabbitmq-env.conf`.
-    RabbitmqEnv(env::Env),
-    /// `enabled_plugins`.
-    Plugins(plugins::Plugins),
-    /// A configuration of Consul, or RabbitMQ's definitions.
+    /// JSON or HCL.
     Json(json::Tree),
-    /// `.erlang.cookie`.
-    Cookie(cookie::Cookie),
     /// `/etc/hosts`.
     Hosts(hosts::Hosts),
     /// `/etc/hostname`.
     Hostname(hosts::hostname::Hostname),
     /// A shell script.
     Shell(shell::Script),
-    /// The source of a program, as far as it registers instances.
-    Source(keys::Keys),
+    /// The own syntax of one program: see [`get`](Self::get).
+    Custom(Box<dyn Any + Send + Sync>),
 }
 
 impl Tree {
-    /// Reads a text as its program does, as far as possible.
-    pub fn read(kind: Kind, source: &Source) -> (Self, Vec<Diagnostic>) {
-        fn with<T>((tree, problems): (T, Vec<Diagnostic>), make: fn(T) -> Tree) -> (Tree, Vec<Diagnostic>) {
-            (make(tree), problems)
-        }
-        match kind {
-            Kind::Compose => (Self::Compose, Vec::new()),
-            Kind::Dockerfile => with(dockerfile::read(source), Self::Dockerfile),
-            Kind::Haproxy => with(haproxy::read(source), Self::Haproxy),
-            Kind::Keepalived => with(keepalived::read(source), Self::Keepalived),
-            Kind::Nginx => with(nginx::read(source), Self::Nginx),
-            Kind::RabbitmqConf => with(conf::read(source), Self::RabbitmqConf),
-            Kind::RabbitmqTerms => with(terms::read(source), Self::RabbitmqTerms),
-            Kind::RabbitmqEnv => with(env::read(source), Self::RabbitmqEnv),
-            Kind::Plugins => with(plugins::read(source), Self::Plugins),
-            Kind::Definitions => with(json::read(source), Self::Json),
-            // Also reads JSON.
-            Kind::Consul => with(hcl::read(source), Self::Json),
-            Kind::Cookie => with(cookie::read(source), Self::Cookie),
-            Kind::Hosts => with(hosts::read(source), Self::Hosts),
-            Kind::Hostname => with(hosts::hostname::read(source), Self::Hostname),
-            Kind::Shell => with(shell::read(source), Self::Shell),
-            Kind::Source => (Self::Source(keys::read(source)), Vec::new()),
-        }
+    /// Holds the result of a program's own reader.
+    pub fn custom(tree: impl Any + Send + Sync) -> Self {
+        Self::Custom(Box::new(tree))
     }
+
+    /// The result of a program's own reader, if it has this type.
+    pub fn get<T: Any>(&self) -> Option<&T> {
+        if let Self::Custom(tree) = self { tree.downcast_ref() } else { None }
+    }
+}
+
+/// Turns the result of a reader into a [`Tree`], and keeps its problems.
+pub fn wrap<T>((tree, problems): (T, Vec<Diagnostic>), make: fn(T) -> Tree) -> (Tree, Vec<Diagnostic>) {
+    (make(tree), problems)
 }

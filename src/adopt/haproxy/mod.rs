@@ -8,21 +8,24 @@
 //!
 //! Limits: a text has less than 4 GiB, and at most [`MAX_BRANCHES`] branches are inside each other.
 
+mod adapter;
 mod branch;
+mod claims;
 mod file;
 mod line;
 mod reader;
 mod refused;
 mod scan;
 mod section;
+mod statements;
 #[cfg(test)]
 mod tests;
 mod word;
 
+pub(super) use adapter::ADAPTER;
 pub use branch::{Branch, MAX_BRANCHES};
 pub use file::{File, Lines};
 pub use line::Line;
 pub use reader::read;
-pub(in crate::adopt) use refused::NO_LINE_FEED;
 pub use section::Section;
 pub use word::{Variable, Word};

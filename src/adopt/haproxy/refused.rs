@@ -3,13 +3,10 @@
 use super::branch::MAX_BRANCHES;
 use super::reader::{MAX_WORDS, Reader};
 use super::scan::Fault;
-use crate::adopt::problems::{clip, error};
+use crate::adopt::problems::{NO_LINE_FEED, clip, error};
 use crate::adopt::template::is_template;
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
-
-/// The code of the error that HAProxy has only since 2.3; before, it starts.
-pub(in crate::adopt) const NO_LINE_FEED: &str = "no-line-feed";
 
 /// What follows from almost every error here.
 const EFFECT: &str = "HAProxy does not start with this file, and a reload keeps the old configuration";

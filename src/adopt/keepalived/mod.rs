@@ -9,7 +9,9 @@
 //!
 //! Limits: a text has less than 4 GiB, and at most [`MAX_DEPTH`] blocks are inside each other, so code that walks them may recurse.
 
+mod adapter;
 mod blocks;
+mod claims;
 mod definition;
 mod directive;
 mod expand;
@@ -18,13 +20,16 @@ mod reader;
 mod refused;
 mod scan;
 mod sequence;
+mod statements;
 #[cfg(test)]
 mod tests;
 mod word;
 
+pub(super) use adapter::ADAPTER;
 pub use blocks::MAX_DEPTH;
 pub use definition::{Condition, Definition};
 pub use directive::{Directive, Directives};
 pub use file::File;
 pub use reader::{read, read_as};
+pub use statements::{only_finds_haproxy, process_of};
 pub use word::Word;

@@ -1,59 +1,17 @@
 //! Which program an image or a command runs.
 
+use crate::adopt::{Adapter, among};
 use crate::system::Program;
 
-/// Programs by the names that people and packages give them.
-const PROGRAMS: [(&str, Program); 7] = [
-    ("haproxy", Program::Haproxy),
-    ("keepalived", Program::Haproxy),
-    ("nginx", Program::Nginx),
-    ("openresty", Program::Nginx),
-    ("rabbitmq", Program::Rabbitmq),
-    ("rabbitmq-server", Program::Rabbitmq),
-    ("consul", Program::Consul),
-];
+/// The program with a name that people and packages give it.
+fn named(name: &str) -> Option<Program> {
+    Adapter::named(name, |of| of.aliases)?.program()
+}
 
 /// Words beside the name of a program that do not make it another one: `rabbitmq-exporter` is no broker, `my-rabbitmq-cluster` is one.
-const HARMLESS: [&str; 38] = [
-    "alpine",
-    "base",
-    "broker",
-    "cluster",
-    "clustered",
-    "consistent",
-    "custom",
-    "debian",
-    "delayed",
-    "docker",
-    "edge",
-    "ha",
-    "haproxy",
-    "image",
-    "internal",
-    "keepalived",
-    "lb",
-    "main",
-    "management",
-    "message",
-    "mq",
-    "my",
-    "node",
-    "our",
-    "plugins",
-    "prod",
-    "server",
-    "stream",
-    "streams",
-    "ubi",
-    "ubuntu",
-    "unprivileged",
-    "upsync",
-    "vip",
-    "vmware",
-    "with",
-    "exchange",
-    "rootless",
-];
+const HARMLESS: &str = "alpine base broker cluster clustered consistent custom debian delayed docker edge ha \
+    image internal lb main management message mq my node our plugins prod server stream streams ubi ubuntu \
+    unprivileged upsync vip vmware with exchange rootless";
 
 /// The program of an image: `rabbitmq:3.13-management`, `registry.example.com:5000/ops/haproxy`.
 pub(crate) fn of_image(image: &str) -> Option<Program> {
@@ -62,10 +20,10 @@ pub(crate) fn of_image(image: &str) -> Option<Program> {
     let last = last.split(':').next()?.to_ascii_lowercase();
     let mut found = None;
     for part in last.split(['-', '_', '.']).filter(|part| !part.is_empty()) {
-        match PROGRAMS.iter().find(|(name, _)| *name == part) {
+        match named(part) {
             // `haproxy-keepalived`: the balancer with its VIPs.
-            Some((_, program)) if found.is_none_or(|found| found == *program) => found = Some(*program),
-            None if HARMLESS.contains(&part) || part.bytes().all(|byte| byte.is_ascii_digit()) => {}
+            Some(program) if found.is_none_or(|found| found == program) => found = Some(program),
+            None if among(HARMLESS, part) || part.bytes().all(|byte| byte.is_ascii_digit()) => {}
             _ => return None,
         }
     }
@@ -79,9 +37,7 @@ pub(super) fn of_command<'w>(words: impl Iterator<Item = &'w str>) -> Option<Pro
     let name = |word: &str| word.rsplit('/').next().unwrap_or(word).to_ascii_lowercase();
     // `--uri amqp://haproxy` starts nothing.
     let is_program = |word: &str| !word.starts_with('-') && !word.contains("://");
-    let known = |word: &str| {
-        PROGRAMS.iter().find(|(known, _)| is_program(word) && *known == name(word)).map(|(_, program)| *program)
-    };
+    let known = |word: &str| named(&name(word)).filter(|_| is_program(word));
     if !matches!(
         name(first).as_str(),
         "sh" | "bash" | "ash" | "dash" | "tini" | "dumb-init" | "exec" | "gosu" | "su-exec"

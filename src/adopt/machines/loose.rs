@@ -14,35 +14,29 @@ use std::collections::{BTreeMap, BTreeSet};
 use camino::Utf8Path;
 use rustc_hash::FxHashSet;
 
-use super::base::{base, tree, word};
-use super::place::{Alike, FolderFiles, Loose, PARTS, is_main, members};
-use super::taken::Taken;
+use super::base::{base, is_include_folder, tree, word};
+use super::place::{Alike, FolderFiles, Loose, members};
 use super::{Machines, copies, stem};
-use crate::adopt::folder::{File, Folder, Kind, Tree};
+use crate::adopt::folder::{FileType, Folder, Kind};
 use crate::system::Program;
 
 pub(super) fn add(folder: &Folder, out: &mut Machines) {
-    let taken = Taken::of(folder, out);
     let mut used: FxHashSet<usize> =
         out.members.iter().flat_map(|member| &member.files).map(|used| used.file).collect();
     used.extend(copies::unread(folder, out, &used));
     let mut places: BTreeMap<&Utf8Path, FolderFiles<'_>> = BTreeMap::new();
     for (number, file) in folder.files.iter().enumerate().filter(|(number, _)| !used.contains(number)) {
-        let Some(program) = program(file.kind) else { continue };
-        let parent = file.path.parent().unwrap_or(Utf8Path::new(""));
+        let Some(program) = file.kind.program else { continue };
+        let parent = file.parent();
         let base = base(parent);
-        if program == Program::Rabbitmq && taken.has(base, parent) {
-            continue;
-        }
         let inner = parent.strip_prefix(base).ok().and_then(|rest| rest.components().next()).map(|part| part.as_str());
-        let is_part = parent.file_name().is_some_and(|name| PARTS.contains(&name)) || !is_main(&file.tree);
+        let is_part = parent.file_name().is_some_and(is_include_folder) || !(file.kind.is_main)(&file.tree);
         let place = places.entry(base).or_default();
         place.is_tree |= tree(parent).is_some();
         place.files.push(Loose { number, file, program, word: word(&file.path), is_part, inner });
     }
     for (number, file) in folder.files.iter().enumerate().filter(|(number, _)| !used.contains(number)) {
-        let parent = file.path.parent().unwrap_or(Utf8Path::new(""));
-        if let (Kind::Hosts | Kind::Hostname | Kind::Shell, Some(place)) = (file.kind, places.get_mut(base(parent))) {
+        if let Some(place) = places.get_mut(base(file.parent())).filter(|_| FileType::SHARED.contains(&file.kind)) {
             place.others.push((number, file.kind));
         }
     }
@@ -58,11 +52,9 @@ pub(super) fn add(folder: &Folder, out: &mut Machines) {
     for (base, place) in &places {
         let Some((count, row)) = rows.get_mut(&place.like(base)).filter(|_| !place.files.is_empty()) else { continue };
         // keepalived on the host, and the balancer in a container. Other programs may be the same ones as in the containers.
-        if let ([Loose { file: File { kind: Kind::Keepalived, .. }, .. }], Some(home)) =
-            (&place.files[..], homes.get(base))
-        {
+        if let (Some(sidecar), Some(home)) = (place.only_sidecar(), homes.get(base)) {
             let name = out.machines[*home].name.value.clone();
-            members(&name, *home, (&[&place.files[0]], &place.others), out);
+            members(&name, *home, (&[sidecar], &place.others), out);
             continue;
         }
         if *row == 0 {
@@ -75,11 +67,12 @@ pub(super) fn add(folder: &Folder, out: &mut Machines) {
 
 /// Moves the files of `keepalived/lb1` to those of `haproxy/lb1` or `nginx/lb1`.
 fn join_programs(places: &mut BTreeMap<&Utf8Path, FolderFiles<'_>>) {
-    let below = |base: &&Utf8Path| base.parent().and_then(Utf8Path::file_name) == Some("keepalived");
+    let is_sidecar = |parent: &Utf8Path| FileType::all().any(|kind| kind.is_sidecar && parent.ends_with(kind.name));
+    let below = |base: &&Utf8Path| base.parent().is_some_and(is_sidecar);
     let bases: Vec<&Utf8Path> = places.keys().copied().filter(below).collect();
     for base in bases {
         let (Some(above), Some(name)) = (base.ancestors().nth(2), base.file_name()) else { continue };
-        let mut proxies = ["haproxy", "nginx"].into_iter().map(|program| above.join(program).join(name));
+        let mut proxies = Program::proxies().map(|program| above.join(program.word()).join(name));
         let Some(proxy) = proxies.find(|proxy| places.contains_key(proxy.as_path())) else { continue };
         if let (Some(own), Some(place)) = (places.remove(base), places.get_mut(proxy.as_path())) {
             place.files.extend(own.files);
@@ -98,8 +91,8 @@ fn share(places: &mut BTreeMap<&Utf8Path, FolderFiles<'_>>) {
         let Some(files) = common.get(&base.parent()) else { continue };
         let kinds: BTreeSet<Kind> = place.files.iter().map(|file| file.file.kind).collect();
         let runs = |file: &Loose<'_>| match file.file.kind {
-            Kind::Haproxy | Kind::Nginx => kinds == BTreeSet::from([Kind::Keepalived]),
-            kind => file.program == Program::Rabbitmq && kinds.iter().any(|own| program(*own) == program(kind)),
+            kind if kind.is_for_proxy() => !kinds.is_empty() && kinds.iter().all(|own| own.is_sidecar),
+            kind => kinds.iter().any(|own| own.program == kind.program),
         };
         for file in files.iter().filter(|file| !kinds.contains(&file.file.kind) && runs(file)) {
             given.insert(file.number);
@@ -114,8 +107,8 @@ fn share(places: &mut BTreeMap<&Utf8Path, FolderFiles<'_>>) {
 /// Gives the only configuration of a proxy in a folder to the balancers below it that have nothing but keepalived.
 fn hand_down<'f>(places: &mut BTreeMap<&'f Utf8Path, FolderFiles<'f>>) {
     let proxies = places.iter().filter_map(|(base, place)| {
-        let mut own = place.files.iter().filter(|file| matches!(file.program, Program::Haproxy | Program::Nginx));
-        let only = own.next().filter(|only| only.file.kind != Kind::Keepalived && own.next().is_none())?;
+        let mut own = place.files.iter().filter(|file| file.program.is_proxy());
+        let only = own.next().filter(|only| !only.file.kind.is_sidecar && own.next().is_none())?;
         Some((*base, only.clone()))
     });
     let proxies: BTreeMap<&Utf8Path, Loose<'_>> = proxies.collect();
@@ -124,13 +117,13 @@ fn hand_down<'f>(places: &mut BTreeMap<&'f Utf8Path, FolderFiles<'f>>) {
         let Some((above, proxy)) = own.parent().and_then(|parent| proxies.get_key_value(base(parent))) else {
             continue;
         };
-        let [Loose { file: File { tree: Tree::Keepalived(file), .. }, .. }] = &place.files[..] else { continue };
+        let Some(Loose { file, .. }) = place.only_sidecar() else { continue };
         let word = proxy.program.word();
         let name = stem(own.file_name().unwrap_or_default());
         let is_beside = own.parent().is_some_and(|parent| {
-            parent.ends_with("keepalived") && proxy.file.path.starts_with(parent.with_file_name(word))
+            parent.ends_with(file.kind.name) && proxy.file.path.starts_with(parent.with_file_name(word))
         });
-        if is_beside || name == "lb" || name == word || file.print().contains(word) {
+        if is_beside || name == "lb" || name == word || file.mentions(word) {
             given.insert(*above);
             place.files.push(proxy.clone());
         }
@@ -146,20 +139,4 @@ fn hand_down<'f>(places: &mut BTreeMap<&'f Utf8Path, FolderFiles<'f>>) {
 fn homes<'f>(folder: &'f Folder, machines: &Machines) -> BTreeMap<&'f Utf8Path, usize> {
     let services = machines.members.iter().filter_map(|member| Some((member.service?.0, member.machine)));
     services.map(|(project, machine)| (folder.projects[project].folder.as_path(), machine)).collect()
-}
-
-/// The program that reads such a file; `None`: it alone shows no program.
-pub(super) const fn program(kind: Kind) -> Option<Program> {
-    match kind {
-        Kind::Haproxy | Kind::Keepalived => Some(Program::Haproxy),
-        Kind::Nginx => Some(Program::Nginx),
-        Kind::Consul => Some(Program::Consul),
-        Kind::RabbitmqConf
-        | Kind::RabbitmqTerms
-        | Kind::RabbitmqEnv
-        | Kind::Plugins
-        | Kind::Definitions
-        | Kind::Cookie => Some(Program::Rabbitmq),
-        Kind::Compose | Kind::Dockerfile | Kind::Hosts | Kind::Hostname | Kind::Shell | Kind::Source => None,
-    }
 }

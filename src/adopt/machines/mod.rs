@@ -13,15 +13,14 @@ mod place;
 mod projects;
 mod said;
 mod services;
-mod taken;
 #[cfg(test)]
 mod tests;
 
 use camino::Utf8PathBuf;
 use rustc_hash::FxHashSet;
 
-use crate::adopt::dockerfile;
 use crate::adopt::folder::Folder;
+use crate::adopt::{Adapter, dockerfile};
 use crate::source::{Span, Spanned};
 use crate::system::Program;
 
@@ -74,6 +73,13 @@ pub struct Member {
     pub files: Vec<Use>,
     /// The place of its declaration.
     pub span: Span,
+}
+
+impl Member {
+    /// Why a topology cannot declare it with its program, if so.
+    pub fn unsupported(&self, folder: &Folder) -> Option<&'static str> {
+        (Adapter::of(self.program).unsupported)(folder, self)
+    }
 }
 
 /// A file in use.

@@ -3,9 +3,9 @@
 use rustc_hash::FxHashMap;
 
 use super::{Machines, Member};
+use crate::adopt::among;
 use crate::adopt::compose::Text;
-use crate::adopt::folder::{Folder, Kind};
-use crate::system::Program;
+use crate::adopt::folder::{FileType, Folder};
 
 /// Gives members that have the same name longer ones: the host name or that of the container if it is set, else with the machine.
 pub(super) fn distinguish(folder: &Folder, machines: &mut Machines) {
@@ -15,7 +15,7 @@ pub(super) fn distinguish(folder: &Folder, machines: &mut Machines) {
         *count += 1;
         if *count > 1 {
             // Projects of one folder have files of their own.
-            let file = folder.file_at(machine.name.span).filter(|file| file.kind == Kind::Compose);
+            let file = folder.file_at(machine.name.span).filter(|file| file.kind == FileType::COMPOSE);
             let file = file.and_then(|file| file.path.file_name());
             if let Some(file) = file.filter(|_| machine.name.span.is_some()) {
                 file.clone_into(&mut machine.name.value);
@@ -80,44 +80,19 @@ fn by_file(folder: &Folder, machines: &mut Machines) {
 
 /// The program of a member, in a word.
 fn word(folder: &Folder, member: &Member) -> &'static str {
-    let mut kinds = member.files.iter().map(|used| folder.files[used.file].kind);
-    let only_vips = member.program == Program::Haproxy
-        && !kinds.clone().any(|kind| kind == Kind::Haproxy)
-        && kinds.any(|kind| kind == Kind::Keepalived);
-    if only_vips { "keepalived" } else { member.program.word() }
+    let kinds = || {
+        member.files.iter().map(|used| folder.files[used.file].kind).filter(|kind| kind.program == Some(member.program))
+    };
+    kinds().next().filter(|_| kinds().all(|kind| kind.is_sidecar)).map_or(member.program.word(), |kind| kind.name)
 }
 
 /// Words by which people tell members of one group apart.
-const ROLES: [&str; 24] = [
-    "a",
-    "active",
-    "b",
-    "backup",
-    "c",
-    "first",
-    "follower",
-    "leader",
-    "left",
-    "main",
-    "master",
-    "node",
-    "passive",
-    "primary",
-    "replica",
-    "right",
-    "second",
-    "secondary",
-    "slave",
-    "standby",
-    "third",
-    "one",
-    "two",
-    "three",
-];
+const ROLES: &str = "a active b backup c first follower leader left main master node passive primary replica \
+    right second secondary slave standby third one two three";
 
 /// A name without what tells the members of one group apart: `mq` for `mq1` and `mq-2`, `lb` for `lb-master`.
 pub(in crate::adopt) fn stem(name: &str) -> String {
     let lower = name.to_lowercase();
-    let words = lower.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty() && !ROLES.contains(word));
+    let words = lower.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty() && !among(ROLES, word));
     words.collect::<Vec<_>>().join("-")
 }

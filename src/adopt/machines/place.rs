@@ -5,53 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashSet;
 
-use super::base::tree;
+use super::base::{is_include_folder, tree};
 use super::{Machine, Machines, Member, Use};
-use crate::adopt::folder::{File, Kind, Tree};
+use crate::adopt::among;
+use crate::adopt::folder::{File, FileType, Kind};
 use crate::source::{Span, Spanned};
 use crate::system::Program;
 
-/// Folders whose files a program reads together with its main one.
-pub(super) const PARTS: [&str; 13] = [
-    "conf.d",
-    "conf-enabled",
-    "consul.d",
-    "haproxy.d",
-    "http.d",
-    "instances",
-    "keepalived.d",
-    "modules-enabled",
-    "sites-available",
-    "sites-enabled",
-    "snippets",
-    "stream.d",
-    "upstreams",
-];
-
 /// Words in the names of copies and descriptions that no program reads.
-const COPIES: [&str; 18] = [
-    "bak",
-    "copy",
-    "default",
-    "description",
-    "dist",
-    "example",
-    "explain",
-    "explained",
-    "note",
-    "notes",
-    "old",
-    "orig",
-    "readme",
-    "sample",
-    "save",
-    "template",
-    "tmpl",
-    "tpl",
-];
-
-/// The name of a machine that has nothing but keepalived.
-const KEEPALIVED: &str = "keepalived";
+const COPIES: &str = "bak copy default description dist example explain explained note notes old orig readme \
+    sample save template tmpl tpl";
 
 /// A configuration that no service uses.
 #[derive(Clone)]
@@ -80,23 +43,12 @@ pub(super) struct FolderFiles<'f> {
 /// What places of one row have in common: the folder above them, and the kinds of their files.
 pub(super) type Alike<'p> = (Option<&'p Utf8Path>, BTreeSet<Kind>);
 
-/// Whether a program can start with this file alone.
-pub(super) fn is_main(tree: &Tree) -> bool {
-    match tree {
-        Tree::Haproxy(file) => {
-            file.sections_of("global").next().is_some() || file.sections_of("defaults").next().is_some()
-        }
-        Tree::Nginx(file) => ["events", "worker_processes"].iter().any(|name| file.named(name).next().is_some()),
-        _ => true,
-    }
-}
-
 impl Loose<'_> {
     /// Whether each of several configurations in a folder reads this part. HAProxy gets the names of its files by its command, so a file
     /// beside them can be for any of them.
     fn is_for_all(&self) -> bool {
         let parent = self.file.path.parent().and_then(Utf8Path::file_name);
-        self.file.kind != Kind::Haproxy || parent.is_some_and(|name| PARTS.contains(&name))
+        self.file.kind.has_includes || parent.is_some_and(is_include_folder)
     }
 }
 
@@ -105,7 +57,7 @@ impl<'f> FolderFiles<'f> {
     pub fn drop_copies(&mut self) {
         let has_master = self.files.iter().any(|file| matches!(&*file.word, "active" | "main" | "master" | "primary"));
         let is_copy = |file: &Loose<'_>| {
-            file.word.split('-').any(|word| COPIES.contains(&word))
+            file.word.split('-').any(|word| among(COPIES, word))
                 || (file.word == "backup" && !has_master && !matches!(file.file.path.extension(), Some("conf" | "cfg")))
         };
         let kept: FxHashSet<Kind> =
@@ -113,9 +65,7 @@ impl<'f> FolderFiles<'f> {
         self.files.retain(|file| !is_copy(file) || !kept.contains(&file.file.kind));
         // `keepalived.conf.second` beside `keepalived.conf` is another version of it.
         let is_finished = |file: &Loose<'_>| {
-            file.is_part
-                || !matches!(file.file.kind, Kind::Haproxy | Kind::Keepalived | Kind::Nginx)
-                || matches!(file.file.path.extension(), Some("conf" | "cfg"))
+            file.is_part || !file.program.is_proxy() || matches!(file.file.path.extension(), Some("conf" | "cfg"))
         };
         let finished = self.files.iter().filter(|file| !file.is_part && is_finished(file));
         let finished: FxHashSet<Kind> = finished.map(|file| file.file.kind).collect();
@@ -126,25 +76,29 @@ impl<'f> FolderFiles<'f> {
         (base.parent(), self.files.iter().map(|file| file.file.kind).collect())
     }
 
-    /// The files of Consul, and the others, if Consul alone has several: they are for servers, clients and services, and do not tell how
-    /// many machines the other programs have.
+    /// Its only file, if that is for a sidecar.
+    pub fn only_sidecar(&self) -> Option<&Loose<'f>> {
+        self.files.first().filter(|only| self.files.len() == 1 && only.file.kind.is_sidecar)
+    }
+
+    /// The files that do not [count machines](FileType::counts_machines), and the others, if only the former are several of a kind.
     fn split(&self) -> Option<(Self, Self)> {
         let mut mains: BTreeMap<Kind, usize> = BTreeMap::new();
         for file in self.files.iter().filter(|file| !file.is_part) {
             *mains.entry(file.file.kind).or_default() += 1;
         }
         let several: Vec<Kind> = mains.into_iter().filter(|(_, count)| *count > 1).map(|(kind, _)| kind).collect();
-        let (consul, others): (Vec<_>, Vec<_>) =
-            self.files.iter().cloned().partition(|file| file.file.kind == Kind::Consul);
-        (several == [Kind::Consul] && !others.is_empty()).then(|| {
-            let consul = Self { files: consul, others: Vec::new(), is_tree: self.is_tree };
-            (consul, Self { files: others, others: self.others.clone(), is_tree: self.is_tree })
+        let (apart, others): (Vec<_>, Vec<_>) =
+            self.files.iter().cloned().partition(|file| !file.file.kind.counts_machines);
+        (matches!(several[..], [kind] if !kind.counts_machines) && !others.is_empty()).then(|| {
+            let apart = Self { files: apart, others: Vec::new(), is_tree: self.is_tree };
+            (apart, Self { files: others, others: self.others.clone(), is_tree: self.is_tree })
         })
     }
 
     pub fn machines(&self, base: &Utf8Path, has_twin: bool, row: usize, out: &mut Machines) {
-        if let Some((consul, others)) = self.split() {
-            consul.machines(base, has_twin, row, out);
+        if let Some((apart, others)) = self.split() {
+            apart.machines(base, has_twin, row, out);
             let row = out.machines.len();
             return others.machines(base, has_twin, row, out);
         }
@@ -187,8 +141,8 @@ impl<'f> FolderFiles<'f> {
             let files: Vec<_> = self.files.iter().filter(|file| file.program == program).collect();
             let row = out.machines.len();
             let why = "the files do not tell whether these programs run on one machine";
-            let only_vips = files.iter().all(|file| file.file.kind == Kind::Keepalived);
-            let name = if only_vips { KEEPALIVED } else { program.word() };
+            let only_sidecar = files.iter().all(|file| file.file.kind.is_sidecar);
+            let name = if only_sidecar { files[0].file.kind.name } else { program.word() };
             machine(name.to_owned(), why, row, (&files, &self.others), out);
         }
     }
@@ -228,12 +182,12 @@ pub(super) fn members(
     out: &mut Machines,
 ) {
     let programs: BTreeSet<Program> =
-        files.iter().filter(|file| file.file.kind != Kind::Keepalived).map(|file| file.program).collect();
-    let main = [Program::Haproxy, Program::Nginx].into_iter().find(|program| programs.contains(program));
-    let main = main.or(programs.first().copied()).unwrap_or(Program::Haproxy);
+        files.iter().filter(|file| !file.file.kind.is_sidecar).map(|file| file.program).collect();
+    let main = Program::proxies().find(|program| programs.contains(program));
+    let Some(main) = main.or(programs.first().copied()).or(files.first().map(|file| file.program)) else { return };
     let mut members: BTreeMap<Program, Vec<Use>> = BTreeMap::new();
     for file in files {
-        let program = if file.file.kind == Kind::Keepalived { main } else { file.program };
+        let program = if file.file.kind.is_sidecar { main } else { file.program };
         let at: Option<Utf8PathBuf> = tree(&file.file.path)
             .and_then(|base| file.file.path.strip_prefix(base).ok().map(|rest| Utf8Path::new("/").join(rest)));
         let used = Use { file: file.number, at, why: "it is in the folder of this machine", from: Span::NONE };
@@ -241,7 +195,7 @@ pub(super) fn members(
     }
     for (program, mut uses) in members {
         // The names of hosts are for every program.
-        let own = others.iter().filter(|(_, kind)| program == main || *kind != Kind::Shell);
+        let own = others.iter().filter(|(_, kind)| program == main || *kind != FileType::SHELL);
         let why = "it is in the folder of this machine";
         uses.extend(own.map(|(file, _)| Use { file: *file, at: None, why, from: Span::NONE }));
         let first = files.iter().find(|file| file.number == uses[0].file).map_or(Span::NONE, |file| start(file.file));
@@ -251,7 +205,7 @@ pub(super) fn members(
             program,
             why: format!(
                 "there is a {}",
-                files.iter().find(|file| file.number == uses[0].file).map_or("", |file| file.file.kind.word())
+                files.iter().find(|file| file.number == uses[0].file).map_or("", |file| file.file.kind.description)
             ),
             is_guess: false,
             service: None,

@@ -1,6 +1,5 @@
 //! What the user says about who uses a file.
 
-use super::loose::program;
 use super::{Machine, Machines, Member, Use};
 use crate::adopt::folder::Folder;
 use crate::source::Spanned;
@@ -18,7 +17,7 @@ impl Machines {
             for member in &mut self.members {
                 member.files.retain(|used| used.file != n);
             }
-            let program = program(file.kind);
+            let program = file.kind.program;
             let machine = self.machines.iter().position(|machine| machine.name.value == *user);
             let fits = |member: &Member| program.is_none_or(|program| member.program == program);
             let named = self.members.iter().position(|member| member.name.value == *user && fits(member));
@@ -34,7 +33,7 @@ impl Machines {
                     name,
                     machine,
                     program: program.unwrap_or(Program::Application),
-                    why: format!("it has a {}", file.kind.word()),
+                    why: format!("it has a {}", file.kind.description),
                     is_guess: false,
                     service: None,
                     base: None,

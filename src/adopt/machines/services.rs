@@ -8,8 +8,9 @@ use super::paths::{Found, Paths};
 use super::{Use, image};
 use crate::adopt::compose::{Mount, Service, Text};
 use crate::adopt::dockerfile::{self, Keyword, Stage};
-use crate::adopt::folder::{Folder, Kind, Project, Tree};
+use crate::adopt::folder::{FileType, Folder, Kind, Project, Tree};
 use crate::adopt::names::clean;
+use crate::adopt::{ADAPTERS, Adapter};
 use crate::source::Span;
 use crate::system::Program;
 
@@ -36,14 +37,6 @@ struct Given {
     /// The path at which it, or its folder, was put there.
     target: Utf8PathBuf,
 }
-
-/// The programs that a file can be for, by the name that the folder of its configuration has.
-const FOLDERS: [(&str, Program, Kind); 4] = [
-    ("haproxy", Program::Haproxy, Kind::Haproxy),
-    ("keepalived", Program::Haproxy, Kind::Keepalived),
-    ("nginx", Program::Nginx, Kind::Nginx),
-    ("rabbitmq", Program::Rabbitmq, Kind::RabbitmqConf),
-];
 
 pub(super) fn runs(folder: &Folder, paths: &Paths<'_>, project: &Project, service: &Service) -> Runs {
     let recipe = recipe(folder, paths, project, service);
@@ -111,7 +104,7 @@ fn local<'f>(folder: &'f Folder, project: &Project, service: &Service) -> Option
     let name = image.split(':').next().filter(|name| !name.contains(['/', '@']))?;
     // A name can have two programs: `haproxy-rabbitmq`.
     let of_service = || image::of_image(service.name.written()).filter(|program| name.contains(program.word()));
-    let short = (name == "rabbit").then_some(Program::Rabbitmq);
+    let short = Adapter::named(name, |of| of.local_images).and_then(Adapter::program);
     let program = image::of_image(name).or(short).or_else(of_service).filter(|program| program.word() != name)?;
     let mut found = folder.files.iter().enumerate().filter_map(|(number, file)| {
         let Tree::Dockerfile(recipe) = &file.tree else { return None };
@@ -221,8 +214,9 @@ fn beside<'f>(
     named: &[&str],
 ) -> Option<Found<'f>> {
     let inside = named.iter().filter_map(|path| Utf8Path::new(path).strip_prefix(target).ok());
-    let exists =
-        |rest: &&Utf8Path| paths.file(&project.folder.join(rest)).is_some_and(|n| folder.files[n].kind != Kind::Shell);
+    let exists = |rest: &&Utf8Path| {
+        paths.file(&project.folder.join(rest)).is_some_and(|n| folder.files[n].kind != FileType::SHELL)
+    };
     let exists = inside.filter(|rest| !rest.as_str().is_empty()).any(|rest| exists(&rest));
     exists.then(|| paths.below(&project.folder)).flatten()
 }
@@ -235,8 +229,8 @@ fn program(
     image_words: &[&str],
     given: &[Given],
 ) -> (Program, String, bool) {
-    if is_setup(words) {
-        return (Program::Application, "its command only sets up other brokers".to_owned(), false);
+    if let Some(why) = ADAPTERS.iter().find_map(|of| (of.setup_job)(words)) {
+        return (Program::Application, why.to_owned(), false);
     }
     let base = recipe.and_then(|(_, _, stages)| stages.last()).map(|stage| stage.image.text.as_str());
     if let Some((base, program)) = base.and_then(|base| Some((base, image::of_image(base)?))) {
@@ -254,43 +248,26 @@ fn program(
         return (program, format!("the command of its Dockerfile starts {}", program.word()), false);
     }
     // A folder with everything may be mounted into any container.
-    for (name, program, kind) in FOLDERS {
+    for adapter in ADAPTERS.iter().filter(|of| of.guess_from_files) {
+        let (name, Some(program), &[kind, ..]) = (adapter.name, adapter.program(), adapter.files) else { continue };
         let there = |given: &&Given| folder.files[given.used.file].kind == kind && given.target.as_str().contains(name);
         if given.iter().any(|given| there(&given)) {
-            return (program, format!("it has a {} in `{name}`", kind.word()), true);
+            return (program, format!("it has a {} in `{name}`", kind.description), true);
         }
     }
     (Program::Application, "nothing shows another program".to_owned(), false)
 }
 
-/// Whether a command only runs tools that change other brokers, and then ends. A script may also start one.
-fn is_setup(words: &[&str]) -> bool {
-    let has = |text: &str| words.iter().any(|word| word.contains(text));
-    (has("rabbitmqctl") || has("rabbitmqadmin"))
-        && !["rabbitmq-server", "docker-entrypoint", ".sh"].into_iter().any(has)
-}
-
 /// The files that the program reads.
 fn used(folder: &Folder, program: Program, given: &[Given], named: &[&str]) -> Vec<Use> {
-    let reads = |kind: Kind| match kind {
-        Kind::Compose | Kind::Dockerfile | Kind::Source => false,
-        Kind::Haproxy => program == Program::Haproxy,
-        Kind::Nginx => program == Program::Nginx,
-        Kind::Consul => program == Program::Consul,
-        Kind::RabbitmqConf
-        | Kind::RabbitmqTerms
-        | Kind::RabbitmqEnv
-        | Kind::Plugins
-        | Kind::Definitions
-        | Kind::Cookie => program == Program::Rabbitmq,
-        Kind::Keepalived => program != Program::Application,
-        Kind::Hosts | Kind::Hostname | Kind::Shell => true,
+    let reads = |kind: Kind| match kind.program {
+        _ if kind.is_sidecar => program != Program::Application,
+        Some(own) => own == program,
+        None => FileType::SHARED.contains(&kind),
     };
     let read = given.iter().map(|given| &given.used).filter(|used| reads(folder.files[used.file].kind));
     let mut uses: Vec<&Use> = read.collect();
-    for (kind, default) in
-        [(Kind::Haproxy, "/usr/local/etc/haproxy/haproxy.cfg"), (Kind::Keepalived, "/etc/keepalived/keepalived.conf")]
-    {
+    for (kind, default) in FileType::all().filter_map(|kind| Some((kind, kind.default_path?))) {
         let (own, others): (Vec<&Use>, Vec<&Use>) = uses.iter().partition(|used| folder.files[used.file].kind == kind);
         uses = others;
         uses.extend(choose(own, default, named));

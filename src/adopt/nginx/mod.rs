@@ -7,7 +7,9 @@
 //!
 //! Limits: a text has less than 4 GiB, and at most [`MAX_DEPTH`] blocks are inside each other, so code that walks them may recurse.
 
+mod adapter;
 mod address;
+mod claims;
 mod directive;
 mod errors;
 mod file;
@@ -15,10 +17,12 @@ mod lexer;
 mod lua;
 mod names;
 mod parser;
+mod statements;
 #[cfg(test)]
 mod tests;
 mod word;
 
+pub(super) use adapter::ADAPTER;
 pub use address::Address;
 pub use directive::{Block, Directive, Directives};
 pub use file::File;

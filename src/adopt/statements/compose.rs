@@ -3,17 +3,15 @@
 use camino::Utf8Path;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::brokers::{is_of_the_node, setting};
 use super::running::{connected, running};
 use super::{Concern, Reader, Sheet};
 use crate::adopt::compose::{Mount, MountKind, Pair, Service, Text};
-use crate::adopt::folder::{Folder, Kind, Tree};
+use crate::adopt::folder::{Folder, Tree};
 use crate::adopt::machines::{Machines, Member, program_of_image};
 use crate::source::Span;
-use crate::system::Program;
 
 /// The key of members whose ports are those of their machine.
-pub(super) const HOST_NETWORK: &str = "network_mode host";
+pub(in crate::adopt) const HOST_NETWORK: &str = "network_mode host";
 
 /// What hacc writes in a form of its own, so that only the topology shows that it is there.
 #[derive(Clone, Copy, Debug)]
@@ -133,9 +131,11 @@ impl<'a> Reader<'a> {
             self.trees(member).filter_map(|tree| if let Tree::Shell(script) = tree { Some(script) } else { None });
         let of_scripts: FxHashSet<&str> =
             scripts.filter(|_| !is_foreign).flat_map(|script| script.variables()).collect();
-        let is_own = |name: &str| name.starts_with("RABBITMQ_") || !of_scripts.contains(name);
-        for variable in environment.iter().filter(|variable| is_own(variable.name.masked())) {
-            self::variable(member, variable, sheet);
+        for variable in environment {
+            let in_script = of_scripts.contains(variable.name.masked());
+            if !self.passes.iter().any(|pass| pass.variable(member, variable, sheet)) && !in_script {
+                self::variable(variable, sheet);
+            }
         }
         let files = &self.of.adopted.folder.projects[p].model.files;
         for file in env_files
@@ -174,7 +174,7 @@ impl<'a> Reader<'a> {
             }
             self.program(p, service, sheet);
         }
-        let has_vips = self.files(member).any(|file| file.kind == Kind::Keepalived);
+        let has_vips = self.files(member).any(|file| file.kind.is_sidecar);
         running(service, is_foreign || !has_vips, sheet);
     }
 
@@ -260,19 +260,12 @@ fn is_read(member: &Member, place: Span) -> bool {
     member.files.iter().any(|used| used.from == place)
 }
 
-fn variable(member: &Member, variable: &Pair, sheet: &mut Sheet) {
-    let (name, at) = (variable.name.masked(), variable.name.span);
-    let value = variable.value.as_ref().and_then(Text::known);
-    match (member.program, name, value) {
-        (Program::Rabbitmq, "RABBITMQ_DEFAULT_USER", Some(user)) => setting("default_user", user, at, sheet),
-        (Program::Rabbitmq, "RABBITMQ_DEFAULT_VHOST", Some(vhost)) => setting("default_vhost", vhost, at, sheet),
-        // These are secrets of the topology.
-        (Program::Rabbitmq, "RABBITMQ_DEFAULT_PASS" | "RABBITMQ_ERLANG_COOKIE", Some(_)) => {}
-        (Program::Rabbitmq, ..) if is_of_the_node(name) => {}
-        (.., Some(_)) => pair(variable, "environment", Concern::Container, sheet),
-        (.., None) => {
-            let statement = sheet.add(at, Concern::Container, key(Part::Variable(name)));
-            statement.said(format!("environment: {name}")).note("its value is not in the files");
-        }
+/// A variable without a special meaning for hacc.
+pub(in crate::adopt) fn variable(variable: &Pair, sheet: &mut Sheet) {
+    if variable.value.as_ref().and_then(Text::known).is_some() {
+        return pair(variable, "environment", Concern::Container, sheet);
     }
+    let name = variable.name.masked();
+    let statement = sheet.add(variable.name.span, Concern::Container, key(Part::Variable(name)));
+    statement.said(format!("environment: {name}")).note("its value is not in the files");
 }

@@ -4,26 +4,20 @@
 //! The words stay as they are written unless a table here knows another spelling, or knows that the statement has no effect there. So
 //! what hacc does not understand can only be missed by the other side, never be overlooked.
 
-mod brokers;
-mod compose;
-mod haproxy;
-mod haproxy_lines;
-mod keepalived;
-mod nginx;
-mod nginx_lines;
+pub(super) mod compose;
 mod running;
-mod scripts;
+pub(super) mod scripts;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-pub use brokers::queue_types;
 pub use compose::{Part, key as container_key};
-pub use keepalived::{only_finds_haproxy, process_of};
-pub use scripts::plugins_of;
 
-use super::Adopted;
-use super::folder::{File, Kind, Tree};
+use super::compose::{Pair, Text};
+use super::folder::{File, Folder, Tree};
+use super::json::{Kind as JsonKind, Value as Json};
 use super::machines::Member;
+use super::shell::Command;
+use super::{ADAPTERS, Adopted, among};
 use crate::source::Span;
 use crate::system::{Id, System, Unit};
 use crate::values::TlsFiles;
@@ -65,9 +59,9 @@ pub struct Statement {
     pub said: Option<String>,
     /// What follows if it is lost, where that is not obvious; may be empty.
     pub note: &'static str,
-    member: String,
+    pub(super) member: String,
     /// Its key, and others that have the same effect.
-    keys: Vec<String>,
+    pub(super) keys: Vec<String>,
     /// The key of the block or port to which it belongs.
     within: Option<String>,
     /// Whether it is listed even if that is missing too.
@@ -75,28 +69,28 @@ pub struct Statement {
 }
 
 impl Statement {
-    fn or(&mut self, key: String) -> &mut Self {
+    pub(super) fn or(&mut self, key: String) -> &mut Self {
         self.keys.push(key);
         self
     }
 
-    fn within(&mut self, key: &str) -> &mut Self {
+    pub(super) fn within(&mut self, key: &str) -> &mut Self {
         self.within = Some(key.to_owned());
         self
     }
 
     /// The same for a part that means nothing without the whole.
-    fn part_of(&mut self, key: &str) -> &mut Self {
+    pub(super) fn part_of(&mut self, key: &str) -> &mut Self {
         self.stands_out = false;
         self.within(key)
     }
 
-    fn said(&mut self, words: impl Into<String>) -> &mut Self {
+    pub(super) fn said(&mut self, words: impl Into<String>) -> &mut Self {
         self.said = Some(words.into());
         self
     }
 
-    const fn note(&mut self, note: &'static str) -> &mut Self {
+    pub(super) const fn note(&mut self, note: &'static str) -> &mut Self {
         self.note = note;
         self
     }
@@ -135,11 +129,11 @@ pub struct Sheet {
     /// What they say.
     pub keys: Keys,
     /// The name of the member that is being read.
-    member: String,
+    pub(super) member: String,
 }
 
 impl Sheet {
-    fn add(&mut self, at: Span, concern: Concern, key: String) -> &mut Statement {
+    pub(super) fn add(&mut self, at: Span, concern: Concern, key: String) -> &mut Statement {
         self.give(key.clone());
         let (member, keys) = (self.member.clone(), vec![key]);
         let last = self.statements.len();
@@ -157,17 +151,49 @@ impl Sheet {
     }
 
     /// A statement that no other files can make.
-    fn alone(&mut self, at: Span, concern: Concern) -> &mut Statement {
+    pub(super) fn alone(&mut self, at: Span, concern: Concern) -> &mut Statement {
         let statement = self.add(at, concern, String::new());
         statement.keys.clear();
         statement
     }
 
     /// A key that follows from a statement.
-    fn give(&mut self, key: String) {
+    pub(super) fn give(&mut self, key: String) {
         self.keys.add(&self.member, key);
     }
 }
+
+/// One program's pass over a folder. It is asked about the members of all programs. A method that returns `true` has added all
+/// statements about its argument.
+pub(super) trait StatementPass {
+    /// Adds the statements of a member's files.
+    fn member<'a>(&self, _reader: &Reader<'a>, _member: &'a Member, _unit: Id<Unit>, _sheet: &mut Sheet) {}
+
+    /// A variable of a service. If no program reads it, it gives way with a start script that uses it.
+    fn variable(&self, _member: &Member, _variable: &Pair, _sheet: &mut Sheet) -> bool {
+        false
+    }
+
+    /// A variable that a Dockerfile sets.
+    fn image_variable(&self, _name: &str) -> bool {
+        false
+    }
+
+    /// The words that start a container.
+    fn start(&self, _member: &Member, _words: &[&Text], _sheet: &mut Sheet) -> bool {
+        false
+    }
+
+    /// A command of a script; `None`: it runs no tool of this program. `at`: the place of a script that is a value in another file.
+    fn command(&self, _command: Command<'_>, _at: Option<Span>, _sheet: &mut Sheet) -> Option<bool> {
+        None
+    }
+
+    /// Adds the statements that belong to no member.
+    fn finish(&self, _folder: &Folder, _sheet: &mut Sheet) {}
+}
+
+impl StatementPass for () {}
 
 /// What is read, and what its parts are called.
 pub struct Reading<'a> {
@@ -180,13 +206,11 @@ pub struct Reading<'a> {
 }
 
 /// The same, with indexes.
-struct Reader<'a> {
-    of: &'a Reading<'a>,
+pub(super) struct Reader<'a> {
+    pub of: &'a Reading<'a>,
     /// Where each line of a server leads, by its proxy and the port of the clients.
     servers: FxHashMap<(Id<Unit>, i64, Span), String>,
-    broker_lines: brokers::Lines<'a>,
-    /// Where brokers get their users, virtual hosts and the like; sorted.
-    defined: Vec<Span>,
+    passes: Vec<Box<dyn StatementPass + 'a>>,
     projects: Vec<compose::Project<'a>>,
     /// The numbers of members, by their project and the name of their service.
     services: FxHashMap<(usize, &'a str), usize>,
@@ -204,8 +228,7 @@ impl Reading<'_> {
         let reader = Reader {
             of: self,
             servers: self.servers(system),
-            broker_lines: brokers::lines(system),
-            defined: scripts::defined(system),
+            passes: ADAPTERS.iter().map(|of| (of.statements)(system)).collect(),
             projects: compose::projects(folder, machines),
             services: (machines.members.iter().enumerate())
                 .filter_map(|(n, member)| {
@@ -228,10 +251,7 @@ impl Reading<'_> {
             reader.service(member, &mut sheet);
             // Other programs get their files as they are.
             if !member.program.is_foreign() {
-                reader.haproxy(member, unit, &mut sheet);
-                reader.nginx(member, unit, &mut sheet);
-                reader.keepalived(member, &mut sheet);
-                reader.brokers(member, unit, &mut sheet);
+                reader.passes.iter().for_each(|pass| pass.member(&reader, member, unit, &mut sheet));
                 reader.scripts(member, &mut sheet);
             }
             if member.service.is_none() {
@@ -240,9 +260,9 @@ impl Reading<'_> {
         }
         sheet.member.clear();
         reader.projects(&mut sheet);
-        reader.commands(&mut sheet);
+        reader.passes.iter().for_each(|pass| pass.finish(folder, &mut sheet));
         for at in folder.unread() {
-            if folder.file_at(at).is_none_or(|file| !matches!(file.kind, Kind::Shell | Kind::Dockerfile)) {
+            if folder.file_at(at).is_none_or(|file| !matches!(file.tree, Tree::Shell(_) | Tree::Dockerfile(_))) {
                 sheet.alone(at, Concern::Setting).said("this line").note("hacc cannot read it: see `hacc lint`");
             }
         }
@@ -268,17 +288,17 @@ impl Reading<'_> {
 }
 
 impl<'a> Reader<'a> {
-    fn files(&self, member: &'a Member) -> impl Iterator<Item = &'a File> + use<'a> {
+    pub fn files(&self, member: &'a Member) -> impl Iterator<Item = &'a File> + use<'a> {
         let folder = &self.of.adopted.folder;
         member.files.iter().map(|used| &folder.files[used.file])
     }
 
-    fn trees(&self, member: &'a Member) -> impl Iterator<Item = &'a Tree> + use<'a> {
+    pub fn trees(&self, member: &'a Member) -> impl Iterator<Item = &'a Tree> + use<'a> {
         self.files(member).map(|file| &file.tree)
     }
 
     /// The names of the server at `at`, which clients of `port` reach: what is written, and the member that answers there.
-    fn server(&self, unit: Id<Unit>, port: i64, at: Span, written: String) -> Vec<String> {
+    pub fn server(&self, unit: Id<Unit>, port: i64, at: Span, written: String) -> Vec<String> {
         let known = self.servers.get(&(unit, port, at)).into_iter().chain(self.of.addresses.get(&written));
         let mut names: Vec<String> = known.cloned().collect();
         names.push(written);
@@ -286,7 +306,7 @@ impl<'a> Reader<'a> {
     }
 
     /// How many containers answer for a server with these names.
-    fn count(&self, names: &[String]) -> u64 {
+    pub fn count(&self, names: &[String]) -> u64 {
         let member = names.first().and_then(|name| name.split(':').next());
         member.and_then(|name| self.replicas.get(name)).map_or(1, |count| u64::from(*count))
     }
@@ -294,7 +314,14 @@ impl<'a> Reader<'a> {
 
 impl Sheet {
     /// A statement about a server, under each of its names.
-    fn of_server(&mut self, at: Span, concern: Concern, scope: &str, names: &[String], what: &str) -> &mut Statement {
+    pub(super) fn of_server(
+        &mut self,
+        at: Span,
+        concern: Concern,
+        scope: &str,
+        names: &[String],
+        what: &str,
+    ) -> &mut Statement {
         let keys: Vec<String> = names.iter().map(|name| format!("{scope}|server {name} {what}")).collect();
         for key in &keys {
             self.give(key.clone());
@@ -314,14 +341,23 @@ fn copied(system: &System) -> FxHashSet<String> {
 }
 
 /// Host names in one order and spelling.
-fn host_names<'n>(names: impl Iterator<Item = &'n str>) -> String {
+pub(super) fn host_names<'n>(names: impl Iterator<Item = &'n str>) -> String {
     let mut names: Vec<String> = names.map(str::to_ascii_lowercase).collect();
     names.sort();
     names.dedup();
     names.join(" ")
 }
 
-/// Whether a word is in a list with blanks between its words.
-fn among(list: &str, word: &str) -> bool {
-    list.split(' ').any(|known| known == word)
+/// A value without white space; keys of objects in one order.
+pub(super) fn canonical(value: Json<'_>) -> String {
+    match value.kind() {
+        JsonKind::List => value.items().map(canonical).collect::<Vec<_>>().join(","),
+        JsonKind::Object => {
+            let mut entries: Vec<String> =
+                value.entries().map(|entry| format!("{}={}", entry.key.value, canonical(entry.value))).collect();
+            entries.sort();
+            entries.join(",")
+        }
+        _ => value.text().to_owned(),
+    }
 }

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::adopt::Adopted;
-use crate::adopt::folder::{Kind, Mapping, Take};
+use crate::adopt::folder::{FileType, Mapping, Take};
 use crate::source::limits::TEXT;
 use crate::source::{Encoding, SourceMap};
 use crate::topology;
@@ -31,7 +31,7 @@ fn is_hand_written(world: &dyn World, path: &Utf8Path, map: &[Mapping]) -> bool 
     let known = || {
         let text = Encoding::decode_with_others(bytes).map(|(text, _)| text).unwrap_or_default();
         // A topology may have any name.
-        Kind::of(path, &text).is_some() && !(text.contains("topology") && is_topology(world, path))
+        FileType::of(path, &text).is_some() && !(text.contains("topology") && is_topology(world, path))
     };
     map.iter().any(said) || (!is_kdl && known())
 }
@@ -117,7 +117,7 @@ pub(super) fn explain(adopted: &Adopted, sources: &SourceMap) -> String {
     }
     let mut text = String::new();
     for (file, users) in folder.files.iter().zip(&users) {
-        let _ = writeln!(text, "{}: {} ({})", shown(&file.path), file.kind.word(), file.why);
+        let _ = writeln!(text, "{}: {} ({})", shown(&file.path), file.kind.description, file.why);
         match users.as_slice() {
             [] => text.push_str("    no member uses it directly\n"),
             users => {

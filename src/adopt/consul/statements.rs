@@ -1,0 +1,60 @@
+//! The files and options of Consul: each setting.
+
+use super::adapter::CONFIG;
+use crate::adopt::among;
+use crate::adopt::compose::Text;
+use crate::adopt::folder::Tree;
+use crate::adopt::json::Value as Json;
+use crate::adopt::machines::Member;
+use crate::adopt::statements::{Concern, Reader, Sheet, StatementPass, canonical};
+use crate::source::Span;
+use crate::system::{Id, Program, Unit};
+
+/// How agents find each other and their files, and what they log: hacc decides that.
+const OF_HACC: &str = "advertise advertise_addr bind bind_addr client client_addr config_dir config_file data_dir join log_level \
+    disable_host_node_id node node_name retry_interval retry_join retry_max start_join";
+
+pub(super) struct Pass;
+
+impl StatementPass for Pass {
+    fn member<'a>(&self, reader: &Reader<'a>, member: &'a Member, _: Id<Unit>, sheet: &mut Sheet) {
+        for file in reader.files(member).filter(|file| file.kind == CONFIG) {
+            if let Tree::Json(tree) = &file.tree {
+                settings(tree.root(), sheet);
+            }
+        }
+    }
+
+    fn start(&self, member: &Member, all: &[&Text], sheet: &mut Sheet) -> bool {
+        if member.program != Program::Consul || !all.iter().any(|word| word.masked() == "agent") {
+            return false;
+        }
+        for (n, word) in all.iter().enumerate().filter(|(_, word)| word.masked().starts_with('-')) {
+            let option = word.masked().trim_start_matches('-');
+            let next = all.get(n + 1).map(|next| next.masked()).filter(|next| !next.starts_with('-'));
+            let (name, value) = option.split_once('=').unwrap_or((option, next.unwrap_or("true")));
+            let name = name.replace('-', "_");
+            if !among(OF_HACC, &name) {
+                setting(&name, value, word.span, sheet);
+            }
+        }
+        true
+    }
+}
+
+fn settings(root: Json<'_>, sheet: &mut Sheet) {
+    for entry in root.entries().filter(|entry| !among(OF_HACC, entry.key.value)) {
+        let name = entry.key.value;
+        let inside: Vec<_> = entry.value.entries().filter(|_| name == "ports").collect();
+        for part in if inside.is_empty() { vec![entry] } else { inside } {
+            setting(part.key.value, &canonical(part.value), part.key.span, sheet);
+        }
+    }
+}
+
+/// A key of a file of Consul, or the option for it.
+fn setting(name: &str, value: &str, at: Span, sheet: &mut Sheet) {
+    let protects = ["acl", "encrypt", "tls", "verify_", "ca_file"].iter().any(|start| name.starts_with(start));
+    let concern = if protects { Concern::Access } else { Concern::Setting };
+    sheet.add(at, concern, format!("consul {name} {value}")).said(name);
+}

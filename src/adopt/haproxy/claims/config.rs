@@ -1,0 +1,150 @@
+//! One configuration: all files that HAProxy reads together, as if they were one.
+
+use rustc_hash::FxHashMap;
+
+use super::options::{Opt, Options};
+use super::settings::Settings;
+use crate::adopt::haproxy::{File, Line, Section, Word};
+use crate::adopt::template::has_placeholder;
+
+/// A `listen`, `frontend` or `backend`.
+#[derive(Debug)]
+pub(in crate::adopt::haproxy) struct Proxy<'a> {
+    pub section: Section<'a>,
+    /// Its settings, those of its `defaults` included.
+    pub settings: Settings<'a>,
+    pub binds: Vec<Line<'a>>,
+    /// Its servers that are in use.
+    pub servers: Vec<Server<'a>>,
+    /// Whether these are all servers: none comes from a template, a variable or a branch of an `.if`.
+    pub complete: bool,
+    /// `use_backend`, with the name.
+    pub uses: Vec<(Line<'a>, Word<'a>)>,
+    /// Lines that begin with `stats`.
+    pub stats: Vec<Line<'a>>,
+}
+
+/// A `server` line.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::adopt::haproxy) struct Server<'a> {
+    pub line: Line<'a>,
+    /// Its options, those of `default-server` included.
+    pub options: Options<'a>,
+}
+
+/// A whole configuration.
+#[derive(Debug, Default)]
+pub(in crate::adopt::haproxy) struct Config<'a> {
+    pub globals: Vec<Section<'a>>,
+    /// `errorfile`, of all sections.
+    pub errors: Vec<Line<'a>>,
+    pub proxies: Vec<Proxy<'a>>,
+    /// The sections to which a frontend can forward, by name.
+    pub backends: FxHashMap<String, usize>,
+    /// Whether every section exists in any case, and no other one.
+    pub complete: bool,
+    /// Whether it has a `global` or `defaults`: else it is a part of another configuration.
+    pub is_main: bool,
+    /// Whether it has a timeout anywhere: which `defaults` apply is not certain if files are read in another order.
+    pub has_timeouts: bool,
+}
+
+/// The number of the word with the address, in a `server` or a `server-template`.
+pub(in crate::adopt::haproxy) fn address_at(line: Line<'_>) -> usize {
+    if line.keyword() == "server-template" { 3 } else { 2 }
+}
+
+/// Whether another program writes lines of this file: then it does not tell which sections and servers there are.
+pub(in crate::adopt::haproxy) fn is_template(file: &File) -> bool {
+    file.lines().any(|line| has_placeholder(line.keyword()))
+}
+
+impl<'a> Config<'a> {
+    /// Reads files in the order in which HAProxy does. `defaults` apply to later files too (`last_defproxy` in `src/cfgparse.c`).
+    /// With `whole`, a `server-template` counts as one server.
+    pub fn read(files: &[&'a File], whole: bool) -> Self {
+        let mut config = Self { complete: true, ..Self::default() };
+        let mut named: FxHashMap<String, Settings<'a>> = FxHashMap::default();
+        let mut last = Settings::default();
+        for section in files.iter().flat_map(|file| file.sections()) {
+            let from = section.from().map(|name| named.get(name.value().as_ref()).copied().unwrap_or_default());
+            config.is_main |= matches!(section.keyword(), "global" | "defaults");
+            // Before 2.1, also `contimeout`, `clitimeout` and `srvtimeout`.
+            config.has_timeouts |= section.lines().any(|line| line.keyword().ends_with("timeout"));
+            config.errors.extend(section.lines_of(&["errorfile"]));
+            match section.keyword() {
+                "global" => config.globals.push(section),
+                // Without `from`, everything that an earlier one set is forgotten.
+                "defaults" => {
+                    last = from.unwrap_or_default().with(section);
+                    if let Some(name) = section.name() {
+                        named.insert(name.value().into_owned(), last);
+                    }
+                }
+                "listen" | "frontend" | "backend" => {
+                    config.complete &= section.header().branch().is_none();
+                    if let Some(name) = section.name().filter(|_| section.keyword() != "frontend") {
+                        config.backends.insert(name.value().into_owned(), config.proxies.len());
+                    }
+                    config.proxies.push(Proxy::read(section, from.as_ref().unwrap_or(&last), whole));
+                }
+                _ => {}
+            }
+        }
+        config
+    }
+}
+
+impl<'a> Proxy<'a> {
+    fn read(section: Section<'a>, settings: &Settings<'a>, whole: bool) -> Self {
+        let mut proxy = Self {
+            section,
+            settings: *settings,
+            binds: Vec::new(),
+            servers: Vec::new(),
+            complete: true,
+            uses: Vec::new(),
+            stats: Vec::new(),
+        };
+        // `listen NAME ADDRESS:PORT`, before 1.6.
+        let has_address = |header: &Line<'_>| header.word(2).is_some_and(|word| word.value().contains(':'));
+        proxy.binds.extend(Some(section.header()).filter(has_address));
+        for line in section.lines() {
+            match line.keyword() {
+                "bind" => proxy.binds.push(line),
+                "stats" => proxy.stats.push(line),
+                "server" => proxy.server(line),
+                "server-template" if whole => proxy.server(line),
+                "server-template" => proxy.complete = false,
+                "use_backend" => proxy.uses.extend(line.word(1).map(|name| (line, name))),
+                _ => {}
+            }
+            proxy.settings.take(line);
+        }
+        proxy
+    }
+
+    fn server(&mut self, line: Line<'a>) {
+        let mut options = self.settings.server;
+        options.take(line, address_at(line) + 1);
+        if line.branch().is_some() || line.words().any(|word| word.variables().any(|variable| variable.splits)) {
+            self.complete = false;
+        } else if options.word(Opt::Disabled).is_none() {
+            self.servers.push(Server { line, options });
+        }
+    }
+
+    /// Its name, with its place.
+    pub fn name(&self) -> (String, crate::source::Span) {
+        let header = self.section.header();
+        match self.section.name() {
+            Some(name) => (name.value().into_owned(), name.span()),
+            None => (self.section.keyword().to_owned(), header.span()),
+        }
+    }
+
+    /// Whether HAProxy may ignore the whole section.
+    pub fn is_unsure(&self) -> bool {
+        self.section.header().branch().is_some()
+    }
+}

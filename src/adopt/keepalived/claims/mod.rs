@@ -1,0 +1,123 @@
+//! keepalived: VRRP instances with everything that they track.
+//!
+//! What is not written has the default of keepalived: `alloc_vrrp` (`vrrp_data.c`), `vrrp_complete_instance` (`vrrp.c`) and
+//! `set_vrrp_defaults` (`global_data.c`) of acassen/keepalived, the same in 1.2.24 to 2.4.3.
+
+mod added;
+mod addresses;
+mod config;
+mod includes;
+mod instance;
+mod keywords;
+mod machine;
+mod networks;
+mod partners;
+mod scripts;
+mod tracks;
+
+use std::collections::BTreeMap;
+
+use rustc_hash::FxHashMap;
+
+use crate::adopt::claims::{Builder, ClaimPass};
+use crate::adopt::folder::Folder;
+use crate::adopt::haproxy;
+use crate::adopt::keepalived::File;
+use crate::adopt::machines::Member;
+use crate::source::{Span, Spanned};
+use crate::system::{Fact, Host, Id, Unit};
+use config::Config;
+use includes::{Includes, tree};
+use machine::Machine;
+use networks::Speaker;
+use scripts::Scripts;
+
+pub(super) struct Pass<'f> {
+    /// VRRP instances whose networks are not known yet.
+    speakers: Vec<Speaker<'f>>,
+    /// What scripts tell about the commands of keepalived.
+    scripts: Scripts,
+}
+
+impl Pass<'_> {
+    pub fn of(folder: &Folder) -> Self {
+        Self { speakers: Vec::new(), scripts: Scripts::of(folder) }
+    }
+}
+
+impl<'f> ClaimPass<'f> for Pass<'f> {
+    fn member(&mut self, builder: &mut Builder<'f>, member: &'f Member, unit: Id<Unit>) {
+        builder.keepalived(member, unit, self);
+    }
+
+    fn finish(&mut self, builder: &mut Builder<'f>) {
+        builder.vrrp_networks(&self.speakers);
+        builder.added();
+    }
+}
+
+impl<'f> Builder<'f> {
+    /// Every VRRP instance of a member.
+    fn keepalived(&mut self, member: &'f Member, unit: Id<Unit>, pass: &mut Pass<'f>) {
+        let folder = self.folder;
+        let Some((mains, includes)) = Includes::of(folder, member) else { return };
+        if let Some(at) = includes.circle(&mains) {
+            // Everything in it is there many times.
+            return self.circle(at, false, "keepalived reads it again and again, until it can open no more files");
+        }
+        let files: Vec<(usize, &File)> =
+            includes.reachable(&mains).into_iter().filter_map(|file| Some((file, tree(folder, file)?))).collect();
+        let mut ids: BTreeMap<&str, Span> = BTreeMap::new();
+        for condition in files.iter().flat_map(|(_, file)| file.conditions()) {
+            ids.entry(condition.id()).or_insert_with(|| condition.span());
+        }
+        for (unit, id) in self.readers(member, unit, &ids) {
+            // Lines with a condition count on some hosts only.
+            let depends = files.iter().filter(|(_, file)| file.conditions().len() > 0);
+            let own: Vec<(usize, File)> = depends.map(|(n, file)| (*n, file.on_host(&id))).collect();
+            let read: FxHashMap<usize, &File> =
+                files.iter().copied().chain(own.iter().map(|(n, file)| (*n, file))).collect();
+            let config = Config::new(&includes, read);
+            let machine = Machine::read(&config, &mains, self.has_proxy(member));
+            self.instances(&machine, unit, includes.here(), pass);
+        }
+    }
+
+    /// Whether a member has a HAProxy that its keepalived should check.
+    fn has_proxy(&self, member: &Member) -> bool {
+        member.files.iter().any(|used| self.folder.files[used.file].tree.get::<haproxy::File>().is_some())
+    }
+
+    /// The machines that read the files of a member, each with its id for lines such as `@lb1 priority 200`. Several machines share a file
+    /// if its conditions name them, and the member is none of them.
+    fn readers(&mut self, member: &Member, unit: Id<Unit>, ids: &BTreeMap<&str, Span>) -> Vec<(Id<Unit>, String)> {
+        let machine = &self.machines.machines[member.machine].name.value;
+        let short = |name: &String| name.split('.').next().unwrap_or(name).to_owned();
+        let own = [machine, &member.name.value].into_iter().map(short).find(|name| ids.contains_key(&**name));
+        if ids.is_empty() || member.service.is_some() || own.is_some() {
+            return vec![(unit, own.unwrap_or_default())];
+        }
+        // With a single name, the lines without a condition are for another machine.
+        let mut readers = if ids.len() == 1 { vec![(unit, String::new())] } else { Vec::new() };
+        let row = self.system.hosts[self.system.units[unit].host].row;
+        for (id, span) in ids {
+            let name = Spanned::new((*id).to_owned(), *span);
+            let host =
+                self.system.hosts.push(Host { name: name.clone(), address: Fact::absent(), packages: None, row });
+            let component = self.system.units[unit].component;
+            let unit = self.system.units.push(Unit {
+                name,
+                was: None,
+                component,
+                host,
+                on_host_network: true,
+                addresses: Vec::new(),
+                listens: Vec::new(),
+                span: *span,
+            });
+            self.system.components[component].units.push(unit);
+            readers.push((unit, (*id).to_owned()));
+        }
+        readers
+    }
+}

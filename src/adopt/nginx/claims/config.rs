@@ -1,0 +1,177 @@
+//! The files of one nginx as it reads them: `include` is replaced by what it includes.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
+
+use camino::{Utf8Path, Utf8PathBuf};
+use rustc_hash::FxHashMap;
+
+use crate::adopt::folder::Folder;
+use crate::adopt::machines::Member;
+use crate::adopt::names::fits;
+use crate::adopt::nginx::{Directive, File};
+use crate::source::Span;
+
+/// Where packages and the official image have the configuration.
+const USUAL: &str = "/etc/nginx";
+
+/// How many files include each other at most.
+const DEEPEST: usize = 8;
+
+/// The configuration of one nginx.
+pub(in crate::adopt::nginx) struct Config<'f> {
+    files: Vec<Part<'f>>,
+    /// The files in each folder, as nginx sees it.
+    folders: FxHashMap<Utf8PathBuf, Vec<usize>>,
+    /// Where relative paths begin: the folder of the main file.
+    home: Utf8PathBuf,
+    /// What is outside of all blocks; `None`: the main file is not in the folder.
+    main: Option<Vec<Directive<'f>>>,
+    /// Where a file includes itself, directly or through others.
+    circles: RefCell<BTreeSet<Span>>,
+    /// How many more directives `include` may add: files that include a long one again and again would never end.
+    left: Cell<usize>,
+}
+
+struct Part<'f> {
+    file: &'f File,
+    /// Its path for nginx.
+    at: Utf8PathBuf,
+}
+
+impl<'f> Config<'f> {
+    /// The configuration of a member; empty if it has none.
+    pub(in crate::adopt::nginx) fn of(folder: &'f Folder, member: &'f Member) -> Self {
+        let used = member.files.iter().filter_map(|used| {
+            let file = &folder.files[used.file];
+            Some((file.tree.get::<File>()?, file.path.as_path(), used.at.as_deref()))
+        });
+        let used: Vec<_> = used.collect();
+        let main = used.iter().position(|(tree, ..)| is_main(tree));
+        let (above, home) = match main.and_then(|main| used.get(main)) {
+            Some((_, path, at)) => (path.parent(), at.and_then(Utf8Path::parent).unwrap_or(Utf8Path::new(USUAL))),
+            None => (None, Utf8Path::new(USUAL)),
+        };
+        let parts = used.iter().map(|(file, path, at)| Part { file, at: seen_at(path, *at, above, home) });
+        let mut config = Self {
+            files: parts.collect(),
+            folders: FxHashMap::default(),
+            home: home.to_owned(),
+            main: None,
+            circles: RefCell::default(),
+            left: Cell::new(10_000 + 4 * used.iter().map(|(file, ..)| file.all().len()).sum::<usize>()),
+        };
+        for (n, part) in config.files.iter().enumerate() {
+            config.folders.entry(part.at.parent().unwrap_or(Utf8Path::new("")).to_owned()).or_default().push(n);
+        }
+        config.main = main.map(|main| config.expanded(config.files[main].file.directives(), main));
+        config
+    }
+
+    /// What is outside of all blocks.
+    pub(in crate::adopt::nginx) fn main(&self) -> Option<&[Directive<'f>]> {
+        self.main.as_deref()
+    }
+
+    /// What is in each block `http` or `stream`. Without a main file, the parts are in those of the image.
+    pub(in crate::adopt::nginx) fn blocks(&self, name: &str) -> Vec<Vec<Directive<'f>>> {
+        if let Some(main) = &self.main {
+            return main.iter().filter(|block| block.is(name)).map(|block| self.children(*block)).collect();
+        }
+        let fits = |part: &&Part<'f>| is_stream(part.file) == (name == "stream");
+        let parts = self.files.iter().filter(fits).flat_map(|part| part.file.directives());
+        vec![self.expanded(parts, usize::MAX)]
+    }
+
+    /// What is in the block of a directive.
+    pub(in crate::adopt::nginx) fn children(&self, directive: Directive<'f>) -> Vec<Directive<'f>> {
+        self.expanded(directive.children(), usize::MAX)
+    }
+
+    /// Where files include themselves, as far as blocks were read.
+    pub(super) fn circles(self) -> BTreeSet<Span> {
+        self.circles.into_inner()
+    }
+
+    /// The `upstream` blocks of all files.
+    pub(super) fn upstreams(&self) -> impl Iterator<Item = Directive<'f>> {
+        self.files.iter().flat_map(|part| part.file.named("upstream"))
+    }
+
+    /// Every `include` of a single file, with its path for nginx.
+    pub(super) fn includes(&self) -> impl Iterator<Item = (Utf8PathBuf, Span)> {
+        let lines = self.files.iter().flat_map(|part| part.file.named("include")).filter_map(|line| line.arg(0));
+        let single = lines.filter(|word| !word.is_dynamic() && !word.value().contains(['*', '?', '[', '{']));
+        single.map(|word| (self.home.join(&*word.value()), word.span()))
+    }
+
+    /// The files that `include` finds under a path, which may be a pattern.
+    pub(in crate::adopt::nginx) fn included(&self, path: &str) -> Vec<&'f File> {
+        self.matching(path).into_iter().map(|n| self.files[n].file).collect()
+    }
+
+    fn expanded(&self, directives: impl Iterator<Item = Directive<'f>>, file: usize) -> Vec<Directive<'f>> {
+        let mut out = Vec::new();
+        self.expand(directives, &mut vec![file], &mut out);
+        out
+    }
+
+    fn expand(
+        &self,
+        directives: impl Iterator<Item = Directive<'f>>,
+        open: &mut Vec<usize>,
+        out: &mut Vec<Directive<'f>>,
+    ) {
+        for directive in directives {
+            out.push(directive);
+            let Some(path) = directive.arg(0).filter(|_| directive.is("include")) else { continue };
+            for n in self.matching(&path.value()) {
+                let own = self.files[n].file.all().len() + 1;
+                let Some(left) = self.left.get().checked_sub(own) else { return };
+                if open.contains(&n) {
+                    self.circles.borrow_mut().insert(path.span());
+                } else if open.len() < DEEPEST {
+                    self.left.set(left);
+                    open.push(n);
+                    self.expand(self.files[n].file.directives(), open, out);
+                    open.pop();
+                }
+            }
+        }
+    }
+
+    fn matching(&self, path: &str) -> Vec<usize> {
+        let path = self.home.join(path);
+        let (Some(folder), Some(name)) = (path.parent(), path.file_name()) else { return Vec::new() };
+        let fits = |n: &usize| self.files[*n].at.file_name().is_some_and(|own| fits(name, own));
+        let found = self.folders.get(folder).into_iter().flatten().copied().filter(fits);
+        let mut found: Vec<usize> = found.collect();
+        // glob(3) sorts what it finds.
+        found.sort_by(|a, b| self.files[*a].at.cmp(&self.files[*b].at));
+        found
+    }
+}
+
+/// The path of a file for nginx: the known one, or that which follows from its place beside the main file.
+fn seen_at(path: &Utf8Path, at: Option<&Utf8Path>, above: Option<&Utf8Path>, home: &Utf8Path) -> Utf8PathBuf {
+    if let Some(at) = at {
+        // The official image writes them to `conf.d` when it starts.
+        let made = at.strip_prefix("/etc/nginx/templates").ok().map(|rest| rest.as_str().trim_end_matches(".template"));
+        return made.map_or_else(|| at.to_owned(), |rest| Utf8Path::new(USUAL).join("conf.d").join(rest));
+    }
+    if let Some(beside) = above.and_then(|above| path.strip_prefix(above).ok()) {
+        return home.join(beside);
+    }
+    let tree = path.as_str().find("etc/nginx/").map(|from| format!("/{}", &path.as_str()[from..]));
+    tree.map_or_else(|| path.to_owned(), Utf8PathBuf::from)
+}
+
+/// Whether nginx can start with this file.
+fn is_main(file: &File) -> bool {
+    file.directives().any(|directive| ["events", "http", "stream"].iter().any(|name| directive.is(name)))
+}
+
+/// Whether a part belongs into `stream`: only there, `proxy_pass` is directly in `server`.
+fn is_stream(file: &File) -> bool {
+    file.directives().filter(|server| server.is("server")).any(|server| server.child("proxy_pass").is_some())
+}

@@ -1,0 +1,250 @@
+//! Brokers: which of them form a cluster, their cookies, settings, plugins and ports, and what they hold.
+
+mod broker;
+mod calls;
+mod closed;
+mod cluster;
+mod control;
+mod cookie;
+mod definitions;
+mod hosts;
+mod image;
+mod lines;
+mod logins;
+mod names;
+mod places;
+mod ports;
+mod project;
+#[cfg(test)]
+mod tests;
+
+use camino::Utf8Path;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use broker::{Broker, LOADS};
+use calls::{Call, Tool};
+pub(super) use cluster::Brokers;
+use cluster::Found;
+use definitions::Definer;
+
+use crate::adopt::claims::closed::{Closed, Destination, Ports};
+use crate::adopt::claims::{Builder, ClaimPass};
+use crate::adopt::rabbitmq::Parsed;
+use crate::source::{Span, Spanned};
+use crate::system::{
+    BrokerClaim, Component, CookieClaim, Effect, Fact, HostsClaim, Id, JoinClaim, Leads, LineClaim, LoadClaim, Origin,
+    Peer, PeersClaim, PluginClaim, SettingClaim, Value,
+};
+use crate::values::{NodeKind, PolicyValue};
+
+impl<'f> ClaimPass<'f> for Brokers<'f> {
+    fn cluster_of(&self, member: usize) -> Option<usize> {
+        self.first_of(member)
+    }
+
+    fn finish(&mut self, builder: &mut Builder<'f>) {
+        builder.brokers(self);
+    }
+
+    fn closed_ports(&self, builder: &Builder<'f>, ports: &Ports, to: &[Destination]) -> Vec<Option<Closed>> {
+        closed::find(builder, ports, to)
+    }
+}
+
+impl<'f> Builder<'f> {
+    /// What all brokers claim; their default ports too if they have no file.
+    fn brokers(&mut self, brokers: &Brokers<'f>) {
+        let mut calls: FxHashMap<usize, Vec<&Call>> = FxHashMap::default();
+        for call in &brokers.calls {
+            if let Some(root) = call.root {
+                calls.entry(root).or_default().push(call);
+            }
+        }
+        let mut options = FxHashMap::default();
+        for join in &brokers.joins {
+            let ram = brokers.calls[join.call].option("ram");
+            options.extend(join.brokers.iter().filter_map(|broker| Some((*broker, ram?))));
+        }
+        let by_hand = |call: &Call| call.is(Tool::Control, "import_definitions") || call.is(Tool::Admin, "import");
+        let imported = brokers.calls.iter().any(by_hand);
+        for cluster in brokers.clusters() {
+            let Some(first) = cluster.first().map(|first| &brokers.all[*first]) else { continue };
+            let id = self.system.units[self.units[first.member]].component;
+            self.name_cluster(brokers, &cluster, id);
+            self.system.components[id].whole = brokers.is_whole(&cluster);
+            for number in &cluster {
+                self.broker(brokers, *number, id, options.get(number).copied());
+                if !imported {
+                    self.loads(&brokers.all[*number]);
+                }
+            }
+            let mut definer = Definer::new(self, id);
+            definer.files(brokers, &cluster);
+            definer.scripts(calls.get(&cluster[0]).map_or(&[], Vec::as_slice));
+            definer.variables(brokers, &cluster);
+        }
+        self.joins(brokers);
+        self.logins(brokers);
+    }
+
+    /// The password of a user. If it is also the name, reports show it: they would hide the name too.
+    fn password_of(&mut self, value: &str, span: Span, user: Option<&str>) -> Fact<String> {
+        let password = self.secret(value, span);
+        if user == Some(value) {
+            self.system.secret_places.pop();
+        }
+        password
+    }
+
+    /// A cluster has the name that a file gives it.
+    fn name_cluster(&mut self, brokers: &Brokers<'f>, cluster: &[usize], id: Id<Component>) {
+        let line = cluster.iter().find_map(|number| brokers.all[*number].line("cluster_name"));
+        if let Some(line) = line.filter(|line| !line.is_open) {
+            self.system.components[id].name.value.clone_from(&line.value.value);
+        }
+    }
+
+    /// `ram`: the option of a script that makes it a RAM node.
+    fn broker(&mut self, brokers: &Brokers<'f>, number: usize, cluster: Id<Component>, ram: Option<Span>) {
+        let broker = &brokers.all[number];
+        let unit = self.units[broker.member];
+        let kind = match broker.line("cluster_formation.node_type").filter(|_| ram.is_none()) {
+            Some(line) if line.value.value == "ram" => Fact::written(NodeKind::Ram, line.value.span),
+            Some(line) if matches!(&*line.value.value, "disc" | "disk") => {
+                Fact::written(NodeKind::Disc, line.value.span)
+            }
+            Some(line) => {
+                Fact { value: Value::invalid(line.value.value.clone()), origin: Origin::Written(line.value.span) }
+            }
+            None => ram.map_or_else(|| Fact::usual(NodeKind::Disc), |ram| Fact::written(NodeKind::Ram, ram)),
+        };
+        self.system.brokers.push(BrokerClaim {
+            unit,
+            node: broker.node.clone(),
+            cluster,
+            kind,
+            tls: None,
+            release: broker.release.clone(),
+            known: broker.known,
+        });
+        if let Some(cookie) = broker.cookie() {
+            let cookie = if cookie.is_open {
+                Fact { value: Value::unresolved(cookie.text), origin: Origin::Written(cookie.span) }
+            } else {
+                self.secret(cookie.text, cookie.span)
+            };
+            self.system.cookies.push(CookieClaim { unit, cookie });
+        }
+        if broker.has_random_cookie() {
+            let at = self.system.units[unit].name.span;
+            self.system.lines.push(LineClaim { unit, effect: Effect::RandomCookie, at, others: Vec::new() });
+        }
+        for name in broker.plugins() {
+            self.system.plugins.push(PluginClaim { cluster, name, unit: Some(unit) });
+        }
+        // Passwords are no settings: see `Definer::variables`.
+        let is_secret = |key: &str| ["pass", "password", "secret", "secret_key"].iter().any(|end| key.ends_with(end));
+        for line in broker.lines.iter().filter(|line| !line.is_open && !line.is_variable && !is_secret(&line.key.value))
+        {
+            self.system.settings.push(SettingClaim {
+                cluster,
+                key: line.key.clone(),
+                value: line.value.clone().map(PolicyValue::Text),
+                secret: None,
+                property: None,
+                unit: Some(unit),
+            });
+        }
+        let leads = |(line, found): &(usize, Found)| Peer {
+            name: broker.lines[*line].value.clone(),
+            leads: self.leads(brokers, *found),
+        };
+        let peers: Vec<Peer> = brokers.lists[number].iter().map(leads).collect();
+        if !peers.is_empty() {
+            self.system.peers.push(PeersClaim { unit, peers });
+        }
+        let names = hosts::of(broker);
+        if !names.is_empty() {
+            self.system.host_names.push(HostsClaim { unit, names });
+        }
+        self.broker_ports(broker, unit);
+    }
+
+    fn leads(&self, brokers: &Brokers<'f>, found: Found) -> Leads {
+        let unit = |broker: usize| self.units[brokers.all[broker].member];
+        match found {
+            Found::To(broker) => Leads::To(unit(broker)),
+            Found::Past(broker) => Leads::Past(unit(broker)),
+            Found::Nowhere => Leads::Nowhere,
+            Found::Elsewhere => Leads::Elsewhere,
+        }
+    }
+
+    fn joins(&mut self, brokers: &Brokers<'f>) {
+        // What a script does on one broker.
+        let place = |call: &'_ Call| (call.file, call.containers.clone());
+        let mut next: FxHashMap<_, usize> = FxHashMap::default();
+        let mut followers = vec![None; brokers.calls.len()];
+        for (number, call) in brokers.calls.iter().enumerate().rev() {
+            followers[number] = next.insert(place(call), number);
+        }
+        let resets = |call: &&Call| call.is(Tool::Control, "reset") || call.is(Tool::Control, "force_reset");
+        let emptied: FxHashSet<_> = brokers.calls.iter().filter(resets).map(place).collect();
+        for join in &brokers.joins {
+            let call = &brokers.calls[join.call];
+            let (Some(node), Some(broker)) = (call.word(1), join.brokers.first().copied().or(join.to.broker())) else {
+                continue;
+            };
+            let next = followers[join.call].map(|next| &brokers.calls[next]);
+            let next = next.filter(|next| call.goes_on && next.is(Tool::Control, "start_app"));
+            let claim = JoinClaim {
+                cluster: self.system.units[self.units[brokers.all[broker].member]].component,
+                to: Peer { name: node.text.clone(), leads: self.leads(brokers, join.to) },
+                ram: call.option("ram"),
+                starts_alone: next.map(|next| next.span),
+                resets: emptied.contains(&place(call)),
+                span: call.span,
+            };
+            self.system.joins.push(claim);
+        }
+    }
+
+    /// The definitions that a broker loads, and those that it has, if all of its settings are known.
+    fn loads(&mut self, broker: &Broker<'f>) {
+        let terms = broker.files.iter().any(|(file, _)| matches!(file.tree.get(), Some(Parsed::Terms(_))));
+        let other = |key: &str| {
+            key.starts_with("definitions.") && key != "definitions.skip_if_unchanged" && !LOADS.contains(&key)
+        };
+        if !broker.known.settings || terms {
+            return;
+        }
+        let path = LOADS.iter().find_map(|key| broker.line(key));
+        if path.is_none() && broker.lines.iter().any(|line| other(&line.key.value))
+            || path.is_some_and(|path| path.is_open)
+        {
+            return;
+        }
+        let Some((_, service)) = broker.service else { return };
+        let mounted = |path: &Utf8Path| {
+            let mut targets = service
+                .volumes
+                .iter()
+                .map(|mount| &mount.target)
+                .chain(service.configs.iter().filter_map(|file| file.target.as_ref()));
+            targets
+                .find(|target| target.known().is_some_and(|target| path.starts_with(target)))
+                .map(|target| target.span)
+        };
+        let files = || broker.definitions().filter_map(|(_, at)| at);
+        // What else is mounted there is not known.
+        let is_there = |path: &str| files().any(|at| at.starts_with(path)) || mounted(Utf8Path::new(path)).is_some();
+        if path.is_some_and(|path| is_there(&path.value.value)) {
+            return;
+        }
+        let file = files().find_map(|at| Some(Spanned::new(at.to_string(), mounted(at)?)));
+        if path.is_some() || file.is_some() {
+            let unit = self.units[broker.member];
+            self.system.loads.push(LoadClaim { unit, path: path.map(|line| line.value.clone()), file });
+        }
+    }
+}
