@@ -8,7 +8,7 @@ pub const MAX_PROBLEMS: usize = 100;
 /// The code of the error that HAProxy has only since 2.3; before, it starts.
 pub const NO_LINE_FEED: &str = "no-line-feed";
 
-/// The syntax errors of one text.
+/// The syntax errors of one text. Readers of formats that hold secrets never repeat a part of a value in them.
 #[derive(Debug, Default)]
 pub struct Problems {
     list: Vec<Diagnostic>,
@@ -17,22 +17,46 @@ pub struct Problems {
 impl Problems {
     /// Keeps the error that `make` builds, or only counts it if there are too many: then `make` is not called.
     pub fn push(&mut self, make: impl FnOnce() -> Diagnostic) {
-        // One more than is reported, to know that there are more.
-        if self.list.len() <= MAX_PROBLEMS {
+        if !self.is_full() {
             self.list.push(make());
         }
     }
 
+    /// Whether further errors are not kept.
+    pub fn is_full(&self) -> bool {
+        // One more than is reported, to know that there are more.
+        self.list.len() > MAX_PROBLEMS
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.list.is_empty()
+    }
+
     /// The errors in the order of their places. If there are too many, the last one says so; `kind` names the expected format.
-    pub fn finish(self, kind: &str) -> Vec<Diagnostic> {
+    pub fn finish(mut self, kind: &str) -> Vec<Diagnostic> {
+        // Of errors with the same start, the shorter one is first.
+        self.list.sort_by_key(|problem| problem.labels.first().map(|label| label.span));
+        self.sorted("this", kind)
+    }
+
+    /// The same, and the first error has `effect` as its note: what follows from any of them.
+    pub fn finish_with(self, kind: &str, effect: &'static str) -> Vec<Diagnostic> {
+        let mut list = self.sorted("this file", kind);
+        if let Some(first) = list.first_mut() {
+            first.note.get_or_insert(effect.into());
+        }
+        list
+    }
+
+    fn sorted(self, subject: &str, kind: &str) -> Vec<Diagnostic> {
         let mut list = self.list;
-        list.sort_by_key(|problem| problem.labels.first().map(|label| label.span));
+        list.sort_by_key(|problem| problem.labels.first().map(|label| label.span.start));
         if list.len() > MAX_PROBLEMS {
             let next = list[MAX_PROBLEMS].labels.first().map(|label| label.span);
             list.truncate(MAX_PROBLEMS);
             let more = error(format!("this file has more than {MAX_PROBLEMS} syntax errors: the rest is not shown"));
             let more = next.into_iter().fold(more, |more, span| more.label(span, "the next error is here"));
-            list.push(more.help(format!("check that this is {kind}")));
+            list.push(more.help(format!("check that {subject} is {kind}")));
         }
         list
     }
@@ -71,11 +95,12 @@ mod tests {
         for start in (0..200).rev() {
             problems.push(|| error("x").label(Span::new(start, start + 1), ""));
         }
-        let list = problems.finish("a shell script");
+        let list = problems.finish_with("a shell script", "it stops");
+        assert_eq!((list[0].note.as_deref(), list[1].note.as_deref()), (Some("it stops"), None));
         assert_eq!(list.len(), MAX_PROBLEMS + 1);
         assert!(list[..MAX_PROBLEMS].is_sorted_by_key(|problem| problem.labels[0].span.start));
         assert!(list[MAX_PROBLEMS].message.contains("more than 100"));
-        assert_eq!(list[MAX_PROBLEMS].help.as_deref(), Some("check that this is a shell script"));
+        assert_eq!(list[MAX_PROBLEMS].help.as_deref(), Some("check that this file is a shell script"));
     }
 
     #[test]

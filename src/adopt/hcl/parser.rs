@@ -29,7 +29,7 @@ pub fn read(source: &Source) -> (Tree, Vec<Diagnostic>) {
     }
     let Reader { mut nodes, problems, .. } = hcl.reader;
     nodes.finish();
-    (Tree { nodes, repeats_add: true }, problems.finish("HCL", EFFECT))
+    (Tree { nodes, repeats_add: true }, problems.finish_with("HCL", EFFECT))
 }
 
 pub(super) struct Hcl<'a> {

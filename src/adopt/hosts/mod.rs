@@ -64,7 +64,7 @@ pub fn read(source: &Source) -> (Hosts, Vec<Diagnostic>) {
         start = end + 1;
     }
     hosts.complete = problems.is_empty();
-    (hosts, problems.finish("a hosts file, with lines of an address and names", EFFECT))
+    (hosts, problems.finish_with("a hosts file, with lines of an address and names", EFFECT))
 }
 
 /// White space of the C library, but for the line break.

@@ -27,7 +27,7 @@ pub fn read(source: &Source) -> (Tree, Vec<Diagnostic>) {
     errors::of_other_formats(&mut json);
     let Reader { mut nodes, problems, .. } = json.reader;
     nodes.finish();
-    (Tree { nodes, repeats_add: false }, problems.finish("JSON", EFFECT))
+    (Tree { nodes, repeats_add: false }, problems.finish_with("JSON", EFFECT))
 }
 
 pub(super) struct Json<'a> {

@@ -5,14 +5,13 @@
 
 mod items;
 mod nodes;
-mod problems;
 mod reader;
 #[cfg(test)]
 pub(in crate::adopt) mod testing;
 
+pub(in crate::adopt) use crate::adopt::problems::{MAX_PROBLEMS, Problems, error};
 pub(in crate::adopt) use items::{Commas, Grammar, in_brackets, items};
 pub(in crate::adopt) use nodes::{Children, Nodes, offset};
-pub(in crate::adopt) use problems::{MAX_PROBLEMS, Problems, error};
 pub(in crate::adopt) use reader::{Comments, Reader};
 
 /// How many pairs of brackets may be inside each other. Code that walks a tree may therefore recurse.

@@ -32,7 +32,7 @@ pub fn read(source: &Source) -> (Conf, Vec<Diagnostic>) {
     let Lines { mut conf, problems, .. } = lines;
     conf.complete = problems.is_empty();
     conf.settings.shrink_to_fit();
-    (conf, problems.finish("rabbitmq.conf, with lines of `key = value`", EFFECT))
+    (conf, problems.finish_with("rabbitmq.conf, with lines of `key = value`", EFFECT))
 }
 
 pub(super) struct Lines<'a> {

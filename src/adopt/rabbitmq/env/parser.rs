@@ -28,7 +28,7 @@ pub fn read(source: &Source) -> (Env, Vec<Diagnostic>) {
     }
     let Script { mut env, problems, .. } = script;
     env.complete = problems.is_empty();
-    (env, problems.finish("a shell script with lines of `NAME=value`", EFFECT))
+    (env, problems.finish_with("a shell script with lines of `NAME=value`", EFFECT))
 }
 
 pub(super) struct Script<'a> {

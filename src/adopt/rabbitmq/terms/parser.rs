@@ -22,7 +22,7 @@ pub fn read(source: &Source) -> (Terms, Vec<Diagnostic>) {
     erlang.reader.invisible_signs();
     let Reader { mut nodes, problems, .. } = erlang.reader;
     nodes.finish();
-    (Terms { nodes }, problems.finish("a list of Erlang terms", EFFECT))
+    (Terms { nodes }, problems.finish_with("a list of Erlang terms", EFFECT))
 }
 
 pub(super) struct Erlang<'a> {
