@@ -16,20 +16,10 @@ pub fn names_secret(name: &str) -> bool {
     /// Words that distinguish several values, but do not describe them.
     const WHICH: [&str; 7] = ["BASE", "CURRENT", "NEW", "NEXT", "OLD", "PREVIOUS", "VALUE"];
     /// Also as the end of a word.
+    #[rustfmt::skip]
     const ENDS: [&str; 13] = [
-        "PASSWORD",
-        "PASSWD",
-        "PASSWORT",
-        "PASSPHRASE",
-        "PASSCODE",
-        "SECRET",
-        "TOKEN",
-        "APIKEY",
-        "ACCESSKEY",
-        "ACCOUNTKEY",
-        "PRIVATEKEY",
-        "SECRETKEY",
-        "CREDENTIALS",
+        "PASSWORD", "PASSWD", "PASSWORT", "PASSPHRASE", "PASSCODE", "SECRET", "TOKEN", "APIKEY", "ACCESSKEY",
+        "ACCOUNTKEY", "PRIVATEKEY", "SECRETKEY", "CREDENTIALS",
     ];
     let upper = name.to_ascii_uppercase();
     let words: Vec<&str> = upper.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
@@ -66,27 +56,10 @@ fn finds_something(name: &str) -> bool {
 
 /// Keys that are not secret: those for look-ups, and the public half of a pair.
 fn is_open_key(kind: &str) -> bool {
+    #[rustfmt::skip]
     const KINDS: [&str; 20] = [
-        "BINDING",
-        "CACHE",
-        "CONSUL",
-        "FOREIGN",
-        "GROUP",
-        "HASH",
-        "HOST",
-        "INDEX",
-        "KV",
-        "LOCK",
-        "MESSAGE",
-        "OBJECT",
-        "PARTITION",
-        "PRIMARY",
-        "PUBLIC",
-        "PUBLISHABLE",
-        "REGISTRY",
-        "ROUTING",
-        "SITE",
-        "SORT",
+        "BINDING", "CACHE", "CONSUL", "FOREIGN", "GROUP", "HASH", "HOST", "INDEX", "KV", "LOCK", "MESSAGE", "OBJECT",
+        "PARTITION", "PRIMARY", "PUBLIC", "PUBLISHABLE", "REGISTRY", "ROUTING", "SITE", "SORT",
     ];
     KINDS.contains(&kind)
 }
@@ -147,18 +120,10 @@ fn apart(text: &str) -> impl Iterator<Item = String> {
 
 /// Whether a name contains a word for a secret with one spelling mistake: `API_TOEKN`, `APIKYE`.
 fn resembles_secret(name: &str) -> bool {
+    #[rustfmt::skip]
     const WORDS: [&str; 11] = [
-        "password",
-        "passwd",
-        "passwort",
-        "passphrase",
-        "passcode",
-        "secret",
-        "token",
-        "apikey",
-        "accesskey",
-        "secretkey",
-        "credential",
+        "password", "passwd", "passwort", "passphrase", "passcode", "secret", "token", "apikey", "accesskey",
+        "secretkey", "credential",
     ];
     const LAST: [&str; 3] = ["pass", "pwd", "key"];
     /// Longer names do not occur.

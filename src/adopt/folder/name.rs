@@ -37,37 +37,11 @@ const SAMPLE: &str = "an example, not a file in use";
 const TEMPLATE: &str = "a template: hacc reads the files that are made from it";
 
 /// Endings of copies, examples and templates.
-const ENDINGS: [(&[&str], &str); 3] = [
-    (
-        &[
-            "bak",
-            "old",
-            "orig",
-            "save",
-            "saved",
-            "rpmnew",
-            "rpmsave",
-            "rpmorig",
-            "dpkg-old",
-            "dpkg-dist",
-            "dpkg-new",
-            "ucf-old",
-            "ucf-dist",
-            "swp",
-            "swo",
-            "tmp",
-            "disabled",
-            "off",
-            "inactive",
-            "rej",
-        ],
-        COPY,
-    ),
-    (&["example", "sample", "dist", "default", "defaults"], SAMPLE),
-    (
-        &["j2", "jinja", "jinja2", "tmpl", "tpl", "ctmpl", "erb", "epp", "mustache", "gotmpl", "template", "in"],
-        TEMPLATE,
-    ),
+const ENDINGS: [(&str, &str); 4] = [
+    ("example sample dist default defaults", SAMPLE),
+    ("j2 jinja jinja2 tmpl tpl ctmpl erb epp mustache gotmpl template in", TEMPLATE),
+    ("bak old orig save saved swp swo tmp disabled off inactive rej", COPY),
+    ("rpmnew rpmsave rpmorig dpkg-old dpkg-dist dpkg-new ucf-old ucf-dist", COPY),
 ];
 
 /// Endings of the source of programs.
@@ -92,10 +66,10 @@ impl Name {
         // Examples also have names like `docker-compose.example.yml`.
         let prefixes = ADAPTERS.iter().flat_map(|of| of.file_prefixes.split_whitespace().chain([of.name]));
         if prefixes.chain(["docker-compose", "compose"]).any(|prefix| plain.starts_with(prefix))
-            && let Some(why) = words().find_map(|word| {
-                let (_, why) =
-                    ENDINGS[1..].iter().find(|(endings, _)| endings[..2].contains(&word) || word == "template")?;
-                Some(*why)
+            && let Some(why) = words().find_map(|word| match word {
+                "example" | "sample" | "template" => Some(SAMPLE),
+                "j2" | "jinja" => Some(TEMPLATE),
+                _ => None,
             })
         {
             unused = unused.or(Some(why));
@@ -143,7 +117,7 @@ fn without_ending(name: &str) -> Option<(usize, &'static str)> {
     let date = ending.starts_with(|c: char| c.is_ascii_digit())
         && ending.bytes().all(|byte| byte.is_ascii_digit() || b"-_t".contains(&byte));
     let numbered = ending.trim_end_matches(|c: char| c.is_ascii_digit() || "-_".contains(c));
-    let why = ENDINGS.iter().find(|(endings, _)| endings.contains(&numbered) || endings.contains(&ending));
+    let why = ENDINGS.iter().find(|(endings, _)| among(endings, numbered) || among(endings, ending));
     if date && rest.contains('.') { Some((rest.len(), COPY)) } else { why.map(|(_, why)| (rest.len(), *why)) }
 }
 

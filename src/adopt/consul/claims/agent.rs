@@ -11,20 +11,10 @@ use crate::source::{SourceMap, Span};
 use crate::system::{Fact, Origin, Value};
 
 /// Options of `consul agent` without a value.
+#[rustfmt::skip]
 const FLAGS: [&str; 13] = [
-    "bootstrap",
-    "dev",
-    "disable-host-node-id",
-    "disable-keyring-file",
-    "enable-local-script-checks",
-    "enable-script-checks",
-    "non-voting-server",
-    "read-replica",
-    "rejoin",
-    "server",
-    "syslog",
-    "ui",
-    "help",
+    "bootstrap", "dev", "disable-host-node-id", "disable-keyring-file", "enable-local-script-checks",
+    "enable-script-checks", "non-voting-server", "read-replica", "rejoin", "server", "syslog", "ui", "help",
 ];
 
 /// Options that have another name than the key of the files.

@@ -27,23 +27,11 @@ pub(super) struct Use {
 const OF_THE_PROCESS: &str = "chroot daemon debug description gid group log-send-hostname log-tag master-worker nbproc nbthread node pidfile quiet uid ulimit-n user";
 
 /// Settings for logs, names, and the look of the statistics page.
+#[rustfmt::skip]
 const OF_THE_LOOK: [&str; 16] = [
-    "description",
-    "log-format",
-    "log-tag",
-    "option dontlog-normal",
-    "option dontlognull",
-    "option httplog",
-    "option log-health-checks",
-    "option log-separate-errors",
-    "option logasap",
-    "option tcplog",
-    "stats hide-version",
-    "stats realm",
-    "stats refresh",
-    "stats show-desc",
-    "stats show-legends",
-    "stats show-node",
+    "description", "log-format", "log-tag", "option dontlog-normal", "option dontlognull", "option httplog",
+    "option log-health-checks", "option log-separate-errors", "option logasap", "option tcplog", "stats hide-version",
+    "stats realm", "stats refresh", "stats show-desc", "stats show-legends", "stats show-node",
 ];
 
 /// The words of a line.

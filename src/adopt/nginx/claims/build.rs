@@ -100,17 +100,10 @@ impl Builder<'_> {
 const NEAR: usize = 8;
 
 /// What the official images have in `/etc/nginx`, also older ones.
+#[rustfmt::skip]
 const FILES: [&str; 10] = [
-    "conf.d/default.conf",
-    "fastcgi.conf",
-    "fastcgi_params",
-    "koi-utf",
-    "koi-win",
-    "mime.types",
-    "nginx.conf",
-    "scgi_params",
-    "uwsgi_params",
-    "win-utf",
+    "conf.d/default.conf", "fastcgi.conf", "fastcgi_params", "koi-utf", "koi-win", "mime.types", "nginx.conf",
+    "scgi_params", "uwsgi_params", "win-utf",
 ];
 
 /// The build of an official image with this name.

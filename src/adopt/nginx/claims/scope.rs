@@ -5,26 +5,12 @@ use crate::system::Fact;
 
 use super::value::{read, text, time};
 
+#[rustfmt::skip]
 const NAMES: [&str; 19] = [
-    "client_body_timeout",
-    "client_max_body_size",
-    "grpc_connect_timeout",
-    "grpc_read_timeout",
-    "proxy_connect_timeout",
-    "proxy_protocol",
-    "proxy_read_timeout",
-    "proxy_ssl",
-    "proxy_ssl_certificate",
-    "proxy_ssl_certificate_key",
-    "proxy_ssl_protocols",
-    "proxy_ssl_trusted_certificate",
-    "proxy_ssl_verify",
-    "proxy_timeout",
-    "set_real_ip_from",
-    "ssl_certificate",
-    "ssl_certificate_key",
-    "ssl_client_certificate",
-    "ssl_protocols",
+    "client_body_timeout", "client_max_body_size", "grpc_connect_timeout", "grpc_read_timeout", "proxy_connect_timeout",
+    "proxy_protocol", "proxy_read_timeout", "proxy_ssl", "proxy_ssl_certificate", "proxy_ssl_certificate_key",
+    "proxy_ssl_protocols", "proxy_ssl_trusted_certificate", "proxy_ssl_verify", "proxy_timeout", "set_real_ip_from",
+    "ssl_certificate", "ssl_certificate_key", "ssl_client_certificate", "ssl_protocols",
 ];
 
 /// The settings that count at one place.
