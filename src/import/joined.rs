@@ -56,7 +56,7 @@ pub(super) fn joined(system: &System, derived: &Derived) -> System {
     for (unit, segment) in spoken {
         let own = system.units[unit].addresses.iter().map(|id| system.addresses[*id].segment);
         // Only balancers have VIPs in a topology.
-        let balances = system.components[system.units[unit].component].program == Program::Haproxy;
+        let balances = system.program(unit) == Program::Haproxy;
         if balances && !own.into_iter().any(|own| own == segment) {
             let ip = Fact::absent();
             let claim = system.addresses.push(AddressClaim { unit, segment, ip });

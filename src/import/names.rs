@@ -28,7 +28,7 @@ impl Names {
         };
         let mut known_ports = BTreeSet::new();
         let listens = system.listens.values().map(|listen| {
-            let brokers = system.components[system.units[listen.unit].component].program == Program::Rabbitmq;
+            let brokers = system.program(listen.unit) == Program::Rabbitmq;
             let known = BROKER_PORTS.iter().find(|(port, _)| brokers && listen.port.known() == Some(port));
             known
                 .filter(|_| listen.name.bytes().all(|byte| byte.is_ascii_digit()))
@@ -36,7 +36,7 @@ impl Names {
         });
         // One section of HAProxy can listen on several ports.
         let listens = system.listens.values().zip(listens).map(|(listen, name)| {
-            let balances = system.components[system.units[listen.unit].component].program == Program::Haproxy;
+            let balances = system.program(listen.unit) == Program::Haproxy;
             match listen.port.known().filter(|_| balances) {
                 Some(port) if !known_ports.insert((listen.unit, name.clone())) => format!("{name}-{port}"),
                 _ => name,

@@ -58,7 +58,7 @@ impl<'a> Times<'a> {
     /// How long a unit is down whose program ends, if something starts it again.
     pub fn restart(&self, unit: Id<Unit>) -> Option<Away> {
         let policy = self.containers[unit.index()]?.restart.known()?;
-        let program = self.system.components[self.system.units[unit].component].program;
+        let program = self.system.program(unit);
         let boot = self.inputs.boot_of(program);
         // Docker waits 100 ms before the first restart.
         (*policy != Restart::No).then_some(Away { most: boot + 100, usual: boot + 100 })

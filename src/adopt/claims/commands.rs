@@ -15,8 +15,7 @@ impl Builder<'_> {
         // Services can share a command, by an alias.
         let mut seen = FxHashSet::default();
         for (unit, member) in self.units.iter().zip(&self.machines.members) {
-            let Some((project, service)) = member.service else { continue };
-            let service = &self.folder.projects[project].model.services[service];
+            let Some(service) = member.service_in(self.folder) else { continue };
             let Some(command) = service.command.as_ref().or(service.entrypoint.as_ref()) else { continue };
             let parts = [&service.entrypoint, &service.command].into_iter().flatten();
             let words: Option<Vec<&str>> = parts.flat_map(|part| &part.words).map(Text::known).collect();

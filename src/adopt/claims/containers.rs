@@ -24,8 +24,7 @@ impl<'f> Builder<'f> {
         let mut taken: FxHashSet<(Id<Host>, u16)> = FxHashSet::default();
         for optional in [false, true] {
             for (n, member) in self.machines.members.iter().enumerate() {
-                let Some((p, s)) = member.service else { continue };
-                let service = &self.folder.projects[p].model.services[s];
+                let Some(service) = member.service_in(self.folder) else { continue };
                 if service.profiles.is_empty() == optional {
                     continue;
                 }
@@ -79,7 +78,7 @@ impl<'f> Builder<'f> {
 
     /// A port that a program must have, because the files connect to it: which one it is there is not known.
     fn unnamed(&mut self, unit: Id<Unit>, port: i64, from: Span) -> Id<ListenClaim> {
-        let program = self.system.components[self.system.units[unit].component].program;
+        let program = self.system.program(unit);
         // Without files, the programs have their usual ports.
         let usual = (Adapter::of(program).port_name)(port);
         self.listen(ListenClaim {

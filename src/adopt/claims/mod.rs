@@ -182,8 +182,7 @@ impl<'f> Builder<'f> {
 
     /// The Dockerfile of a member's image, if it is in the folder.
     pub fn dockerfile(&self, member: &Member) -> Option<&dockerfile::File> {
-        let (project, service) = member.service?;
-        let build = self.folder.projects[project].model.services[service].build.as_ref()?;
+        let build = member.service_in(self.folder)?.build.as_ref()?;
         let name = match &build.dockerfile {
             Some(name) => name.known()?,
             None => "Dockerfile",

@@ -76,8 +76,7 @@ impl Names {
     fn resolved_by_docker(&mut self, builder: &Builder<'_>) {
         let (mut on_network, mut anywhere) = (Unique::default(), Unique::default());
         for (n, member) in builder.machines.members.iter().enumerate() {
-            let Some((p, s)) = member.service else { continue };
-            let service = &builder.folder.projects[p].model.services[s];
+            let Some(service) = member.service_in(builder.folder) else { continue };
             let unit = builder.units[n];
             let own = [Some(&service.name), service.container_name.as_ref(), service.hostname.as_ref()];
             let own: FxHashSet<&str> = own.into_iter().flatten().filter_map(Text::known).collect();

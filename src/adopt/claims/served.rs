@@ -38,7 +38,7 @@ impl Builder<'_> {
                     continue;
                 }
                 let unit = self.container_at(from, host).or_else(|| by_name.get(host).copied().flatten());
-                let program = |unit: &Id<Unit>| self.system.components[self.system.units[*unit].component].program;
+                let program = |unit: &Id<Unit>| self.system.program(*unit);
                 let may_listen = |unit: &Id<Unit>| match program(unit) {
                     Program::Application => true,
                     other => Adapter::of(other).implied_ports.contains(&port),

@@ -96,9 +96,7 @@ impl Builder<'_> {
             });
         }
     }
-}
 
-impl Builder<'_> {
     /// Programs that run in other containers of its project, and certainly not in this one. Only keepalived asks for them.
     fn unseen(&self, member: &Member) -> Vec<Spanned<Program>> {
         let Some((p, s)) = member.service else { return Vec::new() };

@@ -39,7 +39,7 @@ impl Builder<'_> {
     pub(super) fn units(&mut self, passes: &Passes<'_>) {
         let mut roles: FxHashMap<Role, Id<Component>> = FxHashMap::default();
         for (number, member) in self.machines.members.iter().enumerate() {
-            let service = member.service.map(|(p, s)| &self.folder.projects[p].model.services[s]);
+            let service = member.service_in(self.folder);
             let release = release(member, service);
             let row = self.machines.machines[member.machine].row;
             let role = if let Some(first) = passes.iter().find_map(|pass| pass.cluster_of(number)) {

@@ -20,7 +20,7 @@ use camino::Utf8PathBuf;
 use rustc_hash::FxHashSet;
 
 use crate::adopt::folder::Folder;
-use crate::adopt::{Adapter, dockerfile};
+use crate::adopt::{Adapter, compose, dockerfile};
 use crate::source::{Span, Spanned};
 use crate::system::Program;
 
@@ -76,6 +76,11 @@ pub struct Member {
 }
 
 impl Member {
+    /// Its service of Compose, if it is a container.
+    pub fn service_in<'f>(&self, folder: &'f Folder) -> Option<&'f compose::Service> {
+        self.service.map(|(project, service)| &folder.projects[project].model.services[service])
+    }
+
     /// Why a topology cannot declare it with its program, if so.
     pub fn unsupported(&self, folder: &Folder) -> Option<&'static str> {
         (Adapter::of(self.program).unsupported)(folder, self)

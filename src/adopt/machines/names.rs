@@ -32,8 +32,7 @@ pub(super) fn distinguish(folder: &Folder, machines: &mut Machines) {
         *count.entry(member.name.value.clone()).or_default() += 1;
     }
     let own = |member: &Member| {
-        let (project, service) = member.service?;
-        let service = &folder.projects[project].model.services[service];
+        let service = member.service_in(folder)?;
         let known = |text: &Option<Text>| text.as_ref().and_then(Text::known).map(str::to_owned);
         known(&service.container_name).or_else(|| known(&service.hostname))
     };

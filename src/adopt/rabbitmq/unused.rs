@@ -37,7 +37,7 @@ impl<'f> BrokerFolders<'f> {
         let (mut folders, mut names) = (BTreeSet::new(), BTreeSet::new());
         for member in machines.members.iter().filter(|member| member.program == Program::Rabbitmq) {
             folders.extend(member.service.map(|(project, _)| folder.projects[project].folder.as_path()));
-            let service = member.service.map(|(p, s)| &folder.projects[p].model.services[s]);
+            let service = member.service_in(folder);
             names.extend(service.filter(|service| gets_nothing_else(service)).map(|service| service.name.written()));
             let files = member.files.iter().map(|used| &folder.files[used.file]);
             let own = files.filter(|file| is_conf(file.kind));

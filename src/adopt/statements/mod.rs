@@ -238,8 +238,7 @@ impl Reading<'_> {
             replicas: (machines.members.iter().zip(self.names))
                 .filter(|(member, _)| member.program.is_foreign())
                 .filter_map(|(member, name)| {
-                    let service = member.service.map(|(p, s)| &folder.projects[p].model.services[s])?;
-                    Some((name.as_str(), service.deploy.as_ref()?.replicas.as_ref()?.value?))
+                    Some((name.as_str(), member.service_in(folder)?.deploy.as_ref()?.replicas.as_ref()?.value?))
                 })
                 .collect(),
             copied: copied(system),

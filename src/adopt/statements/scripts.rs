@@ -36,8 +36,7 @@ pub(in crate::adopt) fn dockerfile<'f>(folder: &'f Folder, member: &Member) -> O
 
 impl<'a> Reader<'a> {
     pub(super) fn scripts(&self, member: &'a Member, sheet: &mut Sheet) {
-        let Some((p, s)) = member.service else { return };
-        let service = &self.of.adopted.folder.projects[p].model.services[s];
+        let Some(service) = member.service_in(&self.of.adopted.folder) else { return };
         // Those of a sidecar are statements of its configuration.
         let of_sidecar = |name: &str| self.files(member).any(|file| file.kind.is_sidecar && file.mentions(name));
         let mut known = Vec::new();

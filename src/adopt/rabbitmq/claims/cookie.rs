@@ -42,10 +42,8 @@ impl<'f> Broker<'f> {
             Some(Cookie { text: &value.text, is_open: !value.is_known || value.assumed, span: value.span })
         };
         let file = || {
-            self.files.iter().find_map(|(file, _)| match file.tree.get() {
-                Some(Parsed::Cookie(cookie)) => {
-                    Some(Cookie { text: cookie.secret(), is_open: false, span: cookie.span() })
-                }
+            self.files.iter().find_map(|(file, _)| match file.tree.get()? {
+                Parsed::Cookie(cookie) => Some(Cookie { text: cookie.secret(), is_open: false, span: cookie.span() }),
                 _ => None,
             })
         };

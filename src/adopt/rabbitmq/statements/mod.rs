@@ -51,10 +51,8 @@ impl StatementPass for Pass<'_> {
                 }
                 Some(Parsed::Terms(terms)) => self.terms(terms, unit, sheet),
                 Some(Parsed::Env(env)) => {
-                    for name in env.variables().map(Variable::name) {
-                        if !is_of_the_node(name.value) {
-                            sheet.alone(name.span, Concern::Setting);
-                        }
+                    for name in env.variables().map(Variable::name).filter(|name| !is_of_the_node(name.value)) {
+                        sheet.alone(name.span, Concern::Setting);
                     }
                 }
                 Some(Parsed::Plugins(plugins)) => {

@@ -45,7 +45,7 @@ pub fn plugins_of(folder: &Folder, member: &Member) -> Vec<(String, Span)> {
         dockerfile(folder, member).into_iter().flat_map(|file| &file.instructions).filter_map(Instruction::script);
     let trees = member.files.iter().map(|used| &folder.files[used.file].tree);
     let files = trees.filter_map(|tree| if let Tree::Shell(script) = tree { Some(script) } else { None });
-    let service = member.service.map(|(p, s)| &folder.projects[p].model.services[s]);
+    let service = member.service_in(folder);
     let lines = service.into_iter().flat_map(|service| [&service.entrypoint, &service.command]).flatten();
     let lines: Vec<Script> = lines.filter_map(|command| inline(command.words.last()?.known()?)).collect();
     of_image.chain(files).chain(&lines).flat_map(Script::commands).flat_map(enabled).collect()
