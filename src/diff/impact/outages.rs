@@ -203,9 +203,7 @@ fn ways_in(side: &Side) -> BTreeMap<String, BTreeSet<&str>> {
     let mut ways: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
     let component = |unit| &system.components[system.units[unit].component];
     for ((host, port), uses) in &side.checked.derived.host_ports {
-        let is_way = |of: &&PortUse| {
-            matches!(component(of.unit).program, Program::Nginx | Program::Haproxy) && !of.bind.is_loopback()
-        };
+        let is_way = |of: &&PortUse| component(of.unit).program.is_proxy() && !of.bind.is_loopback();
         let Some(ip) = system.hosts[*host].address.known() else { continue };
         for of in uses.iter().filter(is_way) {
             ways.entry(format!("{ip}:{port}")).or_default().insert(&component(of.unit).name.value);
@@ -325,7 +323,7 @@ pub(super) fn emptied(old: &Side, new: &Side, services: &Services<'_>) -> BTreeM
     let added: BTreeSet<_> =
         services.all.values().filter(|of| of.class == Class::Start).filter_map(|of| of.unit).collect();
     let replaced = is.components.iter().filter(|(_, of)| {
-        matches!(of.program, Program::Rabbitmq | Program::Consul)
+        of.program.is_store()
             && before.get(of.name.value.as_str()).is_some_and(|was| was.program == of.program)
             && of.units.iter().all(|unit| added.contains(unit))
     });

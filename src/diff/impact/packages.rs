@@ -34,11 +34,7 @@ pub(super) fn switched([old, new]: [&System; 2]) -> Vec<String> {
 /// Where a broker or Consul server has its data, if it runs as a package.
 pub(in crate::diff) fn data_folder(system: &System, unit: &Unit) -> Option<&'static str> {
     system.hosts[unit.host].packages?;
-    match system.components[unit.component].program {
-        Program::Rabbitmq => Some("/var/lib/rabbitmq/mnesia"),
-        Program::Consul => Some("/var/lib/consul"),
-        _ => None,
-    }
+    system.components[unit.component].program.info().package.data_folder
 }
 
 impl<'a> Packaged<'a> {
@@ -48,9 +44,8 @@ impl<'a> Packaged<'a> {
             let with_vips: BTreeSet<_> = system.vips.values().map(|vip| vip.component).collect();
             for (_, unit) in system.units.iter().filter(|(id, _)| system.is_packaged(*id)) {
                 let units = match system.components[unit.component].program {
-                    Program::Rabbitmq => vec!["rabbitmq-server"],
                     Program::Haproxy if with_vips.contains(&unit.component) => vec!["haproxy", "keepalived"],
-                    program => vec![program.word()],
+                    program => vec![program.info().package.service],
                 };
                 found.hosts.entry(&system.hosts[unit.host].name.value).or_default().insert(&unit.name.value, units);
             }

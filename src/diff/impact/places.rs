@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::diff::renames;
 use crate::plan::rule;
-use crate::system::{Component, Id, Program, System, Unit};
+use crate::system::{Component, Id, System, Unit};
 
 use super::packages::data_folder;
 use super::services::Services;
@@ -85,11 +85,6 @@ fn place(system: &System, unit: Id<Unit>) -> &str {
     system.hosts[system.units[unit].host].name.value.as_str()
 }
 
-/// Whether a unit keeps its data in its own volume.
-fn keeps_data(program: Program) -> bool {
-    matches!(program, Program::Rabbitmq | Program::Consul)
-}
-
 /// What happens to volumes: their names consist of those of topology and unit, and they are on one host.
 fn data<'a>(old: &'a Side, new: &'a Side, renamed: &BTreeMap<&str, &str>, services: &mut Services<'a>) {
     let (was, is) = (&old.checked.system, &new.checked.system);
@@ -104,7 +99,7 @@ fn data<'a>(old: &'a Side, new: &'a Side, renamed: &BTreeMap<&str, &str>, servic
         .collect();
     for (id, component) in is.components.iter() {
         let (kept, copies) = match own.get(&id) {
-            _ if keeps_data(component.program) => ("data", true),
+            _ if component.program.is_store() => ("data", true),
             Some(own) => *own,
             None => continue,
         };

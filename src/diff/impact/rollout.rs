@@ -112,7 +112,7 @@ impl<'a, 's> Rollout<'a, 's> {
 
     /// The release with which a member of RabbitMQ or Consul reads the data of an older series.
     fn newer_series(&self, service: &Service<'a>) -> Option<Version> {
-        let is = self.component(service.unit).filter(|is| matches!(is.program, Program::Rabbitmq | Program::Consul))?;
+        let is = self.component(service.unit).filter(|is| is.program.is_store())?;
         let (from, to) = (self.former(service.was?).release.version.known()?, is.release.version.known()?);
         (from.series() < to.series()).then_some(*to)
     }

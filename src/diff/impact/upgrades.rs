@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::derive::BrokerConf;
-use crate::releases::{ConfKey, Stop, consul_stops, rabbitmq_conf_key, rabbitmq_has, rabbitmq_stops, rabbitmq_until};
+use crate::releases::{ConfKey, Stop, rabbitmq_conf_key, rabbitmq_has, rabbitmq_until};
 use crate::system::{Component, Id, Program, Unit};
 use crate::values::{PolicyValue, Version};
 
@@ -62,13 +62,11 @@ pub(super) fn is_direct(from: Version, to: Version) -> bool {
 
 /// `None` for programs whose releases do not depend on each other.
 fn way(program: Program, from: Version, to: Version) -> Option<Way> {
-    let stops = match program {
-        Program::Rabbitmq | Program::Consul if to.series() < from.series() => return Some(Way::Back),
-        Program::Rabbitmq => rabbitmq_stops(from, to),
-        Program::Consul => consul_stops(from, to),
-        _ => return None,
-    };
-    Some(stops.filter(|stops| !stops.is_empty()).map_or(Way::Direct, Way::Through))
+    let path = program.info().upgrade_path?;
+    if to.series() < from.series() {
+        return Some(Way::Back);
+    }
+    Some(path(from, to).filter(|stops| !stops.is_empty()).map_or(Way::Direct, Way::Through))
 }
 
 impl<'s> Upgrade<'s> {

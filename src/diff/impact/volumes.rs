@@ -36,8 +36,7 @@ impl<'a> Rollout<'a, '_> {
         let members: BTreeSet<_> = kept().map(|unit| &unit.name.value).collect();
         let joins = |unit: &Unit| {
             let component = &self.new.checked.system.components[unit.component];
-            let is_cluster = matches!(component.program, Program::Rabbitmq | Program::Consul)
-                || self.majorities.contains(component.name.value.as_str());
+            let is_cluster = component.program.is_store() || self.majorities.contains(component.name.value.as_str());
             is_cluster && running.contains(&unit.component) && !members.contains(&unit.name.value)
         };
         let check = |(&(host, storage), unit): (&(&'a str, Storage<'a>), &&'a Unit)| {
