@@ -52,7 +52,7 @@ pub mod store;
 
 pub mod check;
 
-pub mod ready;
+pub mod inputs;
 
 pub mod diff;
 

@@ -4,8 +4,8 @@ use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::diagnostic::Diagnostic;
 use crate::digest::{self, hex};
+use crate::inputs::{FOR_ANSIBLE, GENERATOR, Target};
 use crate::plan::{self, Tree};
-use crate::ready::{FOR_ANSIBLE, GENERATOR, Target};
 use crate::store::{Facts, Options, Out, Outcome, OutputDir, Run};
 use crate::system::System;
 use crate::world::{from_to, plain};

@@ -3,8 +3,8 @@
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::diagnostic::Diagnostic;
+use crate::inputs::BuildInputs;
 use crate::plan::Tree;
-use crate::ready::BuildInputs;
 use crate::store::{self, Facts, Options, Outcome, OutputDir, Run};
 use crate::world::{World, plain};
 

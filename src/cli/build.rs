@@ -3,7 +3,7 @@
 use camino::Utf8PathBuf;
 
 use crate::build::{Built, Request, build};
-use crate::ready::{SecretOptions, Target};
+use crate::inputs::{SecretOptions, Target};
 use crate::secrets::Need;
 use crate::store::{Options, Run};
 use crate::world::World;

@@ -8,7 +8,7 @@ use serde::Serialize;
 use crate::build::{Built, Written};
 use crate::check::Checked;
 use crate::diff::effects;
-use crate::ready::Target;
+use crate::inputs::Target;
 use crate::report::{self, Compared, Item, Summary};
 use crate::source::SourceMap;
 use crate::store::{Change, Outcome};

@@ -6,7 +6,7 @@ use crate::diagnostic::Diagnostic;
 use crate::diff::model::changes;
 use crate::diff::{Difference, LeftOut, Side, UnrenderedSide, compare, compare_models, sides};
 use crate::import::Existing;
-use crate::ready::{BuildInputs, SecretOptions, Target};
+use crate::inputs::{BuildInputs, SecretOptions, Target};
 use crate::report::{Compared, difference_json, difference_markdown, difference_text};
 use crate::secrets::{FingerprintKey, Need};
 use crate::source::SourceMap;

@@ -28,8 +28,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::check::Checked;
+use crate::inputs::Target;
 use crate::plan::{Object, Service, Tree};
-use crate::ready::Target;
 use crate::source::Spanned;
 use crate::store::ManualEdit;
 use crate::system::System;

@@ -11,9 +11,9 @@ use rustc_hash::FxHashMap;
 
 use crate::check::{Checked, check};
 use crate::diagnostic::Diagnostic;
+use crate::inputs::{BuildInputs, FOR_ANSIBLE, FOR_KUBERNETES, SecretOptions, Target};
 use crate::plan::templates::Templates;
 use crate::plan::{COMPOSE, Input, Planned, Tree, UserFiles, hashes, manifests, masks, planned};
-use crate::ready::{BuildInputs, FOR_ANSIBLE, FOR_KUBERNETES, SecretOptions, Target};
 use crate::secrecy::{ANOTHER, KnownValues, NOT_SHOWN, by_name, in_texts, instead_of_names, repeated};
 use crate::secrets::{FingerprintKey, Need};
 use crate::source::SourceMap;

@@ -38,8 +38,8 @@ pub use step::{
 };
 pub(super) use upgrades::retyped;
 
+use crate::inputs::Target;
 use crate::plan::{Apply, Rule};
-use crate::ready::Target;
 
 use super::Side;
 

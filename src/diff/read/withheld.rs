@@ -3,8 +3,8 @@
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::inputs::Target;
 use crate::plan::{Artifact, Tree};
-use crate::ready::Target;
 use crate::secrecy::{KnownValues, NOT_SHOWN, WITHHELD, is_withheld, passwords_in};
 use crate::store::OutputDir;
 

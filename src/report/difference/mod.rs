@@ -11,8 +11,8 @@ use crate::diff::files::{FileChange, HandChange, Planned};
 use crate::diff::impact::{Cause, Class, Destructive, Effect, Platform, Step};
 use crate::diff::model::{Change, Sort};
 use crate::diff::{Difference, Side};
+use crate::inputs::Target;
 use crate::lint::{Level, Outcome};
-use crate::ready::Target;
 use crate::source::SourceMap;
 use crate::store::ManualEdit;
 
