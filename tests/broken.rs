@@ -42,7 +42,12 @@ const ELSEWHERE: &[(&str, &str)] = &[
 
 /// Cases whose error is in a file or variable that only a build reads.
 const BESIDE_THE_TOPOLOGY: &[&str] = &[
+    "application-findings/secret-with-a-quote",
+    "consul-findings/key-cut-off",
     "lock-and-store/secrets-",
+    "secrets/cookie-with-umlaut",
+    "secrets/stats-password-",
+    "secrets/vrrp-password-",
     "secrets/file-",
     "secrets/lost-store",
     "secrets/other-length",

@@ -8,6 +8,7 @@ mod flags;
 mod formats;
 mod github;
 mod inputs;
+mod patterns;
 mod releases;
 mod schemas;
 mod secrets;

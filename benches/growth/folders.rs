@@ -75,3 +75,31 @@ pub fn sites(count: usize) -> Vec<(String, String)> {
     }
     vec![("edge/nginx.conf".to_owned(), nginx + "}\n"), ("lb/haproxy.cfg".to_owned(), haproxy + &uses + &backends)]
 }
+
+/// Files `rabbitmq-env.conf`, each of which repeats the start of something that never ends.
+pub fn broken_variables(count: usize) -> Vec<(String, String)> {
+    repeated(
+        "rabbitmq-env.conf",
+        "NODENAME=rabbit@mq\n",
+        &["A=\"\n", "A=$(\n", "'", "`", "A=`", "A=\"$(", "a\\\n", "A = \"\n"],
+        count,
+    )
+}
+
+/// Files `advanced.config`, each of which repeats the start of something that never ends.
+pub fn broken_terms(count: usize) -> Vec<(String, String)> {
+    repeated(
+        "advanced.config",
+        "[{rabbit, [\n",
+        &["[{a,\"", "\"\\\"\n", "'\\'\n", "a:b(,", "(,", "<<", "\"x\n", "]}", "a.b ", "#{", "$", "[a] "],
+        count,
+    )
+}
+
+fn repeated(name: &str, start: &str, pieces: &[&str], count: usize) -> Vec<(String, String)> {
+    pieces
+        .iter()
+        .enumerate()
+        .map(|(n, piece)| (format!("mq{n}/{name}"), [start, &piece.repeat(count)].concat()))
+        .collect()
+}

@@ -17,6 +17,8 @@ pub struct Shape {
 pub const SHAPES: &[Shape] = &[
     Shape { name: "machines in a folder", n: 12, files: folders::machines },
     Shape { name: "web sites in a folder", n: 100, files: folders::sites },
+    Shape { name: "broken variables in a folder", n: 2000, files: folders::broken_variables },
+    Shape { name: "broken terms in a folder", n: 2000, files: folders::broken_terms },
     Shape { name: "brokers on many hosts", n: 90, files: |n| one(topology(n, Spread::TenAHost)) },
     Shape { name: "brokers on one host", n: 90, files: |n| one(topology(n, Spread::OneHost)) },
     Shape { name: "the whole stack on many hosts", n: 90, files: |n| one(topology(n, Spread::WholeStack)) },

@@ -1,6 +1,7 @@
 //! Paths and patterns as they are written in files.
 
 use camino::{Utf8Path, Utf8PathBuf};
+use globset::{GlobBuilder, GlobSet};
 
 /// A path without `.` and, where the text suffices, without `..`.
 pub(super) fn clean(path: &Utf8Path) -> Utf8PathBuf {
@@ -17,35 +18,28 @@ pub(super) fn clean(path: &Utf8Path) -> Utf8PathBuf {
     out
 }
 
-/// Whether `name` fits a pattern with `*` and `?`, which match no dot at its start: the rule of glob(3), which keepalived and nginx call.
-pub(super) fn fits(pattern: &str, name: &str) -> bool {
-    if name.starts_with('.') && !pattern.starts_with('.') {
-        return false;
+/// Whether a path has wildcards.
+pub(super) fn is_glob(path: &str) -> bool {
+    path.contains(['*', '?', '['])
+}
+
+/// Tests file names against a pattern of glob(3), which keepalived and nginx call: no wildcard matches a leading dot, and braces are
+/// text. An invalid pattern matches only itself.
+pub(super) fn glob_matcher(pattern: &str) -> impl Fn(&str) -> bool {
+    let compile = || {
+        let escaped = pattern.replace('{', "\\{").replace('}', "\\}");
+        GlobSet::new([GlobBuilder::new(&escaped).allow_unclosed_class(true).build().ok()?]).ok()
+    };
+    let glob = is_glob(pattern).then(compile).flatten();
+    move |name| match &glob {
+        Some(glob) => (pattern.starts_with('.') || !name.starts_with('.')) && glob.is_match(name),
+        None => name == pattern,
     }
-    let (pattern, name): (Vec<char>, Vec<char>) = (pattern.chars().collect(), name.chars().collect());
-    let (mut at, mut here) = (0, 0);
-    // After the last `*`: where to go on in the pattern, and how much of the name it has taken.
-    let mut star: Option<(usize, usize)> = None;
-    while here < name.len() {
-        match pattern.get(at) {
-            Some('*') => {
-                star = Some((at + 1, here));
-                at += 1;
-            }
-            Some(c) if *c == '?' || *c == name[here] => (at, here) = (at + 1, here + 1),
-            _ => {
-                let Some((after, taken)) = star else { return false };
-                star = Some((after, taken + 1));
-                (at, here) = (after, taken + 1);
-            }
-        }
-    }
-    pattern[at..].iter().all(|c| *c == '*')
 }
 
 #[cfg(test)]
 mod tests {
-    use super::fits;
+    use super::glob_matcher;
 
     #[test]
     fn patterns_are_those_of_a_shell() {
@@ -59,9 +53,18 @@ mod tests {
             ("a*b*c", "aXbYbZ", false),
             ("vips.conf", "vips.conf", true),
             ("*", "", true),
+            ("[0-9]*.conf", "10-shop.conf", true),
+            ("[0-9]*.conf", "shop.conf", false),
+            ("[!_]*", "_off", false),
+            ("[^_]*", "on", true),
+            ("{a,b}*", "a", false),
+            ("{a,b}*", "{a,b}", true),
+            ("[a*", "[ab", true),
+            ("[z-a]", "b", false),
+            ("**.conf", "a.conf", true),
             ("app.conf", "bapp.conf", false),
         ] {
-            assert_eq!(fits(pattern, name), expected, "{pattern} {name}");
+            assert_eq!(glob_matcher(pattern)(name), expected, "{pattern} {name}");
         }
     }
 }

@@ -3,6 +3,7 @@
 //! Nothing is guessed: a file whose program is not certain is left out, and [`Folder::skipped`] says so.
 
 mod allows;
+mod ignored;
 mod kind;
 mod map;
 mod marks;
@@ -109,6 +110,9 @@ type Text = (String, Encoding);
 
 const TEMPLATE: &str = "a template: hacc reads the file that is made from it";
 
+/// The longest chain of ignored files that refer to each other. After it, all ignored files are read.
+const ROUNDS: usize = 4;
+
 /// Bytes of a file by which most of them are recognised.
 const LOOK_AT: usize = 16 << 10;
 
@@ -134,10 +138,27 @@ impl Folder {
 
     /// As [`read`](Self::read), with what the user says about the files.
     pub fn read_as(world: &dyn World, paths: &[Utf8PathBuf], map: &[Mapping], sources: &mut SourceMap) -> Self {
-        let mut folder = Self::default();
-        let found = walk::files(world, paths, &mut folder.skipped);
-        let mounted = mounted::kinds(world, &found);
-        folder.with(world, found, (map, &mounted), sources)
+        let mut used = ignored::References::default();
+        for mapping in map {
+            used.add(&format!("./{}", mapping.path));
+        }
+        let mut rounds = 0;
+        loop {
+            let (mut folder, mut texts) = (Self::default(), sources.clone());
+            let (found, ignored) = walk::files(world, paths, &used, &mut folder.skipped);
+            let mounted = mounted::kinds(world, &found);
+            let folder = folder.with(world, found, (map, &mounted), &mut texts);
+            if !ignored.is_empty() {
+                texts.iter().skip(sources.iter().count()).for_each(|(_, source)| used.add(source.text()));
+            }
+            rounds += 1;
+            // Someone who names a folder with only ignored files means those.
+            used.all = folder.files.is_empty() || rounds == ROUNDS;
+            if !ignored.iter().any(|(path, is_folder)| used.include(path, *is_folder)) {
+                *sources = texts;
+                return folder;
+            }
+        }
     }
 
     /// Reads these files.

@@ -6,6 +6,7 @@ use std::io;
 use camino::{Utf8Path, Utf8PathBuf};
 
 use super::Skipped;
+use super::ignored::{Patterns, References};
 use crate::source::limits::NAMES_IN_FOLDERS;
 use crate::values::{MANIFEST_START, is_manifest};
 use crate::world::{EntryKind, World};
@@ -55,9 +56,14 @@ pub(super) fn for_system(path: &Utf8Path) -> &Utf8Path {
     if path.as_str().is_empty() { Utf8Path::new(".") } else { path }
 }
 
-/// All files below `paths`, sorted by path.
-pub(super) fn files(world: &dyn World, paths: &[Utf8PathBuf], skipped: &mut Vec<Skipped>) -> Vec<Found> {
-    let mut walk = Walk { world, skipped, found: Vec::new(), links: Vec::new(), names: 0 };
+/// All files below `paths`, sorted by path; and the paths that a `.gitignore` left out, each with whether it is a folder.
+pub(super) fn files(
+    world: &dyn World,
+    paths: &[Utf8PathBuf],
+    used: &References,
+    skipped: &mut Vec<Skipped>,
+) -> (Vec<Found>, Vec<(Utf8PathBuf, bool)>) {
+    let mut walk = Walk { world, used, skipped, found: Vec::new(), ignored: Vec::new(), links: Vec::new(), names: 0 };
     let mut roots: Vec<Utf8PathBuf> = Vec::new();
     for path in paths {
         let path = for_people(path);
@@ -74,13 +80,16 @@ pub(super) fn files(world: &dyn World, paths: &[Utf8PathBuf], skipped: &mut Vec<
     let mut found = walk.found;
     found.sort();
     found.dedup_by(|next, first| next.path == first.path);
-    found
+    (found, walk.ignored)
 }
 
 struct Walk<'a> {
     world: &'a dyn World,
     skipped: &'a mut Vec<Skipped>,
     found: Vec<Found>,
+    /// What is read in spite of a `.gitignore`.
+    used: &'a References,
+    ignored: Vec<(Utf8PathBuf, bool)>,
     links: Vec<Utf8PathBuf>,
     /// How many names were looked at.
     names: usize,
@@ -97,8 +106,8 @@ impl Walk<'_> {
     }
 
     fn folder(&mut self, root: &Utf8Path) {
-        let mut open = vec![root.to_owned()];
-        while let Some(folder) = open.pop() {
+        let mut open = vec![(root.to_owned(), self.patterns_above(root))];
+        while let Some((folder, mut patterns)) = open.pop() {
             let left = NAMES_IN_FOLDERS - self.names;
             let entries = match self.world.entries(for_system(&folder), left + 1) {
                 Ok(entries) => entries,
@@ -113,7 +122,7 @@ impl Walk<'_> {
             }
             self.names += entries.len();
             let has = |name: &str| entries.binary_search_by(|entry| entry.name.as_str().cmp(name)).is_ok();
-            if folder != root && has("manifest.json") && self.is_built(&folder.join("manifest.json")) {
+            if folder != root && has("manifest.json") && self.is_built(&folder) {
                 self.skip(folder, "hacc wrote these files: it checks their topology");
                 continue;
             }
@@ -121,13 +130,22 @@ impl Walk<'_> {
                 self.skip(folder, "a cache");
                 continue;
             }
+            // That of an output folder lists its files with secrets.
+            if has(".gitignore") && !self.is_built(&folder) {
+                patterns.add(self.world, &folder);
+            }
             for entry in entries {
-                let path = folder.join(&entry.name);
+                let (path, is_folder) = (folder.join(&entry.name), matches!(entry.kind, EntryKind::Folder));
+                if patterns.ignores(&path, is_folder) && !self.used.include(&path, is_folder) {
+                    self.ignored.push((path.clone(), is_folder));
+                    self.skip(path, "a .gitignore lists it; name it to read it");
+                    continue;
+                }
                 match entry.kind {
                     EntryKind::File => self.found.push(Found { path, in_folder: true }),
                     EntryKind::Folder => match left_out(&entry.name) {
                         Some(why) => self.skip(path, why),
-                        None => open.push(path),
+                        None => open.push((path, patterns.clone())),
                     },
                     EntryKind::Link => self.links.push(path),
                     EntryKind::Other(why) => self.skip(path, why),
@@ -136,9 +154,21 @@ impl Walk<'_> {
         }
     }
 
-    /// Whether this `manifest.json` lists what hacc wrote.
-    fn is_built(&self, manifest: &Utf8Path) -> bool {
-        self.world.start(manifest, MANIFEST_START).is_ok_and(|start| is_manifest(&start))
+    /// The patterns of the folders that a relative path passes on its way down from the working folder.
+    fn patterns_above(&self, root: &Utf8Path) -> Patterns {
+        let mut patterns = Patterns::default();
+        if root.is_relative() && !self.is_built(root) && root.iter().all(|part| part != "..") {
+            let above: Vec<_> = root.ancestors().skip(1).take_while(|folder| !self.is_built(folder)).collect();
+            for folder in above.into_iter().rev() {
+                patterns.add(self.world, folder);
+            }
+        }
+        patterns
+    }
+
+    /// Whether hacc has built into this folder.
+    fn is_built(&self, folder: &Utf8Path) -> bool {
+        self.world.start(&folder.join("manifest.json"), MANIFEST_START).is_ok_and(|start| is_manifest(&start))
     }
 
     /// Links to files are the files in use: `sites-enabled/shop` is read, and not `sites-available/shop` as well. Links to folders are not

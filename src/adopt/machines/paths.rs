@@ -6,7 +6,7 @@ use std::ops::Bound;
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::adopt::folder::Folder;
-use crate::adopt::names::fits;
+use crate::adopt::names::{glob_matcher, is_glob};
 
 /// The files by their paths.
 pub(super) struct Paths<'f> {
@@ -39,10 +39,11 @@ impl<'f> Paths<'f> {
 
     /// The paths of the files whose names fit the end of a pattern, such as `conf/*.conf`. Another path is itself.
     pub fn fitting(&self, pattern: Utf8PathBuf) -> Vec<Utf8PathBuf> {
-        let parts = pattern.parent().zip(pattern.file_name()).filter(|(_, name)| name.contains(['*', '?']));
+        let parts = pattern.parent().zip(pattern.file_name()).filter(|(_, name)| is_glob(name));
         let Some((folder, name)) = parts else { return vec![pattern] };
         let files = self.below(folder).into_iter().flat_map(|found| found.files).map(|(rest, _)| rest.as_str());
-        files.filter(|rest| !rest.contains('/') && fits(name, rest)).map(|rest| folder.join(rest)).collect()
+        let matches = glob_matcher(name);
+        files.filter(|rest| !rest.contains('/') && matches(rest)).map(|rest| folder.join(rest)).collect()
     }
 
     /// What an absolute path on the host means here, if the project in `folder` was copied from there: `/srv/lb/haproxy.cfg` is

@@ -6,7 +6,7 @@ use rustc_hash::FxHashSet;
 use crate::adopt::folder::{File as Text, Folder};
 use crate::adopt::keepalived::{Directive, File};
 use crate::adopt::machines::Member;
-use crate::adopt::names::fits;
+use crate::adopt::names::{glob_matcher, is_glob};
 use crate::source::Span;
 
 /// Where packages of distributions put the configuration.
@@ -99,7 +99,7 @@ impl<'f> Includes<'f> {
     /// The files that `pattern` names in the file with the number `from`. `None` if the folder has none of them.
     pub(super) fn find(&self, from: usize, pattern: &str) -> Option<Vec<usize>> {
         let pattern = Utf8Path::new(pattern);
-        if pattern.as_str().contains(['[', '{', '~', '$']) {
+        if pattern.as_str().contains(['{', '~', '$']) {
             return None;
         }
         let path = match pattern.strip_prefix(self.there) {
@@ -109,15 +109,16 @@ impl<'f> Includes<'f> {
             Err(_) => self.folder.files[from].path.parent()?.join(pattern),
         };
         let (place, name) = (path.parent()?, path.file_name()?);
-        if place.as_str().contains(['*', '?']) {
+        if is_glob(place.as_str()) {
             return None;
         }
         let files = &self.folder.files;
+        let matches = glob_matcher(name);
         let matching = |file: &Text| {
-            let own = file.path.parent() == Some(place) && file.path.file_name().is_some_and(|own| fits(name, own));
+            let own = file.path.parent() == Some(place) && file.path.file_name().is_some_and(&matches);
             own && file.tree.get::<File>().is_some()
         };
-        let found: Vec<usize> = if name.contains(['*', '?']) {
+        let found: Vec<usize> = if is_glob(name) {
             let start = files.partition_point(|file| file.path.as_path() < place);
             let below = (start..files.len()).take_while(|n| files[*n].path.starts_with(place));
             below.filter(|n| matching(&files[*n])).collect()

@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 
 use crate::adopt::folder::Folder;
 use crate::adopt::machines::Member;
-use crate::adopt::names::fits;
+use crate::adopt::names::glob_matcher;
 use crate::adopt::nginx::{Directive, File};
 use crate::source::Span;
 
@@ -143,8 +143,10 @@ impl<'f> Config<'f> {
     fn matching(&self, path: &str) -> Vec<usize> {
         let path = self.home.join(path);
         let (Some(folder), Some(name)) = (path.parent(), path.file_name()) else { return Vec::new() };
-        let fits = |n: &usize| self.files[*n].at.file_name().is_some_and(|own| fits(name, own));
-        let found = self.folders.get(folder).into_iter().flatten().copied().filter(fits);
+        let Some(files) = self.folders.get(folder) else { return Vec::new() };
+        let matches = glob_matcher(name);
+        let fits = |n: &usize| self.files[*n].at.file_name().is_some_and(&matches);
+        let found = files.iter().copied().filter(fits);
         let mut found: Vec<usize> = found.collect();
         // glob(3) sorts what it finds.
         found.sort_by(|a, b| self.files[*a].at.cmp(&self.files[*b].at));

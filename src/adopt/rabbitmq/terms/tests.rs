@@ -199,11 +199,13 @@ fn messages_do_not_repeat_values() {
     }
 }
 
+/// `benches/instructions` counts the work for such texts.
 #[test]
-fn long_texts_with_errors_take_no_more_time() {
-    for piece in ["[{a,\"", "\"\\\"\n", "'\\'\n", "a:b(,", "(,", "<<", "\"x\n", "]}", "a.b ", "#{", "$", "[a] "] {
-        parse(&piece.repeat(30_000));
-    }
+fn long_texts_have_a_limited_number_of_errors() {
+    let counts = ["[{a,\"", "\"\\\"\n", "'\\'\n", "a:b(,", "(,", "<<", "\"x\n", "]}", "a.b ", "#{", "$", "[a] "]
+        .map(|piece| parse(&piece.repeat(30_000)).1.len());
+    // A hundred, and one that counts the others.
+    assert_eq!(counts.iter().max(), Some(&101), "{counts:?}");
 }
 
 const PIECES: &[&str] = &[

@@ -1,0 +1,74 @@
+//! What a `.gitignore` leaves out. Files with secrets and generated ones are ignored and still in use: other files refer to them.
+
+use std::rc::Rc;
+
+use camino::{Utf8Path, Utf8PathBuf};
+use ignore::gitignore::{Gitignore, GitignoreBuilder};
+use rustc_hash::FxHashSet;
+
+use crate::adopt::names::is_glob;
+use crate::source::BYTE_ORDER_MARK;
+use crate::world::World;
+
+/// The bytes of a `.gitignore` that are read.
+const LARGEST: usize = 256 << 10;
+
+/// The `.gitignore` files that apply in a folder, each with its own folder; the outermost first.
+#[derive(Clone, Default)]
+pub(super) struct Patterns(Vec<Rc<(Utf8PathBuf, Gitignore)>>);
+
+impl Patterns {
+    /// Adds the `.gitignore` of a folder. Like git, it passes over a file that cannot be read, and over invalid lines.
+    pub fn add(&mut self, world: &dyn World, folder: &Utf8Path) {
+        let Ok(bytes) = world.start(&folder.join(".gitignore"), LARGEST) else { return };
+        let mut builder = GitignoreBuilder::new(".");
+        for line in String::from_utf8_lossy(&bytes).trim_start_matches(BYTE_ORDER_MARK).lines() {
+            let _ = builder.add_line(None, line);
+        }
+        self.0.extend(builder.build().map(|patterns| Rc::new((folder.to_owned(), patterns))));
+    }
+
+    /// Whether git ignores this path. The innermost file with a matching pattern decides.
+    pub fn ignores(&self, path: &Utf8Path, is_folder: bool) -> bool {
+        let mut matches =
+            self.0.iter().rev().filter_map(|of| Some(of.1.matched(path.strip_prefix(&of.0).ok()?, is_folder)));
+        matches.find(|found| !found.is_none()).is_some_and(|found| found.is_ignore())
+    }
+}
+
+/// The names that may refer to files, in texts of any format. One too many only lets hacc read an ignored file.
+#[derive(Default)]
+pub(super) struct References {
+    /// Whether every path counts as referred to.
+    pub all: bool,
+    /// The last part of each word: `haproxy.cfg` of `/etc/haproxy/haproxy.cfg`.
+    files: FxHashSet<String>,
+    /// The parts of relative paths: `secrets` of `./secrets/cookie`.
+    folders: FxHashSet<String>,
+    /// Folders whose whole content may be used: `conf.d` of `./conf.d` and of `conf.d/*.conf`.
+    contents: FxHashSet<String>,
+}
+
+impl References {
+    /// Adds the words of a text, without those of comment lines.
+    pub fn add(&mut self, text: &str) {
+        let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
+        for word in lines.flat_map(|line| line.split(|c: char| c.is_whitespace() || "\"':;,=".contains(c))) {
+            let parts = || word.rsplit('/').filter(|part| !part.is_empty() && !is_glob(part)).map(str::to_owned);
+            self.files.extend(parts().next());
+            if word.contains('/') {
+                self.contents.extend(parts().next());
+                self.folders.extend(parts().filter(|_| !word.starts_with('/')));
+            }
+        }
+    }
+
+    /// Whether a text may refer to this path.
+    pub fn include(&self, path: &Utf8Path, is_folder: bool) -> bool {
+        let names = if is_folder { &self.folders } else { &self.files };
+        let mut parts = path.iter().rev();
+        self.all
+            || parts.next().is_some_and(|name| names.contains(name))
+            || parts.next().is_some_and(|parent| self.contents.contains(parent))
+    }
+}
