@@ -129,7 +129,7 @@ impl Planner<'_> {
             extra: extra.collect(),
             cluster_name: &declared.component.name.value,
             cluster_name_key: has("cluster-name-key") && writes("cluster_name"),
-            nodes: if own.below("cluster_formation.classic_config.nodes") { &[] } else { self.listed(names) },
+            nodes: if own.below("cluster_formation.classic_config.nodes") { &[] } else { names },
             discovery_backend: writes("cluster_formation.peer_discovery_backend").then_some(discovery_backend),
             no_startup_delay: has("startup-delay") && !own.below("cluster_formation.randomized_startup_delay_range"),
             target_cluster_size_hint: (has("target-cluster-size-hint")

@@ -211,10 +211,16 @@ impl Planner<'_> {
         let tls = broker.tls.as_deref();
         let inter_node_tls = tls.is_some_and(|tls| tls.inter_node.known() == Some(&true));
         let cookie = Cookie { cookie: self.secret_of(Grammar::Cookie, &cookie.cookie, "a cookie") };
+        let path = |file: &str| [&folder, "/", file].concat();
+        drafts.push(Draft::new(path(".erlang.cookie"), "rabbitmq/.erlang.cookie", &cookie, &from).secret());
+        // Its other files have no text of the user that those of the first brokers lack.
+        if n >= self.listed(&cluster.units).len() {
+            return;
+        }
         let conf = self.conf((cluster.conf, version), &cluster.names, unit, ram);
         let packages = self.system.is_packaged(unit);
         let health = Health { state: if packages { "/run/hacc/broker/health" } else { "/run/hacc/health" } };
-        let wait = self.wait(cluster, n, packages);
+        let wait = Self::wait(cluster, n, packages);
         let start = Start {
             packages,
             conf_d: rabbitmq_has("conf-d", version),
@@ -231,7 +237,7 @@ impl Planner<'_> {
             wait: (n > 0).then_some(wait),
             distribution: self.distribution(cluster, unit),
         };
-        let others = self.listed(&cluster.names).iter().enumerate().filter(|(other, _)| *other != n);
+        let others = cluster.names.iter().enumerate().filter(|(other, _)| *other != n);
         let join = Join {
             own: &cluster.names[n],
             peers: others.map(|(_, name)| name.as_str()).collect::<Vec<_>>().join(" "),
@@ -239,12 +245,10 @@ impl Planner<'_> {
             long_names: false,
             ram: ram && rabbitmq_has("ram-nodes", version),
         };
-        let path = |file: &str| [&folder, "/", file].concat();
         let hostname = Hostname { hostname: &self.system.units[unit].name.value };
-        let hosts = Hosts { hosts: self.listed(&cluster.hosts) };
+        let hosts = Hosts { hosts: &cluster.hosts };
         let plugins = Plugins { plugins: cluster.plugins.clone() };
         drafts.extend([
-            Draft::new(path(".erlang.cookie"), "rabbitmq/.erlang.cookie", &cookie, &from).secret(),
             Draft::new(path("rabbitmq.conf"), "rabbitmq/rabbitmq.conf", &conf, &from),
             Draft::new(path("enabled_plugins"), "rabbitmq/enabled_plugins", &plugins, &from),
             Draft::new(path("definitions.json"), "rabbitmq/definitions.json", &cluster.definitions, &from).secret(),
@@ -293,12 +297,12 @@ impl Planner<'_> {
         service
     }
 
-    fn wait(&self, cluster: &Cluster<'_>, n: usize, packages: bool) -> Wait {
+    fn wait(cluster: &Cluster<'_>, n: usize, packages: bool) -> Wait {
         // From 3.13 on, a broker with an empty disk itself waits for a second one, and all choose the one whose VM
         // started first. So the others start clearly later, when that VM runs, but not only when it serves, because it
         // would wait for them.
         let early = rabbitmq_has("discovery-wants-two", cluster.version);
-        let others = self.listed(&cluster.units).iter().enumerate().filter(|(other, _)| *other != n);
+        let others = cluster.units.iter().enumerate().filter(|(other, _)| *other != n);
         let peers: Vec<String> =
             others.filter_map(|(_, unit)| Some(cluster.addresses.get(unit)?.to_string())).collect();
         Wait {
@@ -335,7 +339,7 @@ impl Planner<'_> {
         Gate {
             port: port.copied().unwrap_or(crate::system::MEMBER_PORT),
             bind: bind.join(" "),
-            nodes: self.listed(&cluster.names).join(" "),
+            nodes: cluster.names.join(" "),
             members: availability::majority(size),
             connected: availability::enough(size),
             leaves,
