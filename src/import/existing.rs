@@ -8,7 +8,7 @@ use rustc_hash::FxHashSet;
 use super::built::{Built, changes};
 use super::setup::{Paths, shared_passwords};
 use super::{Imported, containers, fit, left, outside, programs, shaped, shortest, topology};
-use crate::adopt::folder::Folder;
+use crate::adopt::folder::{Folder, IGNORED};
 use crate::adopt::machines::{Machines, Member};
 use crate::adopt::{Adopted, claims};
 use crate::check::Checked;
@@ -93,7 +93,11 @@ impl Existing {
         let dropped = programs::sort_out(&folder, &mut machines, foreign);
         let system = claims::build_whole(&folder, &machines);
         let adopted = Adopted { folder, machines, system };
-        let unread = adopted.folder.skipped.iter().filter(|file| file.failed || file.why.starts_with("a template"));
+        let unread = adopted
+            .folder
+            .skipped
+            .iter()
+            .filter(|file| file.failed || file.why == IGNORED || file.why.starts_with("a template"));
         let mut remarks: Vec<String> =
             unread.map(|file| format!("`{}` is not read: {}", file.path, file.why)).collect();
         let mut system = adopted.system.clone();

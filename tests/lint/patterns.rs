@@ -26,7 +26,7 @@ fn nginx_includes_by_a_range_of_characters() {
 fn ignored_files_are_read_only_on_request() {
     let folder = Folder::new(&[
         (".gitignore", "\u{feff}scratch/\r\n*.local.cfg\r\n/gen/*\r\n[\r\n"),
-        ("gen/haproxy.cfg", PROXY),
+        ("gen/lb1/haproxy.cfg", PROXY),
         ("lb/a.local.cfg", PROXY),
         ("lb/gen/haproxy.cfg", PROXY),
         ("lb/keep/.gitignore", "!*.local.cfg\n"),
@@ -36,8 +36,9 @@ fn ignored_files_are_read_only_on_request() {
     for root in [".", "lb"] {
         assert_eq!(read(&folder, &[root]), ["lb/gen/haproxy.cfg", "lb/keep/b.local.cfg"]);
     }
+    assert!(folder.lint(&["."]).err.contains(".gitignore lists: `gen/lb1`, `lb/a.local.cfg`, `lb/scratch`\n"));
     assert!(folder.lint(&[".", "--explain-inputs"]).out.contains("lb/scratch: a .gitignore lists it"));
-    assert_eq!(read(&folder, &["gen"]), ["gen/haproxy.cfg"]);
+    assert_eq!(read(&folder, &["gen", "lb/gen"]), ["gen/lb1/haproxy.cfg", "lb/gen/haproxy.cfg"]);
     assert_eq!(read(&folder, &["lb/scratch", "lb/a.local.cfg"]), ["lb/a.local.cfg", "lb/scratch/haproxy.cfg"]);
     assert_eq!(read(&folder, &["lb", "--map", "lb/scratch=haproxy"]).last().unwrap(), "lb/scratch/haproxy.cfg");
 }
@@ -55,4 +56,20 @@ fn ignored_files_that_a_service_mounts_are_read() {
             assert_eq!(read(&folder, &["."]), ["compose.yaml", "private/haproxy.cfg"], "{mount} {pattern}");
         }
     }
+}
+
+#[test]
+fn ignored_files_that_a_program_loads_are_read() {
+    let (service, site) = ("services:\n  app:\n    image: app:1\n", "upstream app {\n server 10.0.0.1:80;\n}\n");
+    let files = [
+        (".gitignore", "*.override.yml\n.erlang.cookie\nhaproxy.cfg\n*.local.conf\ngenerated/\n"),
+        ("compose.override.yml", service),
+        ("compose.yml", service),
+        ("edge/a.local.conf", site),
+        ("edge/generated/b.conf", site),
+        ("edge/nginx.conf", "events {}\nhttp {\n include *.local.conf;\n include /etc/nginx/generated/b.conf;\n}\n"),
+        ("lb/haproxy.cfg", PROXY),
+        ("mq1/.erlang.cookie", "KQ7VT2XXLMN1VB3NH8CC"),
+    ];
+    assert_eq!(read(&Folder::new(&files), &["."]), files.map(|(path, _)| path)[1..]);
 }

@@ -1,4 +1,4 @@
-//! What a `.gitignore` leaves out. Files with secrets and generated ones are ignored and still in use: other files refer to them.
+//! What a `.gitignore` leaves out. Secrets, overrides and generated files are ignored and still in use, so in doubt hacc reads a file.
 
 use std::rc::Rc;
 
@@ -6,9 +6,13 @@ use camino::{Utf8Path, Utf8PathBuf};
 use ignore::gitignore::{Gitignore, GitignoreBuilder};
 use rustc_hash::FxHashSet;
 
+use super::FileType;
 use crate::adopt::names::is_glob;
 use crate::source::BYTE_ORDER_MARK;
 use crate::world::World;
+
+/// Why an ignored path is [skipped](super::Skipped).
+pub const IGNORED: &str = "a .gitignore lists it; name it to read it";
 
 /// The bytes of a `.gitignore` that are read.
 const LARGEST: usize = 256 << 10;
@@ -43,9 +47,11 @@ pub(super) struct References {
     pub all: bool,
     /// The last part of each word: `haproxy.cfg` of `/etc/haproxy/haproxy.cfg`.
     files: FxHashSet<String>,
-    /// The parts of relative paths: `secrets` of `./secrets/cookie`.
+    /// What follows the last wildcard of each glob: `.conf` of `*.conf`.
+    endings: FxHashSet<String>,
+    /// All parts of paths: `secrets` of `./secrets/cookie`.
     folders: FxHashSet<String>,
-    /// Folders whose whole content may be used: `conf.d` of `./conf.d` and of `conf.d/*.conf`.
+    /// Folders whose whole content may be used: `conf.d` of `./conf.d` and of `conf.d/*`.
     contents: FxHashSet<String>,
 }
 
@@ -56,19 +62,33 @@ impl References {
         for word in lines.flat_map(|line| line.split(|c: char| c.is_whitespace() || "\"':;,=".contains(c))) {
             let parts = || word.rsplit('/').filter(|part| !part.is_empty() && !is_glob(part)).map(str::to_owned);
             self.files.extend(parts().next());
+            self.endings.extend(word.rsplit_once(['*', '?', ']']).map(|(_, ending)| ending.to_owned()));
             if word.contains('/') {
                 self.contents.extend(parts().next());
-                self.folders.extend(parts().filter(|_| !word.starts_with('/')));
+                self.folders.extend(parts());
             }
         }
     }
 
-    /// Whether a text may refer to this path.
+    /// Whether the cluster may use this path.
     pub fn include(&self, path: &Utf8Path, is_folder: bool) -> bool {
-        let names = if is_folder { &self.folders } else { &self.files };
-        let mut parts = path.iter().rev();
-        self.all
-            || parts.next().is_some_and(|name| names.contains(name))
-            || parts.next().is_some_and(|parent| self.contents.contains(parent))
+        let name = path.file_name().unwrap_or_default();
+        let is_named = if is_folder {
+            self.folders.contains(name)
+        } else {
+            is_usual(name)
+                || self.files.contains(name)
+                || name.char_indices().any(|(at, _)| self.endings.contains(&name[at..]))
+        };
+        self.all || is_named || path.iter().rev().skip(1).any(|above| self.contents.contains(above))
     }
+}
+
+/// Whether a program loads a file of this name without a reference to it.
+fn is_usual(name: &str) -> bool {
+    const OTHERS: [&str; 6] = ["compose", "definitions", "Dockerfile", "hacc.kdl", "hostname", "hosts"];
+    let is_of = |kind: &FileType| {
+        kind.file_names.contains(&name) || kind.mounted_as.is_some_and(|(end, _)| name.ends_with(end))
+    };
+    OTHERS.iter().any(|part| name.contains(part)) || FileType::all().any(is_of)
 }

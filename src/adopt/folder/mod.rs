@@ -30,6 +30,7 @@ use crate::source::{Encoding, Kind as SourceKind, SourceId, SourceMap, Span};
 use crate::system::Allow;
 use crate::world::World;
 
+pub use ignored::IGNORED;
 pub use kind::{FileType, Kind};
 pub use map::{Mapping, Take};
 pub(crate) use marks::ONLY_CR;

@@ -6,7 +6,8 @@ use std::io;
 use camino::{Utf8Path, Utf8PathBuf};
 
 use super::Skipped;
-use super::ignored::{Patterns, References};
+use super::ignored::{IGNORED, Patterns, References};
+use super::name::{Format, Name};
 use crate::source::limits::NAMES_IN_FOLDERS;
 use crate::values::{MANIFEST_START, is_manifest};
 use crate::world::{EntryKind, World};
@@ -134,11 +135,18 @@ impl Walk<'_> {
             if has(".gitignore") && !self.is_built(&folder) {
                 patterns.add(self.world, &folder);
             }
+            // Someone who names a folder means its files, also if git ignores any name there.
+            if folder == root && patterns.ignores(&root.join("\0"), true) {
+                patterns = Patterns::default();
+            }
             for entry in entries {
                 let (path, is_folder) = (folder.join(&entry.name), matches!(entry.kind, EntryKind::Folder));
-                if patterns.ignores(&path, is_folder) && !self.used.include(&path, is_folder) {
+                if patterns.ignores(&path, is_folder)
+                    && !self.used.include(&path, is_folder)
+                    && is_candidate(&path, is_folder)
+                {
                     self.ignored.push((path.clone(), is_folder));
-                    self.skip(path, "a .gitignore lists it; name it to read it");
+                    self.skip(path, IGNORED);
                     continue;
                 }
                 match entry.kind {
@@ -226,6 +234,11 @@ fn are_machines(link: &Utf8Path, target: &Utf8Path) -> bool {
     let numbered = letters(one) == letters(other) && letters(one) != one && letters(other) != other;
     let is_main = link.file_name() == target.file_name() && link.file_name().is_some_and(|name| MAINS.contains(&name));
     link.iter().count() == target.iter().count() && (numbered || (is_main && !STORES.contains(&other)))
+}
+
+/// Whether the name alone does not rule out that hacc reads this path.
+fn is_candidate(path: &Utf8Path, is_folder: bool) -> bool {
+    if is_folder { path.file_name().and_then(left_out).is_none() } else { Name::of(path).format != Format::Foreign }
 }
 
 /// Why a folder of this name is not entered.

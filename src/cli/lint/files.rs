@@ -6,11 +6,14 @@ use std::fmt::Write as _;
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::adopt::Adopted;
-use crate::adopt::folder::{FileType, Mapping, Take};
+use crate::adopt::folder::{FileType, IGNORED, Mapping, Take};
 use crate::source::limits::TEXT;
 use crate::source::{Encoding, SourceMap};
 use crate::topology;
 use crate::world::World;
+
+/// How many paths a message names; the rest are counted.
+const LISTED: usize = 5;
 
 /// The folders and hand-written files among the arguments; the others are topologies.
 pub(in crate::cli) fn among(world: &dyn World, paths: &[Utf8PathBuf], map: &[Mapping]) -> Vec<Utf8PathBuf> {
@@ -54,7 +57,19 @@ pub(in crate::cli) fn summary(adopted: &Adopted, sources: &SourceMap, lists: &st
         n => format!("but could not read {n} of {} lines", folder.lines),
     };
     let read = format!("hacc: read {files} as one cluster, {understood}; `{lists}` lists them\n");
-    read + &unread(adopted)
+    read + &ignored(adopted) + &unread(adopted)
+}
+
+/// One line with the first paths that a `.gitignore` left out; empty if there are none.
+fn ignored(adopted: &Adopted) -> String {
+    let mut paths = adopted.folder.skipped.iter().filter(|skipped| skipped.why == IGNORED);
+    let first: Vec<String> = paths.by_ref().take(LISTED).map(|skipped| format!("`{}`", shown(&skipped.path))).collect();
+    let more = match paths.count() {
+        0 if first.is_empty() => return String::new(),
+        0 => String::new(),
+        count => format!(" and {count} more"),
+    };
+    format!("hacc: left out what a .gitignore lists: {}{more}\n", first.join(", "))
 }
 
 /// The lines that hacc does not understand, each with its file.
@@ -65,7 +80,6 @@ fn unread_lines(adopted: &Adopted, sources: &SourceMap) -> BTreeSet<(Utf8PathBuf
 
 /// Files that may belong to the cluster, but cannot be read: a line for each of the first ones.
 fn unread(adopted: &Adopted) -> String {
-    const LISTED: usize = 5;
     let failed: Vec<_> = adopted.folder.skipped.iter().filter(|skipped| skipped.failed).collect();
     let mut text = String::new();
     for skipped in failed.iter().take(LISTED) {
