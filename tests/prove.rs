@@ -158,6 +158,10 @@ fn a_queue_has_the_mirrors_of_its_own_policy() {
     for (policies, is_mirrored) in [
         (all("ders$"), true),
         (all(r"^(?!amq\.|tmp\.).*"), true),
+        (all(r"^\w+(?<!\.tmp)$"), true),
+        (all(r"^\w+(?<!ders)$"), false),
+        (all(r"(?i)^(?!ORD)"), false),
+        (all("^caf[éè]"), false),
         (all(r"\.ha$"), false),
         (all(r"^(?!ord|tmp\.)"), false),
         (format!(r#"{}; }}; vhost "other" {{ exchange "e""#, all("^")), false),

@@ -21,14 +21,14 @@ pub(super) struct Policies<'a> {
     pub unread: Option<&'a PolicyClaim>,
 }
 
-/// The pattern of a policy, with limits on its memory in bytes and on the steps of one match. RabbitMQ matches bytes.
+/// The pattern of a policy, with limits on its memory in bytes and on the steps of one match.
 fn compile(pattern: &str) -> Option<Regex> {
-    RegexBuilder::new(pattern)
-        .bytes_mode(BytesMode::Ascii)
-        .delegate_size_limit(1 << 20)
-        .backtrack_limit(10_000)
-        .build()
-        .ok()
+    // A blank for RabbitMQ's PCRE, and a hexadecimal digit for this engine.
+    if pattern.contains(r"\h") || pattern.contains(r"\H") {
+        return None;
+    }
+    let mode = if pattern.is_ascii() { BytesMode::Ascii } else { BytesMode::UnicodeBytes };
+    RegexBuilder::new(pattern).bytes_mode(mode).delegate_size_limit(1 << 20).backtrack_limit(100_000).build().ok()
 }
 
 /// Of two policies with one priority, RabbitMQ takes either: the one without mirrors counts.
@@ -71,8 +71,10 @@ impl<'a> Policies<'a> {
     pub fn of(&self, name: &str) -> Option<&'a PolicyClaim> {
         let prefixes = name.char_indices().map(|(end, _)| &name[..end]).chain([name]);
         let plain = prefixes.filter_map(|prefix| self.prefixes.get(prefix)).chain(self.exact.get(name));
-        // A pattern that takes too many steps counts as one that hacc cannot read.
-        let others = self.patterns.iter().filter(|(pattern, _)| pattern.is_match(name.as_bytes()).unwrap_or(true));
+        // A pattern that takes too many steps gives no mirrors, and can take them away.
+        let others = self.patterns.iter().filter(|(pattern, claim)| {
+            pattern.is_match(name.as_bytes()).unwrap_or_else(|_| claim.get("ha-mode").is_none())
+        });
         let others = others.map(|(_, claim)| claim);
         plain.chain(others).chain(&self.unread).copied().max_by_key(|claim| rank(claim))
     }

@@ -201,6 +201,14 @@ fn a_downgrade_is_refused() {
     }
 }
 
+#[test]
+fn a_smaller_cluster_is_refused_on_kubernetes() {
+    for larger in [BROKERS.replace("20GiB", "30GiB"), BROKERS.replace("node \"mq3\"", "node \"mq3\"; node \"mq4\"")] {
+        let plan = plan(KUBERNETES, &larger, BROKERS);
+        assert_eq!((&plan["refused"], &plan["steps"]), (&json!(true), &json!([])));
+    }
+}
+
 /// The first of the two builds that move a host from containers to packages.
 #[test]
 fn a_host_without_nodes_loses_its_containers_although_it_is_set_to_packages() {

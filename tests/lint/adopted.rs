@@ -208,3 +208,28 @@ fn a_finding_in_a_long_line_shows_its_surroundings_without_their_secrets() {
     assert_eq!(said.code, Some(1), "{said:?}");
     assert!(said.out.contains(r#""name": "p", "pattern": "(""#) && !said.out.contains(SECRET), "{}", said.out);
 }
+
+#[test]
+fn brokers_that_meet_in_pairs_are_not_apart_at_any_size() {
+    for (count, networks, are_apart) in
+        [(3, ["a, b", "b, c", "a, c"], false), (30, ["a, b", "b, c", "a, c"], false), (30, ["a", "a, c", "c"], true)]
+    {
+        let broker = |n: usize| {
+            format!(
+                "  mq{n}:\n    image: rabbitmq:4.1.2\n    hostname: mq{n}\n    networks: [{}]\n    \
+             volumes: [\"./rabbitmq.conf:/etc/rabbitmq/rabbitmq.conf\"]\n",
+                networks[n % 3]
+            )
+        };
+        let node = |n: usize| format!("cluster_formation.classic_config.nodes.{n} = rabbit@mq{n}\n");
+        let compose =
+            format!("networks:\n  a:\n  b:\n  c:\nservices:\n{}", (1..=count).map(broker).collect::<String>());
+        let conf = format!(
+            "cluster_formation.peer_discovery_backend = classic_config\n{}",
+            (1..=count).map(node).collect::<String>()
+        );
+        let said =
+            Folder::new(&[("compose.yaml", &compose), ("rabbitmq.conf", &conf)]).lint(&[".", "--format", "json"]);
+        assert_eq!(said.out.contains("\"brokers-apart\""), are_apart, "{count}, {networks:?}");
+    }
+}

@@ -8,7 +8,7 @@ use crate::suggest::is_one_step;
 use crate::system::{Fact, Id, Segment, System, VrrpClaim};
 
 /// Instances of one VRID that are compared at most.
-const MOST: usize = 16;
+const MOST: usize = 255;
 
 /// The row of a machine, whether the addresses are of IPv6, and the VRID.
 type Key = (usize, bool, i64);

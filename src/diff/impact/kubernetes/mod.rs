@@ -37,9 +37,9 @@ impl<'a> Cluster<'a> {
         self.volume.and_then(|of| of.size.known().copied()).unwrap_or(STORAGE)
     }
 
-    /// Whether it has more brokers or larger volumes than before. The operator [refuses](refused) the way back.
-    fn has_grown(self, was: Self) -> bool {
-        self.component.units.len() > was.component.units.len() || self.storage() > was.storage()
+    /// Whether it has more brokers or larger volumes than the other. The operator [refuses](refused) to shrink a cluster.
+    fn exceeds(self, other: Self) -> bool {
+        self.component.units.len() > other.component.units.len() || self.storage() > other.storage()
     }
 
     /// Seconds for a rollout, in which one broker starts after the other.
@@ -75,7 +75,8 @@ pub(super) fn impact<'a>(old: &'a Side, new: &'a Side) -> Impact<'a> {
     if space == next {
         logins(old, new, &mut impact.outages);
     }
-    impact.refused = upgrades.iter().any(|(_, upgrade)| upgrade.is_refused());
+    impact.refused =
+        upgrades.iter().any(|(_, upgrade)| upgrade.is_refused()) || kept.iter().any(|name| was[name].exceeds(is[name]));
     if impact.refused || old.tree == new.tree {
         return impact;
     }
@@ -86,7 +87,7 @@ pub(super) fn impact<'a>(old: &'a Side, new: &'a Side) -> Impact<'a> {
     }
     impact.steps.extend(objects.before_applying());
     let irreversible = upgrades.iter().any(|(_, upgrade)| upgrade.is_newer_series())
-        || kept.iter().any(|name| is[name].has_grown(was[name]));
+        || kept.iter().any(|name| is[name].exceeds(was[name]));
     impact.steps.push(apply(old, new, &is, irreversible));
     for (cluster, upgrade) in &upgrades {
         let Some((purpose, action)) = upgrade.completion(Container::New(cluster)) else { continue };

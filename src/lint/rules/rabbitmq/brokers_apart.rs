@@ -1,4 +1,4 @@
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use rustc_hash::FxHashSet;
 
@@ -50,14 +50,14 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     }
 }
 
-/// Whether each two of a few brokers share a network. That is enough if they find each other by names, as in hand-written files.
+/// Whether each two brokers share a network. That is enough if they find each other by names, as in hand-written files.
 fn meet_in_pairs(system: &System, brokers: &[Id<Unit>]) -> bool {
-    const FEW: usize = 16;
-    let networks = |unit: &Id<Unit>| -> FxHashSet<_> {
+    let networks = |unit: &Id<Unit>| -> BTreeSet<_> {
         system.units[*unit].addresses.iter().map(|id| system.addresses[*id].segment).collect()
     };
-    let all: Vec<_> = brokers.iter().take(FEW + 1).map(networks).collect();
-    all.len() <= FEW && all.iter().all(|one| all.iter().all(|other| !one.is_disjoint(other)))
+    // Brokers with the same networks are compared once.
+    let all: BTreeSet<_> = brokers.iter().map(networks).collect();
+    all.iter().all(|one| all.iter().all(|other| !one.is_disjoint(other)))
 }
 
 /// In hand-written files, containers on the bridges of several machines can reach each other through published ports.
