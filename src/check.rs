@@ -24,8 +24,8 @@ mod files;
 mod recovery;
 
 pub use catalogue::Entry;
-pub use files::{judge_files, judge_mapped};
-pub use recovery::{Analysis, LintResult, judge, understand};
+pub use files::{lint_files, lint_mapped};
+pub use recovery::{Analysis, LintResult, analyse, lint_topology};
 
 /// A topology without errors, with everything that follows from it.
 #[derive(Clone, Debug)]

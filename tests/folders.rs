@@ -8,7 +8,7 @@ use std::path::Path;
 use std::{env, fs};
 
 use camino::Utf8PathBuf;
-use hacc::check::judge_files;
+use hacc::check::lint_files;
 use hacc::lint::Finding;
 use hacc::report::{Item, Style, Summary, Text};
 use hacc::source::SourceMap;
@@ -20,7 +20,7 @@ const FOLDERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/folders")
 fn found(folder: &Path) -> String {
     let files = Utf8PathBuf::from_path_buf(folder.join("files")).unwrap();
     let mut sources = SourceMap::new();
-    let judged = judge_files(&Disk, std::slice::from_ref(&files), &mut sources);
+    let judged = lint_files(&Disk, std::slice::from_ref(&files), &mut sources);
     assert_eq!(judged.errors, [], "{files}");
     let line = |finding: &Finding| {
         let mut line = finding.diagnostic.code.to_owned();
@@ -71,7 +71,7 @@ fn no_damage_stops_the_run() {
             world.file(path, bytes)
         });
         let mut sources = SourceMap::new();
-        let judged = judge_files(&world, &[Utf8PathBuf::from(".")], &mut sources);
+        let judged = lint_files(&world, &[Utf8PathBuf::from(".")], &mut sources);
         let items: Vec<Item<'_>> = judged.findings.findings.iter().map(Item::from).collect();
         let summary = Summary::of(&items, 0);
         assert!(!Text::new(&sources, &judged.hidden, Style::default()).report(&items, summary).is_empty());

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use std::fs;
 
 use camino::Utf8Path;
-use hacc::check::{LintResult, judge};
+use hacc::check::{LintResult, lint_topology};
 use hacc::lint;
 use hacc::source::{SourceMap, limits};
 use hacc::syntax;
@@ -15,7 +15,7 @@ use hacc::world::Memory;
 fn run(files: &[(&str, &str)]) -> (LintResult, SourceMap) {
     let world = files.iter().fold(Memory::new(), |world, (path, text)| world.file(path, *text));
     let mut sources = SourceMap::new();
-    let judged = judge(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut sources);
+    let judged = lint_topology(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut sources);
     (judged, sources)
 }
 

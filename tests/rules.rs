@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use std::fs;
 
 use camino::{Utf8Path, Utf8PathBuf};
-use hacc::check::judge_files;
+use hacc::check;
 use hacc::derive::Derived;
 use hacc::diagnostic::Diagnostic;
 use hacc::lint::examples::{Example, File};
@@ -80,7 +80,7 @@ fn lint(rule: &Rule, example: Example<'_>) -> Result<Run, String> {
 fn lint_files(rule: &Rule, files: &[File<'_>]) -> Run {
     let world = files.iter().fold(Memory::new(), |world, file| world.file(file.path, file.text.as_str()));
     let mut sources = SourceMap::new();
-    let judged = judge_files(&world, &[Utf8PathBuf::from(".")], &mut sources);
+    let judged = check::lint_files(&world, &[Utf8PathBuf::from(".")], &mut sources);
     assert_eq!(judged.errors, [], "{}", rule.name);
     let findings = judged.findings.findings.into_iter().filter(|finding| shown(rule, finding)).collect();
     let before = files.iter().map(|file| (Utf8PathBuf::from(file.path), file.before)).collect();

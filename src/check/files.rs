@@ -12,12 +12,12 @@ use crate::system::Coverage;
 use crate::world::World;
 
 /// Reads and checks all files below `paths` as one cluster. Their texts are added to `sources`.
-pub fn judge_files(world: &dyn World, paths: &[Utf8PathBuf], sources: &mut SourceMap) -> LintResult {
-    judge_mapped(world, paths, &[], sources).1
+pub fn lint_files(world: &dyn World, paths: &[Utf8PathBuf], sources: &mut SourceMap) -> LintResult {
+    lint_mapped(world, paths, &[], sources).1
 }
 
 /// The same with what the user says about the files, and with everything that was read.
-pub fn judge_mapped(
+pub fn lint_mapped(
     world: &dyn World,
     paths: &[Utf8PathBuf],
     map: &[Mapping],

@@ -45,12 +45,12 @@ pub struct Analysis {
 }
 
 /// Reads and checks the topology at `path`, as far as possible. Its texts are added to `sources`.
-pub fn judge(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> LintResult {
-    understand(world, path, lock, sources).judge(sources)
+pub fn lint_topology(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> LintResult {
+    analyse(world, path, lock, sources).lint(sources)
 }
 
 /// Reads the topology at `path`, as far as possible. Its texts are added to `sources`.
-pub fn understand(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> Analysis {
+pub fn analyse(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> Analysis {
     let Read { topology, mut errors, nodes, unclear, .. } = topology::read(world, path, sources);
     let Some(mut topology) = topology else { return Analysis { errors, ..Analysis::default() } };
     let hidden = secrecy::literals(&topology);
@@ -88,20 +88,20 @@ pub fn understand(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut
 impl Analysis {
     /// Runs the rules. `sources` has the texts.
     #[must_use]
-    pub fn judge(&self, sources: &SourceMap) -> LintResult {
-        let mut judged =
+    pub fn lint(&self, sources: &SourceMap) -> LintResult {
+        let mut result =
             LintResult { errors: self.errors.clone(), hidden: self.hidden.clone(), ..LintResult::default() };
-        let Some(Built { system, .. }) = &self.built else { return judged };
-        judged.complete = system.coverage == Coverage::Closed;
+        let Some(Built { system, .. }) = &self.built else { return result };
+        result.complete = system.coverage == Coverage::Closed;
         let derived = Derived::of(system);
-        judged.findings = lint::run(system, &derived);
-        lint::fix::settle(sources, &mut judged.findings.findings);
-        judged.errors.append(&mut judged.findings.errors);
-        if judged.complete && judged.errors.is_empty() {
-            judged.errors = plan::validate(system, &derived);
+        result.findings = lint::run(system, &derived);
+        lint::fix::settle(sources, &mut result.findings.findings);
+        result.errors.append(&mut result.findings.errors);
+        if result.complete && result.errors.is_empty() {
+            result.errors = plan::validate(system, &derived);
         }
-        judged.errors.extend(system.certificates.mismatches.iter().cloned());
-        judged
+        result.errors.extend(system.certificates.mismatches.iter().cloned());
+        result
     }
 }
 

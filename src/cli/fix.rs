@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::adopt::folder::Mapping;
-use crate::check::judge_mapped;
+use crate::check::lint_mapped;
 use crate::diagnostic::Diagnostic;
 use crate::lint::Finding;
 use crate::mend::{Done, Limits, Mended, mend, mend_files};
@@ -151,7 +151,7 @@ impl<'w> Fixer<'w> {
         };
         let limits = Limits { behaviour: self.fixing.fix_unsafe, wanted, may_edit: &may_edit };
         let judge =
-            |world: &dyn World, sources: &mut SourceMap| judge_mapped(world, paths, map, sources).1.findings.findings;
+            |world: &dyn World, sources: &mut SourceMap| lint_mapped(world, paths, map, sources).1.findings.findings;
         let mended = mend_files(self.world.clone(), &judge, limits);
         self.take(mended, Utf8Path::new(""), Origin::Adopted)
     }

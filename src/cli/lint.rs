@@ -7,7 +7,7 @@ use clap::ValueHint;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
 use crate::adopt::folder::Mapping;
-use crate::check::{LintResult, judge, judge_mapped};
+use crate::check::{LintResult, lint_mapped, lint_topology};
 use crate::diagnostic::Diagnostic;
 use crate::lint::{Finding, Level};
 use crate::report::{self, FORMATS, Item, Report, Summary};
@@ -141,7 +141,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     // Only after all fixes: a file that was fixed for one topology may be included by another one.
     let mut judged = judge_all(inputs, fixer.world(), &mut sources);
     if let Some(first) = adopted.first() {
-        let (read, mut found) = judge_mapped(fixer.world(), &adopted, &arguments.map, &mut sources);
+        let (read, mut found) = lint_mapped(fixer.world(), &adopted, &arguments.map, &mut sources);
         found.errors.extend(unwritten);
         let wrong = files::nothing_read(&arguments.map, &read, &adopted);
         if !wrong.is_empty() {
@@ -281,7 +281,7 @@ fn explain_inputs(arguments: &Arguments, world: &dyn World, adopted: &[Utf8PathB
         return Exit::Fine;
     }
     let mut sources = SourceMap::new();
-    let (read, _) = judge_mapped(world, adopted, &arguments.map, &mut sources);
+    let (read, _) = lint_mapped(world, adopted, &arguments.map, &mut sources);
     output::result(&files::explain(&read, &sources));
     let wrong = files::nothing_read(&arguments.map, &read, adopted);
     output::say(&wrong);
@@ -332,7 +332,7 @@ fn inputs<'p>(
 fn judge_all<'p>(inputs: Vec<Input<'p>>, world: &dyn World, sources: &mut SourceMap) -> Vec<(&'p str, LintResult)> {
     let one = |input: Input<'p>| {
         let mut judged = match input.lock {
-            Ok(lock) => judge(world, &input.file, &lock, sources),
+            Ok(lock) => lint_topology(world, &input.file, &lock, sources),
             Err(errors) => LintResult { errors, ..LintResult::default() },
         };
         judged.errors.extend(input.unwritten);

@@ -5,7 +5,7 @@ use camino::Utf8PathBuf;
 use clap::{ValueEnum, ValueHint};
 
 use crate::adopt::folder::Mapping;
-use crate::check::judge_mapped;
+use crate::check::lint_mapped;
 use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
 use crate::prove::{Inputs, MOST, Proved, Question, Thing, missed, prove};
@@ -148,7 +148,7 @@ fn subject(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) ->
     let adopted = files::among(world, &arguments.paths, &arguments.map);
     match arguments.paths.as_slice() {
         paths if adopted.len() == paths.len() => {
-            let (read, judged) = judge_mapped(world, &adopted, &arguments.map, sources);
+            let (read, judged) = lint_mapped(world, &adopted, &arguments.map, sources);
             let nothing = files::nothing_read(&arguments.map, &read, &adopted);
             if !nothing.is_empty() {
                 output::say(&nothing);

@@ -10,7 +10,7 @@ use super::diagnostics::shown;
 use super::edits::{Changes, between, changes, together};
 use super::files::Files;
 use super::targets::Target;
-use crate::check::judge_files;
+use crate::check::lint_files;
 use crate::lint::{Confidence, Finding};
 use crate::mend::{Limits, mend, mend_files};
 use crate::source::{SourceMap, Span};
@@ -109,7 +109,7 @@ pub(super) fn all_safe(files: &Files, client: &Client, analysis: &Analysis) -> W
             let may_edit = |file: &Utf8Path| file.starts_with(folder);
             let limits = Limits { behaviour: false, wanted: &wanted, may_edit: &may_edit };
             let judge = |world: &dyn World, sources: &mut SourceMap| {
-                judge_files(world, std::slice::from_ref(folder), sources).findings.findings
+                lint_files(world, std::slice::from_ref(folder), sources).findings.findings
             };
             mend_files(world, &judge, limits).files
         }

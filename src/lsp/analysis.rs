@@ -6,7 +6,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashSet;
 
 use super::targets::Target;
-use crate::check::{LintResult, judge_files, understand};
+use crate::check::{LintResult, analyse, lint_files};
 use crate::diagnostic::Diagnostic;
 use crate::report::{self, Item};
 use crate::schema::{Mention, Schema, mentions};
@@ -47,12 +47,12 @@ impl Analysis {
                     }
                     Err(errors) => errors,
                 };
-                let mut found = understand(world, path, &lock, &mut sources);
+                let mut found = analyse(world, path, &lock, &mut sources);
                 found.errors.splice(0..0, errors);
                 understood = Some(found);
             }
             Target::Folder(folder) => {
-                let found = judge_files(world, std::slice::from_ref(folder), &mut sources);
+                let found = lint_files(world, std::slice::from_ref(folder), &mut sources);
                 judged.get_or_init(|| found);
             }
         }
@@ -81,7 +81,7 @@ impl Analysis {
 
     /// Errors and findings.
     pub(super) fn judged(&self) -> &LintResult {
-        self.judged.get_or_init(|| self.understood.as_ref().map(|found| found.judge(&self.sources)).unwrap_or_default())
+        self.judged.get_or_init(|| self.understood.as_ref().map(|found| found.lint(&self.sources)).unwrap_or_default())
     }
 
     /// Whether the rules have run.

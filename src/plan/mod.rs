@@ -196,7 +196,7 @@ impl<'a> Planner<'a> {
         self.place(drafts);
     }
 
-    /// The members that each member's files list. A validation needs only a sample, and stays linear so: every grammar can hold
+    /// The members that each member's files list. A validation needs only a sample, which keeps it linear: every grammar can hold
     /// their names and addresses.
     fn listed<'m, T>(&self, members: &'m [T]) -> &'m [T] {
         if self.is_validation { &members[..members.len().min(2)] } else { members }

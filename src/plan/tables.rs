@@ -12,8 +12,7 @@ use crate::system::{
 };
 use crate::values::Follow;
 
-/// Tables of the system that several components need. If one makes the files of a host depend on another host, add that input
-/// to the stamps in `ready::islands`.
+/// Tables of the system that several components need.
 pub(super) struct Tables<'a> {
     pub(super) system: &'a System,
     pub(super) derived: &'a Derived,

@@ -11,12 +11,7 @@ pub struct Secrets {
     pub(crate) key: Option<FingerprintKey>,
 }
 
-impl Secrets {
-    /// The key of the fingerprints, once there is one.
-    pub fn fingerprint_key(&self) -> Option<&FingerprintKey> {
-        self.key.as_ref()
-    }
-}
+impl Secrets {}
 
 impl fmt::Debug for Secrets {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

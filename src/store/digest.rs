@@ -25,7 +25,7 @@ impl Digest {
     }
 
     /// Whether this is the digest of `bytes`. `None`: it is keyed, and the key is not available.
-    pub(super) fn fits(self, bytes: &[u8], key: Option<&FingerprintKey>) -> Option<bool> {
+    pub(super) fn matches(self, bytes: &[u8], key: Option<&FingerprintKey>) -> Option<bool> {
         match self {
             Self::Plain(_) => Some(self == Self::plain(bytes)),
             Self::Keyed(_) => key.map(|key| self == Self::keyed(bytes, key)),

@@ -33,7 +33,7 @@ impl OutputDir {
         }
         let manifest = &self.past.manifest.as_ref().ok_or_else(|| errors::not_built(&self.out))?.manifest;
         if manifest.facts.said.is_empty() {
-            return Err(errors::built_without_a_word(&self.out, &manifest.facts.generator).into());
+            return Err(errors::topology_not_recorded(&self.out, &manifest.facts.generator).into());
         }
         Ok((&manifest.facts, manifest.key.as_deref()))
     }
@@ -93,7 +93,7 @@ impl OutputDir {
     /// cannot be compared.
     pub fn wrote(&self, path: &str, bytes: &[u8]) -> Option<bool> {
         let manifest = &self.past.manifest.as_ref()?.manifest;
-        manifest.get(path)?.digest.fits(bytes, self.key_of(manifest))
+        manifest.get(path)?.digest.matches(bytes, self.key_of(manifest))
     }
 
     /// Whether hacc wrote the same bytes at this path of both folders. `None`: their fingerprints cannot be compared.
@@ -123,7 +123,7 @@ impl OutputDir {
         if !look.is_file() || look.size != entry.size {
             return Ok(Look::Changed(ManualEdit::Edited));
         }
-        let text = match entry.digest.fits(&folder.read(name)?, self.key_of(&written.manifest)) {
+        let text = match entry.digest.matches(&folder.read(name)?, self.key_of(&written.manifest)) {
             Some(true) if written.is_no_younger(&look) => Look::Same,
             Some(true) => Look::SameButYounger,
             Some(false) => Look::Changed(ManualEdit::Edited),

@@ -120,7 +120,7 @@ pub(super) fn in_the_way(Out { path: out, option }: Out<'_>, problems: Vec<Probl
     let mut found = Vec::new();
     for problem in problems {
         match problem {
-            Problem::Foreign(path) => foreign.push(path),
+            Problem::Untracked(path) => foreign.push(path),
             Problem::Folder(path) => folders.push(path),
             Problem::NoFolder(path) => links.push(path),
             Problem::Io(path, error) => found.push(
@@ -199,7 +199,7 @@ pub(super) fn not_built(out: &Utf8Path) -> Diagnostic {
         .help("build first, or name another topology or the folder that `hacc build -o` wrote")
 }
 
-pub(super) fn built_without_a_word(out: &Utf8Path, generator: &str) -> Diagnostic {
+pub(super) fn topology_not_recorded(out: &Utf8Path, generator: &str) -> Diagnostic {
     let release = generator.split('+').next().unwrap_or(generator);
     Diagnostic::new("out-not-built", format!("`{out}` does not record the topology from which it was built"))
         .note(format!("it was written by {release}, which did not record that; nothing was changed"))

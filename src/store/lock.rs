@@ -7,7 +7,7 @@ use std::net::Ipv4Addr;
 use camino::Utf8Path;
 use ipnet::Ipv4Net;
 
-use super::beside::Beside;
+use super::sidecar::SidecarFile;
 use crate::diagnostic::Diagnostic;
 use crate::schema::quoted;
 use crate::source::{Kind, SourceMap, Span};
@@ -30,7 +30,7 @@ pub struct LockFile {
     /// Its content; change it, then [save](super::save) it.
     pub lock: Lock,
     before: Lock,
-    file: Beside,
+    file: SidecarFile,
 }
 
 impl LockFile {
@@ -39,12 +39,12 @@ impl LockFile {
     /// # Errors
     /// If the file is not a lock of this version; all problems with their places.
     pub fn read(world: &dyn World, sources: &mut SourceMap, topology: &Utf8Path) -> Result<Self, Vec<Diagnostic>> {
-        let file = Beside::read(world, topology, "lock").map_err(|diagnostic| vec![*diagnostic])?;
+        let file = SidecarFile::read(world, topology, "lock").map_err(|diagnostic| vec![*diagnostic])?;
         let lock = match &file.text {
             None => Lock::default(),
             Some(text) => {
                 let Some(id) = sources.add_as(Kind::Lock, world.name(&file.path), text.as_str()) else {
-                    return Err(vec![file.trouble("too-large", "is too large: all texts of a run have at most 4 GiB")]);
+                    return Err(vec![file.error("too-large", "is too large: all texts of a run have at most 4 GiB")]);
                 };
                 let source = sources.get(id);
                 if let Some((at, found)) = file.conflict(
@@ -70,7 +70,7 @@ impl LockFile {
                     return Err(errors.into_iter().map(|error| error.maybe_help(Some(RESTORE.to_owned()))).collect());
                 }
                 if document.node_count() == 0 {
-                    let found = file.trouble("lock", "is empty: it does not begin with `hacc-lock 1`").help(RESTORE);
+                    let found = file.error("lock", "is empty: it does not begin with `hacc-lock 1`").help(RESTORE);
                     return Err(vec![found]);
                 }
                 parse(document.nodes()).map_err(|found| found.into_iter().map(with_way_out).collect::<Vec<_>>())?

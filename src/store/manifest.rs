@@ -10,8 +10,10 @@ use serde::{Deserialize, Serialize};
 
 use super::Facts;
 use super::digest::{Digest, unhex};
+use super::output_dir::CHUNK;
 use crate::digest::hex;
 use crate::plan::{Apply, Keep};
+use crate::threads;
 
 /// The version of the format.
 const FORMAT: u32 = 1;
@@ -80,12 +82,13 @@ impl Manifest {
         if !self.facts.values.is_empty() {
             write!(out, ",\n  \"values\": {}", serde_json::to_string(&self.facts.values)?)?;
         }
-        write_list(out, "files", self.entries.iter().map(Entry::raw))?;
+        write_list(out, "files", &self.entries, Entry::raw)?;
         if !self.retired.is_empty() {
-            write_list(out, "retired", self.retired.iter().map(Entry::raw))?;
+            write_list(out, "retired", &self.retired, Entry::raw)?;
         }
-        write_list(out, "said", self.facts.said.lines())?;
-        write_list(out, "lock", self.facts.lock.lines())?;
+        for (name, text) in [("said", &*self.facts.said), ("lock", &self.facts.lock)] {
+            write_list(out, name, &text.lines().collect::<Vec<_>>(), |line| line)?;
+        }
         out.write_all(b"\n}\n")?;
         out.flush()
     }
@@ -214,13 +217,20 @@ impl RawEntry<'_> {
 }
 
 /// Writes a field with one item on each line, so that a comparison of two manifests shows the changed ones.
-fn write_list(out: &mut impl Write, name: &str, items: impl Iterator<Item = impl Serialize>) -> io::Result<()> {
+fn write_list<'l, T: Sync, S: Serialize>(
+    out: &mut impl Write,
+    name: &str,
+    items: &'l [T],
+    raw: fn(&'l T) -> S,
+) -> io::Result<()> {
+    const BETWEEN: &str = ",\n    ";
+    let lines =
+        |chunk: &'l [T]| chunk.iter().map(|item| serde_json::to_string(&raw(item))).collect::<Result<Vec<_>, _>>();
     write!(out, ",\n  \"{name}\": [")?;
     let (mut separator, mut end) = ("\n    ", "]");
-    for item in items {
-        out.write_all(separator.as_bytes())?;
-        serde_json::to_writer(&mut *out, &item)?;
-        (separator, end) = (",\n    ", "\n  ]");
+    for text in threads::map_chunks(items, CHUNK, |chunk| lines(chunk).map(|lines| lines.join(BETWEEN))) {
+        write!(out, "{separator}{}", text?)?;
+        (separator, end) = (BETWEEN, "\n  ]");
     }
     out.write_all(end.as_bytes())
 }

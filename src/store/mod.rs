@@ -4,7 +4,7 @@
 //!
 //! 1. [`OutputDir::open`] locks the folder and reads `manifest.json`: what hacc wrote there last.
 //! 2. [`OutputDir::write`] decides on every path before it changes one. Edited files are kept. Files that hacc did not
-//!    write are never changed, and if one is in the way, nothing is written at all. Nor is it if all is as planned.
+//!    write are never changed, and if one is in the way, nothing is written at all. An unchanged build writes nothing.
 //!
 //! Writing is done in two phases. In the first one, the new manifest is written as `.hacc-pending-N`, then every new file
 //! beside its place. A new folder of the top is written beside its place with all its files.
@@ -12,10 +12,9 @@
 //! that are no longer planned are removed, and last the pending manifest becomes the manifest. After a kill at any
 //! moment, the next build knows from the two manifests which bytes are hacc's, and repairs the tree.
 //!
-//! On a file system that ignores case, two names of one build cannot
-//! collide, but a name can whose case changed since the last build.
+//! On a file system that ignores case, the names of one build cannot collide. A name whose case changed can collide with that of the
+//! last build.
 
-mod beside;
 mod commit;
 mod create;
 mod digest;
@@ -32,6 +31,7 @@ mod reconcile;
 mod replace;
 mod rewrite;
 mod secrets;
+mod sidecar;
 mod untracked;
 mod walk;
 mod writing;

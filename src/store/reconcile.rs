@@ -18,7 +18,7 @@ use crate::threads;
 #[derive(Debug)]
 pub(super) enum Problem {
     /// A file that hacc did not write, with another text.
-    Foreign(String),
+    Untracked(String),
     /// A folder in the place of a file.
     Folder(String),
     /// A link, or a file that hacc did not write, in the place of a folder.
@@ -147,7 +147,7 @@ impl<'a> Decisions<'a> {
     }
 }
 
-/// Decides on a list in order; a long list is split into chunks.
+/// Decides on a list in parallel chunks, and keeps its order.
 fn collect<'a, 'l, T: Sync>(
     list: &'l [T],
     all: &mut Decisions<'a>,
@@ -302,7 +302,7 @@ impl<'a> Reconciler<'a> {
             Bytes::Planned if look.mode == artifact.mode => Ok(decision(Change::Unchanged, FileAction::Nothing)),
             Bytes::Planned => Ok(decision(Change::Mode, FileAction::Chmod)),
             Bytes::Ours => Ok(decision(Change::Replaced, FileAction::Write)),
-            Bytes::Edited if self.known(path).next().is_none() => Err(Problem::Foreign(path.to_owned())),
+            Bytes::Edited if self.known(path).next().is_none() => Err(Problem::Untracked(path.to_owned())),
             Bytes::Edited if self.options.overwrite_edited => Ok(decision(Change::Replaced, FileAction::Write)),
             Bytes::Edited => Ok(self.edited(path, Some(artifact), digest)),
         }
@@ -345,7 +345,7 @@ impl<'a> Reconciler<'a> {
             return Ok(Bytes::Planned);
         }
         let fits = |(state, entry): (&Manifest, &Entry)| {
-            entry.size == look.size && entry.digest.fits(&bytes, self.dir.key_of(state)) == Some(true)
+            entry.size == look.size && entry.digest.matches(&bytes, self.dir.key_of(state)) == Some(true)
         };
         Ok(if untouched || self.known(path).any(fits) { Bytes::Ours } else { Bytes::Edited })
     }

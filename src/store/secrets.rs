@@ -9,8 +9,8 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use camino::Utf8Path;
 
-use super::beside::Beside;
 use super::lock::plain;
+use super::sidecar::SidecarFile;
 use crate::diagnostic::Diagnostic;
 use crate::schema::quoted;
 use crate::secrets::{FingerprintKey, Secrets};
@@ -33,7 +33,7 @@ pub struct SecretsFile {
     /// What it holds; [`resolve`](super::resolve) adds to it, then [save](super::save) it.
     pub secrets: Secrets,
     before: Secrets,
-    file: Beside,
+    file: SidecarFile,
 }
 
 impl SecretsFile {
@@ -43,7 +43,7 @@ impl SecretsFile {
     /// If users other than its owner can read it, or if it is not a store of this version. All problems, each with its
     /// line, none with text of the file.
     pub fn read(world: &dyn World, topology: &Utf8Path) -> Result<Self, Vec<Diagnostic>> {
-        let file = Beside::read(world, topology, "secrets").map_err(|diagnostic| vec![*diagnostic])?;
+        let file = SidecarFile::read(world, topology, "secrets").map_err(|diagnostic| vec![*diagnostic])?;
         let secrets = match &file.text {
             None => Secrets::default(),
             Some(text) => {
@@ -103,18 +103,18 @@ impl fmt::Debug for SecretsFile {
     }
 }
 
-fn check_mode(world: &dyn World, file: &Beside) -> Result<(), Vec<Diagnostic>> {
+fn check_mode(world: &dyn World, file: &SidecarFile) -> Result<(), Vec<Diagnostic>> {
     let mode = match world.mode(&file.path) {
         Ok(mode) => mode,
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
-        Err(_) => return Err(vec![file.trouble("unreadable", "cannot be read").help(RESTORE)]),
+        Err(_) => return Err(vec![file.error("unreadable", "cannot be read").help(RESTORE)]),
     };
     let exposed = mode & 0o077;
     if exposed == 0 {
         return Ok(());
     }
     let found = file
-        .trouble("secrets-exposed", &format!("can be read or written by other users than its owner (mode {mode:04o})"))
+        .error("secrets-exposed", &format!("can be read or written by other users than its owner (mode {mode:04o})"))
         .note("it holds all generated secrets of the cluster; hacc did not read it, and wrote nothing")
         .help(format!("run `chmod 600 {}`; if other users may have read it, create new secrets", file.path));
     Err(vec![found])
@@ -135,11 +135,11 @@ fn render(secrets: &Secrets) -> String {
     out
 }
 
-fn parse(file: &Beside, text: &str) -> Result<Secrets, Vec<Diagnostic>> {
+fn parse(file: &SidecarFile, text: &str) -> Result<Secrets, Vec<Diagnostic>> {
     // A separate map, dropped here, so that no diagnostic can print the text.
     let mut sources = SourceMap::new();
     let Some(id) = sources.add(file.path.clone(), text) else {
-        return Err(vec![file.trouble("secrets", "is too large").help(RESTORE)]);
+        return Err(vec![file.error("secrets", "is too large").help(RESTORE)]);
     };
     let (document, errors) = syntax::read(sources.get(id));
     let mut flaws: Vec<(u32, &str)> = Vec::new();

@@ -1,7 +1,7 @@
 //! Values that try to break out of their place: each is refused, with a label on it, or read back as it was written.
 
 use camino::Utf8Path;
-use hacc::check::{check, judge};
+use hacc::check::{check, lint_topology};
 use hacc::diagnostic::Diagnostic;
 use hacc::plan::templates::Templates;
 use hacc::plan::{self, Input};
@@ -359,7 +359,8 @@ fn values_are_refused_where_they_stand_or_read_back_as_they_were() {
                         wrong.push(format!("{what} is refused elsewhere: {}", errors[0].message));
                     }
                     let world = Memory::new().file("topo.kdl", with(&places, place.name, hostile));
-                    let linted = judge(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut SourceMap::new());
+                    let linted =
+                        lint_topology(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut SourceMap::new());
                     if !errors.iter().all(|error| linted.errors.contains(error)) {
                         wrong.push(format!("{what} is refused by a build only"));
                     }

@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use camino::Utf8Path;
-use hacc::check::{LintResult, judge};
+use hacc::check::{LintResult, lint_topology};
 use hacc::report::{self, FORMATS, Item, Report, Style, Summary, Text};
 use hacc::source::SourceMap;
 use hacc::system::Lock;
@@ -45,7 +45,7 @@ fn every_format(text: &str) -> Vec<(&'static str, String)> {
     let world = Memory::new().file("topo.kdl", text);
     let mut sources = SourceMap::new();
     let LintResult { errors, findings, hidden, .. } =
-        judge(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut sources);
+        lint_topology(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut sources);
     let items: Vec<Item<'_>> = errors.iter().map(Item::from).chain(findings.findings.iter().map(Item::from)).collect();
     let summary = Summary::of(&items, 0);
     let mut said = vec![("errors", Text::new(&sources, &[], Style::default()).report(&items, summary))];

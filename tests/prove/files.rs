@@ -1,7 +1,7 @@
 //! Pairs of keepalived and HAProxy in files that people wrote: checks, weights, delays and addresses.
 
 use camino::Utf8PathBuf;
-use hacc::check::judge_mapped;
+use hacc::check::lint_mapped;
 use hacc::derive::Derived;
 use hacc::prove::{Fault, Proof};
 use hacc::source::SourceMap;
@@ -49,7 +49,7 @@ impl Pair<'_> {
             world = world.file(format!("c/lb{n}/keepalived.conf"), keepalived);
             world = world.file(format!("c/lb{n}/haproxy.cfg"), format!("{HAPROXY}{}", listens.concat()));
         }
-        let (read, _) = judge_mapped(&world, &[Utf8PathBuf::from("c")], &[], &mut SourceMap::new());
+        let (read, _) = lint_mapped(&world, &[Utf8PathBuf::from("c")], &[], &mut SourceMap::new());
         let derived = Derived::of(&read.system);
         answer(&(read.system, derived), 1, Some(FailureKind::Process))
     }

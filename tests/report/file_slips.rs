@@ -2,7 +2,7 @@
 //! stays readable.
 
 use camino::Utf8PathBuf;
-use hacc::check::judge_files;
+use hacc::check::lint_files;
 use hacc::report::{FORMATS, Item, Report, Style, Summary, diff_of};
 use hacc::source::{Kind, SourceMap};
 use hacc::world::Memory;
@@ -33,7 +33,7 @@ fn shown(path: &str, text: &str, judged: bool) -> Vec<(&'static str, String)> {
     }
     let world = Memory::new().file(path, text);
     let mut sources = SourceMap::new();
-    let judged = judge_files(&world, &[Utf8PathBuf::from(".")], &mut sources);
+    let judged = lint_files(&world, &[Utf8PathBuf::from(".")], &mut sources);
     let items: Vec<Item<'_>> = judged.findings.findings.iter().map(Item::from).collect();
     if items.is_empty() {
         return said;

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 
 use camino::Utf8Path;
-use hacc::check::{LintResult, check, judge};
+use hacc::check::{LintResult, check, lint_topology};
 use hacc::derive::graph::Graph;
 use hacc::diff::{UnrenderedSide, compare, sides};
 use hacc::mend::{Limits, mend};
@@ -162,7 +162,7 @@ fn outputs(text: &str, before: Option<&str>) -> Vec<(&'static str, String)> {
     let path = Utf8Path::new("topo.kdl");
     let world = Memory::new().file(path, text);
     let mut sources = SourceMap::new();
-    let LintResult { errors, findings, hidden, .. } = judge(&world, path, &Lock::default(), &mut sources);
+    let LintResult { errors, findings, hidden, .. } = lint_topology(&world, path, &Lock::default(), &mut sources);
     let items: Vec<Item<'_>> = errors.iter().map(Item::from).chain(findings.findings.iter().map(Item::from)).collect();
     let allowed: Vec<Item<'_>> = findings.allowed.iter().map(Item::from).collect();
     let summary = Summary::of(&items, 0);

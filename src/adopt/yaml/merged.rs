@@ -13,9 +13,6 @@ pub struct Budget(u32);
 pub struct Exhausted;
 
 impl Budget {
-    /// What all mappings of an ordinary file need together, many times over.
-    pub const ORDINARY: u32 = 1_000_000;
-
     /// A budget of this many entries.
     #[must_use]
     pub const fn new(entries: u32) -> Self {

@@ -57,8 +57,8 @@ impl UnrenderedSide {
 }
 
 /// The paths of the files that lack a value on one side, each with whether both sides write the same bytes there.
-pub(super) fn compare(halves: [(&UnrenderedSide, &Tree); 2], target: Target) -> Vec<(String, bool)> {
-    let [old, new] = halves;
+pub(super) fn compare(sides: [(&UnrenderedSide, &Tree); 2], target: Target) -> Vec<(String, bool)> {
+    let [old, new] = sides;
     let ((folder, planned), (other, _)) = if old.0.withholding().is_some() { (old, new) } else { (new, old) };
     let Some(dir) = folder.withholding() else { return Vec::new() };
     let unmasked = LazyCell::new(|| other.unmasked(target));

@@ -213,7 +213,7 @@ impl Planner<'_> {
         let cookie = Cookie { cookie: self.secret_of(Grammar::Cookie, &cookie.cookie, "a cookie") };
         let path = |file: &str| [&folder, "/", file].concat();
         drafts.push(Draft::new(path(".erlang.cookie"), "rabbitmq/.erlang.cookie", &cookie, &from).secret());
-        // Its other files have no text of the user that those of the first brokers lack.
+        // Its other files have no text of the topology that those of the first brokers lack.
         if n >= self.listed(&cluster.units).len() {
             return;
         }

@@ -88,7 +88,7 @@ fn impact(compared: &Compared<'_>, out: &mut String) {
     let step = |(n, step): (usize, &Step<'_>)| {
         let wait = waits(compared, step).map(|wait| format!("; then {wait}")).unwrap_or_default();
         let mut item =
-            format!("{}. on {}: {}{}\n", n + 1, cell(&step.host), cell(&step.description(compared.new)), cell(&wait));
+            format!("{}. on {}: {}{}\n", n + 1, cell(step.host), cell(&step.description(compared.new)), cell(&wait));
         if !step.is_manual() {
             fenced(&mut item, "   ", "sh", chained(step).iter().map(String::as_str));
         }
@@ -103,7 +103,7 @@ fn impact(compared: &Compared<'_>, out: &mut String) {
     let _ = writeln!(out, ":warning: **Steps that destroy data**: {CONSENT}\n");
     let item = |Destructive { destroys, step, .. }: &Destructive<'_>| {
         let mut item =
-            format!("* on {}: {}; destroys {destroys}\n", cell(&step.host), cell(&step.description(compared.new)));
+            format!("* on {}: {}; destroys {destroys}\n", cell(step.host), cell(&step.description(compared.new)));
         fenced(&mut item, "  ", "sh", commented(step).iter().map(String::as_str));
         item
     };

@@ -13,7 +13,7 @@ use super::replace::{Refused, replace};
 
 /// A file beside the topology, as it was when it was read.
 #[derive(Clone, PartialEq, Eq)]
-pub(super) struct Beside {
+pub(super) struct SidecarFile {
     pub(super) path: Utf8PathBuf,
     /// `None`: there was none.
     pub(super) text: Option<String>,
@@ -21,7 +21,7 @@ pub(super) struct Beside {
     encoding: Encoding,
 }
 
-impl Beside {
+impl SidecarFile {
     /// Reads the file that has the topology's path with another ending.
     pub(super) fn read(world: &dyn World, topology: &Utf8Path, ending: &'static str) -> Result<Self, Box<Diagnostic>> {
         let path = topology.with_extension(ending);
@@ -87,7 +87,7 @@ impl Beside {
     }
 
     /// A diagnostic about this file as a whole.
-    pub(super) fn trouble(&self, code: &'static str, what: &str) -> Diagnostic {
+    pub(super) fn error(&self, code: &'static str, what: &str) -> Diagnostic {
         Diagnostic::new(code, format!("`{}` {what}", self.path))
     }
 
@@ -96,7 +96,7 @@ impl Beside {
         let text = self.text.as_deref()?;
         let line = text.lines().position(|line| line.starts_with("<<<<<<< ") || line.starts_with(">>>>>>> "))? + 1;
         let found = self
-            .trouble("merge-conflict", &format!("has an unresolved merge conflict (line {line})"))
+            .error("merge-conflict", &format!("has an unresolved merge conflict (line {line})"))
             .note("nothing was written, and the file is unchanged")
             .help(help.to_owned());
         let at = text.lines().take(line - 1).map(|line| line.len() + 1).sum();
