@@ -1,4 +1,4 @@
-//! What the first release, commit `3de2ba3`, wrote (`tests/data/stored`) still opens, and keeps its values.
+//! What the releases `3de2ba3` and `2fe089d` wrote still opens, and keeps its values.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -6,8 +6,6 @@ use std::path::Path;
 use std::process::Command;
 
 use serde_json::Value;
-
-const STORED: &str = "tests/data/stored";
 
 fn copy(from: &Path, to: &Path) {
     fs::create_dir_all(to).unwrap();
@@ -29,11 +27,11 @@ fn hacc(folder: &Path, arguments: &[&str]) -> (Option<i32>, String) {
     (output.status.code(), text(output.stdout) + &text(output.stderr))
 }
 
-#[test]
-fn lock_secrets_and_folder_of_the_first_release() {
+/// A copy of a topology with its output, in which `hacc diff` finds neither a change of the model nor an edited file.
+fn opened(stored: &str) -> tempfile::TempDir {
     let guard = tempfile::tempdir().unwrap();
     let folder = guard.path();
-    copy(Path::new(STORED), folder);
+    copy(Path::new(stored), folder);
     // Git keeps no other modes than 0644 and 0755.
     let private = |path: &Path| fs::set_permissions(path, fs::Permissions::from_mode(0o600)).unwrap();
     private(&folder.join("topo.secrets"));
@@ -42,10 +40,6 @@ fn lock_secrets_and_folder_of_the_first_release() {
     for file in files.iter().filter(|file| file["mode"] == "0600") {
         private(&folder.join("out").join(file["path"].as_str().unwrap()));
     }
-    let read = |path: &str| fs::read_to_string(folder.join(path)).unwrap();
-    let (lock, secrets, cookie) = (read("topo.lock"), read("topo.secrets"), read("out/vm/mq1/.erlang.cookie"));
-
-    // The topology is the one that the folder was built from, and no file was edited.
     let (code, said) = hacc(folder, &["diff", "out", "topo.kdl", "--format", "json"]);
     let difference: Value = serde_json::from_str(&said).unwrap_or_else(|_| panic!("{said}"));
     assert_eq!(
@@ -53,6 +47,29 @@ fn lock_secrets_and_folder_of_the_first_release() {
         (&serde_json::json!([]), &serde_json::json!([])),
         "{code:?}"
     );
+    guard
+}
+
+#[test]
+fn lock_secrets_and_folder_of_the_second_release() {
+    let guard = opened("tests/data/stored-second");
+    let kept = || {
+        ["topo.lock", "topo.secrets", "out/a/docker-compose.yml"].map(|path| fs::read(guard.path().join(path)).unwrap())
+    };
+    let before = kept();
+    for arguments in [&["build"][..], &["build", "--check"]] {
+        let (code, said) = hacc(guard.path(), arguments);
+        assert!(code == Some(0) && !said.contains("IN THIS ORDER"), "{said}");
+    }
+    assert_eq!(kept(), before);
+}
+
+#[test]
+fn lock_secrets_and_folder_of_the_first_release() {
+    let guard = opened("tests/data/stored");
+    let folder = guard.path();
+    let read = |path: &str| fs::read_to_string(folder.join(path)).unwrap();
+    let (lock, secrets, cookie) = (read("topo.lock"), read("topo.secrets"), read("out/vm/mq1/.erlang.cookie"));
 
     // Labels for SELinux change nothing in a container that runs.
     let (_, said) = hacc(folder, &["diff", "out", "topo.kdl", "--unfold"]);

@@ -48,9 +48,9 @@ fn ignored_files_that_a_service_mounts_are_read() {
     for mount in ["./private/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg", "./private:/usr/local/etc/haproxy"] {
         for pattern in ["private/", "private/*", "*.cfg"] {
             let folder = Folder::new(&[
-                (".gitignore", &format!("{pattern}\nlocal/\n")),
+                (".gitignore", &format!("{pattern}\nscratch/\n")),
                 ("compose.yaml", &format!("services:\n  lb:\n    image: haproxy:3.2\n    volumes: [\"{mount}\"]\n")),
-                ("local/haproxy.cfg", PROXY),
+                ("scratch/haproxy.cfg", PROXY),
                 ("private/haproxy.cfg", PROXY),
             ]);
             assert_eq!(read(&folder, &["."]), ["compose.yaml", "private/haproxy.cfg"], "{mount} {pattern}");
