@@ -50,6 +50,8 @@ pub(super) struct Past {
     pub(super) pending: Vec<Manifest>,
     /// Leftovers of such builds at the top, with the pending manifests.
     pub(super) leftovers: Vec<String>,
+    /// All other names at the top, sorted.
+    names: Vec<String>,
 }
 
 /// A manifest and its file.
@@ -178,7 +180,8 @@ impl OutputDir {
         let same = self.past.manifest.as_ref().is_some_and(|written| written.manifest == manifest);
         let changed = decisions.acts() || !self.past.leftovers.is_empty() || !(same || options.run != Run::Real);
         let outcome = || {
-            let foreign = there.map(|root| untracked::list(root, &decisions.ours())).unwrap_or_default();
+            let foreign =
+                there.map(|root| untracked::list(root, &decisions.ours(), &self.past.names)).unwrap_or_default();
             Outcome { files: decisions.files(), foreign, changed, manifest: !same }
         };
         if options.run != Run::Real || !changed {
@@ -219,7 +222,8 @@ impl Past {
     fn read(root: &Folder, out: Out<'_>) -> Result<Self, Box<Diagnostic>> {
         let mut past = Self::default();
         let names = root.names().map_err(|error| errors::cannot_open(out, &error))?;
-        past.leftovers = names.into_iter().map(|(name, _)| name).filter(|name| commit::is_leftover(name)).collect();
+        (past.leftovers, past.names) =
+            names.into_iter().map(|(name, _)| name).partition(|name| commit::is_leftover(name));
         let mut pending: Vec<(u32, &String)> =
             past.leftovers.iter().filter_map(|name| Some((commit::pending_number(name)?, name))).collect();
         pending.sort_unstable();

@@ -5,11 +5,12 @@ use rustix::fs::FileType;
 use super::folder::Folder;
 use super::walk::Walk;
 
-/// The files that are not among `ours`, below the top folders that `ours` has files in. Both lists are sorted. A folder that cannot
-/// be listed is named itself.
-pub(super) fn list(root: &Folder, ours: &[&str]) -> Vec<String> {
+/// The files that are not among `ours`, below the top folders that `ours` has files in and that `existed` before the build. All
+/// lists are sorted. A folder that cannot be listed is named itself.
+pub(super) fn list(root: &Folder, ours: &[&str], existed: &[String]) -> Vec<String> {
     let mut open: Vec<String> = ours.iter().filter_map(|path| Some(path.split_once('/')?.0.to_owned())).collect();
     open.dedup();
+    open.retain(|top| existed.binary_search(top).is_ok());
     let (mut walk, mut found) = (Walk::new(root), Vec::new());
     while let Some(at) = open.pop() {
         let names = match walk.folder(&at) {
