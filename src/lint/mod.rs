@@ -22,6 +22,7 @@ mod images;
 mod keepalived;
 mod keys;
 mod links;
+mod member_values;
 mod members;
 mod patterns;
 mod policies;

@@ -1,6 +1,6 @@
 use crate::diagnostic::{Diagnostic, Sentence};
 use crate::source::Span;
-use crate::system::{Allow, Form};
+use crate::system::{Allow, Consequence, Form};
 
 use super::{Confidence, Context, Finding, Fix, Level};
 
@@ -109,6 +109,11 @@ impl FindingBuilder<'_> {
     pub fn note(mut self, note: impl Into<Sentence>) -> Self {
         self.finding.diagnostic.note = Some(note.into());
         self
+    }
+
+    /// Sets the level, the effect and what to write in the files.
+    pub fn consequence(self, of: &'static Consequence) -> Self {
+        self.level(if of.is_fatal { Level::Error } else { Level::Warning }).note(of.effect).help_in_files(of.help)
     }
 
     /// Adds what to write instead, in a topology.

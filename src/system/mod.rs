@@ -13,7 +13,7 @@ mod definitions;
 mod expect;
 mod fact;
 mod ignored;
-mod line;
+pub mod line;
 mod lock;
 mod lookup;
 mod membership;
@@ -22,6 +22,7 @@ mod own;
 mod problem;
 mod program;
 mod proxy;
+mod reference;
 mod registry;
 mod script;
 mod secret;
@@ -58,6 +59,7 @@ pub use proxy::{
     AskClaim, OWN_FALL, OWN_INTER, OWN_RISE, ProbeClaim, ProcessClaim, ProxyClaim, ServerClaim, StatsClaim, StepClaim,
     TimeoutClaims, USUAL_WEIGHT,
 };
+pub use reference::{Agreement, Consequence, Endpoint, MemberValuesClaim, NameKind, ScopeClaim, ValueKind};
 pub use registry::{
     ConsulClaim, DeclaredFollow, FollowClaim, KeyClaim, POLL_GIVE_UP, POLL_HOLD, RegisterClaim, key_folder,
 };
@@ -198,6 +200,10 @@ pub struct System {
     pub nginxes: Arena<NginxClaim>,
     /// Shell scripts.
     pub scripts: Arena<ScriptClaim>,
+    /// Names with their references.
+    pub scopes: Vec<ScopeClaim>,
+    /// Values that have to be unique or equal among members.
+    pub member_values: Vec<MemberValuesClaim>,
     /// What programs do not understand of the files that people wrote.
     pub problems: Vec<ProblemClaim>,
     /// Places of secrets in plain text in these files.
@@ -273,6 +279,8 @@ impl System {
             lookups: Arena::default(),
             nginxes: Arena::default(),
             scripts: Arena::default(),
+            scopes: Vec::new(),
+            member_values: Vec::new(),
             problems: Vec::new(),
             secret_places: Vec::new(),
         }

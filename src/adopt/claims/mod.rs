@@ -24,7 +24,7 @@ pub(super) mod web;
 
 use std::net::IpAddr;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::adopt::Adapter;
 use crate::adopt::dockerfile;
@@ -33,8 +33,8 @@ use crate::adopt::machines::{Machines, Member};
 use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    Coverage, Fact, Form, Happens, Host, Id, ListenClaim, Secret, SecretId, Segment, SegmentKind, System, Unit,
-    secret_fact,
+    Coverage, Endpoint, Fact, Form, Happens, Host, Id, ListenClaim, Secret, SecretId, Segment, SegmentKind, System,
+    Unit, secret_fact,
 };
 use crate::values::{SecretForm, SecretSource};
 use closed::{Closed, Destination, Ports};
@@ -140,6 +140,10 @@ pub(super) struct Builder<'f> {
     pub wanted: Vec<Wanted>,
     /// Ports to which proxies connect, and which may be closed.
     pub destinations: Vec<Destination>,
+    /// Where programs connect to, besides the servers of proxies.
+    pub endpoints: Vec<Endpoint>,
+    /// Units whose main program listens on no other ports than the claimed ones: all of its configuration was read.
+    pub all_ports_known: FxHashSet<Id<Unit>>,
 }
 
 impl<'f> Builder<'f> {
@@ -171,6 +175,8 @@ impl<'f> Builder<'f> {
             secrets: FxHashMap::default(),
             wanted: Vec::new(),
             destinations: Vec::new(),
+            endpoints: Vec::new(),
+            all_ports_known: FxHashSet::default(),
         }
     }
 

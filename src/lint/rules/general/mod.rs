@@ -3,6 +3,9 @@
 mod echo_option_written;
 mod expectation_unmet;
 mod file_refused;
+mod members_differ;
+mod members_share_value;
+mod name_undefined;
 mod node_name_duplicate;
 mod part_ignored;
 mod release_drift;
@@ -24,6 +27,9 @@ pub(super) const RULES: &[super::Rule] = &[
     echo_option_written::RULE,
     expectation_unmet::RULE,
     file_refused::RULE,
+    members_differ::RULE,
+    members_share_value::RULE,
+    name_undefined::RULE,
     node_name_duplicate::RULE,
     part_ignored::RULE,
     release_drift::RULE,

@@ -1,3 +1,12 @@
+//! Lines of hand-written files with an effect that their writer does not expect.
+
+pub mod consul;
+pub mod docker;
+pub mod haproxy;
+pub mod keepalived;
+pub mod nginx;
+pub mod rabbitmq;
+
 use crate::source::Span;
 use crate::values::Version;
 
@@ -19,6 +28,18 @@ pub struct LineClaim {
 /// What a line does.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {
+    /// In a file of Consul.
+    Consul(consul::ConsulEffect),
+    /// In Compose, a Dockerfile or a start script.
+    Docker(docker::DockerEffect),
+    /// In a file of HAProxy.
+    Haproxy(haproxy::HaproxyEffect),
+    /// In a file of keepalived.
+    Keepalived(keepalived::KeepalivedEffect),
+    /// In a file of nginx.
+    Nginx(nginx::NginxEffect),
+    /// In a file of RabbitMQ.
+    Rabbitmq(rabbitmq::RabbitmqEffect),
     /// HAProxy leaves the foreground, and its container ends.
     Background {
         /// Whether the entrypoint of the official image prevents it.
