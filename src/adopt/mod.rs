@@ -38,6 +38,7 @@ use camino::Utf8PathBuf;
 
 use adapter::Adapter;
 use folder::{Folder, Mapping};
+pub use folder::{Unchecked, UncheckedReason};
 use machines::Machines;
 
 use crate::source::SourceMap;
@@ -62,6 +63,13 @@ pub struct Adopted {
     pub machines: Machines,
     /// What they claim.
     pub system: System,
+}
+
+impl Adopted {
+    /// The configuration that was not checked, or only in part; sorted.
+    pub fn unchecked(&self) -> Vec<Unchecked> {
+        self.folder.unchecked(&self.system.unread)
+    }
 }
 
 /// The same as [`system`], with what the user says about the files, and with everything that was read.

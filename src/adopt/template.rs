@@ -2,6 +2,7 @@
 //!
 //! People keep such files beside the finished ones. No program reads them as a configuration, but most of their lines can be understood.
 
+use super::folder::{FileType, Kind};
 use super::problems::error;
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
@@ -53,6 +54,28 @@ fn is_named(bytes: &[u8]) -> bool {
         _ => return false,
     };
     length > usize::from(end != b'@') && rest.get(length) == Some(&end)
+}
+
+/// Whether a file has statements of a template engine, such as `{% if … %}`, or values that only such an engine makes valid.
+pub fn has_blocks(kind: Kind, text: &str) -> bool {
+    if kind == FileType::SHELL || !["{{", "{%", "<%"].iter().any(|start| text.contains(start)) {
+        return false;
+    }
+    // A block of text in YAML can hold a template for another program.
+    let mut block: Option<usize> = None;
+    text.lines().any(|line| {
+        let content = line.trim();
+        let indent = line.len() - line.trim_start().len();
+        if content.is_empty() || content.starts_with('#') || block.is_some_and(|outer| indent > outer) {
+            return false;
+        }
+        let is_yaml = kind == FileType::COMPOSE;
+        block = (is_yaml && content.trim_end_matches('-').ends_with(['|', '>'])).then_some(indent);
+        let value = content.split_once(": ").map(|(_, value)| value).or(content.strip_prefix("- ")).filter(|_| is_yaml);
+        // Erlang has tuples of tuples.
+        let is_tag = |text: &str| placeholder(text.as_bytes()).is_some_and(|end| !text[..end].contains(','));
+        is_tag(content) || value.is_some_and(|value| is_tag(value) && !value.starts_with("{{."))
+    })
 }
 
 /// The error for the first placeholder of a file.

@@ -31,6 +31,7 @@ pub fn lint_mapped(
     let mut errors = adopted.folder.errors.clone();
     errors.append(&mut findings.errors);
     let complete = !matches!(&system.coverage, Coverage::Open { missing } if !missing.is_empty());
-    let judged = LintResult { errors, complete, findings, hidden: system.secret_places.clone() };
+    let judged =
+        LintResult { errors, complete, findings, hidden: system.secret_places.clone(), unchecked: adopted.unchecked() };
     (adopted, judged)
 }

@@ -31,6 +31,8 @@ pub struct LintResult {
     pub findings: Outcome,
     /// Places of secrets in plain text.
     pub hidden: Vec<Span>,
+    /// The hand-written configuration that was not checked, sorted.
+    pub unchecked: Vec<crate::adopt::Unchecked>,
 }
 
 /// What a topology says, as far as it is valid, before the rules judge it.

@@ -206,6 +206,8 @@ pub struct System {
     pub member_values: Vec<MemberValuesClaim>,
     /// What programs do not understand of the files that people wrote.
     pub problems: Vec<ProblemClaim>,
+    /// Lines of these files that hacc could not follow, such as an include of a file that is not there.
+    pub unread: Vec<Span>,
     /// Places of secrets in plain text in these files.
     pub secret_places: Vec<Span>,
 }
@@ -282,6 +284,7 @@ impl System {
             scopes: Vec::new(),
             member_values: Vec::new(),
             problems: Vec::new(),
+            unread: Vec::new(),
             secret_places: Vec::new(),
         }
     }

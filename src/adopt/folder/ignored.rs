@@ -25,8 +25,13 @@ impl Patterns {
     /// Adds the `.gitignore` of a folder. Like git, it passes over a file that cannot be read, and over invalid lines.
     pub fn add(&mut self, world: &dyn World, folder: &Utf8Path) {
         let Ok(bytes) = world.start(&folder.join(".gitignore"), LARGEST) else { return };
+        self.add_lines(folder, String::from_utf8_lossy(&bytes).trim_start_matches(BYTE_ORDER_MARK).lines());
+    }
+
+    /// Adds patterns that begin at a folder.
+    pub fn add_lines<'l>(&mut self, folder: &Utf8Path, lines: impl Iterator<Item = &'l str>) {
         let mut builder = GitignoreBuilder::new(".");
-        for line in String::from_utf8_lossy(&bytes).trim_start_matches(BYTE_ORDER_MARK).lines() {
+        for line in lines {
             let _ = builder.add_line(None, line);
         }
         self.0.extend(builder.build().map(|patterns| Rc::new((folder.to_owned(), patterns))));

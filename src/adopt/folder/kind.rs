@@ -5,6 +5,7 @@ use std::hash::{Hash, Hasher};
 
 use camino::Utf8Path;
 
+use super::name::Name;
 use super::recognise::{Verdict, recognise};
 use super::tree::{Tree, wrap};
 use crate::adopt::{ADAPTERS, dockerfile, hosts, shell};
@@ -129,7 +130,7 @@ impl FileType {
     /// certain.
     #[must_use]
     pub fn of(path: &Utf8Path, text: &str) -> Option<Kind> {
-        match recognise(path, text, true) {
+        match recognise(path, &Name::of(path), text, true) {
             Verdict::Is(kind, _) => Some(kind),
             Verdict::Not(_) | Verdict::More => None,
         }

@@ -1,6 +1,7 @@
 //! What the user says about files, because hacc cannot know it: `--map PATH=KIND@NAME`.
 
 use camino::{Utf8Path, Utf8PathBuf};
+use ignore::gitignore::GitignoreBuilder;
 
 use super::walk::for_people;
 use super::{FileType, Kind};
@@ -15,6 +16,8 @@ pub struct Mapping {
     pub take: Option<Take>,
     /// The machine or the service that uses it, if that is said.
     pub user: Option<String>,
+    /// What is left out below `path`, as a line of a `.gitignore`.
+    pub pattern: Option<String>,
 }
 
 /// How to take a file.
@@ -27,6 +30,25 @@ pub enum Take {
 }
 
 impl Mapping {
+    /// Leaves out what a line of a `.gitignore` in the working folder would match.
+    ///
+    /// # Errors
+    /// What is wrong with the pattern, in words.
+    pub fn exclude(pattern: &str) -> Result<Self, String> {
+        // A shell completes paths with `./`, which git does not match.
+        let pattern = pattern.strip_prefix("./").map_or_else(|| pattern.to_owned(), |rest| format!("/{rest}"));
+        let built = GitignoreBuilder::new(".").add_line(None, &pattern).and_then(|builder| builder.build());
+        if built.map_err(|error| error.to_string())?.is_empty() {
+            return Err("write a pattern as in a .gitignore, such as `staging/` or `*.old.cfg`".to_owned());
+        }
+        Ok(Self { path: Utf8PathBuf::new(), take: None, user: None, pattern: Some(pattern) })
+    }
+
+    /// Whether it is a pattern of [`exclude`](Self::exclude), which need not match any file.
+    pub const fn is_exclusion(&self) -> bool {
+        self.pattern.is_some()
+    }
+
     /// Whether it is about this file.
     #[must_use]
     pub fn covers(&self, path: &Utf8Path) -> bool {
@@ -56,7 +78,7 @@ impl Mapping {
                 )
             })?)),
         };
-        Ok(Self { path: for_people(Utf8Path::new(path)), take, user: user.map(str::to_owned) })
+        Ok(Self { path: for_people(Utf8Path::new(path)), take, user: user.map(str::to_owned), pattern: None })
     }
 }
 

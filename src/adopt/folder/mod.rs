@@ -3,6 +3,8 @@
 //! Nothing is guessed: a file whose program is not certain is left out, and [`Folder::skipped`] says so.
 
 mod allows;
+mod excluded;
+mod hints;
 mod ignored;
 mod kind;
 mod map;
@@ -13,36 +15,42 @@ mod overlays;
 mod own;
 mod projects;
 mod recognise;
+mod signatures;
+mod survey;
 #[cfg(test)]
 mod tests;
 mod tree;
+mod unchecked;
 mod undefined;
 mod walk;
+
+use std::sync::Arc;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::adopt::json::REPEATED;
 use crate::adopt::problems::NO_LINE_FEED;
-use crate::adopt::template::IS_TEMPLATE;
+use crate::adopt::template::{self, IS_TEMPLATE};
 use crate::diagnostic::Diagnostic;
-use crate::source::limits::{ADOPTED_FILES, ADOPTED_TEXT, TEXT};
+use crate::source::limits::TEXT;
 use crate::source::{Encoding, Kind as SourceKind, SourceId, SourceMap, Span};
 use crate::system::Allow;
 use crate::world::World;
 
+pub use excluded::EXCLUDED;
 pub use ignored::IGNORED;
 pub use kind::{FileType, Kind};
 pub use map::{Mapping, Take};
 pub(crate) use marks::ONLY_CR;
 pub(super) use marks::{HARMLESS, UNREADABLE};
 pub use projects::Project;
-pub(super) use recognise::{LINES, MANUAL, Sample, Syntax, Verdict, first_word};
+pub(super) use recognise::{LINES, MANUAL, OTHER, Sample, Syntax, Verdict, first_word};
 pub use tree::Tree;
 pub(super) use tree::wrap;
+pub use unchecked::{Unchecked, UncheckedReason};
 
-use name::Name;
 use own::Own;
-use recognise::{OTHER, recognise};
+use survey::Survey;
 use walk::Found;
 
 /// The files of one or more folders, read.
@@ -62,6 +70,9 @@ pub struct Folder {
     pub errors: Vec<Diagnostic>,
     /// Lines of all files together.
     pub lines: usize,
+    /// The configuration among what was skipped.
+    pub left_out: Vec<Unchecked>,
+    nonlocal_bind: Option<bool>,
 }
 
 /// A file that belongs to the cluster.
@@ -69,8 +80,10 @@ pub struct Folder {
 pub struct File {
     /// Its path as the user would write it.
     pub path: Utf8PathBuf,
-    /// Its text.
+    /// Its entry among the sources.
     pub source: SourceId,
+    /// Its text.
+    pub text: Arc<str>,
     /// The place of its whole text.
     pub span: Span,
     /// The program that reads it.
@@ -140,15 +153,15 @@ impl Folder {
     /// As [`read`](Self::read), with what the user says about the files.
     pub fn read_as(world: &dyn World, paths: &[Utf8PathBuf], map: &[Mapping], sources: &mut SourceMap) -> Self {
         let mut used = ignored::References::default();
-        for mapping in map {
+        for mapping in map.iter().filter(|mapping| !mapping.is_exclusion()) {
             used.add(&format!("./{}", mapping.path));
         }
         let mut rounds = 0;
         loop {
             let (mut folder, mut texts) = (Self::default(), sources.clone());
-            let (found, ignored) = walk::files(world, paths, &used, &mut folder.skipped);
+            let (found, ignored) = walk::files(world, paths, (map, &used), &mut folder.skipped);
             let mounted = mounted::kinds(world, &found);
-            let folder = folder.with(world, found, (map, &mounted), &mut texts);
+            let mut folder = folder.with(world, found, (map, &mounted), &mut texts);
             if !ignored.is_empty() {
                 texts.iter().skip(sources.iter().count()).for_each(|(_, source)| used.add(source.text()));
             }
@@ -156,6 +169,11 @@ impl Folder {
             // Someone who names a folder with only ignored files means those.
             used.all = folder.files.is_empty() || rounds == ROUNDS;
             if !ignored.iter().any(|(path, is_folder)| used.include(path, *is_folder)) {
+                let named = folder.skipped.iter().filter(|of| [IGNORED, walk::EXAMPLES].contains(&of.why.as_str()));
+                let paths = named.map(|of| &of.path);
+                let paths =
+                    paths.filter(|path| unchecked::is_config_name(path) || unchecked::holds_config(world, path));
+                folder.left_out.extend(paths.map(|path| Unchecked::new(path, UncheckedReason::Ignored, None)));
                 *sources = texts;
                 return folder;
             }
@@ -171,31 +189,45 @@ impl Folder {
         sources: &mut SourceMap,
     ) -> Self {
         let mut folder = self;
-        let names: Vec<Utf8PathBuf> = found.iter().map(|found| found.path.clone()).collect();
         let mut own = Own::read(world, &beside(world, &found), sources, &mut folder.errors);
         own.map.extend_from_slice(map);
         let map = std::mem::take(&mut own.map);
-        let mut size = 0;
-        for found in found {
-            if folder.files.len() >= ADOPTED_FILES || size >= ADOPTED_TEXT {
-                let why = format!("nothing is read after {ADOPTED_FILES} files or {} MiB", ADOPTED_TEXT >> 20);
-                folder.skipped.push(Skipped { path: found.path, why, failed: true });
-                break;
-            }
-            match taken(world, &found, &names, &map, mounted.get(&found.path).copied()) {
+        let mut survey = Survey::of(world, &found, &map, mounted);
+        drop(found);
+        let before = sources.clone();
+        let mut read = folder.parsed(world, &survey, &map, sources);
+        if survey.take_mounted(world, &read.projects) {
+            *sources = before;
+            read = folder.parsed(world, &survey, &map, sources);
+        }
+        read.left_out.append(&mut survey.unchecked);
+        read.allows.extend(own.allows(world, (&read.files, &read.skipped), &mut read.errors));
+        read
+    }
+
+    /// This folder, which has no files yet, with those of a survey.
+    fn parsed(&self, world: &dyn World, survey: &Survey, map: &[Mapping], sources: &mut SourceMap) -> Self {
+        let (skipped, errors) = (self.skipped.clone(), self.errors.clone());
+        let mut folder = Self { skipped, errors, nonlocal_bind: survey.hints.nonlocal_bind, ..Self::default() };
+        for (path, decision) in &survey.files {
+            match decision.clone() {
                 Ok((kind, why, text)) => {
-                    size += text.0.len();
-                    let user = map::said(&map, &found.path, |mapping| mapping.user.clone());
-                    folder.add(found.path, (kind, why, user), text, sources);
+                    let user = map::said(map, path, |mapping| mapping.user.clone());
+                    folder.add(path.clone(), (kind, why, user), text, sources);
                 }
-                Err((why, failed)) => folder.skipped.push(Skipped { path: found.path, why, failed }),
+                Err((why, failed)) => folder.skipped.push(Skipped { path: path.clone(), why, failed }),
             }
         }
         folder.skipped.sort_by(|a, b| a.path.cmp(&b.path));
-        folder.allows.extend(own.allows(world, (&folder.files, &folder.skipped), &mut folder.errors));
-        folder.projects = projects::read(world, &folder.files, sources, &mut folder.problems);
+        folder.projects = projects::read(world, &folder.files, &survey.hints, sources, &mut folder.problems);
         folder.problems.sort_by_key(|problem| problem.labels.first().map(|label| label.span));
         folder
+    }
+
+    /// Whether a file lets programs bind addresses that their machine lacks (`ip_nonlocal_bind`). `None`: no file does, and none has
+    /// settings of the kernel.
+    pub const fn nonlocal_bind(&self) -> Option<bool> {
+        self.nonlocal_bind
     }
 
     fn add(
@@ -212,7 +244,9 @@ impl Folder {
             return;
         };
         let (tree, problems) = (kind.read)(sources.get(source));
-        if problems.iter().any(is_template) {
+        if problems.iter().any(is_template) || template::has_blocks(kind, sources.get(source).text()) {
+            let program = unchecked::program_of(kind);
+            self.left_out.extend(program.map(|_| Unchecked::new(&path, UncheckedReason::Template, program)));
             self.skipped.push(Skipped { path, why: TEMPLATE.to_owned(), failed: false });
             return;
         }
@@ -221,7 +255,8 @@ impl Folder {
         self.problems.extend(problems);
         self.allows.extend(allows::allows(kind, sources.get(source), &mut self.errors));
         self.lines += sources.get(source).text().lines().count();
-        self.files.push(File { path, source, span: sources.get(source).span(), kind, why, user, tree });
+        let (span, text) = (sources.get(source).span(), sources.get(source).shared_text());
+        self.files.push(File { path, source, text, span, kind, why, user, tree });
     }
 }
 
@@ -239,82 +274,6 @@ fn beside(world: &dyn World, found: &[Found]) -> Vec<Utf8PathBuf> {
 /// The readers report placeholders of templates: what stands in their place is in no file.
 fn is_template(problem: &Diagnostic) -> bool {
     problem.message == IS_TEMPLATE
-}
-
-fn in_templates(path: &Utf8Path) -> bool {
-    path.parent().is_some_and(|folder| folder.ends_with("templates"))
-}
-
-/// What a file is, how hacc knows, and its text.
-///
-/// # Errors
-/// Why it is not read, and whether it may belong to the cluster.
-fn taken(
-    world: &dyn World,
-    found: &Found,
-    names: &[Utf8PathBuf],
-    map: &[Mapping],
-    by_mount: Option<(Kind, &'static str)>,
-) -> Result<(Kind, &'static str, Text), (String, bool)> {
-    let path = &found.path;
-    match map::said(map, path, |mapping| mapping.take) {
-        Some(Take::Never) => return Err(("--map leaves it out".to_owned(), false)),
-        Some(Take::As(kind)) => return Ok((kind, "--map says so", text(world, path)?)),
-        None => {}
-    }
-    if let Some((kind, why)) = by_mount {
-        return Ok((kind, why, text(world, path)?));
-    }
-    if found.in_folder {
-        if path.file_name() == Some(own::NAME) {
-            return Err(("it is for hacc itself".to_owned(), false));
-        }
-        let name = Name::of(path);
-        if name.format == name::Format::Foreign {
-            return Err((OTHER.to_owned(), false));
-        }
-        // `keepalived.conf.backup` is a copy only beside `keepalived.conf`: else it is the other half of `keepalived.conf.master`.
-        let original = path.as_str().strip_suffix(".backup").map(Utf8PathBuf::from);
-        let copy = original.is_some_and(|original| names.binary_search(&original).is_ok());
-        // The same for `keepalived.conf.1` and `keepalived.conf.2`.
-        let is_machine = name::without_number(path).is_some_and(|plain| names.binary_search(&plain).is_err());
-        if let Some(why) =
-            name.unused.filter(|_| !is_machine).or_else(|| copy.then_some("a copy of the file beside it"))
-        {
-            return Err((why.to_owned(), false));
-        }
-        let start = world.start(path, LOOK_AT).map_err(|error| (error.to_string(), true))?;
-        let whole = start.len() < LOOK_AT;
-        let start = beginning(start);
-        match recognise(path, &start, whole) {
-            Verdict::Is(kind, _) if in_templates(path) && (kind.is_template)(&start) => {
-                return Err((TEMPLATE.to_owned(), false));
-            }
-            Verdict::Not(why) => return Err((why.to_owned(), false)),
-            Verdict::Is(kind, why) => return Ok((kind, why, text(world, path)?)),
-            Verdict::More => {}
-        }
-    }
-    // Of what a large file in a folder is, its beginning says nothing.
-    let text = text(world, path).map_err(|(why, failed)| (why, failed && !found.in_folder))?;
-    match recognise(path, &text.0, true) {
-        Verdict::Is(kind, why) => Ok((kind, why, text)),
-        Verdict::Not(why) => Err((why.to_owned(), false)),
-        Verdict::More => Err((OTHER.to_owned(), false)),
-    }
-}
-
-/// The first bytes of a file as text: UTF-16 if it begins with its mark, and whatever can be read of others.
-fn beginning(mut bytes: Vec<u8>) -> String {
-    if bytes.len() >= LOOK_AT || bytes.contains(&0) {
-        // No half character of UTF-16.
-        bytes.truncate(bytes.len() & !1);
-    }
-    match Encoding::decode_with_others(bytes) {
-        Ok((text, _)) => text,
-        // Binary files have no lines that a program reads.
-        Err(_) => String::new(),
-    }
 }
 
 fn text(world: &dyn World, path: &Utf8Path) -> Result<Text, (String, bool)> {

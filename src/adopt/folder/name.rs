@@ -1,6 +1,9 @@
 //! What the name of a file tells: its format, and whether a program reads it under this name.
 
+use std::sync::LazyLock;
+
 use camino::{Utf8Path, Utf8PathBuf};
+use rustc_hash::FxHashSet;
 
 use crate::adopt::{ADAPTERS, among};
 
@@ -32,14 +35,17 @@ pub(super) enum Format {
     Open,
 }
 
-const COPY: &str = "a copy: no program reads it under this name";
-const SAMPLE: &str = "an example, not a file in use";
-const TEMPLATE: &str = "a template: hacc reads the files that are made from it";
+pub(super) const COPY: &str = "a copy: no program reads it under this name";
+pub(super) const SAMPLE: &str = "an example, not a file in use";
+pub(super) const TEMPLATE: &str = "a template: hacc reads the files that are made from it";
 
 /// Endings of copies, examples and templates.
 const ENDINGS: [(&str, &str); 4] = [
     ("example sample dist default defaults", SAMPLE),
-    ("j2 jinja jinja2 tmpl tpl ctmpl erb epp mustache gotmpl template in", TEMPLATE),
+    (
+        "j2 jinja jinja2 tmpl tpl ctmpl erb epp mustache gotmpl template in tftpl templ tmplt envsubst hbs ejs eex mako",
+        TEMPLATE,
+    ),
     ("bak old orig save saved swp swo tmp disabled off inactive rej", COPY),
     ("rpmnew rpmsave rpmorig dpkg-old dpkg-dist dpkg-new ucf-old ucf-dist", COPY),
 ];
@@ -54,6 +60,8 @@ const FOREIGN: &str = "7z adoc avi beam bin bmp bz2 c cc cer class cmake cpp crt
     patch pdf pem pfx php pid pl plist png pptx properties proto ps1 pub puml py pyc rb rpm rs rst scala scss so sql \
     sqlite sum svg swift tar tf tfvars tgz toml ts tsv tsx ttf vue woff woff2";
 
+static IS_FOREIGN: LazyLock<FxHashSet<&str>> = LazyLock::new(|| FOREIGN.split(' ').collect());
+
 impl Name {
     pub(super) fn of(path: &Utf8Path) -> Self {
         let mut plain = path.file_name().unwrap_or_default().to_ascii_lowercase();
@@ -67,8 +75,8 @@ impl Name {
         let prefixes = ADAPTERS.iter().flat_map(|of| of.file_prefixes.split_whitespace().chain([of.name]));
         if prefixes.chain(["docker-compose", "compose"]).any(|prefix| plain.starts_with(prefix))
             && let Some(why) = words().find_map(|word| match word {
-                "example" | "sample" | "template" => Some(SAMPLE),
-                "j2" | "jinja" => Some(TEMPLATE),
+                "example" | "sample" => Some(SAMPLE),
+                "j2" | "jinja" | "template" | "tmpl" | "tpl" => Some(TEMPLATE),
                 _ => None,
             })
         {
@@ -85,7 +93,7 @@ impl Name {
             "sh" | "bash" => Format::Shell,
             "txt" | "text" => Format::Notes,
             _ if among(SOURCES, ending) && sources().any(|word| plain.contains(word)) => Format::Source,
-            _ if among(FOREIGN, ending) => Format::Foreign,
+            _ if IS_FOREIGN.contains(ending) => Format::Foreign,
             _ => Format::Open,
         };
         // `haproxy.cfg.txt`, as editors of Windows save it.
@@ -93,6 +101,11 @@ impl Name {
             plain.truncate(plain.len() - ending.len() - 1);
         }
         Self { plain, unused, format }
+    }
+
+    /// What follows the last dot.
+    pub(super) fn ending(&self) -> &str {
+        self.plain.rsplit_once('.').map_or("", |(_, ending)| ending)
     }
 }
 

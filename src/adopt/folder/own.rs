@@ -2,6 +2,7 @@
 //!
 //! ```kdl
 //! allow "cookie-guessable" path="mq1/.erlang.cookie" reason="a lab"
+//! exclude "staging/"
 //! map "sites/shop.txt=nginx@edge"
 //! ```
 
@@ -9,7 +10,7 @@ use std::io::ErrorKind;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use super::{File, Mapping, Skipped};
+use super::{EXCLUDED, File, Mapping, Skipped};
 use crate::diagnostic::Diagnostic;
 use crate::source::{Encoding, SourceMap, Spanned};
 use crate::syntax::{self, Node};
@@ -87,9 +88,19 @@ impl Own {
                 }
                 Err(why) => wrong(why, "write `map \"PATH=KIND@MACHINE\"`"),
             },
+            ("exclude", said, ..) => match Mapping::exclude(said.as_ref().map_or("", |said| &said.value)) {
+                Ok(_) if node.arg(1).is_some() => {
+                    wrong("`exclude` has several patterns".to_owned(), "write one `exclude` for each")
+                }
+                Ok(mapping) => {
+                    self.map.push(Mapping { path: folder.to_owned(), ..mapping });
+                    Ok(())
+                }
+                Err(why) => wrong(why, "write `exclude \"PATTERN\"`"),
+            },
             (name, ..) => wrong(
                 format!("`{name}` is not for {NAME}"),
-                "this file has `allow` and `map`; a topology has another name, and is checked if you name it",
+                "this file has `allow`, `exclude` and `map`; a topology has another name, and is checked if you name it",
             ),
         }
     }
@@ -108,7 +119,7 @@ impl Own {
             let about = about.take_while(|file| file.path.starts_with(&path));
             found.extend(about.map(|file| Allow { scope: Scope::File(file.span), ..allow.clone() }));
             let next = skipped.get(skipped.partition_point(|file| file.path < path));
-            let is_skipped = next.is_some_and(|file| file.path.starts_with(&path));
+            let is_skipped = next.is_some_and(|file| file.path.starts_with(&path) && file.why != EXCLUDED);
             if found.len() == before && (is_skipped || !exists(world, &path)) {
                 let message = format!("hacc reads no file `{path}`");
                 errors.push(Diagnostic::new("hacc-kdl", message).label(allow.span, "accepts nothing").help(FROM_HERE));

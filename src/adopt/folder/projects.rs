@@ -2,10 +2,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::ErrorKind;
 
 use camino::{Utf8Path, Utf8PathBuf};
-use rustc_hash::FxHashMap;
+use rustc_hash::FxHashSet;
 
+use super::hints::Hints;
 use super::{File, FileType, overlays, undefined};
-use crate::adopt::compose::{self, Files, Request};
+use crate::adopt::compose::{self, Files, Request, Role};
 use crate::diagnostic::Diagnostic;
 use crate::source::{Kind as SourceKind, Source, SourceId, SourceMap};
 use crate::world::World;
@@ -17,50 +18,61 @@ pub struct Project {
     pub folder: Utf8PathBuf,
     /// Its Compose files, by their number in [`Folder::files`](super::Folder::files).
     pub files: Vec<usize>,
+    /// Whether it is an overlay that was read without the file below it.
+    pub is_fragment: bool,
     /// Everything that they say together.
     pub model: compose::Project,
     /// Configurations that it mounts and that do not exist, although other files of the folder are beside them.
     pub missing: BTreeSet<Utf8PathBuf>,
 }
 
-/// The projects of these files: in each folder the default files or the main one with its overlay together, and every other Compose file alone.
+/// The projects of these files. A file that another one includes or extends is a part of that project.
 pub(super) fn read(
     world: &dyn World,
     files: &[File],
+    hints: &Hints,
     sources: &mut SourceMap,
     problems: &mut Vec<Diagnostic>,
 ) -> Vec<Project> {
     let mut open =
         Open { world, known: files.iter().map(|file| (file.path.clone(), Some(file.source))).collect(), sources };
-    let numbers: FxHashMap<&str, usize> = files.iter().enumerate().map(|(n, file)| (file.path.as_str(), n)).collect();
-    let mut projects: Vec<Project> = Vec::new();
-    let overlays = overlays::of(files, &mut open);
-    let mut is_default = Vec::new();
-    let mut done = vec![false; files.len()];
-    for n in 0..files.len() {
-        if done[n] || files[n].kind != FileType::COMPOSE {
-            continue;
-        }
-        let folder = files[n].path.parent().unwrap_or(Utf8Path::new(""));
-        let default = compose::default_files(folder, |path| numbers.contains_key(path.as_str()));
-        let number = |path: &Utf8PathBuf| numbers.get(path.as_str()).copied();
-        let together = default.iter().filter_map(number).filter(|n| files[*n].kind == FileType::COMPOSE);
-        let together: Vec<usize> = together.chain(overlays.get(folder).copied()).collect();
-        is_default.push(together.contains(&n));
-        let together = if together.contains(&n) { together } else { vec![n] };
-        for n in &together {
-            done[*n] = true;
-        }
+    let mut read = |numbers: &[usize]| {
         let request = Request {
-            files: together.iter().map(|n| files[*n].path.clone()).collect(),
+            files: numbers.iter().map(|n| files[*n].path.clone()).collect(),
             // People start Compose in the folder of its file.
             variables: BTreeMap::from([("PWD".to_owned(), ".".to_owned())]),
             ..Request::default()
         };
-        let (model, found) = compose::read(&mut open, &request);
+        compose::read(&mut open, &request)
+    };
+    let numbers = (0..files.len()).filter(|n| files[*n].kind == FileType::COMPOSE);
+    let mut alone: BTreeMap<usize, _> = numbers.map(|n| (n, read(&[n]))).collect();
+    let plans = overlays::plans(files, &alone.iter().map(|(n, (model, _))| (*n, model)).collect(), hints);
+    let (mut included, mut extended) = (FxHashSet::default(), FxHashSet::default());
+    for (n, (model, _)) in &alone {
+        let own = &files[*n].path;
+        let paths = |role| model.files.iter().filter(move |used| used.role == role && used.path != *own);
+        // Of files that include each other, the first one is the project.
+        if !included.contains(own) {
+            included.extend(paths(Role::Include).map(|used| used.path.clone()));
+        }
+        extended.extend(paths(Role::Extends).map(|used| used.path.clone()));
+    }
+    let (mut projects, mut is_default) = (Vec::new(), Vec::new());
+    for plan in plans {
+        let is_part = |path| included.contains(path) || (!plan.is_default && extended.contains(path));
+        if plan.files.iter().all(|n| is_part(&files[*n].path)) {
+            continue;
+        }
+        let known = alone.remove(&plan.files[0]).filter(|_| plan.files.len() == 1);
+        let (mut model, found) = known.unwrap_or_else(|| read(&plan.files));
+        model.is_complete &= !plan.is_open;
         problems.extend(found);
+        is_default.push(plan.is_default);
+        let folder = files[plan.files[0]].parent();
         let missing = missing(world, files, folder, &model);
-        projects.push(Project { folder: folder.to_owned(), files: together, model, missing });
+        let is_fragment = plan.is_fragment;
+        projects.push(Project { folder: folder.to_owned(), files: plan.files, is_fragment, model, missing });
     }
     problems.extend(undefined::problems(&projects, &is_default));
     projects

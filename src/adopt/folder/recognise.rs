@@ -23,7 +23,7 @@ pub enum Verdict {
 use Verdict::{Is, More, Not};
 
 /// What most files of a folder are.
-pub(super) const OTHER: &str = "no program of a cluster reads it";
+pub const OTHER: &str = "no program of a cluster reads it";
 
 /// Lines that are looked at, at most.
 pub const LINES: usize = 2000;
@@ -45,6 +45,8 @@ pub enum Syntax {
     Hcl,
     Source,
     Lines,
+    /// Only its name is that of a configuration: the adapter answers `Not` if the content is of another program.
+    Named,
 }
 
 /// A file that is to be recognised.
@@ -84,8 +86,7 @@ impl Sample<'_> {
 }
 
 /// Recognises a file by its path and the start of its text; `whole`: there is no more text.
-pub(super) fn recognise(path: &Utf8Path, start: &str, whole: bool) -> Verdict {
-    let name = Name::of(path);
+pub(super) fn recognise(path: &Utf8Path, name: &Name, start: &str, whole: bool) -> Verdict {
     let text = start.trim_start_matches(BYTE_ORDER_MARK);
     let lines = if matches!(name.format, Format::Notes | Format::Open) { statements(text, whole) } else { Vec::new() };
     let file = Sample { syntax: Syntax::Unknown, path, name: &name.plain, text, whole, lines: &lines };
@@ -176,11 +177,10 @@ fn open(file: Sample<'_>) -> Verdict {
     if let Some(verdict) = file.detect(Syntax::Lines) {
         return verdict;
     }
-    // Supervisor has a `nginx.conf` too.
-    if lines.first().is_some_and(|line| line.starts_with("[program:")) {
-        return Not(OTHER);
-    }
-    by_name(name).map_or(Not(OTHER), |kind| Is(kind, "by its name"))
+    // Supervisor, syslog-ng and logrotate have a `nginx.conf` too.
+    let Some(kind) = by_name(name) else { return Not(OTHER) };
+    let owner = Adapter::sidecars_first().find(|of| !lines.is_empty() && of.files.first() == Some(&kind));
+    owner.and_then(|of| (of.detect)(&Sample { syntax: Syntax::Named, ..file })).unwrap_or(Is(kind, "by its name"))
 }
 
 /// The lines without blank ones and comments; a last one that may be cut is left out.

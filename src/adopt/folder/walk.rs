@@ -5,9 +5,10 @@ use std::io;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use super::Skipped;
+use super::excluded::{EXCLUDED, Exclusions};
 use super::ignored::{IGNORED, Patterns, References};
 use super::name::{Format, Name};
+use super::{Mapping, Skipped, own};
 use crate::source::limits::NAMES_IN_FOLDERS;
 use crate::values::{MANIFEST_START, is_manifest};
 use crate::world::{EntryKind, World};
@@ -20,6 +21,8 @@ pub(super) struct Found {
     /// Whether it was found in a folder; otherwise the user named the file itself.
     pub in_folder: bool,
 }
+
+pub(super) const EXAMPLES: &str = "examples or tests; name the folder to read them";
 
 /// Folders without the files of a cluster that runs, and what they are.
 const LEFT_OUT: [(&[&str], &str); 4] = [
@@ -40,10 +43,7 @@ const LEFT_OUT: [(&[&str], &str); 4] = [
     ),
     // Not `backup`: that is the other half of `master`.
     (&["backups", "bak", "old", "archive", "archives", ".trash"], "old files; name the folder to read them"),
-    (
-        &["example", "examples", "sample", "samples", "test", "tests", "testdata", "fixtures"],
-        "examples or tests; name the folder to read them",
-    ),
+    (&["example", "examples", "sample", "samples", "test", "tests", "testdata", "fixtures"], EXAMPLES),
 ];
 
 /// The path as people write it: `./lb1/haproxy.cfg` is `lb1/haproxy.cfg`.
@@ -61,17 +61,19 @@ pub(super) fn for_system(path: &Utf8Path) -> &Utf8Path {
 pub(super) fn files(
     world: &dyn World,
     paths: &[Utf8PathBuf],
-    used: &References,
+    (map, used): (&[Mapping], &References),
     skipped: &mut Vec<Skipped>,
 ) -> (Vec<Found>, Vec<(Utf8PathBuf, bool)>) {
     let mut walk = Walk { world, used, skipped, found: Vec::new(), ignored: Vec::new(), links: Vec::new(), names: 0 };
     let mut roots: Vec<Utf8PathBuf> = Vec::new();
+    let exclusions = Exclusions::of(world, map);
     for path in paths {
         let path = for_people(path);
         match world.start(for_system(&path), 0) {
+            start if exclusions.covers(&path, start.is_err()) => walk.skip(path, EXCLUDED),
             Ok(_) => walk.found.push(Found { path, in_folder: false }),
             Err(error) if error.kind() == io::ErrorKind::IsADirectory => {
-                walk.folder(&path);
+                walk.folder(&path, exclusions.clone());
                 roots.push(path);
             }
             Err(error) => walk.fail(path, error.to_string()),
@@ -106,9 +108,9 @@ impl Walk<'_> {
         self.skipped.push(Skipped { path, why, failed: true });
     }
 
-    fn folder(&mut self, root: &Utf8Path) {
-        let mut open = vec![(root.to_owned(), self.patterns_above(root))];
-        while let Some((folder, mut patterns)) = open.pop() {
+    fn folder(&mut self, root: &Utf8Path, exclusions: Exclusions) {
+        let mut open = vec![(root.to_owned(), self.patterns_above(root), exclusions)];
+        while let Some((folder, mut patterns, mut exclusions)) = open.pop() {
             let left = NAMES_IN_FOLDERS - self.names;
             let entries = match self.world.entries(for_system(&folder), left + 1) {
                 Ok(entries) => entries,
@@ -139,8 +141,15 @@ impl Walk<'_> {
             if folder == root && patterns.ignores(&root.join("\0"), true) {
                 patterns = Patterns::default();
             }
+            if has(own::NAME) {
+                exclusions.enter(self.world, &folder);
+            }
             for entry in entries {
                 let (path, is_folder) = (folder.join(&entry.name), matches!(entry.kind, EntryKind::Folder));
+                if let Some(why) = exclusions.reason(&path, is_folder) {
+                    self.skip(path, why);
+                    continue;
+                }
                 if patterns.ignores(&path, is_folder)
                     && !self.used.include(&path, is_folder)
                     && is_candidate(&path, is_folder)
@@ -153,7 +162,7 @@ impl Walk<'_> {
                     EntryKind::File => self.found.push(Found { path, in_folder: true }),
                     EntryKind::Folder => match left_out(&entry.name) {
                         Some(why) => self.skip(path, why),
-                        None => open.push((path, patterns.clone())),
+                        None => open.push((path, patterns.clone(), exclusions.clone())),
                     },
                     EntryKind::Link => self.links.push(path),
                     EntryKind::Other(why) => self.skip(path, why),

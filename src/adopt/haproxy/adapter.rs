@@ -1,16 +1,14 @@
 //! How hacc recognises HAProxy and its files.
 
 use super::{File, Line, Word, claims, read, statements};
-use crate::adopt::folder::{FileType, Kind, Sample, Syntax, Tree, Verdict, first_word, wrap};
+use crate::adopt::folder::{FileType, Kind, OTHER, Sample, Syntax, Tree, Verdict, first_word, wrap};
 use crate::adopt::{Adapter, among};
 use crate::system::Program;
 
 pub(in crate::adopt) static ADAPTER: Adapter = Adapter {
     name: "haproxy",
     files: &[CONFIG],
-    detect: |file| {
-        (file.syntax == Syntax::Lines && has_sections(file)).then_some(Verdict::Is(CONFIG, "has sections of HAProxy"))
-    },
+    detect,
     include_folders: "haproxy.d",
     raises_file_limit: true,
     start_commands: "haproxy",
@@ -48,6 +46,18 @@ const SECTIONS: &str = "backend defaults frontend global listen mailers peers re
 const SETTINGS: &str = "acl balance bind chroot daemon default_backend http-request log maxconn mode nameserver \
     nbproc nbthread option peer retries server stats tcp-request timeout use_backend user";
 
+fn detect(file: &Sample<'_>) -> Option<Verdict> {
+    match file.syntax {
+        Syntax::Lines if has_sections(file) => Some(Verdict::Is(CONFIG, "has sections of HAProxy")),
+        Syntax::Named if !file.lines.iter().any(|line| is_known(line)) => Some(Verdict::Not(OTHER)),
+        _ => None,
+    }
+}
+
+fn is_known(line: &str) -> bool {
+    among(SECTIONS, first_word(line)) || among(SETTINGS, first_word(line))
+}
+
 fn has_sections(&Sample { lines, .. }: &Sample<'_>) -> bool {
     let plain = |line: &&&str| !line.ends_with([';', '{', '}']);
     let has = |words: &str| lines.iter().filter(plain).any(|line| among(words, first_word(line)));
@@ -57,5 +67,8 @@ fn has_sections(&Sample { lines, .. }: &Sample<'_>) -> bool {
             || (line.starts_with('[') && line.ends_with(']'))
             || line.split_whitespace().nth(1).is_some_and(|word| word.starts_with('='))
     };
-    has(SECTIONS) && has(SETTINGS) && !lines.iter().any(foreign)
+    let known = || lines.iter().filter(|line| is_known(line) && !foreign(line)).count();
+    // Prose and source code have these words too, but not first, and not often.
+    let is_typical = || lines.first().is_some_and(|line| is_known(line)) || known() * 5 > lines.len();
+    has(SECTIONS) && has(SETTINGS) && lines.iter().copied().filter(foreign).count() * 4 < known() && is_typical()
 }

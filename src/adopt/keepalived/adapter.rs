@@ -2,7 +2,7 @@
 
 use super::{File, claims, read, statements};
 use crate::adopt::folder::{
-    FileType, HARMLESS, Kind, MANUAL, Sample, Syntax, Tree, UNREADABLE, Verdict, first_word, wrap,
+    FileType, HARMLESS, Kind, MANUAL, OTHER, Sample, Syntax, Tree, UNREADABLE, Verdict, first_word, wrap,
 };
 use crate::adopt::{Adapter, among};
 use crate::system::Program;
@@ -51,7 +51,9 @@ fn detect(file: &Sample<'_>) -> Option<Verdict> {
     let is_synopsis =
         |line: &&str| line.strip_prefix("vrrp_instance").is_some_and(|rest| rest.trim_start().starts_with("<STRING>"));
     let is_block = |line: &&str| among(KEYWORDS, first_word(line));
+    let is_own = |line: &&str| line.starts_with("include") || (line.ends_with('{') && first_word(line).contains('_'));
     match file.syntax {
+        Syntax::Named if !file.text.contains("vrrp_") && !file.lines.iter().any(is_own) => Some(Verdict::Not(OTHER)),
         Syntax::Unknown if file.lines.iter().any(is_synopsis) => Some(Verdict::Not(MANUAL)),
         Syntax::Lines if file.lines.iter().any(is_block) => Some(Verdict::Is(CONFIG, "has blocks of keepalived")),
         _ => None,

@@ -1,7 +1,7 @@
 //! How hacc recognises nginx and its files.
 
 use super::{File, claims, read, statements};
-use crate::adopt::folder::{FileType, Kind, Syntax, Tree, Verdict, first_word};
+use crate::adopt::folder::{FileType, Kind, OTHER, Sample, Syntax, Tree, Verdict, first_word};
 use crate::adopt::problems::error;
 use crate::adopt::template::{IS_TEMPLATE, placeholder};
 use crate::adopt::{Adapter, among};
@@ -11,7 +11,7 @@ pub(in crate::adopt) static ADAPTER: Adapter = Adapter {
     name: "nginx",
     aliases: "openresty",
     files: &[CONFIG],
-    detect: |file| if file.syntax == Syntax::Lines { Some(Verdict::Is(CONFIG, evidence(file.lines)?)) } else { None },
+    detect,
     include_folders: "conf-enabled http.d modules-enabled sites-available sites-enabled snippets stream.d upstreams",
     folders: "streams-enabled",
     unsupported: |folder, member| {
@@ -53,6 +53,18 @@ const DIRECTIVES: &str = "access_log add_header alias allow auth_basic charset c
     server_name server_tokens set ssl_certificate ssl_certificate_key ssl_ciphers ssl_protocols tcp_nodelay \
     tcp_nopush try_files upsync upsync_dump_path worker_connections worker_processes worker_rlimit_nofile zone";
 
+fn detect(file: &Sample<'_>) -> Option<Verdict> {
+    let is_own = |line: &&str| {
+        let word = first_word(line);
+        line.contains([';', '{']) && (among(BLOCKS, word) || among(DIRECTIVES, word) || word == "user")
+    };
+    match file.syntax {
+        Syntax::Lines => Some(Verdict::Is(CONFIG, evidence(file.lines)?)),
+        Syntax::Named if !file.lines.iter().any(is_own) => Some(Verdict::Not(OTHER)),
+        _ => None,
+    }
+}
+
 /// Why these lines are for nginx, if they are.
 fn evidence(lines: &[&str]) -> Option<&'static str> {
     let known = |word: &str| {
@@ -66,7 +78,9 @@ fn evidence(lines: &[&str]) -> Option<&'static str> {
     {
         return Some("has blocks of nginx");
     }
-    let all = !lines.is_empty() && lines.iter().all(|line| directive(without_comment(line)));
+    // One line of several may have a mistake.
+    let mut others = lines.iter().filter(|line| !directive(without_comment(line)));
+    let all = !lines.is_empty() && others.nth(usize::from(lines.len() > 2)).is_none();
     all.then_some("has only directives of nginx: another file includes it")
 }
 

@@ -1,7 +1,7 @@
 //! How hacc recognises RabbitMQ and its files.
 
 use super::{Parsed, claims, conf, cookie, env, plugins, statements, terms, unused};
-use crate::adopt::folder::{FileType, Kind, Sample, Syntax, Tree, Verdict, wrap};
+use crate::adopt::folder::{FileType, Kind, OTHER, Sample, Syntax, Tree, Verdict, wrap};
 use crate::adopt::{Adapter, json};
 use crate::releases::{SERVICES, is_rabbitmq_conf_key};
 use crate::system::Program;
@@ -78,6 +78,7 @@ fn detect(file: &Sample<'_>) -> Option<Verdict> {
         Syntax::Unknown if is_cookie(file.name, file.text.trim_end()) => Some(Verdict::Is(COOKIE, "by its name")),
         Syntax::Erlang => Some(Verdict::Is(terms(file.lines)?, "has Erlang terms for RabbitMQ")),
         Syntax::Json => definitions(file),
+        Syntax::Named if is_foreign(file.lines) => Some(Verdict::Not(OTHER)),
         Syntax::Lines if file.name != ENV.name && is_conf(file) => {
             Some(Verdict::Is(CONFIG, "has keys of rabbitmq.conf"))
         }
@@ -115,12 +116,21 @@ fn terms(lines: &[&str]) -> Option<Kind> {
         .then_some(PLUGINS)
 }
 
+/// Whether several lines have no key of `rabbitmq.conf`, and not all of them have its form.
+fn is_foreign(lines: &[&str]) -> bool {
+    let is_known = |line: &&str| line.split([' ', '=', ':']).next().is_some_and(is_rabbitmq_conf_key);
+    lines.len() > 1 && !lines.iter().any(is_known) && !lines.iter().all(|line| line.contains('='))
+}
+
 fn is_conf(file: &Sample<'_>) -> bool {
     /// Other programs have these as well.
     const COMMON: [&str; 3] = ["heartbeat", "log.", "queue_"];
     let (mut known, mut own) = (0, file.path_has("rabbit"));
-    for line in file.lines {
-        let Some((key, _)) = line.split_once('=') else { return false };
+    // One line may have a mistake.
+    if file.lines.iter().filter(|line| !line.contains('=')).nth(1).is_some() {
+        return false;
+    }
+    for (key, _) in file.lines.iter().filter_map(|line| line.split_once('=')) {
         if is_rabbitmq_conf_key(key.trim()) {
             known += 1;
             own |= !COMMON.iter().any(|start| key.starts_with(start));
