@@ -3,6 +3,7 @@
 mod conf_keys;
 mod features;
 mod forms;
+mod images;
 mod keys;
 mod packages;
 mod plugins;
@@ -19,6 +20,7 @@ pub use conf_keys::{
     ConfKey, Takers, is_rabbitmq_conf_key, near_conf_keys, rabbitmq_conf_key, rabbitmq_conf_plugin, rabbitmq_conf_value,
 };
 pub use features::{consul_has, nginx_has, rabbitmq_has, rabbitmq_until};
+pub use images::{OfficialImage, official_image};
 pub use keys::{Key, Kinds, rabbitmq_policy_keys, rabbitmq_queue_arguments};
 pub use packages::{packaged, packages_as_of};
 pub use plugins::{Plugin, near_plugin, rabbitmq_plugin};

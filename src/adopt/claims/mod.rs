@@ -12,6 +12,7 @@ mod names;
 mod networks;
 pub(crate) mod own;
 mod problems;
+pub(super) mod runtime;
 mod scripts;
 mod served;
 pub(super) mod servers;
@@ -122,6 +123,8 @@ pub(super) struct Builder<'f> {
     hosts: Vec<Id<Host>>,
     /// The units of the members, in their order.
     pub units: Vec<Id<Unit>>,
+    /// The containers, by the numbers of project and service.
+    runtimes: Vec<Vec<std::rc::Rc<runtime::Runtime<'f>>>>,
     /// The network between the machines.
     pub lan: Id<Segment>,
     /// The networks of projects: by the number of the project and the key.
@@ -166,6 +169,7 @@ impl<'f> Builder<'f> {
             whole: false,
             hosts: Vec::new(),
             units: Vec::new(),
+            runtimes: runtime::all(folder),
             lan,
             networks: FxHashMap::default(),
             shared: FxHashMap::default(),

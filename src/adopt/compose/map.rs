@@ -100,6 +100,12 @@ impl<'r> Map<'r> {
         pairs(self.reader, &layers, key, &['='])
     }
 
+    /// Notes keys that only checks read: an import has no place for them either.
+    pub fn note(&self, keys: &str, level: Level) {
+        let noted = self.fields.iter().filter(|field| crate::adopt::among(keys, field.key.written()));
+        self.unread.borrow_mut().extend(noted.map(|field| Unread { key: field.key.clone(), known: true, level }));
+    }
+
     /// Notes the keys that no reader knows.
     pub fn finish(self, level: Level) {
         let unknown = self.fields.into_iter().filter(|field| !field.key.written().starts_with("x-"));

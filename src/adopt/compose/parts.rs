@@ -19,6 +19,8 @@ pub struct Build {
     pub path: Option<Utf8PathBuf>,
     /// The Dockerfile, relative to the context.
     pub dockerfile: Option<Text>,
+    /// Whether the Compose file contains the Dockerfile.
+    pub is_inline: bool,
     /// The stage that is built.
     pub target: Option<Text>,
     /// Arguments.
@@ -76,6 +78,7 @@ pub(super) fn build(map: &mut Map<'_>) -> Option<Build> {
     let is_text = |layer: &Layer| map.reader.node(*layer).kind() == Kind::Scalar;
     let long: Vec<_> = layers.iter().copied().filter(|layer| !is_text(layer)).collect();
     let mut inner = map.inner(&long, "build");
+    inner.note("dockerfile_inline", Level::Build);
     let context = inner.last("context");
     let short = layers.iter().copied().rfind(is_text).filter(|layer| !map.reader.is_null(*layer));
     let context = [context, short].into_iter().flatten().max_by_key(|layer| layer.order);
@@ -89,6 +92,7 @@ pub(super) fn build(map: &mut Map<'_>) -> Option<Build> {
         path: if context.is_some() { path } else { Some(default()) },
         context: context.map(|layer| map.reader.text(layer)),
         dockerfile: inner.text("dockerfile"),
+        is_inline: inner.last("dockerfile_inline").is_some(),
         target: inner.text("target"),
         args: inner.pairs("args"),
     };

@@ -21,6 +21,10 @@ use crate::sensitive::names::names_secret;
 /// The code of a problem with which Compose goes on.
 pub const NO_VARIABLE: &str = "no-variable";
 
+/// Keys that only checks read.
+const ONLY_CHECKED: &str =
+    "dns dns_search domainname external_links ipc links provider read_only scale volumes_from working_dir";
+
 /// A service: one or more equal containers.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Service {
@@ -96,6 +100,24 @@ pub struct Service {
     pub profiles: Vec<Text>,
     /// Labels of the container.
     pub labels: Vec<Pair>,
+    /// `links`, then `external_links`: `NAME` or `NAME:ALIAS`.
+    pub links: Vec<Text>,
+    /// The domain of its host name.
+    pub domainname: Option<Text>,
+    /// Whether it has `dns` or `dns_search`.
+    pub has_own_dns: bool,
+    /// The folder in which it starts.
+    pub working_dir: Option<Text>,
+    /// Whether it can write only to its mounts.
+    pub read_only: Option<Setting<bool>>,
+    /// Services and containers whose mounts it has too.
+    pub volumes_from: Vec<Text>,
+    /// The services that `links`, `volumes_from` and `service:NAME` refer to.
+    pub uses: Vec<Text>,
+    /// How many containers it has, in place of `deploy.replicas`.
+    pub scale: Option<Setting<u32>>,
+    /// Whether a plugin of Compose runs it, without an image.
+    pub has_provider: bool,
 }
 
 /// Whether an item of `environment` sets a variable. `- NAME:value` names a variable of the caller, which does not exist.
@@ -130,6 +152,14 @@ impl Service {
         let hosts = map.take("extra_hosts");
         let hosts = pairs(map.reader, &hosts, "extra_hosts", &['=', ':']);
         map.take("extends");
+        map.note(ONLY_CHECKED, Level::Service);
+        let (links, volumes_from) = (map.texts("links"), map.texts("volumes_from"));
+        let modes = ["network_mode", "pid", "ipc"].map(|key| map.text(key));
+        let named = links.iter().chain(&volumes_from).filter(|text| !text.masked().starts_with("container:"));
+        let named = named.map(|text| text.part(0, text.masked().find(':').unwrap_or(text.masked().len())));
+        let shared = modes.iter().flatten().filter(|mode| mode.masked().starts_with("service:"));
+        let uses = named.chain(shared.map(|mode| mode.part("service:".len(), mode.masked().len()))).collect();
+        let [network_mode, pid, _] = modes;
         let service = Self {
             name,
             origin: last.origin,
@@ -137,8 +167,8 @@ impl Service {
             build: build(&mut map),
             container_name: map.text("container_name"),
             hostname: map.text("hostname"),
-            network_mode: map.text("network_mode"),
-            pid: map.text("pid"),
+            network_mode,
+            pid,
             networks: attachments(&mut map),
             ports: ports(&mut map),
             expose: map.texts("expose"),
@@ -169,6 +199,15 @@ impl Service {
             secrets: file_mounts(&mut map, "secrets"),
             profiles: map.texts("profiles"),
             labels: map.pairs("labels"),
+            links: [links, map.texts("external_links")].concat(),
+            domainname: map.text("domainname"),
+            has_own_dns: map.last("dns").or(map.last("dns_search")).is_some(),
+            working_dir: map.text("working_dir"),
+            read_only: map.flag("read_only"),
+            volumes_from,
+            uses,
+            scale: map.parsed("scale", |text| text.parse().ok()),
+            has_provider: map.last("provider").is_some(),
         };
         map.finish(Level::Service);
         service

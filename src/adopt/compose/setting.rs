@@ -104,7 +104,8 @@ impl Text {
     }
 
     /// A part of [`masked`](Self::masked), with its own place and written text.
-    pub(super) fn part(&self, start: usize, end: usize) -> Self {
+    #[must_use]
+    pub fn part(&self, start: usize, end: usize) -> Self {
         let part = self.masked().get(start..end).unwrap_or("");
         let (range, expansion) = match &self.expansion {
             Some(expansion) => expansion.part(start, end, self.written.len()),

@@ -6,6 +6,7 @@ mod allows;
 mod excluded;
 mod hints;
 mod ignored;
+mod inventory;
 mod kind;
 mod map;
 mod marks;
@@ -39,6 +40,7 @@ use crate::world::World;
 
 pub use excluded::EXCLUDED;
 pub use ignored::IGNORED;
+pub use inventory::{Inventory, OnDisk};
 pub use kind::{FileType, Kind};
 pub use map::{Mapping, Take};
 pub(crate) use marks::ONLY_CR;
@@ -60,6 +62,8 @@ pub struct Folder {
     pub files: Vec<File>,
     /// The Compose projects among them.
     pub projects: Vec<Project>,
+    /// The names of all files around the projects.
+    pub inventory: Inventory,
     /// What the readers could not understand, in the order of the texts.
     pub problems: Vec<Diagnostic>,
     /// Files and folders that were not read, in the order of their paths.
@@ -169,6 +173,7 @@ impl Folder {
             // Someone who names a folder with only ignored files means those.
             used.all = folder.files.is_empty() || rounds == ROUNDS;
             if !ignored.iter().any(|(path, is_folder)| used.include(path, *is_folder)) {
+                folder.inventory = Inventory::read(world, paths, &folder.projects);
                 let named = folder.skipped.iter().filter(|of| [IGNORED, walk::EXAMPLES].contains(&of.why.as_str()));
                 let paths = named.map(|of| &of.path);
                 let paths =
