@@ -1,101 +1,37 @@
+mod arguments;
+mod baseline;
 pub(super) mod files;
 
 use std::collections::BTreeSet;
 
 use camino::{Utf8Path, Utf8PathBuf};
-use clap::ValueHint;
-use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
-use crate::adopt::folder::Mapping;
 use crate::check::{LintResult, lint_mapped, lint_topology};
 use crate::diagnostic::Diagnostic;
 use crate::lint::{Finding, Level};
-use crate::report::{self, FORMATS, Item, Report, Summary};
+use crate::report::{self, Item, Report, Summary};
 use crate::source::{SourceMap, Span};
 use crate::store::LockFile;
 use crate::system::{Form, Lock};
 use crate::world::{Piped, World};
 
 use super::exit::leave;
-use super::fix::{Fixer, Fixing, Origin};
+use super::fix::{Fixer, Origin};
 use super::output::{self, Output};
 use super::select::{Selection, Shown};
-use super::{Exit, complete, progress};
-
-/// Check topologies, and configuration files that you have; with --fix, fix what is found.
-#[derive(Debug, clap::Args)]
-#[allow(clippy::struct_excessive_bools)] // each is a flag of the command line
-pub(super) struct Arguments {
-    /// Topologies, each checked alone; `-` reads one from standard input. Folders and files of HAProxy, keepalived,
-    /// RabbitMQ, nginx, Consul and Compose: all of them are one cluster [default: topo.kdl, or else this folder]
-    #[arg(value_name = "PATH", value_parser = super::file_name(), value_hint = ValueHint::AnyPath)]
-    pub(super) paths: Vec<Utf8PathBuf>,
-    /// List the files of the folders: as what hacc takes each, why, and which member uses it
-    #[arg(long, conflicts_with_all = ["format", "quiet", "fix", "fix_unsafe", "diff"])]
-    explain_inputs: bool,
-    /// Correct that list: `a.txt=haproxy` is of this kind, `lb1/=@lb1` are used by this machine or service,
-    /// `old/=none` is left out
-    #[arg(long, value_name = "PATH=KIND@NAME", value_parser = Mapping::parse)]
-    map: Vec<Mapping>,
-    #[command(flatten)]
-    fix: Fixing,
-    /// How to print findings [default: text; github if `GITHUB_ACTIONS` is true]
-    #[arg(long, value_parser = formats())]
-    format: Option<&'static report::Format>,
-    /// Print only the line that counts findings
-    #[arg(short, long, conflicts_with = "format")]
-    quiet: bool,
-    /// Also show possible findings, which are often intended
-    #[arg(long)]
-    pedantic: bool,
-    /// Leave out findings that an `allow` accepts: GitHub code scanning would show them as open
-    #[arg(long)]
-    no_allowed: bool,
-    /// Show only findings of these rules; `vip-*` is every rule that begins with `vip-`
-    #[arg(long, value_name = "RULE", value_delimiter = ',', add = complete::rules())]
-    select: Vec<String>,
-    /// Do not show findings of these rules
-    #[arg(long, value_name = "RULE", value_delimiter = ',', add = complete::rules())]
-    ignore: Vec<String>,
-    /// The lowest level to show
-    #[arg(long, value_enum, default_value_t = Least::Advice)]
-    level: Least,
-    /// The lowest level of shown findings for which the exit code is 1
-    #[arg(long, value_enum, default_value_t = Least::Warning)]
-    fail_on: Least,
-    /// Exit with 0 in spite of findings; errors still exit with 2
-    #[arg(long)]
-    exit_zero: bool,
-}
-
-/// A level that can be chosen.
-#[derive(Clone, Copy, Debug, clap::ValueEnum)]
-enum Least {
-    /// Better practice
-    Advice,
-    /// Works today; breaks under load, upgrade or failure
-    Warning,
-    /// Fails, splits, loses data or locks out
-    Error,
-}
-
-impl From<Least> for Level {
-    fn from(least: Least) -> Self {
-        match least {
-            Least::Advice => Self::Advice,
-            Least::Warning => Self::Warning,
-            Least::Error => Self::Error,
-        }
-    }
-}
-
-/// The table of formats, as clap wants it.
-fn formats() -> impl TypedValueParser<Value = &'static report::Format> {
-    PossibleValuesParser::new(FORMATS.iter().map(|format| PossibleValue::new(format.name).help(format.about)))
-        .try_map(|name| report::format(&name).ok_or("no such format"))
-}
+use super::{Exit, progress};
+pub(super) use arguments::Arguments;
+use baseline::Baseline;
 
 pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> Exit {
+    lint(arguments, world, output).unwrap_or_else(|message| {
+        output::say(&message);
+        Exit::Failed
+    })
+}
+
+/// The whole run; an error is a message about its arguments.
+fn lint(arguments: &Arguments, world: &dyn World, output: &Output) -> Result<Exit, String> {
     let selection = Selection {
         select: arguments.select.clone(),
         ignore: arguments.ignore.clone(),
@@ -104,16 +40,12 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     };
     let unknown = selection.unknown();
     if !unknown.is_empty() {
-        output::say(&unknown);
-        return Exit::Failed;
+        return Err(unknown);
     }
-    let format = match format(arguments, world) {
-        Ok(format) => format,
-        Err(wrong) => {
-            output::say(&wrong);
-            return Exit::Failed;
-        }
-    };
+    let format = arguments::format(arguments, world)?;
+    let baseline =
+        arguments.baseline.as_ref().map(|path| Baseline::read(world, path, arguments.update_baseline)).transpose()?;
+    let map = arguments.mappings();
     let piped = arguments.reads_input().then(|| Piped::read(world));
     progress::show("checking the cluster");
     let world: &dyn World = match &piped {
@@ -123,7 +55,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     let mut sources = SourceMap::new();
     let adopted = files::among(world, &arguments.paths, &arguments.map);
     if arguments.explain_inputs {
-        return explain_inputs(arguments, world, &adopted);
+        return Ok(explain_inputs(arguments, world, &adopted));
     }
     let mut inputs = inputs(arguments, &adopted, world, &mut sources);
     if let Some(Err(error)) = &piped {
@@ -137,24 +69,22 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
             input.unwritten = fixer.mend(&input.file, input.origin, lock, &wanted).err().unwrap_or_default();
         }
     }
-    let unwritten = fixer.mend_files(&adopted, &arguments.map, &wanted).err().unwrap_or_default();
+    let unwritten = fixer.mend_files(&adopted, &map, &wanted).err().unwrap_or_default();
     // Only after all fixes: a file that was fixed for one topology may be included by another one.
     let mut judged = judge_all(inputs, fixer.world(), &mut sources);
     if let Some(first) = adopted.first() {
-        let (read, mut found) = lint_mapped(fixer.world(), &adopted, &arguments.map, &mut sources);
+        let (read, mut found) = lint_mapped(fixer.world(), &adopted, &map, &mut sources);
         found.errors.extend(unwritten);
-        let wrong = files::nothing_read(&arguments.map, &read, &adopted);
-        if !wrong.is_empty() {
-            output::say(&wrong);
-            return Exit::Failed;
-        }
-        output::say(&files::summary(&read, &sources, "--explain-inputs"));
+        files::announce(&arguments.map, &read, &adopted, &sources, &mut found)?;
         judged.push((first.as_str(), found));
     }
+    let baseline = baseline.map(|baseline| baseline.apply(&mut judged, &sources, &wanted)).transpose()?;
+    //MERGE
+    let unchecked = judged.last().map_or(&[][..], |(_, judged)| &judged.unchecked);
 
     let Together { items, mut allowed, possible } = together(&judged, &selection);
     let items = report::distinct(&sources, items);
-    let summary = Summary { possible, ..Summary::of(&items, allowed.len()) };
+    let summary = Summary { possible, baseline, ..Summary::of(&items, allowed.len()) };
     if arguments.no_allowed {
         allowed.clear();
     }
@@ -164,7 +94,9 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     }
     let failed = judged.iter().any(|(_, judged)| !judged.errors.is_empty());
     let worst = items.iter().map(|item| item.level).max();
-    let stands = worst.is_some_and(|worst| worst >= Level::from(arguments.fail_on)) || fixer.showed();
+    let stands = worst.is_some_and(|worst| worst >= Level::from(arguments.fail_on))
+        || fixer.showed()
+        || unchecked.iter().any(|one| arguments.fails_on(one));
 
     // Standard output has one result: the changed text or the changes if requested, else the findings.
     let beside = arguments.fix.prints(arguments.reads_input()).is_some();
@@ -184,6 +116,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
             hidden: &hidden,
             checkout: checkout(world),
             topologies,
+            unchecked,
             rules,
             items,
             allowed,
@@ -191,12 +124,15 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
         };
         output.write(format, &report, beside);
     }
+    if arguments.quiet || !format.for_people {
+        output::warn(report::unchecked_line(unchecked).as_slice());
+    }
     leave(judged);
-    match (failed, stands && !arguments.exit_zero) {
+    Ok(match (failed, stands && !arguments.exit_zero) {
         (true, _) => Exit::Failed,
         (false, true) => Exit::Findings,
         (false, false) => Exit::Fine,
-    }
+    })
 }
 
 /// All paths that were checked. The hand-written files are the last of `judged`, under their first path.
@@ -241,37 +177,6 @@ fn together<'j>(judged: &'j [(&str, LintResult)], selection: &Selection) -> Toge
     all
 }
 
-impl Arguments {
-    /// Whether files may be fixed.
-    pub(super) fn writes(&self) -> bool {
-        self.fix.any() && self.fix.prints(self.reads_input()).is_none()
-    }
-
-    /// Whether a topology comes from standard input.
-    fn reads_input(&self) -> bool {
-        self.paths.iter().any(|path| path == "-")
-    }
-}
-
-/// The format to print in.
-///
-/// # Errors
-/// The message if standard output would have to hold two results.
-fn format(arguments: &Arguments, world: &dyn World) -> Result<&'static report::Format, String> {
-    let prints = arguments.fix.prints(arguments.reads_input());
-    match (arguments.format, prints) {
-        (Some(format), Some(flag)) if !format.for_people => Err(format!(
-            "hacc: {flag} and --format {} both print to standard output: run hacc once for each\n",
-            format.name
-        )),
-        (Some(format), _) => Ok(format),
-        (None, None) if world.env("GITHUB_ACTIONS").as_deref() == Some("true") => {
-            Ok(report::format("github").unwrap_or(FORMATS[0]))
-        }
-        (None, _) => Ok(FORMATS[0]),
-    }
-}
-
 /// Lists what a run with the same arguments reads.
 fn explain_inputs(arguments: &Arguments, world: &dyn World, adopted: &[Utf8PathBuf]) -> Exit {
     for path in arguments.paths.iter().filter(|path| !adopted.contains(path)) {
@@ -281,7 +186,7 @@ fn explain_inputs(arguments: &Arguments, world: &dyn World, adopted: &[Utf8PathB
         return Exit::Fine;
     }
     let mut sources = SourceMap::new();
-    let (read, _) = lint_mapped(world, adopted, &arguments.map, &mut sources);
+    let (read, _) = lint_mapped(world, adopted, &arguments.mappings(), &mut sources);
     output::result(&files::explain(&read, &sources));
     let wrong = files::nothing_read(&arguments.map, &read, adopted);
     output::say(&wrong);

@@ -155,6 +155,7 @@ fn subject(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) ->
                 return Err(judged.errors);
             }
             output::say(&files::summary(&read, sources, "hacc lint --explain-inputs"));
+            output::warn(crate::report::unchecked_line(&read.unchecked()).as_slice());
             let derived = Derived::of(&read.system);
             Ok(Subject {
                 system: read.system,

@@ -1,10 +1,11 @@
 use camino::Utf8PathBuf;
 
+use crate::adopt::Unchecked;
 use crate::secrecy::Cover;
 use crate::source::{SourceMap, Span};
 use crate::world::plain;
 
-use super::{Item, Style, Summary, github, gitlab, json, junit, sarif, text};
+use super::{Item, Style, Summary, concise, github, gitlab, json, junit, sarif, text};
 
 /// Everything that a run of `hacc lint` reports.
 #[derive(Clone, Debug)]
@@ -17,6 +18,8 @@ pub struct Report<'a> {
     pub checkout: Option<Checkout>,
     /// The checked topologies, in the order in which they were named.
     pub topologies: Vec<Judged<'a>>,
+    /// Configuration among hand-written files that hacc could not check.
+    pub unchecked: &'a [Unchecked],
     /// The rules that ran, and whose findings are shown.
     pub rules: Vec<&'static str>,
     /// Errors and findings to show.
@@ -82,7 +85,7 @@ pub struct Format {
 
 /// Every form; the first one is the default.
 pub const FORMATS: &[&Format] =
-    &[&text::FORMAT, &json::FORMAT, &sarif::FORMAT, &github::FORMAT, &gitlab::FORMAT, &junit::FORMAT];
+    &[&text::FORMAT, &concise::FORMAT, &json::FORMAT, &sarif::FORMAT, &github::FORMAT, &gitlab::FORMAT, &junit::FORMAT];
 
 /// The form with this name.
 #[must_use]

@@ -29,7 +29,18 @@ pub struct Json<'a> {
     /// Findings that an `allow` accepts; `lint` only.
     #[serde(skip_serializing_if = "Option::is_none")]
     allowed: Option<Vec<Allowed<'a>>>,
+    /// What hacc could not check; `lint` only.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unchecked: Option<Vec<Unchecked<'a>>>,
     summary: Summary,
+}
+
+/// A file or folder that was not checked.
+#[derive(Serialize)]
+struct Unchecked<'a> {
+    path: &'a str,
+    reason: &'static str,
+    program: Option<&'static str>,
 }
 
 /// A finding that an `allow` accepts.
@@ -108,7 +119,7 @@ impl<'a> Json<'a> {
 
     fn covered(map: &'a SourceMap, cover: &Cover, items: &[Item<'a>], summary: Summary) -> Self {
         let diagnostics = items.iter().map(|item| entry(map, cover, item)).collect();
-        Self { version: 1, topologies: None, diagnostics, allowed: None, summary }
+        Self { version: 1, topologies: None, diagnostics, allowed: None, unchecked: None, summary }
     }
 }
 
@@ -129,7 +140,13 @@ fn lint(report: &Report<'_>) -> String {
             reason: Label { place, text: Cow::Owned(text.into_owned()) },
         })
     });
+    let unchecked = report.unchecked.iter().map(|one| Unchecked {
+        path: one.path.as_str(),
+        reason: one.reason.word(),
+        program: one.program,
+    });
     pretty(&Json {
+        unchecked: Some(unchecked.collect()),
         topologies: Some(&report.topologies),
         allowed: Some(allowed.collect()),
         ..Json::covered(report.sources, &cover, &report.items, report.summary)

@@ -2,6 +2,7 @@
 
 mod catalogue;
 mod clean;
+mod concise;
 mod diff;
 mod difference;
 mod dot;
@@ -16,11 +17,13 @@ mod language;
 mod mermaid;
 mod plain;
 mod proof;
+mod repeats;
 mod sarif;
 mod scene;
 mod snippet;
 mod svg;
 mod text;
+mod unchecked;
 mod xml;
 
 pub use catalogue::{rule_table, rules_json};
@@ -35,8 +38,10 @@ pub use language::{
 };
 pub use mermaid::mermaid;
 pub use proof::{Answer, proof_json, proof_markdown, proof_text};
+pub use repeats::merge_repeats;
 pub use svg::{svg, svg_of_points};
 pub use text::{Style, Text};
+pub use unchecked::unchecked_line;
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
@@ -103,6 +108,9 @@ pub struct Summary {
     pub fixable: usize,
     /// Possible findings, which are shown only with `--pedantic`.
     pub possible: usize,
+    /// Findings that the baseline hides; `None` without a baseline.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub baseline: Option<usize>,
 }
 
 impl Summary {
@@ -137,6 +145,7 @@ impl Summary {
         let possible = "possible, shown with --pedantic";
         let remarks: Vec<String> = [
             count(self.allowed, "allowed", "allowed"),
+            count(self.baseline.unwrap_or(0), "in the baseline", "in the baseline"),
             count(self.fixable, "can be fixed", "can be fixed"),
             count(self.possible, possible, possible),
         ]

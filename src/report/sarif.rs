@@ -10,7 +10,7 @@ use crate::source::{SourceMap, Span};
 
 use super::fingerprint::Fingerprints;
 use super::format::{Format, Report};
-use super::{Item, explain, explain::summary, may_show};
+use super::{Item, explain, explain::summary, may_show, unchecked_line};
 
 /// What paths are relative to: the folder in which hacc was started, for code scanning the top of the repository.
 const BASE: &str = "%SRCROOT%";
@@ -31,13 +31,18 @@ fn write(report: &Report<'_>) -> String {
     let results: Vec<Value> =
         all().map(|item| result(report.sources, &cover, item, &rules, &mut fingerprints)).collect();
     let incomplete = report.topologies.iter().filter(|topology| !topology.complete);
-    let notifications: Vec<Value> = incomplete
+    let mut notifications: Vec<Value> = incomplete
         .map(|topology| {
             let text = format!("{} was not checked completely: parts of it have errors", topology.path);
             let at = json!({ "physicalLocation": { "artifactLocation": artifact(topology.path) } });
             json!({ "level": "error", "message": { "text": text }, "locations": [at] })
         })
         .collect();
+    let is_complete = notifications.is_empty();
+    notifications.extend(report.unchecked.iter().map(|one| {
+        let at = json!({ "physicalLocation": { "artifactLocation": artifact(one.path.as_str()) } });
+        json!({ "level": "warning", "message": { "text": unchecked_line(std::slice::from_ref(one)) }, "locations": [at] })
+    }));
     let log = json!({
         "$schema": "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json",
         "version": "2.1.0",
@@ -51,7 +56,7 @@ fn write(report: &Report<'_>) -> String {
             "columnKind": "unicodeCodePoints",
             "originalUriBaseIds": { BASE: { "description": { "text": "The folder in which hacc was started." } } },
             "invocations": [{
-                "executionSuccessful": notifications.is_empty(),
+                "executionSuccessful": is_complete,
                 "toolExecutionNotifications": notifications,
             }],
             "results": results,

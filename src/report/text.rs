@@ -24,15 +24,7 @@ pub(super) const FORMAT: Format =
 fn lint(report: &Whole<'_>, style: Style) -> String {
     let names: Vec<&str> = report.topologies.iter().map(|topology| topology.path).collect();
     let text = Text::covered(report.sources, Cow::Owned(report.cover()), style).of(&names.join(" "));
-    let mut out = text.report(&report.items, report.summary);
-    for topology in report.topologies.iter().filter(|topology| !topology.complete) {
-        let path = clean::line(topology.path, !style.unicode);
-        let _ = writeln!(
-            out,
-            "{path}: not checked completely: parts with errors, and parts that refer to them, were left out"
-        );
-    }
-    out
+    text.report(&report.items, report.summary) + &report.not_checked(style)
 }
 
 /// Names the topics for `hacc explain`: rules, and nodes with errors.

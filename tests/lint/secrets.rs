@@ -51,6 +51,7 @@ fn every_format(text: &str) -> Vec<(&'static str, String)> {
     let mut said = vec![("errors", Text::new(&sources, &[], Style::default()).report(&items, summary))];
     said.push(("diff", report::diff("topo.kdl", text, &text.replace("   ", " "))));
     let report = Report {
+        unchecked: &[],
         checkout: None,
         sources: &sources,
         hidden: &hidden,

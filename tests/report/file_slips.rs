@@ -40,6 +40,7 @@ fn shown(path: &str, text: &str, judged: bool) -> Vec<(&'static str, String)> {
     }
     let (summary, hidden) = (Summary::of(&items, 0), &judged.hidden);
     let report = Report {
+        unchecked: &[],
         checkout: None,
         sources: &sources,
         hidden,

@@ -173,6 +173,7 @@ fn outputs(text: &str, before: Option<&str>) -> Vec<(&'static str, String)> {
         said.push(("build --format json", report::json(&sources, &items, summary)));
     }
     let report = Report {
+        unchecked: &[],
         checkout: None,
         sources: &sources,
         hidden: &hidden,

@@ -6,7 +6,11 @@ use std::fmt::Write as _;
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::adopt::Adopted;
-use crate::adopt::folder::{FileType, IGNORED, Mapping, Take};
+use crate::adopt::folder::{FileType, Mapping, Take};
+use crate::check::LintResult;
+use crate::cli::output;
+use crate::diagnostic::Diagnostic;
+use crate::report::unchecked_line;
 use crate::source::limits::TEXT;
 use crate::source::{Encoding, SourceMap};
 use crate::topology;
@@ -53,23 +57,39 @@ pub(in crate::cli) fn summary(adopted: &Adopted, sources: &SourceMap, lists: &st
         n => format!("{n} files"),
     };
     let understood = match bad.len() {
-        0 => format!("and could read all {} lines", folder.lines),
-        n => format!("but could not read {n} of {} lines", folder.lines),
+        0 => String::new(),
+        n => format!(", but could not read {n} of {} lines", folder.lines),
     };
-    let read = format!("hacc: read {files} as one cluster, {understood}; `{lists}` lists them\n");
-    read + &ignored(adopted) + &unread(adopted)
+    format!("hacc: read {files}{understood}; `{lists}` lists them\n") + &unread(adopted)
 }
 
-/// One line with the first paths that a `.gitignore` left out; empty if there are none.
-fn ignored(adopted: &Adopted) -> String {
-    let mut paths = adopted.folder.skipped.iter().filter(|skipped| skipped.why == IGNORED);
-    let first: Vec<String> = paths.by_ref().take(LISTED).map(|skipped| format!("`{}`", shown(&skipped.path))).collect();
-    let more = match paths.count() {
-        0 if first.is_empty() => return String::new(),
-        0 => String::new(),
-        count => format!(" and {count} more"),
-    };
-    format!("hacc: left out what a .gitignore lists: {}{more}\n", first.join(", "))
+/// Tells what was read. If there is only configuration that hacc cannot check, that is an error of the report, which lists it.
+///
+/// # Errors
+/// The message of [`nothing_read`].
+pub(super) fn announce(
+    map: &[Mapping],
+    read: &Adopted,
+    paths: &[Utf8PathBuf],
+    sources: &SourceMap,
+    result: &mut LintResult,
+) -> Result<(), String> {
+    if read.folder.files.is_empty() && !result.unchecked.is_empty() {
+        output::say(&unread(read));
+        let error = Diagnostic::new("nothing-checked", "hacc can check none of the configuration that it found");
+        result
+            .errors
+            .push(error.help(
+                "name the files as the programs get them: render templates, or copy the files from the machines",
+            ));
+        return Ok(());
+    }
+    let wrong = nothing_read(map, read, paths);
+    if !wrong.is_empty() {
+        return Err(wrong);
+    }
+    output::say(&summary(read, sources, "--explain-inputs"));
+    Ok(())
 }
 
 /// The lines that hacc does not understand, each with its file.
@@ -150,6 +170,13 @@ pub(super) fn explain(adopted: &Adopted, sources: &SourceMap) -> String {
     }
     for skipped in &folder.skipped {
         let _ = writeln!(text, "{}: {}", shown(&skipped.path), skipped.why.escape_debug());
+    }
+    let unchecked = adopted.unchecked();
+    if !unchecked.is_empty() {
+        text.push('\n');
+    }
+    for line in unchecked.chunks(1).filter_map(unchecked_line) {
+        let _ = writeln!(text, "{line}");
     }
     text
 }

@@ -1,0 +1,160 @@
+//! The findings that a repository already has, so that only new ones fail.
+
+use std::collections::BTreeMap;
+use std::io::ErrorKind;
+
+use camino::{Utf8Path, Utf8PathBuf};
+use serde::{Deserialize, Serialize};
+
+use crate::check::LintResult;
+use crate::cli::output;
+use crate::lint::Finding;
+use crate::secrecy::Cover;
+use crate::source::{Encoding, SourceMap};
+use crate::store::{self, Rewrite};
+use crate::world::{World, why};
+
+/// The version of the file's format.
+const FORMAT: u32 = 1;
+
+/// The file.
+#[derive(Serialize, Deserialize)]
+struct Stored {
+    hacc_baseline: u32,
+    #[serde(default)]
+    findings: Vec<Entry>,
+}
+
+/// What identifies a finding. It has no line number, so lines can move, and no source text, which can hold a secret.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+struct Entry {
+    /// From the folder of the baseline.
+    path: String,
+    rule: String,
+    level: String,
+    message: String,
+}
+
+/// A baseline, as read from its file.
+pub(super) struct Baseline<'p> {
+    path: &'p Utf8Path,
+    /// `None`: the file does not exist yet.
+    text: Option<String>,
+    entries: Vec<Entry>,
+    /// Whether this run replaces the entries.
+    update: bool,
+}
+
+impl<'p> Baseline<'p> {
+    /// Reads the file. For an update, it may be missing, empty or have a merge conflict.
+    ///
+    /// # Errors
+    /// The message, if it cannot be read or is another kind of file.
+    pub fn read(world: &dyn World, path: &'p Utf8Path, update: bool) -> Result<Self, String> {
+        let failed =
+            |cause: &str| format!("hacc: cannot use the baseline `{}`: {cause}\n", path.as_str().escape_debug());
+        let bytes = match world.read(path) {
+            Ok(bytes) => bytes,
+            Err(error) if error.kind() != ErrorKind::NotFound => return Err(failed(&why(&error))),
+            Err(_) if update => return Ok(Self { path, text: None, entries: Vec::new(), update }),
+            Err(_) => return Err(failed("it does not exist; add --update-baseline to create it")),
+        };
+        let foreign = || failed("it is another kind of file; name a new file, and add --update-baseline");
+        let (text, _) = Encoding::decode_with_others(bytes).map_err(|_| foreign())?;
+        let entries = match serde_json::from_str::<Stored>(text.trim_start_matches('\u{feff}')) {
+            Ok(stored) if stored.hacc_baseline == FORMAT => stored.findings,
+            Ok(stored) => return Err(failed(&format!("it has format {}; use a newer hacc", stored.hacc_baseline))),
+            Err(_) if !text.trim().is_empty() && !text.contains("\"hacc_baseline\"") => return Err(foreign()),
+            Err(_) if update => Vec::new(),
+            Err(error) => {
+                return Err(failed(&format!(
+                    "line {} is damaged; add --update-baseline to write it again",
+                    error.line()
+                )));
+            }
+        };
+        Ok(Self { path, text: Some(text), entries, update })
+    }
+
+    /// Removes the findings that it lists from the results, and returns their number. An update first records all that are `shown`.
+    ///
+    /// # Errors
+    /// The message, if the file cannot be written.
+    pub fn apply(
+        mut self,
+        results: &mut [(&str, LintResult)],
+        sources: &SourceMap,
+        shown: &dyn Fn(&Finding) -> bool,
+    ) -> Result<usize, String> {
+        let hidden: Vec<_> = results.iter().flat_map(|(_, result)| result.hidden.iter().copied()).collect();
+        let (cover, folder) = (Cover::new(sources, &hidden), real_folder(self.path));
+        let entry = |finding: &Finding| {
+            let source = finding.diagnostic.labels.first().and_then(|label| sources.source_of(label.span));
+            Entry {
+                path: source.map(|(_, source)| relative(source.path(), &folder)).unwrap_or_default(),
+                rule: finding.diagnostic.code.to_owned(),
+                level: finding.level.word().to_owned(),
+                message: cover.text(&finding.diagnostic.message).into_owned(),
+            }
+        };
+        let has_errors = results.iter().any(|(_, result)| !result.errors.is_empty());
+        if self.update && has_errors {
+            output::say("hacc: the baseline is unchanged, because errors kept hacc from checking everything\n");
+        } else if self.update {
+            let findings = results.iter().flat_map(|(_, result)| &result.findings.findings);
+            self.entries = findings.filter(|finding| shown(finding)).map(entry).collect();
+            self.entries.sort();
+            self.write()?;
+        }
+        let mut left: BTreeMap<Entry, usize> = BTreeMap::new();
+        for entry in self.entries {
+            *left.entry(entry).or_default() += 1;
+        }
+        let mut known = 0;
+        for (_, result) in results {
+            result.findings.findings.retain(|finding| {
+                let Some(count) = left.get_mut(&entry(finding)).filter(|count| **count > 0) else { return true };
+                *count -= 1;
+                known += usize::from(shown(finding));
+                false
+            });
+        }
+        let gone: usize = left.values().sum();
+        if gone > 0 && !has_errors {
+            output::say(&format!(
+                "hacc: entries of the baseline that match no finding: {gone}; --update-baseline removes them\n"
+            ));
+        }
+        Ok(known)
+    }
+
+    fn write(&self) -> Result<(), String> {
+        let stored = Stored { hacc_baseline: FORMAT, findings: self.entries.clone() };
+        // Strings and numbers can always be written.
+        let after = serde_json::to_string_pretty(&stored).unwrap_or_default() + "\n";
+        let name = self.path.as_str().escape_debug();
+        match &self.text {
+            Some(before) if *before == after => return Ok(()),
+            Some(before) => Rewrite { path: self.path.to_owned(), before: before.as_str().into(), after }
+                .write()
+                .map_err(|error| format!("hacc: {}\n", error.message))?,
+            None => store::create(self.path, &after)
+                .map_err(|error| format!("hacc: cannot write `{name}`: {}\n", why(&error)))?,
+        }
+        output::say(&format!("hacc: wrote the baseline `{name}`\n"));
+        Ok(())
+    }
+}
+
+/// The absolute folder of a file, without links.
+fn real_folder(file: &Utf8Path) -> Utf8PathBuf {
+    let folder = Utf8Path::new(".").join(file.parent().unwrap_or(file));
+    folder.canonicalize_utf8().unwrap_or(folder)
+}
+
+/// The path of a file as seen from an absolute folder, so that it is the same in every checkout and working folder.
+fn relative(file: &Utf8Path, folder: &Utf8Path) -> String {
+    let file = real_folder(file).join(file.file_name().unwrap_or_default());
+    let shared = file.iter().zip(folder).take_while(|(a, b)| a == b).count();
+    folder.iter().skip(shared).map(|_| "..").chain(file.iter().skip(shared)).collect::<Vec<_>>().join("/")
+}
