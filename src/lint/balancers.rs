@@ -78,8 +78,10 @@ pub(super) fn teams<'a>(context: &Context<'a>) -> Vec<Team<'a>> {
         if units.len() < 2 {
             continue;
         }
-        let describe =
-            |unit: Id<Unit>| describe(context, unit, proxies.get(&unit).map_or(&[], Vec::as_slice), &addresses);
+        let on_one_host = units.iter().map(|unit| system.units[*unit].host).collect::<BTreeSet<_>>().len() == 1;
+        let describe = |unit: Id<Unit>| {
+            describe(context, unit, proxies.get(&unit).map_or(&[], Vec::as_slice), &addresses, on_one_host)
+        };
         let balancers: Vec<Balancer<'a>> = units.into_iter().filter_map(describe).collect();
         if balancers.len() > 1 {
             let vips = group.members.iter().flat_map(|id| &system.vrrps[*id].vips);
@@ -95,6 +97,7 @@ fn describe<'a>(
     unit: Id<Unit>,
     proxies: &[&'a ProxyClaim],
     addresses: &FxHashMap<Id<ForwardClaim>, Vec<&'a ServerAddressClaim>>,
+    on_one_host: bool,
 ) -> Option<Balancer<'a>> {
     let system = context.system;
     let listens = || system.units[unit].listens.iter().map(|id| &system.listens[*id]);
@@ -117,7 +120,9 @@ fn describe<'a>(
         let by_name = |server: &&ServerAddressClaim| {
             let host = &server.host.value;
             let plain = host.starts_with(|c: char| c.is_ascii_lowercase()) && !host.contains([':', '$']);
-            plain && host != "localhost" && system.units[unit].on_host_network
+            plain
+                && host != "localhost"
+                && (system.units[unit].on_host_network || on_one_host && server.container.is_some())
         };
         let comparable = servers.iter().all(|server| server.port.known().is_some())
             && (servers.iter().all(by_address) || servers.iter().all(by_name));
@@ -127,7 +132,11 @@ fn describe<'a>(
         if let Some(known) = &mut entry.servers {
             for server in servers {
                 let port = server.port.known().copied().unwrap_or_default();
-                known.insert(format!("{}:{port}", server.host.value), server.host.span);
+                let host = server
+                    .container
+                    .filter(|_| on_one_host)
+                    .map_or(&server.host.value, |unit| &system.units[unit].name.value);
+                known.insert(format!("{host}:{port}"), server.host.span);
             }
         }
     }

@@ -27,8 +27,4 @@ pub enum Named {
         /// Whether it keeps its address when Docker creates it again, or the proxy restarts with it.
         fixed: bool,
     },
-    /// The container of a service that shares no network with the proxy, at the place of its declaration.
-    Apart(Span),
-    /// No container of any project. The place is the service of the proxy.
-    Missing(Span),
 }

@@ -59,7 +59,10 @@ pub use proxy::{
     AskClaim, OWN_FALL, OWN_INTER, OWN_RISE, ProbeClaim, ProcessClaim, ProxyClaim, ServerClaim, StatsClaim, StepClaim,
     TimeoutClaims, USUAL_WEIGHT,
 };
-pub use reference::{Agreement, Consequence, Endpoint, MemberValuesClaim, NameKind, ScopeClaim, ValueKind};
+pub use reference::{
+    Agreement, Consequence, Endpoint, MemberValuesClaim, NameKind, PortEvidence, ScopeClaim, Unreachable,
+    UnreachableClaim, ValueKind,
+};
 pub use registry::{
     ConsulClaim, DeclaredFollow, FollowClaim, KeyClaim, POLL_GIVE_UP, POLL_HOLD, RegisterClaim, key_folder,
 };
@@ -200,6 +203,8 @@ pub struct System {
     pub nginxes: Arena<NginxClaim>,
     /// Shell scripts.
     pub scripts: Arena<ScriptClaim>,
+    /// Hosts and ports at which nothing answers.
+    pub unreachable: Vec<UnreachableClaim>,
     /// Names with their references.
     pub scopes: Vec<ScopeClaim>,
     /// Values that have to be unique or equal among members.
@@ -281,6 +286,7 @@ impl System {
             lookups: Arena::default(),
             nginxes: Arena::default(),
             scripts: Arena::default(),
+            unreachable: Vec::new(),
             scopes: Vec::new(),
             member_values: Vec::new(),
             problems: Vec::new(),

@@ -2,7 +2,7 @@
 
 use crate::source::Spanned;
 
-use super::{Fact, Id, Unit};
+use super::{Fact, Id, Segment, Unit};
 
 /// What follows from a mistake of one kind.
 #[derive(Debug)]
@@ -77,4 +77,52 @@ pub struct Endpoint {
     pub port: Option<Spanned<i64>>,
     /// What follows if nothing answers there.
     pub consequence: &'static Consequence,
+}
+
+/// An endpoint at which nothing answers.
+#[derive(Clone, Debug)]
+pub struct UnreachableClaim {
+    /// The endpoint.
+    pub endpoint: Endpoint,
+    /// The cause.
+    pub cause: Unreachable,
+}
+
+/// Why nothing answers at an endpoint.
+#[derive(Clone, Debug)]
+pub enum Unreachable {
+    /// No container has the name; a similar one that exists.
+    NoName(Option<String>),
+    /// This container has the name, but only on other networks.
+    Apart(Id<Unit>),
+    /// Only Docker Desktop has the name.
+    DesktopOnly,
+    /// No container on this network has the address.
+    NoAddress(Id<Segment>),
+    /// The address is on none of the container's networks, and this container has nearly the same.
+    OtherSubnet(Id<Unit>),
+    /// A loopback address is the container itself, which does not have the port; the container that has it.
+    Loopback(Option<Id<Unit>>),
+    /// A proxy forwards a port to itself.
+    Loop,
+    /// The unit that is there does not listen on the port.
+    PortClosed {
+        /// The unit.
+        by: Id<Unit>,
+        /// The port that was probably meant.
+        instead: Option<Spanned<i64>>,
+        /// How that is known.
+        evidence: PortEvidence,
+    },
+}
+
+/// How it is known that a port is closed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PortEvidence {
+    /// All ports of the program are known.
+    Configuration,
+    /// It is the port of the host, which leads to another one.
+    Published,
+    /// The files name only other ports for an application, whose code hacc does not read.
+    Declaration,
 }

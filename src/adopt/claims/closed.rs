@@ -1,10 +1,10 @@
-//! Servers on a port where their member does not listen.
+//! What programs are asked about their closed ports.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{Builder, Passes};
+use super::Builder;
 use crate::source::Spanned;
-use crate::system::{Effect, Fact, Id, LineClaim, ListenClaim, Unit};
+use crate::system::{Id, ListenClaim, Unit};
 
 /// A port to which a proxy connects.
 pub(in crate::adopt) struct Destination {
@@ -13,7 +13,7 @@ pub(in crate::adopt) struct Destination {
     /// The name that it has for the server.
     pub name: String,
     /// The address or host name.
-    pub host: String,
+    pub host: Spanned<String>,
     /// The port.
     pub port: Spanned<i64>,
     /// Whether only the health check connects there.
@@ -34,32 +34,9 @@ pub(in crate::adopt) struct Ports {
     pub published: FxHashMap<(Id<Unit>, i64), Id<ListenClaim>>,
 }
 
-impl<'f> Builder<'f> {
-    /// Claims that no program listens at a destination, where that is certain.
-    pub(super) fn closed(&mut self, passes: &Passes<'f>) {
-        let mut destinations = std::mem::take(&mut self.destinations);
-        destinations.retain(|to| self.reached(to.from, &to.host, to.port.value).is_none());
-        if destinations.is_empty() {
-            return;
-        }
-        let ports = self.ports();
-        let answers: Vec<_> = passes.iter().map(|pass| pass.closed_ports(self, &ports, &destinations)).collect();
-        for (n, to) in destinations.iter().enumerate() {
-            let answer = answers.iter().find_map(|answers| *answers.get(n)?);
-            let found = match self.container_at(to.from, &to.host) {
-                Some(unit) => ports.closed(unit, to.port.value, answer),
-                None => answer,
-            };
-            let Some((by, listen, published)) = found else { continue };
-            let meant = listen.map(|listen| &self.system.listens[listen].port);
-            let instead = meant.and_then(|port| port.known().copied());
-            let effect = Effect::PortClosed { by, port: to.port.value, instead, published, check: to.is_check };
-            let others = meant.map(Fact::span).into_iter().filter(|span| span.is_some()).collect();
-            self.system.lines.push(LineClaim { unit: to.from, effect, at: to.port.span, others });
-        }
-    }
-
-    fn ports(&self) -> Ports {
+impl Builder<'_> {
+    /// The ports that are claimed so far.
+    pub(super) fn ports(&self) -> Ports {
         let system = &self.system;
         let mut ports = Ports::default();
         for listen in system.listens.values() {

@@ -12,6 +12,7 @@ mod names;
 mod networks;
 pub(crate) mod own;
 mod problems;
+mod resolve;
 pub(super) mod runtime;
 mod scripts;
 mod served;
@@ -66,7 +67,6 @@ fn claims(mut builder: Builder<'_>) -> System {
             pass.member(&mut builder, member, unit);
         }
     }
-    builder.lookups();
     builder.shells();
     builder.commands();
     builder.own();
@@ -78,7 +78,7 @@ fn claims(mut builder: Builder<'_>) -> System {
     builder.services();
     builder.served();
     builder.servers();
-    builder.closed(&passes);
+    builder.resolve(&passes);
     builder.problems(&passes);
     builder.system.allows.clone_from(&folder.allows);
     builder.system
@@ -182,6 +182,16 @@ impl<'f> Builder<'f> {
             endpoints: Vec::new(),
             all_ports_known: FxHashSet::default(),
         }
+    }
+
+    /// The member that a unit stands for.
+    pub fn member_of(&self, unit: Id<Unit>) -> &'f Member {
+        &self.machines.members[unit.index()]
+    }
+
+    /// The service of Compose, if the unit is a container.
+    pub fn service_of(&self, unit: Id<Unit>) -> Option<&'f crate::adopt::compose::Service> {
+        self.member_of(unit).service_in(self.folder)
     }
 
     /// The files that a member uses, in the order in which its programs read them.

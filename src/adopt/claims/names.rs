@@ -26,8 +26,8 @@ pub(in crate::adopt) struct Names {
     ports: FxHashMap<(Space, i64), Id<ListenClaim>>,
     /// Published ports.
     published: FxHashMap<(Id<Host>, i64), Id<ListenClaim>>,
-    /// Names that Docker resolves on a network: services, containers, host names and aliases.
-    on_network: FxHashMap<(Id<Segment>, String), Option<Id<Unit>>>,
+    /// Names that Docker resolves on a network: services, containers, host names and aliases, in lower case.
+    pub(super) on_network: FxHashMap<(Id<Segment>, String), Option<Id<Unit>>>,
     /// The same names in the whole folder.
     anywhere: FxHashMap<String, Option<Id<Unit>>>,
     /// Static addresses of containers.
@@ -89,7 +89,7 @@ impl Names {
                 let aliases = service.networks.get(at).into_iter().flat_map(|network| &network.aliases);
                 let aliases = aliases.filter_map(Text::known).filter(|alias| !own.contains(alias));
                 for name in own.iter().copied().chain(aliases) {
-                    on_network.add((*segment, name.to_owned()), unit);
+                    on_network.add((*segment, name.to_ascii_lowercase()), unit);
                 }
             }
         }
@@ -170,11 +170,26 @@ pub(super) fn machines(builder: &Builder<'_>) -> FxHashMap<String, Option<Id<Hos
 }
 
 impl Builder<'_> {
+    /// The container whose network this one uses; usually itself.
+    pub(super) fn network_owner(&self, unit: Id<Unit>) -> Id<Unit> {
+        self.spaces.get(&unit).copied().unwrap_or(unit)
+    }
+
+    /// Whether a hosts file of the folder has this name.
+    pub(super) fn is_in_hosts_file(&self, name: &str) -> bool {
+        self.names.lines.contains_key(&(None, name.to_owned()))
+    }
+
+    /// Whether a container or a VIP has this address, on any network.
+    pub(super) fn is_taken(&self, ip: IpAddr) -> bool {
+        self.names.containers.contains_key(&ip) || self.names.vips.contains_key(&ip)
+    }
+
     fn space(&self, unit: Id<Unit>) -> Space {
         if self.system.units[unit].on_host_network {
             Space::Host(self.system.units[unit].host)
         } else {
-            Space::Container(self.spaces.get(&unit).copied().unwrap_or(unit))
+            Space::Container(self.network_owner(unit))
         }
     }
 
@@ -198,7 +213,7 @@ impl Builder<'_> {
         let here = &self.system.units[from];
         for claim in &here.addresses {
             let segment = self.system.addresses[*claim].segment;
-            if let Some(unit) = names.on_network.get(&(segment, name.clone())) {
+            if let Some(unit) = names.on_network.get(&(segment, name.to_ascii_lowercase())) {
                 return names.ports.get(&(self.space((*unit)?), port)).copied().map(direct);
             }
         }
@@ -227,7 +242,7 @@ impl Builder<'_> {
         if self.names.lines.contains_key(&(Some(from), host.to_owned())) {
             return None;
         }
-        segments.find_map(|segment| self.names.on_network.get(&(segment, host.to_owned())).copied()).flatten()
+        segments.find_map(|segment| self.names.on_network.get(&(segment, host.to_ascii_lowercase())).copied()).flatten()
     }
 
     /// The first member of the VIP with this address.

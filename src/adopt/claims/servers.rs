@@ -39,8 +39,8 @@ impl Builder<'_> {
             for server in servers {
                 let number = server.port.known().copied();
                 let target = number.and_then(|port| self.reached(from, &server.host.value, port));
-                if let (None, Some(port)) = (&target, number) {
-                    let (name, host) = (server.name.value.clone(), server.host.value.clone());
+                if let Some(port) = number {
+                    let (name, host) = (server.name.value.clone(), server.host.clone());
                     let port = Spanned::new(port, server.port.span());
                     self.destinations.push(Destination { from, name, host, port, is_check: false });
                 }
@@ -59,7 +59,17 @@ impl Builder<'_> {
                     // A name, or a port that only the running program knows.
                     rest.push(claim);
                 }
-                self.system.server_addresses.push(ServerAddressClaim { forward, name, host, port });
+                let container = self.container_at(from, &host.value);
+                let replicas = container.and_then(|unit| self.service_of(unit)?.deploy.as_ref()?.replicas.as_ref());
+                let has_replicas = replicas.is_some_and(|replicas| replicas.value != Some(1));
+                self.system.server_addresses.push(ServerAddressClaim {
+                    forward,
+                    name,
+                    host,
+                    port,
+                    container,
+                    has_replicas,
+                });
             }
             if let Some(proxy) = proxy {
                 self.system.proxies[proxy].servers = known.into_iter().chain(others).chain(rest).collect();

@@ -82,19 +82,26 @@ pub enum Effect {
     KeepsSessions,
     /// The container of a broker gets no cookie: Erlang makes a random one.
     RandomCookie,
-    /// No program listens on the port of a server.
-    PortClosed {
-        /// The unit that is there.
-        by: Id<Unit>,
-        /// The port.
+    /// Docker publishes a port on which the program does not listen. The others are its ports.
+    PublishedClosed {
+        /// The port of the container.
         port: i64,
-        /// The port on which the unit listens, if it is certain which was meant.
-        instead: Option<i64>,
-        /// Whether only the host has this port, where it leads to the other one.
-        published: bool,
-        /// Whether only the health check connects to it.
-        check: bool,
+        /// Whether it may be kept for later, as 443 before there is a certificate.
+        is_spare: bool,
     },
+    /// A proxy listens on this port, which Docker does not publish and no container uses.
+    NotPublished(i64),
+    /// A container binds an address that it does not have.
+    ForeignBind(std::net::IpAddr),
+    /// A program binds a VIP, which only one member has at a time.
+    VipBind {
+        /// The VIP.
+        vip: std::net::IpAddr,
+        /// Whether the files have the kernel's settings, so that `ip_nonlocal_bind` is known to be off.
+        has_sysctls: bool,
+    },
+    /// A proxy forwards to containers like this one, but nothing connects to it.
+    ServerLeftOut(Id<Unit>),
     /// The line gives the machine of the unit an address that is a VIP.
     MachineAtVip(std::net::IpAddr),
     /// A rule that ends requests before an earlier `use_backend` is read.
@@ -115,4 +122,8 @@ pub struct ServerAddressClaim {
     pub host: crate::source::Spanned<String>,
     /// Its port.
     pub port: super::Fact<i64>,
+    /// The container with this name or address, if there is exactly one.
+    pub container: Option<Id<Unit>>,
+    /// Whether the name stands for several containers.
+    pub has_replicas: bool,
 }

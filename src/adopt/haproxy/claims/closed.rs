@@ -27,7 +27,8 @@ pub(super) fn find(builder: &Builder<'_>, ports: &Ports, destinations: &[Destina
     // A VIP of balancers. Their machines can have other programs, so the port has to resemble one of theirs.
     let at_vip = |to: &Destination| {
         let port = to.port.value;
-        let unit = builder.holder_of(&to.host).filter(|unit| whole.contains(unit) && !ports.unsure.contains(unit))?;
+        let unit =
+            builder.holder_of(&to.host.value).filter(|unit| whole.contains(unit) && !ports.unsure.contains(unit))?;
         let resembles = |listen: &Id<ListenClaim>| {
             let own = system.listens[*listen].port.known();
             // 443 and 8443, or 8080 and 8081, are often two programs.
@@ -37,7 +38,7 @@ pub(super) fn find(builder: &Builder<'_>, ports: &Ports, destinations: &[Destina
         let meant = behind.get(&(unit, port)).copied().filter(|_| AMQP_PORTS.contains(&port)).or_else(similar);
         (!to.is_check && (meant.is_some() || !system.units[unit].on_host_network)).then_some((unit, meant, false))
     };
-    let closed = |to: &Destination| match builder.container_at(to.from, &to.host) {
+    let closed = |to: &Destination| match builder.container_at(to.from, &to.host.value) {
         Some(unit) => whole.contains(&unit).then_some((unit, Some(*system.units[unit].listens.first()?), false)),
         None => at_vip(to),
     };

@@ -6,17 +6,12 @@ use super::settings::Key;
 use super::values::part;
 use crate::adopt::claims::Builder;
 use crate::adopt::claims::closed::Destination;
-use crate::adopt::haproxy::{File, Line};
 use crate::source::Spanned;
 use crate::system::{Id, LookupClaim, Named, Unit};
 
 impl Builder<'_> {
     /// Of every server in these files.
-    pub(super) fn haproxy_destinations(&mut self, unit: Id<Unit>, config: &Config<'_>, files: &[&File]) {
-        // With `init-addr` or `resolvers`, HAProxy can start without the address (tried with 2.2.9).
-        let waits = |line: Line<'_>| line.flag("init-addr").is_some();
-        let mut lines = files.iter().flat_map(|file| file.lines());
-        let all_wait = lines.any(|line| line.keyword() == "default-server" && waits(line));
+    pub(super) fn haproxy_destinations(&mut self, unit: Id<Unit>, config: &Config<'_>) {
         for proxy in config.proxies.iter().filter(|proxy| !proxy.is_unsure()) {
             for server in proxy.servers.iter().filter(|server| !server.options.is_unsure()) {
                 let Some(host) = host(server) else { continue };
@@ -27,12 +22,15 @@ impl Builder<'_> {
                     && own
                 {
                     let name = server.line.word(1).map(|word| word.value().into_owned()).unwrap_or_default();
-                    let host = host.value.clone();
+                    let host = host.clone();
                     self.destinations.push(Destination { from: unit, name, host, port, is_check: true });
                 }
-                let asks_later = server.options.word(Opt::Resolvers).is_some();
-                if !all_wait && !asks_later && !waits(server.line) && is_plain(&host.value) {
-                    self.system.lookups.push(LookupClaim { unit, name: host, again: false, found: Named::Unknown });
+                // With a fallback in `init-addr`, or with `resolvers`, HAProxy can start without the address (tried with 2.2.9).
+                let has_fallback = |methods: &str| methods.split(',').any(|method| !matches!(method, "last" | "libc"));
+                let is_optional = server.options.word(Opt::InitAddr).is_some_and(|word| has_fallback(&word.value()));
+                let again = is_optional || server.options.word(Opt::Resolvers).is_some();
+                if host.value.parse::<std::net::IpAddr>().is_err() {
+                    self.system.lookups.push(LookupClaim { unit, name: host, again, found: Named::Unknown });
                 }
             }
         }
@@ -44,10 +42,4 @@ fn host(server: &Server<'_>) -> Option<Spanned<String>> {
     let word = server.line.word(2).filter(|word| !word.is_dynamic())?;
     let value = word.value();
     Some(part(word, &value, 0, value.rfind(':').unwrap_or(value.len())))
-}
-
-/// Whether this is a host name as people write it, and no placeholder that a script replaces: `WEB_HOST`, `@HOST@`, `$host`.
-fn is_plain(host: &str) -> bool {
-    host.starts_with(|c: char| c.is_ascii_lowercase())
-        && host.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'_'))
 }

@@ -62,7 +62,7 @@ impl<'f> Builder<'f> {
                 let config = Config::read(&files, self.whole);
                 self.haproxy_process(unit, &config);
                 self.haproxy_sections(unit, &config);
-                self.haproxy_destinations(unit, &config, &files);
+                self.haproxy_destinations(unit, &config);
                 self.haproxy_lines(member, unit, &config, releases.of_member(self, member, unit));
                 for file in files {
                     self.haproxy_passwords(file);

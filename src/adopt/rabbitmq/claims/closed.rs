@@ -33,7 +33,7 @@ pub(super) fn find(builder: &Builder<'_>, ports: &Ports, destinations: &[Destina
     // A machine with one broker. Other programs can listen there, but not on the ports of RabbitMQ.
     let at_machine = |to: &Destination| {
         let port = to.port.value;
-        let unit = (*brokers.get(&builder.machine_at(&to.host, &to.name)?)?)?;
+        let unit = (*brokers.get(&builder.machine_at(&to.host.value, &to.name)?)?)?;
         if ports.unsure.contains(&unit) || ports.published.contains_key(&(unit, port)) {
             return None;
         }
@@ -46,7 +46,7 @@ pub(super) fn find(builder: &Builder<'_>, ports: &Ports, destinations: &[Destina
         let own = *system.listens[meant].port.known()?;
         (ports.published.get(&(unit, own)) == Some(&meant)).then_some((unit, Some(meant), false))
     };
-    let closed = |to: &Destination| match builder.container_at(to.from, &to.host) {
+    let closed = |to: &Destination| match builder.container_at(to.from, &to.host.value) {
         Some(unit) => at_broker(unit, to.port.value),
         None => at_machine(to),
     };

@@ -5,9 +5,9 @@ use rustc_hash::FxHashSet;
 use crate::lint::balancers::teams;
 use crate::lint::members::few;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
-use crate::system::Fact;
+use crate::system::{Effect, Fact};
 
-/// Several balancers bind one address that no VIP has: at most one of them can have it.
+/// A container binds an address that it does not have, or several balancers bind one that no VIP has.
 pub const RULE: Rule = Rule {
     name: "bound-address-missing",
     level: Level::Error,
@@ -16,6 +16,20 @@ pub const RULE: Rule = Rule {
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
+    let mut foreign = FxHashSet::default();
+    for line in context.system.lines.values() {
+        let Effect::ForeignBind(ip) = line.effect else { continue };
+        foreign.insert(ip);
+        sink.finding(format!(
+            "`{}` binds {ip}, but its container does not have this address",
+            context.system.units[line.unit].name.value
+        ))
+        .label(line.at, "not an address of the container")
+        .labels(line.others.iter().map(|at| (*at, "has its own addresses, not those of the host".to_owned())))
+        .note("the program does not start (cannot assign requested address), or no client reaches this port")
+        .help_in_files("listen on all addresses; `ports` of the service can choose an address of the host")
+        .emit();
+    }
     let vips = context.system.vrrps.values().flat_map(|claim| &claim.vips);
     if vips.clone().any(|vip| vip.known().is_none()) {
         return;
@@ -23,7 +37,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let vips: FxHashSet<IpAddr> = vips.filter_map(Fact::known).copied().collect();
     for team in teams(context) {
         let Some((first, others)) = team.balancers.split_first() else { continue };
-        for (ip, span) in first.binds.iter().filter(|(ip, _)| !vips.contains(*ip)) {
+        for (ip, span) in first.binds.iter().filter(|(ip, _)| !vips.contains(*ip) && !foreign.contains(*ip)) {
             let also: Vec<_> = others.iter().filter_map(|other| Some((*other.binds.get(ip)?, other.name))).collect();
             if also.is_empty() {
                 continue;

@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use crate::derive::Way;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
-use crate::system::Named;
+use crate::system::{Unreachable, UnreachableClaim};
 
 /// A proxy does not start if it cannot find the address of a server (seen with nginx 1.18 to 1.30: "host not found in upstream"; with
 /// HAProxy 2.2: "could not resolve address").
@@ -23,32 +23,42 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         });
     let lost: BTreeSet<_> = lost.collect();
     let mut seen = BTreeSet::new();
-    for claim in system.lookups.values().filter(|claim| !claim.again) {
-        let (name, unit) = (&claim.name.value, &system.units[claim.unit].name.value);
-        let (message, here, there, help) = match claim.found {
-            Named::Missing(service) => (
-                format!("no container has the name `{name}`, to which `{unit}` connects"),
+    for UnreachableClaim { endpoint, cause } in &system.unreachable {
+        let (name, unit) = (&endpoint.host.value, &system.units[endpoint.from].name);
+        let (message, here, there, help) = match cause {
+            Unreachable::NoName(meant) => (
+                format!("no container has the name `{name}`, to which `{}` connects", unit.value),
                 "no service, container or alias of the project",
-                (service, "looks the name up in its networks"),
-                "write the name of the service, or add this name to its `aliases`",
+                (unit.span, "looks the name up in its networks"),
+                meant
+                    .as_ref()
+                    .map_or_else(|| endpoint.consequence.help.to_owned(), |meant| format!("did you mean `{meant}`?")),
             ),
-            Named::Apart(service) if !lost.contains(&(claim.unit, service)) => (
-                format!("`{unit}` cannot find `{name}`: they share no network"),
+            Unreachable::Apart(other) if !lost.contains(&(endpoint.from, system.units[*other].name.span)) => (
+                format!("`{}` cannot find `{name}`: they share no network", unit.value),
                 "Docker knows this name only on the networks of its container",
-                (service, "is on other networks"),
-                "add a network of the server to `networks` of the proxy",
+                (system.units[*other].name.span, "is on other networks"),
+                "put both services on one network; with `network_mode: host`, write an address and a port of the host"
+                    .to_owned(),
+            ),
+            Unreachable::DesktopOnly => (
+                format!("on a Linux server, `{}` cannot find `{name}`", unit.value),
+                "only Docker Desktop has this name",
+                (unit.span, "has no such entry in `extra_hosts`"),
+                "add `extra_hosts: [\"host.docker.internal:host-gateway\"]` to the service".to_owned(),
             ),
             _ => continue,
         };
-        if !seen.insert((claim.unit, name)) {
+        if !seen.insert((endpoint.from, name)) {
             continue;
         }
-        sink.finding(message)
+        let finding = sink
+            .finding(message)
             .confidence(Confidence::Likely)
-            .label(claim.name.span, here)
+            .label(endpoint.host.span, here)
             .label(there.0, there.1)
-            .note("the proxy does not start (host not found), and Docker restarts it again and again")
-            .help_in_files(help)
-            .emit();
+            .consequence(endpoint.consequence)
+            .help_in_files(help);
+        if matches!(cause, Unreachable::DesktopOnly) { finding.level(Level::Advice) } else { finding }.emit();
     }
 }

@@ -15,6 +15,7 @@ mod mode_mismatch;
 mod only_backups;
 mod outer_timeout_shorter;
 mod port_missing_on_balancer;
+mod port_not_published;
 mod proxy_protocol_mismatch;
 mod redirect_loop;
 mod role_unchecked;
@@ -30,6 +31,7 @@ mod single_server;
 mod source_behind_proxy;
 mod timeout_below_heartbeat;
 mod timeout_zero;
+mod vip_bound_on_backup;
 
 pub(super) const RULES: &[super::Rule] = &[
     balance_for_long_connections::RULE,
@@ -47,6 +49,7 @@ pub(super) const RULES: &[super::Rule] = &[
     only_backups::RULE,
     outer_timeout_shorter::RULE,
     port_missing_on_balancer::RULE,
+    port_not_published::RULE,
     proxy_protocol_mismatch::RULE,
     redirect_loop::RULE,
     role_unchecked::RULE,
@@ -62,4 +65,5 @@ pub(super) const RULES: &[super::Rule] = &[
     source_behind_proxy::RULE,
     timeout_below_heartbeat::RULE,
     timeout_zero::RULE,
+    vip_bound_on_backup::RULE,
 ];

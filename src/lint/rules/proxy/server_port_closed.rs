@@ -2,7 +2,7 @@ use rustc_hash::FxHashSet;
 
 use crate::lint::proxies::program;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
-use crate::system::{Effect, Host, Id, Program, System, Unit};
+use crate::system::{Host, Id, PortEvidence, Program, System, Unit, Unreachable, UnreachableClaim};
 
 /// A server of a proxy, or a check of keepalived, with a port on which its member does not listen.
 pub const RULE: Rule = Rule {
@@ -14,28 +14,28 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     tracked(context.system, sink);
-    for line in context.system.lines.values() {
-        let Effect::PortClosed { by, port, instead, published, check } = line.effect else { continue };
-        let name = &context.system.units[by].name;
-        let open = instead.map_or_else(String::new, |instead| format!(", but on {instead}"));
-        let help = match (instead, program(context.system, by)) {
-            (Some(instead), _) => format!("write port {instead}"),
+    for UnreachableClaim { endpoint, cause } in &context.system.unreachable {
+        let (Unreachable::PortClosed { by, instead, evidence }, Some(port)) = (cause, endpoint.port) else { continue };
+        let name = &context.system.units[*by].name.value;
+        let open = instead.map_or_else(String::new, |instead| format!(", but on {}", instead.value));
+        let help = match (instead, program(context.system, *by)) {
+            (Some(instead), _) => format!("write port {}", instead.value),
             (None, Program::Rabbitmq) => "write a port that it opens, or enable the plugin for this one".to_owned(),
             (None, _) => "write a port that it opens".to_owned(),
         };
-        sink.finding(format!("`{}` does not listen on port {port}{open}", name.value))
+        let (verb, here, there) = match evidence {
+            PortEvidence::Configuration => ("does not", "closed", format!("`{name}` listens here")),
+            PortEvidence::Published => ("does not", "only the host has this port", format!("`{name}` listens here")),
+            PortEvidence::Declaration => ("probably does not", "no file gives it this port", "another port".to_owned()),
+        };
+        let finding = sink
+            .finding(format!("`{name}` {verb} listen on port {}{open}", port.value))
             .confidence(Confidence::Likely)
-            .label(line.at, if published { "only the host has this port" } else { "closed" })
-            .labels(line.others.iter().map(|span| (*span, format!("`{}` listens here", name.value))))
-            .note(if check {
-                "every check fails: HAProxy marks the server as down, although it is healthy"
-            } else if published {
-                "every connection is refused: a published port exists on the host, not between containers"
-            } else {
-                "every connection is refused, although the server is healthy"
-            })
-            .help_in_files(help)
-            .emit();
+            .label(if port.span.is_some() { port.span } else { endpoint.host.span }, here)
+            .labels(instead.map(|instead| (instead.span, there)))
+            .consequence(endpoint.consequence)
+            .help_in_files(help);
+        if *evidence == PortEvidence::Declaration { finding.level(Level::Warning) } else { finding }.emit();
     }
 }
 
@@ -51,6 +51,13 @@ fn tracked(system: &System, sink: &mut Sink) {
             known.remove(&listen.unit);
         }
     }
+    // These have a finding as endpoints.
+    open.extend(
+        system
+            .unreachable
+            .iter()
+            .filter_map(|claim| Some((system.units[claim.endpoint.from].host, claim.endpoint.port?.value))),
+    );
     let mut seen = FxHashSet::default();
     for claim in system.vrrps.values().filter(|claim| program(system, claim.unit) == Program::Haproxy) {
         let (unit, Some(check)) = (&system.units[claim.unit], &claim.check) else { continue };

@@ -1,11 +1,10 @@
 use std::collections::BTreeMap;
-use std::net::IpAddr;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::members::few;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
-use crate::system::{ForwardClaim, Id, ServerAddressClaim, Unit};
+use crate::system::{Id, ServerAddressClaim, Unit};
 
 /// Two servers of one port with the same address: usually a copied line.
 pub const RULE: Rule = Rule {
@@ -17,12 +16,17 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let mut first: FxHashMap<(Id<ForwardClaim>, IpAddr, i64), &ServerAddressClaim> = FxHashMap::default();
+    // With DNS at run time, each line with one name gets another of its addresses.
+    let later: FxHashSet<_> =
+        system.lookups.values().filter(|claim| claim.again).map(|claim| claim.name.span).collect();
+    let mut first = FxHashMap::default();
     // One habit of a file is one finding.
     let mut found: BTreeMap<Id<Unit>, Vec<(&ServerAddressClaim, &ServerAddressClaim)>> = BTreeMap::new();
     for server in system.server_addresses.values() {
-        let (Ok(ip), Some(port)) = (server.host.value.parse::<IpAddr>(), server.port.known()) else { continue };
-        let Some(before) = first.insert((server.forward, ip, *port), server) else { continue };
+        let may_differ = server.has_replicas || server.container.is_none() && later.contains(&server.host.span);
+        let Some(port) = server.port.known().filter(|_| !may_differ) else { continue };
+        let host = server.container.ok_or_else(|| server.host.value.to_ascii_lowercase());
+        let Some(before) = first.insert((server.forward, host, *port), server) else { continue };
         // One line for several servers.
         if before.host.span != server.host.span {
             found.entry(system.forwards[server.forward].unit).or_default().push((server, before));

@@ -5,7 +5,7 @@ use crate::lint::members::VipWords;
 use crate::lint::proxies::is_amqp;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
-use crate::system::{Component, ForwardClaim, Id, System, Unit};
+use crate::system::{Component, Effect, ForwardClaim, Id, System, Unit};
 use crate::values::NodeKind;
 
 /// Balancers that share a VIP forward the same port to different servers or in different ways, or all lack a broker.
@@ -21,6 +21,7 @@ type Side<'t, 'a> = (&'t Balancer<'a>, &'t Forwarded);
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     forgotten(context.system, sink);
+    left_out(context.system, sink);
     for team in teams(context) {
         let Some((first, others)) = team.balancers.split_first() else { continue };
         for (port, here) in &first.forwards {
@@ -120,6 +121,21 @@ fn forgotten(system: &System, sink: &mut Sink) {
             .label(broker.span, "no balancer forwards to this one")
             .note("this broker gets no clients, also while others are down")
             .help_in_files(format!("add a server for `{}`", broker.value))
+            .emit();
+    }
+}
+
+/// The same for other containers.
+fn left_out(system: &System, sink: &mut Sink) {
+    for line in system.lines.values() {
+        let Effect::ServerLeftOut(unit) = line.effect else { continue };
+        let (proxy, name) = (&system.units[line.unit].name.value, &system.units[unit].name);
+        sink.finding(format!("`{proxy}` forwards to containers like `{}`, but not to this one", name.value))
+            .confidence(Confidence::Likely)
+            .label(line.at, "the last of its servers")
+            .label(name.span, "nothing connects to this one")
+            .note("this container gets no clients, also while others are down")
+            .help_in_files(format!("add a server for `{}`", name.value))
             .emit();
     }
 }

@@ -1,0 +1,26 @@
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::system::Effect;
+
+/// A port of a proxy that Compose leaves out, although it publishes others.
+pub const RULE: Rule = Rule {
+    name: "port-not-published",
+    level: Level::Advice,
+    page: include_str!("../../../../docs/rules/port-not-published.md"),
+    check: Check::Files(check),
+};
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    for line in context.system.lines.values() {
+        let Effect::NotPublished(port) = line.effect else { continue };
+        let name = &context.system.units[line.unit].name.value;
+        sink.finding(format!("`{name}` listens on port {port}, which Docker does not publish"))
+            .confidence(Confidence::Likely)
+            .label(line.at, "no file connects to this port")
+            .labels(line.others.iter().map(|at| (*at, "only other ports are published".to_owned())))
+            .note("only containers of its networks can connect to it")
+            .help_in_files(format!(
+                "add `\"{port}:{port}\"` to `ports`, or `\"127.0.0.1:{port}:{port}\"` for the host alone"
+            ))
+            .emit();
+    }
+}
