@@ -1,7 +1,9 @@
 //! `hacc lint` and `hacc explain` as processes: every format, every flag, every exit code.
 
 mod adopted;
+mod adoption;
 mod allow;
+mod endpoints;
 mod explain;
 mod fix;
 mod flags;

@@ -34,11 +34,7 @@ fn a_folder_is_one_cluster_in_every_format() {
             let said = folder.lint(&[arguments, &ONLY, &["--format", format]].concat());
             assert_eq!(said.code, Some(1), "{arguments:?} {format}: {said:?}");
             assert!(said.out.contains("vrid-mismatch") && said.out.contains("lb2/keepalived.conf"), "{}", said.out);
-            assert!(
-                said.err.contains("hacc: read 2 files as one cluster, and could read all 26 lines"),
-                "{}",
-                said.err
-            );
+            assert!(said.err.contains("hacc: read 2 files; `--explain-inputs` lists them"), "{}", said.err);
             assert!(!format!("{}{}", said.out, said.err).contains(SECRET), "{format}");
         }
     }

@@ -1,0 +1,133 @@
+//! `hacc lint` in a repository that already has findings, templates and other programs.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use crate::common::folder::{Folder, WARNS, WRONG};
+
+const PROXY: &str = "defaults\n    mode http\n    timeout connect 5s\n    timeout client 30s\n    timeout server 30s\n\
+                     listen web\n    bind :80\n    server a 10.0.0.1:8000 check\n    server b 10.0.0.2:8000 check\n";
+const TEMPLATE: (&str, &str) = (
+    "roles/vip/templates/keepalived.conf.j2",
+    "vrrp_instance entry {\n    interface eth0\n    virtual_router_id {{ vrid }}\n}\n",
+);
+const UPDATE: [&str; 4] = [".", "--baseline", "known.json", "--update-baseline"];
+const CHECK: [&str; 5] = [".", "--baseline", "known.json", "--format", "concise"];
+
+fn repeated() -> String {
+    PROXY.replace("10.0.0.2", "10.0.0.1")
+}
+
+fn report(folder: &Folder, arguments: &[&str]) -> Value {
+    serde_json::from_str(&folder.lint(&[arguments, &["--format", "json"]].concat()).out).unwrap()
+}
+
+#[test]
+fn only_findings_outside_of_the_baseline_fail() {
+    let folder = Folder::new(&[("lb1/haproxy.cfg", &repeated()), ("lb2/haproxy.cfg", PROXY)]);
+    assert_eq!(folder.lint(&["."]).code, Some(1));
+    assert_eq!(folder.lint(&UPDATE).code, Some(0));
+    fs::write(folder.path("lb1/haproxy.cfg"), format!("# The lines move.\n{}", repeated())).unwrap();
+    assert_eq!(report(&folder, &CHECK[..3])["summary"]["baseline"], 1);
+    let below = folder.command(&["lint", "..", "--baseline", "../known.json"]).current_dir(folder.path("lb2")).output();
+    assert_eq!(below.unwrap().status.code(), Some(0));
+
+    fs::write(folder.path("lb2/haproxy.cfg"), repeated()).unwrap();
+    let said = folder.lint(&CHECK);
+    assert_eq!(said.code, Some(1));
+    let expected = "lb2/haproxy.cfg:9:14: warning[server-repeated] two servers have the address 10.0.0.1:8000\n1 warning (1 in the baseline";
+    assert!(said.out.starts_with(expected), "{said:?}");
+
+    fs::write(folder.path("lb1/haproxy.cfg"), PROXY).unwrap();
+    assert!(folder.lint(&CHECK).err.contains("match no finding: 1;"));
+}
+
+#[test]
+fn a_baseline_replaces_no_other_file_and_hides_no_error() {
+    let folder = Folder::new(&[("haproxy.cfg", &repeated()), ("topo.kdl", WARNS)]);
+    assert!(folder.lint(&CHECK).err.contains("it does not exist"));
+    for (text, cause, is_replaced) in [
+        ("{\"name\": \"shop\"}", "another kind of file", false),
+        ("{\"hacc_baseline\": 2}", "it has format 2", false),
+        ("{\"hacc_baseline\": 1,\n<<<<<<< HEAD\n", "line 2 is damaged", true),
+    ] {
+        fs::write(folder.path("known.json"), text).unwrap();
+        let said = folder.lint(&CHECK);
+        assert!(said.code == Some(2) && said.err.contains(cause), "{said:?}");
+        folder.lint(&UPDATE);
+        assert_eq!(fs::read_to_string(folder.path("known.json")).unwrap() != text, is_replaced);
+    }
+    assert_eq!(folder.lint(&UPDATE[1..]).code, Some(0));
+    let recorded = fs::read_to_string(folder.path("known.json")).unwrap();
+    assert!(recorded.contains("public-subnet"), "{recorded}");
+    fs::write(folder.path("topo.kdl"), WRONG).unwrap();
+    assert_eq!(folder.lint(&UPDATE[1..]).code, Some(2));
+    assert_eq!(fs::read_to_string(folder.path("known.json")).unwrap(), recorded);
+}
+
+#[test]
+fn a_cause_that_repeats_is_one_finding_with_all_places() {
+    let folder = Folder::new(&[("lb1/haproxy.cfg", &repeated()), ("lb2/haproxy.cfg", &repeated())]);
+    let report = report(&folder, &["."]);
+    let [finding] = report["diagnostics"].as_array().unwrap().as_slice() else { panic!("{report}") };
+    assert_eq!(finding["message"], "two servers have the address 10.0.0.1:8000 (and 1 more like it)");
+    let places = finding["labels"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|at| format!("{}:{}", at["path"].as_str().unwrap(), at["line"]));
+    assert_eq!(
+        places.collect::<Vec<_>>(),
+        ["lb1/haproxy.cfg:9", "lb1/haproxy.cfg:8", "lb2/haproxy.cfg:9", "lb2/haproxy.cfg:8"]
+    );
+}
+
+#[test]
+fn excluded_paths_are_not_checked() {
+    let folder = Folder::new(&[("lb/haproxy.cfg", PROXY), ("sites/paris/edge.cfg", &repeated())]);
+    for (pattern, code) in
+        [("paris", 0), ("sites/", 0), ("./sites", 0), ("edge.*", 0), ("**/paris/*.cfg", 0), ("/paris", 1), ("[", 2)]
+    {
+        assert_eq!(folder.lint(&[".", "--exclude", pattern]).code, Some(code), "{pattern}");
+    }
+}
+
+#[test]
+fn what_was_not_checked_is_named_last_and_fails_on_request() {
+    let sentinel = ("cache/sentinel.conf", "port 26379\nsentinel monitor main 10.0.0.5 6379 2\n");
+    let folder = Folder::new(&[("lb/haproxy.cfg", PROXY), TEMPLATE, sentinel]);
+    for format in ["text", "concise", "github"] {
+        let said = folder.lint(&[".", "--format", format]);
+        let last = said.out.lines().last().unwrap();
+        assert!(
+            said.code == Some(0) && ["not checked: ", TEMPLATE.0, sentinel.0].iter().all(|part| last.contains(part)),
+            "{said:?}"
+        );
+    }
+    assert!(folder.lint(&[".", "--format", "sarif"]).out.contains(TEMPLATE.0));
+    assert!(folder.lint(&[".", "--quiet"]).err.contains(TEMPLATE.0));
+    assert_eq!(
+        report(&folder, &["."])["unchecked"][1],
+        json!({"path": TEMPLATE.0, "reason": "template", "program": "keepalived"})
+    );
+    for (arguments, code) in [
+        (&["--fail-on-unchecked", "."][..], 1),
+        (&["--fail-on-unchecked=ignored,template", "."], 1),
+        (&["--fail-on-unchecked=ignored", "."], 0),
+        (&["--fail-on-unchecked", "--exclude", "roles", "--exclude", "cache"], 0),
+    ] {
+        assert_eq!(folder.lint(arguments).code, Some(code), "{arguments:?}");
+    }
+}
+
+#[test]
+fn templates_alone_are_never_without_findings() {
+    let folder = Folder::new(&[TEMPLATE]);
+    assert_eq!(folder.lint(&["."]).code, Some(2));
+    let report = report(&folder, &["."]);
+    assert_eq!(
+        (&report["diagnostics"][0]["code"], &report["unchecked"][0]["path"]),
+        (&json!("nothing-checked"), &json!(TEMPLATE.0))
+    );
+}
