@@ -46,7 +46,7 @@ impl<'f> Builder<'f> {
         endpoints.extend(clients::endpoints(self));
         let (hosts, listeners) = (Hosts::of(self), Listeners::of(self, &endpoints));
         let mut found = self.failed_lookups(&hosts);
-        found.extend(self.loops());
+        found.extend(self.forwarding_loops());
         let mut unanswered = Vec::new();
         for (n, endpoint) in endpoints.iter().enumerate() {
             let Endpoint { from, host, .. } = endpoint;
@@ -93,7 +93,7 @@ impl<'f> Builder<'f> {
     }
 
     /// Servers that are the port which forwards to them.
-    fn loops(&self) -> Vec<UnreachableClaim> {
+    fn forwarding_loops(&self) -> Vec<UnreachableClaim> {
         let system = &self.system;
         // nginx can choose another `server` block for the second request.
         let direct = system
