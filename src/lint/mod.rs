@@ -18,6 +18,7 @@ pub mod examples;
 mod finding;
 pub mod fix;
 mod guarded;
+mod haproxy;
 mod images;
 mod keepalived;
 mod keys;

@@ -24,3 +24,15 @@ pub const ADOPTED_FILES: usize = 60_000;
 
 /// Bytes of all of them together: 256 MiB.
 pub const ADOPTED_TEXT: usize = 256 << 20;
+
+/// [Words](words) of one of them: 150,000 servers of a proxy. Memory grows with the words of a file, not with its bytes.
+pub const WORDS: usize = 1_000_000;
+
+/// Words of all of them together.
+pub const ADOPTED_WORDS: usize = 8_000_000;
+
+/// The words of a text in any format: white space and the signs that end a value or begin a block separate them.
+pub fn words(text: &str) -> usize {
+    let separates = |byte: &u8| matches!(byte, b' ' | b'\t' | b'\n' | b'\r' | b',' | b';' | b'{' | b'[' | b'|' | b'&');
+    text.as_bytes().split(separates).filter(|word| !word.is_empty()).count()
+}

@@ -147,6 +147,8 @@ pub(super) struct Builder<'f> {
     pub endpoints: Vec<Endpoint>,
     /// Units whose main program listens on no other ports than the claimed ones: all of its configuration was read.
     pub all_ports_known: FxHashSet<Id<Unit>>,
+    /// Bound addresses that the machine need not have.
+    pub transparent: FxHashSet<Span>,
 }
 
 impl<'f> Builder<'f> {
@@ -181,6 +183,7 @@ impl<'f> Builder<'f> {
             destinations: Vec::new(),
             endpoints: Vec::new(),
             all_ports_known: FxHashSet::default(),
+            transparent: FxHashSet::default(),
         }
     }
 

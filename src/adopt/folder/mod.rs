@@ -17,6 +17,7 @@ mod own;
 mod projects;
 mod recognise;
 mod signatures;
+mod size;
 mod survey;
 #[cfg(test)]
 mod tests;
@@ -214,13 +215,17 @@ impl Folder {
     fn parsed(&self, world: &dyn World, survey: &Survey, map: &[Mapping], sources: &mut SourceMap) -> Self {
         let (skipped, errors) = (self.skipped.clone(), self.errors.clone());
         let mut folder = Self { skipped, errors, nonlocal_bind: survey.hints.nonlocal_bind, ..Self::default() };
+        let mut words = 0;
         for (path, decision) in &survey.files {
-            match decision.clone() {
+            match decision.clone().and_then(|read| size::admit(&read.2.0, &mut words).map(|()| read)) {
                 Ok((kind, why, text)) => {
                     let user = map::said(map, path, |mapping| mapping.user.clone());
                     folder.add(path.clone(), (kind, why, user), text, sources);
                 }
-                Err((why, failed)) => folder.skipped.push(Skipped { path: path.clone(), why, failed }),
+                Err((why, failed)) => {
+                    folder.errors.extend(size::error(path, &why).filter(|_| failed));
+                    folder.skipped.push(Skipped { path: path.clone(), why, failed });
+                }
             }
         }
         folder.skipped.sort_by(|a, b| a.path.cmp(&b.path));
@@ -284,7 +289,7 @@ fn is_template(problem: &Diagnostic) -> bool {
 fn text(world: &dyn World, path: &Utf8Path) -> Result<Text, (String, bool)> {
     let bytes = world.start(path, TEXT + 1).map_err(|error| (error.to_string(), true))?;
     if bytes.len() > TEXT {
-        return Err((format!("it is larger than {} MiB, the most that is read", TEXT >> 20), true));
+        return Err((format!("it is larger than {} MiB, {}", TEXT >> 20, size::AT_MOST), true));
     }
     // Binary files are for other programs.
     Encoding::decode_with_others(bytes).map_err(|found| (found.to_string(), false))

@@ -1,7 +1,7 @@
 //! HAProxy configurations (`haproxy.cfg`): text to sections and lines, every part with its span.
 //!
 //! [`read`] splits a text into words as HAProxy 3.4 does (`parse_cfg` in `src/cfgparse.c`, `parse_line` in `src/tools.c`). It knows the
-//! names of the sections, and no other keyword. HAProxy has no `include` and does not join lines.
+//! names of the sections; `grammar` checks the rest. HAProxy has no `include` and does not join lines.
 //!
 //! `.if` and its branches may begin and end anywhere, also around the start of a section. So sections and branches are two independent
 //! ways to group the same lines: see [`Line::branch`].
@@ -11,7 +11,9 @@
 mod adapter;
 mod branch;
 mod claims;
+mod faults;
 mod file;
+mod grammar;
 mod line;
 mod reader;
 mod refused;

@@ -9,7 +9,7 @@ use crate::diagnostic::Diagnostic;
 use crate::source::Span;
 
 /// What follows from almost every error here.
-const EFFECT: &str = "HAProxy does not start with this file, and a reload keeps the old configuration";
+pub(super) const EFFECT: &str = "HAProxy does not start with this file, and a reload keeps the old configuration";
 
 impl Reader<'_> {
     pub(super) fn unclosed_quote(&mut self, at: usize) {
@@ -63,6 +63,9 @@ impl Reader<'_> {
         }
         let (span, word) = (self.span_of(first), self.word_at(first).to_owned());
         self.problems.push(|| {
+            if let Some((message, help)) = super::grammar::pasted(&word) {
+                return error(message).label(span, "here").note(EFFECT).help(help);
+            }
             error(format!("`{}` is not in a section", clip(&word)))
                 .label(span, "no section begins before this line")
                 .note(EFFECT)

@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 
+use super::config::Config;
 use super::values::part;
 use crate::adopt::haproxy::Line;
 use crate::source::{Span, Spanned};
@@ -77,6 +78,24 @@ pub(in crate::adopt::haproxy) fn ports<'a>(lines: &[Line<'a>]) -> Vec<Port<'a>> 
         None => true,
     });
     ports
+}
+
+/// Whether [`ports`] finds every port of a configuration.
+pub(super) fn are_all_known(config: &Config<'_>) -> bool {
+    let is_plain = |line: &Line<'_>| {
+        line.word(addresses_at(*line))
+            .is_some_and(|word| !word.raw().contains(['$', '@']) && word.raw().contains([':', '/']))
+    };
+    let is_remote = |line: Line<'_>| {
+        line.starts_with(&["stats", "socket"]) && line.word(2).is_some_and(|word| word.raw().contains([':', '$']))
+    };
+    config.complete
+        && config.proxies.iter().any(|proxy| !proxy.binds.is_empty())
+        && config.proxies.iter().all(|proxy| {
+            proxy.binds.iter().all(is_plain) && ports(&proxy.binds).iter().all(|port| port.number.known().is_some())
+        })
+        && !config.global_lines().any(is_remote)
+        && !config.sections().any(|section| matches!(section.keyword(), "log-forward" | "peers" | "program" | "udp-lb"))
 }
 
 /// The number of the word with the addresses: in the first line of a section, its name comes before them.

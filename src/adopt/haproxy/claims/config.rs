@@ -3,9 +3,11 @@
 use rustc_hash::FxHashMap;
 
 use super::options::{Opt, Options};
-use super::settings::Settings;
+use super::settings::{Key, Settings};
 use crate::adopt::haproxy::{File, Line, Section, Word};
 use crate::adopt::template::has_placeholder;
+use crate::source::Span;
+use crate::values::Mode;
 
 /// A `listen`, `frontend` or `backend`.
 #[derive(Debug)]
@@ -35,6 +37,8 @@ pub(in crate::adopt::haproxy) struct Server<'a> {
 /// A whole configuration.
 #[derive(Debug, Default)]
 pub(in crate::adopt::haproxy) struct Config<'a> {
+    pub files: Vec<&'a File>,
+    pub defaults: Vec<Section<'a>>,
     pub globals: Vec<Section<'a>>,
     /// `errorfile`, of all sections.
     pub errors: Vec<Line<'a>>,
@@ -43,10 +47,10 @@ pub(in crate::adopt::haproxy) struct Config<'a> {
     pub backends: FxHashMap<String, usize>,
     /// Whether every section exists in any case, and no other one.
     pub complete: bool,
-    /// Whether it has a `global` or `defaults`: else it is a part of another configuration.
-    pub is_main: bool,
-    /// Whether it has a timeout anywhere: which `defaults` apply is not certain if files are read in another order.
-    pub has_timeouts: bool,
+    /// Whether hacc has read and understood all of it. Without a `global` or `defaults`, it is a part of another configuration.
+    pub is_closed: bool,
+    /// Whether other `defaults` may apply: the order of several files is not certain, and HAProxy may skip a branch of an `.if`.
+    has_unsure_defaults: bool,
 }
 
 /// The number of the word with the address, in a `server` or a `server-template`.
@@ -63,19 +67,20 @@ impl<'a> Config<'a> {
     /// Reads files in the order in which HAProxy does. `defaults` apply to later files too (`last_defproxy` in `src/cfgparse.c`).
     /// With `whole`, a `server-template` counts as one server.
     pub fn read(files: &[&'a File], whole: bool) -> Self {
-        let mut config = Self { complete: true, ..Self::default() };
+        let mut config = Self { files: files.to_vec(), complete: true, ..Self::default() };
         let mut named: FxHashMap<String, Settings<'a>> = FxHashMap::default();
         let mut last = Settings::default();
         for section in files.iter().flat_map(|file| file.sections()) {
             let from = section.from().map(|name| named.get(name.value().as_ref()).copied().unwrap_or_default());
-            config.is_main |= matches!(section.keyword(), "global" | "defaults");
-            // Before 2.1, also `contimeout`, `clitimeout` and `srvtimeout`.
-            config.has_timeouts |= section.lines().any(|line| line.keyword().ends_with("timeout"));
+            config.is_closed |= matches!(section.keyword(), "global" | "defaults");
             config.errors.extend(section.lines_of(&["errorfile"]));
             match section.keyword() {
                 "global" => config.globals.push(section),
                 // Without `from`, everything that an earlier one set is forgotten.
                 "defaults" => {
+                    let is_first = config.defaults.is_empty() && config.proxies.is_empty();
+                    config.has_unsure_defaults |= (files.len() > 1 && !is_first) || section.header().branch().is_some();
+                    config.defaults.push(section);
                     last = from.unwrap_or_default().with(section);
                     if let Some(name) = section.name() {
                         named.insert(name.value().into_owned(), last);
@@ -92,6 +97,47 @@ impl<'a> Config<'a> {
             }
         }
         config
+    }
+
+    pub fn sections(&self) -> impl Iterator<Item = Section<'a>> {
+        self.files.iter().copied().flat_map(File::sections)
+    }
+
+    pub fn global_lines(&self) -> impl Iterator<Item = Line<'a>> {
+        self.globals.iter().flat_map(|global| global.lines())
+    }
+
+    /// The first argument of a global setting.
+    pub fn global(&self, name: &str) -> Option<Word<'a>> {
+        self.global_lines().filter(|line| line.keyword() == name).last()?.word(1)
+    }
+
+    /// Whether a setting that a section neither has nor inherits is certainly not set.
+    pub const fn knows_defaults(&self) -> bool {
+        self.is_closed && self.complete && !self.has_unsure_defaults
+    }
+
+    /// The sections that HAProxy certainly runs.
+    pub fn active(&self) -> impl Iterator<Item = &Proxy<'a>> {
+        self.proxies.iter().filter(|proxy| !proxy.is_unsure() && proxy.section.last_of(&["disabled"]).is_none())
+    }
+
+    pub fn backend(&self, name: Word<'_>) -> Option<&Proxy<'a>> {
+        self.backends.get(name.value().as_ref()).map(|n| &self.proxies[*n]).filter(|back| !back.is_unsure())
+    }
+
+    /// The backends that a section certainly names, each with that word.
+    pub fn routes<'c>(&'c self, front: &'c Proxy<'a>) -> impl Iterator<Item = (Word<'a>, &'c Proxy<'a>)> {
+        let last = front.settings.word(Key::Backend, 1).filter(|(line, _)| front.owns(*line) || self.knows_defaults());
+        let lines = front.uses.iter().copied().chain(last);
+        let lines = lines.filter(move |(line, _)| line.branch().is_none() && front.section.keyword() != "backend");
+        lines.filter_map(move |(_, name)| Some((name, self.backend(name)?)))
+    }
+
+    /// The mode of a section, if it is certain.
+    pub fn mode(&self, proxy: &Proxy<'_>) -> Option<Mode> {
+        let is_sure = self.knows_defaults() || proxy.settings.line(Key::Mode).is_some_and(|line| proxy.owns(line));
+        proxy.settings.value_or(Key::Mode, Mode::Tcp, super::forwards::mode).known().copied().filter(|_| is_sure)
     }
 }
 
@@ -135,12 +181,27 @@ impl<'a> Proxy<'a> {
     }
 
     /// Its name, with its place.
-    pub fn name(&self) -> (String, crate::source::Span) {
+    pub fn name(&self) -> (String, Span) {
         let header = self.section.header();
         match self.section.name() {
             Some(name) => (name.value().into_owned(), name.span()),
             None => (self.section.keyword().to_owned(), header.span()),
         }
+    }
+
+    /// Whether a line is in the section itself, and not inherited.
+    pub fn owns(&self, line: Line<'_>) -> bool {
+        line.section().is_some_and(|section| section.header().span() == self.section.header().span())
+    }
+
+    /// The line that sets its mode, or its first one.
+    pub fn mode_place(&self) -> Span {
+        self.settings.line(Key::Mode).unwrap_or(self.section.header()).span()
+    }
+
+    /// Its servers of which all options are known.
+    pub fn sure_servers(&self) -> impl Iterator<Item = &Server<'a>> {
+        self.servers.iter().filter(|server| !server.options.is_unsure() && !server.options.has_unknown)
     }
 
     /// Whether HAProxy may ignore the whole section.

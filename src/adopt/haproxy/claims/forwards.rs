@@ -80,6 +80,7 @@ impl Builder<'_> {
         {
             fact.value = Value::unresolved(number.to_string());
         }
+        self.transparent.extend(port.line.flag("transparent").and(port.address).map(|address| address.span));
         self.listen(ListenClaim {
             unit,
             name: name.to_owned(),
@@ -149,12 +150,15 @@ impl Builder<'_> {
             server: back.settings.timeout(Key::Server),
             idle: back.settings.timeout(Key::Tunnel),
         };
+        // A backend in `mode http` reads requests behind any frontend.
+        let [own, behind] = [front, back].map(|proxy| proxy.settings.value_or(Key::Mode, Mode::Tcp, mode));
+        let is_upgraded = !self.whole && own.known() == Some(&Mode::Tcp) && behind.known() == Some(&Mode::Http);
         let proxy = self.system.proxies.push(ProxyClaim {
             redirect: None,
             unit,
             listen,
             forward,
-            mode: front.settings.value_or(Key::Mode, Mode::Tcp, mode),
+            mode: if is_upgraded { behind } else { own },
             balance: back.settings.value(Key::Balance, |text| Some(text.to_owned())).unwrap_or_else(Fact::absent),
             maxconn: limit(front.settings.value(Key::Maxconn, |text| text.parse().ok())),
             accept_proxy: accept_proxy(front, port),
@@ -213,7 +217,7 @@ fn is_own(proxy: &Proxy<'_>, word: Word<'_>) -> bool {
     proxy.section.lines_of(&["default_backend"]).any(|line| line.word(1).is_some_and(|own| own.span() == word.span()))
 }
 
-fn mode(text: &str) -> Option<Mode> {
+pub(super) fn mode(text: &str) -> Option<Mode> {
     match text {
         "tcp" => Some(Mode::Tcp),
         "http" => Some(Mode::Http),

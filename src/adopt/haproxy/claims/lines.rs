@@ -6,33 +6,14 @@ use super::settings::Key;
 use super::values::milliseconds;
 use crate::adopt::claims::Builder;
 use crate::adopt::compose::{Service, Text};
+use crate::adopt::haproxy::grammar::{Keyword, keyword};
 use crate::adopt::haproxy::{Line, Word};
 use crate::adopt::machines::Member;
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
-use crate::system::{Effect, Happens, Id, LineClaim, ProblemClaim, Unit};
+use crate::system::line::haproxy::HaproxyEffect;
+use crate::system::{Effect, Happens, ProblemClaim};
 use crate::values::Version;
-
-/// Settings that a `frontend` cannot have (`warnifnotcap` in `src/cfgparse-listen.c`, and `src/proxy.c` for timeouts).
-const OF_SERVERS: [(&str, &str); 13] = [
-    ("balance", ""),
-    ("default-server", ""),
-    ("fullconn", ""),
-    ("http-check", ""),
-    ("option", "httpchk"),
-    ("option", "redispatch"),
-    ("option", "tcp-check"),
-    ("retries", ""),
-    ("timeout", "check"),
-    ("timeout", "connect"),
-    ("timeout", "queue"),
-    ("timeout", "server"),
-    ("timeout", "tunnel"),
-];
-
-/// Settings that a `backend` cannot have.
-const OF_PORTS: [(&str, &str); 5] =
-    [("bind", ""), ("default_backend", ""), ("maxconn", ""), ("timeout", "client"), ("use_backend", "")];
 
 /// HAProxy itself warns of a time below this number of milliseconds that has no unit.
 const SUSPICIOUS: u64 = 100;
@@ -40,22 +21,24 @@ const SUSPICIOUS: u64 = 100;
 /// Milliseconds below which a client is disconnected between two requests, or while it types its password.
 const SHORTEST: u64 = 1_000;
 
+/// Milliseconds that a busy server may need to accept a connection, even in a local network.
+const ROUND_TRIP: u64 = 10;
+
 /// Actions of `http-request` after which no other rule is read.
 const FINAL: [&str; 7] = ["auth", "deny", "redirect", "reject", "return", "silent-drop", "tarpit"];
 
 impl<'f> Builder<'f> {
-    /// What single lines do.
+    /// What single lines do. `is_all`: whether the command of the container names only these files.
     pub(super) fn haproxy_lines(
         &mut self,
         member: &'f Member,
-        unit: Id<Unit>,
         config: &Config<'_>,
-        release: Option<Version>,
+        (release, is_all): (Option<Version>, Option<bool>),
+        found: &mut Vec<Found>,
     ) {
-        let mut found = Vec::new();
         let service = member.service.and_then(|(project, n)| self.folder.projects.get(project)?.model.services.get(n));
         if let Some(service) = service {
-            in_container(service, config, release, &mut found);
+            in_container(service, config, release, found);
         }
         for proxy in config.proxies.iter().filter(|proxy| !proxy.is_unsure()) {
             if let Some(address) =
@@ -63,20 +46,17 @@ impl<'f> Builder<'f> {
             {
                 self.address_in_header(address.span(), release);
             }
-            misplaced(proxy, &mut found);
-            without_unit(proxy, &mut found);
-            unchecked(proxy, &mut found);
-            too_late(proxy, &mut found);
-            keeps_sessions(proxy, &mut found);
-            if config.complete {
-                no_backend(config, proxy, &mut found);
+            misplaced(proxy, found);
+            without_unit(proxy, found);
+            unchecked(proxy, found);
+            too_late(proxy, found);
+            keeps_sessions(proxy, found);
+            if config.complete && is_all.unwrap_or(!config.backends.is_empty()) {
+                no_backend(config, proxy, found);
             }
         }
-        if config.is_main && config.complete && !config.has_timeouts {
-            without_timeouts(config, &mut found);
-        }
-        for (effect, at, others) in found {
-            self.system.lines.push(LineClaim { unit, effect, at, others });
+        if config.is_closed && config.complete {
+            without_timeouts(config, found);
         }
     }
 
@@ -94,7 +74,7 @@ impl<'f> Builder<'f> {
 }
 
 /// What a line does, its place, and the places of its reasons.
-type Found = (Effect, Span, Vec<Span>);
+pub(super) type Found = (Effect, Span, Vec<Span>);
 
 /// `daemon`, and messages to a syslog that no container has.
 fn in_container(service: &Service, config: &Config<'_>, release: Option<Version>, found: &mut Vec<Found>) {
@@ -143,20 +123,20 @@ fn in_container(service: &Service, config: &Config<'_>, release: Option<Version>
     }
 }
 
+/// The keyword of a line of a proxy, and the second one of `option` and `timeout`.
+pub(super) fn keywords(line: Line<'_>) -> impl Iterator<Item = &'static Keyword> + use<> {
+    let second = line.word(1).filter(|_| matches!(line.keyword(), "option" | "timeout"));
+    keyword("proxy", line.keyword()).into_iter().chain(second.and_then(|word| keyword(line.keyword(), word.raw())))
+}
+
 /// Settings in a section that ignores them.
 fn misplaced(proxy: &Proxy<'_>, found: &mut Vec<Found>) {
-    let (list, section): (&[(&str, &str)], _) = match proxy.section.keyword() {
-        "frontend" => (&OF_SERVERS, "frontend"),
-        "backend" => (&OF_PORTS, "backend"),
-        _ => return,
+    let Some(section) = ["frontend", "backend"].into_iter().find(|kind| *kind == proxy.section.keyword()) else {
+        return;
     };
-    for line in proxy.section.lines() {
-        let second = line.word(1).map(Word::value).unwrap_or_default();
-        let is = |(first, option): &&(&str, &str)| line.keyword() == *first && (option.is_empty() || second == *option);
-        if let Some((first, option)) = list.iter().find(is) {
-            let setting = format!("{first} {option}").trim_end().to_owned();
-            found.push((Effect::Ignored { setting, section }, line.span(), Vec::new()));
-        }
+    for line in proxy.section.lines().filter(|line| keywords(*line).any(|keyword| keyword.is("ignored", section))) {
+        let setting = keywords(line).map(|keyword| keyword.name).collect::<Vec<_>>().join(" ");
+        found.push((Effect::Ignored { setting, section }, line.span(), Vec::new()));
     }
 }
 
@@ -168,8 +148,8 @@ fn without_unit(proxy: &Proxy<'_>, found: &mut Vec<Found>) {
         let bare = text.bytes().all(|byte| byte.is_ascii_digit());
         let least = match key {
             Key::Client => SHORTEST,
-            _ if bare => SUSPICIOUS,
-            _ => 0,
+            _ if bare || matches!(key, Key::Server | Key::Tunnel) => SUSPICIOUS,
+            _ => ROUND_TRIP,
         };
         if let Some(ms) = milliseconds(&text).filter(|ms| (1..least).contains(ms)) {
             let setting = format!("timeout {}", line.word(1).map(Word::value).unwrap_or_default());
@@ -178,12 +158,44 @@ fn without_unit(proxy: &Proxy<'_>, found: &mut Vec<Found>) {
     }
 }
 
-/// The sections with servers, if the whole configuration has no timeout.
+/// The sections that lack one of the three main timeouts.
 fn without_timeouts(config: &Config<'_>, found: &mut Vec<Found>) {
-    let forwards = config.proxies.iter().filter(|proxy| !proxy.servers.is_empty());
-    let mut places = forwards.map(|proxy| proxy.section.header().span());
-    if let Some(first) = places.next() {
-        found.push((Effect::NoTimeouts, first, places.collect()));
+    let lines = || config.files.iter().flat_map(|file| file.lines());
+    // Before 2.1, also `contimeout`, `clitimeout` and `srvtimeout`.
+    if lines().any(|line| line.keyword().ends_with("timeout") && line.keyword() != "timeout") {
+        return;
+    }
+    if !lines().any(|line| line.keyword() == "timeout") {
+        let mut places =
+            config.active().filter(|proxy| !proxy.servers.is_empty()).map(|proxy| proxy.section.header().span());
+        if let Some(first) = places.next() {
+            found.push((Effect::NoTimeouts, first, places.collect()));
+        }
+        return;
+    }
+    let missing = |proxy: &Proxy<'_>| -> Vec<&'static str> {
+        let serves = !proxy.servers.is_empty();
+        let forwards = !proxy.binds.is_empty()
+            && (serves || !proxy.uses.is_empty() || proxy.settings.line(Key::Backend).is_some());
+        let needs = [
+            (serves, Key::Connect, "timeout connect"),
+            (forwards, Key::Client, "timeout client"),
+            (serves, Key::Server, "timeout server"),
+        ];
+        needs
+            .into_iter()
+            .filter(|(is, key, _)| *is && proxy.settings.line(*key).is_none())
+            .map(|(.., name)| name)
+            .collect()
+    };
+    let mut lacking = config
+        .active()
+        .map(|proxy| (missing(proxy), proxy.section.header().span()))
+        .filter(|(names, _)| !names.is_empty());
+    if let Some((names, at)) = lacking.next().filter(|_| config.knows_defaults()) {
+        let reset = config.defaults.iter().skip(1).map(|section| section.header().span()).rfind(|start| *start < at);
+        let effect = HaproxyEffect::TimeoutsMissing { names, reset };
+        found.push((Effect::Haproxy(effect), at, lacking.map(|(_, at)| at).collect()));
     }
 }
 
@@ -203,8 +215,7 @@ fn unchecked(proxy: &Proxy<'_>, found: &mut Vec<Found>) {
     let others = without.into_iter().skip(1);
     let check = watched.into_iter().find_map(is_checked);
     // Settings of a check show that one was meant.
-    let own = |line: &Line<'_>| proxy.section.lines().any(|own| own.span() == line.span());
-    let meant = proxy.settings.line(Key::Check).filter(own).map(Line::span).or_else(|| {
+    let meant = proxy.settings.line(Key::Check).filter(|line| proxy.owns(*line)).map(Line::span).or_else(|| {
         [Opt::Inter, Opt::Fastinter, Opt::Rise, Opt::Fall].into_iter().find_map(is_checked).map(Word::span)
     });
     let (effect, others) = match (check, meant) {
@@ -249,14 +260,15 @@ fn keeps_sessions(proxy: &Proxy<'_>, found: &mut Vec<Found>) {
 
 /// Names of sections that do not exist.
 fn no_backend(config: &Config<'_>, proxy: &Proxy<'_>, found: &mut Vec<Found>) {
-    if config.backends.is_empty() || proxy.section.keyword() == "backend" {
+    if proxy.section.keyword() == "backend" || proxy.section.last_of(&["disabled"]).is_some() {
         return;
     }
     for (line, word) in proxy.uses.iter().copied().chain(proxy.settings.word(Key::Backend, 1)) {
         let name = word.value();
         // A name can also be an expression.
         if !word.is_dynamic()
-            && !name.contains('%')
+            && !name.contains(['%', '$'])
+            && name.is_ascii()
             && line.branch().is_none()
             && !config.backends.contains_key(name.as_ref())
         {

@@ -7,18 +7,26 @@
 //! forwards   which port leads to which servers    lines     lines that do something else than it seems
 //! release    of HAProxy, as far as files tell     web       host names, redirects, pages for errors
 //! destinations   host names of servers, and ports of checks
+//! validation what HAProxy refuses                 conflicts lines that do not fit together
+//! references names in the configuration           start     what the container has to provide
+//! implicit   effects of inherited and missing settings
 //! ```
 
 mod binds;
 mod closed;
 mod config;
+mod conflicts;
 mod destinations;
 mod forwards;
+mod implicit;
 mod lines;
 mod options;
 mod probe;
+mod references;
 mod release;
 mod settings;
+mod start;
+mod validation;
 mod values;
 mod web;
 
@@ -32,11 +40,12 @@ pub(super) use web::{is_stock_page, names, tests, to_https};
 
 use crate::adopt::claims::closed::{Closed, Destination, Ports};
 use crate::adopt::claims::{Builder, ClaimPass};
+use crate::adopt::haproxy::grammar::is_placeholder;
 use crate::adopt::haproxy::{File, Word};
 use crate::adopt::machines::Member;
 use crate::adopt::problems::NO_LINE_FEED;
 use crate::diagnostic::Diagnostic;
-use crate::system::{Fact, Happens, Id, ProcessClaim, TimeoutClaims, Unit};
+use crate::system::{Consequence, Endpoint, Fact, Happens, Id, LineClaim, ProcessClaim, TimeoutClaims, Unit};
 
 impl<'f> ClaimPass<'f> for Releases {
     fn member(&mut self, builder: &mut Builder<'f>, member: &'f Member, unit: Id<Unit>) {
@@ -56,17 +65,64 @@ impl<'f> Builder<'f> {
     /// Every port of a balancer, and how it forwards.
     fn haproxy(&mut self, member: &'f Member, unit: Id<Unit>, releases: &Releases) {
         let files: Vec<&File> = self.files_of(member).filter_map(|file| file.tree.get()).collect();
-        for files in configurations(member, files) {
-            // Nothing is concluded from the lines of a template.
-            if !files.iter().any(|file| is_template(file)) {
-                let config = Config::read(&files, self.whole);
-                self.haproxy_process(unit, &config);
-                self.haproxy_sections(unit, &config);
-                self.haproxy_destinations(unit, &config, &files);
-                self.haproxy_lines(member, unit, &config, releases.of_member(self, member, unit));
-                for file in files {
-                    self.haproxy_passwords(file);
-                }
+        let runtime = self.runtime(member);
+        let runtime = runtime.as_deref();
+        let mut found = Vec::new();
+        if let Some(runtime) = runtime.filter(|runtime| runtime.is_official("haproxy")) {
+            let own = member.files.iter().filter(|used| self.folder.files[used.file].tree.get::<File>().is_some());
+            let provided: Vec<_> = own.map(|used| used.from).filter(|from| from.is_some()).take(1).collect();
+            start::missing_configuration(runtime, &provided, &mut found);
+        }
+        // Nothing is concluded from the lines of a template.
+        for files in configurations(member, files).iter().filter(|files| !files.iter().any(|file| is_template(file))) {
+            let mut config = Config::read(files, self.whole);
+            let is_all = runtime.and_then(start::reads_known_files);
+            config.is_closed = is_all.unwrap_or(config.is_closed);
+            let (release, first_proxy) = (releases.of_member(self, member, unit), self.system.proxies.len());
+            self.haproxy_process(unit, &config);
+            self.haproxy_sections(unit, &config);
+            self.haproxy_destinations(unit, &config, files);
+            if !self.whole {
+                let parsed = self.haproxy_validation(&mut config, runtime, release, first_proxy);
+                implicit::find(&config, &parsed, &mut found);
+            }
+            if let Some(runtime) = runtime {
+                start::obstacles(runtime, &config, &mut found);
+            }
+            if config.is_closed && binds::are_all_known(&config) {
+                self.all_ports_known.insert(unit);
+            }
+            self.haproxy_lines(member, &config, (release, is_all), &mut found);
+            self.haproxy_peers(unit, &config);
+            for file in files {
+                self.haproxy_passwords(file);
+            }
+        }
+        for (effect, at, others) in found {
+            self.system.lines.push(LineClaim { unit, effect, at, others });
+        }
+    }
+
+    /// The hosts of `peers` sections.
+    fn haproxy_peers(&mut self, unit: Id<Unit>, config: &Config<'_>) {
+        static UNREACHABLE: Consequence = Consequence {
+            is_fatal: false,
+            effect: "the peers do not share their stick tables; HAProxy does not start if it cannot look up a name",
+            help: "write the name or the address of that balancer",
+        };
+        let lines = config
+            .sections()
+            .filter(|section| section.keyword() == "peers")
+            .flat_map(|section| section.lines_of(&["peer"]));
+        for word in lines.filter(|line| line.branch().is_none()).filter_map(|line| line.word(2)) {
+            let value = word.value();
+            let host = values::part(word, &value, 0, value.rfind(':').unwrap_or(0));
+            if host.value.starts_with(char::is_alphabetic)
+                && !host.value.contains('@')
+                && !is_placeholder(&value)
+                && host.value != "localhost"
+            {
+                self.endpoints.push(Endpoint { from: unit, host, port: None, consequence: &UNREACHABLE });
             }
         }
     }

@@ -1,6 +1,7 @@
 //! The options of servers: those of their own line, after those of `default-server`.
 
 use super::values::{milliseconds, read};
+use crate::adopt::haproxy::grammar::keyword;
 use crate::adopt::haproxy::{Line, Word};
 use crate::system::Fact;
 
@@ -27,22 +28,15 @@ pub(in crate::adopt::haproxy) enum Opt {
     Track,
     Disabled,
     MarkedDown,
+    CheckSsl,
+    CheckSendProxy,
+    Cookie,
+    Healthcheck,
+    InitAddr,
     Resolvers,
 }
 
 const OPTIONS: usize = Opt::Resolvers as usize + 1;
-
-/// Options that are followed by a value and that no claim has (`src/server.c`, `src/ssl_sock.c` and `src/check.c` of HAProxy 3.4). Every
-/// other word is an option without a value.
-#[rustfmt::skip]
-const WITH_VALUE: [&str; 51] = [
-    "agent-addr", "agent-inter", "agent-port", "agent-send", "alpn", "check-alpn", "check-pool-conn-name",
-    "check-proto", "check-sni", "ciphers", "ciphersuites", "client-sigalgs", "cookie", "crl-file", "curves",
-    "error-limit", "from", "guid", "hash-key", "id", "idle-ping", "init-addr", "init-state", "interface", "ktls",
-    "log-bufsize", "log-proto", "max-reuse", "maxqueue", "minconn", "namespace", "npn", "observe", "on-error",
-    "on-marked-up", "pool-conn-name", "pool-low-conn", "pool-max-conn", "pool-purge-delay", "proto", "redir",
-    "resolve-net", "resolve-opts", "resolve-prefer", "sigalgs", "slowstart", "sni", "socks4", "source", "usesrc", "ws",
-];
 
 impl Opt {
     /// The option of this name, and whether it is followed by a value.
@@ -68,6 +62,11 @@ impl Opt {
             "track" => (Self::Track, true),
             "disabled" => (Self::Disabled, false),
             "on-marked-down" => (Self::MarkedDown, true),
+            "check-ssl" => (Self::CheckSsl, false),
+            "check-send-proxy" => (Self::CheckSendProxy, false),
+            "cookie" => (Self::Cookie, true),
+            "healthcheck" => (Self::Healthcheck, true),
+            "init-addr" => (Self::InitAddr, true),
             "resolvers" => (Self::Resolvers, true),
             _ => return None,
         })
@@ -76,7 +75,7 @@ impl Opt {
 
 /// Whether an option of a server is followed by a value.
 pub(in crate::adopt::haproxy) fn has_value(name: &str) -> bool {
-    Opt::of(name).map_or_else(|| WITH_VALUE.binary_search(&name).is_ok(), |(_, with_value)| with_value)
+    keyword("server", name).is_some_and(|option| !option.arguments.is_empty())
 }
 
 /// The options that are set, each with the word that has its value; for an option without a value, its name.
@@ -85,6 +84,8 @@ pub(in crate::adopt::haproxy) struct Options<'a> {
     words: [Option<Word<'a>>; OPTIONS],
     /// The line of the last option: HAProxy may ignore it if it is in a branch of an `.if`.
     unsure: Option<Line<'a>>,
+    /// Whether a word may stand for any option, as a variable does.
+    pub has_unknown: bool,
 }
 
 impl<'a> Options<'a> {
@@ -101,8 +102,10 @@ impl<'a> Options<'a> {
                 self.words[option as usize] = if with_value { words.next() } else { Some(word) };
             } else if let Some((option, false)) = off.and_then(Opt::of) {
                 self.words[option as usize] = None;
-            } else if WITH_VALUE.binary_search(&name.as_ref()).is_ok() {
+            } else if has_value(&name) {
                 words.next();
+            } else {
+                self.has_unknown |= keyword("server", &name).is_none();
             }
         }
     }
@@ -131,15 +134,5 @@ impl<'a> Options<'a> {
     /// The time after an option, in milliseconds.
     pub fn time(&self, line: Line<'a>, option: Opt) -> Option<Fact<u64>> {
         self.word(option).map(|word| read(self.unsure.unwrap_or(line), word, milliseconds))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::WITH_VALUE;
-
-    #[test]
-    fn options_with_a_value_can_be_searched() {
-        assert!(WITH_VALUE.is_sorted());
     }
 }

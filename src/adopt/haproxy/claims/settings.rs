@@ -24,7 +24,16 @@ pub(in crate::adopt::haproxy) enum Key {
     CheckRule,
     /// A check that connects to another port or address.
     CheckElsewhere,
+    /// A `connect` step to the server's own port.
+    CheckConnect,
     Backend,
+    Cookie,
+    InspectDelay,
+    /// What chooses the format of the log.
+    LogFormat,
+    /// A line of `defaults` by which HAProxy may answer requests itself.
+    OwnPage,
+    StatsAuth,
     StatsUri,
     /// Backup servers share the connections.
     Allbackups,
@@ -53,6 +62,16 @@ impl Key {
             ("http-check" | "tcp-check", "connect") if line.flag("port").or(line.flag("addr")).is_some() => {
                 Self::CheckElsewhere
             }
+            ("http-check", "connect") => Self::CheckConnect,
+            ("cookie", _) => Self::Cookie,
+            ("tcp-request", "inspect-delay") => Self::InspectDelay,
+            ("option", "httplog" | "tcplog") | ("log-format", _) => Self::LogFormat,
+            ("monitor-uri" | "http-request", _) | ("stats", "enable")
+                if line.section().is_some_and(|of| of.keyword() == "defaults") =>
+            {
+                Self::OwnPage
+            }
+            ("stats", "auth") => Self::StatsAuth,
             ("http-check", "send") => Self::CheckSend,
             ("http-check", "expect") => Self::CheckRule,
             ("option", "allbackups") => Self::Allbackups,

@@ -1,7 +1,9 @@
+use crate::lint::haproxy::{effects, others};
 use crate::lint::members::place;
 use crate::lint::proxies::{component, next, proxies};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::system::Program;
+use crate::system::line::haproxy::HaproxyEffect;
 use crate::values::CheckKind;
 
 /// A check that no server of the port can pass: only brokers have a membership check, and an AMQP port does not answer
@@ -18,6 +20,7 @@ const IN_FILES: &str =
     "write `option tcp-check` in this section, or `port` with a port that answers HTTP at each server";
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
+    by_port(context, sink);
     let system = context.system;
     let likely = context.likely_brokers();
     for proxy in proxies(context) {
@@ -58,6 +61,36 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .help(format!("write kind=\"{instead}\", or leave it out"))
             .help_in_files(IN_FILES)
             .fix(fix)
+            .emit();
+    }
+}
+
+/// Checks in `haproxy.cfg` that do not fit the port that they ask.
+fn by_port(context: &Context<'_>, sink: &mut Sink) {
+    for (line, effect) in effects(context) {
+        let (message, label, level, help) = match *effect {
+            HaproxyEffect::CheckWithout { layer, option } => (
+                format!("the check does not use {layer}, but connections to the same port do"),
+                "`port` or `addr` turns it off for the check".to_owned(),
+                Level::Error,
+                format!("add `{option}`, or remove `port` and `addr`"),
+            ),
+            // Only the number of the port shows its protocol.
+            HaproxyEffect::HttpCheckTo { protocol, is_tls } => (
+                format!("the check sends plain HTTP to a port of {protocol}"),
+                format!("the usual port of {protocol}"),
+                Level::Warning,
+                if is_tls { "add `check-ssl`, with `ca-file FILE` or `verify none`" } else { IN_FILES }.to_owned(),
+            ),
+            _ => continue,
+        };
+        sink.finding(message)
+            .level(level)
+            .confidence(Confidence::Likely)
+            .label(line.at, label)
+            .labels(others(line, &["expects an HTTP response", "here too"]))
+            .note(DOWN)
+            .help_in_files(help)
             .emit();
     }
 }

@@ -1,6 +1,8 @@
+use crate::lint::haproxy::effects;
 use crate::lint::members::place;
 use crate::lint::proxies::{proxies, written};
 use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::system::line::haproxy::HaproxyEffect;
 use crate::system::{Form, StepClaim};
 use crate::values::CheckKind;
 
@@ -13,6 +15,7 @@ pub const RULE: Rule = Rule {
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
+    steps(context, sink);
     for proxy in proxies(context) {
         let Some(probe) = &proxy.check else { continue };
         if let Some(StepClaim::Send(text, _) | StepClaim::Expect(text, _)) = probe.asks.steps.first()
@@ -53,5 +56,18 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         .help("add kind=\"http\", or remove it")
         .help_in_files("add `option httpchk`, or remove it")
         .emit();
+    }
+}
+
+/// A dialogue in `haproxy.cfg` that never runs.
+fn steps(context: &Context<'_>, sink: &mut Sink) {
+    for (line, effect) in effects(context) {
+        let HaproxyEffect::StepsIgnored = effect else { continue };
+        sink.finding("HAProxy ignores the `tcp-check` lines of this section")
+            .level(Level::Warning)
+            .label(line.at, "needs `option tcp-check`")
+            .note("HAProxy neither sends this text nor looks for it: a server with another answer still counts as up")
+            .help_in_files("add `option tcp-check`, or remove these lines")
+            .emit();
     }
 }

@@ -15,7 +15,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let right = if *section == "frontend" { "backend" } else { "frontend" };
         sink.finding(format!("`{setting}` has no effect in a `{section}`"))
             .label(line.at, "ignored")
-            .note("HAProxy starts with its default, or with what `defaults` sets, and only logs a warning")
+            .note("HAProxy starts with its default, or with what `defaults` sets, and logs a warning; 3.2 refuses some such options")
             .help_in_files(format!("write it in the `{right}`, or in `defaults`"))
             .emit();
     }

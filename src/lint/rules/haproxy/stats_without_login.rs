@@ -2,17 +2,23 @@ use std::net::IpAddr;
 
 use rustc_hash::FxHashSet;
 
+use crate::lint::haproxy::effects;
 use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::system::Form;
+use crate::system::line::haproxy::HaproxyEffect;
 
 /// Statistics of HAProxy that anyone who can connect can read.
 pub const RULE: Rule = Rule {
     name: "stats-without-login",
     level: Level::Error,
     page: include_str!("../../../../docs/rules/stats-without-login.md"),
-    check: Check::Claims(check),
+    check: Check::Both(check),
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
+    if context.system.form == Form::Files {
+        return administration(context, sink);
+    }
     let system = context.system;
     let mut seen = FxHashSet::default();
     for stats in system.stats.values().filter(|stats| stats.user.stated().is_none()) {
@@ -37,6 +43,19 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 "only with host networking, HAProxy listens on 127.0.0.1 alone, as long as no component connects to it",
             )
             .help("write user=\"admin\" password=\"SECRET\", where SECRET is the name of a declared secret")
+            .emit();
+    }
+}
+
+/// In files, a page that only shows statistics is often meant to be open; one that changes servers is reported.
+fn administration(context: &Context<'_>, sink: &mut Sink) {
+    for (line, effect) in effects(context) {
+        let HaproxyEffect::AdminWithoutLogin = effect else { continue };
+        sink.finding("the statistics page can disable servers, and has no login")
+            .level(Level::Warning)
+            .label(line.at, "for every client")
+            .note("anyone who can connect to this port can take all servers out of service")
+            .help_in_files("add `stats auth USER:PASSWORD`, or write `stats admin if LOCALHOST`")
             .emit();
     }
 }

@@ -1,8 +1,10 @@
+use crate::lint::haproxy::{effects, others};
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, program, proxies, written};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::releases::Protocol;
 use crate::system::Program;
+use crate::system::line::haproxy::HaproxyEffect;
 use crate::values::Mode;
 
 /// An HTTP proxy in front of an AMQP port: it waits for a request that never comes (seen: `haproxy -c` accepts it).
@@ -14,6 +16,7 @@ pub const RULE: Rule = Rule {
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
+    by_port(context, sink);
     let system = context.system;
     let mut hops = Hops::of(context);
     let likely = context.likely_brokers();
@@ -47,6 +50,25 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 "forward it in a `stream` block, not in `http`"
             })
             .fix(fix)
+            .emit();
+    }
+}
+
+/// Servers of `haproxy.cfg` of which only the number of the port shows the protocol.
+fn by_port(context: &Context<'_>, sink: &mut Sink) {
+    for (line, effect) in effects(context) {
+        let HaproxyEffect::HttpTo { protocol, is_tls } = *effect else { continue };
+        sink.finding(format!("HAProxy sends plain HTTP to a port of {protocol}"))
+            .level(Level::Warning)
+            .confidence(Confidence::Likely)
+            .label(line.at, format!("the usual port of {protocol}"))
+            .labels(others(line, &["accepts only HTTP requests"]))
+            .note("every client gets an error or waits until its timeout")
+            .help_in_files(if is_tls {
+                "add `ssl` to the servers, or write `mode tcp` to pass TLS through"
+            } else {
+                "write `mode tcp` in this section and its frontend"
+            })
             .emit();
     }
 }

@@ -1,9 +1,10 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::{few, names};
+use crate::lint::proxies::{proxies, written};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
-use crate::system::{Effect, Id, Unit};
+use crate::system::{Effect, Form, Id, Unit};
 use crate::values::PolicyValue;
 
 /// A time that was written in seconds instead of milliseconds: in a policy, or in `haproxy.cfg`.
@@ -39,6 +40,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         }
     }
     in_haproxy(context, sink);
+    if context.system.form == Form::Topology {
+        in_proxies(context, sink);
+    }
 }
 
 /// Times of `haproxy.cfg`, one finding for each configuration.
@@ -79,4 +83,21 @@ fn in_haproxy(context: &Context<'_>, sink: &mut Sink) {
             .fix_in_files(Some(fix).filter(|_| seconds))
             .emit();
     }
+}
+
+/// Timeouts of a topology, which always have a unit.
+fn in_proxies(context: &Context<'_>, sink: &mut Sink) {
+    let mut short = BTreeMap::new();
+    for times in proxies(context).map(|proxy| &proxy.timeouts) {
+        for (time, least) in [(&times.connect, 10), (&times.client, 100), (&times.server, 100), (&times.idle, 100)] {
+            short.extend(written(time).zip(time.known().copied().filter(|ms| (1..least).contains(ms))));
+        }
+    }
+    let Some(ms) = short.values().min() else { return };
+    sink.finding(format!("a timeout is only {ms} ms"))
+        .confidence(Confidence::Likely)
+        .labels(few(short.iter().map(|(span, ms)| (*span, format!("{ms} ms")))))
+        .note("the proxy ends connections that are only a little slow: clients get 504 or are disconnected")
+        .help("write seconds, such as \"5s\", or leave the timeout out")
+        .emit();
 }

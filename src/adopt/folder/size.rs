@@ -1,0 +1,33 @@
+//! Refuses a configuration that is too large, before its reader needs the memory.
+
+use camino::Utf8Path;
+
+use crate::diagnostic::Diagnostic;
+use crate::source::limits::{ADOPTED_WORDS, WORDS, words};
+
+/// How each reason ends that names such a limit.
+pub(super) const AT_MOST: &str = "the most that is read";
+
+/// Adds the words of a text to `total`.
+///
+/// # Errors
+/// Why it is not read, and that it belongs to the cluster.
+pub(super) fn admit(text: &str, total: &mut usize) -> Result<(), (String, bool)> {
+    let count = words(text);
+    if count > WORDS {
+        return Err((format!("it has more than {WORDS} words, {AT_MOST}"), true));
+    }
+    if *total + count > ADOPTED_WORDS {
+        return Err((format!("all files together have more than {ADOPTED_WORDS} words, {AT_MOST}"), true));
+    }
+    *total += count;
+    Ok(())
+}
+
+/// The check fails if a configuration was left out for its size: the findings of the other files are no verdict on it.
+pub(super) fn error(path: &Utf8Path, why: &str) -> Option<Diagnostic> {
+    why.ends_with(AT_MOST).then(|| {
+        Diagnostic::new("size-limit", format!("`{}` is not checked: {why}", path.as_str().escape_debug()))
+            .help("leave it out with `--map PATH=none`, or check fewer files at once")
+    })
+}
