@@ -4,10 +4,11 @@
 //! folder     which files belong to the cluster, and what each of them is
 //! machines   which program of which machine uses which file
 //! claims     what the files say, as claims of the system
+//! guesses    what hacc assumed on the way, so that no error rests on it
 //! statements all that they say, also what the system has no place for
 //! ```
 //!
-//! These four stages ask the adapters in `ADAPTERS` about programs. Each program has one folder with its readers, `adapter`, `claims` and
+//! These stages ask the adapters in `ADAPTERS` about programs. Each program has one folder with its readers, `adapter`, `claims` and
 //! `statements`. Formats that programs share have their own folders.
 //!
 //! A format's `read` turns a text into a tree in which every part has its place, and which
@@ -19,6 +20,7 @@ pub mod compose;
 pub mod consul;
 pub mod dockerfile;
 pub mod folder;
+mod guesses;
 pub mod haproxy;
 pub mod hcl;
 pub mod hosts;
@@ -77,7 +79,9 @@ pub fn read(world: &dyn World, paths: &[Utf8PathBuf], map: &[Mapping], sources: 
     let folder = Folder::read_as(world, paths, map, sources);
     let mut machines = Machines::of(&folder);
     machines.assign(&folder);
-    let system = claims::build(&folder, &machines);
+    let mut system = claims::build(&folder, &machines);
+    system.guesses = guesses::of(&folder, &machines);
+    system.redundant = guesses::redundant(&folder, &machines, &system, sources);
     Adopted { folder, machines, system }
 }
 

@@ -8,7 +8,7 @@ use crate::system::{Allow, Coverage, Form, System};
 use super::allow::Allows;
 use super::context::{Context, Tables};
 use super::rule::{Check, Rule, Sink};
-use super::{Confidence, Finding, Level, rules, similar_rule};
+use super::{Confidence, Finding, Level, guesses, hygiene, rules, similar_rule};
 
 /// The result of linting.
 #[derive(Clone, Debug, Default)]
@@ -55,13 +55,19 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
     let mut accepted = Allows::new(&system.allows);
     let mut outcome = Outcome { errors: unknown_rules(&system.allows), ..Outcome::default() };
 
+    let mut found = Vec::new();
     for rule in rules::all().iter().filter(|rule| rule.check.is_for(system.form)) {
         if let Check::Claims(check) | Check::Files(check) | Check::Both(check) = rule.check {
             let mut sink = Sink::new(rule, system.form);
             check(&context, &mut sink);
-            outcome.take(sink, &mut accepted);
+            found.append(&mut sink.into_findings());
         }
     }
+    if system.form == Form::Files {
+        guesses::apply(system, &mut found);
+        hygiene::apply(system, &mut found);
+    }
+    outcome.take(found, &mut accepted);
     let mut unused = accepted.unused();
     unused.retain(|allow| !DEPEND_ON_CHECKOUT.contains(&allow.rule.value.as_str()));
     let all_read = match &system.coverage {
@@ -72,7 +78,7 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
         if let Check::Allows(check) = rule.check {
             let mut sink = Sink::new(rule, system.form);
             check(&context, &unused, &mut sink);
-            outcome.take(sink, &mut accepted);
+            outcome.take(sink.into_findings(), &mut accepted);
         }
     }
     sort(&mut outcome.findings, |finding| finding);
@@ -89,8 +95,8 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
 }
 
 impl Outcome {
-    fn take(&mut self, sink: Sink, allows: &mut Allows<'_>) {
-        for mut finding in sink.into_findings() {
+    fn take(&mut self, findings: Vec<Finding>, allows: &mut Allows<'_>) {
+        for mut finding in findings {
             if let Some(allow) = allows.accept(&finding) {
                 // Accepted findings are not fixed.
                 finding.fix = None;

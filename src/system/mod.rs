@@ -12,6 +12,7 @@ mod container;
 mod definitions;
 mod expect;
 mod fact;
+mod guess;
 mod ignored;
 pub mod line;
 mod lock;
@@ -46,6 +47,7 @@ pub use definitions::{
 };
 pub use expect::ExpectClaim;
 pub use fact::{Fact, Origin, Value};
+pub use guess::{Guess, GuessKind};
 pub use ignored::{AddedClaim, Ignored, IgnoredClaim};
 pub use line::{Effect, LineClaim, ServerAddressClaim};
 pub use lock::Lock;
@@ -208,6 +210,10 @@ pub struct System {
     pub problems: Vec<ProblemClaim>,
     /// Lines of these files that hacc could not follow, such as an include of a file that is not there.
     pub unread: Vec<Span>,
+    /// What hacc assumes about these files.
+    pub guesses: Vec<Guess>,
+    /// Those of them whose project describes something redundant, in order.
+    pub redundant: Vec<Span>,
     /// Places of secrets in plain text in these files.
     pub secret_places: Vec<Span>,
 }
@@ -284,6 +290,8 @@ impl System {
             scopes: Vec::new(),
             member_values: Vec::new(),
             problems: Vec::new(),
+            guesses: Vec::new(),
+            redundant: Vec::new(),
             unread: Vec::new(),
             secret_places: Vec::new(),
         }

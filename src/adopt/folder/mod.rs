@@ -26,6 +26,7 @@ mod unchecked;
 mod undefined;
 mod walk;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use camino::{Utf8Path, Utf8PathBuf};
@@ -50,6 +51,7 @@ pub use projects::Project;
 pub(super) use recognise::{LINES, MANUAL, OTHER, Sample, Syntax, Verdict, first_word};
 pub use tree::Tree;
 pub(super) use tree::wrap;
+pub(super) use unchecked::is_config_name;
 pub use unchecked::{Unchecked, UncheckedReason};
 
 use own::Own;
@@ -78,6 +80,8 @@ pub struct Folder {
     /// The configuration among what was skipped.
     pub left_out: Vec<Unchecked>,
     nonlocal_bind: Option<bool>,
+    /// The paths that the user named.
+    roots: BTreeSet<Utf8PathBuf>,
 }
 
 /// A file that belongs to the cluster.
@@ -107,6 +111,11 @@ impl File {
         (self.kind.commands)(&self.tree).iter().any(|command| command.contains(text))
     }
 
+    /// Whether the user says what it is.
+    pub fn is_mapped(&self) -> bool {
+        self.why == MAPPED
+    }
+
     /// The folder that contains it.
     pub fn parent(&self) -> &Utf8Path {
         self.path.parent().unwrap_or(Utf8Path::new(""))
@@ -127,7 +136,10 @@ pub struct Skipped {
 /// The text of a file, and how it is stored.
 type Text = (String, Encoding);
 
-const TEMPLATE: &str = "a template: hacc reads the file that is made from it";
+/// Why a file with placeholders is [skipped](Skipped).
+pub(super) const TEMPLATE: &str = "a template: hacc reads the file that is made from it";
+
+const MAPPED: &str = "--map says so";
 
 /// The longest chain of ignored files that refer to each other. After it, all ignored files are read.
 const ROUNDS: usize = 4;
@@ -147,6 +159,12 @@ impl Folder {
         // Their texts were added in this order.
         let after = self.files.partition_point(|file| file.span.start <= place.start);
         self.files.get(after.checked_sub(1)?).filter(|file| place.end <= file.span.end)
+    }
+
+    /// What follows the path that the user named.
+    pub(super) fn below_root<'p>(&self, path: &'p Utf8Path) -> &'p Utf8Path {
+        let root = path.ancestors().find(|above| self.roots.contains(*above));
+        root.and_then(|root| path.strip_prefix(root).ok()).unwrap_or(path)
     }
 
     /// The places that hacc does not understand. A line without a line feed at its end is understood, and so is a repeated key.
@@ -176,10 +194,11 @@ impl Folder {
             if !ignored.iter().any(|(path, is_folder)| used.include(path, *is_folder)) {
                 folder.inventory = Inventory::read(world, paths, &folder.projects);
                 let named = folder.skipped.iter().filter(|of| [IGNORED, walk::EXAMPLES].contains(&of.why.as_str()));
-                let paths = named.map(|of| &of.path);
-                let paths =
-                    paths.filter(|path| unchecked::is_config_name(path) || unchecked::holds_config(world, path));
-                folder.left_out.extend(paths.map(|path| Unchecked::new(path, UncheckedReason::Ignored, None)));
+                let named = named.map(|of| &of.path);
+                let named =
+                    named.filter(|path| unchecked::is_config_name(path) || unchecked::holds_config(world, path));
+                folder.left_out.extend(named.map(|path| Unchecked::new(path, UncheckedReason::Ignored, None)));
+                folder.roots = paths.iter().map(|path| walk::for_people(path)).collect();
                 *sources = texts;
                 return folder;
             }

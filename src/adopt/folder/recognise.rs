@@ -224,11 +224,19 @@ fn is_hosts(lines: &[&str]) -> bool {
         && !lines.iter().any(|line| line.contains('=') || line.starts_with('['))
 }
 
+/// Whether a file with the name of a Compose file is a list, such as tasks of Ansible, or has the keys of another format.
+fn is_other_yaml(text: &str) -> bool {
+    let has = |starts: &[&str]| text.lines().take(LINES).any(|line| starts.iter().any(|start| line.starts_with(start)));
+    let is_nested = || text.lines().any(|line| line.starts_with([' ', '\t']) && line.contains(':'));
+    !has(&["services:", "include:", "version:"])
+        && (has(&["- ", "apiVersion:", "on:", "stages:", "steps:"]) || !is_nested())
+}
+
 fn compose(name: &str, text: &str, whole: bool) -> Verdict {
     let named = ["docker-compose", "compose", "docker-stack"]
         .iter()
         .any(|start| name.strip_prefix(start).is_some_and(|rest| rest.starts_with(['.', '-', '_'])));
-    if named {
+    if named && !is_other_yaml(text) {
         return Is(FileType::COMPOSE, "by its name");
     }
     let begins =

@@ -46,7 +46,7 @@ impl Survey {
             }
             let decision = match (map::said(map, path, |mapping| mapping.take), mounted.get(path)) {
                 (Some(Take::Never), _) => left(UNMAPPED),
-                (Some(Take::As(kind)), _) => text(world, path).map(|text| (kind, "--map says so", text)),
+                (Some(Take::As(kind)), _) => text(world, path).map(|text| (kind, super::MAPPED, text)),
                 (None, Some(&(kind, why))) => text(world, path).map(|text| (kind, why, text)),
                 (None, None) if file.in_folder => survey.in_folder(world, path, found),
                 (None, None) => text(world, path).and_then(|text| survey.whole(path, &Name::of(path), text)),

@@ -112,10 +112,11 @@ fn in_yaml(path: &Utf8Path, text: &str) -> Vec<(UncheckedReason, &'static str)> 
 }
 
 /// Whether the name of a file is one of a configuration.
-pub(super) fn is_config_name(path: &Utf8Path) -> bool {
+pub(in crate::adopt) fn is_config_name(path: &Utf8Path) -> bool {
     let name = Name::of(path);
     matches!(name.ending(), "cfg" | "conf")
         || by_name(&name).is_some()
+        || among(".erlang.cookie advanced.config definitions.json enabled_plugins", &name.plain)
         || (name.format == Format::Yaml && name.plain.contains("compose"))
 }
 

@@ -43,7 +43,28 @@ const LEFT_OUT: [(&[&str], &str); 4] = [
     ),
     // Not `backup`: that is the other half of `master`.
     (&["backups", "bak", "old", "archive", "archives", ".trash"], "old files; name the folder to read them"),
-    (&["example", "examples", "sample", "samples", "test", "tests", "testdata", "fixtures"], EXAMPLES),
+    (
+        &[
+            "example",
+            "examples",
+            "sample",
+            "samples",
+            "test",
+            "tests",
+            "testdata",
+            "fixtures",
+            ".examples",
+            "_examples",
+            "__tests__",
+            "test-data",
+            "test_data",
+            "e2e",
+            "spec",
+            "molecule",
+            ".github",
+        ],
+        EXAMPLES,
+    ),
 ];
 
 /// The path as people write it: `./lb1/haproxy.cfg` is `lb1/haproxy.cfg`.

@@ -5,8 +5,13 @@ use camino::Utf8Path;
 use crate::adopt::{ADAPTERS, Adapter, among};
 
 /// Whether a program reads the files in a folder of this name together with its main one.
-pub(super) fn is_include_folder(name: &str) -> bool {
+pub(in crate::adopt) fn is_include_folder(name: &str) -> bool {
     name == "conf.d" || ADAPTERS.iter().any(|of| among(of.include_folders, name))
+}
+
+/// Whether a folder has files for the machines beside it.
+pub(in crate::adopt) fn is_common(base: &Utf8Path) -> bool {
+    matches!(base.file_name(), Some("all" | "common" | "shared"))
 }
 
 /// Whether a folder is for the files of one program: the machine's own folder is above it.
@@ -50,7 +55,7 @@ fn above(parent: &Utf8Path) -> &Utf8Path {
 }
 
 /// What the name of a file says besides its program.
-pub(super) fn word(path: &Utf8Path) -> String {
+pub(in crate::adopt) fn word(path: &Utf8Path) -> String {
     let name = path.file_name().unwrap_or("").to_lowercase();
     let parts = name.split(['.', '-', '_', ' ']).filter(|part| !part.is_empty() && !is_plain(part));
     parts.collect::<Vec<_>>().join("-")

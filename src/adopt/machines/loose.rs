@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use camino::Utf8Path;
 use rustc_hash::FxHashSet;
 
-use super::base::{base, is_include_folder, tree, word};
+use super::base::{base, is_common, is_include_folder, tree, word};
 use super::place::{Alike, FolderFiles, Loose, members};
 use super::{Machines, copies, stem};
 use crate::adopt::folder::{FileType, Folder, Kind};
@@ -83,7 +83,6 @@ fn join_programs(places: &mut BTreeMap<&Utf8Path, FolderFiles<'_>>) {
 
 /// Gives the files of a folder such as `common` to the machines beside it that run their program, and have no such file.
 fn share(places: &mut BTreeMap<&Utf8Path, FolderFiles<'_>>) {
-    let is_common = |base: &Utf8Path| matches!(base.file_name(), Some("all" | "common" | "shared"));
     let common = places.iter().filter(|(base, _)| is_common(base));
     let common: BTreeMap<_, _> = common.map(|(base, place)| (base.parent(), place.files.clone())).collect();
     let mut given = FxHashSet::default();

@@ -24,10 +24,11 @@ use crate::adopt::{Adapter, compose, dockerfile};
 use crate::source::{Span, Spanned};
 use crate::system::Program;
 
-pub(in crate::adopt) use base::base;
+pub(in crate::adopt) use base::{base, is_common, is_include_folder, word};
 pub(crate) use image::of_image as program_of_image;
 pub(in crate::adopt) use names::stem;
 pub(in crate::adopt) use projects::{docker_name, is_bridge, is_external};
+pub(in crate::adopt) use services::RESEMBLES;
 
 /// The machines of a folder, and what runs on them.
 #[derive(Debug, Default)]

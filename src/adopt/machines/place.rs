@@ -6,7 +6,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashSet;
 
 use super::base::{is_include_folder, tree};
-use super::{Machine, Machines, Member, Use};
+use super::{Machine, Machines, Member, Use, stem};
 use crate::adopt::among;
 use crate::adopt::folder::{File, FileType, Kind};
 use crate::source::{Span, Spanned};
@@ -110,9 +110,15 @@ impl<'f> FolderFiles<'f> {
         mains.retain(|_, files| files.len() > 1);
         let words: BTreeSet<&str> = mains.values().flatten().map(|file| file.word.as_str()).collect();
         if words.len() > 1 {
+            // `haproxy.cfg` and `haproxy-tls.cfg` are alternatives: one `keepalived.conf` does not make them a pair.
+            let first = words.first().map(|word| stem(word));
             for word in words {
+                let is_alternative = Some(stem(word)) != first;
                 let own = |file: &&Loose<'_>| {
                     let several = mains.contains_key(&file.file.kind);
+                    if is_alternative && !several && file.file.kind.is_sidecar {
+                        return false;
+                    }
                     if file.is_part { !several || file.is_for_all() } else { !several || file.word == word }
                 };
                 let name = if word.is_empty() { name(base, &self.files) } else { word.to_owned() };

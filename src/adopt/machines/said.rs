@@ -14,7 +14,10 @@ impl Machines {
         for (n, file) in folder.files.iter().enumerate() {
             let Some(user) = &file.user else { continue };
             moved = true;
+            let mut at = None;
             for member in &mut self.members {
+                let known = member.files.iter().find(|used| used.file == n && member.name.value == *user);
+                at = at.or_else(|| known?.at.clone());
                 member.files.retain(|used| used.file != n);
             }
             let program = file.kind.program;
@@ -43,7 +46,7 @@ impl Machines {
                 });
                 self.members.len() - 1
             });
-            self.members[member].files.push(Use { file: n, at: None, why: SAID, from: file.span });
+            self.members[member].files.push(Use { file: n, at, why: SAID, from: file.span });
         }
         if moved {
             self.members.retain(|member| member.service.is_some() || !member.files.is_empty());

@@ -29,7 +29,7 @@ pub(super) struct Runs {
 pub(super) const MOUNTED: &str = "it is mounted";
 
 /// Why a member uses a file that resembles one of another folder, which Compose mounts.
-pub(super) const RESEMBLES: &str = "it is mounted from a copy of this folder";
+pub(in crate::adopt) const RESEMBLES: &str = "it is mounted from a copy of this folder";
 
 /// A file that is in the container.
 struct Given {

@@ -1,0 +1,102 @@
+//! A finding that rests on a [guess](crate::system::Guess) says so, has a lower confidence, is no error, and has no safe fix.
+
+use rustc_hash::FxHashMap;
+
+use super::{Confidence, Finding, Level, hygiene};
+use crate::system::{GuessKind, System};
+
+/// Rules that conclude from what a configuration lacks.
+pub(super) const FROM_ABSENCE: &[&str] = &[
+    "backend-missing",
+    "bootstrap-expect-mismatch",
+    "bound-address-missing",
+    "brokers-apart",
+    "definitions-not-loaded",
+    "disk-limit-low",
+    "even-brokers",
+    "even-servers",
+    "health-check-missing",
+    "host-name-unknown",
+    "image-shadows-official",
+    "include-missing",
+    "login-refused",
+    "module-not-loaded",
+    "mounted-file-missing",
+    "name-undefined",
+    "parameter-without-plugin",
+    "partition-handling-ignore",
+    "peer-unknown",
+    "plugin-not-enabled",
+    "port-missing-on-balancer",
+    "published-port-closed",
+    "restart-off",
+    "server-port-closed",
+    "single-member-vip",
+    "static-address-without-subnet",
+    "timeouts-missing",
+    "tracked-script-undefined",
+    "unicast-without-peers",
+    "unreachable-target",
+    "vip-unchecked",
+];
+
+/// Lowers the findings whose places are those of a guess.
+pub(super) fn apply(system: &System, findings: &mut [Finding]) {
+    // The start of each label, the number of its finding, and whether it is the main one.
+    let mut labels: Vec<(u32, usize, bool)> = Vec::new();
+    for (n, finding) in findings.iter().enumerate() {
+        labels.extend(finding.diagnostic.labels.iter().enumerate().map(|(at, label)| (label.span.start, n, at == 0)));
+    }
+    labels.sort_unstable();
+    let mut weakest: Vec<Option<GuessKind>> = vec![None; findings.len()];
+    for guess in &system.guesses {
+        let mut sides: FxHashMap<usize, usize> = FxHashMap::default();
+        for (place, side) in &guess.places {
+            let inside = labels[labels.partition_point(|label| label.0 < place.start)..].iter();
+            for &(_, n, is_main) in inside.take_while(|label| label.0 <= place.end) {
+                let rule = findings[n].diagnostic.code;
+                let rests = match guess.kind {
+                    // Advice with several places holds for each of them alone.
+                    kind if kind.is_grouping() => sides.entry(n).or_insert(*side) != side && !hygiene::has(rule),
+                    GuessKind::NothingElse => FROM_ABSENCE.contains(&rule),
+                    GuessKind::InUse => is_main,
+                    _ => true,
+                };
+                if rests {
+                    weakest[n] = Some(weakest[n].map_or(guess.kind, |other| other.min(guess.kind)));
+                }
+            }
+        }
+    }
+    for (finding, kind) in findings.iter_mut().zip(weakest) {
+        if let Some(kind) = kind {
+            lower(finding, kind);
+        }
+    }
+}
+
+fn lower(finding: &mut Finding, kind: GuessKind) {
+    let (assumed, is_probable) = match kind {
+        GuessKind::AsWritten => ("no script or installer replaces this text", false),
+        GuessKind::NothingElse => ("no script, overlay or excluded file adds what is missing", false),
+        GuessKind::Together => ("these parts run together and are no alternatives", false),
+        // Staging and production often share a LAN.
+        GuessKind::OneEnvironment => {
+            ("these environments share a network", finding.diagnostic.code == "vrid-duplicate")
+        }
+        GuessKind::OneCluster => ("these files are for one cluster", true),
+        GuessKind::UsedThere => ("one machine or service uses these files", true),
+        GuessKind::InUse => ("a program loads this file", true),
+    };
+    let value = if kind.is_grouping() { "@MACHINE" } else { "KIND" };
+    let effect = finding.diagnostic.note.take().map(|note| format!("{}. ", note.trim_end_matches('.')));
+    let note =
+        format!("{}hacc assumes that {assumed}; confirm it with `--map PATH={value}`", effect.unwrap_or_default());
+    finding.diagnostic.note = Some(note.into());
+    let stays = is_probable && (finding.confidence == Confidence::Certain || finding.level == Level::Error);
+    finding.confidence = finding.confidence.min(if stays { Confidence::Likely } else { Confidence::Possible });
+    finding.level = finding.level.min(Level::Warning);
+    if let Some(fix) = &mut finding.fix {
+        fix.safe = false;
+    }
+}

@@ -1,0 +1,36 @@
+use crate::source::Span;
+
+/// Something that hacc assumes about hand-written files, and that they do not show.
+#[derive(Clone, Debug)]
+pub struct Guess {
+    /// What is assumed.
+    pub kind: GuessKind,
+    /// The files or lines that it is about, each with the number of its side. A [grouping](GuessKind::is_grouping) joins its sides.
+    pub places: Vec<(Span, usize)>,
+}
+
+/// What hacc assumes; the least probable first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum GuessKind {
+    /// The program gets a line as it is, although it has a placeholder or a script edits it.
+    AsWritten,
+    /// Nothing adds to a configuration, although a script, an overlay or an excluded file may.
+    NothingElse,
+    /// Alternatives run at the same time: files that nothing loads together, services of different profiles.
+    Together,
+    /// Environments or examples are one cluster.
+    OneEnvironment,
+    /// Files that may be separate projects are one cluster.
+    OneCluster,
+    /// A service or a machine uses a file, by its name or its folder.
+    UsedThere,
+    /// A file is in use, although no member has it.
+    InUse,
+}
+
+impl GuessKind {
+    /// Whether only findings with places on two sides rest on it.
+    pub const fn is_grouping(self) -> bool {
+        !matches!(self, Self::AsWritten | Self::NothingElse | Self::InUse)
+    }
+}
