@@ -2,6 +2,7 @@
 
 mod adopted;
 mod allow;
+mod discovery;
 mod explain;
 mod fix;
 mod flags;

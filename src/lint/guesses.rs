@@ -59,7 +59,7 @@ pub(super) fn apply(system: &System, findings: &mut [Finding]) {
                     // Advice with several places holds for each of them alone.
                     kind if kind.is_grouping() => sides.entry(n).or_insert(*side) != side && !hygiene::has(rule),
                     GuessKind::NothingElse => FROM_ABSENCE.contains(&rule),
-                    GuessKind::InUse => is_main,
+                    GuessKind::InUse => is_main && rule != "configuration-not-mounted",
                     _ => true,
                 };
                 if rests {

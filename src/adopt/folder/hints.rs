@@ -35,7 +35,7 @@ impl Hints {
         if !has("compose") && !has("COMPOSE") && !has("stack deploy") {
             return;
         }
-        for line in text.replace("\\\n", " ").split(['\n', '&', '|']) {
+        for line in text.replace("\\\n", " ").replace("; ", "\n").split(['\n', '&', '|']) {
             let files = compose_files(line);
             if !files.is_empty() {
                 let is_default = path.file_name() == Some(".env") && line.starts_with("COMPOSE_FILE");

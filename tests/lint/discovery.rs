@@ -1,0 +1,162 @@
+//! Whole repositories: guesses, general advice, overlays, exclusions, and what is not checked.
+
+use hacc::adopt::folder::Mapping;
+use hacc::check::{LintResult, lint_mapped};
+use hacc::lint::Confidence::{self, Certain, Likely, Possible};
+use hacc::lint::Level::{self, Error, Warning};
+use hacc::source::SourceMap;
+use hacc::world::Memory;
+
+type Files<'a> = [(&'a str, &'a str)];
+
+/// `said`: the values of `--map`, and those of `--exclude`.
+fn lint(files: &Files<'_>, said: &[&str]) -> LintResult {
+    let world = files.iter().fold(Memory::new(), |world, (path, text)| world.file(*path, *text));
+    let map: Vec<_> = said.iter().map(|of| Mapping::parse(of).or_else(|_| Mapping::exclude(of)).unwrap()).collect();
+    let result = lint_mapped(&world, &[".".into()], &map, &mut SourceMap::new()).1;
+    assert_eq!(result.errors, []);
+    result
+}
+
+fn verdict(rule: &str, files: &Files<'_>, said: &[&str]) -> Option<(Confidence, Level)> {
+    let found = lint(files, said).findings.findings.into_iter().filter(|finding| finding.diagnostic.code == rule);
+    found.map(|finding| (finding.confidence, finding.level)).max()
+}
+
+fn is_shown(rule: &str, files: &Files<'_>, said: &[&str]) -> bool {
+    verdict(rule, files, said).is_some_and(|(confidence, _)| confidence > Possible)
+}
+
+fn vrrp(id: u16) -> String {
+    format!(
+        "vrrp_instance entry {{\n interface eth0\n virtual_router_id {id}\n priority {id}\n \
+         virtual_ipaddress {{\n  10.0.0.100/24\n }}\n}}\n"
+    )
+}
+
+const GATE: &str = "services:\n  gate:\n    image: nginx\n    volumes: [./sites:/etc/nginx/conf.d:ro]\n";
+const SITE: &str = "server {\n listen 80;\n location / {\n  proxy_pass http://shop;\n }\n}\n";
+const POOL: &str = "upstream shop {\n server 10.0.0.1:80;\n server 10.0.0.2:80;\n}\n";
+
+#[test]
+fn a_guessed_group_gives_no_error_and_no_safe_fix() {
+    let (one, other) = (vrrp(51), vrrp(52));
+    for (first, second, expected) in [
+        ("lb1/keepalived.conf", "lb2/keepalived.conf", (Certain, Error)),
+        ("prod/lb1/keepalived.conf", "prod/lb2/keepalived.conf", (Certain, Error)),
+        ("keepalived-master.conf", "keepalived-backup.conf", (Certain, Error)),
+        ("keepalived-simple.conf", "keepalived-full.conf", (Likely, Warning)),
+        ("prod/keepalived.conf", "staging/keepalived.conf", (Possible, Warning)),
+        ("lesson-1/keepalived.conf", "lesson-2/keepalived.conf", (Possible, Warning)),
+    ] {
+        let files = [(first, one.as_str()), (second, &other)];
+        assert_eq!(verdict("vrid-mismatch", &files, &[]), Some(expected), "{first}");
+        for found in lint(&files, &[]).findings.findings.iter().filter(|of| of.diagnostic.code == "vrid-mismatch") {
+            let is_guess = found.diagnostic.note.as_ref().unwrap().contains("--map");
+            assert_eq!(is_guess, found.level != Error, "{first}");
+            assert!(!is_guess || found.fix.as_ref().is_none_or(|fix| !fix.safe), "{first}");
+        }
+        let map = [format!("{first}=@lb1"), format!("{second}=@lb2")];
+        assert_eq!(verdict("vrid-mismatch", &files, &[&map[0], &map[1]]), Some((Certain, Error)), "{first}");
+    }
+}
+
+#[test]
+fn only_the_lines_that_a_script_edits_are_in_doubt() {
+    for (script, shown) in [
+        ("sed -i \"s/router_id .*/router_id $ID/\" /etc/keepalived/keepalived.conf", false),
+        ("CONF=/etc/keepalived/keepalived.conf\nsed -i -e \"s|300|$ID|g\" \"$CONF\"", false),
+        ("sed -i \"s/eth0/$NIC/\" /etc/keepalived/keepalived.conf", true),
+        ("sed -i s/300/1/ other.conf", true),
+        ("# sed -i s/300/1/ keepalived.conf", true),
+    ] {
+        let files = [("start.sh", script), ("keepalived.conf", &vrrp(300))];
+        assert_eq!(is_shown("vrid-out-of-range", &files, &[]), shown, "{script}");
+    }
+}
+
+#[test]
+fn general_advice_needs_redundancy_in_its_own_project() {
+    let files = [("a/compose.yaml", GATE), ("a/sites/shop.conf", SITE), ("b/keepalived.conf", &vrrp(51))];
+    assert_eq!(verdict("image-unpinned", &files, &[]), Some((Possible, Warning)));
+    assert!(is_shown("image-unpinned", &[files[0], files[1], ("a/sites/pool.conf", POOL)], &[]));
+}
+
+#[test]
+fn another_compose_file_opens_only_the_scope_that_it_can_complete() {
+    for (service, shown) in [("shop", false), ("mail", true)] {
+        let other = format!("services:\n  {service}:\n    image: app:1\n");
+        let files = [("compose.yaml", GATE), ("sites/shop.conf", SITE), ("compose.more.yaml", &other)];
+        assert_eq!(is_shown("host-name-unknown", &files, &[]), shown, "{service}");
+    }
+}
+
+#[test]
+fn commands_show_which_compose_files_are_merged() {
+    let service = |name| format!("services:\n  {name}:\n    image: app:1\n    ports: ['80:80']\n");
+    for (path, text, merged) in [
+        (".env", "COMPOSE_FILE=compose.yaml:more.yaml\n", true),
+        ("bin/up.sh", "docker compose -f compose.yaml \\\n -f \"$ROOT/more.yaml\" up\n", true),
+        ("Makefile", "up:\n\tdocker compose --file=compose.yaml --file=more.yaml up\n", true),
+        ("up.sh", "docker compose -f compose.yaml down; docker compose -f more.yaml up\n", false),
+    ] {
+        let files = [(path, text), ("compose.yaml", &service("shop")), ("more.yaml", &service("wiki"))];
+        assert_eq!(is_shown("host-port-duplicate", &files, &[]), merged, "{path}");
+    }
+}
+
+#[test]
+fn services_of_different_profiles_are_alternatives() {
+    let service = |name| format!("  {name}:\n    image: app:1\n    container_name: shop\n    profiles: [{name}]\n");
+    let text = format!("services:\n{}{}", service("blue"), service("green"));
+    assert!(!is_shown("container-name-duplicate", &[("compose.yaml", &text)], &[]));
+}
+
+#[test]
+fn a_mounted_configuration_is_read_whatever_it_contains() {
+    assert!(is_shown("file-refused", &[("compose.yaml", GATE), ("sites/shop.conf", "sever {\n")], &[]));
+}
+
+#[test]
+fn an_excluded_file_is_unknown() {
+    let files = [("compose.yaml", GATE), ("sites/shop.conf", SITE), ("notes/a.md", ""), ("sites/pool.conf", POOL)];
+    assert!(!is_shown("host-name-unknown", &files, &["pool.conf"]));
+    assert!(is_shown("host-name-unknown", &files[..3], &["notes/"]));
+    for (path, text, said, shown) in [
+        ("a.md", "", &["/lb1"][..], true),
+        ("a.md", "", &["./build/lb1"], false),
+        ("a.md", "", &["*.conf", "!keepalived.conf"], true),
+        ("build/hacc.kdl", "exclude \"/lb1\"", &[], false),
+        (".gitignore", "build/", &[], false),
+    ] {
+        let files = [(path, text), ("build/lb1/keepalived.conf", &vrrp(300)), ("lb2/keepalived.conf", &vrrp(51))];
+        assert_eq!(is_shown("vrid-out-of-range", &files, said), shown, "{text} {said:?}");
+    }
+}
+
+#[test]
+fn what_is_not_checked_is_named() {
+    let (template, script) = (vrrp(51).replace("51", "{{ id }}"), format!("cat > x <<'END'\n{}END\n", vrrp(51)));
+    for (path, text, expected) in [
+        ("roles/vip/templates/keepalived.conf.j2", template.as_str(), "Template keepalived"),
+        ("vip.conf", &template, "Template keepalived"),
+        ("default.conf.template", SITE, "Template nginx"),
+        ("compose.yaml", "services:\n  app:\n    image: {{ image }}\n", "Template Compose"),
+        ("templates/nginx.html.j2", "<p>{{ name }}</p>", ""),
+        ("lb1/setup.sh", &script, "Embedded keepalived"),
+        ("lb.yaml", "kind: ConfigMap\ndata:\n  lb: |\n    frontend web\n      bind :80\n", "Embedded HAProxy"),
+        ("group_vars/lb.yml", "haproxy_backends: []\n", "Embedded HAProxy"),
+        ("db1/my.cnf", "[mysqld]\nwsrep_on=ON\n", "Unsupported Galera"),
+        ("pg1.yml", "scope: orders\npostgresql:\n  listen: 0.0.0.0\n", "Unsupported Patroni"),
+        ("compose.yaml", "services:\n  a:\n    image: redis:7\n  b:\n    image: mongo-express\n", "Unsupported Redis"),
+        ("examples/lb/haproxy.cfg", "", "Ignored "),
+        ("tests/a.py", "", ""),
+        ("node_modules/a/haproxy.cfg", "", ""),
+        ("keepalived.conf", "include /srv/vips.conf\n", "Partial keepalived"),
+        ("nginx.conf", "events {}\nhttp {\n include /srv/shop.conf;\n}\n", "Partial nginx"),
+    ] {
+        let found = lint(&[(path, text)], &[]).unchecked;
+        let found: Vec<_> = found.iter().map(|of| format!("{:?} {}", of.reason, of.program.unwrap_or(""))).collect();
+        assert_eq!(found.join(", "), expected, "{path}");
+    }
+}
