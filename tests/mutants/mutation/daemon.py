@@ -17,8 +17,16 @@ HOME = CACHE / "mutants" / "daemon"
 SOCKET = HOME / "docker.sock"
 HOST = f"unix://{SOCKET}"
 CLONE_NEWNET = 0x40000000
-SETTINGS = {"data-root": str(HOME / "data"), "hosts": [HOST], "cgroup-parent": "hacc-mutants", "dns": ["127.0.0.1"],
-            "exec-opts": ["native.cgroupdriver=cgroupfs"], "shutdown-timeout": 1}
+SETTINGS = {
+    "data-root": str(HOME / "data"),
+    "hosts": [HOST],
+    "cgroup-parent": "hacc-mutants",
+    "exec-opts": ["native.cgroupdriver=cgroupfs"],
+    "dns": ["127.0.0.1"],
+    # Docker's own pools contain the fixed subnets of the clusters.
+    "default-address-pools": [{"base": "10.213.0.0/16", "size": 24}],
+    "shutdown-timeout": 1,
+}
 
 
 def api(path: str, method: str = "GET") -> bytes:

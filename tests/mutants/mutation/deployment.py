@@ -98,7 +98,7 @@ class Deployment:
         return sorted((each for each in found if image in each.config["Image"]), key=lambda each: each.name)
 
     def kill(self, victim: Container) -> None:
-        """SIGKILL; unlike `docker kill`, a stop also keeps every restart policy from acting."""
+        """Sends SIGKILL. The stop after it makes sure that no restart policy acts."""
         self.victim = victim
         daemon.api(f"/containers/{victim.id}/kill", "POST")
         daemon.api(f"/containers/{victim.id}/stop?t=0", "POST")
