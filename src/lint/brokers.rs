@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use crate::releases::{Published, published};
 use crate::source::{Span, Spanned};
-use crate::system::{BrokerClaim, Component, Coverage, Form, Id, System};
+use crate::system::line::rabbitmq::RabbitmqEffect;
+use crate::system::{BrokerClaim, Component, Coverage, Effect, Form, Id, LineClaim, System};
 use crate::values::Version;
 
 use super::images::Image;
@@ -82,3 +83,14 @@ pub(super) fn has_own_image(system: &System, cluster: Id<Component>) -> bool {
 pub(super) fn is_newer(version: Version) -> bool {
     matches!(published("rabbitmq", version), Published::Newer(_))
 }
+
+/// The lines of brokers that have an unexpected effect.
+pub(super) fn effects(system: &System) -> impl Iterator<Item = (&LineClaim, &RabbitmqEffect)> {
+    system
+        .lines
+        .values()
+        .filter_map(|line| if let Effect::Rabbitmq(effect) = &line.effect { Some((line, effect)) } else { None })
+}
+
+/// Stands for the release of hand-written files that name none. Tables call nothing certain for it.
+pub(super) const ANY_RELEASE: Version = Version::new(u32::MAX, 0, 0);

@@ -31,6 +31,8 @@ pub enum Leads {
     To(Id<Unit>),
     /// To no broker: this one is meant, but has another name.
     Past(Id<Unit>),
+    /// To no broker: this one has the name, but other containers cannot resolve its host.
+    Unresolvable(Id<Unit>),
     /// To no broker: no container of the project has this host name.
     Nowhere,
     /// Perhaps to a broker whose files are not known.
@@ -78,6 +80,10 @@ pub struct LoginClaim {
     pub password: Fact<String>,
     /// The virtual host; absent: that of its library.
     pub vhost: Fact<String>,
+    /// The place of the user's hash, if it is not one of this password.
+    pub wrong_hash: Option<Span>,
+    /// Whether the files show all users, virtual hosts and permissions of the cluster.
+    pub is_closed: bool,
 }
 
 /// The host names that a broker finds without DNS: in `/etc/hosts`, or in `extra_hosts` of its container.

@@ -57,6 +57,9 @@ pub fn build_whole(folder: &Folder, machines: &Machines) -> System {
 fn claims(mut builder: Builder<'_>) -> System {
     let (folder, machines) = (builder.folder, builder.machines);
     let mut passes: Vec<_> = Adapter::sidecars_first().map(|of| (of.claims)(folder, machines)).collect();
+    for pass in &mut passes {
+        pass.prepare(&builder);
+    }
     builder.hosts();
     builder.units(&passes);
     builder.networks();
@@ -86,6 +89,9 @@ fn claims(mut builder: Builder<'_>) -> System {
 
 /// One program's pass over a folder, with its own state. The methods are called in this order.
 pub(super) trait ClaimPass<'f> {
+    /// Reads what it needs of the containers. There are no units yet.
+    fn prepare(&mut self, _builder: &Builder<'f>) {}
+
     /// The number of the first member in the cluster of this one, if the program's files prove its clusters.
     fn cluster_of(&self, _member: usize) -> Option<usize> {
         None

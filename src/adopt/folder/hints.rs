@@ -10,6 +10,7 @@ use memchr::memmem;
 pub(super) struct Hints {
     /// See [`Folder::nonlocal_bind`](super::Folder::nonlocal_bind).
     pub nonlocal_bind: Option<bool>,
+    pub broker_setup: crate::adopt::rabbitmq::setup::Setup,
     pub stacks: BTreeSet<Stack>,
 }
 
@@ -26,6 +27,7 @@ pub(super) struct Stack {
 
 impl Hints {
     pub fn add(&mut self, path: &Utf8Path, text: &str) {
+        self.broker_setup.add(text);
         let has = |part: &str| memmem::find(text.as_bytes(), part.as_bytes()).is_some();
         if has("ip_nonlocal_bind") && text.lines().any(allows_nonlocal_bind) {
             self.nonlocal_bind = Some(true);

@@ -79,6 +79,8 @@ pub struct Folder {
     pub lines: usize,
     /// The configuration among what was skipped.
     pub left_out: Vec<Unchecked>,
+    /// What operators do to brokers by hand.
+    pub broker_setup: crate::adopt::rabbitmq::setup::Setup,
     nonlocal_bind: Option<bool>,
     /// The paths that the user named.
     roots: BTreeSet<Utf8PathBuf>,
@@ -235,6 +237,7 @@ impl Folder {
         let (skipped, errors) = (self.skipped.clone(), self.errors.clone());
         let mut folder = Self { skipped, errors, nonlocal_bind: survey.hints.nonlocal_bind, ..Self::default() };
         let mut words = 0;
+        folder.broker_setup = survey.hints.broker_setup;
         for (path, decision) in &survey.files {
             match decision.clone().and_then(|read| size::admit(&read.2.0, &mut words).map(|()| read)) {
                 Ok((kind, why, text)) => {

@@ -22,7 +22,7 @@ pub(in crate::adopt) static ADAPTER: Adapter = Adapter {
     // Management and metrics. Another image than the official one does not show its plugins; hacc's brokers have both.
     implied_ports: &[15_672, 15_692],
     start_commands: "rabbitmq-diagnostics rabbitmq-server",
-    claims: |folder, machines| Box::new(claims::Brokers::of(folder, machines)),
+    claims: |folder, _| Box::new(claims::Brokers::new(folder)),
     statements: |system| Box::new(statements::Pass::of(system)),
     ..Adapter::DEFAULT
 };

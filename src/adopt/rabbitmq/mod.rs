@@ -6,6 +6,7 @@ pub mod conf;
 pub mod cookie;
 pub mod env;
 pub mod plugins;
+pub mod setup;
 mod statements;
 pub mod terms;
 #[cfg(test)]

@@ -1,35 +1,27 @@
 //! One broker, as its files and its service describe it.
 
+use std::rc::Rc;
+
 use camino::Utf8Path;
 
+use super::environment::ERLANG_OPTIONS;
 use super::image::Image;
+use super::lines::{self, BACKEND, Line, NODES};
 use super::project::looks_outward;
+use crate::adopt::claims::Builder;
+use crate::adopt::claims::runtime::Runtime;
+use crate::adopt::claims::units::release;
 use crate::adopt::compose::{Service, Text};
 use crate::adopt::dockerfile;
-use crate::adopt::folder::{File, Folder, Tree};
-use crate::adopt::machines::Machines;
+use crate::adopt::folder::File;
 use crate::adopt::rabbitmq::Parsed;
-use crate::adopt::rabbitmq::adapter::DEFINITIONS;
-use crate::adopt::rabbitmq::env::Env;
+use crate::adopt::rabbitmq::adapter::{DEFINITIONS, TERMS};
 use crate::source::{Span, Spanned};
-use crate::system::{Fact, Known, Origin, Value};
-
-use super::lines::{self, Line};
-use crate::adopt::claims::units::release;
+use crate::system::{Fact, Known};
 use crate::values::Version;
 
 /// The folder with RabbitMQ's configuration.
-const CONFIGURATION: &str = "/etc/rabbitmq";
-
-/// Variables that name other files for the configuration, or change it.
-const MOVES: [&str; 6] = [
-    "RABBITMQ_ADVANCED_CONFIG_FILE",
-    "RABBITMQ_CONFIG_FILE",
-    "RABBITMQ_CONFIG_FILES",
-    "RABBITMQ_CONF_ENV_FILE",
-    "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS",
-    "RABBITMQ_SERVER_START_ARGS",
-];
+pub(super) const CONFIGURATION: &str = "/etc/rabbitmq";
 
 /// The settings that load definitions.
 pub(super) const LOADS: [&str; 3] = ["load_definitions", "definitions.local.path", "management.load_definitions"];
@@ -42,7 +34,7 @@ pub(super) struct Broker<'f> {
     /// Its number among the members.
     pub member: usize,
     /// Where its name is.
-    span: Span,
+    pub span: Span,
     /// The name of its machine, without a number that tells it from others of this name.
     pub machine: &'f str,
     /// The row of its machine.
@@ -59,6 +51,10 @@ pub(super) struct Broker<'f> {
     pub release: Fact<Version>,
     /// Its files.
     pub files: Vec<Used<'f>>,
+    /// Files that it does not read: each with its path, and the path at which it would.
+    pub misplaced: Vec<(&'f File, &'f Utf8Path, String)>,
+    /// Its container.
+    pub runtime: Option<Rc<Runtime<'f>>>,
     /// The name of its node.
     pub node: Fact<String>,
     /// Its keys of rabbitmq.conf.
@@ -68,7 +64,8 @@ pub(super) struct Broker<'f> {
 }
 
 impl<'f> Broker<'f> {
-    pub fn of(folder: &'f Folder, machines: &'f Machines, number: usize, is_alone: bool) -> Self {
+    pub fn of(builder: &Builder<'f>, number: usize, is_alone: bool) -> Self {
+        let (folder, machines) = (builder.folder, builder.machines);
         let member = &machines.members[number];
         let files: Vec<Used<'f>> =
             member.files.iter().map(|used| (&folder.files[used.file], used.at.as_deref())).collect();
@@ -86,18 +83,18 @@ impl<'f> Broker<'f> {
             image: service.and_then(|(_, service)| Image::of(service)),
             release: release(member, service.map(|(_, service)| service)).version,
             node: Fact::absent(),
-            lines: files.iter().flat_map(|(file, _)| lines::of(file)).collect(),
+            lines: Vec::new(),
+            misplaced: Vec::new(),
+            runtime: builder.runtime(member),
             files,
             known: Known { settings: false, plugins: false, first_user: false },
         };
+        broker.sort_files();
+        broker.lines = broker.files.iter().flat_map(|(file, _)| lines::of(file)).collect();
         let variables = broker.lines_of_variables();
         broker.lines.extend(variables);
         broker.node = broker.node_name();
-        broker.known = Known {
-            settings: broker.knows_settings(),
-            plugins: broker.knows_plugins(),
-            first_user: broker.line("default_user").is_none_or(|line| !line.is_open),
-        };
+        broker.known = broker.what_is_known();
         broker
     }
 
@@ -106,14 +103,6 @@ impl<'f> Broker<'f> {
         let (_, service) = self.service?;
         let pair = service.environment.iter().rfind(|pair| pair.name.known() == Some(name))?;
         pair.value.as_ref()
-    }
-
-    /// `rabbitmq-env.conf`.
-    fn environment(&self) -> Option<&'f Env> {
-        self.files.iter().find_map(|(file, _)| match file.tree.get() {
-            Some(Parsed::Env(env)) => Some(env),
-            _ => None,
-        })
     }
 
     /// The key of rabbitmq.conf that counts.
@@ -137,68 +126,36 @@ impl<'f> Broker<'f> {
         self.is_alone || self.service.is_some_and(|(_, service)| looks_outward(service))
     }
 
-    /// Whether its node has the name of its machine, which no file tells.
-    pub fn is_unnamed(&self) -> bool {
-        match self.service {
-            Some((_, service)) => self.node.known().is_none() && (uses_host(service) || service.hostname.is_some()),
-            None => !self.node.is_written() || self.node.known().is_none(),
-        }
+    /// Whether the host in the name of its node is certainly its host name.
+    pub fn lacks_node_host(&self) -> bool {
+        const NAME: &str = "RABBITMQ_NODENAME";
+        !self.has_node_host() && (self.lacks_variable(NAME) || self.env(NAME).is_some())
     }
 
-    fn node_name(&self) -> Fact<String> {
-        let written =
-            self.variable("RABBITMQ_NODENAME").map(|text| (text.masked().to_owned(), text.is_unresolved(), text.span));
-        let written = written.or_else(|| {
-            let variable = self.environment()?.get("NODENAME")?;
-            let value = variable.value();
-            Some((value.value.into_owned(), variable.expands(), value.span))
-        });
-        let Some((name, open, span)) = written else {
-            return self.host_node("rabbit");
-        };
-        // `rabbit`, or `rabbit@$(hostname -s)`: the host's own name.
-        let (before, host) = name.split_once('@').unwrap_or((&name, ""));
-        let own = host.is_empty() || open && host.to_ascii_lowercase().contains("hostname");
-        if own && !before.contains('$') {
-            return self.host_node(before);
+    /// Whether it runs this release or a newer one, if that is known. The tag `4` tells it for some.
+    pub fn is_at_least(&self, major: u32, minor: u32, patch: u32) -> Option<bool> {
+        if let Some(version) = self.release.known() {
+            return Some(version.at_least(major, minor, patch));
         }
-        let value = if open { Value::unresolved(name) } else { Value::Known(name) };
-        Fact { value, origin: Origin::Written(span) }
+        let own: u32 = self.tag()?.split(['.', '-']).next()?.parse().ok()?;
+        (own != major).then_some(own > major)
     }
 
-    /// The name of a node with its host's name.
-    fn host_node(&self, before: &str) -> Fact<String> {
-        let Fact { value, origin } = self.host();
-        let value = match value {
-            Value::Known(host) => Value::Known(format!("{before}@{host}")),
-            other => other,
-        };
-        Fact { value, origin }
+    /// Whether it has a configuration in Erlang terms, of which only some settings have a line.
+    pub fn has_terms(&self) -> bool {
+        self.files.iter().any(|(file, _)| file.kind == TERMS)
     }
 
-    /// The host name as it is in the name of the node.
-    fn host(&self) -> Fact<String> {
-        let long = self.variable("RABBITMQ_USE_LONGNAME").is_some_and(|text| text.known() == Some("true"))
-            || self.environment().is_some_and(|env| env.get("USE_LONGNAME").is_some());
-        let short = |name: &str| if long { name } else { name.split('.').next().unwrap_or(name) }.to_owned();
-        if let Some((_, service)) = self.service {
-            return match &service.hostname {
-                Some(name) => match name.known() {
-                    Some(known) => Fact::written(short(known), name.span),
-                    None => Fact { value: Value::unresolved(name.written()), origin: Origin::Written(name.span) },
-                },
-                None => Fact { value: Value::unresolved("hostname"), origin: Origin::Written(service.name.span) },
-            };
-        }
-        let written = self.files.iter().find_map(|(file, _)| match &file.tree {
-            Tree::Hostname(hostname) => hostname.name(),
-            _ => None,
-        });
-        let guess = || Fact {
-            value: Value::Known(short(self.machine)),
-            origin: Origin::Inferred { from: self.span, certain: false },
-        };
-        written.map_or_else(guess, |name| Fact::written(short(name.value), name.span))
+    /// Whether its configuration lets it look for other brokers.
+    pub fn discovers(&self) -> bool {
+        self.lines.iter().any(|line| line.key.value.starts_with(NODES))
+            || self.line(BACKEND).is_some_and(|line| !line.value.value.contains("classic"))
+            || self.files.iter().any(|(file, _)| file.kind == TERMS && file.text.contains("cluster"))
+    }
+
+    /// Whether it starts after another service.
+    pub fn waits(&self) -> bool {
+        self.service.is_some_and(|(_, service)| !service.depends_on.is_empty())
     }
 
     /// Variables of the official image that stand for keys of rabbitmq.conf.
@@ -209,73 +166,37 @@ impl<'f> Broker<'f> {
             ("RABBITMQ_DEFAULT_VHOST", "default_vhost"),
         ];
         let line = |(variable, key): (&str, &str)| {
-            let text = self.variable(variable)?;
+            let text = self.env(variable)?;
             Some(Line {
                 key: Spanned::new(key.to_owned(), text.span),
-                value: Spanned::new(text.masked().to_owned(), text.span),
-                is_open: text.is_unresolved(),
+                value: Spanned::new(text.text, text.span),
+                is_open: text.is_open,
                 is_variable: true,
             })
         };
-        KEYS.into_iter().filter_map(line).collect()
+        let options = ERLANG_OPTIONS.iter().filter_map(|name| self.env(name));
+        options.flat_map(|options| lines::of_options(&options)).chain(KEYS.into_iter().filter_map(line)).collect()
     }
 
-    fn knows_settings(&self) -> bool {
-        let whole = self.files.iter().all(|(file, _)| match file.tree.get() {
-            Some(Parsed::Conf(conf)) => conf.is_complete() && conf.includes().len() == 0,
-            Some(Parsed::Terms(terms)) => terms.is_complete(),
-            Some(Parsed::Env(env)) => MOVES.iter().all(|name| env.get(name).is_none()),
-            _ => true,
-        });
-        let whole = whole && self.lines.iter().all(|line| line.is_variable || !line.is_open);
-        let Some((_, service)) = self.service else {
-            return whole
-                && self
-                    .files
-                    .iter()
-                    .any(|(file, _)| matches!(file.tree.get(), Some(Parsed::Conf(_) | Parsed::Terms(_))));
+    /// The setting by which it loads definitions when it boots.
+    pub fn load_line(&self) -> Option<&Line> {
+        LOADS.iter().find_map(|key| self.line(key))
+    }
+
+    /// The files that this setting names. On a machine, the name of a file is enough.
+    pub fn loaded_definitions(&self) -> Vec<&'f File> {
+        let Some(line) = self.load_line() else { return Vec::new() };
+        let name = Utf8Path::new(&line.value.value).file_name();
+        let is_loaded = |(file, at): &Used<'f>| {
+            at.is_some_and(|at| names(line, at)) || self.service.is_none() && file.path.file_name() == name
         };
-        whole
-            && self.image.is_some_and(|image| image.is_official())
-            && service.command.is_none()
-            && service.entrypoint.is_none()
-            && MOVES.iter().all(|name| self.variable(name).is_none_or(|path| self.has_main(name, path)))
-            && self.has_all(service, CONFIGURATION)
+        self.definitions().filter(is_loaded).map(|(file, _)| file).collect()
     }
 
-    /// Whether a variable names the main file, and the folder has it: `/config/rabbitmq` means `/config/rabbitmq.conf`.
-    fn has_main(&self, variable: &str, path: &Text) -> bool {
-        let named =
-            |at: &Utf8Path| path.known().is_some_and(|path| at == path || at == format!("{path}.conf").as_str());
-        let is_main = |file: &File| matches!(file.tree.get(), Some(Parsed::Conf(_)));
-        variable == "RABBITMQ_CONFIG_FILE" && self.files.iter().any(|(file, at)| is_main(file) && at.is_some_and(named))
-    }
-
-    fn knows_plugins(&self) -> bool {
-        let file = self.files.iter().any(
-            |(file, _)| matches!(file.tree.get(), Some(Parsed::Plugins(plugins)) if plugins.terms().is_complete()),
-        );
-        let Some((_, service)) = self.service else { return file };
-        let as_image = || {
-            self.image.is_some_and(|image| image.is_official())
-                && service.command.is_none()
-                && service.entrypoint.is_none()
-                && self.variable("RABBITMQ_ENABLED_PLUGINS_FILE").is_none()
-                && self.has_all(service, "/etc/rabbitmq/enabled_plugins")
-        };
-        file || as_image()
-    }
-
-    /// Whether everything that is mounted at or below a path, or around it, is in the folder.
-    fn has_all(&self, service: &Service, path: &str) -> bool {
-        let path = Utf8Path::new(path);
-        let has = |target: &Utf8Path| {
-            let concerns = target.starts_with(path) || path.starts_with(target) && target != "/";
-            !concerns || self.files.iter().any(|(_, at)| at.is_some_and(|at| at.starts_with(target)))
-        };
-        let mounts = service.volumes.iter().map(|mount| &mount.target);
-        let files = service.configs.iter().chain(&service.secrets).filter_map(|file| file.target.as_ref());
-        mounts.chain(files).all(|target| target.known().is_some_and(|target| has(Utf8Path::new(target))))
+    /// Whether it creates no default user and vhost, because it loads definitions (`maybe_insert_default_data` in `rabbit.erl`).
+    pub fn skips_defaults(&self) -> bool {
+        self.load_line().is_some_and(|line| !line.key.value.starts_with("management."))
+            && self.is_at_least(3, 8, 6) != Some(false)
     }
 
     /// Its definitions, each with its path. A file in another folder is there for something else, such as an import by hand.
@@ -287,6 +208,10 @@ impl<'f> Broker<'f> {
 
     /// Its plugins, as far as they are known.
     pub fn plugins(&self) -> Vec<Spanned<String>> {
+        if let Some(list) = self.env("RABBITMQ_ENABLED_PLUGINS").filter(|list| !list.is_open) {
+            let names = list.text.split(',').map(str::trim).filter(|name| name.contains('_'));
+            return names.map(|name| Spanned::new(name.to_owned(), list.span)).collect();
+        }
         let lists = self.files.iter().filter_map(|(file, _)| match file.tree.get() {
             Some(Parsed::Plugins(plugins)) => Some(plugins),
             _ => None,
@@ -295,10 +220,14 @@ impl<'f> Broker<'f> {
         if lists.peek().is_some() {
             return lists.flat_map(|list| list.names().map(|name| name.map(str::to_owned))).collect();
         }
-        let Some(image) = self.image.filter(Image::is_official) else { return Vec::new() };
-        let name = |name: &str| Spanned::new(name.to_owned(), image.span());
+        let image = self.runtime.as_ref().and_then(|of| of.image());
+        let Some(image) = image.filter(|image| image.name == "rabbitmq" && !self.hides_plugins()) else {
+            return Vec::new();
+        };
+        let name = |name: &str| Spanned::new(name.to_owned(), image.span);
         let metrics = self.release.known().is_none_or(|version| version.at_least(3, 8, 0));
-        let management = image.has_management().then(|| name("rabbitmq_management"));
+        let tag = self.tag().or(self.image.map(|image| image.tag()));
+        let management = tag.is_some_and(|tag| tag.contains("management")).then(|| name("rabbitmq_management"));
         management.into_iter().chain(metrics.then(|| name("rabbitmq_prometheus"))).collect()
     }
 }

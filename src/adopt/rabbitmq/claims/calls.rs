@@ -1,9 +1,13 @@
 //! What scripts do with the tools of RabbitMQ: `rabbitmqctl`, `rabbitmqadmin` and `rabbitmq-plugins`, also through `docker exec`.
 
-use crate::adopt::folder::{Folder, Tree};
+use super::Builder;
+use crate::adopt::compose::PLACEHOLDER;
+use crate::adopt::dockerfile::Keyword;
+use crate::adopt::folder::Tree;
 use crate::adopt::shell::{
     Arguments, BlockKind, Command, Invocation, RABBITMQCTL, Script, Separator, Syntax, Word, read_text,
 };
+use crate::adopt::statements::scripts::inline;
 use crate::source::{Span, Spanned};
 
 /// `rabbitmqadmin`: options before and after its command.
@@ -64,14 +68,16 @@ pub(super) struct Arg {
 pub(super) struct Call {
     /// The number of the script in the folder.
     pub file: usize,
+    /// The member whose command or Dockerfile has it; `None` in a script.
+    pub member: Option<usize>,
     pub tool: Tool,
     /// The containers or services in which it runs, one after the other; empty: not in a container, or not known.
     pub containers: Vec<String>,
     /// Its words without options. `None`: only the running script knows it.
     pub words: Vec<Option<Arg>>,
     /// The variable that has the host in its last word, if the script does not set it: `JOIN_CLUSTER_HOST` of
-    /// `rabbit@$JOIN_CLUSTER_HOST`.
-    pub host_in: Option<String>,
+    /// `rabbit@$JOIN_CLUSTER_HOST`, after the text before it.
+    pub host_in: Option<(String, String)>,
     /// Its options with their values.
     options: Vec<(String, Span, Option<Spanned<String>>)>,
     /// Whether the script goes on if it fails.
@@ -93,6 +99,31 @@ impl Call {
         self.tool == tool && self.word(0).is_some_and(|word| word.text.value == name)
     }
 
+    /// Puts all its parts at one place: that of a string whose bytes differ from those of its file.
+    fn move_to(&mut self, at: Span) {
+        self.span = at;
+        for word in self.words.iter_mut().flatten() {
+            (word.text.span, word.exact) = (at, None);
+        }
+        for (_, span, value) in &mut self.options {
+            *span = at;
+            *value = value.take().map(|value| Spanned::new(value.value, at));
+        }
+    }
+
+    /// Whether only the running script knows one of its words, or its vhost.
+    pub fn is_open(&self) -> bool {
+        self.words.iter().any(Option::is_none)
+            || self.tool == Tool::Control
+                && ["p", "vhost"].iter().any(|name| self.option(name).is_some() && self.value(&[name]).is_none())
+    }
+
+    /// The plugins that it enables.
+    pub fn enabled_plugins(&self) -> impl Iterator<Item = &Spanned<String>> {
+        let enables = self.is(Tool::Plugins, "enable") || self.is(Tool::Plugins, "set");
+        self.words.iter().skip(1).flatten().filter(move |_| enables).map(|word| &word.text)
+    }
+
     /// Where an option is.
     pub fn option(&self, name: &str) -> Option<Span> {
         self.options.iter().find(|(known, ..)| known == name).map(|(_, span, _)| *span)
@@ -104,15 +135,52 @@ impl Call {
     }
 }
 
-/// All calls of the scripts of a folder, in order.
-pub(super) fn all(folder: &Folder) -> Vec<Call> {
+/// All calls in the scripts, commands and Dockerfiles of a folder, in order.
+pub(super) fn all(builder: &Builder<'_>) -> Vec<Call> {
+    let folder = builder.folder;
     let mut calls = Vec::new();
     for (number, file) in folder.files.iter().enumerate() {
         if let Tree::Shell(script) = &file.tree {
             of_script(script, number, &[], &mut calls);
         }
     }
+    for (number, member) in builder.machines.members.iter().enumerate() {
+        let Some(runtime) = builder.runtime(member) else { continue };
+        let service = runtime.service;
+        let words: Vec<_> = [&service.entrypoint, &service.command]
+            .into_iter()
+            .flatten()
+            .flat_map(|of| &of.words)
+            .map(|word| (word.masked(), word.span))
+            .collect();
+        let steps = runtime.instructions.iter().filter(|step| {
+            step.keyword == Keyword::Run
+                || words.is_empty() && matches!(step.keyword, Keyword::Cmd | Keyword::Entrypoint)
+        });
+        let steps = steps.filter_map(|step| match step.script() {
+            Some(script) => code(&[(script.print(), step.span)]),
+            None => code(&step.words().iter().map(|word| (word.text.as_str(), word.span)).collect::<Vec<_>>()),
+        });
+        for (script, at) in steps.chain(code(&words)) {
+            let before = calls.len();
+            let file = folder.files.partition_point(|file| file.span.start <= at.start).saturating_sub(1);
+            of_script(&script, file, &[], &mut calls);
+            for call in &mut calls[before..] {
+                call.member = Some(number);
+                call.goes_on &= !words.iter().any(|(word, _)| sets_errexit(word));
+                call.move_to(at);
+            }
+        }
+    }
     calls
+}
+
+/// The code with one of the tools among the words of a command: the argument of `sh -c`, or the words themselves.
+fn code(words: &[(&str, Span)]) -> Option<(Script, Span)> {
+    let first = words.iter().position(|(word, _)| TOOLS.iter().any(|(name, _)| word.contains(name)))?;
+    let (word, at) = words[first];
+    let quoted = || words[first..].iter().map(|(word, _)| format!("'{word}'")).collect::<Vec<_>>().join(" ");
+    Some((if word.contains(' ') { inline(word) } else { inline(&quoted()) }?, at))
 }
 
 /// The calls of a script; `containers`: where all of it runs.
@@ -159,13 +227,16 @@ fn call(
     let syntax = if tool == Tool::Admin { RABBITMQADMIN } else { RABBITMQCTL };
     let arguments = Arguments::new(&invocation.args, &syntax);
     let options = arguments.options.iter().map(|option| {
-        let value = option.value.as_ref().and_then(|value| Some(Spanned::new(value.text()?.to_owned(), value.span)));
+        let value = option.value.as_ref().and_then(|value| {
+            Some(Spanned::new(value.text().filter(|text| !text.contains(PLACEHOLDER))?.to_owned(), value.span))
+        });
         (option.name.clone().into_owned(), option.word.span(), value)
     });
     let is_asked = command.blocks().any(|block| block.kind == BlockKind::Condition);
     let chained = matches!(command.after(), Separator::And | Separator::Or);
     Call {
         file,
+        member: None,
         tool,
         containers: containers.to_vec(),
         words: arguments.operands.iter().map(|word| arg(*word)).collect(),
@@ -178,15 +249,16 @@ fn call(
 }
 
 /// The variable after the last `@`, if nothing else is there.
-fn host_in(word: Word<'_>) -> Option<String> {
+fn host_in(word: Word<'_>) -> Option<(String, String)> {
     let name = word.variables().last()?.name.to_owned();
-    let raw = word.raw().trim_matches(['"', '\'']);
+    let raw = word.raw().replace(['"', '\''], "");
     let host = raw.rsplit('@').next()?;
-    (word.resolve().is_none() && host.strip_prefix('$')?.trim_matches(['{', '}']) == name).then_some(name)
+    (word.resolve().is_none() && host.strip_prefix('$')?.trim_matches(['{', '}']) == name)
+        .then(|| (raw[..raw.len() - host.len()].to_owned(), name))
 }
 
 fn arg(word: Word<'_>) -> Option<Arg> {
-    let value = word.resolve()?.value.into_owned();
+    let value = word.resolve().filter(|found| !found.value.contains(PLACEHOLDER))?.value.into_owned();
     let raw = word.raw();
     let quotes = usize::from(raw.starts_with(['\'', '"']));
     let is_exact = raw.get(quotes..raw.len().saturating_sub(quotes)) == Some(value.as_str());

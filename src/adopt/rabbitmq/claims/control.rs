@@ -15,7 +15,9 @@ use crate::values::Permission;
 impl<'f> Definer<'_, 'f> {
     /// What scripts declare.
     pub fn scripts(&mut self, calls: &[&Call]) {
-        for call in calls {
+        // Brokers can share a command.
+        let mut first = FxHashMap::default();
+        for call in calls.iter().filter(|call| *first.entry(call.span).or_insert(call.member) == call.member) {
             match call.tool {
                 Tool::Control => self.control(call),
                 Tool::Admin => self.admin(call),
@@ -25,11 +27,8 @@ impl<'f> Definer<'_, 'f> {
     }
 
     fn plugins(&mut self, call: &Call) {
-        if call.word(0).is_some_and(|word| matches!(&*word.text.value, "enable" | "set")) {
-            for name in call.words[1..].iter().flatten() {
-                let name = name.text.clone();
-                self.builder.system.plugins.push(PluginClaim { cluster: self.cluster, name, unit: None });
-            }
+        for name in call.enabled_plugins() {
+            self.builder.system.plugins.push(PluginClaim { cluster: self.cluster, name: name.clone(), unit: None });
         }
     }
 
@@ -180,7 +179,10 @@ impl<'f> Definer<'_, 'f> {
 
     /// The user that a broker creates at its first start, if it loads no definitions.
     pub fn variables(&mut self, brokers: &Brokers<'f>, cluster: &[usize]) {
-        if self.has_file {
+        let is_loaded =
+            |number: &usize| !brokers.all[*number].known.settings || brokers.all[*number].load_line().is_some();
+        let names_user = cluster.iter().any(|number| brokers.all[*number].line("default_user").is_some());
+        if self.has_file && (!names_user || cluster.iter().any(is_loaded)) {
             return;
         }
         let line = |key: &str| cluster.iter().find_map(|number| brokers.all[*number].line(key));
@@ -188,8 +190,8 @@ impl<'f> Definer<'_, 'f> {
         if [user, vhost].into_iter().flatten().any(|line| line.is_open) {
             return;
         }
-        // Without a name, it is `guest`.
-        let name = user.map_or_else(|| Spanned::new("guest".to_owned(), Span::NONE), |line| line.value.clone());
+        let usual = if brokers.all[cluster[0]].is_bitnami() { "user" } else { "guest" };
+        let name = user.map_or_else(|| Spanned::new(usual.to_owned(), Span::NONE), |line| line.value.clone());
         let known = cluster.iter().all(|number| brokers.all[*number].known.settings);
         let password = match line("default_pass") {
             None if !known => Fact::absent(),

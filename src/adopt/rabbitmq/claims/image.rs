@@ -1,7 +1,6 @@
 //! Images of brokers: which are the official ones.
 
-use crate::adopt::compose::{Service, Text};
-use crate::source::Span;
+use crate::adopt::compose::Service;
 
 /// Names of the official image (<https://hub.docker.com/_/rabbitmq>).
 const OFFICIAL: [&str; 5] = [
@@ -15,7 +14,6 @@ const OFFICIAL: [&str; 5] = [
 /// The image of a broker.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Image<'f> {
-    text: &'f Text,
     name: &'f str,
     tag: &'f str,
     built: bool,
@@ -30,7 +28,7 @@ impl<'f> Image<'f> {
             Some((name, tag)) if !tag.contains('/') => (name, tag),
             _ => (rest, ""),
         };
-        Some(Self { text, name, tag, built: service.build.is_some() })
+        Some(Self { name, tag, built: service.build.is_some() })
     }
 
     /// Its whole name, to compare it with others.
@@ -38,18 +36,13 @@ impl<'f> Image<'f> {
         self.name
     }
 
-    /// Where it is written.
-    pub const fn span(&self) -> Span {
-        self.text.span
-    }
-
     /// Whether it is the official one, whose configuration is known.
     pub fn is_official(&self) -> bool {
         !self.built && OFFICIAL.contains(&self.name)
     }
 
-    /// Whether it enables the management plugin.
-    pub fn has_management(&self) -> bool {
-        self.tag.contains("management")
+    /// Its tag, which can contain unknown variables.
+    pub const fn tag(&self) -> &'f str {
+        self.tag
     }
 }

@@ -1,9 +1,10 @@
 //! The settings of a broker under their keys of rabbitmq.conf, whichever file has them.
 
+use super::environment::Assigned;
 use crate::adopt::folder::File;
 use crate::adopt::rabbitmq::Parsed;
-use crate::adopt::rabbitmq::terms::{Term, Terms};
-use crate::source::Spanned;
+use crate::adopt::rabbitmq::terms::{self, Term, Terms};
+use crate::source::{Kind, SourceMap, Spanned};
 
 /// A setting.
 #[derive(Clone, Debug)]
@@ -14,7 +15,7 @@ pub(super) struct Line {
     pub value: Spanned<String>,
     /// Whether only the running broker knows the value.
     pub is_open: bool,
-    /// Whether a variable of the container sets it, and not a line.
+    /// Whether it is written in a form that rules about keys do not judge, such as a variable of the container.
     pub is_variable: bool,
 }
 
@@ -33,7 +34,7 @@ pub(super) fn of(file: &File) -> Vec<Line> {
             };
             conf.settings().map(line).collect()
         }
-        Some(Parsed::Terms(terms)) => of_terms(terms),
+        Some(Parsed::Terms(terms)) => [of_terms(terms), of_other_terms(terms)].concat(),
         _ => Vec::new(),
     }
 }
@@ -93,8 +94,12 @@ fn of_terms(terms: &Terms) -> Vec<Line> {
             "loopback_users" if value.items().next().is_none() => add(name.to_owned(), "none".to_owned(), value),
             "tcp_listeners" | "ssl_listeners" => {
                 let kind = if name == "tcp_listeners" { "tcp" } else { "ssl" };
-                for (n, port) in value.items().enumerate().filter(|(_, port)| port.as_integer().is_some()) {
-                    add(format!("listeners.{kind}.{}", n + 1), port.text().to_owned(), port);
+                for (n, listener) in value.items().enumerate() {
+                    let parts: Vec<_> = listener.items().take(2).map(Term::text).collect();
+                    let text = if parts.is_empty() { listener.text().to_owned() } else { parts.join(":") };
+                    if !text.contains('{') {
+                        add(format!("listeners.{kind}.{}", n + 1), text, listener);
+                    }
                 }
             }
             "auth_backends" => {
@@ -124,7 +129,7 @@ fn of_terms(terms: &Terms) -> Vec<Line> {
                     }
                     _ => value,
                 };
-                for (n, node) in nodes.items().enumerate() {
+                for (n, node) in nodes.items().filter(|node| node.text().contains('@')).enumerate() {
                     add(format!("{NODES}{}", n + 1), node.text().to_owned(), node);
                 }
             }
@@ -136,3 +141,54 @@ fn of_terms(terms: &Terms) -> Vec<Line> {
 
 /// The keys that list the members of a cluster.
 pub(super) const NODES: &str = "cluster_formation.classic_config.nodes.";
+
+/// The key that chooses how a broker finds the others.
+pub(super) const BACKEND: &str = "cluster_formation.peer_discovery_backend";
+
+/// Further settings of Erlang terms: the application, the path in it, and the key of rabbitmq.conf.
+const PATHS: [(&str, &[&str], &str); 7] = [
+    ("kernel", &["net_ticktime"], "net_ticktime"),
+    ("kernel", &["inet_dist_listen_min"], "distribution.listener.port_range.min"),
+    ("rabbit", &["cluster_formation", "peer_discovery_backend"], BACKEND),
+    ("rabbit", &["load_definitions"], "load_definitions"),
+    ("rabbitmq_management", &["load_definitions"], "management.load_definitions"),
+    ("rabbitmq_management", &["listener", "port"], "management.listener.port"),
+    ("rabbitmq_management", &["tcp_config", "port"], "management.tcp.port"),
+];
+
+fn of_other_terms(terms: &Terms) -> Vec<Line> {
+    let line = |(application, path, key): (&str, &[&str], &str)| {
+        let setting = terms.setting(application, path[0])?;
+        let value = path[1..].iter().try_fold(setting.value, |term, name| term.get(name))?;
+        Some(Line {
+            key: Spanned::new(key.to_owned(), setting.key.span()),
+            value: Spanned::new(value.text().to_owned(), value.span()),
+            is_open: false,
+            is_variable: key != "net_ticktime",
+        })
+    };
+    PATHS.into_iter().filter_map(line).collect()
+}
+
+/// The settings among options for Erlang: `-rabbit cluster_nodes {['rabbit@mq1'],disc}`.
+pub(super) fn of_options(options: &Assigned) -> Vec<Line> {
+    let (mut settings, mut application) = (Vec::new(), "");
+    let mut words = options.text.split_whitespace();
+    while let Some(word) = words.next() {
+        if let Some(name) = word.strip_prefix(['-', '+']) {
+            application = name;
+        } else if application == "kernel" || application.starts_with("rabbit") {
+            let value = words.next().filter(|value| !value.contains(['$', '`']));
+            settings.extend(value.map(|value| format!("{{{application},[{{{word},{value}}}]}}")));
+        }
+    }
+    let mut sources = SourceMap::new();
+    let text = format!("[{}].", settings.join(","));
+    let Some(source) = sources.add_as(Kind::Adopted, "", text.as_str()) else { return Vec::new() };
+    let (terms, problems) = terms::read(sources.get(source));
+    let mut lines = if problems.is_empty() { [of_terms(&terms), of_other_terms(&terms)].concat() } else { Vec::new() };
+    for line in &mut lines {
+        (line.key.span, line.value.span) = (options.span, options.span);
+    }
+    lines
+}

@@ -4,14 +4,17 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Builder;
+use super::calls::Tool;
 use super::cluster::Brokers;
+use super::hash;
 use crate::adopt::compose::{PLACEHOLDER, Pair, Service, Text};
-use crate::adopt::machines::Member;
+use crate::adopt::folder::Tree;
 use crate::source::Span;
 use crate::system::{Component, Fact, Id, LoginClaim, Origin, Program, Value};
+use crate::values::SecretSource;
 
 /// The ends of variables with a host name, and those beside them with the user, the password and the virtual host.
-const HOSTS: [&str; 3] = ["HOST", "HOSTNAME", "SERVER"];
+const HOSTS: [&str; 6] = ["HOST", "HOSTNAME", "SERVER", "HOSTS", "ADDRESS", "ADDRESSES"];
 const USERS: [&str; 4] = ["USER", "USERNAME", "LOGIN", "DEFAULT_USER"];
 const PASSWORDS: [&str; 4] = ["PASSWORD", "PASS", "PWD", "DEFAULT_PASS"];
 const VHOSTS: [&str; 4] = ["VHOST", "VIRTUAL_HOST", "VIRTUALHOST", "DEFAULT_VHOST"];
@@ -24,72 +27,143 @@ struct Address<'a> {
     vhost: Option<&'a str>,
 }
 
+/// The user, the password and the virtual host.
+type Login = [Fact<String>; 3];
+
+/// The cluster that each host name of a project leads to, and whether a balancer is between.
+type Hosts<'a> = FxHashMap<(usize, &'a str), (Id<Component>, bool)>;
+
 impl<'f> Builder<'f> {
-    /// The logins of services beside brokers.
-    pub(super) fn logins(&mut self, brokers: &Brokers<'f>) {
-        let mut hosts: FxHashMap<(usize, &str), Id<Component>> = FxHashMap::default();
-        for broker in &brokers.all {
-            let component = self.system.units[self.units[broker.member]].component;
-            for alias in broker.aliases() {
-                hosts.extend(broker.service.map(|(project, _)| ((project, alias), component)));
+    /// The logins of services and scripts; `closed`: the clusters whose users are all known.
+    pub(super) fn logins(&mut self, brokers: &Brokers<'f>, closed: &FxHashSet<Id<Component>>) {
+        if brokers.all.is_empty() {
+            return;
+        }
+        let (hosts, folder) = (self.broker_hosts(brokers), self.folder);
+        let mut logins = Vec::new();
+        for member in self.machines.members.iter().filter(|member| member.program != Program::Rabbitmq) {
+            let (Some((project, _)), Some(service)) = (member.service, member.service_in(folder)) else { continue };
+            let variables = service.environment.iter().filter_map(|pair| Some((Some(pair), pair.value.as_ref()?)));
+            let words = service.command.iter().flat_map(|command| &command.words).map(|word| (None, word));
+            for (pair, text) in variables.chain(words) {
+                let login = self.login(service, pair, text, |host| hosts.get(&(project, host)).copied());
+                logins.extend(login.map(|(cluster, login)| (cluster, service.name.written(), login)));
             }
         }
-        let is_broker = |member: &&Member| member.program == Program::Rabbitmq;
-        let own: FxHashSet<(usize, usize)> =
-            self.machines.members.iter().filter(is_broker).filter_map(|member| member.service).collect();
-        let projects = self.folder.projects.iter().enumerate();
-        let services = projects.flat_map(|(project, of)| {
-            of.model.services.iter().enumerate().map(move |(number, service)| (project, number, service))
-        });
-        for (project, number, service) in services {
-            if own.contains(&(project, number)) {
+        for call in brokers.calls.iter().filter(|call| call.tool == Tool::Admin && !call.containers.is_empty()) {
+            let is_local = call.option("H").or(call.option("host")).is_none();
+            let (Some(root), Some(user), true) = (call.root, call.value(&["u", "username"]), is_local) else {
                 continue;
-            }
-            let meant = |host: &str| hosts.get(&(project, host)).copied();
-            for pair in &service.environment {
-                let Some(text) = &pair.value else { continue };
-                if let Some((id, address)) = address(text.masked()).and_then(|found| Some((meant(found.host)?, found)))
-                {
-                    let user = part(address.user, text.span);
-                    let password = match address.password {
-                        Some(password) if !password.contains(PLACEHOLDER) => {
-                            self.password_of(&decoded(password), within(text, password), address.user)
-                        }
-                        other => part(other, text.span),
-                    };
-                    let vhost = part(address.vhost.filter(|vhost| !vhost.is_empty()), text.span);
-                    self.login(id, service, user, password, vhost);
-                } else if let (Some(before), Some(id)) = (stem(pair, &HOSTS), text.known().and_then(meant)) {
-                    let beside = |ends: &[&str]| {
-                        let mut pairs = service.environment.iter();
-                        pairs.find(|other| stem(other, ends) == Some(before))?.value.as_ref()
-                    };
-                    let said = |text: Option<&Text>| {
-                        text.map_or_else(Fact::absent, |text| part(Some(text.masked()), text.span))
-                    };
-                    let password = match beside(&PASSWORDS) {
-                        Some(text) if text.known().is_some() => {
-                            let user = beside(&USERS).map(Text::masked);
-                            self.password_of(text.masked(), text.span, user)
-                        }
-                        other => said(other),
-                    };
-                    self.login(id, service, said(beside(&USERS)), password, said(beside(&VHOSTS)));
+            };
+            let password =
+                call.value(&["p", "password"]).map(|of| self.password_of(&of.value, of.span, Some(&user.value)));
+            let login =
+                [Fact::written(user.value.clone(), user.span), password.unwrap_or_else(Fact::absent), Fact::absent()];
+            logins.push((self.cluster_of(brokers.all[root].member), "rabbitmqadmin", login));
+        }
+        let hashes = self.password_hashes(brokers);
+        for (cluster, by, [user, password, vhost]) in logins {
+            let hash = user.known().and_then(|user| hashes.get(&(cluster, user.as_str())));
+            let wrong_hash = match (hash, password.secret().map(|id| &self.system.secrets[id].source)) {
+                (Some((hash, at)), Some(SecretSource::Literal(given))) => {
+                    (hash::is_of(hash, &given.value) == Some(false)).then_some(*at)
                 }
-            }
+                _ => None,
+            };
+            let is_closed = closed.contains(&cluster);
+            self.system.logins.push(LoginClaim {
+                cluster,
+                by: by.to_owned(),
+                user,
+                password,
+                vhost,
+                wrong_hash,
+                is_closed,
+            });
         }
     }
 
+    fn cluster_of(&self, member: usize) -> Id<Component> {
+        self.system.units[self.units[member]].component
+    }
+
+    fn broker_hosts<'b>(&self, brokers: &'b Brokers<'f>) -> Hosts<'b> {
+        let (mut hosts, mut only) = (Hosts::default(), FxHashMap::default());
+        for broker in &brokers.all {
+            let Some((project, service)) = broker.service else { continue };
+            let cluster = self.cluster_of(broker.member);
+            let names = broker.aliases().chain(service.hostname.as_ref().and_then(Text::known));
+            hosts.extend(names.map(|name| ((project, name), (cluster, false))));
+            let first = only.entry(project).or_insert(Some(cluster));
+            *first = first.filter(|first| *first == cluster);
+        }
+        for member in self.machines.members.iter().filter(|of| matches!(of.program, Program::Haproxy | Program::Nginx))
+        {
+            let (Some((project, _)), Some(service)) = (member.service, member.service_in(self.folder)) else {
+                continue;
+            };
+            let Some(Some(cluster)) = only.get(&project) else { continue };
+            let names = [Some(&service.name), service.container_name.as_ref(), service.hostname.as_ref()];
+            hosts.extend(names.into_iter().flatten().map(|name| ((project, name.masked()), (*cluster, true))));
+        }
+        hosts
+    }
+
+    /// The hash of each user in the definitions that brokers load.
+    fn password_hashes(&self, brokers: &Brokers<'f>) -> FxHashMap<(Id<Component>, &'f str), (&'f str, Span)> {
+        let (mut hashes, mut seen) = (FxHashMap::default(), FxHashSet::default());
+        for broker in &brokers.all {
+            let cluster = self.cluster_of(broker.member);
+            for file in broker.loaded_definitions().into_iter().filter(|file| seen.insert((cluster, file.source))) {
+                let Tree::Json(tree) = &file.tree else { continue };
+                let users =
+                    tree.root().each("users").filter_map(|user| user.get("name").zip(user.get("password_hash")));
+                hashes.extend(users.map(|(name, hash)| ((cluster, name.text()), (hash.text(), hash.span()))));
+            }
+        }
+        hashes
+    }
+
+    /// The login in a variable or in a word of a command.
     fn login(
         &mut self,
-        cluster: Id<Component>,
         service: &Service,
-        user: Fact<String>,
-        password: Fact<String>,
-        vhost: Fact<String>,
-    ) {
-        let by = service.name.written().to_owned();
-        self.system.logins.push(LoginClaim { cluster, by, user, password, vhost });
+        pair: Option<&Pair>,
+        text: &Text,
+        meant: impl Fn(&str) -> Option<(Id<Component>, bool)>,
+    ) -> Option<(Id<Component>, Login)> {
+        if let Some(address) = address(text.masked()) {
+            let (cluster, _) = meant(address.host)?;
+            let password = match address.password {
+                Some(password) if !password.contains([PLACEHOLDER, '$']) => {
+                    self.password_of(&decoded(password), within(text, password), address.user)
+                }
+                other => part(other, text.span),
+            };
+            let vhost = part(address.vhost.filter(|vhost| !vhost.is_empty()), text.span);
+            return Some((cluster, [part(address.user, text.span), password, vhost]));
+        }
+        let (cluster, is_balancer) = meant(text.known()?.split([':', ',']).next()?)?;
+        // A balancer can also lead to a database.
+        let before = stem(pair?, &HOSTS)
+            .filter(|name| !is_balancer || ["MQ", "RABBIT", "BROKER"].iter().any(|of| name.contains(of)))?;
+        let beside = |ends: &[&str]| {
+            service
+                .environment
+                .iter()
+                .find(|other| stem(other, ends).as_ref() == Some(&before))?
+                .value
+                .as_ref()
+                .filter(|text| text.known() != Some(""))
+        };
+        let said = |text: Option<&Text>| text.map_or_else(Fact::absent, |text| part(Some(text.masked()), text.span));
+        let password = match beside(&PASSWORDS) {
+            Some(text) if text.known().is_some() => {
+                self.password_of(text.masked(), text.span, beside(&USERS).map(Text::masked))
+            }
+            other => said(other),
+        };
+        Some((cluster, [said(beside(&USERS)), password, said(beside(&VHOSTS))]))
     }
 }
 
@@ -106,16 +180,18 @@ fn within(address: &Text, password: &str) -> Span {
 }
 
 /// The name of a variable without its end: `RABBITMQ_` of `RABBITMQ_HOST`.
-fn stem<'p>(pair: &'p Pair, ends: &[&str]) -> Option<&'p str> {
-    let name = pair.name.known()?;
-    ends.iter().filter_map(|end| name.strip_suffix(end)).find(|before| before.is_empty() || before.ends_with('_'))
+fn stem(pair: &Pair, ends: &[&str]) -> Option<String> {
+    // Spring and .NET write `spring.rabbitmq.host` and `RabbitMq__Host`.
+    let name = pair.name.known()?.to_ascii_uppercase().replace(['.', ':', '-'], "_");
+    let stems = ends.iter().filter_map(|end| name.strip_suffix(end));
+    stems.into_iter().find(|before| before.is_empty() || before.ends_with('_')).map(str::to_owned)
 }
 
 /// A part of an address; absent if it is not there.
 fn part(text: Option<&str>, span: Span) -> Fact<String> {
     match text {
         None => Fact::absent(),
-        Some(text) if text.contains(PLACEHOLDER) => {
+        Some(text) if text.contains([PLACEHOLDER, '$']) => {
             Fact { value: Value::unresolved(text), origin: Origin::Written(span) }
         }
         Some(text) => Fact::written(decoded(text), span),
@@ -123,8 +199,8 @@ fn part(text: Option<&str>, span: Span) -> Fact<String> {
 }
 
 fn address(text: &str) -> Option<Address<'_>> {
-    let rest = text.strip_prefix("amqp://").or_else(|| text.strip_prefix("amqps://"))?;
-    let rest = rest.split(['?', '#', ',', ' ']).next().unwrap_or(rest);
+    let (_, rest) = text.split_once("amqp://").or_else(|| text.split_once("amqps://"))?;
+    let rest = rest.split(['?', '#', ',', ' ', ';', '"', '\'', '\n']).next().unwrap_or(rest);
     let (authority, vhost) = rest.split_once('/').map_or((rest, None), |(authority, path)| (authority, Some(path)));
     let (login, place) = authority.rsplit_once('@').map_or((None, authority), |(login, place)| (Some(login), place));
     let (user, password) = match login.map(|login| login.split_once(':').map_or((login, None), |(a, b)| (a, Some(b)))) {
@@ -133,7 +209,9 @@ fn address(text: &str) -> Option<Address<'_>> {
     };
     let host = place.split(':').next().unwrap_or(place);
     // `//` at the end means `/` for some libraries, and nothing for others.
-    Some(Address { user, password, host, vhost: vhost.filter(|vhost| !vhost.starts_with('/')) })
+    let vhost = vhost.filter(|vhost| !vhost.starts_with('/'));
+    // Symfony writes the exchange after the virtual host.
+    Some(Address { user, password, host, vhost: vhost.and_then(|path| path.split('/').next()) })
 }
 
 /// A text without the `%2F` of addresses.

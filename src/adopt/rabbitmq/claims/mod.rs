@@ -2,13 +2,17 @@
 
 mod broker;
 mod calls;
+mod checks;
 mod closed;
 mod cluster;
 mod control;
 mod cookie;
 mod definitions;
+mod environment;
+mod hash;
 mod hosts;
 mod image;
+mod known;
 mod lines;
 mod logins;
 mod names;
@@ -21,15 +25,17 @@ mod tests;
 use camino::Utf8Path;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use broker::{Broker, LOADS};
+use broker::{Broker, CONFIGURATION, LOADS};
 use calls::{Call, Tool};
+use checks::Checker;
 pub(super) use cluster::Brokers;
 use cluster::Found;
 use definitions::Definer;
 
 use crate::adopt::claims::closed::{Closed, Destination, Ports};
+use crate::adopt::claims::runtime::Presence;
 use crate::adopt::claims::{Builder, ClaimPass};
-use crate::adopt::rabbitmq::Parsed;
+use crate::adopt::rabbitmq::adapter::DEFINITIONS;
 use crate::source::{Span, Spanned};
 use crate::system::{
     BrokerClaim, Component, CookieClaim, Effect, Fact, HostsClaim, Id, JoinClaim, Leads, LineClaim, LoadClaim, Origin,
@@ -38,6 +44,10 @@ use crate::system::{
 use crate::values::{NodeKind, PolicyValue};
 
 impl<'f> ClaimPass<'f> for Brokers<'f> {
+    fn prepare(&mut self, builder: &Builder<'f>) {
+        *self = Self::of(builder);
+    }
+
     fn cluster_of(&self, member: usize) -> Option<usize> {
         self.first_of(member)
     }
@@ -62,29 +72,39 @@ impl<'f> Builder<'f> {
         }
         let mut options = FxHashMap::default();
         for join in &brokers.joins {
-            let ram = brokers.calls[join.call].option("ram");
+            let ram = join.call.and_then(|call| brokers.calls[call].option("ram"));
             options.extend(join.brokers.iter().filter_map(|broker| Some((*broker, ram?))));
         }
         let by_hand = |call: &Call| call.is(Tool::Control, "import_definitions") || call.is(Tool::Admin, "import");
         let imported = brokers.calls.iter().any(by_hand);
+        let calls = |cluster: &[usize]| calls.get(&cluster[0]).map_or(&[][..], Vec::as_slice);
+        let mut closed = FxHashSet::default();
         for cluster in brokers.clusters() {
             let Some(first) = cluster.first().map(|first| &brokers.all[*first]) else { continue };
             let id = self.system.units[self.units[first.member]].component;
             self.name_cluster(brokers, &cluster, id);
             self.system.components[id].whole = brokers.is_whole(&cluster);
+            closed.extend(brokers.knows_users(&cluster, calls(&cluster)).then_some(id));
+            let mut seen = FxHashSet::default();
+            let plugins = calls(&cluster).iter().flat_map(|call| call.enabled_plugins());
+            let plugins: Vec<_> = plugins.filter(|name| seen.insert(&name.value)).cloned().collect();
             for number in &cluster {
                 self.broker(brokers, *number, id, options.get(number).copied());
-                if !imported {
-                    self.loads(&brokers.all[*number]);
-                }
+                let broker = &brokers.all[*number];
+                self.broker_ports(broker, self.units[broker.member], &plugins);
+                self.loads(broker, imported);
             }
             let mut definer = Definer::new(self, id);
             definer.files(brokers, &cluster);
-            definer.scripts(calls.get(&cluster[0]).map_or(&[], Vec::as_slice));
+            definer.scripts(calls(&cluster));
             definer.variables(brokers, &cluster);
         }
         self.joins(brokers);
-        self.logins(brokers);
+        self.logins(brokers, &closed);
+        let mut checker = Checker::new(self, brokers);
+        for cluster in brokers.clusters() {
+            checker.cluster(&cluster, calls(&cluster));
+        }
     }
 
     /// The password of a user. If it is also the name, reports show it: they would hide the name too.
@@ -131,11 +151,11 @@ impl<'f> Builder<'f> {
             let cookie = if cookie.is_open {
                 Fact { value: Value::unresolved(cookie.text), origin: Origin::Written(cookie.span) }
             } else {
-                self.secret(cookie.text, cookie.span)
+                self.secret(&cookie.text, cookie.span)
             };
             self.system.cookies.push(CookieClaim { unit, cookie });
         }
-        if broker.has_random_cookie() {
+        if broker.service.is_some_and(|(project, _)| broker.has_random_cookie(&brokers.projects[project])) {
             let at = self.system.units[unit].name.span;
             self.system.lines.push(LineClaim { unit, effect: Effect::RandomCookie, at, others: Vec::new() });
         }
@@ -167,7 +187,6 @@ impl<'f> Builder<'f> {
         if !names.is_empty() {
             self.system.host_names.push(HostsClaim { unit, names });
         }
-        self.broker_ports(broker, unit);
     }
 
     fn leads(&self, brokers: &Brokers<'f>, found: Found) -> Leads {
@@ -175,6 +194,7 @@ impl<'f> Builder<'f> {
         match found {
             Found::To(broker) => Leads::To(unit(broker)),
             Found::Past(broker) => Leads::Past(unit(broker)),
+            Found::Unresolvable(broker) => Leads::Unresolvable(unit(broker)),
             Found::Nowhere => Leads::Nowhere,
             Found::Elsewhere => Leads::Elsewhere,
         }
@@ -182,7 +202,7 @@ impl<'f> Builder<'f> {
 
     fn joins(&mut self, brokers: &Brokers<'f>) {
         // What a script does on one broker.
-        let place = |call: &'_ Call| (call.file, call.containers.clone());
+        let place = |call: &'_ Call| (call.file, call.member, call.containers.clone());
         let mut next: FxHashMap<_, usize> = FxHashMap::default();
         let mut followers = vec![None; brokers.calls.len()];
         for (number, call) in brokers.calls.iter().enumerate().rev() {
@@ -191,60 +211,63 @@ impl<'f> Builder<'f> {
         let resets = |call: &&Call| call.is(Tool::Control, "reset") || call.is(Tool::Control, "force_reset");
         let emptied: FxHashSet<_> = brokers.calls.iter().filter(resets).map(place).collect();
         for join in &brokers.joins {
-            let call = &brokers.calls[join.call];
-            let (Some(node), Some(broker)) = (call.word(1), join.brokers.first().copied().or(join.to.broker())) else {
-                continue;
-            };
-            let next = followers[join.call].map(|next| &brokers.calls[next]);
-            let next = next.filter(|next| call.goes_on && next.is(Tool::Control, "start_app"));
+            let call = join.call.map(|call| &brokers.calls[call]);
+            let Some(broker) = join.brokers.first().copied().or(join.to.broker()) else { continue };
+            let next = join.call.and_then(|call| followers[call]).map(|next| &brokers.calls[next]);
+            let next = next.filter(|next| call.is_some_and(|call| call.goes_on) && next.is(Tool::Control, "start_app"));
             let claim = JoinClaim {
                 cluster: self.system.units[self.units[brokers.all[broker].member]].component,
-                to: Peer { name: node.text.clone(), leads: self.leads(brokers, join.to) },
-                ram: call.option("ram"),
+                to: Peer { name: join.node.clone(), leads: self.leads(brokers, join.to) },
+                ram: call.and_then(|call| call.option("ram")),
                 starts_alone: next.map(|next| next.span),
-                resets: emptied.contains(&place(call)),
-                span: call.span,
+                resets: call.is_some_and(|call| emptied.contains(&place(call))),
+                span: call.map_or(join.node.span, |call| call.span),
             };
             self.system.joins.push(claim);
         }
     }
 
     /// The definitions that a broker loads, and those that it has, if all of its settings are known.
-    fn loads(&mut self, broker: &Broker<'f>) {
-        let terms = broker.files.iter().any(|(file, _)| matches!(file.tree.get(), Some(Parsed::Terms(_))));
+    /// `imported`: whether a script imports definitions.
+    fn loads(&mut self, broker: &Broker<'f>, imported: bool) {
+        let Some(runtime) = broker.official().filter(|_| broker.known.settings) else { return };
         let other = |key: &str| {
             key.starts_with("definitions.") && key != "definitions.skip_if_unchanged" && !LOADS.contains(&key)
         };
-        if !broker.known.settings || terms {
-            return;
-        }
-        let path = LOADS.iter().find_map(|key| broker.line(key));
-        if path.is_none() && broker.lines.iter().any(|line| other(&line.key.value))
-            || path.is_some_and(|path| path.is_open)
-        {
-            return;
-        }
-        let Some((_, service)) = broker.service else { return };
-        let mounted = |path: &Utf8Path| {
-            let mut targets = service
-                .volumes
-                .iter()
-                .map(|mount| &mount.target)
-                .chain(service.configs.iter().filter_map(|file| file.target.as_ref()));
-            targets
-                .find(|target| target.known().is_some_and(|target| path.starts_with(target)))
-                .map(|target| target.span)
+        let path = broker.load_line().map(|line| line.value.clone());
+        // With a wrong path, any file of definitions is the one that was meant.
+        let files = broker.files.iter().filter(|(file, _)| file.kind == DEFINITIONS).filter_map(|(_, at)| *at);
+        let file = files.filter(|at| path.is_some() || at.starts_with(CONFIGURATION)).find_map(|at| {
+            match runtime.path(at.as_str()) {
+                Presence::Present(found) => Some(Spanned::new(at.to_string(), found.from)),
+                _ => None,
+            }
+        });
+        let is_wrong = match (&path, &file) {
+            (Some(path), _) => {
+                let at = Utf8Path::new(&path.value);
+                let is_placed = runtime.is_built()
+                    || runtime.is_mounted(at)
+                    || runtime.has_files_in(&path.value)
+                    || broker.mentions(".json");
+                path.value != "none"
+                    && (!is_placed && at.is_absolute() || runtime.path(&path.value) == Presence::Absent)
+            }
+            // Up to 3.8, the entry point of the image loads this file.
+            (None, Some(file))
+                if file.value == "/etc/rabbitmq/definitions.json" && broker.is_at_least(3, 9, 0) == Some(false) =>
+            {
+                false
+            }
+            (None, file) => {
+                file.is_some()
+                    && !imported
+                    && !broker.has_terms()
+                    && !broker.lines.iter().any(|line| other(&line.key.value))
+            }
         };
-        let files = || broker.definitions().filter_map(|(_, at)| at);
-        // What else is mounted there is not known.
-        let is_there = |path: &str| files().any(|at| at.starts_with(path)) || mounted(Utf8Path::new(path)).is_some();
-        if path.is_some_and(|path| is_there(&path.value.value)) {
-            return;
-        }
-        let file = files().find_map(|at| Some(Spanned::new(at.to_string(), mounted(at)?)));
-        if path.is_some() || file.is_some() {
-            let unit = self.units[broker.member];
-            self.system.loads.push(LoadClaim { unit, path: path.map(|line| line.value.clone()), file });
+        if is_wrong {
+            self.system.loads.push(LoadClaim { unit: self.units[broker.member], path, file });
         }
     }
 }

@@ -7,7 +7,8 @@ use rustc_hash::FxHashSet;
 use super::Builder;
 use super::broker::Broker;
 use super::lines::Line;
-use crate::releases::{Protocol, SERVICES, Service};
+use crate::adopt::rabbitmq::adapter::TERMS;
+use crate::releases::{Protocol, SERVICES, Service, near_plugin};
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Id, ListenClaim, Origin, Transport, Unit, Value};
 use crate::values::{ANY_ADDRESS, listened};
@@ -18,11 +19,24 @@ const DISTRIBUTION: i64 = 25_672;
 /// The port for other nodes is above the one for clients by this number.
 const ABOVE: i64 = 20_000;
 
+/// The management plugin, and those that depend on it.
+const MANAGEMENT: &[&str] = &[
+    "rabbitmq_management",
+    "rabbitmq_federation_management",
+    "rabbitmq_shovel_management",
+    "rabbitmq_stream_management",
+    "rabbitmq_top",
+    "rabbitmq_tracing",
+];
+
 /// The plugins that open a port in plain text, and its keys. hacc's own brokers always have the first two.
 fn opened(service: &Service) -> (&'static [&'static str], &'static [&'static str]) {
     match service.name {
-        "management" => (&["rabbitmq_management"], &["management.tcp.port", "management.listener.port"]),
-        "prometheus" => (&["rabbitmq_prometheus"], &["prometheus.tcp.port"]),
+        "management" => (MANAGEMENT, &["management.tcp.port", "management.listener.port"]),
+        "prometheus" => (
+            &["rabbitmq_prometheus", "rabbitmq_federation_prometheus", "rabbitmq_shovel_prometheus"],
+            &["prometheus.tcp.port"],
+        ),
         _ => (service.plugins, service.keys),
     }
 }
@@ -36,11 +50,13 @@ fn fits(key: &str, keys: &[&str]) -> bool {
 }
 
 impl<'f> Builder<'f> {
-    /// Every port of a broker.
-    pub(super) fn broker_ports(&mut self, broker: &Broker<'f>, unit: Id<Unit>) {
-        let plugins = broker.plugins();
-        let own =
-            |name: &str| broker.variable(name).and_then(|text| Some((text.known()?.parse::<i64>().ok()?, text.span)));
+    /// Every port of a broker; `scripted`: the plugins that commands enable in its cluster.
+    pub(super) fn broker_ports(&mut self, broker: &Broker<'f>, unit: Id<Unit>, scripted: &[Spanned<String>]) {
+        let plugins = [&broker.plugins(), scripted].concat();
+        if has_no_other_ports(broker, &plugins) {
+            self.all_ports_known.insert(unit);
+        }
+        let own = |name: &str| broker.env(name).and_then(|text| Some((text.known()?.parse::<i64>().ok()?, text.span)));
         let node_port = own("RABBITMQ_NODE_PORT");
         for service in &SERVICES {
             let (by, keys) = opened(service);
@@ -77,8 +93,12 @@ impl<'f> Builder<'f> {
                 self.broker_port(unit, service.name, port, None, service.protocol, false, None);
             }
         }
-        self.broker_port(unit, "epmd", Fact::usual(EPMD), None, Protocol::Erlang, false, None);
-        let distribution = match (own("RABBITMQ_DIST_PORT"), node_port) {
+        let epmd = own("ERL_EPMD_PORT").map_or_else(|| Fact::usual(EPMD), |(port, span)| Fact::written(port, span));
+        self.broker_port(unit, "epmd", epmd, None, Protocol::Erlang, false, None);
+        let range = broker
+            .line("distribution.listener.port_range.min")
+            .and_then(|line| Some((line.value.value.parse().ok()?, line.value.span)));
+        let distribution = match (range.or_else(|| own("RABBITMQ_DIST_PORT")), node_port) {
             (Some((port, span)), _) => Fact::written(port, span),
             (None, Some((port, span))) => Fact::written(port.saturating_add(ABOVE), span),
             (None, None) => Fact::usual(DISTRIBUTION),
@@ -109,6 +129,27 @@ impl<'f> Builder<'f> {
             key,
         });
     }
+}
+
+/// Whether nothing opens a port that [`Builder::broker_ports`] does not claim.
+fn has_no_other_ports(broker: &Broker<'_>, plugins: &[Spanned<String>]) -> bool {
+    let is_usual =
+        |name: &str| !name.ends_with("_examples") && near_plugin(name).is_some() || name.ends_with("_exchange");
+    let is_other_key = |key: &str| key.starts_with("distribution.") || key.ends_with(".listener");
+    let has_ports = |text: &str| ["listen", "port", "_config"].iter().any(|word| text.contains(word));
+    broker.known.settings
+        && broker.known.plugins
+        && broker.runtime.as_ref().is_none_or(|of| of.runs_only_image_program() == Some(true))
+        && plugins.iter().all(|plugin| is_usual(&plugin.value))
+        && !broker.lines.iter().any(|line| is_other_key(&line.key.value))
+        && !broker.files.iter().any(|(file, _)| file.kind == TERMS && has_ports(&file.text))
+        && ["ERL_EPMD_PORT", "RABBITMQ_DIST_PORT", "RABBITMQ_NODE_PORT"]
+            .iter()
+            .filter_map(|name| broker.env(name))
+            .all(|of| !of.is_open)
+        && (broker.env("RABBITMQ_NODE_PORT").is_none()
+            || !broker.lines.iter().any(|line| line.key.value.starts_with("listeners.tcp")))
+        && !broker.runtime.iter().flat_map(|of| of.variables()).any(|(name, ..)| name.contains("_SSL_"))
 }
 
 /// The port of a line, and its address: `5673`, `192.168.0.1:5673`, `::1:5673`.

@@ -70,7 +70,13 @@ pub(super) fn no_setting(lines: &mut Lines<'_>, start: usize, key: usize, end: u
         error("there is no key before `=`").label(lines.span(start, start + 1), "").help("write `key = value`")
     } else if line.contains('=') {
         let sign = line[key - start..].chars().next().unwrap_or(' ');
-        let what = if matches!(sign, ' ' | '\t') { "white space" } else { "a sign that is not allowed" };
+        let what = if line[key - start..].trim_start_matches([' ', '\t']).starts_with('\u{a0}') {
+            "a no-break space (U+00A0)"
+        } else if matches!(sign, ' ' | '\t') {
+            "white space"
+        } else {
+            "a sign that is not allowed"
+        };
         error(format!("a key contains {what}"))
             .label(lines.span(key, key + sign.len_utf8()), "")
             .help("use letters, digits, `-`, `_`, and single dots between names")

@@ -1,6 +1,8 @@
 use crate::derive::availability::majority;
+use crate::lint::brokers::effects;
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::system::Form;
+use crate::system::line::rabbitmq::RabbitmqEffect;
 
 /// Brokers that wait for more brokers than are declared, or continue before a majority of them runs.
 pub const RULE: Rule = Rule {
@@ -12,6 +14,7 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
+    awaited(context, sink);
     let settings = context.settings();
     let clusters = context.broker_clusters();
     let hints = settings.lines(clusters, "cluster_formation.target_cluster_size_hint");
@@ -42,5 +45,22 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .fix(Some(fix()))
             .fix_in_files(Some(fix()))
             .emit();
+    }
+}
+
+/// `rabbitmqctl await_online_nodes` with more brokers than the cluster has.
+fn awaited(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    for (line, effect) in effects(system) {
+        let RabbitmqEffect::AwaitsNodes(count) = effect else { continue };
+        let cluster = &system.components[system.units[line.unit].component];
+        let size = cluster.units.len();
+        if cluster.whole && usize::try_from(*count).is_ok_and(|count| count > size) {
+            sink.finding(format!("the script waits for {count} brokers, but `{}` has {size}", cluster.name.value))
+                .label(line.at, format!("not {size}"))
+                .note("the command fails after its timeout")
+                .help_in_files(format!("write {size}"))
+                .emit();
+        }
     }
 }

@@ -1,6 +1,6 @@
 use std::collections::BTreeMap;
 
-use crate::lint::members::{How, names, place};
+use crate::lint::members::{How, few, names, place};
 use crate::lint::secrets::{Identity, certainly_differ};
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
@@ -83,15 +83,19 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     }
 }
 
-/// Containers without a cookie, in a cluster whose other brokers have one.
+/// Containers without a cookie, in a cluster with other brokers.
 fn random(system: &System, sink: &mut Sink) {
     let mut given: BTreeMap<Id<Component>, &CookieClaim> = BTreeMap::new();
     for claim in system.cookies.values() {
         given.entry(system.units[claim.unit].component).or_insert(claim);
     }
+    let mut without: BTreeMap<Id<Component>, Vec<Span>> = BTreeMap::new();
     for line in system.lines.values().filter(|line| line.effect == Effect::RandomCookie) {
         let unit = &system.units[line.unit];
-        let Some(other) = given.get(&unit.component) else { continue };
+        let Some(other) = given.get(&unit.component) else {
+            without.entry(unit.component).or_default().push(line.at);
+            continue;
+        };
         let name = &system.units[other.unit].name;
         sink.finding(format!("`{}` does not get the cookie of its cluster", unit.name.value))
             .label(line.at, "Erlang makes a random one for it")
@@ -99,5 +103,11 @@ fn random(system: &System, sink: &mut Sink) {
             .note("some clients connect to an empty broker: it cannot join the cluster, but starts alone")
             .help_in_files("give it the same cookie as the others")
             .emit();
+    }
+    for (cluster, places) in without.into_iter().filter(|(cluster, _)| system.components[*cluster].units.len() > 1) {
+        sink.finding(format!("the brokers of `{}` get no common cookie", system.components[cluster].name.value))
+.labels(few(places.into_iter().map(|at| (at, "Erlang makes a random one for it".to_owned()))))
+.note("the brokers refuse each other, and start alone")
+.help_in_files("give all of them the same `RABBITMQ_ERLANG_COOKIE`, or the same file `/var/lib/rabbitmq/.erlang.cookie`").emit();
     }
 }

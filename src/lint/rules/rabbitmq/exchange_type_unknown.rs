@@ -57,7 +57,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             continue;
         }
         // Custom plugins can have types of their own.
-        if plugin.is_none() && (version.is_none() || has_own_image(system, claim.cluster)) {
+        let is_slip = system.form == Form::Files
+            && OWN.iter().any(|(known, _)| known != kind && crate::suggest::is_one_step(known, kind));
+        if plugin.is_none() && !is_slip && (version.is_none() || has_own_image(system, claim.cluster)) {
             continue;
         }
         let known = OWN.iter().map(|(known, _)| *known).chain(OF_PLUGINS.iter().map(|(known, _)| *known));

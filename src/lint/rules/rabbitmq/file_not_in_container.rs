@@ -1,5 +1,8 @@
+use crate::lint::brokers::effects;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::releases::names_file;
+use crate::system::Form;
+use crate::system::line::rabbitmq::RabbitmqEffect;
 
 /// A key or a certificate that only the host has. Seen with 3.10.8: the broker refuses its configuration and restarts
 /// again and again.
@@ -7,7 +10,7 @@ pub const RULE: Rule = Rule {
     name: "file-not-in-container",
     level: Level::Error,
     page: include_str!("../../../../docs/rules/file-not-in-container.md"),
-    check: Check::Claims(check),
+    check: Check::Both(check),
 };
 
 /// What a broker's container holds: its folder, its volume, and what images of Debian and Alpine have of their own.
@@ -15,6 +18,9 @@ const INSIDE: [&str; 4] = ["/etc/hacc/", "/etc/ssl/certs/", "/usr/", "/var/lib/r
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
+    if system.form == Form::Files {
+        return in_files(context, sink);
+    }
     let settings = context.settings();
     for claim in system.settings.values().filter(|claim| names_file(&claim.key.value)) {
         let counts = settings.get(claim.cluster, &claim.key.value).is_some_and(|last| std::ptr::eq(last, claim));
@@ -40,5 +46,15 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                  0600 is enough"
             ))
             .emit();
+    }
+}
+
+fn in_files(context: &Context<'_>, sink: &mut Sink) {
+    for (line, effect) in effects(context.system) {
+        let RabbitmqEffect::FileMissing(path) = effect else { continue };
+        sink.finding(format!("the container of `{}` has no {path}", context.system.units[line.unit].name.value))
+.confidence(Confidence::Likely).label(line.at, "no mount or `COPY` provides it")
+.note("RabbitMQ refuses its configuration (`file does not exist or cannot be read`), or every TLS connection fails")
+.help_in_files("mount the file there, or write the path that it has in the container").emit();
     }
 }

@@ -2,13 +2,16 @@
 
 mod broker_open_files_low;
 mod broker_settings_differ;
+mod broker_without_hostname;
 mod brokers_apart;
+mod brokers_not_joined;
 mod brokers_on_one_machine;
 mod brokers_unwatched;
 mod cluster_size_hint;
 mod confirm_never_comes;
 mod consumer_timeout_low;
 mod cookie_drift;
+mod cookie_file_unusable;
 mod cookie_form;
 mod cookie_guessable;
 mod cookie_shared;
@@ -27,6 +30,7 @@ mod hosts_differ;
 mod inter_node_port_balanced;
 mod inter_node_port_published;
 mod join_goes_on;
+mod join_incomplete;
 mod key_without_effect;
 mod link_ends_differ;
 mod link_loses_messages;
@@ -86,13 +90,16 @@ mod watermark_too_high;
 pub(super) const RULES: &[super::Rule] = &[
     broker_open_files_low::RULE,
     broker_settings_differ::RULE,
+    broker_without_hostname::RULE,
     brokers_apart::RULE,
+    brokers_not_joined::RULE,
     brokers_on_one_machine::RULE,
     brokers_unwatched::RULE,
     cluster_size_hint::RULE,
     confirm_never_comes::RULE,
     consumer_timeout_low::RULE,
     cookie_drift::RULE,
+    cookie_file_unusable::RULE,
     cookie_form::RULE,
     cookie_guessable::RULE,
     cookie_shared::RULE,
@@ -111,6 +118,7 @@ pub(super) const RULES: &[super::Rule] = &[
     inter_node_port_balanced::RULE,
     inter_node_port_published::RULE,
     join_goes_on::RULE,
+    join_incomplete::RULE,
     key_without_effect::RULE,
     link_ends_differ::RULE,
     link_loses_messages::RULE,

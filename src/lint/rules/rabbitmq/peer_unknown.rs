@@ -1,8 +1,8 @@
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::few;
 use crate::lint::{Check, Context, Level, Rule, Sink};
-use crate::source::Span;
+use crate::source::{Span, Spanned};
 use crate::system::{BrokerClaim, Component, Id, Leads, Peer, Unit};
 
 /// No broker has the name by which others look for it.
@@ -33,6 +33,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let places = match leads {
             Leads::Past(unit) => &mut past.entry(*unit).or_insert_with(|| (&name.value, Vec::new())).1,
             Leads::Nowhere => nowhere.entry((cluster, name.value.as_str())).or_default(),
+            Leads::Unresolvable(unit) => {
+                unresolvable(&system.units[*unit].name, name, how, sink);
+                continue;
+            }
             Leads::To(_) | Leads::Elsewhere => continue,
         };
         // Several brokers can have one file.
@@ -44,14 +48,23 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for (unit, (name, places)) in past {
         let host = name.rsplit('@').next().unwrap_or(name);
         let (is, help) = match brokers.get(&unit).and_then(|broker| broker.node.known()) {
+            Some(node) if name.strip_prefix(node.as_str()).is_some_and(|rest| rest.starts_with('.')) => (
+                format!("its node has the short name `{node}`"),
+                format!("write `{node}`, or set `RABBITMQ_USE_LONGNAME=true` and `hostname: {host}`"),
+            ),
             Some(node) => (format!("its node is `{node}`"), format!("write `{node}`, or give the node this name")),
             None => (
                 "without `hostname`, Docker gives it a random name".to_owned(),
                 format!("write `hostname: {host}` here"),
             ),
         };
-        report(name, few(places.into_iter()), (system.units[unit].name.span, is), help, sink);
+        report(name, few(places.into_iter()), (system.units[unit].name.span, is), help, false, sink);
     }
+    let peers = system.peers.values().flat_map(|claim| &claim.peers);
+    let listed: BTreeSet<_> =
+        peers.filter_map(|peer| if let Leads::To(unit) = peer.leads { Some(unit) } else { None }).collect();
+    let incomplete: BTreeSet<_> =
+        brokers.values().filter(|of| !listed.contains(&of.unit)).map(|of| of.cluster).collect();
     for ((cluster, name), places) in nowhere {
         let nodes = || system.brokers.values().filter_map(|broker| Some((broker.node.known()?.as_str(), broker.unit)));
         let near = crate::suggest::closest(name, nodes().take(SHOWN).map(|(node, _)| node));
@@ -64,18 +77,32 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 "write the name of a broker, `rabbit@` and its `hostname`".to_owned(),
             ),
         };
-        report(name, few(places.into_iter()), at, help, sink);
+        report(name, few(places.into_iter()), at, help, !incomplete.contains(&cluster), sink);
     }
 }
 
-fn report(name: &str, places: Mentions, is: (Span, String), help: String, sink: &mut Sink) {
+/// `is_spare`: the list has all brokers besides this name.
+fn report(name: &str, places: Mentions, is: (Span, String), help: String, is_spare: bool, sink: &mut Sink) {
     sink.finding(format!("no broker has the name `{name}`"))
         .labels(places)
         .label(is.0, is.1)
-        .note(
+        .level(if is_spare { Level::Warning } else { Level::Error })
+        .note(if is_spare {
+            "the cluster has fewer members than its list, and survives fewer failures"
+        } else {
             "the brokers do not find each other, and each of them starts alone: clients see other queues, depending on \
-             the broker to which they connect",
-        )
+             the broker to which they connect"
+        })
         .help_in_files(help)
+        .emit();
+}
+
+fn unresolvable(broker: &Spanned<String>, node: &Spanned<String>, how: &str, sink: &mut Sink) {
+    let host = node.value.rsplit('@').next().unwrap_or_default();
+    sink.finding(format!("the other brokers cannot resolve the host of `{}`", node.value))
+        .label(node.span, how)
+        .label(broker.span, format!("Docker does not know it as `{host}`"))
+        .note("the brokers cannot connect to this one, and it stays alone")
+        .help_in_files(format!("write `hostname: {host}`, or add this name to the `aliases` of its network"))
         .emit();
 }

@@ -1,8 +1,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::lint::brokers::effects;
 use crate::lint::members::{list, names};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
+use crate::system::line::rabbitmq::RabbitmqEffect;
 use crate::system::{BrokerClaim, Component, Id, Unit};
 
 /// Brokers of one cluster list different members.
@@ -25,6 +27,7 @@ struct Listed<'a> {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
+    one_sided(context, sink);
     let brokers: BTreeMap<Id<Unit>, &BrokerClaim> = system.brokers.values().map(|claim| (claim.unit, claim)).collect();
     let mut clusters: BTreeMap<Id<Component>, Vec<Listed<'_>>> = BTreeMap::new();
     for claim in system.peers.values() {
@@ -75,6 +78,24 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                  clusters, and nothing reports it",
             )
             .help_in_files("write the same list for every broker")
+            .emit();
+    }
+}
+
+/// Brokers that list the others but are not listed, or the reverse.
+fn one_sided(context: &Context<'_>, sink: &mut Sink) {
+    for (line, effect) in effects(context.system) {
+        let (what, label, other) = match effect {
+            RabbitmqEffect::NotListed => ("is missing from the list of members", "the list ends here", "not listed"),
+            RabbitmqEffect::NoList => ("has no list of members", "looks for no other broker", "the list of the others"),
+            _ => continue,
+        };
+        sink.finding(format!("`{}` {what}", context.system.units[line.unit].name.value))
+            .confidence(Confidence::Likely)
+            .label(line.at, label)
+            .labels(line.others.iter().map(|at| (*at, other.to_owned())))
+            .note("the broker can stay alone, with its own queues: that depends on the order of the first start")
+            .help_in_files("give every broker the same list, with all of them")
             .emit();
     }
 }

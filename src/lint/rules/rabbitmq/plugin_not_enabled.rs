@@ -25,7 +25,14 @@ const ALWAYS: [&str; 6] = [
 ];
 
 /// Plugins that enable another one with themselves.
-const BRINGS: [(&str, &str); 12] = [
+const BRINGS: [(&str, &str); 19] = [
+    ("rabbitmq_federation_management", "rabbitmq_management"),
+    ("rabbitmq_shovel_management", "rabbitmq_management"),
+    ("rabbitmq_stream_management", "rabbitmq_management"),
+    ("rabbitmq_top", "rabbitmq_management"),
+    ("rabbitmq_tracing", "rabbitmq_management"),
+    ("rabbitmq_federation_prometheus", "rabbitmq_prometheus"),
+    ("rabbitmq_shovel_prometheus", "rabbitmq_prometheus"),
     ("rabbitmq_exchange_federation", "rabbitmq_federation"),
     ("rabbitmq_federation", "rabbitmq_exchange_federation"),
     ("rabbitmq_federation", "rabbitmq_queue_federation"),
@@ -55,6 +62,17 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let lines = system.settings.values().filter(|claim| claim.property.is_none() && !open.contains(&claim.cluster));
     for claim in lines {
         let key = claim.key.value.as_str();
+        let is_files = system.form == Form::Files;
+        if let Some(plugin) =
+            discovery(key, &claim.value.value.line()).filter(|of| is_files && !enabled.contains(&(claim.cluster, *of)))
+        {
+            sink.finding("peer discovery needs a plugin that is not enabled")
+                .level(Level::Error)
+                .label(claim.value.span, format!("needs `{plugin}`"))
+                .note("the broker does not boot")
+                .help_in_files(format!("add `{plugin}` to `enabled_plugins`"))
+                .emit();
+        }
         if let Some(plugin) =
             backend(key, &claim.value.value.line()).filter(|plugin| !enabled.contains(&(claim.cluster, *plugin)))
         {
@@ -67,8 +85,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             continue;
         }
         let Some(plugin) = rabbitmq_conf_plugin(key) else { continue };
+        // Only the brokers of a topology always have management and metrics.
+        let is_needed = is_files && (key.ends_with("port") || key.ends_with("load_definitions"));
         // What another backend would read has no effect either, but `setting-conflict` reports that.
-        if ALWAYS.contains(&plugin)
+        if ALWAYS.contains(&plugin) && !is_needed
             || plugin.starts_with("rabbitmq_peer_discovery_")
             || enabled.contains(&(claim.cluster, plugin))
         {
@@ -117,6 +137,18 @@ fn backend(key: &str, value: &str) -> Option<&'static str> {
         "http" => "rabbitmq_auth_backend_http",
         "ldap" => "rabbitmq_auth_backend_ldap",
         "oauth" | "oauth2" => "rabbitmq_auth_backend_oauth2",
+        _ => return None,
+    })
+}
+
+/// The plugin with the backend for peer discovery that a line chooses.
+fn discovery(key: &str, value: &str) -> Option<&'static str> {
+    (key == "cluster_formation.peer_discovery_backend").then_some(())?;
+    Some(match value.trim_start_matches("rabbit_peer_discovery_") {
+        "aws" => "rabbitmq_peer_discovery_aws",
+        "consul" => "rabbitmq_peer_discovery_consul",
+        "etcd" => "rabbitmq_peer_discovery_etcd",
+        "k8s" | "kubernetes" => "rabbitmq_peer_discovery_k8s",
         _ => return None,
     })
 }

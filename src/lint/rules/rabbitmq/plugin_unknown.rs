@@ -1,4 +1,4 @@
-use crate::lint::brokers::{has_own_image, is_newer, release};
+use crate::lint::brokers::{ANY_RELEASE, has_own_image, is_newer, release};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::releases::{Plugin, near_plugin, rabbitmq_plugin, stops_hint};
 use crate::system::Form;
@@ -14,7 +14,8 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     for claim in system.plugins.values() {
-        let Some((version, at)) = release(system, claim.cluster) else { continue };
+        let any = (system.form == Form::Files).then_some((ANY_RELEASE, claim.name.span));
+        let Some((version, at)) = release(system, claim.cluster).or(any) else { continue };
         let name = claim.name.value.as_str();
         let own_image = system.form == Form::Files || has_own_image(system, claim.cluster);
         match rabbitmq_plugin(name, version) {

@@ -82,6 +82,15 @@ fn fault(claim: &ParameterClaim) -> Option<(Span, String, String)> {
             return Some((name, format!("has no `{key}`"), format!("add `{key}`: `amqp://` is the cluster itself")));
         }
     }
+    for uri in ["src-uri", "dest-uri"].iter().filter_map(|key| claim.get(key)) {
+        if uri.value.line().split_once("://").is_some_and(|(_, rest)| rest.ends_with("//")) {
+            return Some((
+                uri.span,
+                "`/` in the name of a vhost".to_owned(),
+                "write `/%2f` for the vhost `/`".to_owned(),
+            ));
+        }
+    }
     // Other protocols have other keys.
     if is("src-protocol", "amqp091") {
         match (has("src-queue"), claim.get("src-exchange")) {

@@ -1,10 +1,10 @@
 use std::collections::BTreeMap;
 
-use crate::lint::brokers::has_own_image;
+use crate::lint::brokers::{ANY_RELEASE, has_own_image};
 use crate::lint::members::place;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::releases::{ConfKey, Takers, near_conf_keys, rabbitmq_conf_key, stops_hint};
-use crate::system::{Component, SettingClaim};
+use crate::system::{Component, Form, SettingClaim};
 use crate::values::Version;
 
 /// A line of rabbitmq.conf that this release does not support.
@@ -23,7 +23,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let mut meant: BTreeMap<(&str, Version), Vec<String>> = BTreeMap::new();
     for claim in context.system.settings.values().filter(|claim| claim.property.is_none()) {
         let component = &context.system.components[claim.cluster];
-        let Some(version) = component.release.version.known().copied() else { continue };
+        let any = (context.system.form == Form::Files).then_some(ANY_RELEASE);
+        let Some(version) = component.release.version.known().copied().or(any) else { continue };
         let key = claim.key.value.as_str();
         match rabbitmq_conf_key(key, version) {
             ConfKey::Accepted | ConfKey::Open => {}
@@ -34,9 +35,13 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 .help("leave the other characters out")
                 .help_in_files("leave the other characters out")
                 .emit(),
+            ConfKey::Refused(_) if version == ANY_RELEASE => {}
             ConfKey::Refused(takers) => refused(component, claim, version, &takers, sink),
             ConfKey::Unknown { certain } => {
                 let meant = meant.entry((key, version)).or_insert_with(|| near_conf_keys(key, version));
+                // No release adds a key that differs from another one by one letter.
+                let certain =
+                    certain || version == ANY_RELEASE && meant.iter().any(|of| crate::suggest::is_one_step(of, key));
                 // Your own image may contain plugins with further keys.
                 unknown(claim, certain && !has_own_image(context.system, claim.cluster), meant, sink);
             }

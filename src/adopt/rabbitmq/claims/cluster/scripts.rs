@@ -6,6 +6,7 @@ use super::super::broker::Broker;
 use super::super::calls::{Call, Tool};
 use super::super::names::{Names, Surroundings, of_script};
 use super::{Brokers, Found, Index, Join};
+use crate::source::Spanned;
 
 impl<'f> Brokers<'f> {
     /// The brokers on which a call certainly runs.
@@ -23,6 +24,9 @@ impl<'f> Brokers<'f> {
         }
         if let Some(node) = call.value(&["n", "node"]).filter(|_| call.tool != Tool::Admin) {
             return index.nodes.find(scopes(), &node.value).into_iter().collect();
+        }
+        if let Some(member) = call.member {
+            return self.all.binary_search_by_key(&member, |broker| broker.member).into_iter().collect();
         }
         index.scripts.get(&script.source).cloned().unwrap_or_default()
     }
@@ -43,19 +47,19 @@ impl<'f> Brokers<'f> {
             let brokers = self.runs_on(index, call);
             let (name, scopes) = (&node.text.value, || of_script(&self.folder.files[call.file].path));
             let host = name.rsplit('@').next().unwrap_or_default();
-            let past = || index.hosts.find(scopes(), host).map(Found::Past);
+            let past = || {
+                index
+                    .hosts
+                    .find(scopes(), host)
+                    .map(|to| if self.all[to].is_unnamed() { Found::To(to) } else { Found::Past(to) })
+            };
             let by_script =
                 || index.nodes.find(scopes(), name).map(Found::To).or_else(past).unwrap_or(Found::Elsewhere);
             let to = brokers.first().map_or_else(by_script, |first| self.lead(index, *first, name));
-            if let Some(to) = to.broker() {
-                for broker in &brokers {
-                    self.join(*broker, to);
-                }
-            }
             if brokers.is_empty() {
                 open.push(self.joins.len());
             }
-            self.joins.push(Join { call: number, brokers, to });
+            self.add_join(Join { call: Some(number), node: node.text.clone(), brokers, to });
         }
         let joined: FxHashSet<usize> = self.joins.iter().flat_map(|join| join.brokers.iter().copied()).collect();
         let mut beside: FxHashMap<(usize, &str), Vec<usize>> = FxHashMap::default();
@@ -78,12 +82,16 @@ impl<'f> Brokers<'f> {
 
     /// Brokers that run one script, which joins each of them to the host in a variable of its service.
     fn join_by_variable(&mut self, index: &Index<'f>, call: usize) {
-        let Some(variable) = self.calls[call].host_in.clone() else { return };
+        let Some((before, variable)) = self.calls[call].host_in.clone() else { return };
         for broker in self.runs_on(index, &self.calls[call]) {
-            let host = self.all[broker].variable(&variable).and_then(crate::adopt::compose::Text::known);
-            if let Some(to) = host.and_then(|host| self.lead(index, broker, host).broker()) {
-                self.join(broker, to);
-            }
+            let Some(host) = self.all[broker].env(&variable) else { continue };
+            let name = format!("{before}{}", host.text);
+            let to = match self.lead(index, broker, &name) {
+                _ if host.is_open => Found::Elsewhere,
+                Found::Past(other) if before.contains('$') => Found::To(other),
+                to => to,
+            };
+            self.add_join(Join { call: Some(call), node: Spanned::new(name, host.span), brokers: vec![broker], to });
         }
     }
 
