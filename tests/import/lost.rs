@@ -111,7 +111,8 @@ fn passwords_from_different_variables_and_defaults_are_named() {
              - RABBITMQ_ERLANG_COOKIE=${{COOKIE:-oC3vNd8LqYx2RtKe}}\n      - RABBITMQ_DEFAULT_PASS=${{PW{n}}}\n"
         )
     };
-    let outcome = of(&[("compose.yml", &format!("services:\n{}{}", broker(1), broker(2)))]);
+    let join = "docker compose exec mq2 rabbitmqctl join_cluster rabbit@mq1\n";
+    let outcome = of(&[("compose.yml", &format!("services:\n{}{}", broker(1), broker(2))), ("join.sh", join)]);
     assert_eq!(left(&outcome), ["environment: RABBITMQ_DEFAULT_PASS"; 2]);
     let remarks = outcome.imported.remarks.join("\n");
     assert!(remarks.contains("`COOKIE` has a default") && !remarks.contains("oC3v"), "{remarks}");

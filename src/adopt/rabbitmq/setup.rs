@@ -9,7 +9,7 @@ pub struct Setup {
     pub joins: bool,
     /// It adds users or vhosts.
     pub adds_users: bool,
-    /// It sets the owner or the mode of a cookie.
+    /// It copies a cookie, or sets its owner or mode.
     pub prepares_cookie: bool,
 }
 
@@ -24,7 +24,8 @@ impl Setup {
         self.adds_users |= ["add_user", "add_vhost", "api/users", "api/vhosts", "api/definitions", "\"rabbitmq_user\""]
             .into_iter()
             .any(has);
-        self.prepares_cookie |=
-            text.lines().any(|line| line.contains("cookie") && (line.contains("chown ") || line.contains("chmod ")));
+        self.prepares_cookie |= text
+            .lines()
+            .any(|line| line.contains("cookie") && ["chmod ", "chown ", "cp "].iter().any(|tool| line.contains(tool)));
     }
 }

@@ -59,6 +59,8 @@ const TOOLS: [(&str, Tool); 3] =
 #[derive(Clone, Debug)]
 pub(super) struct Arg {
     pub text: Spanned<String>,
+    /// Whether it is a default, which the environment of the script can replace.
+    pub is_assumed: bool,
     /// Where the first byte of the text is, if the script has each byte as it is.
     pub exact: Option<u32>,
 }
@@ -113,7 +115,7 @@ impl Call {
 
     /// Whether only the running script knows one of its words, or its vhost.
     pub fn is_open(&self) -> bool {
-        self.words.iter().any(Option::is_none)
+        self.words.iter().any(|word| word.as_ref().is_none_or(|word| word.is_assumed))
             || self.tool == Tool::Control
                 && ["p", "vhost"].iter().any(|name| self.option(name).is_some() && self.value(&[name]).is_none())
     }
@@ -258,10 +260,11 @@ fn host_in(word: Word<'_>) -> Option<(String, String)> {
 }
 
 fn arg(word: Word<'_>) -> Option<Arg> {
-    let value = word.resolve().filter(|found| !found.value.contains(PLACEHOLDER))?.value.into_owned();
+    let found = word.resolve().filter(|found| !found.value.contains(PLACEHOLDER))?;
+    let value = found.value.into_owned();
     let raw = word.raw();
     let quotes = usize::from(raw.starts_with(['\'', '"']));
     let is_exact = raw.get(quotes..raw.len().saturating_sub(quotes)) == Some(value.as_str());
     let exact = is_exact.then(|| word.span().start + u32::from(quotes == 1));
-    Some(Arg { text: Spanned::new(value, word.span()), exact })
+    Some(Arg { text: Spanned::new(value, word.span()), is_assumed: found.assumed, exact })
 }

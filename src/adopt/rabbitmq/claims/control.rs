@@ -228,5 +228,5 @@ fn given(arg: &Arg) -> Option<(String, Arg)> {
         Some(start) => Span::new(start, start + u32::try_from(value.len()).ok()?),
         None => arg.text.span,
     };
-    Some((key.to_owned(), Arg { text: Spanned::new(value.to_owned(), span), exact }))
+    Some((key.to_owned(), Arg { text: Spanned::new(value.to_owned(), span), is_assumed: arg.is_assumed, exact }))
 }

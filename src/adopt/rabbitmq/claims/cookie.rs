@@ -8,6 +8,7 @@ use super::known::COOKIE_FILE;
 use super::project::Project;
 use crate::adopt::compose::Mount;
 use crate::adopt::rabbitmq::Parsed;
+use crate::adopt::statements::scripts::inline;
 
 /// Variables with options for every Erlang runtime, also that of the tools.
 const FLAGS: [&str; 3] = ["ERL_AFLAGS", "ERL_FLAGS", "ERL_ZFLAGS"];
@@ -28,15 +29,29 @@ impl Broker<'_> {
                 Some(Assigned { is_open: options.is_open && text.contains(['$', '`', '{']), text, span: options.span })
             })
         };
-        let file = || {
-            self.files.iter().find_map(|(file, _)| match file.tree.get()? {
-                Parsed::Cookie(cookie) => {
-                    Some(Assigned { text: cookie.secret().to_owned(), is_open: false, span: cookie.span() })
-                }
-                _ => None,
-            })
-        };
-        self.env("RABBITMQ_ERLANG_COOKIE").or_else(of_others).or_else(option).or_else(file)
+        let given = self.env("RABBITMQ_ERLANG_COOKIE").or_else(of_others).or_else(option);
+        given.or_else(|| self.cookie_of_command()).or_else(|| self.cookie_of_file())
+    }
+
+    pub fn cookie_of_file(&self) -> Option<Assigned> {
+        self.files.iter().find_map(|(file, _)| match file.tree.get()? {
+            Parsed::Cookie(cookie) => {
+                Some(Assigned { text: cookie.secret().to_owned(), is_open: false, span: cookie.span() })
+            }
+            _ => None,
+        })
+    }
+
+    /// The cookie that its command writes: `sh -c "echo COOKIE > /var/lib/rabbitmq/.erlang.cookie; …"`.
+    fn cookie_of_command(&self) -> Option<Assigned> {
+        let commands = self.service.iter().flat_map(|(_, of)| [&of.entrypoint, &of.command]).flatten();
+        let code = commands.flat_map(|command| &command.words).find(|word| word.masked().contains(COOKIE_FILE))?;
+        let script = inline(code.known()?)?;
+        let mut commands = script.commands();
+        let write =
+            commands.find(|command| command.redirects().any(|to| to.operator == ">" && to.target.is(COOKIE_FILE)))?;
+        let text = write.runs("echo")?.args.last()?.value()?.into_owned();
+        Some(Assigned { text, is_open: false, span: code.span })
     }
 
     /// Whether nothing can give its container a cookie, so that Erlang makes a random one.

@@ -94,7 +94,7 @@ impl<'f> Broker<'f> {
             }
             Parsed::Env(_) => path("RABBITMQ_CONF_ENV_FILE", "rabbitmq-env.conf")?,
             Parsed::Plugins(_) => path("RABBITMQ_ENABLED_PLUGINS_FILE", "enabled_plugins")?,
-            // That of root is a link to the broker's. Other images copy a secret by a variable.
+            // That of root is a link to the broker's.
             Parsed::Cookie(_)
                 if at == "/root/.erlang.cookie" || self.mentions("cookie") || self.env("HOME").is_some() =>
             {
@@ -114,7 +114,19 @@ impl<'f> Broker<'f> {
         if self.files.len() <= MAX_FILES && self.keeps_configuration() && !self.files.iter().any(includes) {
             let misplaced = |(file, at): &Used<'f>| Some((*file, (*at)?, self.proper_path(file, (*at)?)?));
             let all: Vec<_> = self.files.iter().filter_map(misplaced).collect();
-            let (spare, meant): (Vec<_>, Vec<_>) = all.into_iter().partition(|(.., proper)| self.has_file(proper));
+            // A folder elsewhere can be mounted for other files in it.
+            let is_spare = |at: &Utf8Path, proper: &str| {
+                self.official().is_none_or(|of| {
+                    let is_meant = of.has_files_in(at.as_str())
+                        || at.starts_with("/etc")
+                        || at.parent() == Utf8Path::new(proper).parent();
+                    !is_meant
+                        || self.has_file(proper)
+                        || of.has_files_in(proper)
+                        || matches!(of.path(proper), Presence::Present(_))
+                })
+            };
+            let (spare, meant): (Vec<_>, Vec<_>) = all.into_iter().partition(|(_, at, proper)| is_spare(at, proper));
             self.files.retain(|(_, at)| !spare.iter().any(|(_, other, _)| *at == Some(*other)));
             self.misplaced = meant
                 .into_iter()

@@ -9,8 +9,8 @@ use super::cluster::Brokers;
 use super::hash;
 use crate::adopt::compose::{PLACEHOLDER, Pair, Service, Text};
 use crate::adopt::folder::Tree;
-use crate::source::Span;
-use crate::system::{Component, Fact, Id, LoginClaim, Origin, Program, Value};
+use crate::source::{Span, Spanned};
+use crate::system::{Component, Consequence, Endpoint, Fact, Id, LoginClaim, Origin, Program, Value};
 use crate::values::SecretSource;
 
 /// The ends of variables with a host name, and those beside them with the user, the password and the virtual host.
@@ -61,6 +61,7 @@ impl<'f> Builder<'f> {
                 [Fact::written(user.value.clone(), user.span), password.unwrap_or_else(Fact::absent), Fact::absent()];
             logins.push((self.cluster_of(brokers.all[root].member), "rabbitmqadmin", login));
         }
+        self.link_endpoints();
         let hashes = self.password_hashes(brokers);
         for (cluster, by, [user, password, vhost]) in logins {
             let hash = user.known().and_then(|user| hashes.get(&(cluster, user.as_str())));
@@ -80,6 +81,29 @@ impl<'f> Builder<'f> {
                 wrong_hash,
                 is_closed,
             });
+        }
+    }
+
+    /// The brokers to which shovels and upstreams connect.
+    fn link_endpoints(&mut self) {
+        static NO_LINK: Consequence = Consequence {
+            is_fatal: false,
+            effect: "the link never starts, and moves no messages",
+            help: "write the host name of the other broker",
+        };
+        for claim in self.system.parameters.values() {
+            let Some(&from) = self.system.components[claim.cluster].units.first() else { continue };
+            for uri in ["uri", "src-uri", "dest-uri"].iter().filter_map(|key| claim.get(key)) {
+                let text = uri.value.line();
+                let is_name = |host: &&str| {
+                    !host.is_empty() && host.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c))
+                };
+                let host = address(&text)
+                    .map(|of| of.host)
+                    .filter(is_name)
+                    .map(|host| Spanned::new(host.to_owned(), uri.span));
+                self.endpoints.extend(host.map(|host| Endpoint { from, host, port: None, consequence: &NO_LINK }));
+            }
         }
     }
 
@@ -140,7 +164,14 @@ impl<'f> Builder<'f> {
                 }
                 other => part(other, text.span),
             };
-            let vhost = part(address.vhost.filter(|vhost| !vhost.is_empty()), text.span);
+            let is_beside = || service.environment.iter().any(|other| stem(other, &VHOSTS).is_some());
+            let vhost = match address.vhost.filter(|vhost| !vhost.is_empty()) {
+                None if text.known().is_some() && !is_beside() => Fact {
+                    value: Value::Known("/".to_owned()),
+                    origin: Origin::Inferred { from: text.span, certain: false },
+                },
+                vhost => part(vhost, text.span),
+            };
             return Some((cluster, [part(address.user, text.span), password, vhost]));
         }
         let (cluster, is_balancer) = meant(text.known()?.split([':', ',']).next()?)?;

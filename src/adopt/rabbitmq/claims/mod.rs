@@ -102,6 +102,7 @@ impl<'f> Builder<'f> {
         self.joins(brokers);
         self.logins(brokers, &closed);
         let mut checker = Checker::new(self, brokers);
+        checker.hosts_files();
         for cluster in brokers.clusters() {
             checker.cluster(&cluster, calls(&cluster));
         }
@@ -155,7 +156,10 @@ impl<'f> Builder<'f> {
             };
             self.system.cookies.push(CookieClaim { unit, cookie });
         }
-        if broker.service.is_some_and(|(project, _)| broker.has_random_cookie(&brokers.projects[project])) {
+        // An operator can copy a cookie into a volume.
+        let by_hand = self.folder.broker_setup.prepares_cookie
+            && broker.official().is_some_and(|of| of.is_mounted(Utf8Path::new(known::COOKIE_FILE)));
+        if !by_hand && broker.service.is_some_and(|(project, _)| broker.has_random_cookie(&brokers.projects[project])) {
             let at = self.system.units[unit].name.span;
             self.system.lines.push(LineClaim { unit, effect: Effect::RandomCookie, at, others: Vec::new() });
         }

@@ -25,10 +25,13 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     {
         let name = &system.units[line.unit].name.value;
         sink.finding(format!("`{name}` starts empty whenever its container is recreated"))
-.label(line.at, "no `hostname`: Docker chooses a random one")
-.labels(line.others.iter().map(|at| (*at, "has a folder for each node name".to_owned())))
-.note("queues, messages and users are gone after an update or `docker compose down`: the new node does not read the old folder")
-.help_in_files("set `hostname`; to keep existing data, use the present host name of the container")
-.emit();
+            .label(line.at, "no `hostname`: Docker chooses a random one")
+            .labels(line.others.iter().map(|at| (*at, "has a folder for each node name".to_owned())))
+            .note(
+                "queues, messages and users are gone after an update or `docker compose down`: the new node does not \
+                 read the old folder",
+            )
+            .help_in_files("set `hostname`; to keep existing data, use the present host name of the container")
+            .emit();
     }
 }

@@ -3,7 +3,7 @@ use std::collections::BTreeSet;
 use crate::lint::brokers::effects;
 use crate::lint::members::{few, names};
 use crate::lint::proxies::carries_messages;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::line::rabbitmq::RabbitmqEffect;
 
@@ -39,11 +39,15 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         }
         let who: Vec<&str> = brokers.iter().map(|name| name.value.as_str()).collect();
         sink.finding(format!("no setting or script joins {} to a cluster", names(&who)))
-.confidence(Confidence::Likely)
-.labels(few(brokers.iter().map(|name| (name.span, "starts alone".to_owned()))))
-.label(balancer, "spreads clients over the brokers")
-.note("clients see other queues and messages, depending on the broker to which they connect. An equal cookie joins no brokers")
-.help_in_files("list all brokers in rabbitmq.conf of each: `cluster_formation.classic_config.nodes.1 = rabbit@HOST`")
-.emit();
+            .labels(few(brokers.iter().map(|name| (name.span, "starts alone".to_owned()))))
+            .label(balancer, "spreads clients over the brokers")
+            .note(
+                "clients see other queues and messages, depending on the broker to which they connect. An equal \
+                 cookie joins no brokers",
+            )
+            .help_in_files(
+                "list all brokers in rabbitmq.conf of each: `cluster_formation.classic_config.nodes.1 = rabbit@HOST`",
+            )
+            .emit();
     }
 }

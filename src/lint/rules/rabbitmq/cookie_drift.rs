@@ -106,8 +106,12 @@ fn random(system: &System, sink: &mut Sink) {
     }
     for (cluster, places) in without.into_iter().filter(|(cluster, _)| system.components[*cluster].units.len() > 1) {
         sink.finding(format!("the brokers of `{}` get no common cookie", system.components[cluster].name.value))
-.labels(few(places.into_iter().map(|at| (at, "Erlang makes a random one for it".to_owned()))))
-.note("the brokers refuse each other, and start alone")
-.help_in_files("give all of them the same `RABBITMQ_ERLANG_COOKIE`, or the same file `/var/lib/rabbitmq/.erlang.cookie`").emit();
+            .labels(few(places.into_iter().map(|at| (at, "Erlang makes a random one for it".to_owned()))))
+            .note("the brokers refuse each other, and start alone")
+            .help_in_files(
+                "give all of them the same `RABBITMQ_ERLANG_COOKIE`, or the same file \
+                 `/var/lib/rabbitmq/.erlang.cookie`",
+            )
+            .emit();
     }
 }

@@ -42,8 +42,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .note("no broker starts: RabbitMQ refuses its configuration (`file does not exist or cannot be read`)")
             .help(format!(
                 "write tls {{ certificate file=\"…\"; key file=\"…\"; }} instead of these lines: `hacc build` copies \
-                 the files; or write \"/etc/hacc/{name}\" and put {name} into each broker's folder of the output, mode \
-                 0600 is enough"
+                 the files; or write \"/etc/hacc/{name}\" and put {name} into each broker's folder of the output, \
+                 mode 0600 is enough"
             ))
             .emit();
     }
@@ -53,8 +53,13 @@ fn in_files(context: &Context<'_>, sink: &mut Sink) {
     for (line, effect) in effects(context.system) {
         let RabbitmqEffect::FileMissing(path) = effect else { continue };
         sink.finding(format!("the container of `{}` has no {path}", context.system.units[line.unit].name.value))
-.confidence(Confidence::Likely).label(line.at, "no mount or `COPY` provides it")
-.note("RabbitMQ refuses its configuration (`file does not exist or cannot be read`), or every TLS connection fails")
-.help_in_files("mount the file there, or write the path that it has in the container").emit();
+            .confidence(Confidence::Likely)
+            .label(line.at, "no mount or `COPY` provides it")
+            .note(
+                "RabbitMQ refuses its configuration (`file does not exist or cannot be read`), or every TLS \
+                 connection fails",
+            )
+            .help_in_files("mount the file there, or write the path that it has in the container")
+            .emit();
     }
 }

@@ -4,7 +4,7 @@ use rustc_hash::FxHashMap;
 
 use crate::lint::secrets::Identity;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
-use crate::system::{Component, Fact, Id, LoginClaim, UserClaim};
+use crate::system::{Component, Fact, Id, LoginClaim, Origin, UserClaim};
 
 /// A program logs in with a user, a password or a vhost that the brokers do not have.
 pub const RULE: Rule = Rule {
@@ -70,7 +70,11 @@ fn no_user(claim: &LoginClaim, user: &str, known: &BTreeMap<&str, Vec<&UserClaim
     let Some(first) = known.values().flatten().next() else { return };
     let near = crate::suggest::closest(user, known.keys().copied());
     // An operator can add users by hand, but does not add `guest` again.
-    let (level, confidence) = weight(claim, user == "guest" || near.is_some());
+    let (level, confidence) = weight(
+        claim,
+        user == "guest" && (claim.is_closed || first.tags.origin == Origin::Default && first.tags.known().is_some())
+            || near.is_some(),
+    );
     sink.finding(format!("`{}` logs in as `{user}`, and the brokers have no such user", claim.by))
         .level(level)
         .confidence(confidence)
@@ -102,7 +106,7 @@ fn no_vhost(claim: &LoginClaim, vhosts: &[&str], sink: &mut Sink) {
         return;
     };
     let near = crate::suggest::closest(vhost, vhosts.iter().copied());
-    let (level, confidence) = weight(claim, near.is_some() || vhost == "/");
+    let (level, confidence) = weight(claim, claim.vhost.is_written() && (near.is_some() || vhost == "/"));
     sink.finding(format!("`{}` opens vhost `{vhost}`, which the brokers do not have", claim.by))
         .level(level)
         .confidence(confidence)

@@ -67,9 +67,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             discovery(key, &claim.value.value.line()).filter(|of| is_files && !enabled.contains(&(claim.cluster, *of)))
         {
             sink.finding("peer discovery needs a plugin that is not enabled")
-                .level(Level::Error)
                 .label(claim.value.span, format!("needs `{plugin}`"))
-                .note("the broker does not boot")
+                .note("the plugin does not start: peer discovery fails, or runs without its health checks and cleanup")
                 .help_in_files(format!("add `{plugin}` to `enabled_plugins`"))
                 .emit();
         }

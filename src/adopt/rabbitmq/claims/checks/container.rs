@@ -16,9 +16,22 @@ impl<'f> Checker<'_, 'f> {
         self.unread_files(broker, runtime);
         self.cookie_file(broker, runtime);
         for line in broker.lines.iter().filter(|line| names_file(&line.key.value) && !line.is_open) {
-            if line.value.value.starts_with('/') && runtime.path(&line.value.value) == Presence::Absent {
+            if broker.known.settings
+                && line.value.value.starts_with('/')
+                && runtime.path(&line.value.value) == Presence::Absent
+            {
                 self.effect(broker, RabbitmqEffect::FileMissing(line.value.value.clone()), line.value.span, &[]);
             }
+        }
+        if let (Some(used), Some(file)) = (broker.env("RABBITMQ_ERLANG_COOKIE"), broker.cookie_of_file())
+            && used.known().is_some_and(|text| text != file.text)
+            && broker.is_at_least(3, 9, 4) != Some(false)
+        {
+            let text = problem("a variable replaces the cookie of this file", file.span, "has no effect")
+                .label(used.span, "another cookie");
+            self.ignored(
+                text.note("brokers and tools that have only the file cannot connect").help("keep only one of them"),
+            );
         }
         let service = runtime.service;
         let is_random = service.hostname.is_none() && service.network_mode.is_none() && broker.lacks_node_host();
@@ -38,9 +51,7 @@ impl<'f> Checker<'_, 'f> {
         let origin =
             |path: &str| if let Presence::Present(found) = runtime.path(path) { Some(found.from) } else { None };
         for (file, at, proper) in &broker.misplaced {
-            // A folder elsewhere can be mounted for other files in it.
-            let is_meant = runtime.has_files_in(at.as_str()) || at.starts_with("/etc");
-            let Some(from) = origin(at.as_str()).filter(|_| is_meant) else { continue };
+            let Some(from) = origin(at.as_str()) else { continue };
             let help = if at.starts_with("/etc/rabbitmq/conf.d") && file.kind.name == "rabbitmq.conf" {
                 "give it a name that ends with `.conf`".to_owned()
             } else {
@@ -97,9 +108,7 @@ impl<'f> Checker<'_, 'f> {
             return;
         };
         // With the option, Erlang does not read the file. With the variable, old images correct its mode.
-        let is_read = broker
-            .cookie()
-            .is_none_or(|cookie| broker.files.iter().any(|(file, _)| file.span.start == cookie.span.start));
+        let is_read = broker.cookie().map(|of| of.span) == broker.cookie_of_file().map(|of| of.span);
         let is_prepared = fault != CookieFault::Shared && self.builder.folder.broker_setup.prepares_cookie;
         if !is_prepared && (is_read || fault == CookieFault::ReadOnly) {
             self.effect(broker, RabbitmqEffect::CookieFile(fault), at, &[]);

@@ -154,8 +154,8 @@ impl<'f> Checker<'_, 'f> {
                 if let Some(key) = required.split(' ').filter(is_needed).find(|key| object.get(key).is_none()) {
                     let near = object.entries().find(|entry| !known.contains(&entry.key.value));
                     let at = near.or_else(|| object.entries().next()).map_or(object.span(), |entry| entry.key.span);
-                    let text = problem(format!("an item of `{list}` has no `{key}`"), at, "in this item");
-                    self.refused(at_boot, text.note(FAILS).help(format!("add `\"{key}\"`")));
+                    let text = problem(format!("one of the {list} lacks the field \"{key}\""), at, "in this item");
+                    self.refused(at_boot, text.note(FAILS).help("add the field"));
                     continue;
                 }
                 self.misspelt(object, &known);

@@ -1,19 +1,22 @@
 //! Calls of `rabbitmqctl` that fail: misspelt commands, unknown users and vhosts, and joins in the wrong order.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use super::super::broker::Broker;
 use super::super::calls::{Call, Tool};
 use super::{Checker, problem};
 use crate::adopt::among;
 use crate::adopt::folder::Tree;
+use crate::adopt::shell::Command;
 use crate::source::{Span, Spanned};
 use crate::suggest::is_one_step;
 use crate::system::line::rabbitmq::{JoinFault, RabbitmqEffect};
 use crate::system::{Consequence, NameKind};
 
 /// Commands that set a cluster up. No other command differs from one of them by a single letter.
-const COMMANDS: &str = "add_user add_vhost await_online_nodes await_startup change_password cluster_status import_definitions \
-    join_cluster reset set_parameter set_permissions set_policy set_user_tags start_app stop_app";
+const COMMANDS: &str = "add_user add_vhost await_online_nodes await_startup change_password cluster_status \
+                        import_definitions join_cluster reset set_parameter set_permissions set_policy set_user_tags \
+                        start_app stop_app";
 
 const fn kind(noun: &'static str, help: &'static str) -> NameKind {
     let effect = "the command fails, unless an operator has added it before";
@@ -69,6 +72,32 @@ impl Checker<'_, '_> {
         }
         if !calls.is_empty() && brokers.knows_users(cluster, calls) {
             self.script_names(cluster, calls);
+        }
+    }
+
+    /// Lines that `docker exec` adds to `/etc/hosts` of a broker.
+    pub fn hosts_files(&mut self) {
+        let brokers = self.brokers.all.iter().filter(|broker| broker.service.is_some());
+        let names: BTreeSet<&str> = brokers.flat_map(Broker::aliases).collect();
+        for file in self.builder.folder.files.iter().filter(|_| !names.is_empty()) {
+            let Tree::Shell(script) = &file.tree else { continue };
+            let calls = script.commands().flat_map(Command::invocations);
+            let calls = calls.filter(|call| {
+                call.container.is_some_and(|of| of.values().iter().any(|name| names.contains(&*name.value)))
+            });
+            if let Some(code) =
+                calls.filter_map(|call| call.code()).find(|code| code.raw().replace(' ', "").contains(">/etc/hosts"))
+            {
+                let text = problem(
+                    "Docker discards this change of `/etc/hosts`",
+                    code.span(),
+                    "lasts until the container restarts",
+                );
+                self.ignored(
+                    text.note("after a restart, the broker no longer resolves these names")
+                        .help("write them into `extra_hosts` of the service"),
+                );
+            }
         }
     }
 

@@ -96,7 +96,7 @@ impl<'f> Checker<'_, 'f> {
         let is_short = long == Some(false) || broker.service.is_none() && broker.env("RABBITMQ_USE_LONGNAME").is_none();
         let is_word = |text: &str| !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || "-_".contains(c));
         if !is_word(name) || !host.split(['.', ':']).any(is_word) || host.contains(['@', ' ', '"', '\'', '\u{a0}']) {
-            if is_plain && !name.contains(['<', '%']) && !host.contains(['<', '%']) {
+            if is_plain && ![name, host].iter().any(|part| part.contains(['<', '%', '{', '$']) || part.ends_with('@')) {
                 let text = problem("this is not a valid node name", at, "Erlang refuses it").note(NO_BOOT);
                 self.refused(true, text.help("write `NAME@HOST`, with only letters, digits, `_` and `-` in NAME"));
             }

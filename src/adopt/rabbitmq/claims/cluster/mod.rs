@@ -19,7 +19,7 @@ use super::names::{Names, Surroundings};
 use super::project::Project;
 use crate::adopt::among;
 use crate::adopt::claims::Builder;
-use crate::adopt::folder::Folder;
+use crate::adopt::folder::{Folder, Tree};
 use crate::adopt::machines::Member;
 use crate::source::{SourceId, Spanned};
 use crate::system::Program;
@@ -88,6 +88,8 @@ struct Index<'f> {
     nodes: Names<'f>,
     /// Host names, and names of services and containers.
     hosts: Names<'f>,
+    /// Names of nodes in projects that use the networks of others.
+    attached: FxHashSet<String>,
     /// The brokers that use a script.
     scripts: FxHashMap<SourceId, Vec<usize>>,
 }
@@ -191,7 +193,9 @@ impl<'f> Brokers<'f> {
                 hosts.add(place, name, number);
             }
         }
-        Index { nodes, hosts, scripts }
+        let attached =
+            self.all.iter().filter(|of| of.service.is_some_and(|(project, _)| self.projects[project].is_open));
+        Index { nodes, hosts, attached: attached.filter_map(|of| of.node.known().cloned()).collect(), scripts }
     }
 
     /// The first member of the cluster of a member, by their numbers among the members.
@@ -243,16 +247,20 @@ impl<'f> Brokers<'f> {
                 ["auth_backends", "default_users", "definitions.https"].iter().any(|of| key.starts_with(of))
             };
             broker.known.settings
-                && broker.known.first_user
+&& broker.known.first_user && broker.definitions().all(|(file, _)| matches!(&file.tree, Tree::Json(tree) if tree.is_complete() && !file.text.contains("${")))
                 && broker.line("default_vhost").is_none_or(|line| !line.is_open)
                 && !broker.lines.iter().any(|line| is_foreign(&line.key.value))
                 && broker.load_line().is_some() != broker.loaded_definitions().is_empty()
         };
-        let hides = |call: &&Call| {
-            match call.word(0).map(|word| word.text.value.as_str()) {
-Some(name) if among("add_user add_vhost set_permissions", name) => call.is_open(),
-name => name.is_none_or(|name| among("change_password declare definitions eval import import_definitions set_permissions_globally users vhosts", name)),
-}
+        let hides = |call: &&Call| match call.word(0).map(|word| word.text.value.as_str()) {
+            Some(name) if among("add_user add_vhost set_permissions", name) => call.is_open(),
+            name => name.is_none_or(|name| {
+                among(
+                    "change_password declare definitions eval import import_definitions set_permissions_globally \
+                     users vhosts",
+                    name,
+                )
+            }),
         };
         let setup = self.folder.broker_setup;
         let adds = |call: &&Call| call.is(Tool::Control, "add_user") || call.is(Tool::Control, "add_vhost");

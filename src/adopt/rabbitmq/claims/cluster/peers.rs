@@ -83,7 +83,11 @@ impl<'f> Brokers<'f> {
         let place = Surroundings::of(self.folder, &self.all[from]);
         let host = name.rsplit('@').next().unwrap_or(name);
         let own = &self.all[from];
-        let is_lost = || own.service.is_some_and(|(_, service)| !looks_outward(service)) && self.lacks(own, host);
+        // The peers of a single broker can be in the DNS, and another project can attach its brokers to the network of this one.
+        let is_outside = || own.is_alone && host.contains('.') || index.attached.contains(name);
+        let is_lost = || {
+            own.service.is_some_and(|(_, service)| !looks_outward(service)) && !is_outside() && self.lacks(own, host)
+        };
         if let Some(broker) = index.nodes.find(place.scopes(), name) {
             let is_beside = broker != from && self.all[broker].service.map(|(project, _)| project) == place.project;
             return if is_beside && is_lost() { Found::Unresolvable(broker) } else { Found::To(broker) };

@@ -6,6 +6,7 @@ use super::super::broker::Broker;
 use super::super::calls::{Call, Tool};
 use super::super::names::{Names, Surroundings, of_script};
 use super::{Brokers, Found, Index, Join};
+use crate::adopt::among;
 use crate::source::Spanned;
 
 impl<'f> Brokers<'f> {
@@ -24,6 +25,9 @@ impl<'f> Brokers<'f> {
         }
         if let Some(node) = call.value(&["n", "node"]).filter(|_| call.tool != Tool::Admin) {
             return index.nodes.find(scopes(), &node.value).into_iter().collect();
+        }
+        if call.tool != Tool::Admin && call.option("n").or(call.option("node")).is_some() {
+            return Vec::new();
         }
         if let Some(member) = call.member {
             return self.all.binary_search_by_key(&member, |broker| broker.member).into_iter().collect();
@@ -56,6 +60,7 @@ impl<'f> Brokers<'f> {
             let by_script =
                 || index.nodes.find(scopes(), name).map(Found::To).or_else(past).unwrap_or(Found::Elsewhere);
             let to = brokers.first().map_or_else(by_script, |first| self.lead(index, *first, name));
+            let to = if node.is_assumed { to.broker().map_or(Found::Elsewhere, Found::To) } else { to };
             if brokers.is_empty() {
                 open.push(self.joins.len());
             }
@@ -87,7 +92,7 @@ impl<'f> Brokers<'f> {
             let Some(host) = self.all[broker].env(&variable) else { continue };
             let name = format!("{before}{}", host.text);
             let to = match self.lead(index, broker, &name) {
-                _ if host.is_open => Found::Elsewhere,
+                _ if host.is_open || among("0 false no none null", &host.text) => Found::Elsewhere,
                 Found::Past(other) if before.contains('$') => Found::To(other),
                 to => to,
             };
