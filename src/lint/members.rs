@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 use crate::derive::Group;
 use crate::derive::availability::Member;
 use crate::source::Span;
-use crate::system::{Fact, Origin, System, VrrpClaim};
+use crate::system::{Fact, Form, Origin, System, VrrpClaim};
 
 use super::{Context, Fix};
 
@@ -71,6 +71,14 @@ pub(super) fn priority_words(member: &Member<'_>) -> String {
 pub(super) const TAKES_BACK: &str = "nopreempt has no effect for the members that get no adverts: after a failure they \
                                      do not see that another member holds the VIP, and take it back at once. Two \
                                      members never hold it, because these have a higher priority";
+
+/// Whether nothing shows a member whose file was not read. A fix cannot change that file, so it would split the group.
+pub(super) fn has_all_members(system: &System, group: &Group<VrrpClaim>) -> bool {
+    let claims = group.members.iter().map(|id| &system.vrrps[*id]);
+    let addresses = claims.flat_map(|claim| claim.peers.iter().chain(claim.source.stated())).map(Fact::known);
+    system.form == Form::Topology
+        || (group.members.len() > 1 && addresses.collect::<rustc_hash::FxHashSet<_>>().len() <= group.members.len())
+}
 
 /// The name of the unit that makes a VRRP claim.
 pub(super) fn name_of<'a>(system: &'a System, claim: &VrrpClaim) -> &'a str {

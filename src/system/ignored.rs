@@ -1,6 +1,7 @@
 use std::net::IpAddr;
 
 use crate::source::{Span, Spanned};
+use crate::values::Version;
 
 use super::{Id, Unit};
 
@@ -18,12 +19,14 @@ pub struct IgnoredClaim {
 /// Why a program ignores a part of its file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Ignored {
-    /// No release knows this keyword. It resembles `meant`, which is the name of a block if `block` is set.
+    /// The program does not know this keyword at this place.
     Keyword {
-        /// The keyword that was probably meant.
-        meant: &'static str,
+        /// What is known about the word.
+        hint: KeywordHint,
         /// Whether a block belongs to it.
         block: bool,
+        /// Whether a VIP or a check fails without it.
+        is_fatal: bool,
     },
     /// keepalived knows no script with this name at this place. The definition that was probably meant, if there is one: after this
     /// place, or with another name.
@@ -32,6 +35,21 @@ pub enum Ignored {
     Instance(Spanned<String>),
     /// The script has no user, although script security is enabled at this place.
     User(Span),
+}
+
+/// What is known about an unknown keyword.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum KeywordHint {
+    /// It resembles this one.
+    Meant(&'static str),
+    /// It is a keyword at these other places.
+    Belongs(Vec<String>),
+    /// This is the first release that has it.
+    Since(Version),
+    /// This is the last one.
+    Until(Version),
+    /// Nothing.
+    None,
 }
 
 /// An address that a script adds to an interface.

@@ -48,7 +48,7 @@ pub use definitions::{
 pub use expect::ExpectClaim;
 pub use fact::{Fact, Origin, Value};
 pub use guess::{Guess, GuessKind};
-pub use ignored::{AddedClaim, Ignored, IgnoredClaim};
+pub use ignored::{AddedClaim, Ignored, IgnoredClaim, KeywordHint};
 pub use line::{Effect, LineClaim, ServerAddressClaim};
 pub use lock::Lock;
 pub use lookup::{LookupClaim, Named};

@@ -138,7 +138,7 @@ pub(super) struct Builder<'f> {
     /// The networks of Docker by their names.
     shared: FxHashMap<String, Id<Segment>>,
     /// Containers that use the network of another one.
-    spaces: FxHashMap<Id<Unit>, Id<Unit>>,
+    pub spaces: FxHashMap<Id<Unit>, Id<Unit>>,
     /// Hosts by their addresses.
     hosts_at: FxHashMap<IpAddr, Vec<Id<Host>>>,
     /// Who answers at an address or a name.

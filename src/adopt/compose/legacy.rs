@@ -73,6 +73,12 @@ pub(super) fn name(services: &mut [Service], aliases: Vec<Alias>) {
     for service in services.iter_mut().filter(|service| service.network_mode.is_none()) {
         let Some(aliases) = names.remove(service.name.written()) else { continue };
         let network = Text::new("default".into(), service.name.span, service.name.origin, false);
-        service.networks.push(Attachment { network, ipv4_address: None, ipv6_address: None, aliases });
+        service.networks.push(Attachment {
+            network,
+            ipv4_address: None,
+            ipv6_address: None,
+            interface_name: None,
+            aliases,
+        });
     }
 }

@@ -14,6 +14,8 @@ pub struct Attachment {
     pub network: Text,
     /// The static address.
     pub ipv4_address: Option<Setting<Ipv4Addr>>,
+    /// The name of its interface in the container.
+    pub interface_name: Option<Text>,
     /// The static IPv6 address.
     pub ipv6_address: Option<Setting<Ipv6Addr>>,
     /// Names by which other containers find the service, besides its own.
@@ -63,6 +65,7 @@ pub(super) fn attachments(map: &mut Map<'_>) -> Vec<Attachment> {
         let attachment = Attachment {
             ipv4_address: map.parsed("ipv4_address", |text| text.parse().ok()),
             ipv6_address: map.parsed("ipv6_address", |text| text.parse().ok()),
+            interface_name: map.text("interface_name"),
             aliases: map.texts("aliases"),
             network: key,
         };

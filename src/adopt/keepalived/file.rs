@@ -18,7 +18,12 @@ pub(super) const NOWHERE: Range = (NONE, NONE);
 /// Directives are in the order in which keepalived reads them, each one before those in its block.
 #[derive(Debug)]
 pub struct File {
+    /// The text as it was meant: see [`Self::pasted`].
     pub(super) text: Arc<str>,
+    pub(super) written: Arc<str>,
+    pub(super) pasted: Vec<super::pasted::Pasted>,
+    /// Whether every brace has its partner.
+    pub(super) is_balanced: bool,
     pub(super) base: u32,
     /// The lines in which something was replaced.
     pub(super) made: String,
@@ -96,7 +101,7 @@ impl File {
     /// Exactly the text that was read.
     #[must_use]
     pub fn print(&self) -> &str {
-        &self.text
+        &self.written
     }
 
     /// Where the text is in the common space of offsets.

@@ -16,6 +16,7 @@ mod definition;
 mod directive;
 mod expand;
 mod file;
+mod pasted;
 mod reader;
 mod refused;
 mod scan;

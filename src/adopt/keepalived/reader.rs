@@ -6,6 +6,7 @@ use super::blocks::{Frame, Last, Tokens};
 use super::definition::DefinitionData;
 use super::expand::{Pending, Value};
 use super::file::{DirectiveData, File, NONE, NOWHERE, Origin, Range, piece};
+use super::pasted::{self, Pasted};
 use super::scan::{self, Line, is_blank};
 use crate::adopt::problems::Problems;
 use crate::diagnostic::Diagnostic;
@@ -34,11 +35,14 @@ impl File {
     /// The same file, as keepalived reads it on the host with this id.
     #[must_use]
     pub fn on_host(&self, id: &str) -> Self {
-        read_for(&self.text, self.base, Some(id)).0
+        read_for(&self.written, self.base, Some(id)).0
     }
 }
 
-fn read_for(text: &Arc<str>, base: u32, id: Option<&str>) -> (File, Vec<Diagnostic>) {
+fn read_for(written: &Arc<str>, base: u32, id: Option<&str>) -> (File, Vec<Diagnostic>) {
+    let (text, pasted) =
+        pasted::repair(written).map_or_else(|| (Arc::clone(written), Vec::new()), |(text, found)| (text.into(), found));
+    let text = &text;
     let mut reader = Reader::new(text, base, id, false);
     reader.run();
     if reader.unclosed > 0 {
@@ -49,7 +53,7 @@ fn read_for(text: &Arc<str>, base: u32, id: Option<&str>) -> (File, Vec<Diagnost
             reader = other;
         }
     }
-    reader.finish(Arc::clone(text))
+    reader.finish(Arc::clone(text), Arc::clone(written), pasted)
 }
 
 /// A place in the text that moves forward, and what was read on the way.
@@ -261,13 +265,16 @@ impl<'a> Reader<'a> {
         self.comments.push(range);
     }
 
-    fn finish(self, text: Arc<str>) -> (File, Vec<Diagnostic>) {
+    fn finish(self, text: Arc<str>, written: Arc<str>, pasted: Vec<Pasted>) -> (File, Vec<Diagnostic>) {
         let Self { mut directives, mut words, mut comments, .. } = self;
         directives.shrink_to_fit();
         words.shrink_to_fit();
         comments.sort_unstable();
         let file = File {
             text,
+            written,
+            pasted,
+            is_balanced: self.unclosed == 0 && self.unopened == 0,
             base: self.base,
             made: self.made,
             origins: self.origins,

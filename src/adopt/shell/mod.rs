@@ -14,6 +14,7 @@ mod commands;
 mod compound;
 mod errors;
 mod expansions;
+pub mod flow;
 mod invocation;
 mod options;
 mod packages;

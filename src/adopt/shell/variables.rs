@@ -189,7 +189,7 @@ impl<'a> Word<'a> {
 
 impl Script {
     /// Where a variable is set, in order.
-    fn assignments_of(&self, name: &str) -> &[AssignmentData] {
+    pub(super) fn assignments_of(&self, name: &str) -> &[AssignmentData] {
         let found = |assignment: &AssignmentData| self.piece(assignment.name.0, assignment.name.1);
         let start = self.assignments.partition_point(|assignment| found(assignment) < name);
         let count = self.assignments[start..].partition_point(|assignment| found(assignment) == name);

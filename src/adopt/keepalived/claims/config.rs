@@ -1,21 +1,23 @@
 //! What keepalived reads on one machine, as one list of directives, and the values in it.
 
 use std::borrow::Cow;
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
 
 use rustc_hash::FxHashMap;
 
 use super::includes::{Includes, is_include};
+use super::keywords;
 use crate::adopt::keepalived::{Directive, Directives, File, Word};
-use crate::source::Spanned;
-use crate::suggest::closest_within;
+
+use crate::source::Span;
 use crate::system::{Fact, Origin, Value};
 
 /// How many files may include each other in a row.
 const MAX_DEPTH: usize = 16;
 
-/// How many directives one machine has at most, those of files that are included again and again among them.
-const MAX_ENTRIES: usize = 1_000_000;
+/// How many directives are visited for one machine at most, those of files that are included again and again among them.
+const MAX_ENTRIES: usize = 3_000_000;
 
 /// The configuration of one keepalived, with everything that it includes.
 pub(super) struct Config<'c> {
@@ -24,6 +26,8 @@ pub(super) struct Config<'c> {
     /// The values of names that are defined in any of the files; `None`: it has several.
     definitions: FxHashMap<&'c str, Option<&'c str>>,
     left: Cell<usize>,
+    /// The includes whose files are not in the folder.
+    pub unread: RefCell<BTreeSet<Span>>,
 }
 
 /// A directive of a block.
@@ -33,7 +37,8 @@ pub(super) struct Entry<'c> {
     pub directive: Directive<'c>,
     /// Its keyword: the one that was probably meant if keepalived does not know it.
     pub name: &'c str,
-    file: usize,
+    /// The number of its file.
+    pub file: usize,
 }
 
 /// The directives of a block, those of included files in their place.
@@ -42,13 +47,6 @@ pub(super) struct Block<'c> {
     pub entries: Vec<Entry<'c>>,
     /// Whether these are all: a file that it includes may be elsewhere.
     pub is_complete: bool,
-}
-
-/// A keyword that no release of keepalived knows.
-pub(super) struct Unknown {
-    pub word: Spanned<String>,
-    pub meant: &'static str,
-    pub block: bool,
 }
 
 impl<'c> Config<'c> {
@@ -62,7 +60,14 @@ impl<'c> Config<'c> {
                 .and_modify(|known| *known = known.filter(|known| Some(*known) == value))
                 .or_insert(value);
         }
-        Self { includes, files, definitions, left: Cell::new(MAX_ENTRIES) }
+        Self { includes, files, definitions, left: Cell::new(MAX_ENTRIES), unread: RefCell::default() }
+    }
+
+    /// Its files, in the order of their paths.
+    pub(super) fn files(&self) -> Vec<&'c File> {
+        let mut files: Vec<_> = self.files.values().copied().collect();
+        files.sort_by_key(|file| file.span());
+        files
     }
 
     /// Everything outside of blocks.
@@ -103,6 +108,7 @@ impl<'c> Config<'c> {
             let named = directive.arg(0).map(|path| self.value(path).0);
             let found = named.and_then(|path| self.includes.find(file, &path)).filter(|_| depth < MAX_DEPTH);
             block.is_complete &= found.is_some();
+            self.unread.borrow_mut().extend(found.is_none().then(|| directive.span()));
             for file in found.unwrap_or_default() {
                 if let Some(tree) = self.files.get(&file) {
                     self.add(tree.directives(), file, depth + 1, block);
@@ -185,18 +191,9 @@ impl<'c> Block<'c> {
     }
 
     /// Replaces each keyword that is no keyword by the one that was probably meant.
-    pub(super) fn correct(&mut self, keywords: &[&'static str], unknown: &mut Vec<Unknown>) {
+    pub(super) fn correct(&mut self, sections: &str) {
         for entry in &mut self.entries {
-            // Most are exactly one of them.
-            if keywords.contains(&entry.name) || entry.name.len() < 4 {
-                continue;
-            }
-            let Some(meant) = closest_within(entry.name, keywords.iter().copied(), 2) else { continue };
-            if let Some(word) = entry.directive.words().next() {
-                let word = Spanned::new(entry.name.to_owned(), word.span());
-                unknown.push(Unknown { word, meant, block: entry.directive.block().is_some() });
-            }
-            entry.name = meant;
+            entry.name = keywords::meant(sections, entry.name).map_or(entry.name, |meant| meant.name);
         }
     }
 }
@@ -205,4 +202,13 @@ impl<'c> Block<'c> {
 pub(super) fn millis(text: &str) -> Option<u64> {
     let time = std::time::Duration::try_from_secs_f64(text.parse().ok()?).ok()?;
     u64::try_from(time.as_millis()).ok()
+}
+
+/// Whether a word is like `PRIORITY` or `@vip@`: a script replaces it before keepalived starts.
+pub(super) fn is_placeholder(word: &str) -> bool {
+    let is_name =
+        word.starts_with(|c: char| c.is_ascii_uppercase()) && !word.contains(|c: char| c.is_ascii_lowercase());
+    (is_name && word.len() > 2 && word != "EOF")
+        || word.starts_with(['_', '%', '@', '<', '`'])
+        || word.starts_with("$(")
 }

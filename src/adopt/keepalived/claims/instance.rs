@@ -11,9 +11,7 @@ use super::networks::Speaker;
 use super::tracks::Found;
 use crate::adopt::keepalived::{Directive, Word};
 use crate::source::Span;
-use crate::system::{
-    Fact, GarpClaim, Id, Ignored, IgnoredClaim, Origin, SyncGroup, Unit, Value, VrrpClaim, VrrpSettings,
-};
+use crate::system::{Fact, GarpClaim, Id, IgnoredClaim, Origin, SyncGroup, Unit, Value, VrrpClaim, VrrpSettings};
 use crate::values::AuthType;
 
 impl<'f> Builder<'f> {
@@ -25,10 +23,6 @@ impl<'f> Builder<'f> {
         folder: &'f Utf8Path,
         pass: &mut super::Pass<'f>,
     ) {
-        for unknown in &machine.unknown {
-            let why = Ignored::Keyword { meant: unknown.meant, block: unknown.block };
-            self.system.ignored.push(IgnoredClaim { unit, word: unknown.word.clone(), why });
-        }
         let (found, ignored) = pass.scripts.tracked(machine);
         self.system.ignored.extend(ignored.into_iter().map(|(word, why)| IgnoredClaim { unit, word, why }));
         let mut groups: FxHashMap<usize, Id<SyncGroup>> = FxHashMap::default();

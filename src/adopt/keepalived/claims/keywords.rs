@@ -1,30 +1,88 @@
-//! The keywords of keepalived 1.2 to 2.4, from `vrrp_parser.c` and `global_parser.c` of all releases (acassen/keepalived).
+//! The keywords of keepalived: `stdlib/releases/keepalived.tsv`, whose first lines explain the fields.
 
-/// Outside of all blocks.
-#[rustfmt::skip]
-pub(super) const TOP: [&str; 25] = [
-    "SSL", "bfd_instance", "child_wait_time", "garp_group", "global_defs", "instance", "interface_up_down_delays",
-    "linkbeat_interfaces", "linkbeat_use_polling", "namespace_with_ipsets", "net_namespace", "net_namespace_ipvs",
-    "static_ipaddress", "static_routes", "static_rules", "track_file", "track_group", "use_pid_dir", "virtual_server",
-    "virtual_server_group", "vrrp_instance", "vrrp_script", "vrrp_sync_group", "vrrp_track_file", "vrrp_track_process",
-];
+use std::sync::LazyLock;
 
-/// In a `vrrp_instance`.
-#[rustfmt::skip]
-pub(super) const INSTANCE: [&str; 69] = [
-    "accept", "advert_int", "auth_hmac", "authentication", "check_unicast_src", "debug", "dont_track_primary",
-    "down_timer_adverts", "garp_extra_if", "garp_lower_prio_delay", "garp_lower_prio_repeat", "garp_master_delay",
-    "garp_master_refresh", "garp_master_refresh_repeat", "garp_master_repeat", "higher_prio_send_advert", "interface",
-    "kernel_rx_buf_size", "linkbeat_use_polling", "lower_prio_no_advert", "lvs_sync_daemon_interface", "mcast_dst_ip",
-    "mcast_src_ip", "native_ipv6", "no_accept", "no_virtual_ipaddress", "nopreempt", "notify", "notify_backup",
-    "notify_deleted", "notify_fault", "notify_master", "notify_master_rx_lower_pri", "notify_priority_changes",
-    "notify_stop", "old_unicast_checksum", "owner_ignore_adverts", "preempt", "preempt_delay", "priority",
-    "promote_secondaries", "skip_check_adv_addr", "smtp_alert", "state", "strict_mode", "thread_timer_expired",
-    "timer_expired_backup", "track_bfd", "track_file", "track_interface", "track_process", "track_script",
-    "track_src_ip", "unicast_fault_no_peer", "unicast_peer", "unicast_src_ip", "unicast_ttl", "use_ipvlan", "use_vmac",
-    "use_vmac_addr", "v3_checksum_as_v2", "version", "virtual_ipaddress", "virtual_ipaddress_excluded",
-    "virtual_router_id", "virtual_routes", "virtual_rules", "vmac_garp_intvl", "vmac_xmit_base",
-];
+use rustc_hash::FxHashMap;
 
-/// In a `vrrp_script`.
-pub(super) const SCRIPT: [&str; 8] = ["fall", "init_fail", "interval", "rise", "script", "timeout", "user", "weight"];
+use crate::adopt::among;
+use crate::suggest::closest_within;
+use crate::values::Version;
+
+/// The section outside of all blocks.
+pub(super) const TOP: &str = "top";
+
+/// The newest release of the table.
+pub(super) const NEWEST: Version = Version::new(2, 4, 3);
+
+/// One row of the table.
+pub(super) struct Keyword {
+    pub section: &'static str,
+    pub name: &'static str,
+    pub since: Option<Version>,
+    pub until: Option<Version>,
+    pub argument: &'static str,
+    pub without_argument: &'static str,
+    pub block: Option<&'static str>,
+}
+
+static TABLE: LazyLock<Vec<Keyword>> = LazyLock::new(|| {
+    let rows = include_str!("../../../../stdlib/releases/keepalived.tsv").lines().filter(|row| !row.starts_with('#'));
+    let keyword = |row: &'static str| {
+        let mut fields = row.split('\t');
+        Some(Keyword {
+            section: fields.next()?,
+            name: fields.next()?,
+            since: Version::parse(fields.next()?),
+            until: Version::parse(fields.next()?),
+            argument: fields.next()?,
+            without_argument: fields.next()?,
+            block: fields.next().filter(|block| *block != "-"),
+        })
+    };
+    rows.filter_map(keyword).collect()
+});
+
+static BY_NAME: LazyLock<FxHashMap<&str, Vec<&Keyword>>> = LazyLock::new(|| {
+    let mut by_name: FxHashMap<_, Vec<_>> = FxHashMap::default();
+    for keyword in &*TABLE {
+        by_name.entry(keyword.name).or_default().push(keyword);
+    }
+    by_name
+});
+
+/// The keywords of all sections that have this name.
+pub(super) fn named(name: &str) -> &'static [&'static Keyword] {
+    BY_NAME.get(name).map_or(&[], Vec::as_slice)
+}
+
+/// The keyword with this name in one of `sections`.
+pub(super) fn find(sections: &str, name: &str) -> Option<&'static Keyword> {
+    named(name).iter().copied().find(|keyword| among(sections, keyword.section))
+}
+
+/// The keyword of `sections` that a word resembles, if no section has that word.
+pub(super) fn meant(sections: &str, word: &str) -> Option<&'static Keyword> {
+    if word.len() < 3 || !named(word).is_empty() {
+        return None;
+    }
+    let own = TABLE.iter().filter(|keyword| among(sections, keyword.section));
+    find(sections, closest_within(word, own.map(|keyword| keyword.name), 2)?)
+}
+
+/// Whether a VIP, a check or a virtual server fails without this keyword.
+pub(super) fn is_essential(name: &str) -> bool {
+    const ESSENTIAL: &str = "interface lb_kind lvs_method misc_path priority real_server script track_script \
+        unicast_peer virtual_ipaddress virtual_router_id virtual_server vrrp_instance vrrp_script vrrp_sync_group";
+    among(ESSENTIAL, name)
+}
+
+impl Keyword {
+    /// Where it belongs, in words.
+    pub(super) fn place(&self) -> String {
+        match self.section {
+            TOP => "outside of all blocks".to_owned(),
+            "checker" | "connection" => "in a checker such as `TCP_CHECK`".to_owned(),
+            section => format!("in `{section}`"),
+        }
+    }
+}

@@ -1,16 +1,19 @@
 //! The blocks of a configuration: instances, scripts, sync groups.
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::config::{Block, Config, Entry, Unknown};
+use super::commands::file_name;
+use super::config::{Block, Config, Entry};
 use super::keywords;
-use crate::source::Spanned;
+use crate::adopt::keepalived::scan::takes_command;
+use crate::source::{Span, Spanned};
 use crate::suggest::closest;
 
 /// With more scripts than this, a misspelt name is not compared with theirs.
 const MAX_COMPARED: usize = 50;
 
 /// What keepalived reads on one machine.
+#[allow(clippy::struct_excessive_bools)] // they are independent
 pub(super) struct Machine<'m, 'c> {
     pub config: &'m Config<'c>,
     /// Whether every file that the main one includes is here.
@@ -22,12 +25,18 @@ pub(super) struct Machine<'m, 'c> {
     /// Its sync groups.
     pub groups: Vec<Instance<'c>>,
     /// Definitions of tracked scripts.
-    scripts: Vec<Script<'c>>,
+    pub scripts: Vec<Script<'c>>,
     by_name: FxHashMap<String, usize>,
     /// The names of processes that it tracks.
     pub processes: FxHashMap<String, Block<'c>>,
-    /// Keywords that keepalived does not know.
-    pub unknown: Vec<Unknown>,
+    /// Everything outside of blocks.
+    pub top: Block<'c>,
+    /// The file names of the words in the commands of checks and instances.
+    pub programs: FxHashSet<String>,
+    /// Whether it defines a tracked file.
+    pub tracks_files: bool,
+    /// The places of the names of scripts that can stop keepalived.
+    pub stopping: FxHashSet<Span>,
     /// Whether the machine has a HAProxy.
     pub has_proxy: bool,
     /// Whether the addresses are for other programs: keepalived does not balance itself.
@@ -75,24 +84,21 @@ pub(super) enum Named<'s, 'c> {
 
 impl<'m, 'c> Machine<'m, 'c> {
     pub(super) fn read(config: &'m Config<'c>, mains: &[usize], has_proxy: bool) -> Self {
-        let mut unknown = Vec::new();
         let mut top = config.top(mains);
-        top.correct(&keywords::TOP, &mut unknown);
+        top.correct(keywords::TOP);
         let mut globals = config.inside(top.all("global_defs"));
         globals.is_complete &= top.is_complete || top.all("global_defs").next().is_some();
-        let mut blocks = |name: &str, known: &[&'static str]| -> Vec<Instance<'c>> {
+        let blocks = |name: &str| -> Vec<Instance<'c>> {
             let found = top.entries.iter().enumerate().filter(|(_, entry)| entry.name == name);
             let read = found.map(|(at, entry)| {
                 let mut block = config.inside([*entry]);
-                if !known.is_empty() {
-                    block.correct(known, &mut unknown);
-                }
+                block.correct(name);
                 Instance { entry: *entry, at, block }
             });
             read.collect()
         };
-        let (instances, groups) = (blocks("vrrp_instance", &keywords::INSTANCE), blocks("vrrp_sync_group", &[]));
-        let scripts: Vec<Script<'c>> = blocks("vrrp_script", &keywords::SCRIPT)
+        let (instances, groups) = (blocks("vrrp_instance"), blocks("vrrp_sync_group"));
+        let scripts: Vec<Script<'c>> = blocks("vrrp_script")
             .into_iter()
             .filter_map(|found| {
                 let name = found.entry.directive.arg(0)?;
@@ -104,12 +110,18 @@ impl<'m, 'c> Machine<'m, 'c> {
         for (n, script) in scripts.iter().enumerate() {
             by_name.entry(script.name.value.clone()).or_insert(n);
         }
-        let processes = blocks("vrrp_track_process", &[]).into_iter();
+        let processes = blocks("vrrp_track_process").into_iter();
         let processes = processes
             .filter_map(|found| Some((config.value(found.entry.directive.arg(0)?).0.into_owned(), found.block)))
             .collect();
         let serves = top.is_complete && top.all("virtual_server").next().is_none();
         let is_complete = top.is_complete;
+        let tracks_files = top.last(&["track_file", "vrrp_track_file"]).is_some();
+        let blocks = instances.iter().chain(&groups).map(|of| &of.block).chain(scripts.iter().map(|of| &of.block));
+        let commands = blocks.flat_map(|block| &block.entries).filter(|entry| takes_command(entry.name));
+        let words =
+            commands.filter_map(|entry| entry.directive.arg(0)).flat_map(|word| word.raw().split([' ', '"', '\'']));
+        let programs = words.map(|word| file_name(word).to_owned()).collect();
         Self {
             config,
             is_complete,
@@ -119,7 +131,10 @@ impl<'m, 'c> Machine<'m, 'c> {
             scripts,
             by_name,
             processes,
-            unknown,
+            top,
+            programs,
+            tracks_files,
+            stopping: FxHashSet::default(),
             has_proxy,
             serves,
         }

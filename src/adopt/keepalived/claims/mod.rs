@@ -5,19 +5,27 @@
 
 mod added;
 mod addresses;
+mod checks;
+mod commands;
 mod config;
+mod container;
+mod grammar;
 mod includes;
 mod instance;
 mod keywords;
+mod lvs;
 mod machine;
 mod networks;
 mod partners;
+mod references;
 mod scripts;
+mod site;
 mod tracks;
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::adopt::claims::{Builder, ClaimPass};
 use crate::adopt::folder::Folder;
@@ -25,23 +33,37 @@ use crate::adopt::haproxy;
 use crate::adopt::keepalived::File;
 use crate::adopt::machines::Member;
 use crate::source::{Span, Spanned};
-use crate::system::{Fact, Host, Id, Unit};
+use crate::system::{Fact, Host, Id, IgnoredClaim, Unit};
+use commands::ScriptFiles;
 use config::Config;
+use grammar::Grammar;
 use includes::{Includes, tree};
+use lvs::VirtualServers;
 use machine::Machine;
 use networks::Speaker;
 use scripts::Scripts;
+use site::Site;
 
 pub(super) struct Pass<'f> {
     /// VRRP instances whose networks are not known yet.
     speakers: Vec<Speaker<'f>>,
     /// What scripts tell about the commands of keepalived.
     scripts: Scripts,
+    files: ScriptFiles<'f>,
+    virtual_servers: VirtualServers,
+    /// The fixed addresses of all containers.
+    addresses: Option<FxHashSet<IpAddr>>,
 }
 
-impl Pass<'_> {
-    pub fn of(folder: &Folder) -> Self {
-        Self { speakers: Vec::new(), scripts: Scripts::of(folder) }
+impl<'f> Pass<'f> {
+    pub fn of(folder: &'f Folder) -> Self {
+        Self {
+            speakers: Vec::new(),
+            scripts: Scripts::of(folder),
+            files: ScriptFiles::of(folder),
+            virtual_servers: VirtualServers::default(),
+            addresses: None,
+        }
     }
 }
 
@@ -52,6 +74,7 @@ impl<'f> ClaimPass<'f> for Pass<'f> {
 
     fn finish(&mut self, builder: &mut Builder<'f>) {
         builder.vrrp_networks(&self.speakers);
+        self.virtual_servers.compare(&mut builder.system);
         builder.added();
     }
 }
@@ -71,6 +94,9 @@ impl<'f> Builder<'f> {
         for condition in files.iter().flat_map(|(_, file)| file.conditions()) {
             ids.entry(condition.id()).or_insert_with(|| condition.span());
         }
+        let runtime = self.runtime(member);
+        let runtime = runtime.as_deref();
+        let release = runtime.and_then(site::release);
         for (unit, id) in self.readers(member, unit, &ids) {
             // Lines with a condition count on some hosts only.
             let depends = files.iter().filter(|(_, file)| file.conditions().len() > 0);
@@ -78,8 +104,20 @@ impl<'f> Builder<'f> {
             let read: FxHashMap<usize, &File> =
                 files.iter().copied().chain(own.iter().map(|(n, file)| (*n, file))).collect();
             let config = Config::new(&includes, read);
-            let machine = Machine::read(&config, &mains, self.has_proxy(member));
+            let mut machine = Machine::read(&config, &mains, self.has_proxy(member));
+            let grammar = Grammar::check(&config, &mains, release);
+            self.system.problems.extend(grammar.problems);
+            self.system.ignored.extend(grammar.unknown.into_iter().map(|(word, why)| IgnoredClaim { unit, word, why }));
+            let fixed = || self.system.addresses.values().filter_map(|claim| claim.ip.known().copied()).collect();
+            let fixed = pass.addresses.get_or_insert_with(fixed);
+            let mut site =
+                Site { builder: self, machine: &machine, member, unit, runtime, release, here: includes.here() };
+            site.references();
+            site.container(fixed);
+            site.virtual_servers(&mut pass.virtual_servers, &pass.files);
+            machine.stopping = site.commands(&mut pass.files);
             self.instances(&machine, unit, includes.here(), pass);
+            self.system.unread.extend(config.unread.take());
         }
     }
 

@@ -57,18 +57,27 @@ impl Scripts {
 }
 
 /// Whether a command is like `systemctl stop keepalived`, `/etc/init.d/keepalived stop` or `pkill keepalived`.
-fn stops(command: Command<'_>) -> bool {
+pub(super) fn stops(command: Command<'_>) -> bool {
     let Some(call) = command.invocations().pop() else { return false };
-    let has = |text: &str| call.args.iter().any(|word| word.raw().contains(text));
+    let has = |text: &str| {
+        call.args
+            .iter()
+            .any(|word| word.raw().contains(text) || word.resolve().is_some_and(|word| word.value.contains(text)))
+    };
     // Other signals reload, or only ask.
     let ends = || {
         let mut options = call.args.iter().map(|word| word.raw()).filter(|word| word.starts_with('-'));
-        options.all(|option| matches!(option, "-9" | "-15" | "-KILL" | "-TERM" | "-f" | "-q" | "-x"))
+        options.all(|option| {
+            matches!(option, "-9" | "-15" | "-KILL" | "-TERM" | "-SIGKILL" | "-SIGTERM" | "-f" | "-q" | "-x")
+        })
     };
     match call.program.as_str() {
         "keepalived" => has("stop"),
-        "systemctl" | "service" | "supervisorctl" => has("stop") && has("keepalived"),
-        "kill" | "killall" | "pkill" => has("keepalived") && ends(),
+        "systemctl" | "service" | "supervisorctl" | "rc-service" | "docker" => has("stop") && has("keepalived"),
+        "kill" | "killall" | "pkill" => {
+            (has("keepalived") || call.args.last().is_some_and(|pid| pid.is("1"))) && ends()
+        }
+        "reboot" | "shutdown" | "poweroff" | "ifdown" => true,
         _ => false,
     }
 }

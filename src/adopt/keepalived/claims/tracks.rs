@@ -168,7 +168,8 @@ impl<'r, 'c> Reader<'r, '_, 'c> {
             };
             let weight = weigh(self.weight(entry.directive, own), word.span());
             let mut check = self.check(script, weight);
-            if check.weight.known() != Some(&0) && self.scripts.stop_keepalived(&check.script) {
+            let stops = machine.stopping.contains(&script.name.span) || self.scripts.stop_keepalived(&check.script);
+            if check.weight.known() != Some(&0) && stops {
                 check.weight = unknown(word.span());
             }
             let weight = check.weight.clone();

@@ -59,7 +59,11 @@ fn check_cover(text: &str) {
             assert!(part.start >= at, "{part:?} overlaps in {text:?}");
             let between = map.text_of(Span::new(at, part.start)).unwrap();
             let blank = [' ', '\t', '\r', '\n', '\x0B', '\x0C', '{', '}', '\u{FEFF}'];
-            assert_eq!(between.trim_matches(blank), "", "lost in {text:?}");
+            assert_eq!(
+                between.trim_matches(|c| blank.contains(&c) || super::pasted::name(c).is_some()),
+                "",
+                "lost in {text:?}"
+            );
         }
         at = part.end;
     }

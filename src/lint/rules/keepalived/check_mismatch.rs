@@ -1,7 +1,7 @@
 use crate::derive::Group;
 use crate::lint::members::{Disagreement, How, known, place, said, vip_words};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
-use crate::system::VrrpClaim;
+use crate::system::{Form, VrrpClaim};
 
 /// Members of a VIP check their HAProxy in different ways.
 pub const RULE: Rule = Rule {
@@ -30,6 +30,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             let words = script.known().map_or("hacc's own check", String::as_str);
             Some((words.to_owned(), place(script, claim.span), How::of(script)))
         });
+        if context.system.form == Form::Files
+            && scripts.windows(2).all(|pair| essence(&pair[0].value) == essence(&pair[1].value))
+        {
+            continue;
+        }
         report(
             context,
             group,
@@ -38,6 +43,13 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             sink,
         );
     }
+}
+
+/// The words of a command without what rightly differs between machines: folders of the system, and their own addresses.
+fn essence(command: &str) -> Vec<&str> {
+    let is_own = |word: &str| word == "localhost" || word.parse::<std::net::Ipv4Addr>().is_ok();
+    let words = command.split([' ', '/', ':', '\'']);
+    words.filter(|word| !matches!(*word, "" | "usr" | "bin" | "sbin" | "sh" | "bash" | "-c") && !is_own(word)).collect()
 }
 
 fn report<V: Ord + Clone>(

@@ -1,6 +1,11 @@
+use rustc_hash::FxHashSet;
+
+use crate::lint::keepalived::effects;
 use crate::lint::members::{by_place, names};
 use crate::lint::scripts::{file_name, program};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::source::Span;
+use crate::system::line::keepalived::KeepalivedEffect;
 use crate::system::{Form, VrrpClaim};
 use crate::values::Tracked;
 
@@ -16,7 +21,9 @@ pub const RULE: Rule = Rule {
 const FINDERS: [&str; 5] = ["kill", "killall", "pgrep", "pidof", "ps"];
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
-    for (span, (), who) in by_place(context, |claim| only_process(claim).map(|span| (span, ()))) {
+    let followed = effects(context.system).filter(|(_, effect)| **effect == KeepalivedEffect::OnlyProcesses);
+    let followed: FxHashSet<Span> = followed.map(|(line, _)| line.at).collect();
+    for (span, (), who) in by_place(context, |claim| only_process(claim, &followed).map(|span| (span, ()))) {
         sink.finding(format!("the check of {} tests only whether a process exists", names(&who)))
             // Many people who write files have chosen it.
             .confidence(if context.system.form == Form::Files { Confidence::Possible } else { Confidence::Likely })
@@ -32,12 +39,12 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
 }
 
 /// The place of such a check, if the member has no other one that tests more.
-fn only_process(claim: &VrrpClaim) -> Option<crate::source::Span> {
+fn only_process(claim: &VrrpClaim, followed: &FxHashSet<Span>) -> Option<Span> {
     let finds = |script| program(script).is_some_and(|program| FINDERS.contains(&file_name(program)));
     let mut at = None;
     // hacc's own check has no script.
     for check in claim.commands() {
-        if !finds(&check.script) {
+        if !finds(&check.script) && !followed.contains(&check.script.span()) {
             return None;
         }
         at.get_or_insert(check.script.span());

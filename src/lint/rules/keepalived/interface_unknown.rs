@@ -1,9 +1,11 @@
 use std::collections::BTreeMap;
 
+use crate::lint::keepalived::{cause, effects};
 use crate::lint::members::{name_of, names, place};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
-use crate::system::{Fact, VrrpClaim};
+use crate::system::line::keepalived::KeepalivedEffect;
+use crate::system::{Fact, Form, VrrpClaim};
 use crate::values::Tracked;
 
 /// A container on bridges has the interfaces eth0, eth1, …, one per network, and no others.
@@ -11,11 +13,14 @@ pub const RULE: Rule = Rule {
     name: "interface-unknown",
     level: Level::Error,
     page: include_str!("../../../../docs/rules/interface-unknown.md"),
-    check: Check::Claims(check),
+    check: Check::Both(check),
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
+    if system.form == Form::Files {
+        return in_files(context, sink);
+    }
     let mut found: BTreeMap<(Span, &str, usize, bool), Vec<&str>> = BTreeMap::new();
     for claim in system.vrrps.values() {
         let unit = &system.units[claim.unit];
@@ -63,4 +68,16 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
 fn interfaces(claim: &VrrpClaim) -> impl Iterator<Item = (&Fact<String>, bool)> {
     let tracked = claim.tracks.iter().filter(|track| track.what == Tracked::Interface);
     std::iter::once((&claim.interface, true)).chain(tracked.map(|track| (&track.name, false)))
+}
+
+fn in_files(context: &Context<'_>, sink: &mut Sink) {
+    for (line, effect) in effects(context.system) {
+        let KeepalivedEffect::NoInterface(name) = effect else { continue };
+        sink.finding(format!("the container of keepalived has no interface `{name}`"))
+            .label(line.at, "no such interface")
+            .label(cause(line), "has one interface for each network, from eth0 on")
+            .note("keepalived exits with \"Non-existent interface specified in configuration\"")
+            .help_in_files("write `eth0`; for an interface of the machine, write `network_mode: host`")
+            .emit();
+    }
 }

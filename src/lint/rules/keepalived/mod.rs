@@ -7,17 +7,23 @@ mod auth_mismatch;
 mod auth_secret_reused;
 mod auth_truncated;
 mod auth_weak;
+mod check_always_fails;
+mod check_asks_elsewhere;
 mod check_mismatch;
+mod check_never_fails;
 mod check_only_process;
 mod equal_priorities;
 mod failover_slow;
 mod instance_name_drift;
 mod instance_name_duplicate;
 mod interface_unknown;
+mod keepalived_cannot_run;
 mod keyword_unknown;
 mod multicast_between_hosts;
 mod nopreempt_cleared;
 mod nopreempt_mismatch;
+mod notify_state_unread;
+mod notify_stops_service;
 mod preempt_delay_ignored;
 mod preempts_at_once;
 mod prefer_overruled;
@@ -26,7 +32,9 @@ mod process_unseen;
 mod router_id_duplicate;
 mod script_behind_link;
 mod script_missing;
+mod script_not_run;
 mod script_relative;
+mod script_security_off;
 mod script_user_missing;
 mod single_member_vip;
 mod state_misleads;
@@ -48,6 +56,7 @@ mod vip_on_bridge;
 mod vip_out_of_reach;
 mod vip_prefix_mismatch;
 mod vip_unchecked;
+mod virtual_server_misdirected;
 mod vrid_duplicate;
 mod vrid_mismatch;
 mod vrid_out_of_range;
@@ -67,17 +76,23 @@ pub(super) const RULES: &[super::Rule] = &[
     auth_secret_reused::RULE,
     auth_truncated::RULE,
     auth_weak::RULE,
+    check_always_fails::RULE,
+    check_asks_elsewhere::RULE,
     check_mismatch::RULE,
+    check_never_fails::RULE,
     check_only_process::RULE,
     equal_priorities::RULE,
     failover_slow::RULE,
     instance_name_drift::RULE,
     instance_name_duplicate::RULE,
     interface_unknown::RULE,
+    keepalived_cannot_run::RULE,
     keyword_unknown::RULE,
     multicast_between_hosts::RULE,
     nopreempt_cleared::RULE,
     nopreempt_mismatch::RULE,
+    notify_state_unread::RULE,
+    notify_stops_service::RULE,
     preempt_delay_ignored::RULE,
     preempts_at_once::RULE,
     prefer_overruled::RULE,
@@ -86,7 +101,9 @@ pub(super) const RULES: &[super::Rule] = &[
     router_id_duplicate::RULE,
     script_behind_link::RULE,
     script_missing::RULE,
+    script_not_run::RULE,
     script_relative::RULE,
+    script_security_off::RULE,
     script_user_missing::RULE,
     single_member_vip::RULE,
     state_misleads::RULE,
@@ -108,6 +125,7 @@ pub(super) const RULES: &[super::Rule] = &[
     vip_out_of_reach::RULE,
     vip_prefix_mismatch::RULE,
     vip_unchecked::RULE,
+    virtual_server_misdirected::RULE,
     vrid_duplicate::RULE,
     vrid_mismatch::RULE,
     vrid_out_of_range::RULE,

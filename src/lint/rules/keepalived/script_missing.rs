@@ -1,8 +1,11 @@
 use std::collections::BTreeSet;
 
+use crate::lint::keepalived::effects;
 use crate::lint::members::name_of;
 use crate::lint::scripts::{commands, file_name, program};
 use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::system::Form;
+use crate::system::line::keepalived::{Impact, KeepalivedEffect};
 
 /// A command that the image does not have: keepalived turns off a check that it cannot find, and reports nothing about
 /// a missing notify program (seen with 2.1.5 to 2.3.4).
@@ -10,7 +13,7 @@ pub const RULE: Rule = Rule {
     name: "script-missing",
     level: Level::Error,
     page: include_str!("../../../../docs/rules/script-missing.md"),
-    check: Check::Claims(check),
+    check: Check::Both(check),
 };
 
 /// Programs of Debian packages that neither HAProxy's official image nor hacc's recipe has, and the package.
@@ -47,6 +50,9 @@ const OF_HACC: [&str; 2] = ["/etc/hacc/", "/usr/local/sbin/hacc-check"];
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
+    if system.form == Form::Files {
+        return in_files(context, sink);
+    }
     // With a Dockerfile template of the user, hacc does not know what is in the image.
     if context.system.templates.is_some() {
         return;
@@ -86,5 +92,25 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 )
                 .emit();
         }
+    }
+}
+
+fn in_files(context: &Context<'_>, sink: &mut Sink) {
+    for (line, effect) in effects(context.system) {
+        let finding = match effect {
+            KeepalivedEffect::ProgramMissing(path, impact) => sink
+                .finding(format!("the container of keepalived has no `{path}`"))
+                .impact(*impact)
+                .help_in_files("correct the path, mount or copy the file, or install its package"),
+            KeepalivedEffect::ProgramMisspelt(meant) => sink
+                .finding("the path of this command is probably misspelt")
+                .impact(Impact::Harmful)
+                .help_in_files(format!("did you mean `{meant}`?")),
+            _ => continue,
+        };
+        finding
+            .label(line.at, "needed here")
+            .note("the command does not run; without its check, the VIP does not follow the service")
+            .emit();
     }
 }

@@ -1,7 +1,10 @@
 use rustc_hash::FxHashSet;
 
+use crate::lint::keepalived::effects;
 use crate::lint::members::{by_place, names};
 use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::system::Form;
+use crate::system::line::keepalived::KeepalivedEffect;
 use crate::values::Tracked;
 
 /// The kernel reports processes only in its initial namespaces: a keepalived in a container gets no events, also with
@@ -10,12 +13,17 @@ pub const RULE: Rule = Rule {
     name: "track-process-in-container",
     level: Level::Error,
     page: include_str!("../../../../docs/rules/track-process-in-container.md"),
-    check: Check::Claims(check),
+    check: Check::Both(check),
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     // A keepalived that runs directly on a machine sees its processes.
-    let contained: FxHashSet<_> = context.system.containers.values().map(|claim| claim.unit).collect();
+    let contained: FxHashSet<_> = if context.system.form == Form::Files {
+        let lines = effects(context.system).filter(|(_, effect)| **effect == KeepalivedEffect::NoProcessEvents);
+        lines.map(|(line, _)| line.unit).collect()
+    } else {
+        context.system.containers.values().map(|claim| claim.unit).collect()
+    };
     let found = by_place(context, |claim| {
         if !contained.contains(&claim.unit) {
             return None;

@@ -2,7 +2,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rustc_hash::FxHashMap;
 
-use crate::lint::members::{How, Places, name_of, names, place};
+use crate::lint::members::{How, Places, has_all_members, name_of, names, place};
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, Segment, VrrpClaim};
@@ -65,13 +65,14 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 }
             }
         }
+        let safe = written.keys().all(|group| has_all_members(system, &context.derived.vrrp_groups[*group]));
         let used = taken.entry(segment).or_default();
         let free: Vec<i64> = (1..=255).filter(|vrid| !used.contains(vrid)).take(written.len()).collect();
         let fix = (changeable && free.len() == written.len()).then(|| {
             let edits = written.values().zip(&free).flat_map(|(spans, vrid)| {
                 spans.iter().collect::<BTreeSet<_>>().into_iter().map(|span| (*span, vrid.to_string()))
             });
-            Fix { title: format!("use VRID {}", crate::lint::members::list(&free)), safe: true, edits: edits.collect() }
+            Fix { title: format!("use VRID {}", crate::lint::members::list(&free)), safe, edits: edits.collect() }
         });
         used.extend(&free);
         let help = match free.first() {

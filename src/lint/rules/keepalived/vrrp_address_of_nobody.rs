@@ -2,20 +2,25 @@ use std::net::IpAddr;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::lint::keepalived::{cause, effects};
 use crate::lint::members::{TAKES_BACK, is_outranked, list, name_of, place, vip_words};
 use crate::lint::{Check, Context, Level, Rule, Sink};
-use crate::system::{Coverage, Fact, Id, System, Unit, VrrpClaim};
+use crate::system::line::keepalived::{Impact, KeepalivedEffect};
+use crate::system::{Coverage, Fact, Form, Id, System, Unit, VrrpClaim};
 
 /// Unicast peers and sources must be addresses of members.
 pub const RULE: Rule = Rule {
     name: "vrrp-address-of-nobody",
     level: Level::Error,
     page: include_str!("../../../../docs/rules/vrrp-address-of-nobody.md"),
-    check: Check::Claims(check),
+    check: Check::Both(check),
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
+    if system.form == Form::Files {
+        return in_files(context, sink);
+    }
     let mut owners: FxHashMap<IpAddr, Id<Unit>> = FxHashMap::default();
     for claim in system.addresses.values() {
         if let Some(ip) = claim.ip.known() {
@@ -107,5 +112,27 @@ fn whose(system: &System, owners: &FxHashMap<IpAddr, Id<Unit>>, ip: IpAddr) -> S
         }
         Some(unit) => format!("the address of `{}`", system.units[*unit].name.value),
         None => "no node has this address".to_owned(),
+    }
+}
+
+fn in_files(context: &Context<'_>, sink: &mut Sink) {
+    for (line, effect) in effects(context.system) {
+        let name = &context.system.units[line.unit].name.value;
+        let finding = match effect {
+            KeepalivedEffect::ForeignSource(ip, impact) => sink
+                .finding(format!("`{name}` sends adverts from {ip}, which is not its fixed address"))
+                .impact(*impact)
+                .note("keepalived cannot receive unicast adverts at an address that its container does not have"),
+            KeepalivedEffect::ForeignPeer(ip) => sink
+                .finding(format!("`{name}` sends adverts to {ip}, which is the fixed address of no container"))
+                .impact(Impact::Harmful)
+                .note("two members can hold the VIP: the intended member receives no adverts"),
+            _ => continue,
+        };
+        finding
+            .label(line.at, "this address")
+            .label(cause(line), "the container")
+            .help_in_files("write the same address here and in `ipv4_address` of the container")
+            .emit();
     }
 }

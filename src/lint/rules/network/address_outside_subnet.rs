@@ -31,8 +31,12 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             outside.entry(key).or_insert(("the address", Vec::new())).1.push(&unit.name.value);
         }
     }
-    // With several networks, the files do not tell on which one a VIP is.
-    let is_sure = |claim: &VrrpClaim| system.form == Form::Topology || system.units[claim.unit].addresses.len() == 1;
+    // With several networks, only their subnets tell on which one a VIP is.
+    let is_sure = |claim: &VrrpClaim| {
+        let own = &system.units[claim.unit].addresses;
+        let all_known = own.iter().all(|id| system.segments[system.addresses[*id].segment].subnet.known().is_some());
+        system.form == Form::Topology || own.len() == 1 || (all_known && claim.vips.len() == 1)
+    };
     for claim in system.vrrps.values().filter(|claim| is_sure(claim)) {
         for vip in &claim.vips {
             if let Some(ip) = vip.known().filter(|ip| strange(claim.segment, ip)) {
