@@ -58,10 +58,7 @@ impl<'f> Builder<'f> {
     /// Whether the program that reads this file has the problem; `started`: the scripts that are.
     fn happens(&self, problem: &Diagnostic, file: &File, started: &FxHashSet<usize>, passes: &Passes<'f>) -> Happens {
         let number = self.folder.files.partition_point(|other| other.span.start < file.span.start);
-        if file.kind == FileType::SHELL {
-            return if started.contains(&number) { Happens::Yes } else { Happens::Later };
-        }
-        if problem.code == HARMLESS {
+        if problem.code == HARMLESS || (file.kind == FileType::SHELL && !started.contains(&number)) {
             return Happens::Later;
         }
         passes.iter().find_map(|pass| pass.happens(self, problem, number)).unwrap_or(Happens::Yes)

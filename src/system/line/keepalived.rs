@@ -89,6 +89,8 @@ pub enum Failing {
     EveryPath,
     /// It passes only while the service is down.
     Inverted,
+    /// It is right, but `reverse` inverts it.
+    Reversed,
     /// It sleeps until keepalived ends it.
     Timeout,
     /// It looks for a name that is almost this one.

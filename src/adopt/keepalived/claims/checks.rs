@@ -8,7 +8,7 @@ use super::machine::{Named, Script};
 use super::scripts::stops;
 use super::site::Site;
 use crate::adopt::among;
-use crate::adopt::keepalived::Directive;
+use crate::adopt::keepalived::{Directive, Word};
 use crate::adopt::shell::flow::{Action, Path, Probe, Subject};
 use crate::source::{Span, Spanned};
 use crate::suggest::is_one_step;
@@ -29,7 +29,8 @@ struct Check<'f> {
     command: Command<'f>,
     /// Whether a failure puts the instance into FAULT.
     is_fault: bool,
-    is_reversed: bool,
+    /// The word that inverts its result.
+    reverse: Option<Span>,
     timeout: Option<u64>,
 }
 
@@ -79,12 +80,11 @@ impl<'f> Site<'_, 'f> {
         let weight = entry.value_of("weight").or_else(|| block.word(&["weight"]));
         let time = block.word(&["timeout"]).or_else(|| block.word(&["interval"]));
         let command = self.command(block.last(&["script"])?, files)?;
-        let is_reversed =
-            [Some(entry), block.last(&["weight"])].iter().flatten().any(|of| of.flag("reverse").is_some());
+        let reverse = entry.flag("reverse").or_else(|| block.last(&["weight"])?.flag("reverse"));
         self.has_tools(&command).then_some(Check {
             command,
             is_fault: weight.is_none_or(|weight| weight.is("0")) && block.is_complete,
-            is_reversed,
+            reverse: reverse.filter(|_| entry.flag("noreverse").is_none()).map(Word::span),
             timeout: time.map_or(Some(1_000), |time| millis(&config.value(time).0)).filter(|time| *time > 0),
         })
     }
@@ -104,7 +104,9 @@ impl<'f> Site<'_, 'f> {
         let command = &check.command;
         let impact = Impact::fatal_if(check.is_fault && command.is_certain);
         let mut needed = Needed::default();
-        if check.is_reversed {
+        if let Some(reverse) = check.reverse {
+            if paths.iter().all(|path| matches!(&path.probes[..], [probe] if is_service(&probe.subject) && path.succeeds == Some(probe.is_up))) {
+self.claim(Effect::Fails(Failing::Reversed, impact), reverse, Some(command.at)); }
             return needed;
         }
         if let Some((effect, place)) = self.verdict(check, paths, impact) {
@@ -158,7 +160,18 @@ impl<'f> Site<'_, 'f> {
         if paths.iter().all(passes) && !self.machine.tracks_files {
             let asks = paths.iter().any(|path| !path.probes.is_empty());
             let restarts = paths.iter().any(|path| !path.actions.is_empty());
-            let impact = Impact::fatal_if(asks && !restarts && check.command.is_certain);
+            // A single command that tests nothing is a stand-in.
+            let is_stand_in = !asks
+                && paths.len() == 1
+                && check
+                    .command
+                    .inline()
+                    .is_some_and(|code| check.command.file.is_none() && code.commands().len() == 1);
+            let impact = if is_stand_in {
+                Impact::Possible
+            } else {
+                Impact::fatal_if(asks && !restarts && check.command.is_certain)
+            };
             return Some(match last.false_match {
                 Some(found) => (Effect::Passes(Passing::Finds(found.value), impact), Some(found.span)),
                 None => (Effect::Passes(Passing::EveryPath, impact), last.end),
@@ -183,6 +196,10 @@ impl<'f> Site<'_, 'f> {
         {
             return Some((Effect::NotRun(NotRun::Interrupted, Impact::Harmful), Some(late.span)));
         }
+        let unanswered = |path: &Path| stop(path).and(path.endless_request);
+        if let Some(request) = paths.iter().find_map(unanswered).filter(|_| !check.is_fault) {
+            return Some((Effect::NotRun(NotRun::Interrupted, Impact::Harmful), Some(request)));
+        }
         let request = first.lenient_request?;
         let impact = if request.value { Impact::Harmful } else { Impact::Possible };
         Some((Effect::Passes(Passing::HttpErrors, impact), Some(request.span)))
@@ -192,6 +209,7 @@ impl<'f> Site<'_, 'f> {
         let kind = if kind == "vrrp_instance" { "INSTANCE" } else { "GROUP" };
         for entry in block.entries.iter().filter(|entry| crate::adopt::keepalived::scan::takes_command(entry.name)) {
             let Some(command) = self.command(entry.directive, files) else { continue };
+            files.notifiers.extend(command.file.map(|script| script.span().start));
             // Only `notify` gets arguments from keepalived.
             let is_generic = entry.name == "notify";
             let runs: Option<Vec<_>> = if is_generic {

@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use camino::Utf8Path;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::site::Site;
 use crate::adopt::among;
@@ -37,6 +37,8 @@ pub(super) struct ScriptFiles<'f> {
     by_name: FxHashMap<&'f str, Vec<usize>>,
     by_folder: FxHashMap<&'f Utf8Path, Vec<&'f str>>,
     followed: FxHashMap<(Span, Vec<String>), Option<Paths>>,
+    /// Where the notify scripts start.
+    pub notifiers: FxHashSet<u32>,
 }
 
 /// A command that keepalived runs.
@@ -103,12 +105,9 @@ impl<'f> Site<'_, 'f> {
             return Some(command);
         }
         if let Some(why) = misread(line, &words) {
-            let is_fatal = is_check && (why == NotRun::Unquoted || self.release.is_some()) && !is_tolerant(&words);
-            self.claim(
-                KeepalivedEffect::NotRun(why, Impact::fatal_if(is_fatal && !word.raw().contains('.'))),
-                at,
-                None,
-            );
+            // A script may not need its arguments, and releases before 2.0 start a shell.
+            let is_fatal = is_check && (why == NotRun::Unquoted || self.release.is_some()) && is_strict(&words);
+            self.claim(KeepalivedEffect::NotRun(why, Impact::fatal_if(is_fatal)), at, None);
             return None;
         }
         if file_name(first) == "timeout" && words.len() > 2 && !words[1].starts_with('-') {
@@ -184,10 +183,27 @@ impl<'f> Site<'_, 'f> {
         }
     }
 
+    /// The path with a usual folder, if that was probably meant.
     fn meant_folder(&self, path: &str) -> Option<String> {
         let (folder, name) = path.rsplit_once('/').filter(|(folder, _)| !among(USUAL_FOLDERS, folder))?;
+        if (among(USUAL_TOOLS, name) || among("bash nc ping sh test", name)) && folder == "/usr" {
+            return Some(format!("/usr/bin/{name}"));
+        }
+        // A copy of the machine's tree shows where the script is.
+        if let Some(root) = self.here.ancestors().nth(2).filter(|_| self.here.ends_with("etc/keepalived")) {
+            let has = |folder: &str| {
+                let path = root.join(folder.trim_start_matches('/')).join(name);
+                self.builder.folder.files.binary_search_by(|file| file.path.cmp(&path)).is_ok()
+            };
+            if let Some(usual) =
+                USUAL_FOLDERS.split(' ').find(|usual| has(usual) && !has(folder) && self.runtime.is_none())
+            {
+                return Some(format!("{usual}/{name}"));
+            }
+        }
         let meant = USUAL_FOLDERS.split(' ').find(|usual| is_one_step(usual, folder))?;
-        (!self.here.ends_with(file_name(folder))).then(|| format!("{meant}/{name}"))
+        (file_name(folder) == file_name(meant) || !self.here.ends_with(file_name(folder)))
+            .then(|| format!("{meant}/{name}"))
     }
 
     /// The usual folder, the tool or the unused script beside the configuration that a path almost names.
@@ -196,6 +212,9 @@ impl<'f> Site<'_, 'f> {
         let is_present = matches!(self.runtime.map(|runtime| runtime.path(path)), Some(Presence::Present(_)));
         if is_present || among(SIMILAR_TOOLS, name) {
             return None;
+        }
+        if among(USUAL_FOLDERS, path) {
+            return Some(format!("{path}/PROGRAM"));
         }
         let tool = USUAL_TOOLS.split(' ').find(|tool| *tool != name && is_one_step(tool, name));
         let script = || {
@@ -234,9 +253,9 @@ fn misread(line: Directive<'_>, words: &[String]) -> Option<NotRun> {
     needs_shell.then_some(NotRun::ShellSyntax)
 }
 
-/// Whether a program gives the same result with more arguments.
-fn is_tolerant(words: &[String]) -> bool {
-    among("exit pidof systemctl true", file_name(&words[0])) || among(SHELLS, file_name(&words[0]))
+/// Whether a program fails with missing or additional arguments.
+fn is_strict(words: &[String]) -> bool {
+    among("[ killall pgrep ps test", file_name(&words[0]))
 }
 
 fn unrunnable(script: &Script, executable: Option<bool>) -> Option<NotRun> {

@@ -32,7 +32,10 @@ impl Site<'_, '_> {
             return;
         }
         if start.is_none() && runtime.all_calls_known() {
-            self.start_problem(StartProblem::NotStarted, Impact::Harmful, runtime.service.name.span, Some(from));
+            // `image-shadows-official` reports an official image.
+            if runtime.is_built() || !(runtime.is_official("haproxy") || runtime.is_official("nginx")) {
+                self.start_problem(StartProblem::NotStarted, Impact::Harmful, runtime.service.name.span, Some(from));
+            }
         } else {
             self.rights(runtime, is_started, start);
         }
@@ -105,8 +108,19 @@ impl Site<'_, '_> {
             || runtime.is_mounted("/run/keepalived.pid".into());
         // As the main process, it gets the signal of `docker stop`, and removes the file.
         if !is_removed && (call.in_background || !call.is_last) {
-            self.start_problem(StartProblem::PidFile, Impact::Harmful, call.span, None);
+            let impact = if self.has_old_package(runtime) { Impact::Harmful } else { Impact::Possible };
+            self.start_problem(StartProblem::PidFile, impact, call.span, None);
         }
+    }
+
+    /// Whether the distribution of the image has a keepalived before 2.3.2, which does not lock its PID file.
+    fn has_old_package(&self, runtime: &Runtime<'_>) -> bool {
+        const OLD: &str = "buster bullseye bookworm debian:10 debian:11 debian:12 ubuntu:18 ubuntu:20 ubuntu:22 ubuntu:24.04 centos alpine:3.1 alpine3.1";
+        let base = self.member.base.as_ref().map_or("", |base| &base.text);
+        let is_before = |name, release| {
+            runtime.image().is_some_and(|image| image.name == name && image.is_at_least(release) == Some(false))
+        };
+        OLD.split(' ').any(|old| base.contains(old)) || is_before("nginx", "1.28") || is_before("haproxy", "2.4")
     }
 
     /// A container has one interface and one address for each of its networks, and no others.

@@ -32,8 +32,9 @@ use crate::adopt::folder::Folder;
 use crate::adopt::haproxy;
 use crate::adopt::keepalived::File;
 use crate::adopt::machines::Member;
+use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
-use crate::system::{Fact, Host, Id, IgnoredClaim, Unit};
+use crate::system::{Fact, Happens, Host, Id, IgnoredClaim, Unit};
 use commands::ScriptFiles;
 use config::Config;
 use grammar::Grammar;
@@ -76,6 +77,11 @@ impl<'f> ClaimPass<'f> for Pass<'f> {
         builder.vrrp_networks(&self.speakers);
         self.virtual_servers.compare(&mut builder.system);
         builder.added();
+    }
+
+    /// The VIP also moves if a notify script fails, so its syntax errors are warnings.
+    fn happens(&self, builder: &Builder<'f>, _: &Diagnostic, file: usize) -> Option<Happens> {
+        self.files.notifiers.contains(&builder.folder.files[file].span.start).then_some(Happens::Unknown)
     }
 }
 

@@ -78,6 +78,8 @@ pub struct Path {
     pub false_match: Option<Spanned<FalseMatch>>,
     /// A `curl` whose status is 0 also for an HTTP error, and whether it asks for a health page.
     pub lenient_request: Option<Spanned<bool>>,
+    /// A `curl` without a time limit.
+    pub endless_request: Option<Span>,
     /// Comparisons with the name of a VRRP state: that name, and the other value if it is known.
     pub state_tests: Vec<(Spanned<String>, Option<String>)>,
 }

@@ -186,6 +186,7 @@ impl Run<'_> {
                 let at = self.path.false_match.as_ref().map_or(call.at, |found| found.span);
                 self.found(matches.is_up, others.collect(), at);
             }
+            Value::Text(text) if text.is_empty() => self.found(false, Vec::new(), call.at),
             _ => self.path.false_match = None,
         }
         self.count(call);
@@ -198,6 +199,24 @@ impl Run<'_> {
         }
         let Some((host, port, page)) = call.operands.iter().find_map(|word| url(word)) else { return };
         self.connect(host, Some(port), call.at);
+        if program == "curl" && !call.has('m') && !call.has_long("--max-time") && command.runs("timeout").is_none() {
+            self.path.endless_request = Some(call.at);
+        }
+        // Without an answer, curl prints nothing but what `-w` asks for.
+        if program == "curl" && self.status != Range::SUCCESS {
+            if !call.has('w') && !call.has_long("--write-out") {
+                self.output = Value::EMPTY;
+            } else if call.operands.contains(&"%{http_code}") {
+                self.output = Value::Text("000".to_owned());
+            }
+        }
+        // A server that is up can answer one page with an error, as Patroni does for `/replica`.
+        if self.status == Range::SUCCESS
+            && !page.is_empty()
+            && (program == "wget" || call.has('f') || call.has_long("--fail"))
+        {
+            self.status = Range::ANY_STATUS;
+        }
         let is_read = command.after() == Separator::Pipe
             || command.blocks().any(|block| block.kind == BlockKind::Substitution)
             || call.has('w');

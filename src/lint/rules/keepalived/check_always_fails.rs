@@ -24,6 +24,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 "fails when the service works",
                 "exit with 0 when the service works, and with 1 when it does not".to_owned(),
             ),
+            Failing::Reversed => (
+                "with `reverse`, a working service counts as failed",
+                "passes while the service works",
+                "remove `reverse`".to_owned(),
+            ),
             Failing::Timeout => (
                 "this check always sleeps until its timeout",
                 "keepalived ends the script here",

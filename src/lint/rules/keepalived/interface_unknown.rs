@@ -1,9 +1,10 @@
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::keepalived::{cause, effects};
 use crate::lint::members::{name_of, names, place};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
+use crate::suggest::is_one_step;
 use crate::system::line::keepalived::KeepalivedEffect;
 use crate::system::{Fact, Form, VrrpClaim};
 use crate::values::Tracked;
@@ -19,6 +20,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     if system.form == Form::Files {
+        misspelt(context, sink);
         return in_files(context, sink);
     }
     let mut found: BTreeMap<(Span, &str, usize, bool), Vec<&str>> = BTreeMap::new();
@@ -80,4 +82,38 @@ fn in_files(context: &Context<'_>, sink: &mut Sink) {
             .help_in_files("write `eth0`; for an interface of the machine, write `network_mode: host`")
             .emit();
     }
+}
+
+/// Machines can have different interfaces. But a name that Linux does not assign, one step from that of another member, is a slip.
+fn misspelt(context: &Context<'_>, sink: &mut Sink) {
+    const MAX_COMPARED: usize = 32;
+    let system = context.system;
+    for group in context.groups() {
+        let claims =
+            group.members.iter().map(|id| &system.vrrps[*id]).filter(|claim| system.units[claim.unit].on_host_network);
+        let all = claims.flat_map(interfaces).filter_map(|(fact, _)| Some((fact.known()?, fact.span())));
+        let (usual, unusual): (BTreeSet<_>, BTreeSet<_>) = all.partition(|(name, _)| is_usual(name));
+        for (name, at) in unusual {
+            let Some((meant, other)) = usual.iter().take(MAX_COMPARED).find(|(usual, _)| is_one_step(usual, name))
+            else {
+                continue;
+            };
+            sink.finding(format!("the interface `{name}` is probably misspelt"))
+                .level(Level::Warning)
+                .confidence(Confidence::Likely)
+                .label(at, "no usual name")
+                .label(*other, "almost the same name")
+                .note("keepalived does not start if the machine has no such interface")
+                .help_in_files(format!("write `{meant}`, or the name that `ip link` shows"))
+                .emit();
+        }
+    }
+}
+
+/// Whether a name is a usual prefix with a number (systemd.net-naming-scheme(7), and the kernel's own names).
+fn is_usual(name: &str) -> bool {
+    const PREFIXES: &str = "bond br em en enP enX enc end eno enp ens enx eth lan team veth vlan vmbr wan wlan";
+    let (prefix, rest) = name.split_at(name.find(|c: char| c.is_ascii_digit()).unwrap_or(0));
+    let has_leading_zero = matches!(rest.as_bytes(), [b'0', b'0'..=b'9', ..]);
+    PREFIXES.split(' ').any(|usual| usual == prefix) && !has_leading_zero
 }

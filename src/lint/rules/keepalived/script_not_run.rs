@@ -41,9 +41,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 "write the program and its arguments in one pair of double quotes",
             ),
             NotRun::Interrupted => (
-                "the timeout ends this check before it stops keepalived",
-                "only the weight applies, so the VIP can stay: the script sleeps until its timeout",
-                "raise `timeout` and `interval` above the time of the `sleep`",
+                "the timeout can end this check before it stops keepalived",
+                "only the weight applies, so the VIP can stay: the script waits until its timeout",
+                "raise `timeout` and `interval` above the time of a `sleep`; give `curl` a limit with `-m`",
             ),
         };
         sink.finding(message)

@@ -63,6 +63,14 @@ fn between_files(context: &Context<'_>, sink: &mut Sink) {
         let [only] = group.members.as_slice() else { continue };
         let claim = &system.vrrps[*only];
         let Some((own, other)) = partners.get(&claim.unit) else { continue };
+        // From the same address, it sends to a third machine, whose file was not read.
+        let peer = claim.peers.first().and_then(Fact::known);
+        if peer.is_some()
+            && claim.source.known().is_some_and(|ip| own.source.known() == Some(ip))
+            && own.peers.iter().all(|own| own.known() != peer)
+        {
+            continue;
+        }
         let is_alone = claim.vips.iter().all(|vip| vip.known().is_some_and(|ip| lists.get(ip) == Some(&1)));
         // Two VIPs with one VRID are `vrid-duplicate`.
         let shares = claim

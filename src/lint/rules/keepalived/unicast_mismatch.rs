@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use rustc_hash::FxHashSet;
 
 use crate::derive::Group;
+use crate::derive::availability::Member;
 use crate::lint::members::{Places, TAKES_BACK, is_outranked, name_of, names, place, vip_words};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
@@ -141,6 +142,9 @@ fn one_sided(context: &Context<'_>, group: &Group<VrrpClaim>, claims: &[&VrrpCla
         // Those that would hold the VIP as well come first.
         missing.sort_by_key(|other| is_outranked(system, claim, other));
         let splits = !is_outranked(system, claim, missing[0]);
+        // With weights, the split may need a failed check.
+        let well = |claim| Member::of(system, claim).well();
+        let splits_at_once = missing.iter().any(|other| well(other) <= well(claim));
         missing.truncate(4);
         let name = name_of(system, claim);
         let who: Vec<&str> = missing.iter().map(|claim| name_of(system, claim)).collect();
@@ -149,7 +153,7 @@ fn one_sided(context: &Context<'_>, group: &Group<VrrpClaim>, claims: &[&VrrpCla
         let mut seen = FxHashSet::default();
         let those: Vec<IpAddr> = missing.iter().filter_map(|claim| addresses(system, claim).first().copied()).collect();
         sink.finding(format!("`{name}` sends no adverts of {vip} to {}", names(&who)))
-            .level(if splits { Level::Error } else { Level::Warning })
+            .level(if splits && (!files || splits_at_once) { Level::Error } else { Level::Warning })
             .labels(labels.into_iter().filter(|(span, _)| seen.insert(*span)))
             .note(if splits { SPLIT } else { TAKES_BACK })
             .confidence(if strange { Confidence::Likely } else { Confidence::Certain })

@@ -122,8 +122,10 @@ fn report(
             edits: written.iter().map(|span| (*span, text.to_owned())).collect(),
         })
     };
-    draft
-        // Another member may have files elsewhere.
+    // Of several weights, a small one can be meant to count only together with others.
+    let is_minor = system.form == Form::Files && track.is_some() && holder.claim.weights().count() > 1;
+    draft.level(if is_minor { Level::Warning } else { Level::Error })
+// Another member may have files elsewhere.
         .confidence(if system.form == Form::Files { Confidence::Likely } else { Confidence::Certain })
         .note(format!("{} until you stop `{name}`: {reason}", what.2))
         .help(

@@ -122,7 +122,7 @@ fn in_files(context: &Context<'_>, sink: &mut Sink) {
             KeepalivedEffect::ForeignSource(ip, impact) => sink
                 .finding(format!("`{name}` sends adverts from {ip}, which is not its fixed address"))
                 .impact(*impact)
-                .note("keepalived cannot receive unicast adverts at an address that its container does not have"),
+                .note("with unicast, the member stays in FAULT: \"src address not configured\""),
             KeepalivedEffect::ForeignPeer(ip) => sink
                 .finding(format!("`{name}` sends adverts to {ip}, which is the fixed address of no container"))
                 .impact(Impact::Harmful)

@@ -27,7 +27,7 @@ const MAX_LABEL: usize = 15;
 
 impl<'c> Grammar<'_, 'c> {
     pub(super) fn list(&mut self, block: &Block<'c>, name: &'static str, kind: &str) {
-        if !self.is_balanced {
+        if !self.is_balanced || block.entries.iter().any(|entry| entry.name.is_empty()) {
             return;
         }
         let mut seen = FxHashMap::default();
@@ -60,7 +60,10 @@ impl<'c> Grammar<'_, 'c> {
                     .help("write a second instance, or list the VIP in `virtual_ipaddress_excluded`");
                 self.report(false, text);
             }
-            if let Some(before) = seen.insert(line.words().map(Word::raw).collect::<Vec<_>>(), head(line)) {
+            // `vip-declared-twice` reports a VIP.
+            if let Some(before) = seen.insert(line.words().map(Word::raw).collect::<Vec<_>>(), head(line))
+                && name != "virtual_ipaddress"
+            {
                 let text = error(format!("`{name}` has this entry twice"))
                     .label(head(line), "again here")
                     .label(before, "first here")

@@ -25,7 +25,9 @@ pub(super) struct Grammar<'g, 'c> {
     release: Option<Version>,
     /// Whether all braces match. If not, lines are in the wrong block for a reason that is already reported.
     is_balanced: bool,
-    /// Keywords that were found in the wrong block: they are not reported as missing too.
+    /// Whether values are left for the reader to fill in: keepalived never gets the file as it is.
+    is_form: bool,
+    /// Keywords that were found in the wrong block: they are not reported as missing too, unless keepalived stops.
     misplaced: FxHashSet<&'c str>,
     missing: Vec<(&'static str, bool, Diagnostic)>,
     pub problems: Vec<ProblemClaim>,
@@ -39,6 +41,7 @@ impl<'g, 'c> Grammar<'g, 'c> {
             config,
             release,
             is_balanced: files.iter().all(|file| file.is_balanced),
+            is_form: false,
             misplaced: FxHashSet::default(),
             missing: Vec::new(),
             problems: Vec::new(),
@@ -54,9 +57,12 @@ impl<'g, 'c> Grammar<'g, 'c> {
             grammar.block(&top, TOP);
         }
         for (keyword, refused, text) in std::mem::take(&mut grammar.missing) {
-            if !grammar.misplaced.contains(keyword) {
+            if refused || !grammar.misplaced.contains(keyword) {
                 grammar.report(refused, text);
             }
+        }
+        for problem in grammar.problems.iter_mut().filter(|_| grammar.is_form) {
+            problem.happens = Happens::Unknown;
         }
         grammar
     }
@@ -140,7 +146,12 @@ impl<'g, 'c> Grammar<'g, 'c> {
             None if homes.is_empty() => KeywordHint::None,
             None => KeywordHint::Belongs(homes.iter().rev().map(|home| home.place()).collect()),
         };
-        self.unknown(entry, word, hint, !homes.is_empty() && is_fatal(entry, sections));
+        self.unknown(
+            entry,
+            word,
+            hint,
+            !homes.is_empty() && entry.directive.block().is_some() && is_fatal(entry, sections),
+        );
     }
 
     fn unknown(&mut self, entry: Entry<'_>, word: Word<'_>, hint: KeywordHint, is_fatal: bool) {
@@ -171,13 +182,20 @@ impl<'g, 'c> Grammar<'g, 'c> {
                     .note("keepalived reads the next lines, up to a `}`, as its block")
                     .help("write `{` at the end of this line, then its entries, then `}`"),
             ),
-            (None, Some(_)) => self.report(
-                false,
-                error(format!("`{name}` takes no block"))
-                    .label(head(entry.directive), "a `{` follows")
-                    .note("its `}` ends the block around it, and keepalived ignores the settings after that")
-                    .help("write its value in the same line, without braces"),
-            ),
+            (None, Some(_))
+                if entry
+                    .directive
+                    .children()
+                    .any(|inner| inner.arg(0).is_some() || inner.name().contains(['.', '/'])) =>
+            {
+                self.report(
+                    false,
+                    error(format!("`{name}` takes no block"))
+                        .label(head(entry.directive), "a `{` follows")
+                        .note("its `}` ends the block around it, and keepalived ignores the settings after that")
+                        .help("write its value in the same line, without braces"),
+                )
+            }
             _ => {}
         }
     }

@@ -1,5 +1,6 @@
 //! What a block has to contain.
 
+use super::values::{is_marker, rest_after};
 use super::{Block, Entry, Grammar, STOPS, head};
 use crate::adopt::among;
 use crate::adopt::keepalived::claims::config::is_placeholder;
@@ -39,7 +40,13 @@ impl Grammar<'_, '_> {
             return;
         }
         let (name, at) = (entry.name, head(entry.directive));
-        if block.entries.is_empty() && matches!(name, "virtual_ipaddress" | "group") {
+        let inside =
+            entry.directive.words().next().map_or("", rest_after).trim_start_matches([' ', '\t', '\r', '\n', '{']);
+        if block.entries.is_empty()
+            && !is_marker(inside)
+            && !inside.starts_with('@')
+            && matches!(name, "virtual_ipaddress" | "group")
+        {
             let text = error(format!("`{name}` is empty"))
                 .label(at, "no entry")
                 .note("the block has no effect; `keepalived -t` refuses the file")

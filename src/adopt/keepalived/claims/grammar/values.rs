@@ -12,7 +12,7 @@ use crate::adopt::problems::error;
 use crate::suggest::closest;
 
 /// Keywords whose range a rule of its own checks.
-const WITH_RULE: &str = "priority unicast_ttl version virtual_router_id vrrp_version";
+const WITH_RULE: &str = "fall rise priority unicast_ttl version virtual_router_id vrrp_version";
 
 impl Grammar<'_, '_> {
     /// The value of a word, unless a script may replace it, or a pasted character in it is already reported.
@@ -24,9 +24,13 @@ impl Grammar<'_, '_> {
     pub(super) fn arguments(&mut self, line: Directive<'_>, keyword: &Keyword) {
         let name = keyword.name;
         let Some(first) = line.arg(0) else {
-            if keyword.without_argument != "-" {
+            // `{$NAME}` and `#NAME#` are placeholders. Before another comment, the reader is meant to fill the value in.
+            let rest = line.words().next().map_or("", rest_after).trim_start_matches([' ', '\t']);
+            let is_open = (rest.starts_with('{') && keyword.block.is_none()) || is_marker(rest);
+            if keyword.without_argument != "-" && !is_open {
+                self.is_form |= rest.starts_with('#');
                 let stops = keyword.without_argument == "stops";
-                let text = error(format!("`{name}` has no value"))
+                let text = error("this keyword has no value")
                     .label(head(line), "nothing follows")
                     .note(if stops { STOPS } else { IGNORES })
                     .help("write its value in the same line; `#` and `!` begin a comment");
@@ -43,6 +47,8 @@ impl Grammar<'_, '_> {
                     self.value(name, port, "0..65535");
                 }
             }
+            // `state-misleads` reports another state.
+            "state" => {}
             "auth_pass" => self.cut_password(first),
             "weight" if is_number && keyword.section == "vrrp_script" => {}
             _ if is_number && among(WITH_RULE, name) => {}
@@ -60,8 +66,7 @@ impl Grammar<'_, '_> {
 
     fn cut_password(&mut self, word: Word<'_>) {
         // keepalived uses eight characters at most.
-        let after = word.file.piece((word.range.1, word.range.1.saturating_add(1)));
-        if matches!(after, "#" | "!") && !word.is_quoted() && word.raw().len() < 8 {
+        if rest_after(word).starts_with(['#', '!']) && !word.is_quoted() && word.raw().len() < 8 {
             let text = error("a comment begins inside this password")
                 .label(word.span(), "keepalived reads only this part")
                 .note("the password is shorter than it looks: `#` and `!` begin a comment, also in a word")
@@ -75,7 +80,7 @@ impl Grammar<'_, '_> {
         let (text, certain) = self.config.value(word);
         // Choices are written in capitals, like placeholders.
         let is_choice = certain && kind.contains('|') && text.bytes().all(|byte| byte.is_ascii_alphabetic());
-        if self.literal(word).is_none() && (!is_choice || text.contains("STATE") || text == "ROLE") {
+        if self.literal(word).is_none() && !is_choice {
             return;
         }
         let Some(expected) = expected(kind, &text) else { return };
@@ -86,7 +91,7 @@ impl Grammar<'_, '_> {
             "virtual_ipaddress" => (true, "this machine never holds the address: keepalived skips it"),
             "virtual_server" | "real_server" => (true, "this server gets no connections: keepalived skips it"),
             "unicast_peer" => (true, "the peer gets no adverts, and holds the VIP too: keepalived skips it"),
-            "state" => (false, "keepalived starts as BACKUP; `keepalived -t` refuses the file"),
+
             _ => (false, "keepalived logs it, and may use its default; `keepalived -t` refuses the file"),
         };
         let help = match closest(&text, kind.split('|')).filter(|_| kind.contains('|')) {
@@ -97,6 +102,17 @@ impl Grammar<'_, '_> {
         let problem = error(format!("this value of `{name}` is not valid"));
         self.report(fails && is_typed, problem.label(word.span(), format!("not {expected}")).note(effect).help(help));
     }
+}
+
+/// The text of the file after a word; empty if the word comes from a definition.
+pub(super) fn rest_after(word: Word<'_>) -> &str {
+    word.file.text.get(word.range.1 as usize..).unwrap_or_default()
+}
+
+/// Whether a text begins with a comment such as `#VIP#`, which a script replaces.
+pub(super) fn is_marker(text: &str) -> bool {
+    text.starts_with('#')
+        && text.trim_start_matches('#').starts_with(|c: char| c.is_ascii_alphabetic() || matches!(c, '{' | '_'))
 }
 
 /// What a value of this type is, in words, if `text` is none.

@@ -1,0 +1,4 @@
+#!/bin/bash
+pidof nginx
+echo checked
+exit $?

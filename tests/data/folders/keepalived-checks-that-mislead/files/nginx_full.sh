@@ -1,0 +1,2 @@
+#!/bin/bash
+[ -n "$(pgrep -f nginx)" ]

@@ -1,0 +1,3 @@
+#!/bin/bash
+pidof nginx || (exit 1)
+exit 0

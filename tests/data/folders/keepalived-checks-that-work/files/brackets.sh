@@ -1,0 +1,2 @@
+#!/bin/bash
+ps aux | grep -q '[n]ginx'

@@ -1,0 +1,3 @@
+#!/bin/bash
+n=$(ps -ef | grep nginx | wc -l)
+[ "$n" -ge 2 ]

@@ -1,0 +1,4 @@
+#!/bin/bash
+set -e
+pidof nginx
+echo up

@@ -1,0 +1,2 @@
+#!/bin/bash
+ps -ef | grep nginx | grep -v grep

@@ -1,0 +1,3 @@
+#!/bin/bash
+pidof nginx || /usr/local/bin/resign
+exit 0

@@ -1,0 +1,3 @@
+#!/bin/bash
+set -o pipefail
+pidof nginx | wc -l

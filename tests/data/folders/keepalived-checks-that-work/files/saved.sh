@@ -1,0 +1,5 @@
+#!/bin/bash
+killall -0 nginx
+status=$?
+logger checked
+exit $status
