@@ -80,7 +80,7 @@ pub fn read(world: &dyn World, paths: &[Utf8PathBuf], map: &[Mapping], sources: 
     let mut machines = Machines::of(&folder);
     machines.assign(&folder);
     let mut system = claims::build(&folder, &machines);
-    system.guesses = guesses::of(&folder, &machines);
+    system.guesses.extend(guesses::of(&folder, &machines));
     system.redundant = guesses::redundant(&folder, &machines, &system, sources);
     Adopted { folder, machines, system }
 }

@@ -94,3 +94,17 @@ pub(super) fn effects(system: &System) -> impl Iterator<Item = (&LineClaim, &Rab
 
 /// Stands for the release of hand-written files that name none. Tables call nothing certain for it.
 pub(super) const ANY_RELEASE: Version = Version::new(u32::MAX, 0, 0);
+
+/// The release whose tables judge a value. For files that name none, it is 3.13, which has the keys of both older and newer ones.
+pub(super) fn release_for_values(system: &System, cluster: Id<Component>) -> Option<Version> {
+    let widest = (system.form == Form::Files).then_some(Version::new(3, 13, 7));
+    release(system, cluster).map(|(version, _)| version).or(widest)
+}
+
+/// The level of a weak login. `hacc build` refuses it, but a hand-written cluster works with it.
+pub(super) const fn weak_login(form: Form) -> super::Level {
+    match form {
+        Form::Topology => super::Level::Error,
+        Form::Files => super::Level::Warning,
+    }
+}

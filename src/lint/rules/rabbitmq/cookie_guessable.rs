@@ -1,3 +1,4 @@
+use crate::lint::brokers::weak_login;
 use crate::lint::members::{few, names};
 use crate::lint::secrets::used_as_cookie;
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
@@ -67,6 +68,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         };
         let draft = places.into_iter().fold(sink.finding(message), |draft, (at, text)| draft.label(at, text));
         draft
+            .level(weak_login(context.system.form))
             .confidence(confidence)
             .note(
                 "anyone who knows the cookie and can reach port 25672 of a broker can run any program there; Erlang \

@@ -1,7 +1,9 @@
+use std::collections::BTreeSet;
+
 use crate::derive::availability::{Minority, majority};
 use crate::lint::brokers::release;
-use crate::lint::{Check, Context, Level, Rule, Sink};
-use crate::system::Form;
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::system::{Form, GuessKind};
 
 /// An even number of brokers tolerates no more failures than one broker less.
 pub const RULE: Rule = Rule {
@@ -16,6 +18,8 @@ const THREE: &str = "run three, of which one can fail, or one";
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let (availability, settings) = (context.availability(), context.settings());
+    let guesses = system.guesses.iter().filter(|guess| guess.kind == GuessKind::OneCluster);
+    let guessed: BTreeSet<_> = guesses.flat_map(|guess| &guess.places).map(|(at, _)| *at).collect();
     for cluster in context.broker_clusters().iter().filter(|cluster| cluster.whole) {
         let brokers = cluster.brokers.len();
         if brokers == 0 || brokers % 2 == 1 {
@@ -30,6 +34,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         }
         let draft =
             sink.finding(format!("`{}` has {brokers} brokers", cluster.name)).label(cluster.span, "an even number");
+        let is_guess = guessed.contains(&cluster.span);
+        let draft = if is_guess { draft.confidence(Confidence::Likely) } else { draft };
         if brokers > 2 {
             draft
                 .note(format!(
@@ -45,7 +51,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             continue;
         }
         let release = release(system, cluster.id);
-        match release.filter(|_| availability.minority(cluster.id) == Minority::Reads) {
+        match release.filter(|_| !is_guess && availability.minority(cluster.id) == Minority::Reads) {
             Some((version, at)) => draft
                 .level(Level::Error)
                 .label(at, "keeps its metadata in Khepri, which needs a majority")

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashSet;
 
-use crate::lint::brokers::Cluster;
+use crate::lint::brokers::{Cluster, weak_login};
 use crate::lint::members::{few, names};
 use crate::lint::settings::Settings;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
@@ -89,11 +89,12 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         }
     }
     for alike in having {
-        has_guest(alike, sink);
+        has_guest(alike, weak_login(system.form), sink);
     }
     if !letting.names.is_empty() {
         let verb = if letting.names.len() == 1 { "lets" } else { "let" };
         sink.finding(format!("{} {verb} the user `guest` log in from every machine", names(&letting.names)))
+            .level(weak_login(system.form))
             .confidence(Confidence::Likely)
             .labels(few(letting.places.into_iter()))
             .note("any machine can read and delete every queue: RabbitMQ creates `guest` as an administrator")
@@ -129,7 +130,7 @@ fn undeclared(cluster: &Cluster<'_>, claim: &SettingClaim, sink: &mut Sink) {
         .emit();
 }
 
-fn has_guest(alike: Alike<'_>, sink: &mut Sink) {
+fn has_guest(alike: Alike<'_>, level: Level, sink: &mut Sink) {
     let verb = if alike.names.len() == 1 { "has" } else { "have" };
     let note = if alike.open {
         "attackers try this name first, and can then read and delete every queue"
@@ -138,6 +139,7 @@ fn has_guest(alike: Alike<'_>, sink: &mut Sink) {
          accepts it only from its own machine, so clients are refused"
     };
     sink.finding(format!("{} {verb} the user `guest`", names(&alike.names)))
+        .level(level)
         .labels(few(alike.places.into_iter()))
         .note(note)
         .help("declare a user with another name")

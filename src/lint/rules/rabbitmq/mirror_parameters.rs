@@ -1,7 +1,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::derive::availability::majority;
-use crate::lint::brokers::{Cluster, release};
+use crate::lint::brokers::{Cluster, release_for_values};
 use crate::lint::members::list;
 use crate::lint::policies::rejected;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
@@ -31,7 +31,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         system.brokers.values().filter_map(|broker| Some((broker.cluster, broker.node.known()?.as_str()))).collect();
     let refused = rejected(system.form);
     for claim in system.policies.values() {
-        if release(system, claim.cluster).is_none_or(|(version, _)| !rabbitmq_has("mirrored-queues", version)) {
+        if release_for_values(system, claim.cluster).is_none_or(|version| !rabbitmq_has("mirrored-queues", version)) {
             continue;
         }
         let params = claim.get("ha-params");

@@ -1,5 +1,6 @@
 use std::collections::BTreeMap;
 
+use crate::lint::brokers::weak_login;
 use crate::lint::members::{Places, few, names};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::secrecy::is_tried_first;
@@ -25,7 +26,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         }
     }
     for (id, users) in used {
-        let mut certain = true;
+        // `guest-over-network` reports this user.
+        let mut certain = context.system.form == Form::Topology || users.names().any(|name| name != "guest");
         let secret = &context.system.secrets[id];
         let (span, is, fix) = match &secret.source {
             // An empty one is yet to be written.
@@ -66,6 +68,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         };
         let draft = places.into_iter().fold(sink.finding(message), |draft, (at, text)| draft.label(at, text));
         draft
+            .level(weak_login(context.system.form))
             // Files for tests have short passwords too.
             .confidence(if certain { Confidence::Certain } else { Confidence::Possible })
             .note(

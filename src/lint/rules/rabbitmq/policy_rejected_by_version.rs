@@ -1,10 +1,11 @@
+use crate::lint::brokers::ANY_RELEASE;
 use crate::lint::deprecated::{Denied, MASTER_LOCATOR, MIRRORING};
 use crate::lint::members::place;
 use crate::lint::policies::rejected;
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::releases::{Key, rabbitmq_has, rabbitmq_policy_keys};
 use crate::source::{Span, Spanned};
-use crate::system::{Form, PolicyClaim};
+use crate::system::{Fact, Form, PolicyClaim};
 use crate::values::Version;
 
 /// A policy that this release does not accept.
@@ -31,7 +32,12 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for claim in context.system.policies.values() {
         let component = &context.system.components[claim.cluster];
         let release = &component.release.version;
-        let Some(version) = release.known().copied() else { continue };
+        let Some(version) = release.known().copied() else {
+            if form == Form::Files {
+                without_release(sink, claim, &component.release.image);
+            }
+            continue;
+        };
         let at = place(release, component.name.span);
         let mirrors = rabbitmq_has("mirrored-queues", version);
         let mut mirroring = Vec::new();
@@ -87,6 +93,38 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         if let Some(to) = claim.apply_to.known().filter(|to| !accepts(version, to)) {
             wrong_target(sink, claim, to, (version, at), form);
         }
+    }
+}
+
+/// What no release accepts, and mirroring under a tag that has moved on to 4.
+fn without_release(sink: &mut Sink, claim: &PolicyClaim, image: &Fact<String>) {
+    for (key, _) in &claim.definition {
+        if let Key::Unknown { .. } = rabbitmq_policy_keys().ask(&key.value, ANY_RELEASE) {
+            unknown_key(sink, key, false, Form::Files);
+        }
+    }
+    if let Some(to) = claim.apply_to.known().filter(|to| !accepts(ANY_RELEASE, to)) {
+        sink.finding(format!("a policy cannot apply to `{to}`"))
+            .level(Level::Warning)
+            .label(claim.apply_to.span(), "unknown")
+            .note(note(Form::Files))
+            .help_in_files("write queues, exchanges or all")
+            .emit();
+    }
+    let tag = image.known().and_then(|image| {
+        image.strip_prefix("rabbitmq")?.split('-').next().filter(|_| !image.starts_with("rabbitmq-"))
+    });
+    if let (Some(at), Some("" | ":4" | ":alpine" | ":latest" | ":management")) = (claim.place_of("ha-mode"), tag) {
+        sink.finding(format!(
+            "policy `{}` asks for mirrored queues, which RabbitMQ 4 does not have",
+            claim.policy.value
+        ))
+        .level(Level::Warning)
+        .label(at, "removed in 4.0")
+        .label(image.span(), "Docker pulls RabbitMQ 4 for this tag")
+        .note(note(Form::Files))
+        .help_in_files(QUORUM)
+        .emit();
     }
 }
 

@@ -1,4 +1,4 @@
-use crate::lint::brokers::release;
+use crate::lint::brokers::release_for_values;
 use crate::lint::policies::rejected;
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::releases::{Key, rabbitmq_policy_keys};
@@ -14,7 +14,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     for claim in system.policies.values() {
-        let Some((version, _)) = release(system, claim.cluster) else { continue };
+        let Some(version) = release_for_values(system, claim.cluster) else { continue };
         for (key, value) in &claim.definition {
             let Key::Taken(taken) = rabbitmq_policy_keys().ask(&key.value, version) else { continue };
             let Some(wants) = taken.refuses(&value.value) else { continue };

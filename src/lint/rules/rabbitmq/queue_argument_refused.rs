@@ -1,5 +1,5 @@
 use crate::derive::BrokerConf;
-use crate::lint::brokers::release;
+use crate::lint::brokers::{release, release_for_values};
 use crate::lint::deprecated::{Denied, MASTER_LOCATOR};
 use crate::lint::policies::REFUSED;
 use crate::lint::{Check, Context, Level, Rule, Sink};
@@ -20,7 +20,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let settings = context.settings();
     let confs = context.confs();
     for claim in system.queues.values().filter(|claim| !claim.arguments.is_empty()) {
-        let Some((version, _)) = release(system, claim.cluster) else { continue };
+        let Some(version) = release_for_values(system, claim.cluster) else { continue };
         let default = confs.get(&claim.cluster).and_then(BrokerConf::default_queue_type);
         let kind = kind(claim, version, default);
         for (key, value) in &claim.arguments {
@@ -30,7 +30,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 // RabbitMQ ignores arguments that no type of queue knows.
                 Key::Refused(..) | Key::Unknown { .. } => None,
             };
-            let foreign = taken.and_then(|taken| taken.heeded_by).filter(|heeded_by| !heeded_by.meets(kind));
+            let foreign = taken
+                .and_then(|taken| taken.heeded_by)
+                .filter(|heeded_by| !heeded_by.meets(kind) && release(system, claim.cluster).is_some());
             let (at, is, help) = if name == "x-queue-type" {
                 (key.span, "set by type=".to_owned(), "write type= instead".to_owned())
             } else if let Some(heeded_by) = foreign {

@@ -65,6 +65,17 @@ impl<'f> Checker<'_, 'f> {
             }
             return;
         }
+        let is_port = key.ends_with("tcp.port")
+            || key.ends_with("ssl.port")
+            || key.contains("listeners.tcp.")
+            || key.contains("listeners.ssl.");
+        if is_port
+            && value.rsplit(':').next().and_then(|port| port.parse::<u64>().ok()).is_some_and(|port| port > 65_535)
+        {
+            let text = problem(format!("`{key}` is not a port"), span, "above 65535");
+            return self
+                .refused(key.starts_with("listeners."), text.note(NO_BOOT).help("write a port from 1 to 65535"));
+        }
         let (what, help) = if value.starts_with('\u{a0}') || value.ends_with('\u{a0}') {
             ("contains a no-break space", "replace U+00A0 with an ordinary space")
         } else if is_login && setting.quotes() == Quotes::None && after.starts_with('#') {

@@ -7,6 +7,7 @@ use super::super::known::{COOKIE_FILE, PLUGINS_FILE};
 use super::{Checker, problem};
 use crate::adopt::claims::runtime::{Presence, Runtime};
 use crate::adopt::compose::Mount;
+use crate::adopt::rabbitmq::adapter::CONFIG;
 use crate::releases::names_file;
 use crate::system::line::rabbitmq::{CookieFault, RabbitmqEffect};
 
@@ -33,6 +34,21 @@ impl<'f> Checker<'_, 'f> {
                 text.note("brokers and tools that have only the file cannot connect").help("keep only one of them"),
             );
         }
+        let is_configuration = |path: &str| {
+            broker
+                .files
+                .iter()
+                .any(|(file, at)| file.kind == CONFIG && at.and_then(Utf8Path::parent) == Some(Utf8Path::new(path)))
+        };
+        if let Some(line) = broker.load_line().filter(|line| is_configuration(&line.value.value)) {
+            let text =
+                problem("this folder has other files besides definitions", line.value.span, "has the configuration");
+            self.refused(
+                false,
+                text.note("the import fails: RabbitMQ reads every file in it as JSON")
+                    .help("write the path of the file"),
+            );
+        }
         let service = runtime.service;
         let is_random = service.hostname.is_none() && service.network_mode.is_none() && broker.lacks_node_host();
         let is_data = |mount: &&Mount| {
@@ -52,7 +68,7 @@ impl<'f> Checker<'_, 'f> {
             |path: &str| if let Presence::Present(found) = runtime.path(path) { Some(found.from) } else { None };
         for (file, at, proper) in &broker.misplaced {
             let Some(from) = origin(at.as_str()) else { continue };
-            let help = if at.starts_with("/etc/rabbitmq/conf.d") && file.kind.name == "rabbitmq.conf" {
+            let help = if at.starts_with("/etc/rabbitmq/conf.d") && file.kind == CONFIG {
                 "give it a name that ends with `.conf`".to_owned()
             } else {
                 format!("put it at `{proper}`")

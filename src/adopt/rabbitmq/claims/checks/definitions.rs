@@ -159,6 +159,9 @@ impl<'f> Checker<'_, 'f> {
                     continue;
                 }
                 self.misspelt(object, &known);
+                if let Some(arguments) = object.get("arguments").filter(|_| list == "queues") {
+                    self.queue_arguments(arguments, at_boot);
+                }
                 if list == "users" {
                     self.password(object, at_boot);
                 } else if let Some(kind) =
@@ -181,6 +184,26 @@ impl<'f> Checker<'_, 'f> {
                     text.note("RabbitMQ imports the definitions without it").help(format!("did you mean `{meant}`?")),
                 );
             }
+        }
+    }
+
+    fn queue_arguments(&mut self, arguments: Json<'_>, at_boot: bool) {
+        const USUAL: [&str; 7] = [
+            "x-dead-letter-exchange",
+            "x-dead-letter-routing-key",
+            "x-delivery-limit",
+            "x-expires",
+            "x-max-length",
+            "x-message-ttl",
+            "x-queue-type",
+        ];
+        self.misspelt(arguments, &USUAL);
+        let Some(kind) = text(arguments, "x-queue-type") else { return };
+        if let Some(meant) =
+            closest_within(&kind.value, ["classic", "quorum", "stream"], 2).filter(|meant| *meant != kind.value)
+        {
+            let text = problem("RabbitMQ has no such type of queue", kind.span, "unknown");
+            self.refused(at_boot, text.note(FAILS).help(format!("did you mean `{meant}`?")));
         }
     }
 

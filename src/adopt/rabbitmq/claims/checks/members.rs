@@ -1,12 +1,14 @@
 //! What has to be equal or unique among the brokers of a cluster, and brokers that nothing joins to it.
 
+use std::collections::BTreeMap;
+
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::super::broker::Broker;
 use super::super::cluster::Found;
 use super::Checker;
 use crate::system::line::rabbitmq::RabbitmqEffect;
-use crate::system::{Agreement, Consequence, Fact, MemberValuesClaim, ValueKind};
+use crate::system::{Agreement, Consequence, Fact, Guess, GuessKind, MemberValuesClaim, ValueKind};
 
 const fn equal(noun: &'static str, is_fatal: bool, effect: &'static str) -> ValueKind {
     let consequence = Consequence { is_fatal, effect, help: "write the same for every broker" };
@@ -47,6 +49,7 @@ impl<'f> Checker<'_, 'f> {
         if cluster.len() < 2 {
             return;
         }
+        self.guess(cluster);
         self.defaults(cluster);
         self.lists(cluster);
         let fact = |broker: &Broker<'_>, name: &str, text: &str| {
@@ -75,6 +78,33 @@ impl<'f> Checker<'_, 'f> {
             let first = *places.entry(node.known()?.clone()).or_insert(node.span());
             (node.is_written() && first == node.span()).then(|| node.clone())
         });
+    }
+
+    /// Marks the values of brokers that only a guess joins, so that a difference between them is no error.
+    fn guess(&mut self, cluster: &[usize]) {
+        let proven = &self.brokers.proven;
+        if cluster.iter().all(|number| proven[*number] == proven[cluster[0]]) {
+            return;
+        }
+        let mut sides = BTreeMap::new();
+        for number in cluster {
+            let broker = &self.brokers.all[*number];
+            let values = [broker.cookie(), broker.env("RABBITMQ_USE_LONGNAME"), broker.env("ERL_EPMD_PORT")]
+                .into_iter()
+                .flatten()
+                .map(|of| of.span);
+            let networks = broker.service.iter().flat_map(|(_, of)| &of.networks).map(|of| of.network.span);
+            let plugins = broker.plugins().into_iter().map(|name| name.span);
+            for at in values
+                .chain(networks)
+                .chain(plugins)
+                .chain([broker.span, broker.node.span(), broker.release.span()])
+                .filter(|at| at.is_some())
+            {
+                sides.entry(at).or_insert(proven[*number]);
+            }
+        }
+        self.builder.system.guesses.push(Guess { kind: GuessKind::OneCluster, places: sides.into_iter().collect() });
     }
 
     fn compare(

@@ -3,12 +3,13 @@
 use std::sync::LazyLock;
 
 use super::super::broker::Broker;
-use super::super::environment::BITNAMI;
+use super::super::environment::{BITNAMI, ERLANG_OPTIONS};
 use super::{Checker, NO_BOOT, problem};
+use crate::adopt::among;
 use crate::adopt::claims::runtime::Variable;
 use crate::adopt::rabbitmq::Parsed;
 use crate::source::Span;
-use crate::suggest::closest_within;
+use crate::suggest::{closest_within, is_one_step};
 
 /// Name, kind and replacement.
 static TABLE: LazyLock<Vec<[&str; 3]>> = LazyLock::new(|| {
@@ -28,6 +29,7 @@ fn meant(name: &str) -> Option<&'static str> {
 
 impl<'f> Checker<'_, 'f> {
     pub(super) fn variables(&mut self, broker: &Broker<'f>) {
+        self.emulator_flags(broker);
         for (file, _) in &broker.files {
             let Some(Parsed::Env(env)) = file.tree.get() else { continue };
             for variable in env.variables() {
@@ -65,6 +67,38 @@ impl<'f> Checker<'_, 'f> {
                 }
                 _ if meant(name).is_some() => self.unread(broker, name, at, meant(name)),
                 _ => {}
+            }
+        }
+    }
+
+    /// Slips in the flags of the Erlang emulator that RabbitMQ's guide to runtime tuning recommends.
+    fn emulator_flags(&mut self, broker: &Broker<'f>) {
+        const WAITS: &str = "+sbwt +sbwtdcpu +sbwtdio +swt +swtdcpu +swtdio";
+        const THRESHOLDS: &str = "none very_short short medium long very_long";
+        for options in ERLANG_OPTIONS.iter().filter_map(|name| broker.env(name)) {
+            let words =
+                options.known().filter(|text| !text.contains(['$', '"', '\''])).unwrap_or_default().split_whitespace();
+            let is_wrong = |(flag, value): &(&str, &str)| match *flag {
+                "+A" | "+P" | "+Q" | "+S" | "+t" | "+zdbbl" => value.starts_with('+'),
+                "+sbwt" | "+sbwtdcpu" | "+sbwtdio" => !among(THRESHOLDS, value),
+                _ => {
+                    among(THRESHOLDS, value)
+                        && flag.starts_with('+')
+                        && !among(WAITS, flag)
+                        && *flag != "+swct"
+                        && WAITS.split(' ').any(|of| is_one_step(of, flag))
+                }
+            };
+            if let Some((flag, _)) = words.clone().zip(words.skip(1)).find(is_wrong) {
+                let text = problem(
+                    format!("Erlang refuses the flag {flag} as it is written"),
+                    options.span,
+                    "misspelt, or with a wrong value",
+                );
+                self.refused(
+                    false,
+                    text.note(NO_BOOT).help("write the flag and its value, as in `+S 2` or `+sbwt none`"),
+                );
             }
         }
     }

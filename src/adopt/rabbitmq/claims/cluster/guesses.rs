@@ -14,9 +14,10 @@ const USUAL_SIZE: usize = 3;
 impl Brokers<'_> {
     /// Finds the brokers that certainly start alone, before guesses join them.
     pub(super) fn find_unjoined(&mut self) {
+        self.proven = (0..self.all.len()).map(|number| self.root(number)).collect();
         let mut sizes = vec![0; self.all.len()];
-        for number in 0..self.all.len() {
-            sizes[self.root(number)] += 1;
+        for root in &self.proven {
+            sizes[*root] += 1;
         }
         let understood: FxHashSet<_> =
             self.joins.iter().filter(|join| !join.brokers.is_empty()).filter_map(|join| join.call).collect();
@@ -60,9 +61,8 @@ impl Brokers<'_> {
             if is_pair || clusters.len() > 1 {
                 continue;
             }
-            for (number, _) in brokers.iter().zip(&roots).filter(|(_, root)| **root != roots[0]) {
+            for number in &brokers {
                 self.join(brokers[0], *number);
-                self.guessed.insert(*number);
             }
         }
     }

@@ -46,8 +46,8 @@ pub(in crate::adopt::rabbitmq) struct Brokers<'f> {
     pub(super) projects: Vec<Project<'f>>,
     /// The brokers that certainly start alone.
     pub(super) unjoined: FxHashSet<usize>,
-    /// Those that only a guess adds to their cluster.
-    pub(super) guessed: FxHashSet<usize>,
+    /// For each broker, the first one of its cluster without guesses.
+    pub(super) proven: Vec<usize>,
 }
 
 /// What a name of a node leads to; brokers by their number.
@@ -106,7 +106,7 @@ impl<'f> Brokers<'f> {
             open: FxHashSet::default(),
             projects: Vec::new(),
             unjoined: FxHashSet::default(),
-            guessed: FxHashSet::default(),
+            proven: Vec::new(),
         }
     }
 

@@ -1,0 +1,8 @@
+services:
+  mq:
+    image: rabbitmq:3-management
+    restart: always
+    hostname: mq
+    volumes:
+      - ./rabbitmq.conf:/etc/rabbitmq/rabbitmq.conf:ro
+      - ./definitions.json:/etc/rabbitmq/definitions.json:ro
