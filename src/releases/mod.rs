@@ -1,5 +1,6 @@
 //! Facts about releases: which has what. Tables are in `stdlib/releases/`, each with its as-of date; there is no clock.
 
+mod compose;
 mod conf_keys;
 mod features;
 mod forms;
@@ -13,6 +14,7 @@ mod table;
 mod upgrades;
 mod vulnerabilities;
 
+pub use compose::{ComposeKey, compose_keys};
 pub(crate) use conf_keys::names_file;
 #[cfg(test)]
 pub use conf_keys::releases;

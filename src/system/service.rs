@@ -13,6 +13,10 @@ pub struct ServiceClaim {
     pub name: String,
     /// The name of the container; absent: Compose makes one from those of the project and the service.
     pub container: Fact<String>,
+    /// Whether it runs only with a profile.
+    pub is_optional: bool,
+    /// Whether it has the key `logging`.
+    pub has_logging: bool,
     /// Whether Compose builds its image.
     pub is_built: bool,
     /// Whether Docker checks its health; absent: only the image tells.
@@ -21,7 +25,7 @@ pub struct ServiceClaim {
     pub waits: Vec<Spanned<Id<Unit>>>,
     /// Whether it has all rights of the host.
     pub privileged: Fact<bool>,
-    /// Mounted configurations that do not exist, although other files are in their folder.
+    /// Mounted files that do not exist.
     pub missing: Vec<Spanned<String>>,
     /// Passwords in which Compose replaces a part that begins with `$`: the variable with the password, and what Compose takes for another
     /// variable.

@@ -6,6 +6,7 @@
 pub(super) mod closed;
 mod commands;
 mod containers;
+mod docker;
 mod hosts;
 mod lookups;
 mod names;
@@ -79,6 +80,7 @@ fn claims(mut builder: Builder<'_>) -> System {
     }
     builder.containers();
     builder.services();
+    builder.docker();
     builder.served();
     builder.servers();
     builder.closed(&passes);

@@ -5,6 +5,7 @@ use rustc_hash::FxHashMap;
 use super::Builder;
 use super::lookups::in_swarm;
 use super::networks::fact;
+use super::runtime::Runtime;
 use crate::adopt::compose::{Outcome, Pair, Service, Text};
 use crate::adopt::dockerfile;
 use crate::adopt::folder::{Kind, Tree};
@@ -27,13 +28,14 @@ impl Builder<'_> {
             let Some((p, s)) = member.service else { continue };
             let project = &self.folder.projects[p];
             let service = &project.model.services[s];
+            let Some(runtime) = self.runtime(member) else { continue };
             let waits = service.depends_on.iter().filter_map(|on| {
                 let condition =
                     on.condition.as_ref().filter(|condition| condition.known() == Some("service_healthy"))?;
                 Some(Spanned::new(*units.get(&(p, on.service.written()))?, condition.span))
             });
             let missing = service.volumes.iter().filter_map(|mount| {
-                let path = mount.path.as_ref().filter(|path| project.missing.contains(*path))?;
+                let path = mount.path.as_ref().filter(|path| path.extension().is_some() && runtime.host_lacks(path))?;
                 Some(Spanned::new(path.to_string(), mount.source.as_ref()?.span))
             });
             let keepalived = member.files.iter().find(|used| self.folder.files[used.file].kind.is_sidecar);
@@ -52,8 +54,10 @@ impl Builder<'_> {
                     Some(name) => fact(name, |name| Some(name.as_ref().to_owned())),
                     None => Fact::absent(),
                 },
+                is_optional: !service.profiles.is_empty(),
+                has_logging: service.logging.is_some(),
                 is_built: service.build.is_some(),
-                health: health(member, service),
+                health: health(&runtime),
                 waits: waits.collect(),
                 privileged: match &service.privileged {
                     // Another program of the container, such as an init system, can need them.
@@ -158,24 +162,18 @@ fn may_have_keepalived(service: &Service) -> bool {
     words.into_iter().any(|text| text.written().contains("keepalived"))
 }
 
-/// Whether Docker checks the health of a container. The official images of these programs have no check of their own.
-fn health(member: &Member, service: &Service) -> Fact<bool> {
-    let unknown = || Fact::absent();
-    if let Some(check) = &service.healthcheck {
+/// Whether Docker checks the health of a container. Official images have no check of their own.
+fn health(runtime: &Runtime<'_>) -> Fact<bool> {
+    if let Some(check) = &runtime.service.healthcheck {
         if let Some(disable) = check.disable.as_ref().filter(|disable| disable.value == Some(true)) {
             return Fact::written(false, disable.span);
         }
-        let first = check.test.as_ref().and_then(|test| test.words.first());
-        return first.map_or_else(unknown, |word| Fact::written(word.known() != Some("NONE"), word.span));
+        if let Some(word) = check.test.as_ref().and_then(|test| test.words.first()) {
+            return Fact::written(word.known() != Some("NONE"), word.span);
+        }
     }
-    let image = service.image.as_ref().and_then(Text::known).unwrap_or("");
-    let name = image.split([':', '@']).next().unwrap_or("");
-    let official = name.strip_prefix("library/").unwrap_or(name);
-    let official = official == member.program.word() || official == member.program.info().image.0;
-    if official && service.build.is_none() && member.program != Program::Application {
-        return Fact::usual(false);
-    }
-    unknown()
+    let is_official = runtime.image().is_some() && runtime.last(dockerfile::Keyword::Healthcheck).is_none();
+    if is_official && runtime.is_closed { Fact::usual(false) } else { Fact::absent() }
 }
 
 /// The variable that Compose sees in a password such as `pa$word`. A whole `$word`, or one in capitals, is probably meant as a variable.

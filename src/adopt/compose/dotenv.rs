@@ -63,10 +63,21 @@ impl Reader<'_> {
     fn line(&mut self) {
         let text = self.source.text();
         let rest = &text[self.at..];
-        let line = &rest[..memchr::memchr(b'\n', rest.as_bytes()).unwrap_or(rest.len())];
+        let line = &rest[..memchr::memchr2(b'\n', b'\r', rest.as_bytes()).unwrap_or(rest.len())];
         let content = line.trim();
         let start = self.at + line.len() - line.trim_start().len();
         self.at += line.len() + 1;
+        let is_joined = rest[line.len()..]
+            .strip_prefix('\r')
+            .is_some_and(|next| !next.is_empty() && !next.starts_with(['\n', '\r']));
+        // After a closing quote, Compose takes a CR for white space.
+        if is_joined && !content.is_empty() && !content.ends_with(['"', '\'']) && self.problems.is_empty() {
+            let problem = Diagnostic::new(super::NO_VARIABLE, "a line of this environment file ends with CR alone")
+                .label(self.span(start, start), "editors show several lines")
+                .note("the variables after it are not set: Compose reads up to the next LF as one line")
+                .help("save the file with LF as line end");
+            self.problems.push(problem);
+        }
         if content.is_empty() || content.starts_with('#') {
             return;
         }
@@ -116,7 +127,7 @@ impl Reader<'_> {
         };
         let end = from + 1 + length;
         // The rest of the line in which it ends has no meaning.
-        self.at = memchr::memchr(b'\n', &text.as_bytes()[end..]).map_or(text.len(), |rest| end + rest + 1);
+        self.at = memchr::memchr2(b'\n', b'\r', &text.as_bytes()[end..]).map_or(text.len(), |rest| end + rest + 1);
         let literal = text.get(from + 1..end - 1) == Some(&content);
         let written = self.text(&content, from, end, literal);
         if quote == '\'' { written } else { self.replaced(written, &unescaped(&content)) }

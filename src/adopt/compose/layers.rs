@@ -210,6 +210,24 @@ impl Reader {
         self.report(problem);
     }
 
+    /// Starts a second pass over the values, unless there are too many or the YAML is broken.
+    pub fn renew(&self) -> bool {
+        self.budget.set(Budget::new(MAX_VALUES));
+        !self.exhausted.get() && self.contexts.iter().all(|context| context.documents.is_complete())
+    }
+
+    /// The own `key` of a mapping, and the value from its `<<` that this key replaces.
+    pub fn replaced(&self, layer: Layer, key: &str) -> Option<(Span, Layer)> {
+        let node = self.node(layer);
+        node.get("<<")?;
+        let own = node.entries().find(|entry| entry.key.text() == key)?.key;
+        let mut budget = self.budget.get();
+        let others =
+            yaml::merged(node, &mut budget, |entry| entry.key.text() == key && entry.key.index() != own.index());
+        self.budget.set(budget);
+        Some((own.span(), child(layer, others.ok()?.first()?.entry.value, true)?))
+    }
+
     fn spend(&self) -> bool {
         let mut budget = self.budget.get();
         let enough = budget.take().is_ok();

@@ -43,6 +43,7 @@ impl Keys {
 
     /// Puts them into the places of later versions. The result has the names that its links give to other services.
     pub fn apply(self, service: &mut Service) -> Vec<Alias> {
+        service.is_v1 = true;
         service.network_mode = service.network_mode.take().or(self.net);
         if let Some(build) = &mut service.build {
             build.dockerfile = build.dockerfile.take().or(self.dockerfile);

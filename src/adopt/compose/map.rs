@@ -6,7 +6,6 @@ use std::collections::hash_map::Entry;
 use std::hash::Hash;
 
 use super::fields::Field;
-use super::keys::Level;
 use super::layers::{Layer, Reader, tag};
 use super::setting::{Setting, Text};
 use crate::adopt::yaml::Kind;
@@ -25,10 +24,6 @@ pub struct Pair {
 pub struct Unread {
     /// The key, with its place.
     pub key: Text,
-    /// Whether Compose knows it. If not, it refuses the file.
-    pub known: bool,
-    /// What kind of mapping it is in.
-    pub level: Level,
 }
 
 /// A mapping that is being read.
@@ -101,15 +96,15 @@ impl<'r> Map<'r> {
     }
 
     /// Notes keys that only checks read: an import has no place for them either.
-    pub fn note(&self, keys: &str, level: Level) {
+    pub fn note(&self, keys: &str) {
         let noted = self.fields.iter().filter(|field| crate::adopt::among(keys, field.key.written()));
-        self.unread.borrow_mut().extend(noted.map(|field| Unread { key: field.key.clone(), known: true, level }));
+        self.unread.borrow_mut().extend(noted.map(|field| Unread { key: field.key.clone() }));
     }
 
     /// Notes the keys that no reader knows.
-    pub fn finish(self, level: Level) {
+    pub fn finish(self) {
         let unknown = self.fields.into_iter().filter(|field| !field.key.written().starts_with("x-"));
-        let unread = unknown.map(|Field { key, .. }| Unread { known: level.knows(key.written()), key, level });
+        let unread = unknown.map(|Field { key, .. }| Unread { key });
         self.unread.borrow_mut().extend(unread);
     }
 }

@@ -18,7 +18,6 @@ mod extends;
 mod fields;
 mod files;
 mod include;
-mod keys;
 mod layers;
 mod legacy;
 mod load;
@@ -35,11 +34,11 @@ mod tables;
 #[cfg(test)]
 mod tests;
 mod units;
+mod validate;
 mod variables;
 
 pub use command::Command;
 pub use files::{FileUse, Files, Request, Role, default_files};
-pub use keys::Level;
 pub use layers::MAX_VALUES;
 pub use load::Redefined;
 pub use map::{Pair, Unread};
@@ -51,4 +50,5 @@ pub use project::{Project, ProjectFile, Volume, read};
 pub use running::{Deploy, Healthcheck, Limits, Ulimit};
 pub use service::{NO_VARIABLE, Service};
 pub use setting::{Origin, Setting, Text};
+pub(super) use validate::{BY_COMPOSE, conflicts, refusal};
 pub use variables::{Outcome, PLACEHOLDER, Use};

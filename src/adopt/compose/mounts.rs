@@ -3,7 +3,6 @@
 use camino::Utf8PathBuf;
 
 use super::files::joined;
-use super::keys::Level;
 use super::layers::Layer;
 use super::map::{Map, unique};
 use super::setting::{Setting, Text};
@@ -25,6 +24,8 @@ pub struct Mount {
     pub target: Text,
     /// Whether the container cannot write to it.
     pub read_only: bool,
+    /// Whether it is only a part of a volume.
+    pub has_subpath: bool,
 }
 
 /// What is mounted.
@@ -51,9 +52,8 @@ impl PartialEq for Mount {
 }
 
 /// The mounts of a service. Of two at the same path in the container, the later one counts.
-pub(super) fn mounts(map: &mut Map<'_>) -> Vec<Mount> {
-    let layers = map.take("volumes");
-    let items = map.reader.items(&layers, "volumes");
+pub(super) fn mounts(map: &Map<'_>, layers: &[Layer]) -> Vec<Mount> {
+    let items = map.reader.items(layers, "volumes");
     let mounts = items.into_iter().filter_map(|item| match map.reader.node(item).kind() {
         Kind::Mapping => long(map, item),
         _ => short(map, item),
@@ -94,7 +94,7 @@ fn short(map: &Map<'_>, item: Layer) -> Option<Mount> {
         Some(source) => Some(if is_path(source.masked()) { MountKind::Bind } else { MountKind::Volume }),
     };
     let path = path(map, item, kind, source.as_ref());
-    Some(Mount { kind, source, path, target, read_only })
+    Some(Mount { kind, source, path, target, read_only, has_subpath: false })
 }
 
 fn long(map: &Map<'_>, item: Layer) -> Option<Mount> {
@@ -108,12 +108,13 @@ fn long(map: &Map<'_>, item: Layer) -> Option<Mount> {
     let source = map.text("source");
     let target = map.text("target");
     let read_only = map.flag("read_only").and_then(|read_only: Setting<bool>| read_only.value).unwrap_or(false);
-    for known in ["bind", "volume", "tmpfs", "image", "consistency"] {
+    let has_subpath = map.map("volume").is_some_and(|mut volume| volume.last("subpath").is_some());
+    for known in ["bind", "tmpfs", "image", "consistency"] {
         map.take(known);
     }
     let path = path(&map, item, kind, source.as_ref());
-    map.finish(Level::Mount);
-    Some(Mount { kind, source, path, target: target?, read_only })
+    map.finish();
+    Some(Mount { kind, source, path, target: target?, read_only, has_subpath })
 }
 
 fn is_path(source: &str) -> bool {

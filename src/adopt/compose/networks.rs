@@ -3,7 +3,6 @@
 use std::net::{Ipv4Addr, Ipv6Addr};
 
 use super::fields::Field;
-use super::keys::Level;
 use super::map::{Map, Pair};
 use super::setting::{Setting, Text};
 
@@ -69,7 +68,7 @@ pub(super) fn attachments(map: &mut Map<'_>) -> Vec<Attachment> {
             aliases: map.texts("aliases"),
             network: key,
         };
-        map.finish(Level::Attachment);
+        map.finish();
         attachment
     };
     networks.map(attachment).collect()
@@ -88,12 +87,12 @@ pub(super) fn network(key: Text, mut map: Map<'_>) -> Network {
                 gateway: map.text("gateway"),
                 aux_addresses: map.pairs("aux_addresses"),
             });
-            map.finish(Level::Pool);
+            map.finish();
         }
         for known in ["driver", "options"] {
             ipam.take(known);
         }
-        ipam.finish(Level::Ipam);
+        ipam.finish();
     }
     let network = Network {
         key,
@@ -105,7 +104,7 @@ pub(super) fn network(key: Text, mut map: Map<'_>) -> Network {
         internal: map.flag("internal"),
         enable_ipv6: map.flag("enable_ipv6"),
     };
-    map.finish(Level::Network);
+    map.finish();
     network
 }
 

@@ -4,7 +4,6 @@ use camino::Utf8PathBuf;
 
 use super::fields::Field;
 use super::files::{is_remote, joined};
-use super::keys::Level;
 use super::layers::Layer;
 use super::map::{Map, Pair, unique};
 use super::setting::{Setting, Text};
@@ -78,7 +77,7 @@ pub(super) fn build(map: &mut Map<'_>) -> Option<Build> {
     let is_text = |layer: &Layer| map.reader.node(*layer).kind() == Kind::Scalar;
     let long: Vec<_> = layers.iter().copied().filter(|layer| !is_text(layer)).collect();
     let mut inner = map.inner(&long, "build");
-    inner.note("dockerfile_inline", Level::Build);
+    inner.note("dockerfile_inline");
     let context = inner.last("context");
     let short = layers.iter().copied().rfind(is_text).filter(|layer| !map.reader.is_null(*layer));
     let context = [context, short].into_iter().flatten().max_by_key(|layer| layer.order);
@@ -96,7 +95,7 @@ pub(super) fn build(map: &mut Map<'_>) -> Option<Build> {
         target: inner.text("target"),
         args: inner.pairs("args"),
     };
-    inner.finish(Level::Build);
+    inner.finish();
     Some(build)
 }
 
@@ -108,7 +107,7 @@ pub(super) fn env_files(map: &mut Map<'_>) -> Vec<EnvFile> {
             let written = map.text("path")?;
             let required = map.flag("required").and_then(|required| required.value).unwrap_or(true);
             let is_raw = map.text("format").is_some_and(|format| format.known() == Some("raw"));
-            map.finish(Level::EnvFile);
+            map.finish();
             (written, required, is_raw)
         } else {
             (map.reader.text(item), true, false)
@@ -130,7 +129,7 @@ pub(super) fn dependencies(map: &mut Map<'_>) -> Vec<Dependency> {
             restart: map.flag("restart"),
             service: key,
         };
-        map.finish(Level::Dependency);
+        map.finish();
         dependency
     };
     map.reader.names(&layers, "depends_on", true).into_iter().map(dependency).collect()
@@ -151,7 +150,7 @@ pub(super) fn logging(map: &mut Map<'_>) -> Option<Logging> {
     map.reader.last(&layers)?;
     let mut inner = map.inner(&layers, "logging");
     let logging = Logging { driver: inner.text("driver"), options: inner.pairs("options") };
-    inner.finish(Level::Logging);
+    inner.finish();
     Some(logging)
 }
 
@@ -167,7 +166,7 @@ pub(super) fn file_mounts(map: &mut Map<'_>, key: &str) -> Vec<FileMount> {
         for known in ["uid", "gid", "mode"] {
             map.take(known);
         }
-        map.finish(Level::FileMount);
+        map.finish();
         Some(mount)
     });
     unique(mounts, |mount| mount.target.as_ref().unwrap_or(&mount.source).masked().to_owned())

@@ -2,7 +2,6 @@
 
 use std::net::IpAddr;
 
-use super::keys::Level;
 use super::layers::Layer;
 use super::map::{Map, unique};
 use super::setting::{Setting, Text};
@@ -139,7 +138,7 @@ fn long(map: &Map<'_>, item: Layer) -> Option<Port> {
     for known in ["name", "mode", "app_protocol"] {
         map.take(known);
     }
-    map.finish(Level::Port);
+    map.finish();
     let text = text?;
     Some(Port { address, published, target: range(text.clone()), protocol, text })
 }

@@ -5,7 +5,6 @@ use camino::Utf8PathBuf;
 use super::env_files::EnvFiles;
 use super::fields::Field;
 use super::files::{FileUse, Files, Request, joined};
-use super::keys::Level;
 use super::legacy;
 use super::load::{Loaded, Redefined, load};
 use super::map::{Map, Pair, Unread};
@@ -13,7 +12,9 @@ use super::networks::{Network, external, network};
 use super::service::Service;
 use super::setting::{Origin, Setting, Text};
 use super::tables::KINDS;
+use super::validate::validate;
 use crate::diagnostic::Diagnostic;
+use crate::system::ProblemClaim;
 
 /// What `docker compose` would run: all files of a project together.
 #[derive(Debug, Default)]
@@ -40,6 +41,10 @@ pub struct Project {
     pub redefined: Vec<Redefined>,
     /// Keys without a place in this model.
     pub unread: Vec<Unread>,
+    /// Keys and values that were read, and that Compose or Docker refuses or ignores.
+    pub problems: Vec<ProblemClaim>,
+    /// Missing values, which Compose refuses unless another file has them.
+    pub gaps: Vec<ProblemClaim>,
     /// Whether all Compose files were found and understood. If not, nothing can be concluded from what is missing.
     pub is_complete: bool,
 }
@@ -95,13 +100,14 @@ pub fn read(files: &mut dyn Files, request: &Request) -> (Project, Vec<Diagnosti
     let mut project = Project { files: used, variables, redefined, is_complete: complete, ..Project::default() };
     let (is_v1, mut aliases) = (tables.is_v1, Vec::new());
     let mut env_files = EnvFiles::new(files, &reader);
-    let mut top = Map::new(&reader, &unread, &super::tables::numbered(tables.top), "the Compose file");
+    let (roots, mut parts) = (super::tables::numbered(tables.top), Vec::new());
+    let mut top = Map::new(&reader, &unread, &roots, "the Compose file");
     project.name = top.text("name");
     project.version = top.text("version");
     for known in KINDS.into_iter().chain(["include"]) {
         top.take(known);
     }
-    top.finish(Level::Project);
+    top.finish();
     for (kind, table) in KINDS.into_iter().zip(tables.kinds) {
         for Field { key, mut layers } in table.finish() {
             for layer in &mut layers {
@@ -111,6 +117,7 @@ pub fn read(files: &mut dyn Files, request: &Request) -> (Project, Vec<Diagnosti
             }
             let Some(last) = layers.last().copied() else { continue };
             let mut map = Map::new(&reader, &unread, &layers, key.written());
+            parts.push((kind, Field { key: key.clone(), layers }));
             match kind {
                 "services" => {
                     let old = is_v1.then(|| legacy::Keys::take(&mut map));
@@ -123,7 +130,7 @@ pub fn read(files: &mut dyn Files, request: &Request) -> (Project, Vec<Diagnosti
                     let (external, name) = external(&mut map);
                     let (driver, driver_opts) = (map.text("driver"), map.pairs("driver_opts"));
                     map.take("labels");
-                    map.finish(Level::Volume);
+                    map.finish();
                     project.volumes.push(Volume { key, name, driver, driver_opts, external });
                 }
                 "configs" => project.configs.push(project_file(key, last.context, map)),
@@ -135,6 +142,7 @@ pub fn read(files: &mut dyn Files, request: &Request) -> (Project, Vec<Diagnosti
     legacy::name(&mut project.services, aliases);
     project.files.extend(env_files.used);
     project.unread = unread.into_inner();
+    validate(&reader, &roots, &parts, is_v1, &mut project);
     let mut problems = reader.problems.into_inner();
     problems.sort_by_key(|problem| problem.labels.first().map(|label| label.span));
     (project, problems)
@@ -157,6 +165,6 @@ fn project_file(key: Text, context: u32, mut map: Map<'_>) -> ProjectFile {
     for known in ["labels", "driver", "driver_opts", "template_driver"] {
         map.take(known);
     }
-    map.finish(Level::File);
+    map.finish();
     file
 }

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use super::command::Command;
 use super::fields::Field;
-use super::keys::Level;
 use super::map::{Map, Pair};
 use super::setting::{Setting, Text};
 use super::units::{bytes, duration};
@@ -80,7 +79,7 @@ pub(super) fn healthcheck(mut map: Map<'_>) -> Healthcheck {
         start_interval: map.parsed("start_interval", duration),
         disable: map.flag("disable"),
     };
-    map.finish(Level::Healthcheck);
+    map.finish();
     healthcheck
 }
 
@@ -97,7 +96,7 @@ pub(super) fn ulimits(map: &mut Map<'_>) -> Vec<Ulimit> {
         }
         let mut map = map.inner(&[last], "ulimits");
         let ulimit = Ulimit { soft: map.parsed("soft", number), hard: map.parsed("hard", number), name };
-        map.finish(Level::Ulimit);
+        map.finish();
         Some(ulimit)
     };
     map.reader.fields(&layers, "ulimits").into_iter().filter_map(ulimit).collect()
@@ -119,16 +118,16 @@ pub(super) fn deploy(mut map: Map<'_>) -> Deploy {
             limits.memory = inner.parsed("memory", bytes);
             limits.cpus = inner.parsed("cpus", |text| text.parse().ok());
             inner.take("pids");
-            inner.finish(Level::Resources);
+            inner.finish();
         }
         if let Some(mut inner) = resources.map("reservations") {
             limits.memory_reservation = inner.parsed("memory", bytes);
             for known in ["cpus", "generic_resources", "devices"] {
                 inner.take(known);
             }
-            inner.finish(Level::Resources);
+            inner.finish();
         }
-        resources.finish(Level::Resources);
+        resources.finish();
     }
     let mut restart = map.map("restart_policy");
     let mut placement = map.map("placement");
@@ -143,6 +142,6 @@ pub(super) fn deploy(mut map: Map<'_>) -> Deploy {
     for known in ["endpoint_mode", "update_config", "rollback_config"] {
         map.take(known);
     }
-    map.finish(Level::Deploy);
+    map.finish();
     deploy
 }

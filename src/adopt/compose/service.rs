@@ -2,7 +2,6 @@ use std::time::Duration;
 
 use super::command::Command;
 use super::env_files::EnvFiles;
-use super::keys::Level;
 use super::layers::Layer;
 use super::layers::Reader;
 use super::map::{Map, Pair, pairs, unique};
@@ -17,6 +16,7 @@ use super::setting::{Origin, Setting, Text};
 use super::units::duration;
 use crate::diagnostic::Diagnostic;
 use crate::sensitive::names::names_secret;
+use crate::source::Span;
 
 /// The code of a problem with which Compose goes on.
 pub const NO_VARIABLE: &str = "no-variable";
@@ -118,6 +118,10 @@ pub struct Service {
     pub scale: Option<Setting<u32>>,
     /// Whether a plugin of Compose runs it, without an image.
     pub has_provider: bool,
+    /// The mounts of a `<<` that it does not have, each with its own key `volumes`.
+    pub replaced_volumes: Vec<(Span, Mount)>,
+    /// Whether its file has version 1 of the format, which declares no volumes.
+    pub is_v1: bool,
 }
 
 /// Whether an item of `environment` sets a variable. `- NAME:value` names a variable of the caller, which does not exist.
@@ -152,7 +156,7 @@ impl Service {
         let hosts = map.take("extra_hosts");
         let hosts = pairs(map.reader, &hosts, "extra_hosts", &['=', ':']);
         map.take("extends");
-        map.note(ONLY_CHECKED, Level::Service);
+        map.note(ONLY_CHECKED);
         let (links, volumes_from) = (map.texts("links"), map.texts("volumes_from"));
         let modes = ["network_mode", "pid", "ipc"].map(|key| map.text(key));
         let named = links.iter().chain(&volumes_from).filter(|text| !text.masked().starts_with("container:"));
@@ -160,6 +164,10 @@ impl Service {
         let shared = modes.iter().flatten().filter(|mode| mode.masked().starts_with("service:"));
         let uses = named.chain(shared.map(|mode| mode.part("service:".len(), mode.masked().len()))).collect();
         let [network_mode, pid, _] = modes;
+        let volumes = map.take("volumes");
+        let replaced = map.reader.replaced(last, "volumes").into_iter();
+        let replaced_volumes =
+            replaced.flat_map(|(at, list)| mounts(&map, &[list]).into_iter().map(move |mount| (at, mount))).collect();
         let service = Self {
             name,
             origin: last.origin,
@@ -172,7 +180,9 @@ impl Service {
             networks: attachments(&mut map),
             ports: ports(&mut map),
             expose: map.texts("expose"),
-            volumes: mounts(&mut map),
+            volumes: mounts(&map, &volumes),
+            replaced_volumes,
+            is_v1: false,
             tmpfs: map.texts("tmpfs"),
             command: Command::read(&mut map, "command"),
             entrypoint: Command::read(&mut map, "entrypoint"),
@@ -209,7 +219,7 @@ impl Service {
             scale: map.parsed("scale", |text| text.parse().ok()),
             has_provider: map.last("provider").is_some(),
         };
-        map.finish(Level::Service);
+        map.finish();
         service
     }
 }

@@ -40,6 +40,8 @@ pub struct Inventory {
     /// The names of files that a template, a script or a README creates.
     created: FxHashSet<String>,
     creates_certificates: bool,
+    /// Whether a script or a README has `docker stack deploy`.
+    pub deploys_stack: bool,
     /// Whether any file is executable. An archive or a copy from Windows loses the permissions of all.
     pub has_executables: bool,
 }
@@ -132,6 +134,7 @@ impl Inventory {
 
     fn add_setup(&mut self, text: &str) {
         let verbs: FxHashSet<&str> = CREATES.split_ascii_whitespace().collect();
+        self.deploys_stack |= text.contains("stack deploy");
         self.creates_certificates |= CERTIFICATE_TOOLS.split(' ').any(|tool| text.contains(tool));
         for line in text.replace("\\\n", " ").lines() {
             let words =
@@ -147,6 +150,12 @@ impl Inventory {
     /// The names in a folder, sorted; none if it is not listed.
     pub fn entries(&self, folder: &Utf8Path) -> &[Entry] {
         self.folders.get(folder).map_or(&[], Vec::as_slice)
+    }
+
+    /// All paths with this last name, in no order.
+    pub fn named(&self, name: &str) -> impl Iterator<Item = Utf8PathBuf> {
+        let has = move |entries: &[Entry]| entries.binary_search_by(|entry| entry.name.as_str().cmp(name)).is_ok();
+        self.folders.iter().filter(move |(_, entries)| has(entries)).map(move |(folder, _)| folder.join(name))
     }
 
     /// What is at a path without `.` parts.

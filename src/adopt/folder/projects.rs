@@ -1,5 +1,4 @@
-use std::collections::{BTreeMap, BTreeSet};
-use std::io::ErrorKind;
+use std::collections::BTreeMap;
 
 use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashSet;
@@ -22,8 +21,6 @@ pub struct Project {
     pub is_fragment: bool,
     /// Everything that they say together.
     pub model: compose::Project,
-    /// Configurations that it mounts and that do not exist, although other files of the folder are beside them.
-    pub missing: BTreeSet<Utf8PathBuf>,
 }
 
 /// The projects of these files. A file that another one includes or extends is a part of that project.
@@ -70,47 +67,12 @@ pub(super) fn read(
         problems.extend(found);
         is_default.push(plan.is_default);
         let folder = files[plan.files[0]].parent();
-        let missing = missing(world, files, folder, &model);
         let is_fragment = plan.is_fragment;
-        projects.push(Project { folder: folder.to_owned(), files: plan.files, is_fragment, model, missing });
+        projects.push(Project { folder: folder.to_owned(), files: plan.files, is_fragment, model });
     }
-    problems.extend(undefined::problems(&projects, &is_default));
+    undefined::add(&mut projects, &is_default);
     projects
 }
-
-/// The mounted configurations that do not exist; `home`: the folder of the project. One that is made from a template is not missing, and
-/// neither is a whole folder.
-fn missing(world: &dyn World, files: &[File], home: &Utf8Path, project: &compose::Project) -> BTreeSet<Utf8PathBuf> {
-    const TEMPLATES: [&str; 10] = ["ctmpl", "dist", "example", "in", "j2", "sample", "template", "tmpl", "tpl", "erb"];
-    let exists = |path: &Utf8Path| !matches!(world.start(path, 0), Err(error) if error.kind() == ErrorKind::NotFound);
-    // What is elsewhere on the host is not expected in the folder.
-    let mounts = || project.services.iter().flat_map(|service| &service.volumes);
-    // A container such as consul-template can write the file there.
-    let written: BTreeSet<&Utf8PathBuf> =
-        mounts().filter(|mount| !mount.read_only).filter_map(|mount| mount.path.as_ref()).collect();
-    let mounts = mounts().filter(|mount| mount.source.as_ref().is_some_and(|source| source.masked().starts_with('.')));
-    let mounts = mounts.filter_map(|mount| mount.path.as_ref());
-    let mounts: BTreeSet<&Utf8PathBuf> = mounts.collect();
-    let is_lost = |path: &&&Utf8PathBuf| {
-        let is_conf = matches!(path.extension(), Some("cfg" | "conf"));
-        let folder = path.parent().unwrap_or(Utf8Path::new(""));
-        let has_neighbour = || {
-            let after = files.partition_point(|file| file.path.as_path() < folder);
-            let below = files[after..].iter().take_while(|file| file.path.starts_with(folder));
-            below.take(MOST).any(|file| file.path.parent() == Some(folder) && file.kind != FileType::COMPOSE)
-        };
-        let is_written = |folder: &Utf8Path| folder != home && written.iter().any(|path| path.as_path() == folder);
-        let is_made = || {
-            TEMPLATES.iter().any(|end| exists(&Utf8PathBuf::from(format!("{path}.{end}"))))
-                || folder.ancestors().any(is_written)
-        };
-        is_conf && !exists(path) && has_neighbour() && !is_made()
-    };
-    mounts.iter().filter(is_lost).map(|path| (*path).clone()).collect()
-}
-
-/// Files that are looked at to find one beside a missing one.
-const MOST: usize = 1_000;
 
 /// The files that Compose opens.
 struct Open<'a> {

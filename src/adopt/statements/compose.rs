@@ -110,6 +110,8 @@ impl<'a> Reader<'a> {
             uses: _,
             scale: _,
             has_provider: _,
+            replaced_volumes: _,
+            is_v1: _,
             expose: _,
             build: _,
             command: _,

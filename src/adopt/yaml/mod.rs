@@ -14,6 +14,7 @@ mod duplicates;
 mod lines;
 mod merged;
 mod read;
+mod spaces;
 #[cfg(test)]
 mod tests;
 mod tree;

@@ -30,6 +30,10 @@ pub fn read(source: &Source) -> (Documents, Vec<Diagnostic>) {
             Diagnostic::new("yaml-limit", message).label(Span::new(source.base(), source.base()), "nothing is read");
         return (documents(source, Built::default(), false), vec![problem]);
     }
+    // It moves its line to another level, so every other error would be its effect.
+    if let Some(problem) = super::spaces::no_break_space(source) {
+        return (documents(source, Built::default(), false), vec![problem]);
+    }
     let mut patched: Option<Vec<u8>> = None;
     let mut passes_left = (PASSES_BYTES / text.len().max(1)).clamp(*PASSES.start(), *PASSES.end());
     // Lines with an error that was reported.

@@ -214,6 +214,11 @@ impl Runtime<'_> {
         path.ancestors().any(is_placed) && matches!(self.path_at_start(path), Presence::Present(_))
     }
 
+    /// Whether a command of the build or of the start can create this absolute path.
+    pub fn may_create(&self, path: &Utf8Path) -> bool {
+        self.build.may_create(path) || self.start.may_create(path)
+    }
+
     /// Whether a mount provides this absolute path or a folder above it.
     pub fn is_mounted(&self, path: &Utf8Path) -> bool {
         self.mount_of(path).is_some()

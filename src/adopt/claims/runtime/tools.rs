@@ -53,9 +53,7 @@ impl Runtime<'_> {
             || self.environment.contains_key("PATH")
             || self.instructions.iter().any(|one| one.flag("from").is_some())
             || self.packages().any(|package| row(package).is_none_or(|(.., tools)| among(tools, name)))
-            || paths
-                .iter()
-                .any(|path| self.is_mounted(path) || self.build.may_create(path) || self.start.may_create(path));
+            || paths.iter().any(|path| self.is_mounted(path) || self.may_create(path));
         (among(lacks, name) && image.is_at_least(image.facts.since)? && !may_get).then_some(false)
     }
 

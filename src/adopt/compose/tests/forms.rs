@@ -1,7 +1,7 @@
 use std::time::Duration;
 
 use super::{known, pairs, service, single};
-use crate::adopt::compose::{Level, MountKind, PortRange};
+use crate::adopt::compose::{MountKind, PortRange};
 use crate::adopt::yaml::Typed;
 
 /// `host address`, `host port`, `container port/protocol`; `?` for what is not known.
@@ -189,12 +189,10 @@ fn a_service_has_many_settings() {
 #[test]
 fn keys_without_a_place_are_kept() {
     let outcome = service("image: x\nhealthchek: {}\ntty: true\nx-mine: 1\nports: [{target: 80, publish: 1}]");
-    let unread: Vec<_> =
-        outcome.project.unread.iter().map(|it| (it.level, outcome.raw(it.key.span), it.known)).collect();
-    assert_eq!(
-        unread,
-        [(Level::Port, "publish", false), (Level::Service, "healthchek", false), (Level::Service, "tty", true)]
-    );
+    let unread: Vec<_> = outcome.project.unread.iter().map(|it| outcome.raw(it.key.span)).collect();
+    assert_eq!(unread, ["publish", "healthchek", "tty"]);
+    let refused: Vec<_> = outcome.project.problems.iter().map(|it| outcome.raw(it.text.labels[0].span)).collect();
+    assert_eq!(refused, ["healthchek", "publish"]);
 }
 
 #[test]

@@ -1,4 +1,6 @@
+use crate::lint::rules::docker::effects::{Line, lines};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::system::line::docker::DockerEffect;
 
 /// hacc gives start= to `/bin/sh -c`: in Debian's and Alpine's images this is dash or busybox, which do not support
 /// bash syntax (`ShellCheck` SC3000 and above).
@@ -21,6 +23,15 @@ const OF_BASH: [(&str, &str); 7] = [
 ];
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
+    for Line { name, effect, at, .. } in lines(context) {
+        let DockerEffect::NeedsBash(what) = effect else { continue };
+        sink.finding(format!("a start script of `{name}` needs bash"))
+            .label(at, format!("sh does not support `{what}`"))
+            .confidence(Confidence::Likely)
+            .note("this command fails with \"not found\": /bin/sh runs the script, and is dash in this image")
+            .help_in_files("begin the script with `#!/bin/bash`, and do not start it with `sh`")
+            .emit();
+    }
     for claim in context.system.applications.values() {
         let Some(start) = claim.start.known() else { continue };
         let application = &context.system.components[claim.application];

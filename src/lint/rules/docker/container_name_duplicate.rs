@@ -15,7 +15,8 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let mut names: BTreeMap<(Id<Host>, &str), Vec<&ServiceClaim>> = BTreeMap::new();
-    for service in system.services.values() {
+    // Profiles can be alternatives.
+    for service in system.services.values().filter(|service| !service.is_optional) {
         if let Some(name) = service.container.known() {
             names.entry((system.units[service.unit].host, name)).or_default().push(service);
         }

@@ -1,6 +1,8 @@
+use super::effects::{Line, lines};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::system::line::docker::DockerEffect;
 
-/// A mounted configuration that does not exist, although others are beside its place.
+/// The source of a mount does not exist, and no setup creates it.
 pub const RULE: Rule = Rule {
     name: "mounted-file-missing",
     level: Level::Error,
@@ -9,19 +11,18 @@ pub const RULE: Rule = Rule {
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
-    let system = context.system;
-    for service in system.services.values() {
-        let name = &system.units[service.unit].name.value;
-        for path in &service.missing {
-            sink.finding(format!("`{name}` mounts a file that does not exist: `{}`", path.value))
-                .confidence(Confidence::Likely)
-                .label(path.span, "no such file, but others are in this folder")
-                .note(
-                    "Docker creates an empty folder in its place. The container then does not start, or its program \
-                     cannot read its configuration",
-                )
-                .help_in_files("write the name that the file has")
-                .emit();
-        }
+    for Line { name, effect, at, .. } in lines(context) {
+        let DockerEffect::SourceMissing { path, meant, is_needed, has_evidence } = effect else { continue };
+        let help = meant.as_ref().map(|meant| format!("did you mean `{meant}`?"));
+        sink.finding(format!("`{name}` mounts a path that does not exist: `{path}`"))
+            .level(if *is_needed && *has_evidence { Level::Error } else { Level::Warning })
+            .confidence(if *has_evidence { Confidence::Likely } else { Confidence::Possible })
+            .label(at, "not found")
+            .note(
+                "Docker creates an empty folder in its place. The container then does not start, or its program \
+                 cannot read its configuration",
+            )
+            .help_in_files(help.unwrap_or_else(|| "write the name that the file has, or add the file".to_owned()))
+            .emit();
     }
 }

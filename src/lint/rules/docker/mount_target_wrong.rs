@@ -1,0 +1,35 @@
+use super::effects::{Line, lines};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::system::line::docker::DockerEffect;
+
+/// A file or a volume is at a path of the container where it cannot work.
+pub const RULE: Rule = Rule {
+    name: "mount-target-wrong",
+    level: Level::Error,
+    page: include_str!("../../../../docs/rules/mount-target-wrong.md"),
+    check: Check::Files(check),
+};
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    for Line { name, effect, at, .. } in lines(context) {
+        match effect {
+            DockerEffect::WrongKind { is_file } => {
+                let (source, target) = if *is_file { ("file", "folder") } else { ("folder", "file") };
+                sink.finding(format!("`{name}` mounts a {source} where its program needs a {target}"))
+                    .label(at, format!("the path of a {target}"))
+                    .note("Docker does not start the container (\"not a directory\"), or the program cannot read it")
+                    .help_in_files("write the name of the file on both sides of the mount, or a folder on both")
+                    .emit();
+            }
+            DockerEffect::TargetUnread { meant } => sink
+                .finding(format!("the program of `{name}` does not use this path"))
+                .level(Level::Warning)
+                .confidence(Confidence::Likely)
+                .label(at, "no command or configuration names it")
+                .note("the program runs without what is put here, and reports no error")
+                .help_in_files(format!("write `{meant}` as the path in the container"))
+                .emit(),
+            _ => {}
+        }
+    }
+}
