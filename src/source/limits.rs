@@ -25,8 +25,8 @@ pub const ADOPTED_FILES: usize = 60_000;
 /// Bytes of all of them together: 256 MiB.
 pub const ADOPTED_TEXT: usize = 256 << 20;
 
-/// [Words](words) of one of them: 150,000 servers of a proxy. Memory grows with the words of a file, not with its bytes.
-pub const WORDS: usize = 1_000_000;
+/// [Words](words) of one of them: 100,000 servers of a proxy. Memory grows with the words of a file, not with its bytes.
+pub const WORDS: usize = 400_000;
 
 /// Words of all of them together.
 pub const ADOPTED_WORDS: usize = 8_000_000;

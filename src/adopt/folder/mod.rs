@@ -239,7 +239,7 @@ impl Folder {
         let mut words = 0;
         folder.broker_setup = survey.hints.broker_setup;
         for (path, decision) in &survey.files {
-            match decision.clone().and_then(|read| size::admit(&read.2.0, &mut words).map(|()| read)) {
+            match decision.clone().and_then(|read| size::admit(read.0, &read.2.0, &mut words).map(|()| read)) {
                 Ok((kind, why, text)) => {
                     let user = map::said(map, path, |mapping| mapping.user.clone());
                     folder.add(path.clone(), (kind, why, user), text, sources);

@@ -2,6 +2,7 @@
 
 use camino::Utf8Path;
 
+use super::Kind;
 use crate::diagnostic::Diagnostic;
 use crate::source::limits::{ADOPTED_WORDS, WORDS, words};
 
@@ -12,10 +13,12 @@ pub(super) const AT_MOST: &str = "the most that is read";
 ///
 /// # Errors
 /// Why it is not read, and that it belongs to the cluster.
-pub(super) fn admit(text: &str, total: &mut usize) -> Result<(), (String, bool)> {
+pub(super) fn admit(kind: Kind, text: &str, total: &mut usize) -> Result<(), (String, bool)> {
     let count = words(text);
-    if count > WORDS {
-        return Err((format!("it has more than {WORDS} words, {AT_MOST}"), true));
+    // A broker exports its definitions, so they can be long; their words need little memory.
+    let most = if kind.name == "definitions" { 10 * WORDS } else { WORDS };
+    if count > most {
+        return Err((format!("it has more than {most} words, {AT_MOST}"), true));
     }
     if *total + count > ADOPTED_WORDS {
         return Err((format!("all files together have more than {ADOPTED_WORDS} words, {AT_MOST}"), true));

@@ -82,7 +82,17 @@ pub(super) fn find(config: &Config<'_>, faults: &mut Faults) {
             ));
         }
     }
+    let has_more_counters = !config.is_closed || config.global("tune.stick-counters").is_some();
+    let is_beyond =
+        |word: &Word<'_>| word.raw().strip_prefix("track-sc").is_some_and(|n| n.parse::<u32>().is_ok_and(|n| n > 2));
     for line in config.files.iter().flat_map(|file| file.lines()).filter(|line| is_literal(*line)) {
+        if let Some(word) = line.words().take(3).find(is_beyond).filter(|_| !has_more_counters) {
+            let help = "write `track-sc0` to `track-sc2`, or raise `tune.stick-counters`";
+            faults.push(
+                Fault::new(word.span(), "HAProxy has only three stick counters", help)
+                    .unless(Some("it was built with more")),
+            );
+        }
         if let Some(fault) = within(line) {
             faults.push(fault);
         }
@@ -101,6 +111,14 @@ fn within(line: Line<'_>) -> Option<Fault> {
     Some(match (line.keyword(), line.word(1)?.raw()) {
         ("stick-table", _) if count("type size") < 2 => {
             fault("a stick table needs `type` and `size`", "add what is missing")
+        }
+        ("frontend" | "listen", _)
+            if line.word(2).is_some_and(|word| !word.raw().contains(':')) && line.section()?.from().is_none() =>
+        {
+            fault(
+                "only `from DEFAULTS` may follow the name of a section",
+                "write a name without spaces, and addresses after `bind`",
+            )
         }
         ("cookie", _) if count("insert prefix rewrite") > 1 => {
             fault("`insert`, `prefix` and `rewrite` exclude each other", "keep one of them")

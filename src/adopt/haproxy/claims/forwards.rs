@@ -23,6 +23,9 @@ use crate::values::{CheckKind, Mode, TlsFiles, TlsVersion, Verify};
 /// For how many ports, and for how many frontends, the servers of one section are claimed: each claim repeats them all.
 const MOST: usize = 32;
 
+/// Claims of servers that these repeats may add up to.
+const MAX_REPEATS: usize = 200_000;
+
 /// A section of servers behind a port.
 struct Way<'c, 'a> {
     servers: &'c Proxy<'a>,
@@ -35,13 +38,15 @@ struct Way<'c, 'a> {
 impl Builder<'_> {
     /// The ports of every `listen` and `frontend`, and where they lead.
     pub(super) fn haproxy_sections(&mut self, unit: Id<Unit>, config: &Config<'_>) {
-        let mut used = vec![0; config.proxies.len()];
+        let servers: usize = config.proxies.iter().map(|proxy| proxy.servers.len()).sum();
+        let repeats = if self.whole { MOST } else { (MAX_REPEATS / servers.max(1)).isqrt().clamp(1, MOST) };
+        let mut left = vec![repeats; config.proxies.len()];
         let mut redirects = Vec::new();
         for (n, proxy) in config.proxies.iter().enumerate() {
             if proxy.section.keyword() == "backend" {
                 continue;
             }
-            let ways = ways(config, n, &mut used, self.whole);
+            let ways = ways(config, n, &mut left, self.whole);
             let ports = ports(&proxy.binds);
             let (name, at) = proxy.name();
             // A section that only shows statistics.
@@ -59,7 +64,7 @@ impl Builder<'_> {
                 redirects.extend(plain.map(|(_, listen)| Redirect { listen: *listen, names: Vec::new() }));
             }
             // With several ways, conditions choose: then one port stands for all.
-            let most = if ways.len() == 1 || self.whole { MOST } else { 1 };
+            let most = if ways.len() == 1 || self.whole { repeats } else { 1 };
             // It is not one that only redirects to another one.
             let is_tls = |port: &Port<'_>| port.line.flag("ssl").is_some();
             let only_tls = (most == 1 || self.whole) && web::redirects(proxy) && ports.iter().any(is_tls);
@@ -186,7 +191,7 @@ impl Builder<'_> {
 }
 
 /// The sections of servers behind a section: each once, or with `whole` once for each line that leads there.
-fn ways<'c, 'a>(config: &'c Config<'a>, n: usize, used: &mut [usize], whole: bool) -> Vec<Way<'c, 'a>> {
+fn ways<'c, 'a>(config: &'c Config<'a>, n: usize, left: &mut [usize], whole: bool) -> Vec<Way<'c, 'a>> {
     let proxy = &config.proxies[n];
     let (_, own) = proxy.name();
     let mut ways = Vec::new();
@@ -203,8 +208,8 @@ fn ways<'c, 'a>(config: &'c Config<'a>, n: usize, used: &mut [usize], whole: boo
         let Some(to) = config.backends.get(word.value().as_ref()).copied() else { continue };
         let servers = &config.proxies[to];
         let known = !servers.is_unsure() && (!servers.servers.is_empty() || !servers.complete);
-        if known && (seen.insert(to) || whole) && used[to] < MOST {
-            used[to] += 1;
+        if known && (seen.insert(to) || whole) && left[to] > 0 {
+            left[to] -= 1;
             // A line of `defaults` leads there from every section.
             let inherited = last.is_some_and(|(_, last)| last.span() == word.span()) && !is_own(proxy, word);
             ways.push(Way { servers, at: if inherited { own } else { word.span() }, names: web::names(&tests, line) });

@@ -3,9 +3,11 @@
 use super::config::{Config, Proxy};
 use super::options::Opt;
 use super::settings::Key;
+use super::start::{gets_image_options, is_plain_image};
 use super::values::milliseconds;
 use crate::adopt::claims::Builder;
-use crate::adopt::compose::{Service, Text};
+use crate::adopt::claims::runtime::Runtime;
+use crate::adopt::compose::Text;
 use crate::adopt::haproxy::grammar::{Keyword, keyword};
 use crate::adopt::haproxy::{Line, Word};
 use crate::adopt::machines::Member;
@@ -36,9 +38,8 @@ impl<'f> Builder<'f> {
         (release, is_all): (Option<Version>, Option<bool>),
         found: &mut Vec<Found>,
     ) {
-        let service = member.service.and_then(|(project, n)| self.folder.projects.get(project)?.model.services.get(n));
-        if let Some(service) = service {
-            in_container(service, config, release, found);
+        if let Some(runtime) = self.runtime(member) {
+            in_container(&runtime, config, release, found);
         }
         for proxy in config.proxies.iter().filter(|proxy| !proxy.is_unsure()) {
             if let Some(address) =
@@ -77,33 +78,27 @@ impl<'f> Builder<'f> {
 pub(super) type Found = (Effect, Span, Vec<Span>);
 
 /// `daemon`, and messages to a syslog that no container has.
-fn in_container(service: &Service, config: &Config<'_>, release: Option<Version>, found: &mut Vec<Found>) {
-    let words = |command: &crate::adopt::compose::Command| -> Vec<String> {
-        command.words.iter().filter_map(|word| Some(word.known()?.to_owned())).collect()
-    };
-    let (start, command) = (service.entrypoint.as_ref().map(words), service.command.as_ref().map(words));
-    let all: Vec<String> = start.iter().chain(&command).flatten().cloned().collect();
-    let first = all.first().map_or("haproxy", String::as_str);
-    // What an image of their own starts is known only if they built it here.
-    let is_official = |image: &str| {
-        let name = image.split([':', '@']).next().unwrap_or_default();
-        matches!(name, "haproxy" | "library/haproxy" | "docker.io/haproxy") || name.starts_with("haproxytech/")
-    };
-    let is_known = service.image.as_ref().and_then(Text::known).is_some_and(is_official);
-    if all.is_empty() && service.build.is_none() && !is_known {
-        return;
-    }
-    // Other commands may start a syslog, or wait for HAProxy.
-    let starts = first == "haproxy" || first.ends_with("/haproxy") || first.starts_with('-');
-    if !starts {
-        return;
-    }
-    let lines = || config.globals.iter().flat_map(|global| global.lines()).filter(|line| line.branch().is_none());
-    let in_front = all.iter().any(|word| matches!(word.as_str(), "-db" | "-d" | "-Ws"));
-    if let Some(line) = lines().filter(|line| line.keyword() == "daemon").last().filter(|_| !in_front) {
-        // The entrypoint of the official image adds `-db` to `haproxy` and to bare options.
-        let kept = start.is_none() && !first.contains('/');
+fn in_container(runtime: &Runtime<'_>, config: &Config<'_>, release: Option<Version>, found: &mut Vec<Found>) {
+    let service = runtime.service;
+    let call = runtime.calls().iter().rfind(|call| call.program == "haproxy");
+    let is_vendor =
+        service.image.as_ref().and_then(Text::known).is_some_and(|image| image.starts_with("haproxytech/haproxy"))
+            && service.entrypoint.is_none()
+            && service.command.is_none();
+    let lines = || config.global_lines().filter(|line| line.branch().is_none());
+    let ends_container = call
+        .is_some_and(|call| call.is_last && !call.words().any(|word| matches!(word, "" | "-c" | "-db" | "-d" | "-Ws")));
+    if let Some(line) = lines().filter(|line| line.keyword() == "daemon").last().filter(|_| ends_container) {
+        // An entry point that hacc does not know may add `-db` too.
+        let kept = gets_image_options(runtime) || !runtime.all_calls_known() || !runtime.scripts().is_empty();
         found.push((Effect::Background { kept }, line.span(), Vec::new()));
+    }
+    // Other commands may start a syslog.
+    let is_alone = call.is_some()
+        && runtime.all_calls_known()
+        && runtime.calls().iter().all(|call| call.is_wrapper || call.program == "haproxy");
+    if !(is_alone || is_vendor || is_plain_image(runtime)) {
+        return;
     }
     let logs: Vec<Line<'_>> = lines().filter(|line| line.keyword() == "log").collect();
     let local = |line: &Line<'_>| {

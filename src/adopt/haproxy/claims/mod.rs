@@ -9,6 +9,7 @@
 //! destinations   host names of servers, and ports of checks
 //! validation what HAProxy refuses                 conflicts lines that do not fit together
 //! references names in the configuration           start     what the container has to provide
+//! machine    misspelt paths outside of containers
 //! implicit   effects of inherited and missing settings
 //! ```
 
@@ -20,6 +21,7 @@ mod destinations;
 mod forwards;
 mod implicit;
 mod lines;
+mod machine;
 mod options;
 mod probe;
 mod references;

@@ -19,11 +19,12 @@ const fn kind(noun: &'static str, help: &'static str) -> NameKind {
 
 const ADD_SECTION: &str = "add a section with this name";
 
-static KINDS: [(&str, NameKind); 12] = [
+static KINDS: [(&str, NameKind); 13] = [
     ("backend", kind("backend", ADD_SECTION)),
     ("cache", kind("`cache` section", ADD_SECTION)),
     ("defaults", kind("`defaults` section", ADD_SECTION)),
     ("fcgi-app", kind("`fcgi-app` section", ADD_SECTION)),
+    ("group", kind("group", "add a `group` line to the `userlist`")),
     ("http-errors", kind("`http-errors` section", ADD_SECTION)),
     ("mailers", kind("`mailers` section", ADD_SECTION)),
     ("peers", kind("`peers` section", ADD_SECTION)),
@@ -86,6 +87,7 @@ fn definitions<'a>(config: &Config<'a>, with_servers: bool) -> Names<'a> {
         for line in section.lines() {
             let (key, name) = match (line.keyword(), line.word(1)) {
                 ("stick-table", _) => ("table", named(own)),
+                ("group", Some(name)) => ("group", named(name)),
                 ("table", Some(name)) => ("table", qualified(section, named(name))),
                 ("server", Some(name)) if with_servers => ("server", qualified(section, named(name))),
                 _ => continue,

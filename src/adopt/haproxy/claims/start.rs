@@ -24,6 +24,12 @@ pub(super) fn is_plain_image(runtime: &Runtime<'_>) -> bool {
     runtime.is_official("haproxy") && runtime.runs_only_image_program() == Some(true)
 }
 
+/// Whether the entry point of the image adds `-W -db`: it does so only if `haproxy` is its own first argument.
+pub(super) fn gets_image_options(runtime: &Runtime<'_>) -> bool {
+    runtime.calls().windows(2).any(|pair| pair[0].program == "docker-entrypoint.sh" && pair[1].path == "haproxy")
+        && runtime.runs_image_entrypoint() == Some(true)
+}
+
 /// The values of an option of the command.
 fn arguments<'r>(runtime: &'r Runtime<'_>, option: &str) -> Vec<&'r Spanned<Option<String>>> {
     let calls = runtime.calls().iter().filter(|call| call.program == "haproxy");
@@ -137,9 +143,7 @@ fn obstacle(runtime: &Runtime<'_>, line: Line<'_>) -> Option<Obstacle> {
                 .then_some(Obstacle::NeedsRoot)
         }
         // HAProxy writes this file only as a daemon or with `-W`, which the entry point adds.
-        "pidfile" if runtime.runs_image_entrypoint() == Some(true) && arguments(runtime, "-p").is_empty() => {
-            creation(runtime, &value)
-        }
+        "pidfile" if gets_image_options(runtime) && arguments(runtime, "-p").is_empty() => creation(runtime, &value),
         "stats" if is_socket => creation(runtime, value.trim_start_matches("unix@")),
         _ => None,
     }

@@ -3,7 +3,7 @@
 use rustc_hash::FxHashSet;
 
 use super::config::Config;
-use super::{conflicts, references, start};
+use super::{conflicts, machine, references, start};
 use crate::adopt::claims::Builder;
 use crate::adopt::claims::runtime::Runtime;
 use crate::adopt::haproxy::faults::{Faults, NEWEST, OLDEST, Series};
@@ -46,6 +46,8 @@ impl Builder<'_> {
         }
         if let Some(runtime) = runtime {
             start::missing_files(runtime, config, &parsed, &mut faults);
+        } else {
+            machine::near_misses(self.folder, config, &parsed, &mut faults);
         }
         self.system.problems.extend(faults.claims());
         parsed

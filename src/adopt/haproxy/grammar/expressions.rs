@@ -1,7 +1,7 @@
 //! Conditions, ACLs, sample expressions and log formats (`src/acl.c`, `src/sample.c`, `src/log.c`).
 
 use super::unknown::pasted_in;
-use super::values::is_broken_ipv4;
+use super::values::is_broken_network;
 use super::{Parser, Step, refuse};
 use crate::adopt::among;
 use crate::adopt::haproxy::faults::{Fault, TESTED};
@@ -69,12 +69,7 @@ impl Parser<'_, '_> {
             }
         }
         for word in self.words.get(self.next..end).unwrap_or_default() {
-            let (address, prefix) = word.raw().split_once('/').unwrap_or((word.raw(), ""));
-            let is_too_long = !address.contains(':') && prefix.parse::<u32>().is_ok_and(|bits| bits > 32);
-            if matches_addresses
-                && !word.is_dynamic()
-                && (is_broken_ipv4(address) || is_too_long || address.contains(','))
-            {
+            if matches_addresses && !word.is_dynamic() && is_broken_network(word.raw()) {
                 let help = "write addresses or networks, such as `10.0.0.0/8`, with spaces between them";
                 return refuse(Fault::new(word.span(), "this is no valid address or network", help));
             }

@@ -157,10 +157,23 @@ impl<'a> Parser<'_, 'a> {
             name = name.trim_start_matches('!');
         }
         let found = self.find(set, name, at)?;
-        self.after = found.name;
+        let title = if set == "timeout" { set } else { found.name };
+        self.after = title;
         self.place(found, at)?;
+        if let Some(variable) = text.strip_prefix("set-var(")
+            && !among(
+                "check preq pres proc psess ptxn req res sess txn",
+                variable.split('.').next().unwrap_or_default(),
+            )
+        {
+            return refuse(Fault::new(
+                at,
+                "this variable has no scope",
+                "begin its name with `txn.`, `sess.`, `req.`, `res.` or `proc.`",
+            ));
+        }
         for argument in found.arguments.split_ascii_whitespace() {
-            self.after = found.name;
+            self.after = title;
             match argument.strip_suffix('?') {
                 None => self.argument(argument)?,
                 Some(_) if self.peek().is_none() => {}

@@ -43,6 +43,12 @@ impl Parser<'_, '_> {
             "word" => None,
             "sample" => return self.sample(&text, at),
             "format" => return self.format(&text, at),
+            "groups" => {
+                for name in text.split(',').filter(|name| !name.is_empty()) {
+                    self.refer("group", name, at);
+                }
+                None
+            }
             "counters" => {
                 let mut names = text.split(',').filter(|part| part.starts_with(char::is_alphabetic));
                 return names
@@ -70,12 +76,15 @@ impl Parser<'_, '_> {
         refuse(Fault::new(at, format!("HAProxy does not accept this value for `{}`", self.after), help).since(since))
     }
 
-    /// Values of which HAProxy reads only the beginning.
+    /// Values of which HAProxy reads only the beginning: `10k`, `1h30m`. `15min` means what it seems to.
     fn misread(&mut self, kind: &str, text: &str, at: Span) {
         let rest = split_number(text.trim_start_matches(['-', '+'])).1;
         let (help, effect) = if (kind == "number" || kind.contains("..")) && !rest.is_empty() {
             ("write digits only", "HAProxy uses the digits at its start, or 0; newer releases refuse some such values")
-        } else if among("time interval", kind) && milliseconds(text).is_none() {
+        } else if among("time interval", kind)
+            && milliseconds(text).is_none()
+            && rest.contains(|c: char| c.is_ascii_digit())
+        {
             (
                 "write one number and one of the units us, ms, s, m, h, d",
                 "HAProxy ignores the text after the first unit",
@@ -105,6 +114,8 @@ fn invalid(kind: &str, text: &str) -> Invalid {
                 .or_else(|| expect(kind == "time" || ms != Some(0), "a time above 0", OLDEST))
                 .or_else(|| expect(ms.is_none_or(|ms| i32::try_from(ms).is_ok()), "`24d` or less", (2, 0)))
         }
+        "octal" => expect(u32::from_str_radix(text, 8).is_ok(), "an octal number, such as 660", TESTED),
+        "network" => expect(!is_broken_network(text), "an address or a network, such as `10.0.0.0/8`", OLDEST),
         "seconds" => expect(number.is_some(), "a time, such as `30s`", OLDEST),
         "size" => expect(rest.is_empty() || among("k K m M g G", rest), "a number, alone or with k, m or g", TESTED),
         "status" => expect(among(STATUSES, text), "a status that HAProxy itself sends, such as 403 or 503", TESTED),
@@ -140,7 +151,7 @@ fn invalid(kind: &str, text: &str) -> Invalid {
 }
 
 /// What to write if the text is none of these words.
-pub(super) fn choice(words: &str, text: &str) -> Option<String> {
+fn choice(words: &str, text: &str) -> Option<String> {
     let words = || words.split_terminator('|');
     words().all(|word| word != text).then(|| match closest(text, words()) {
         Some(near) => format!("did you mean `{near}`?"),
@@ -149,11 +160,17 @@ pub(super) fn choice(words: &str, text: &str) -> Option<String> {
 }
 
 /// Whether a text looks like an IPv4 address, but is none. The C library also accepts fewer than four numbers.
-pub(super) fn is_broken_ipv4(text: &str) -> bool {
+fn is_broken_ipv4(text: &str) -> bool {
     let parts = || text.split('.');
     parts().count() > 3
         && text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.')
         && (parts().count() > 4 || parts().any(|part| part.parse::<u8>().is_err()))
+}
+
+pub(super) fn is_broken_network(text: &str) -> bool {
+    let (address, prefix) = text.split_once('/').unwrap_or((text, ""));
+    let is_too_long = !address.contains(':') && prefix.parse::<u32>().is_ok_and(|bits| bits > 32);
+    is_broken_ipv4(address) || is_too_long || text.contains(',')
 }
 
 /// As `str2sa_range` in `src/tools.c`, which also replaces variables without quotes.

@@ -16,7 +16,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let (message, label, help) = match obstacle {
             Obstacle::NoConfiguration(path) => (
                 format!("the container has no configuration at {}", path.escape_debug()),
-                "HAProxy reads this path",
+                "HAProxy reads that path",
                 "mount or copy the configuration to that path, or name its path after `-f`",
             ),
             Obstacle::NoFolder => (
