@@ -97,6 +97,6 @@ fn every_mistake_is_found_and_nothing_else() {
 fn a_configuration_with_too_many_words_fails_the_check() {
     let servers = "server a b\n".repeat(hacc::source::limits::WORDS / 3 + 1);
     let world = Memory::new().file("lb/haproxy.cfg", format!("listen web\nbind :80\n{servers}"));
-    let (_, judged) = lint_files(&world, &[Utf8PathBuf::from("lb")], &mut SourceMap::new());
+    let judged = lint_files(&world, &[Utf8PathBuf::from("lb")], &mut SourceMap::new());
     assert_eq!(judged.errors.iter().map(|error| error.code).collect::<Vec<_>>(), ["size-limit"]);
 }

@@ -45,7 +45,8 @@ pub(super) fn reads_known_files(runtime: &Runtime<'_>) -> Option<bool> {
     if !paths.is_empty() && paths.iter().all(|path| path.is_some_and(is_read)) {
         is_plain_image(runtime).then_some(true)
     } else {
-        (paths.len() > 1).then_some(false)
+        let is_present = |path: &str| matches!(runtime.path(path), Presence::Present(_));
+        (paths.len() > 1 && !paths.iter().all(|path| path.is_some_and(is_present))).then_some(false)
     }
 }
 

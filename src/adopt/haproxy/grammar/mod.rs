@@ -110,7 +110,9 @@ impl<'a> Parser<'_, 'a> {
         self.after = "";
         let result = if line.starts_with(&["no", "log"]) { Ok(()) } else { self.keyword(set) };
         let is_known = result.is_ok() || !self.after.is_empty();
-        let fault = result.err().flatten();
+        // `#{port}` and `##PORT##` are placeholders, but begin a comment.
+        let is_cut = || !self.is_verbatim && line.comment().is_some_and(|comment| comment.start == line.span().end);
+        let fault = result.err().flatten().filter(|_| !is_cut());
         self.has_gaps |= !is_known;
         if fault.is_some() || line.keyword().ends_with("backend") {
             let pasted = line.words().find_map(unknown::pasted_in);

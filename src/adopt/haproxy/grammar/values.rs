@@ -161,10 +161,14 @@ fn choice(words: &str, text: &str) -> Option<String> {
 
 /// Whether a text looks like an IPv4 address, but is none. The C library also accepts fewer than four numbers.
 fn is_broken_ipv4(text: &str) -> bool {
-    let parts = || text.split('.');
-    parts().count() > 3
-        && text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.')
-        && (parts().count() > 4 || parts().any(|part| part.parse::<u8>().is_err()))
+    let Some((start, last)) = text.rsplit_once('.') else { return false };
+    let count = start.split('.').count() + 1;
+    let is_no_byte = |part: &str| part.parse::<u8>().is_err();
+    count > 2
+        && text.starts_with(|c: char| matches!(c, '1'..='9'))
+        && !text.contains(':')
+        && last.parse::<u32>().is_ok()
+        && (count > 4 || start.split('.').any(is_no_byte) || (count == 4 && is_no_byte(last)))
 }
 
 pub(super) fn is_broken_network(text: &str) -> bool {
