@@ -114,6 +114,9 @@ impl<'f> Builder<'f> {
             let grammar = Grammar::check(&config, &mains, release);
             self.system.problems.extend(grammar.problems);
             self.system.ignored.extend(grammar.unknown.into_iter().map(|(word, why)| IgnoredClaim { unit, word, why }));
+            if grammar.is_garbled {
+                continue;
+            }
             let fixed = || self.system.addresses.values().filter_map(|claim| claim.ip.known().copied()).collect();
             let fixed = pass.addresses.get_or_insert_with(fixed);
             let mut site =

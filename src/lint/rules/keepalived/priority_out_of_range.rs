@@ -1,4 +1,4 @@
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::{name_of, names, place};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
@@ -17,9 +17,17 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let range = schema::range("haproxy/vip/member", "priority");
     let mut wrong: BTreeMap<_, Vec<&str>> = BTreeMap::new();
+    // Without weights and nopreempt, a written 255 works as the highest priority.
+    let mut harmless = BTreeSet::new();
     for claim in system.vrrps.values() {
         let Some(priority) = claim.priority.known().filter(|priority| !range.contains(**priority)) else { continue };
         if *priority != 255 || !owns_its_vip(system, claim) {
+            if *priority == 255
+                && claim.nopreempt.known() == Some(&false)
+                && claim.weights().all(|weight| weight.known() == Some(&0))
+            {
+                harmless.insert(claim.priority.span());
+            }
             // Without a priority, `state MASTER` means 255.
             let cause = place(&claim.state, claim.span);
             wrong.entry((place(&claim.priority, cause), *priority)).or_default().push(name_of(system, claim));
@@ -36,6 +44,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             _ => (range.to_string(), "keepalived uses 100 instead, so two such members have the same priority"),
         };
         sink.finding(format!("{} cannot have priority {priority}", names(&who)))
+            .level(if files && harmless.contains(&span) { Level::Warning } else { Level::Error })
             .label(span, label)
             // The files may not tell all addresses of the member.
             .confidence(if files && priority == 255 { Confidence::Likely } else { Confidence::Certain })

@@ -9,7 +9,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::config::{Block, Config, Entry};
 use super::keywords::{self, Keyword, NEWEST, TOP, is_essential};
 use crate::adopt::among;
-use crate::adopt::keepalived::{Directive, File, Word, pasted};
+use crate::adopt::keepalived::{Directive, File, Word, pasted, scan};
 use crate::adopt::problems::{MAX_PROBLEMS, error};
 use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
@@ -30,6 +30,8 @@ pub(super) struct Grammar<'g, 'c> {
     /// Keywords that were found in the wrong block: they are not reported as missing too, unless keepalived stops.
     misplaced: FxHashSet<&'c str>,
     missing: Vec<(&'static str, bool, Diagnostic)>,
+    /// Whether pasted characters break the instances: keepalived does not run them as they were meant.
+    pub is_garbled: bool,
     pub problems: Vec<ProblemClaim>,
     pub unknown: Vec<(Spanned<String>, Ignored)>,
 }
@@ -42,6 +44,7 @@ impl<'g, 'c> Grammar<'g, 'c> {
             release,
             is_balanced: files.iter().all(|file| file.is_balanced),
             is_form: false,
+            is_garbled: false,
             misplaced: FxHashSet::default(),
             missing: Vec::new(),
             problems: Vec::new(),
@@ -79,8 +82,10 @@ impl<'g, 'c> Grammar<'g, 'c> {
         let name = pasted::name(first.character).unwrap_or_default();
         let start = file.span().start;
         let place = |at: usize| start + u32::try_from(at).unwrap_or(0);
-        let mut lines = file.pasted.iter();
-        let fails = lines.any(|line| is_essential(&line.keyword) || values::is_network(&line.keyword));
+        let keywords = file.pasted.iter().map(|line| line.keyword.as_str());
+        let mut essential = keywords.filter(|keyword| is_essential(keyword) || values::is_network(keyword)).peekable();
+        let fails = essential.peek().is_some();
+        self.is_garbled |= essential.any(|keyword| !scan::takes_command(keyword));
         let label = match file.pasted.len() {
             1 => "here".to_owned(),
             lines => format!("the first of {lines} lines with such characters"),
