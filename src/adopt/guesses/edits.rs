@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use camino::Utf8Path;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Guesses, lines};
@@ -13,29 +14,32 @@ use crate::system::GuessKind;
 /// With more patterns for one file, every line counts as edited.
 const MOST: usize = 64;
 
+/// A folder, and the name of configurations below it, here or in their containers.
+type Target<'f> = (&'f Utf8Path, &'f str);
+
 /// What scripts, Dockerfiles and the commands of Compose do to files.
 #[derive(Default)]
 struct Edits<'f> {
-    /// For the name of each edited file, texts of the lines that change; none if lines are only added.
-    patterns: FxHashMap<&'f str, BTreeSet<String>>,
+    /// For each edited file, texts of the lines that change; none if lines are only added.
+    patterns: FxHashMap<Target<'f>, BTreeSet<String>>,
     /// Words in capitals that `sed` replaces in any file.
     marks: FxHashSet<String>,
     has_envsubst: bool,
 }
 
 impl<'f> Edits<'f> {
-    /// `known`: the names of all configurations, here and in their containers.
-    fn add(&mut self, script: &str, known: &FxHashSet<&'f str>) {
+    /// `known`: the configurations that a word of this script names.
+    fn add(&mut self, script: &str, known: impl Fn(&str) -> Option<Target<'f>>) {
         self.has_envsubst |= script.contains("envsubst");
         let edits = |text: &str| ["sed ", ">>", "tee -a"].iter().any(|part| text.contains(part));
         if !edits(script) {
             return;
         }
         let script = script.replace("\\\n", " ");
-        let mut variables: FxHashMap<&str, &'f str> = FxHashMap::default();
+        let mut variables: FxHashMap<&str, Target<'f>> = FxHashMap::default();
         for command in script.lines().filter(|line| !line.trim_start().starts_with('#')).flat_map(|of| of.split("&&")) {
             if let Some((name, value)) = command.split_once('=') {
-                variables.extend(words(name).last().zip(words(value).find_map(|word| known.get(word).copied())));
+                variables.extend(words(name).last().zip(words(value).find_map(&known)));
             }
             let sed = command.split_once("sed ").filter(|(before, rest)| {
                 !before.ends_with(char::is_alphanumeric) && (rest.contains('>') || rest.split(' ').any(is_in_place))
@@ -45,7 +49,7 @@ impl<'f> Edits<'f> {
             let patterns = sed.map(|(_, rest)| searched(rest)).unwrap_or_default();
             let marks = patterns.iter().filter(|text| text.contains('_') && !text.contains(char::is_lowercase));
             self.marks.extend(marks.cloned());
-            for name in words(targets).filter_map(|word| known.get(word).or_else(|| variables.get(word))) {
+            for name in words(targets).filter_map(|word| known(word).or_else(|| variables.get(word).copied())) {
                 self.patterns.entry(name).or_default().extend(patterns.iter().cloned());
             }
         }
@@ -68,7 +72,7 @@ fn searched(arguments: &str) -> Vec<String> {
         let delimiter = rest.chars().next().filter(|c| "/|#@,:!~%+".contains(*c))?;
         Some(rest[1..].split_once(delimiter)?.0)
     });
-    let found: Vec<String> = patterns.take(MOST + 1).map(plain).collect();
+    let found: Vec<String> = patterns.take(MOST + 1).map(plain).filter(|text| !text.is_empty()).collect();
     if found.is_empty() { vec![String::new()] } else { found }
 }
 
@@ -76,6 +80,7 @@ fn plain(pattern: &str) -> String {
     let (mut text, mut chars, mut depth) = (String::new(), pattern.chars().peekable(), 0usize);
     while let Some(c) = chars.next() {
         match c {
+            '\\' if chars.peek() == Some(&'r') => return "\r".to_owned(),
             '\\' => _ = chars.next(),
             '$' => while chars.next_if(|c| c.is_alphanumeric() || matches!(c, '_' | '{')).is_some() {},
             '[' => depth += 1,
@@ -122,15 +127,25 @@ impl Guesses<'_> {
         let inside: FxHashMap<usize, &str> =
             used.filter_map(|of| Some((of.file, of.at.as_ref()?.file_name()?))).collect();
         let names = |n: usize| self.folder.files[n].path.file_name().into_iter().chain(inside.get(&n).copied());
-        let known = configs().flat_map(|(n, _)| names(n)).collect();
+        let mut known: FxHashMap<&str, FxHashSet<&Utf8Path>> = FxHashMap::default();
+        for (n, file) in configs() {
+            names(n).for_each(|name| known.entry(name).or_default().extend(file.parent().ancestors()));
+        }
+        let tops: FxHashSet<&Utf8Path> = self.documented().collect();
         let mut edits = Edits::default();
         for (_, file) in all().filter(|(_, of)| matches!(of.tree, Tree::Shell(_) | Tree::Dockerfile(_) | Tree::Compose))
         {
-            edits.add(&file.text, &known);
+            // A script means the nearest files of a name, within its project.
+            edits.add(&file.text, |word| {
+                let (name, folders) = known.get_key_value(word)?;
+                let near = file.parent().ancestors().find(|above| folders.contains(above) || tops.contains(above));
+                Some((near.filter(|near| folders.contains(near))?, *name))
+            });
         }
         let (mut places, mut edited) = (Vec::new(), FxHashSet::default());
         for (n, file) in configs() {
-            let own: Vec<_> = names(n).filter_map(|name| edits.patterns.get(name)).collect();
+            let targets = names(n).flat_map(|name| file.parent().ancestors().map(move |above| (above, name)));
+            let own: Vec<_> = targets.filter_map(|target| edits.patterns.get(&target)).collect();
             edited.extend((!own.is_empty()).then_some(n));
             let substitutes = edits.has_envsubst || !inside.contains_key(&n);
             let changes = |line: &str| {

@@ -47,9 +47,7 @@ impl Guesses<'_> {
                 }
             }
         }
-        let readmes = folder.skipped.iter().map(|of| &of.path);
-        let readmes = readmes.filter(|path| path.file_stem().is_some_and(|name| name.eq_ignore_ascii_case("readme")));
-        whole.extend(readmes.filter_map(|path| path.parent()));
+        whole.extend(self.documented());
         let mut sides: BTreeMap<(GuessKind, &Utf8Path), Vec<(Span, String)>> = BTreeMap::new();
         let mounted = self.machines.members.iter().flat_map(|member| &member.files).filter(|used| used.from.is_some());
         let homes: FxHashMap<usize, &File> =

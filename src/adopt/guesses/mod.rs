@@ -10,6 +10,7 @@ mod stages;
 
 use std::collections::BTreeMap;
 
+use camino::Utf8Path;
 use rustc_hash::FxHashSet;
 
 use super::folder::{File, Folder};
@@ -35,7 +36,7 @@ struct Guesses<'f> {
     all: Vec<Guess>,
 }
 
-impl Guesses<'_> {
+impl<'f> Guesses<'f> {
     /// Adds a guess about places; those with equal keys are one side.
     fn add<K: Ord>(&mut self, kind: GuessKind, places: impl IntoIterator<Item = (Span, K)>) {
         let is_confirmed = |file: &File| file.is_mapped() || (kind.is_grouping() && file.user.is_some());
@@ -59,6 +60,13 @@ impl Guesses<'_> {
         let used: FxHashSet<usize> = used.map(|used| used.file).collect();
         let unused = folder.files.iter().enumerate().filter(|(n, of)| of.kind.program.is_some() && !used.contains(n));
         self.add(GuessKind::InUse, unused.map(|(_, file)| (file.span, ())));
+    }
+
+    /// The folders with a README: each is probably a project.
+    fn documented(&self) -> impl Iterator<Item = &'f Utf8Path> + use<'f> {
+        let paths = self.folder.skipped.iter().map(|of| of.path.as_path());
+        let readmes = paths.filter(|path| path.file_stem().is_some_and(|name| name.eq_ignore_ascii_case("readme")));
+        readmes.filter_map(Utf8Path::parent)
     }
 
     /// The key of YAML at this place, with the lines below it.
