@@ -79,9 +79,10 @@ impl Sample<'_> {
         self.path.as_str().to_ascii_lowercase().contains(word)
     }
 
-    /// Asks every adapter. The first one that needs no more text wins.
+    /// Asks every adapter. Of those that need no more text, the one in the name of the file wins, or else the first.
     fn detect(self, syntax: Syntax) -> Option<Verdict> {
-        Adapter::sidecars_first().filter_map(|of| (of.detect)(&Self { syntax, ..self })).min_by_key(|is| *is == More)
+        let verdicts = Adapter::sidecars_first().filter_map(|of| Some((of, (of.detect)(&Self { syntax, ..self })?)));
+        verdicts.min_by_key(|(of, is)| (*is == More, !self.name.contains(of.name))).map(|(_, is)| is)
     }
 }
 
