@@ -7,6 +7,7 @@ use crate::adopt::claims::Builder;
 use crate::adopt::claims::units::version;
 use crate::adopt::dockerfile::{self, Instruction};
 use crate::adopt::folder::{Folder, Tree};
+use crate::adopt::haproxy::File;
 use crate::adopt::machines::Member;
 use crate::system::{Happens, Id, Program, Unit};
 use crate::values::Version;
@@ -44,7 +45,7 @@ impl Releases {
     pub(in crate::adopt::haproxy) fn of(folder: &Folder) -> Self {
         let mut releases = Self::default();
         for file in &folder.files {
-            releases.has_configuration |= file.kind.program == Some(Program::Haproxy);
+            releases.has_configuration |= file.tree.get::<File>().is_some();
             let Tree::Dockerfile(recipe) = &file.tree else { continue };
             let (Some(release), Some(context)) = (built(recipe), file.path.parent()) else { continue };
             let copied = recipe.instructions.iter().filter_map(Instruction::copied);
