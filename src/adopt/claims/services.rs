@@ -179,8 +179,9 @@ fn health(runtime: &Runtime<'_>) -> Fact<bool> {
 /// The variable that Compose sees in a password such as `pa$word`. A whole `$word`, or one in capitals, is probably meant as a variable.
 fn cut(pair: &Pair) -> Option<(Spanned<String>, &Text, String)> {
     let value = pair.value.as_ref()?;
-    let name = pair.name.known().filter(|name| names_secret(name) && !value.origin.is_env_file())?;
-    let written = value.written();
+    let name = pair.name.known().filter(|_| !value.origin.is_env_file())?;
+    let of_url = || Some(value.written().split_once("://")?.1.rsplit_once('@')?.0.split_once(':')?.1);
+    let written = if names_secret(name) { value.written() } else { of_url()? };
     let found = value.variables().iter().find(|used| {
         let at = written.find(&format!("${}", used.name));
         used.outcome == Outcome::Unset

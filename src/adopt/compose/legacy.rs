@@ -15,7 +15,8 @@ pub(super) fn is_v1(root: Node<'_>, follows: bool) -> bool {
         node.target().is_some_and(|node| ["image", "build", "extends"].iter().any(|key| node.get(key).is_some()))
     };
     let mut parts = root.entries().filter(|entry| !entry.key.text().starts_with("x-"));
-    ["services", "version", "include"].iter().all(|key| root.get(key).is_none())
+    // A workflow of GitHub has `on`, and often a job named `build`.
+    ["services", "version", "include", "on"].iter().all(|key| root.get(key).is_none())
         && (follows || parts.any(|entry| is_service(entry.value)))
 }
 

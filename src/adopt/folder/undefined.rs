@@ -100,7 +100,17 @@ fn problem(model: &compose::Project, service: &Service, (kind, text): Name<'_>) 
     if kind == "image" {
         return refusal(format!("`{name}` has neither `image` nor `build`"), (text.span, "no image"), BY_COMPOSE, help);
     }
-    let others = defined(model).filter(|(of, other)| *of == kind && other.span != service.name.span);
+    // The volume of another member is no suggestion.
+    let taken: FxHashSet<_> = model
+        .services
+        .iter()
+        .flat_map(used)
+        .filter(|(of, _)| *of == "volume")
+        .map(|(of, name)| (of, name.masked()))
+        .collect();
+    let others = defined(model).filter(|(of, other)| {
+        *of == kind && other.span != service.name.span && !taken.contains(&(kind, other.written()))
+    });
     let help = match closest(name, others.map(|(_, name)| name.written())) {
         Some(meant) => format!("did you mean `{meant}`? If not, {help}"),
         None => help,

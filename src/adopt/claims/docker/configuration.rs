@@ -5,6 +5,7 @@ use camino::Utf8Path;
 use super::{Container, Found, is_configuration};
 use crate::adopt::among;
 use crate::adopt::claims::runtime::{Call, Presence};
+use crate::adopt::folder::{File, OnDisk};
 use crate::adopt::machines::{Use, stem};
 use crate::source::Span;
 use crate::system::Program;
@@ -74,6 +75,11 @@ impl Container<'_, '_> {
         own.filter_map(|used| Some((used, used.at.as_deref()?)))
     }
 
+    /// Whether a Compose file of its project has this text: services can share an image, and use different files of it.
+    fn project_mentions(&self, text: &str) -> bool {
+        self.runtime.project.files.iter().any(|file| self.folder.files[*file].text.contains(text))
+    }
+
     pub fn unread_configuration(&self) -> Vec<Found> {
         if let Some(found) = self.lost_by_merge().or_else(|| self.absent()) {
             return vec![found];
@@ -123,9 +129,10 @@ impl Container<'_, '_> {
     /// Configurations at a path that nothing reads.
     fn misplaced(&self) -> Vec<Found> {
         let program = self.member.program;
-        // The image builds one tree of folders; only a file that is put there alone shows an intention.
+        // A mounted folder can hold spare files; a file that is put there alone is meant to be read.
         let is_alone = |at: &Utf8Path| self.runtime.has_files_in(at.as_str());
-        let has_read_file = self.own_files().any(|(_, at)| is_read(program, at));
+        let has_read_file = self.own_files().any(|(_, at)| is_read(program, at))
+            || self.runtime.calls().iter().any(|call| call.program == "nginx" && !named(call).is_empty());
         let unread = self.own_files().filter(|(_, at)| !is_read(program, at) && (is_alone(at) || !has_read_file));
         let found = unread.take(MAX_FILES).filter_map(|(used, at)| {
             let (file, folder) = (&self.folder.files[used.file], at.parent()?);
@@ -143,6 +150,7 @@ impl Container<'_, '_> {
                     self.mentions(at.as_str())
                         || self.mentions("_FILE")
                         || self.runtime.variables().any(|(name, ..)| name.contains("_FILE"))
+                        || (self.runtime.is_built() && self.project_mentions("RABBITMQ_CONFIG_FILE"))
                 }
                 Program::Nginx => {
                     let has_unread_main = self.runtime.is_mounted("/etc/nginx/nginx.conf".into()) && !has_read_file;
@@ -181,11 +189,19 @@ impl Container<'_, '_> {
         {
             return None;
         }
+        let is_for_other_image = |file: &File| {
+            let mut folders = file.parent().ancestors().take(2);
+            !self.runtime.is_built()
+                && folders.any(|at| self.folder.inventory.get(&at.join("Dockerfile")) == OnDisk::File)
+        };
         let other = match self.usage.given.get(&(self.member.service?.0, program)) {
             Some((twin, at)) => {
                 (program == Program::Nginx && stem(&twin.name.value) == stem(&self.member.name.value)).then_some(*at)?
             }
-            None => self.spare().map(|file| Span::new(file.span.start, file.span.start))?,
+            None => self
+                .spare()
+                .filter(|file| !is_for_other_image(file))
+                .map(|file| Span::new(file.span.start, file.span.start))?,
         };
         Some((DockerEffect::NoConfiguration { folder: home.to_string() }, self.member.span, Some(other)))
     }

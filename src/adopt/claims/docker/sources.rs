@@ -33,6 +33,19 @@ fn shown(path: &Utf8Path, home: &Utf8Path) -> String {
     path.strip_prefix(home).unwrap_or(path).to_string()
 }
 
+/// Whether a file that needs `-f` names a path from a folder above its own, as an overlay or with `--project-directory`.
+fn starts_above(folder: &Folder, project: &Project, path: &Utf8Path) -> bool {
+    let stem = project.files.first().and_then(|file| folder.files[*file].path.file_stem()).unwrap_or_default();
+    let Some(rest) = path.strip_prefix(&project.folder).ok().filter(|_| !among("compose docker-compose", stem)) else {
+        return false;
+    };
+    project
+        .folder
+        .ancestors()
+        .skip(1)
+        .any(|above| matches!(folder.inventory.get(&above.join(rest)), OnDisk::File | OnDisk::Folder))
+}
+
 impl Usage<'_> {
     /// The existing path that was probably meant: with a slip in one name, or the same file in another folder below `home`.
     fn meant(&self, disk: &Inventory, path: &Utf8Path, home: &Utf8Path) -> Option<Utf8PathBuf> {
@@ -101,7 +114,7 @@ impl Usage<'_> {
             .chain(variables.filter(|(path, _)| !path.ends_with(".env")));
         let all =
             read.map(|place| (place, BY_COMPOSE)).chain(given.map(|place| (place, "no container that uses it starts")));
-        let all = all.filter(|_| !project.is_fragment);
+        let all = all.filter(|((path, _), _)| !project.is_fragment && !starts_above(folder, project, path));
         all.filter_map(|(place, effect)| self.missing(&folder.inventory, ("file", effect), place, &project.folder))
             .collect()
     }
@@ -120,7 +133,10 @@ impl Container<'_, '_> {
             .source
             .as_ref()
             .filter(|source| !source.masked().starts_with('/') && !source.masked().contains('\\'))?;
-        let path = mount.path.as_deref().filter(|path| self.runtime.host_lacks(path))?;
+        let path = mount
+            .path
+            .as_deref()
+            .filter(|path| self.runtime.host_lacks(path) && !starts_above(self.folder, self.runtime.project, path))?;
         let target = Utf8Path::new(mount.target.masked());
         let has_part = |words: &str| target.iter().any(|part| among(words, part));
         let is_file = is_written(path) || is_written(target);
@@ -158,7 +174,13 @@ impl Container<'_, '_> {
         let Some(build) = service.build.as_ref().filter(|_| !self.runtime.project.is_fragment) else {
             return Vec::new();
         };
-        let Some(context) = build.path.as_deref() else { return Vec::new() };
+        let Some(context) = build
+            .path
+            .as_deref()
+            .filter(|path| disk.get(path) == OnDisk::Folder || !starts_above(self.folder, self.runtime.project, path))
+        else {
+            return Vec::new();
+        };
         let missing = |what, path: &Utf8Path, at, home| self.usage.missing(disk, (what, NO_IMAGE), (path, at), home);
         let at = build.context.as_ref().map_or(service.name.span, |text| text.span);
         if disk.get(context) != OnDisk::Folder {

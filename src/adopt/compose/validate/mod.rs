@@ -13,7 +13,7 @@ use super::project::Project;
 use super::setting::Text;
 use super::tables::KINDS;
 use crate::adopt::among;
-use crate::adopt::yaml::{Kind, Schema, Typed};
+use crate::adopt::yaml::{Kind, Schema, Style, Typed};
 use crate::diagnostic::Diagnostic;
 use crate::releases::{ComposeKey, compose_keys};
 use crate::source::Span;
@@ -62,10 +62,12 @@ pub(super) fn validate(reader: &Reader, top: &[Layer], parts: &[(&str, Field)], 
     }
     let (root, top) = (compose_keys(), reader.fields(top, "the Compose file"));
     let names = || top.iter().map(|field| field.key.written());
-    // Files of CI systems have `services` too, or `compose` in their names.
-    if names().any(|name| among("jobs pipeline stages steps", name))
-        || (parts.is_empty() && closest("services", names()).is_none())
-    {
+    // Files of other programs have `services` too, or `compose` in their names.
+    let is_named = project.files.iter().any(|file| file.path.file_name().is_some_and(|name| name.contains("compose")));
+    let has_image = project.services.iter().any(|service| service.image.is_some() || service.build.is_some());
+    let has_parts =
+        !parts.is_empty() || closest("services", names()).is_some() || names().any(|name| name == "version");
+    if names().any(|name| among("jobs pipeline recipe stages steps", name)) || !(has_image || (is_named && has_parts)) {
         return;
     }
     let reported = reader.problems.borrow().iter().filter_map(|problem| Some(problem.labels.first()?.span)).collect();
@@ -153,6 +155,24 @@ impl Walk<'_> {
             "list" => alike.iter().for_each(|layer| self.list(known, *layer, name)),
             _ => {
                 let text = reader.text(last);
+                if node.style() == Style::Plain
+                    && !node.is_literal()
+                    && node.text().contains(" - ")
+                    && !among("command entrypoint test", name)
+                {
+                    let message = format!("the value of `{name}` continues over the items of a list");
+                    let effect = "YAML joins these lines into one text, so the items have no effect";
+                    let problem = refusal(
+                        message,
+                        (node.span(), "one value"),
+                        effect,
+                        "add the key of the list, or correct the indentation",
+                    );
+                    self.report(ProblemClaim {
+                        refused: known.format != "-" || among("build env_file", name),
+                        ..problem
+                    });
+                }
                 self.format(known.format, name, &text);
                 self.expanded.extend((!text.variables().is_empty()).then_some(text));
             }

@@ -3,7 +3,7 @@ use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 /// Compose 2.24 to 2.39 refuse what an included file and the including one both define.
 pub const RULE: Rule = Rule {
     name: "service-defined-twice",
-    level: Level::Error,
+    level: Level::Warning,
     page: include_str!("../../../../docs/rules/service-defined-twice.md"),
     check: Check::Files(check),
 };
@@ -11,7 +11,8 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     for redefined in context.system.redefined.values() {
         sink.finding(format!("two files define the {}", redefined.what))
-            .confidence(Confidence::Likely)
+            // Later releases merge them, and projects rely on that.
+            .confidence(Confidence::Possible)
             .label(redefined.own, "here")
             .label(redefined.included, "and in a file that this one includes")
             .note("Compose 2.24 to 2.39 refuse the project: \"conflicts with imported resource\"")

@@ -1,0 +1,1 @@
+cp a0.conf a3.conf

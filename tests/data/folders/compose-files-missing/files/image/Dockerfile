@@ -1,0 +1,2 @@
+FROM alpine:3.21.3
+COPY run.sh /

@@ -1,0 +1,3 @@
+services:
+  shop:
+    image: acme/shop:1.4.2
