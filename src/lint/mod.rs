@@ -13,6 +13,7 @@ mod clients;
 mod context;
 mod databases;
 mod deprecated;
+mod effects;
 mod engine;
 pub mod examples;
 mod finding;

@@ -2,10 +2,12 @@
 
 mod compose;
 mod conf_keys;
+pub mod consul;
 mod features;
 mod forms;
 mod images;
 mod keys;
+pub mod nginx;
 mod packages;
 mod plugins;
 mod series;

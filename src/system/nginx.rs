@@ -19,7 +19,7 @@ pub struct NginxClaim {
     pub loads_modules: bool,
     /// Where the program comes from, and the place that tells it; `None`: not known.
     pub build: Option<Spanned<NginxBuild>>,
-    /// Included files that the container does not have.
+    /// Files that nginx opens at its start, and that the container lacks. A folder ends with `/`.
     pub missing: Vec<Spanned<String>>,
     /// Whether a Dockerfile changes the image, and may add modules.
     pub is_changed: bool,

@@ -8,6 +8,7 @@ mod commands;
 mod containers;
 mod docker;
 mod hosts;
+pub(super) mod listing;
 mod lookups;
 mod names;
 mod networks;

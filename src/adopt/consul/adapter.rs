@@ -19,7 +19,7 @@ pub(in crate::adopt) static ADAPTER: Adapter = Adapter {
             .then_some("a topology has only the servers of Consul: keep this client as it is")
     },
     start_commands: "consul",
-    claims: |_, _| Box::new(claims::Pass),
+    claims: |_, _| Box::new(claims::Pass::default()),
     statements: |_| Box::new(statements::Pass),
     ..Adapter::DEFAULT
 };

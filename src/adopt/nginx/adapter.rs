@@ -21,7 +21,7 @@ pub(in crate::adopt) static ADAPTER: Adapter = Adapter {
             .then_some("this nginx forwards nothing: keep it as it is")
     },
     start_commands: "nginx",
-    claims: |_, _| Box::new(claims::Pass),
+    claims: |folder, _| Box::new(claims::Pass::new(folder)),
     statements: |_| Box::new(statements::Pass),
     ..Adapter::DEFAULT
 };

@@ -5,7 +5,10 @@ use super::parser::{Frame, MAX_DEPTH, Parser};
 use crate::adopt::problems::{clip, error};
 
 /// What follows from every error here.
-const EFFECT: &str = "nginx does not start with this file, and a reload keeps the old configuration";
+pub(super) const EFFECT: &str = "nginx does not start with this file, and a reload keeps the old configuration";
+
+/// The code of a missing `;` after a list of any words: nginx may start, without the next directive.
+pub(super) const DIRECTIVE_LOST: &str = "directive-lost";
 
 impl Parser<'_> {
     /// The current directive has no `;`. The next directive, or a `}`, starts at `next`; `None` stands for the end of the text.
@@ -15,13 +18,26 @@ impl Parser<'_> {
         let name = self.name_of(frame);
         let (here, last) = (self.span(end, end), &self.text[start..end]);
         let follows = next.map(|next| self.span(next, next + 1));
+        let takes_any = matches!(name, "server_name" | "index" | "log_format") || name.ends_with("_types");
+        let is_lost = takes_any
+            && next.is_some_and(|next| {
+                self.text[next..].bytes().take(MAX_WORD).find(|byte| b";{}".contains(byte)) == Some(b';')
+            });
         self.problems.push(|| {
             let problem = error(format!("the directive `{}` has no `;`", clip(name))).label(here, "it is missing here");
             let problem = match follows {
                 Some(span) => problem.label(span, "this is read as a part of the directive"),
                 None => problem,
             };
-            problem.note(EFFECT).help(format!("write `{};`", clip(last)))
+            let mut problem = problem.help(format!("write `{};`", clip(last)));
+            if is_lost {
+                problem.code = DIRECTIVE_LOST;
+            }
+            problem.note(if is_lost {
+                "nginx takes the next directive as more arguments, and does not apply it"
+            } else {
+                EFFECT
+            })
         });
         self.finish(end);
     }

@@ -44,6 +44,22 @@ impl<'a> Word<'a> {
         self.variables().next().is_some() || has_placeholder(self.raw())
     }
 
+    /// Whether a script may replace it, or a part of it, before nginx starts: `${PORT}`, `@HOST@`, `SERVER_NAME`.
+    pub(super) fn is_placeholder(self) -> bool {
+        let is_capitals =
+            |text: &str| text.len() > 2 && text.contains(char::is_uppercase) && !text.contains(char::is_lowercase);
+        let text = self.content();
+        has_placeholder(text)
+            || text.starts_with("${")
+            || self.variables().any(|name| name.value.starts_with(char::is_uppercase))
+            || text.split(|c: char| !c.is_ascii_alphabetic()).any(is_capitals)
+    }
+
+    /// Whether it is the first word in its line.
+    pub(super) fn begins_line(self) -> bool {
+        self.file.piece(0, self.start).trim_end_matches([' ', '\t']).ends_with('\n')
+    }
+
     /// The names of the variables in it, without `$`: `host`, `1`, `upstream_addr`. Each has the place of its `$` and its name.
     pub fn variables(self) -> impl Iterator<Item = Spanned<&'a str>> {
         let content = self.content();

@@ -1,86 +1,81 @@
 //! What one agent is configured with: its files, and its command line, which wins.
 
-use std::borrow::Cow;
-
-use crate::adopt::compose::{Service, Text};
+use super::command::{Argument, Command};
+use crate::adopt::claims::runtime::Runtime;
+use crate::adopt::compose::Service;
 use crate::adopt::consul::adapter::CONFIG;
 use crate::adopt::folder::{Folder, Tree};
 use crate::adopt::json::{self, Value as Json};
 use crate::adopt::machines::Member;
-use crate::source::{SourceMap, Span};
+use crate::source::{SourceMap, Span, Spanned};
 use crate::system::{Fact, Origin, Value};
-
-/// Options of `consul agent` without a value.
-#[rustfmt::skip]
-const FLAGS: [&str; 13] = [
-    "bootstrap", "dev", "disable-host-node-id", "disable-keyring-file", "enable-local-script-checks",
-    "enable-script-checks", "non-voting-server", "read-replica", "rejoin", "server", "syslog", "ui", "help",
-];
 
 /// Options that have another name than the key of the files.
 const OPTIONS: [(&str, &str); 4] =
     [("advertise_addr", "advertise"), ("bind_addr", "bind"), ("client_addr", "client"), ("node_name", "node")];
 
 /// The variable from which the official image writes a file of its own, `local.json`.
-const LOCAL: &str = "CONSUL_LOCAL_CONFIG";
+pub(super) const LOCAL: &str = "CONSUL_LOCAL_CONFIG";
 
 /// The configuration of an agent.
 pub(super) struct Agent<'f> {
-    files: Vec<Json<'f>>,
-    local: Option<Local>,
-    options: Vec<Argument<'f>>,
-    /// Whether there may be settings that hacc does not see.
+    /// Its files, in the order in which it reads them.
+    pub files: Vec<&'f json::Tree>,
+    pub local: Option<Local>,
+    pub command: Command,
+    /// Whether all of its settings were read.
+    pub is_closed: bool,
+    /// Whether variables of the image add settings that hacc does not see.
     open: bool,
-    /// Whether the image chooses the command: `agent -dev -client 0.0.0.0`.
-    as_image: bool,
 }
 
 /// The value of [`LOCAL`].
-struct Local {
-    tree: json::Tree,
-    span: Span,
-}
-
-/// An option of the command line.
-struct Argument<'f> {
-    name: &'f str,
-    value: Option<&'f str>,
-    /// Whether variables of Compose that are not known are part of it.
-    unresolved: bool,
-    span: Span,
+pub(super) struct Local {
+    pub tree: json::Tree,
+    pub span: Span,
 }
 
 impl<'f> Agent<'f> {
     /// The agent of a member; `None` if neither a file nor a command line configures it.
-    pub(super) fn of(folder: &'f Folder, member: &'f Member) -> Option<Self> {
-        let files = member.files.iter().map(|used| &folder.files[used.file]).filter(|file| file.kind == CONFIG);
-        let files = files.filter_map(|file| if let Tree::Json(tree) = &file.tree { Some(tree.root()) } else { None });
-        let files: Vec<Json<'f>> = files.collect();
-        let mut agent = Self { files, local: None, options: Vec::new(), open: false, as_image: false };
-        if let Some((project, service)) = member.service {
-            let service = &folder.projects[project].model.services[service];
-            agent.local = Local::of(service);
-            let chosen = |name: &str| {
-                matches!(name, "CONSUL_BIND_INTERFACE" | "CONSUL_CLIENT_INTERFACE")
-                    || (name == LOCAL && agent.local.is_none())
-            };
-            agent.open = service.environment.iter().any(|pair| chosen(pair.name.masked()));
-            agent.as_image = service.command.is_none();
-            let words = service.command.iter().flat_map(|command| &command.words);
-            let mut words = words.skip_while(|word| word.masked() != "agent");
-            if words.next().is_some() {
-                agent.options = arguments(words);
-            }
-        }
-        (!agent.files.is_empty() || agent.local.is_some() || !agent.options.is_empty()).then_some(agent)
+    pub(super) fn of(folder: &'f Folder, member: &'f Member, runtime: Option<&Runtime<'_>>) -> Option<Self> {
+        let service = member.service_in(folder);
+        let command = Command::of(folder, service, runtime);
+        let given: Vec<usize> =
+            member.files.iter().map(|used| used.file).filter(|file| folder.files[*file].kind == CONFIG).collect();
+        // If it reads none of its files, the other claims are those of the files as they were meant.
+        let read = command.files.as_ref().filter(|read| !read.is_empty() || given.is_empty());
+        let trees = read.unwrap_or(&given).iter().map(|file| &folder.files[*file].tree);
+        let files: Vec<_> =
+            trees.filter_map(|tree| if let Tree::Json(tree) = tree { Some(tree) } else { None }).collect();
+        let local = service.and_then(Local::of);
+        let has = |name: &str| {
+            service.is_some_and(|service| service.environment.iter().any(|pair| pair.name.masked() == name))
+        };
+        let is_unread = has(LOCAL) && local.is_none();
+        let is_closed = read.is_some() && !is_unread && files.iter().all(|tree| tree.is_complete());
+        let open = is_unread || has("CONSUL_CLIENT_INTERFACE") || has("CONSUL_BIND_INTERFACE") && !is_closed;
+        let is_configured = !files.is_empty() || local.is_some() || !command.options.is_empty() && !command.is_of_image;
+        is_configured.then_some(Self { files, local, command, is_closed, open })
     }
 
-    /// Whether it is a server of a cluster.
-    #[allow(clippy::redundant_closure_for_method_calls)] // the method is bound to one lifetime
+    /// Whether it is a server of a cluster. `-dev` of the image does not count: it is reported as the mistake.
     pub(super) fn is_server(&self) -> bool {
-        let set = |name: &str| self.option(name).is_some_and(|option| option.value != Some("false"));
-        let file = || self.value(&["server"], |value| value.as_bool()).is_some_and(|(server, _)| server == Some(true));
-        !set("dev") && (set("server") || file())
+        (self.command.is_of_image || self.switch("dev").is_none()) && self.switch("server").is_some()
+    }
+
+    /// Where a switch is turned on, if it is.
+    #[allow(clippy::redundant_closure_for_method_calls)] // the method is bound to one lifetime
+    pub(super) fn switch(&self, key: &str) -> Option<Span> {
+        match self.command.option(key) {
+            Some(option) => (!matches!(option.value.as_deref(), Some("false" | "0"))).then_some(option.span),
+            None => self.value(&[key], |value| value.as_bool()).and_then(|(is_on, at)| is_on?.then_some(at)),
+        }
+    }
+
+    /// `bootstrap_expect`, if it is known and above 0.
+    pub(super) fn expects(&self) -> Option<Spanned<i64>> {
+        let fact = self.number("bootstrap_expect")?;
+        fact.known().filter(|servers| **servers > 0).map(|servers| Spanned::new(*servers, fact.span()))
     }
 
     /// A text, under its key in the files.
@@ -99,7 +94,7 @@ impl<'f> Agent<'f> {
         {
             return Some((read(value), local.span));
         }
-        let inside = |file: &Json<'f>| keys.iter().try_fold(*file, |value, key| value.get(key));
+        let inside = |file: &&'f json::Tree| file.at(keys);
         self.files.iter().rev().find_map(inside).map(|value| (read(value), value.span()))
     }
 
@@ -128,18 +123,26 @@ impl<'f> Agent<'f> {
 
     /// Whether ports for clients have Consul's own address if none is written.
     pub(super) const fn knows_client(&self) -> bool {
-        !self.open && !self.as_image
+        !self.open && !self.command.is_of_image
     }
 
-    /// The addresses that it joins on its own network.
-    pub(super) fn joins(&self) -> Vec<Cow<'f, str>> {
-        let keys = ["retry_join", "start_join"];
-        let files = self.files.iter().flat_map(|file| keys.iter().flat_map(|key| file.each(key)));
-        let options = self.options.iter().filter(|option| matches!(option.name, "retry-join" | "join"));
-        let options = options.filter(|option| !option.unresolved).filter_map(|option| option.value);
-        let local = self.local.iter().flat_map(|local| keys.iter().flat_map(|key| local.tree.root().each(key)));
-        let local = local.filter_map(|value| Some(Cow::Owned(value.as_str()?.to_owned())));
-        files.filter_map(json::Value::as_str).chain(options).map(Cow::Borrowed).chain(local).collect()
+    /// The addresses that it joins on its own network; an unknown one is empty.
+    pub(super) fn joins(&self) -> Vec<Spanned<String>> {
+        [self.list("retry_join", "retry-join"), self.list("start_join", "join")].concat()
+    }
+
+    /// The values of a list, from all files and flags.
+    pub(super) fn list(&self, key: &str, flag: &str) -> Vec<Spanned<String>> {
+        let local = self.local.iter().map(|local| (&local.tree, Some(local.span)));
+        let written = self.files.iter().map(|tree| (*tree, None)).chain(local).flat_map(|(tree, at)| {
+            tree.root()
+                .each(key)
+                .filter_map(move |value| Some(Spanned::new(value.as_str()?.to_owned(), at.unwrap_or(value.span()))))
+        });
+        let options = self.command.options.iter().filter(|option| option.name == flag);
+        written
+            .chain(options.map(|option| Spanned::new(option.known().unwrap_or_default().to_owned(), option.span)))
+            .collect()
     }
 
     /// A setting that is not written: unknown if there may be other sources of settings.
@@ -148,8 +151,8 @@ impl<'f> Agent<'f> {
         if self.open { Fact { value: Value::unresolved(LOCAL), ..fact } } else { fact }
     }
 
-    fn option(&self, name: &str) -> Option<&Argument<'f>> {
-        self.options.iter().rfind(|option| option.name == name)
+    fn option(&self, name: &str) -> Option<&Argument> {
+        self.command.option(name).filter(|_| !self.command.is_of_image)
     }
 }
 
@@ -164,9 +167,9 @@ impl Local {
     }
 }
 
-impl Argument<'_> {
+impl Argument {
     fn fact<T>(&self, parse: impl FnOnce(&str) -> Option<T>) -> Fact<T> {
-        let text = self.value.unwrap_or_default();
+        let text = self.value.as_deref().unwrap_or_default();
         let value = match parse(text) {
             _ if self.unresolved => Value::unresolved(text),
             Some(value) => Value::Known(value),
@@ -186,32 +189,4 @@ fn name(key: &str) -> String {
 
 fn integer(value: Json<'_>) -> Value<i64> {
     value.as_integer().map_or_else(|| Value::invalid(value.text()), Value::Known)
-}
-
-/// The options among the words after `agent`, as Go reads them: `-name=value`, `-name value`, `--name`.
-fn arguments<'f>(mut words: impl Iterator<Item = &'f Text>) -> Vec<Argument<'f>> {
-    let mut found = Vec::new();
-    while let Some(word) = words.next() {
-        let text = word.masked();
-        let Some(option) = text.strip_prefix("--").or_else(|| text.strip_prefix('-')) else { break };
-        let argument = match option.split_once('=') {
-            Some((name, value)) => {
-                Argument { name, value: Some(value), unresolved: word.known().is_none(), span: word.span }
-            }
-            None if FLAGS.contains(&option) => {
-                Argument { name: option, value: None, unresolved: false, span: word.span }
-            }
-            None => {
-                let Some(value) = words.next() else { break };
-                Argument {
-                    name: option,
-                    value: Some(value.masked()),
-                    unresolved: value.known().is_none(),
-                    span: value.span,
-                }
-            }
-        };
-        found.push(argument);
-    }
-    found
 }

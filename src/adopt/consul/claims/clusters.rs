@@ -5,55 +5,92 @@ use std::borrow::Cow;
 use camino::Utf8Path;
 use rustc_hash::FxHashMap;
 
-use super::agent::Agent;
+use super::Node;
 use crate::adopt::claims::Builder;
 use crate::adopt::compose::Text;
-use crate::adopt::machines::{Member, base};
-use crate::system::{ConsulClaim, Fact, Id, Unit};
+use crate::adopt::machines::base;
+use crate::system::{Component, Fact, Id};
 
 /// Where an address or a name is valid: an address everywhere, a name in its project or folder.
 type ScopedName<'f> = (Option<usize>, &'f str, Cow<'f, str>);
 
 impl<'f> Builder<'f> {
-    /// Puts servers into one cluster that join each other, and clients into that of their servers.
-    pub(in crate::adopt::consul) fn consul_clusters(&mut self) {
-        let claims: FxHashMap<Id<Unit>, Id<ConsulClaim>> =
-            self.system.consuls.iter().map(|(id, claim)| (claim.unit, id)).collect();
-        let mut leader: Vec<usize> = (0..self.units.len()).collect();
+    /// Puts agents into one cluster that join each other, and returns these groups.
+    pub(super) fn consul_clusters<'n>(&mut self, nodes: &'n [Node<'f>]) -> Vec<Vec<&'n Node<'f>>> {
+        let mut leader: Vec<usize> = (0..nodes.len()).collect();
         let mut at: FxHashMap<ScopedName<'f>, usize> = FxHashMap::default();
-        for (n, (unit, member)) in self.units.iter().zip(&self.machines.members).enumerate() {
-            if !claims.contains_key(unit) {
-                continue;
-            }
-            for place in self.places(member) {
+        for (n, node) in nodes.iter().enumerate() {
+            for place in self.places(node) {
                 let first = *at.entry(place).or_insert(n);
                 let (a, b) = (find(&mut leader, first), find(&mut leader, n));
                 leader[a.max(b)] = a.min(b);
             }
         }
-        for (n, unit) in self.units.clone().into_iter().enumerate() {
-            if let Some(claim) = claims.get(&unit) {
-                let first = self.units[find(&mut leader, n)];
-                self.system.consuls[*claim].cluster = self.system.units[first].component;
-            }
+        let mut groups = vec![Vec::new(); nodes.len()];
+        for (n, node) in nodes.iter().enumerate() {
+            groups[find(&mut leader, n)].push(node);
         }
-        let members: FxHashMap<Id<Unit>, &Member> = self.units.iter().copied().zip(&self.machines.members).collect();
-        for mut client in std::mem::take(&mut self.system.consul_clients) {
-            let places = members.get(&client.unit).map(|member| self.places(member)).unwrap_or_default();
-            let Some(server) = places.iter().find_map(|place| at.get(place)) else { continue };
-            client.cluster = self.system.units[self.units[find(&mut leader, *server)]].component;
+        groups.retain(|group| !group.is_empty());
+        let (mut clusters, mut datacenters) = (FxHashMap::default(), FxHashMap::default());
+        for group in &groups {
+            let Some(server) = group.iter().find(|node| node.agent.is_server()) else { continue };
+            let mut cluster = self.system.units[server.unit].component;
+            // Servers with similar names are one cluster, unless they form a datacenter of their own.
+            let datacenter = server.agent.text("datacenter").and_then(|name| name.known().cloned());
+            let stands_alone = group.len() > 1
+                || server.agent.expects().is_none_or(|servers| servers.value == 1)
+                || !server.agent.list("retry_join_wan", "retry-join-wan").is_empty();
+            if *datacenters.entry(cluster).or_insert_with(|| datacenter.clone()) != datacenter && stands_alone {
+                cluster = self.split_component(cluster, group);
+            }
+            clusters.extend(group.iter().map(|node| (node.unit, (cluster, node.agent.is_closed))));
+        }
+        for cluster in datacenters.into_keys() {
+            let units = &self.system.units;
+            self.system.components[cluster].units.retain(|unit| units[*unit].component == cluster);
+        }
+        let servers: Vec<_> =
+            self.system.consuls.iter().filter_map(|(id, claim)| Some((id, clusters.get(&claim.unit)?.0))).collect();
+        for (claim, cluster) in servers {
+            self.system.consuls[claim].cluster = cluster;
+        }
+        self.system.consul_clients.retain_mut(|client| {
+            let Some((cluster, is_closed)) = clusters.get(&client.unit) else { return false };
+            client.cluster = *cluster;
             // A file with it may be missing.
-            if !client.datacenter.is_written() {
+            if !client.datacenter.is_written() && !is_closed {
                 client.datacenter = Fact::absent();
             }
-            self.system.consul_clients.push(client);
-        }
+            true
+        });
+        groups
     }
 
-    /// The addresses and names of a server, and those that it joins.
-    fn places(&self, member: &'f Member) -> Vec<ScopedName<'f>> {
-        let Some(agent) = Agent::of(self.folder, member) else { return Vec::new() };
-        let mut names: Vec<Cow<'f, str>> = agent.joins().into_iter().map(host).collect();
+    /// A new component for the agents of a group that are in this one.
+    fn split_component(&mut self, old: Id<Component>, group: &[&Node<'f>]) -> Id<Component> {
+        let system = &mut self.system;
+        let units: Vec<_> =
+            group.iter().map(|node| node.unit).filter(|unit| system.units[*unit].component == old).collect();
+        let (first, like) = (&system.units[units[0]], &system.components[old]);
+        let component = Component {
+            name: first.name.clone(),
+            span: first.span,
+            units: units.clone(),
+            networks: like.networks.clone(),
+            release: like.release.clone(),
+            ..*like
+        };
+        let new = system.components.push(component);
+        for unit in units {
+            system.units[unit].component = new;
+        }
+        new
+    }
+
+    /// The addresses and names of an agent, and those that it joins.
+    fn places(&self, Node { member, agent, unit, .. }: &Node<'f>) -> Vec<ScopedName<'f>> {
+        let mut names: Vec<Cow<'f, str>> =
+            agent.joins().iter().map(|join| host_and_port(&join.value).0.to_owned().into()).collect();
         let addresses = ["advertise_addr", "bind_addr"].into_iter().filter_map(|key| agent.text(key)?.known().cloned());
         names.extend(addresses.map(Cow::Owned));
         let project = member.service.map(|(project, _)| project);
@@ -81,22 +118,20 @@ impl<'f> Builder<'f> {
         });
         names
             .map(|name| {
-                let everywhere = name.parse::<std::net::IpAddr>().is_ok();
+                // Alternative projects use the same addresses on their own networks.
+                let everywhere = name.parse::<std::net::IpAddr>().is_ok()
+                    && (project.is_none() || self.container_at(*unit, &name).is_none());
                 if everywhere { (None, "", name) } else { (project, folder, name) }
             })
             .collect()
     }
 }
 
-/// An address without its port.
-fn host(address: Cow<'_, str>) -> Cow<'_, str> {
-    let length = match address.rsplit_once(':') {
-        Some((host, port)) if !host.contains(':') && port.bytes().all(|byte| byte.is_ascii_digit()) => host.len(),
-        _ => address.len(),
-    };
-    match address {
-        Cow::Borrowed(address) => Cow::Borrowed(&address[..length]),
-        Cow::Owned(address) => Cow::Owned(address[..length].to_owned()),
+/// The host of an address, and its port if it has one.
+pub(super) fn host_and_port(address: &str) -> (&str, Option<i64>) {
+    match address.rsplit_once(':') {
+        Some((host, port)) if !host.contains(':') => (host, port.parse().ok()),
+        _ => (address, None),
     }
 }
 

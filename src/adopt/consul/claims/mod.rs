@@ -2,17 +2,27 @@
 //!
 //! Defaults are those of Consul 1.21 (`agent/config/default.go`).
 
+mod addresses;
 mod agent;
 mod clusters;
+mod command;
+mod formation;
 mod keys;
+mod schema;
+mod start;
 
 use std::net::IpAddr;
+use std::rc::Rc;
 
+use rustc_hash::FxHashSet;
+
+use crate::adopt::claims::runtime::Runtime;
 use crate::adopt::claims::{Builder, ClaimPass};
 use crate::adopt::folder::Folder;
 use crate::adopt::machines::Member;
 use crate::source::{Span, Spanned};
-use crate::system::{ConsulClaim, Fact, Id, ListenClaim, Origin, Program, Transport, Unit, Value};
+use crate::system::line::consul::ConsulEffect;
+use crate::system::{ConsulClaim, Effect, Fact, Id, LineClaim, ListenClaim, Origin, Program, Transport, Unit, Value};
 use crate::values::{ANY_ADDRESS, LOOPBACK, listened};
 use agent::Agent;
 
@@ -27,23 +37,82 @@ const PORTS: [(&str, &str, &str, i64, &str, Transport); 6] = [
     ("serf-wan", "serf_wan", "serf-wan-port", 8302, "bind_addr", Transport::TcpAndUdp),
 ];
 
-pub(super) struct Pass;
+#[derive(Default)]
+pub(super) struct Pass<'f> {
+    nodes: Vec<Node<'f>>,
+    /// The places and messages of problems: several agents can have one file.
+    reported: FxHashSet<(Option<Span>, String)>,
+}
 
-impl<'f> ClaimPass<'f> for Pass {
+/// An agent, and where it runs.
+struct Node<'f> {
+    unit: Id<Unit>,
+    member: &'f Member,
+    runtime: Option<Rc<Runtime<'f>>>,
+    agent: Agent<'f>,
+}
+
+impl<'f> ClaimPass<'f> for Pass<'f> {
     fn member(&mut self, builder: &mut Builder<'f>, member: &'f Member, unit: Id<Unit>) {
-        builder.consul(member, unit);
+        if member.program != Program::Consul {
+            return;
+        }
+        let runtime = builder.runtime(member);
+        let Some(agent) = Agent::of(builder.folder, member, runtime.as_deref()) else {
+            if let Some((at, volume)) = runtime.as_deref().and_then(formation::default_command_with_volume) {
+                let effect = Effect::Consul(ConsulEffect::DevMode { by_default: true });
+                builder.system.lines.push(LineClaim { unit, effect, at, others: vec![volume] });
+            }
+            return;
+        };
+        builder.consul(&agent, unit);
+        let mut node = Node { unit, member, runtime, agent };
+        let release = &builder.system.components[builder.system.units[unit].component].release.version;
+        let mut problems = schema::problems(&node, release.known().copied());
+        if problems.is_empty() {
+            problems = start::problems(builder.folder, &node);
+        }
+        // A refused setting may be the one that seems to be missing.
+        node.agent.is_closed &= problems.is_empty();
+        problems
+            .retain(|one| self.reported.insert((one.text.labels.first().map(|at| at.span), one.text.message.clone())));
+        builder.system.problems.extend(problems);
+        self.nodes.push(node);
     }
 
     fn finish(&mut self, builder: &mut Builder<'f>) {
-        builder.consul_clusters();
+        if !self.nodes.is_empty() {
+            let groups = builder.consul_clusters(&self.nodes);
+            builder.consul_addresses(&self.nodes);
+            builder.consul_formation(&groups);
+        }
         builder.keys();
     }
 }
 
-impl<'f> Builder<'f> {
+impl Builder<'_> {
+    fn consul_effect(
+        &mut self,
+        node: &Node<'_>,
+        effect: ConsulEffect,
+        at: Span,
+        others: impl IntoIterator<Item = Span>,
+    ) {
+        let others = others.into_iter().collect();
+        self.system.lines.push(LineClaim { unit: node.unit, effect: Effect::Consul(effect), at, others });
+    }
+
     /// What a Consul server or agent claims.
-    fn consul(&mut self, member: &'f Member, unit: Id<Unit>) {
-        let Some(agent) = Agent::of(self.folder, member).filter(|_| member.program == Program::Consul) else { return };
+    fn consul(&mut self, agent: &Agent<'_>, unit: Id<Unit>) {
+        // `-dev` and `https` open ports that have no claim, and servers from 1.14 on can open 8503.
+        let has_more = agent.switch("dev").is_some()
+            || [("https", "https-port"), ("grpc_tls", "grpc-tls-port")]
+                .iter()
+                .any(|(key, flag)| agent.port(key, flag).is_some())
+            || ["connect", "tls"].into_iter().any(|key| agent.text(key).is_some());
+        if agent.is_closed && !has_more {
+            self.all_ports_known.insert(unit);
+        }
         let server = agent.is_server();
         for (name, key, option, default, address, transport) in PORTS {
             if !server && matches!(name, "server" | "serf-wan") {
@@ -58,7 +127,7 @@ impl<'f> Builder<'f> {
                 unit,
                 name: name.to_owned(),
                 port,
-                bind: bind(&agent, key, address),
+                bind: bind(agent, key, address),
                 transport,
                 protocol: None,
                 tls: false,
@@ -98,7 +167,7 @@ impl<'f> Builder<'f> {
 
 /// Whether the files show that a member is a server of Consul.
 pub(super) fn is_server(folder: &Folder, member: &Member) -> bool {
-    Agent::of(folder, member).is_some_and(|agent| agent.is_server())
+    Agent::of(folder, member, None).is_some_and(|agent| agent.is_server())
 }
 
 /// The address on which a port listens; `None` if only the running program knows it. A default has no place.

@@ -1,6 +1,5 @@
 //! Who built the nginx of a container.
 
-use super::config::Config;
 use crate::adopt::claims::Builder;
 use crate::adopt::compose::Text;
 use crate::adopt::dockerfile::{self, Instruction};
@@ -66,45 +65,7 @@ impl Builder<'_> {
         let package = lines.iter().flat_map(|line| line.packages()).find(|package| package.name == "nginx")?;
         Some(Build { by: Spanned::new(by, package.span), adds_users, is_changed: true })
     }
-
-    /// Included files that are neither in the official image nor mounted.
-    pub(super) fn nginx_missing(&self, member: &Member, build: &Build, config: &Config<'_>) -> Vec<Spanned<String>> {
-        let Some((project, service)) = member.service.filter(|_| !build.is_changed) else { return Vec::new() };
-        let service = &self.folder.projects[project].model.services[service];
-        // `docker-compose.prod.yml` may add mounts to the service of another file. Files of one folder are neighbours.
-        let near = self.folder.projects.iter().enumerate().skip(project.saturating_sub(NEAR)).take(2 * NEAR + 1);
-        let mut others =
-            near.filter(|(n, other)| *n != project && other.folder == self.folder.projects[project].folder);
-        if others.any(|(_, other)| other.model.service(service.name.written()).is_some()) {
-            return Vec::new();
-        }
-        let given = service.volumes.iter().map(|mount| mount.target.masked());
-        let given: Vec<&str> = given.chain(service.tmpfs.iter().map(Text::masked)).collect();
-        // Scripts and templates of the image write files when it starts, and so can a command.
-        let made = given.iter().any(|path| path.starts_with("/docker-entrypoint.d") || path.contains("/templates"));
-        let own = service.command.is_some() || service.entrypoint.is_some();
-        if made || own || !service.configs.is_empty() || !service.secrets.is_empty() {
-            return Vec::new();
-        }
-        let missing = config.includes().filter(|(path, _)| {
-            let in_image = path
-                .strip_prefix("/etc/nginx")
-                .is_ok_and(|rest| FILES.contains(&rest.as_str()) || rest.starts_with("modules"));
-            path.starts_with("/etc/nginx") && !in_image && !given.iter().any(|given| path.starts_with(given))
-        });
-        missing.map(|(path, span)| Spanned::new(path.into_string(), span)).collect()
-    }
 }
-
-/// How many projects before and after one may belong to it.
-const NEAR: usize = 8;
-
-/// What the official images have in `/etc/nginx`, also older ones.
-#[rustfmt::skip]
-const FILES: [&str; 10] = [
-    "conf.d/default.conf", "fastcgi.conf", "fastcgi_params", "koi-utf", "koi-win", "mime.types", "nginx.conf",
-    "scgi_params", "uwsgi_params", "win-utf",
-];
 
 /// The build of an official image with this name.
 fn official(image: &str) -> Option<NginxBuild> {

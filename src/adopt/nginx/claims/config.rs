@@ -8,12 +8,16 @@ use rustc_hash::FxHashMap;
 
 use crate::adopt::folder::Folder;
 use crate::adopt::machines::Member;
-use crate::adopt::names::glob_matcher;
+use crate::adopt::names::{clean, glob_matcher};
 use crate::adopt::nginx::{Directive, File};
 use crate::source::Span;
 
 /// Where packages and the official image have the configuration.
 const USUAL: &str = "/etc/nginx";
+
+/// Files that come with nginx. They define no name, and set no header of a proxy.
+pub(super) const PACKAGED: &str =
+    "fastcgi.conf fastcgi_params koi-utf koi-win mime.types scgi_params uwsgi_params win-utf";
 
 /// How many files include each other at most.
 const DEEPEST: usize = 8;
@@ -31,6 +35,10 @@ pub(in crate::adopt::nginx) struct Config<'f> {
     circles: RefCell<BTreeSet<Span>>,
     /// How many more directives `include` may add: files that include a long one again and again would never end.
     left: Cell<usize>,
+    /// Whether an `include` was not followed.
+    is_cut: Cell<bool>,
+    /// Whether the command of nginx names the main file.
+    is_entry: bool,
 }
 
 struct Part<'f> {
@@ -42,22 +50,39 @@ struct Part<'f> {
 impl<'f> Config<'f> {
     /// The configuration of a member; empty if it has none.
     pub(in crate::adopt::nginx) fn of(folder: &'f Folder, member: &'f Member) -> Self {
+        Self::starting_at(folder, member, None, true)
+    }
+
+    /// The same with the main file at `entry`. `may_guess`: if there is none, the content of the files decides.
+    pub(super) fn starting_at(
+        folder: &'f Folder,
+        member: &'f Member,
+        entry: Option<&Utf8Path>,
+        may_guess: bool,
+    ) -> Self {
         let used = member.files.iter().filter_map(|used| {
             let file = &folder.files[used.file];
             Some((file.tree.get::<File>()?, file.path.as_path(), used.at.as_deref()))
         });
-        let used: Vec<_> = used.collect();
-        let main = used.iter().position(|(tree, ..)| is_main(tree));
+        let used: Vec<_> = used.map(|(tree, path, at)| (tree, path, at.map(|at| with_name(at, path)))).collect();
+        let named = used.iter().position(|(.., at)| at.is_some() && at.as_deref() == entry);
+        let first = |test: fn(&File) -> bool| used.iter().position(|(tree, ..)| may_guess && test(tree));
+        let main =
+            named.or_else(|| first(|file| file.directives().any(|line| line.is("events")))).or_else(|| first(is_main));
         let (above, home) = match main.and_then(|main| used.get(main)) {
-            Some((_, path, at)) => (path.parent(), at.and_then(Utf8Path::parent).unwrap_or(Utf8Path::new(USUAL))),
+            Some((_, path, at)) => {
+                (path.parent(), at.as_deref().and_then(Utf8Path::parent).unwrap_or(Utf8Path::new(USUAL)))
+            }
             None => (None, Utf8Path::new(USUAL)),
         };
-        let parts = used.iter().map(|(file, path, at)| Part { file, at: seen_at(path, *at, above, home) });
+        let parts = used.iter().map(|(file, path, at)| Part { file, at: seen_at(path, at.as_deref(), above, home) });
         let mut config = Self {
             files: parts.collect(),
             folders: FxHashMap::default(),
             home: home.to_owned(),
             main: None,
+            is_cut: Cell::new(false),
+            is_entry: named.is_some(),
             circles: RefCell::default(),
             left: Cell::new(10_000 + 4 * used.iter().map(|(file, ..)| file.all().len()).sum::<usize>()),
         };
@@ -98,11 +123,42 @@ impl<'f> Config<'f> {
         self.files.iter().flat_map(|part| part.file.named("upstream"))
     }
 
-    /// Every `include` of a single file, with its path for nginx.
-    pub(super) fn includes(&self) -> impl Iterator<Item = (Utf8PathBuf, Span)> {
-        let lines = self.files.iter().flat_map(|part| part.file.named("include")).filter_map(|line| line.arg(0));
-        let single = lines.filter(|word| !word.is_dynamic() && !word.value().contains(['*', '?', '[', '{']));
-        single.map(|word| (self.home.join(&*word.value()), word.span()))
+    pub(super) const fn is_entry(&self) -> bool {
+        self.is_entry
+    }
+
+    pub(super) fn is_cut(&self) -> bool {
+        self.is_cut.get()
+    }
+
+    /// The directives of all files and levels.
+    pub(super) fn directives(&self) -> impl Iterator<Item = Directive<'f>> {
+        self.files.iter().flat_map(|part| part.file.all())
+    }
+
+    /// The absolute form of a path in a directive.
+    pub(super) fn path(&self, written: &str) -> Utf8PathBuf {
+        clean(&self.home.join(written))
+    }
+
+    /// The path of a file for nginx.
+    pub(super) fn path_of(&self, file: &File) -> Option<&Utf8Path> {
+        let found = self.files.binary_search_by_key(&file.span(), |part| part.file.span()).ok()?;
+        Some(&self.files[found].at)
+    }
+
+    /// What an `include` with this path adds.
+    pub(super) fn include(&self, path: &str) -> Vec<Directive<'f>> {
+        self.matching(path).into_iter().flat_map(|n| self.expanded(self.files[n].file.directives(), n)).collect()
+    }
+
+    /// The top level of the files that no other one includes.
+    pub(super) fn outermost(&self) -> Vec<Directive<'f>> {
+        let paths = self.directives().filter(|line| line.is("include")).filter_map(|line| Some(line.arg(0)?.content()));
+        let included: BTreeSet<usize> =
+            paths.collect::<BTreeSet<_>>().into_iter().flat_map(|path| self.matching(path)).collect();
+        let outer = self.files.iter().enumerate().filter(|(n, _)| !included.contains(n));
+        outer.flat_map(|(n, part)| self.expanded(part.file.directives(), n)).collect()
     }
 
     /// The files that `include` finds under a path, which may be a pattern.
@@ -127,7 +183,7 @@ impl<'f> Config<'f> {
             let Some(path) = directive.arg(0).filter(|_| directive.is("include")) else { continue };
             for n in self.matching(&path.value()) {
                 let own = self.files[n].file.all().len() + 1;
-                let Some(left) = self.left.get().checked_sub(own) else { return };
+                let Some(left) = self.left.get().checked_sub(own) else { return self.is_cut.set(true) };
                 if open.contains(&n) {
                     self.circles.borrow_mut().insert(path.span());
                 } else if open.len() < DEEPEST {
@@ -135,13 +191,15 @@ impl<'f> Config<'f> {
                     open.push(n);
                     self.expand(self.files[n].file.directives(), open, out);
                     open.pop();
+                } else {
+                    self.is_cut.set(true);
                 }
             }
         }
     }
 
     fn matching(&self, path: &str) -> Vec<usize> {
-        let path = self.home.join(path);
+        let path = self.path(path);
         let (Some(folder), Some(name)) = (path.parent(), path.file_name()) else { return Vec::new() };
         let Some(files) = self.folders.get(folder) else { return Vec::new() };
         let matches = glob_matcher(name);
@@ -166,6 +224,11 @@ fn seen_at(path: &Utf8Path, at: Option<&Utf8Path>, above: Option<&Utf8Path>, hom
     }
     let tree = path.as_str().find("etc/nginx/").map(|from| format!("/{}", &path.as_str()[from..]));
     tree.map_or_else(|| path.to_owned(), Utf8PathBuf::from)
+}
+
+/// `COPY nginx.conf /etc/nginx` puts the file into that folder.
+fn with_name(at: &Utf8Path, source: &Utf8Path) -> Utf8PathBuf {
+    if at == USUAL || at.ends_with("conf.d") { at.join(source.file_name().unwrap_or_default()) } else { at.to_owned() }
 }
 
 /// Whether nginx can start with this file.

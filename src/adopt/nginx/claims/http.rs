@@ -18,7 +18,7 @@ use crate::values::Mode;
 const INNER: [&str; 3] = ["if", "limit_except", "location"];
 
 /// Directives that forward requests.
-const PASSES: [&str; 5] = ["fastcgi_pass", "grpc_pass", "proxy_pass", "scgi_pass", "uwsgi_pass"];
+pub(super) const PASSES: [&str; 5] = ["fastcgi_pass", "grpc_pass", "proxy_pass", "scgi_pass", "uwsgi_pass"];
 
 impl<'f> Builder<'f> {
     /// The web services of an `http` block with these directives.

@@ -86,6 +86,13 @@ impl Builder<'_> {
         ports
     }
 
+    /// Port 80 of the `default.conf` of the official image.
+    pub(super) fn nginx_default_port(&mut self, unit: Id<Unit>) {
+        if !self.system.units[unit].listens.iter().any(|id| self.system.listens[*id].port.known() == Some(&80)) {
+            self.nginx_port(unit, Fact::usual(80), None, false, Shared::Http, &mut Ports::default());
+        }
+    }
+
     fn nginx_port(
         &mut self,
         unit: Id<Unit>,
