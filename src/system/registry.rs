@@ -18,6 +18,8 @@ pub struct ConsulClaim {
     pub bootstrap_expect: Fact<i64>,
     /// `encrypt`, the gossip key; absent: gossip is not encrypted.
     pub gossip: Fact<String>,
+    /// Whether all of its settings are known, so that an absent one is not set.
+    pub is_closed: bool,
 }
 
 /// An instance registers itself below a key of a key-value store.

@@ -66,6 +66,8 @@ fn claims(mut builder: Builder<'_>) -> System {
     builder.units(&passes);
     builder.networks();
     builder.addresses();
+    // The passes need the names of containers. Ports are added when they are known.
+    builder.names = Names::of(&builder);
     for (member, unit) in machines.members.iter().zip(builder.units.clone()) {
         for pass in &mut passes {
             pass.member(&mut builder, member, unit);

@@ -47,6 +47,8 @@ pub enum NginxEffect {
     DefaultConnectTimeout,
     /// A stream closes connections to a database after so many idle milliseconds; `None`: after the default time.
     DatabaseIdleTimeout(Option<u64>),
+    /// nginx needs the name of a container at its start, and Compose neither delays nor restarts it.
+    StartsEarly,
     /// A setting of upsync.
     Upsync(UpsyncFlaw),
 }
@@ -86,6 +88,8 @@ pub enum UpsyncFlaw {
     NoMethod,
     /// The upstream does not include its dump file.
     DumpNotIncluded,
+    /// It includes another file instead.
+    OtherFileIncluded,
     /// The dump file is on no volume.
     DumpNotKept,
 }

@@ -20,6 +20,7 @@ impl Builder<'_> {
                 };
                 let datacenter = own.datacenter.as_ref().or(all.datacenter.as_ref());
                 self.system.consuls.push(ConsulClaim {
+                    is_closed: true,
                     unit,
                     cluster,
                     node: Fact::chosen(node.name.value.clone(), at),

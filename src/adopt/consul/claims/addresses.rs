@@ -102,7 +102,9 @@ impl<'f> Builder<'f> {
     fn connections(&self) -> FxHashMap<(Id<Unit>, i64), Span> {
         let mut all = FxHashMap::default();
         let mut add = |from, host: &str, port: Option<i64>, at| {
-            if let Some(key) = port.and_then(|port| Some((self.container_at(from, host)?, port))) {
+            if let Some(key) =
+                port.and_then(|port| Some((self.container_at(from, host).filter(|to| *to != from)?, port)))
+            {
                 all.entry(key).or_insert(at);
             }
         };

@@ -123,7 +123,7 @@ impl<'f> Agent<'f> {
 
     /// Whether ports for clients have Consul's own address if none is written.
     pub(super) const fn knows_client(&self) -> bool {
-        !self.open && !self.command.is_of_image
+        !self.open && !self.command.is_of_image && self.is_closed
     }
 
     /// The addresses that it joins on its own network; an unknown one is empty.

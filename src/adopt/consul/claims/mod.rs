@@ -143,6 +143,8 @@ impl Builder<'_> {
             None => agent.absent(),
         };
         let claim = ConsulClaim {
+            // With `auto_config`, the servers supply the key.
+            is_closed: agent.is_closed && agent.text("auto_config").is_none(),
             unit,
             // Servers that join each other are put together when all are known.
             cluster: self.system.units[unit].component,

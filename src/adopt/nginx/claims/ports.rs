@@ -46,6 +46,8 @@ impl Builder<'_> {
         known: &mut Ports,
     ) -> Vec<Port> {
         let mut ports = Vec::new();
+        // Before 1.25.1, this counts for all ports of the server.
+        let ssl_on = super::last(children, "ssl").and_then(|line| line.flag("on"));
         let mut lines = children.iter().filter(|directive| directive.is("listen")).peekable();
         if lines.peek().is_none() && shared == Shared::Http {
             let at = server.words().next().map_or(server.span(), Word::span);
@@ -74,7 +76,7 @@ impl Builder<'_> {
                 None => Fact { value: Value::Known(80), origin: Origin::Inferred { from: word.span(), certain: true } },
             };
             let bind = address.host.and_then(|host| Some(Spanned::new(listened(host.value.parse().ok()?), host.span)));
-            let tls = line.flag("ssl").map(Word::span);
+            let tls = line.flag("ssl").or(ssl_on).map(Word::span);
             ports.push(Port {
                 listen: self.nginx_port(unit, port, bind, tls.is_some(), shared, known),
                 tls,
@@ -105,9 +107,12 @@ impl Builder<'_> {
         let number = port.known().copied();
         if let Some(id) = number.and_then(|number| known.0.get(&(shared, number))).copied() {
             let claim = &mut self.system.listens[id];
+
+            let is_same_socket = claim.bind.map(|ip| ip.value) == bind.map(|ip| ip.value);
             // Different addresses, or all of them.
             claim.bind = claim.bind.filter(|known| bind.is_some_and(|bind| bind.value == known.value));
-            claim.tls &= tls;
+            // One `ssl` counts for all servers of a socket.
+            claim.tls = if is_same_socket { claim.tls || tls } else { claim.tls && tls };
             return id;
         }
         let claim = ListenClaim {

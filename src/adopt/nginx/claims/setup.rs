@@ -146,6 +146,25 @@ impl<'f> Setup<'f> {
         })
     }
 
+    /// Whether a mount or a command of the container can provide a path.
+    pub fn may_provide(&self, path: &Utf8Path) -> bool {
+        self.runtime.as_ref().is_some_and(|runtime| {
+            let creates = runtime.calls().iter().chain(runtime.build_calls()).any(|call| call.program == "mkdir");
+            !self.is_literal || creates || runtime.is_mounted(path) || runtime.has_files_in(path.as_str())
+        })
+    }
+
+    /// The place of its service, if Compose neither delays nor restarts it.
+    pub fn starts_once_and_early(&self) -> Option<Span> {
+        let runtime = self
+            .runtime
+            .as_ref()
+            .filter(|runtime| self.is_official && !runtime.calls().iter().any(Call::is_utility))?;
+        let service = runtime.service;
+        let is_early = service.depends_on.is_empty() && service.volumes_from.is_empty() && service.links.is_empty();
+        (is_early && service.restart.is_none() && service.deploy.is_none()).then_some(service.name.span)
+    }
+
     pub fn is_on_no_volume(&self, path: &str) -> bool {
         path.starts_with('/')
             && self.runtime.as_ref().is_some_and(|runtime| runtime.is_closed && !runtime.is_mounted(path.into()))
@@ -159,6 +178,12 @@ impl<'f> Setup<'f> {
     /// Whether a container on its networks has this name.
     pub fn is_service(&self, host: &str) -> bool {
         self.builder.container_at(self.unit, host).is_some()
+    }
+
+    /// Whether a name is one letter away from that of one of the first services of its project.
+    pub fn resembles_service(&self, host: &str) -> bool {
+        let mut services = self.runtime.iter().flat_map(|runtime| &runtime.project.model.services).take(64);
+        services.any(|service| crate::suggest::is_one_step(host, service.name.written()))
     }
 
     /// Whether the names of the project decide if this host exists.

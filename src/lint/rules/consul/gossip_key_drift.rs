@@ -5,7 +5,7 @@ use crate::lint::secrets::{Identity, certainly_differ};
 use crate::lint::servers::agents;
 use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
 use crate::source::Span;
-use crate::system::{ConsulClaim, Form, Value};
+use crate::system::{ConsulClaim, Value};
 
 /// Consul servers of one cluster have to share one gossip key, or have none.
 pub const RULE: Rule = Rule {
@@ -23,7 +23,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         for claim in &cluster.servers {
             let identity = match &claim.gossip.value {
                 // A key is often in a file of its own, which may be missing here.
-                Value::Absent if system.form == Form::Files => continue,
+                Value::Absent if !claim.is_closed => continue,
                 Value::Absent => None,
                 _ => match Identity::of(context, &claim.gossip, None) {
                     Some(identity) => Some(identity),

@@ -10,6 +10,7 @@ mod include_missing;
 mod keepalive_unused;
 mod module_not_loaded;
 mod name_resolved_once;
+mod nginx_starts_too_early;
 mod pass_protocol_mismatch;
 mod poll_interval_too_short;
 mod poll_timeout_too_short;
@@ -36,6 +37,7 @@ pub(super) const RULES: &[super::Rule] = &[
     keepalive_unused::RULE,
     module_not_loaded::RULE,
     name_resolved_once::RULE,
+    nginx_starts_too_early::RULE,
     pass_protocol_mismatch::RULE,
     poll_interval_too_short::RULE,
     poll_timeout_too_short::RULE,

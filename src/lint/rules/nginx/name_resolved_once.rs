@@ -6,7 +6,7 @@ use crate::lint::members::{few, names};
 use crate::lint::proxies::program;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
-use crate::system::{Id, LookupClaim, Named, Program, Unit};
+use crate::system::{Id, LookupClaim, Named, Program, ServiceClaim, Unit};
 
 /// nginx looks up the host names of servers when it starts, and then keeps their addresses, unless the name is in a variable or has
 /// `resolve` (<https://nginx.org/en/docs/http/ngx_http_upstream_module.html#resolve>). Docker can give a container another address when it
@@ -18,10 +18,13 @@ pub const RULE: Rule = Rule {
     check: Check::Files(check),
 };
 
+const FOR_HAPROXY: &str =
+    "add `resolvers docker` with `nameserver dns 127.0.0.11:53`, and write `default-server resolvers docker`";
+
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let mut kept: BTreeMap<Id<Unit>, Vec<(&LookupClaim, Span)>> = BTreeMap::new();
-    for claim in system.lookups.values().filter(|claim| !claim.again && program(system, claim.unit) == Program::Nginx) {
+    for claim in system.lookups.values().filter(|claim| !claim.again) {
         if let Named::Container { service, fixed: false } = claim.found {
             kept.entry(claim.unit).or_default().push((claim, service));
         }
@@ -29,26 +32,37 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     // A server can be called by the name of its container, and `depends_on` needs that of the service.
     let services: FxHashMap<Span, &str> =
         system.services.values().map(|claim| (claim.span, claim.name.as_str())).collect();
+    // An update of a pinned image recreates only that container. Other projects are mostly for development, and start as a whole.
+    let is_pinned = |claim: &&ServiceClaim| {
+        let image = system.components[system.units[claim.unit].component].release.image.known();
+        !claim.is_built
+            && image
+                .and_then(|image| image.rsplit_once(':'))
+                .is_some_and(|(_, tag)| tag.trim_start_matches('v').starts_with(|c: char| c.is_ascii_digit()))
+    };
+    let pinned: BTreeSet<Span> = system.services.values().filter(is_pinned).map(|claim| claim.span).collect();
     for (unit, mut claims) in kept {
+        let is_nginx = program(system, unit) == Program::Nginx;
+        let is_likely = is_nginx && claims.iter().any(|(_, service)| pinned.contains(service));
+        let label = format!("{} looks it up only when it starts", if is_nginx { "nginx" } else { "HAProxy" });
         // One place for each container.
         let mut seen = BTreeSet::new();
         claims.retain(|(_, service)| seen.insert(*service));
         let who: Vec<&str> = claims.iter().map(|(claim, _)| claim.name.value.as_str()).collect();
         let names = names(&who);
-        let looked_up =
-            claims.iter().map(|(claim, _)| (claim.name.span, "nginx looks it up only when it starts".to_owned()));
+        let looked_up = claims.iter().map(|(claim, _)| (claim.name.span, label.clone()));
         let found = claims.iter().map(|(_, service)| (*service, "has no fixed address".to_owned()));
         let needed: Vec<&str> = claims.iter().filter_map(|(_, span)| services.get(span).copied()).collect();
         let several = if claims.len() == 1 { "the address" } else { "the addresses" };
         sink.finding(format!("`{}` keeps {several} that {names} had at its start", system.units[unit].name.value))
-            .confidence(Confidence::Likely)
+            .confidence(if is_likely { Confidence::Likely } else { Confidence::Possible })
             .labels(few(looked_up))
             .labels(few(found))
             .note(
                 "after an update, requests can fail (502) or reach another container: Docker gives a new container any \
                  free address",
             )
-            .help_in_files(help(&needed))
+            .help_in_files(if is_nginx { help(&needed) } else { FOR_HAPROXY.to_owned() })
             .emit();
     }
 }

@@ -37,12 +37,12 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 "after a change of the servers, nginx balances in another way",
                 "add `upsync_lb least_conn;` or `upsync_lb hash_ketama;`",
             ),
-            UpsyncFlaw::DumpNotIncluded => {
+            UpsyncFlaw::DumpNotIncluded | UpsyncFlaw::OtherFileIncluded => {
                 ("the upstream does not include its dump file", stale, "write `include` with the same path")
             }
             UpsyncFlaw::DumpNotKept => ("the dump file is on no volume", stale, "mount a volume at its folder"),
         };
-        let may_be_meant = matches!(flaw, UpsyncFlaw::NoSlash | UpsyncFlaw::StrongDependency | UpsyncFlaw::DumpNotKept);
+        let may_be_meant = !matches!(flaw, UpsyncFlaw::NoPort | UpsyncFlaw::NoMethod | UpsyncFlaw::OtherFileIncluded);
         sink.finding(message)
             .confidence(if may_be_meant { Confidence::Possible } else { Confidence::Likely })
             .labels(lines.labels("set here", ""))

@@ -8,13 +8,18 @@ use crate::suggest::closest_within;
 /// The name of a type, its description, and its test.
 type Type = (&'static str, &'static str, fn(&str) -> bool);
 
-const TYPES: [Type; 14] = [
+const TYPES: [Type; 16] = [
+    ("<levels>", "up to three times 1 or 2, such as `1:2`", |text| {
+        text.splitn(3, ':').all(|level| matches!(level, "1" | "2"))
+    }),
+    ("<expiry>", "a time such as `7d`", |text| {
+        text.contains('$') || time(text.trim_start_matches(['@', '+', '-'])).is_some()
+    }),
     ("<number>", "a whole number", is_number),
     ("<positive>", "a number above 0", is_positive),
     ("<size>", "a size such as `16k` or `10m`", |text| size(text).is_some()),
-    // nginx takes a unit without a number as 0.
-    ("<time>", "a time such as `30s` or `5m`", |text| time(&format!("0{text}")).is_some()),
-    ("<seconds>", "whole seconds such as `10s`", |text| time(&format!("0{text}")).is_some() && !text.contains("ms")),
+    ("<time>", "a time such as `30s` or `5m`", |text| time(text).is_some()),
+    ("<seconds>", "whole seconds such as `10s`", |text| time(text).is_some() && !text.contains("ms")),
     ("<status>", "a status code", |text| is_number(text) && text.len() <= 3),
     ("<variable>", "a variable, with `$`", |text| text.starts_with('$')),
     ("<zone>", "a name and a size, such as `one:10m`", |text| {

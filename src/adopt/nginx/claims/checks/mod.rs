@@ -10,6 +10,7 @@ mod structure;
 mod syntax;
 mod targets;
 mod upsync;
+mod usual;
 
 use rustc_hash::FxHashSet;
 
@@ -72,6 +73,9 @@ pub(super) fn check(unit: Id<Unit>, config: &Config<'_>, setup: &Setup<'_>) -> F
     };
     checks.syntax(&mut found);
     checks.upsync(&mut found);
+    if found.missing.is_empty() {
+        checks.misspelt_defaults(&mut found);
+    }
     // A refused line or a missing file may be the one that defines what others need.
     let is_whole = found.problems.is_empty() && found.missing.is_empty();
     let checks = Checks { is_closed: is_closed && is_whole, ..checks };
@@ -82,6 +86,7 @@ pub(super) fn check(unit: Id<Unit>, config: &Config<'_>, setup: &Setup<'_>) -> F
         checks.defaults(&targets, &mut found);
         checks.protocols(&targets, &mut found);
         checks.substitution(&mut found);
+        checks.start_order(&targets, &mut found);
         checks.default_site(&mut found);
         checks.unread_sites(&mut found);
     }

@@ -28,6 +28,12 @@ static OPEN_VARIABLE: NameKind = kind(
     "nginx does not start, unless a module or a file that hacc has not read defines it",
     "define it with `map` or `set`",
 );
+static OPEN_NAME: NameKind = kind(
+    "zone or log format",
+    false,
+    "nginx does not start, unless a file that hacc has not read defines it",
+    "define it",
+);
 static LOCATION: NameKind = NameKind {
     scope: "this server",
     ..kind("location", true, "nginx answers 500 to the requests that go there", "add this named location")
@@ -40,6 +46,10 @@ const WITH_VARIABLES: &str = "access_log add_header alias error_page fastcgi_par
 
 impl<'f> Checks<'_, 'f> {
     pub(super) fn references(&self, found: &mut Found) {
+        // The files of a machine are probably complete if they have the main file and sites.
+        let is_of_machine = !self.setup.is_container()
+            && !self.outline.blocks[0].is_loose()
+            && self.outline.named("server").next().is_some();
         let mut scopes = BTreeMap::new();
         let mut firsts = FxHashMap::default();
         for (block, line) in self.outline.lines() {
@@ -48,7 +58,7 @@ impl<'f> Checks<'_, 'f> {
             let (owner, is_closed) = if kind.noun == LOCATION.noun {
                 (server.and_then(|server| Some(server.head?.span())), server.is_some_and(|server| server.is_closed))
             } else {
-                (None, self.is_closed)
+                (None, self.is_closed || is_of_machine)
             };
             let key = (kind.noun, block.is_stream(), owner);
             let (scope, is_known) = scopes.entry(key).or_insert_with(|| (self.built_in(kind), is_closed));
@@ -71,7 +81,7 @@ impl<'f> Checks<'_, 'f> {
     fn built_in(&self, kind: &'static NameKind) -> ScopeClaim {
         let formats = ["combined"].into_iter().chain(self.outline.blocks[0].is_of_image().then_some("main"));
         ScopeClaim {
-            kind,
+            kind: if self.is_closed || kind.noun == LOCATION.noun { kind } else { &OPEN_NAME },
             defined: formats.filter(|_| kind.noun == FORMAT.noun).map(nowhere).collect(),
             used: Vec::new(),
         }

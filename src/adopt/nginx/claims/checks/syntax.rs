@@ -67,9 +67,14 @@ impl<'f> Checks<'_, 'f> {
                 .label(place(line), "unknown")
                 .help(format!("did you mean `{meant}`?"));
             found.refuse_if(self.is_stock || is_one_step(name, meant), problem);
-        } else if name.starts_with("//") || next.is_some() && !name.contains(char::is_alphabetic) {
+        } else if name.starts_with("//")
+            || self.is_stock
+                && self.setup.is_literal
+                && name.contains(|c: char| c.is_uppercase() || "/:.-=".contains(c))
+            || next.is_some() && !name.contains(char::is_alphabetic)
+        {
             let problem = error("this line does not begin with a directive").label(place(line), "unknown");
-            found.refuse(problem.help("remove this word; a comment begins with `#`"));
+            found.refuse(problem.help("correct or remove this word; a comment begins with `#`"));
         }
     }
 

@@ -126,6 +126,22 @@ impl<'f> Checks<'_, 'f> {
         found.scopes.extend([certain, likely]);
     }
 
+    /// Docker knows the name of a container only while it runs.
+    pub(super) fn start_order(&self, targets: &[Target<'_, 'f>], found: &mut Found) {
+        let Some(service) = self.setup.starts_once_and_early() else { return };
+        let servers = self.outline.named("upstream").flat_map(|(block, _)| block.all("server"));
+        let servers =
+            servers.filter(|line| line.flag("resolve").is_none()).filter_map(|line| line.arg(0)?.address().host);
+        let direct =
+            targets.iter().filter(|to| to.upstream.is_none() && !to.word.is_dynamic()).filter_map(|to| to.name);
+        for host in servers
+            .chain(direct)
+            .filter(|host| host.value.parse::<IpAddr>().is_err() && self.setup.is_service(host.value))
+        {
+            found.effect(NginxEffect::StartsEarly, host.span, Some(service));
+        }
+    }
+
     /// With a variable anywhere in the address, nginx looks the host up for each request, and only with a `resolver`.
     fn variable_targets(&self, targets: &[Target<'_, 'f>], found: &mut Found) {
         // An address without variables makes an upstream of that name, which the others find too.
@@ -141,7 +157,10 @@ impl<'f> Checks<'_, 'f> {
                 Some([resolver])
                     if resolver.args().any(|word| word.content().split(':').next() == Some("127.0.0.11")) =>
                 {
-                    found.endpoint(to.address, &BAD_GATEWAY);
+                    // A late lookup is the usual way to make a service optional.
+                    if self.setup.is_service(name.value) || self.setup.resembles_service(name.value) {
+                        found.endpoint(to.address, &BAD_GATEWAY);
+                    }
                 }
                 Some([resolver])
                     if self.setup.is_service(name.value) && resolver.arg(0).is_some_and(is_outside_docker) =>

@@ -45,7 +45,14 @@ impl<'f> Checks<'_, 'f> {
                 (UpsyncFlaw::NoSlash, prefix.map(|path| path.span)),
                 (UpsyncFlaw::StrongDependency, line.flag("strong_dependency=on").map(Word::span)),
                 (UpsyncFlaw::NoMethod, method.filter(|_| block.first("upsync_lb").is_none()).map(place)),
-                (UpsyncFlaw::DumpNotIncluded, dump.filter(|dump| !is_included(dump)).map(Word::span)),
+                (
+                    if block.first("include").is_some() {
+                        UpsyncFlaw::OtherFileIncluded
+                    } else {
+                        UpsyncFlaw::DumpNotIncluded
+                    },
+                    dump.filter(|dump| !is_included(dump)).map(Word::span),
+                ),
                 (
                     UpsyncFlaw::DumpNotKept,
                     dump.filter(|dump| self.setup.is_on_no_volume(dump.content())).map(Word::span),
