@@ -51,7 +51,9 @@ fn detect(file: &Sample<'_>) -> Option<Verdict> {
 }
 
 fn is_json_config(file: &Sample<'_>) -> bool {
-    let own = file.count_keys("bind_addr bootstrap_expect client_addr data_dir datacenter node_name retry_join");
+    const OWN: &str = "advertise_addr bind_addr bootstrap_expect client_addr data_dir datacenter disable_update_check \
+        enable_script_checks leave_on_terminate node_name raft_multiplier rejoin_after_leave retry_join start_join";
+    let own = file.count_keys(OWN);
     own >= 2
         || (file.count_keys("datacenter server") == 2 && file.count_keys("acl connect encrypt ui_config") > 0)
         || (file.path_has("consul") && own + file.count_keys("check checks encrypt service services") > 0)
