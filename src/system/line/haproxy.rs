@@ -64,8 +64,6 @@ pub enum HaproxyEffect {
 /// Why HAProxy does not start in its container.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Obstacle {
-    /// Nothing is at this path of `-f`. The other places provide a configuration elsewhere.
-    NoConfiguration(String),
     /// The folder does not exist.
     NoFolder,
     /// The user or group does not exist.

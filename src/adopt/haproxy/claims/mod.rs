@@ -70,12 +70,6 @@ impl<'f> Builder<'f> {
         let runtime = self.runtime(member);
         let runtime = runtime.as_deref();
         let mut found = Vec::new();
-        // A Compose file without any configuration beside it is probably an excerpt.
-        if let Some(runtime) = runtime.filter(|_| releases.has_configuration) {
-            let own = member.files.iter().filter(|used| self.folder.files[used.file].tree.get::<File>().is_some());
-            let provided: Vec<_> = own.map(|used| used.from).filter(|from| from.is_some()).take(1).collect();
-            start::missing_configuration(runtime, &provided, &mut found);
-        }
         // Nothing is concluded from the lines of a template.
         for files in configurations(member, files).iter().filter(|files| !files.iter().any(|file| is_template(file))) {
             let mut config = Config::read(files, self.whole);

@@ -7,7 +7,6 @@ use crate::adopt::claims::Builder;
 use crate::adopt::claims::units::version;
 use crate::adopt::dockerfile::{self, Instruction};
 use crate::adopt::folder::{Folder, Tree};
-use crate::adopt::haproxy::File;
 use crate::adopt::machines::Member;
 use crate::system::{Happens, Id, Program, Unit};
 use crate::values::Version;
@@ -37,15 +36,12 @@ const SOURCES: [&str; 3] = ["ppa:", "haproxy.debian.net", "backports"];
 pub(in crate::adopt::haproxy) struct Releases {
     /// By the files and folders that are copied into an image; of several images, the newest release.
     copied: FxHashMap<Utf8PathBuf, Version>,
-    /// Whether the folder has any configuration of HAProxy.
-    pub(super) has_configuration: bool,
 }
 
 impl Releases {
     pub(in crate::adopt::haproxy) fn of(folder: &Folder) -> Self {
         let mut releases = Self::default();
         for file in &folder.files {
-            releases.has_configuration |= file.tree.get::<File>().is_some();
             let Tree::Dockerfile(recipe) = &file.tree else { continue };
             let (Some(release), Some(context)) = (built(recipe), file.path.parent()) else { continue };
             let copied = recipe.instructions.iter().filter_map(Instruction::copied);

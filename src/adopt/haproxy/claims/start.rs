@@ -50,15 +50,6 @@ pub(super) fn reads_known_files(runtime: &Runtime<'_>) -> Option<bool> {
     }
 }
 
-/// A `-f` that names nothing. `provided`: the lines that give the container a configuration at another path.
-pub(super) fn missing_configuration(runtime: &Runtime<'_>, provided: &[Span], found: &mut Vec<Found>) {
-    for argument in arguments(runtime, "-f").into_iter().filter(|_| is_plain_image(runtime)) {
-        let Some(path) = argument.value.clone().filter(|path| runtime.path(path) == Presence::Absent) else { continue };
-        let at = if argument.span.is_some() { argument.span } else { runtime.service.name.span };
-        found.push((blocked(Obstacle::NoConfiguration(path)), at, provided.to_vec()));
-    }
-}
-
 fn blocked(obstacle: Obstacle) -> Effect {
     Effect::Haproxy(HaproxyEffect::StartFails(obstacle))
 }
