@@ -22,7 +22,7 @@ use crate::source::{Span, Spanned};
 
 pub use calls::Call;
 pub use image::Image;
-pub use paths::{Presence, Provided};
+pub use paths::Presence;
 pub(super) use shared::Shared;
 
 /// The capabilities that Docker gives to every container.
@@ -47,7 +47,7 @@ pub struct Runtime<'f> {
     build: calls::Trace,
 }
 
-/// The value of a variable or a sysctl.
+/// The value of a variable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Variable<'f> {
     /// The value, and its place.
@@ -166,12 +166,6 @@ impl<'f> Runtime<'f> {
         let by_default = among(DEFAULT_CAPABILITIES, name) && !has(cap_drop, "ALL");
         let is_known = self.is_closed && cap_add.iter().chain(cap_drop).all(|item| item.known().is_some());
         is_known.then(|| (by_default || has(cap_add, "ALL")) && !has(cap_drop, name))
-    }
-
-    /// A setting of `sysctls`.
-    pub fn sysctl(&self, name: &str) -> Variable<'f> {
-        let pair = self.service.sysctls.iter().rfind(|pair| pair.name.masked().trim() == name);
-        pair.map_or(if self.is_closed { Variable::Unset } else { Variable::Unknown }, Variable::of)
     }
 
     /// A variable as its program gets it. Those that the official image sets count as unset.

@@ -1,6 +1,7 @@
 //! The names of all files around the Compose projects, also of those that hacc does not read: what a mount or a `COPY` can find.
 
 use std::collections::VecDeque;
+use std::sync::OnceLock;
 
 use camino::{Utf8Path, Utf8PathBuf};
 use ignore::gitignore::{Gitignore, GitignoreBuilder};
@@ -37,8 +38,10 @@ pub struct Inventory {
     executable: FxHashMap<Utf8PathBuf, bool>,
     /// Each `.gitignore` by the folder in which it starts to apply, with the way from its own folder to that one.
     ignores: FxHashMap<Utf8PathBuf, Vec<(Utf8PathBuf, Gitignore)>>,
-    /// The names of files that a template, a script or a README creates.
-    created: FxHashSet<String>,
+    /// The texts of scripts and READMEs.
+    setups: Vec<String>,
+    /// The names of files that these or a template create. Only a missing file needs them.
+    created: OnceLock<FxHashSet<String>>,
     creates_certificates: bool,
     /// Whether a script or a README has `docker stack deploy`.
     pub deploys_stack: bool,
@@ -72,7 +75,7 @@ impl Inventory {
         }
         let starts = projects.iter().map(|project| &project.folder).chain(roots);
         let mut open: VecDeque<Utf8PathBuf> = starts.map(|path| clean(path)).collect();
-        let (mut left, mut setups) = (MAX_NAMES, 0);
+        let mut left = MAX_NAMES;
         while let Some(folder) = open.pop_front() {
             if all.folders.contains_key(&folder) {
                 continue;
@@ -83,13 +86,11 @@ impl Inventory {
             entries.sort();
             for Entry { name, kind } in &entries {
                 let path = folder.join(name);
-                all.created.extend(without_template_word(name));
                 match kind {
                     EntryKind::Folder if !among(".git .venv node_modules vendor", name) => open.push_back(path),
                     EntryKind::File if name == ".gitignore" => all.add_ignores(world, &path, &folder, "".into()),
                     EntryKind::File => {
-                        if setups < MAX_SETUPS && is_setup(&path) {
-                            setups += 1;
+                        if all.setups.len() < MAX_SETUPS && is_setup(&path) {
                             all.add_setup(&String::from_utf8_lossy(&world.start(&path, MAX_BYTES).unwrap_or_default()));
                         }
                         all.add_mode(world, path);
@@ -133,18 +134,25 @@ impl Inventory {
     }
 
     fn add_setup(&mut self, text: &str) {
-        let verbs: FxHashSet<&str> = CREATES.split_ascii_whitespace().collect();
         self.deploys_stack |= text.contains("stack deploy");
         self.creates_certificates |= CERTIFICATE_TOOLS.split(' ').any(|tool| text.contains(tool));
-        for line in text.replace("\\\n", " ").lines() {
+        self.setups.push(text.replace("\\\n", " "));
+    }
+
+    fn created_names(&self) -> FxHashSet<String> {
+        let verbs: FxHashSet<&str> = CREATES.split_ascii_whitespace().collect();
+        let mut created: FxHashSet<String> =
+            self.folders.values().flatten().filter_map(|entry| without_template_word(&entry.name)).collect();
+        for line in self.setups.iter().flat_map(|text| text.lines()) {
             let words =
                 || line.split(|c: char| !c.is_alphanumeric() && !"._-".contains(c)).filter(|word| !word.is_empty());
             let assigns = line.split_whitespace().take(2).any(|word| word.contains('=') && !word.starts_with('-'));
             let is_verb = |word: &str| verbs.contains(word.trim_start_matches('-').to_ascii_lowercase().as_str());
             if assigns || line.contains(" >") || words().any(is_verb) {
-                self.created.extend(words().map(|word| word.trim_end_matches('.').to_owned()));
+                created.extend(words().map(|word| word.trim_end_matches('.').to_owned()));
             }
         }
+        created
     }
 
     /// The names in a folder, sorted; none if it is not listed.
@@ -192,7 +200,10 @@ impl Inventory {
         let is_key = path.extension().is_some_and(|end| among("cer cert crt jks key p12 pem pfx", end));
         // A submodule that is not checked out, or a folder that waits for its files.
         let is_empty = self.entries(folder).iter().all(|entry| entry.name.starts_with(".git") || entry.name == ".keep");
-        !(is_empty || self.created.contains(first) || (is_key && self.creates_certificates) || self.is_ignored(path))
+        !(is_empty
+            || (is_key && self.creates_certificates)
+            || self.is_ignored(path)
+            || self.created.get_or_init(|| self.created_names()).contains(first))
     }
 
     /// Whether git ignores a path.

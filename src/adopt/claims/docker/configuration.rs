@@ -75,11 +75,6 @@ impl Container<'_, '_> {
         own.filter_map(|used| Some((used, used.at.as_deref()?)))
     }
 
-    /// Whether a Compose file of its project has this text: services can share an image, and use different files of it.
-    fn project_mentions(&self, text: &str) -> bool {
-        self.runtime.project.files.iter().any(|file| self.folder.files[*file].text.contains(text))
-    }
-
     pub fn unread_configuration(&self) -> Vec<Found> {
         if let Some(found) = self.lost_by_merge().or_else(|| self.absent()) {
             return vec![found];
@@ -129,6 +124,10 @@ impl Container<'_, '_> {
     /// Configurations at a path that nothing reads.
     fn misplaced(&self) -> Vec<Found> {
         let program = self.member.program;
+        // HAProxy names its files in its command, and the pass of RabbitMQ knows the variables that move its files.
+        if !matches!(program, Program::Consul | Program::Nginx) {
+            return Vec::new();
+        }
         // A mounted folder can hold spare files; a file that is put there alone is meant to be read.
         let is_alone = |at: &Utf8Path| self.runtime.has_files_in(at.as_str());
         let has_read_file = self.own_files().any(|(_, at)| is_read(program, at))
@@ -138,33 +137,20 @@ impl Container<'_, '_> {
             let (file, folder) = (&self.folder.files[used.file], at.parent()?);
             let mut usual = places(program).iter();
             let meant = match program {
-                Program::Rabbitmq => usual.find(|place| file.kind.file_names.iter().any(|name| place.ends_with(name))),
                 Program::Nginx => usual.nth(usize::from(!file.text.contains("events"))),
                 _ => usual.rfind(|place| Utf8Path::new(place).extension() == file.path.extension()),
             }?;
             let meant = meant.replace('*', file.path.file_stem()?);
             // `COPY FILE FOLDER` puts the file into the folder.
             let is_folder = is_main_place(program, at) || (at.extension().is_none() && !self.runtime.is_mounted(at));
-            let is_named = match program {
-                Program::Rabbitmq => {
-                    self.mentions(at.as_str())
-                        || self.mentions("_FILE")
-                        || self.runtime.variables().any(|(name, ..)| name.contains("_FILE"))
-                        || (self.runtime.is_built() && self.project_mentions("RABBITMQ_CONFIG_FILE"))
-                }
-                Program::Nginx => {
-                    let has_unread_main = self.runtime.is_mounted("/etc/nginx/nginx.conf".into()) && !has_read_file;
-                    has_unread_main
-                        || at.starts_with("/etc/nginx/templates")
-                        || self.mentions(at.file_name()?)
-                        || self.mentions(&format!("{}/*", folder.file_name()?))
-                        || self.mentions("*/")
-                }
-                _ => {
-                    self.mentions(at.as_str())
-                        || (self.mentions(folder.as_str()) && !is_main_place(program, folder))
-                        || program == Program::Haproxy
-                }
+            let is_named = if program == Program::Nginx {
+                let has_unread_main = self.runtime.is_mounted("/etc/nginx/nginx.conf".into()) && !has_read_file;
+                let includes = [at.file_name()?, &format!("{}/*", folder.file_name()?), "*/"];
+                has_unread_main
+                    || at.starts_with("/etc/nginx/templates")
+                    || includes.iter().any(|text| self.mentions(text))
+            } else {
+                self.mentions(at.as_str()) || (self.mentions(folder.as_str()) && !is_main_place(program, folder))
             };
             let is_moved = self
                 .runtime

@@ -69,14 +69,14 @@ impl Container<'_, '_> {
     /// Targets that miss a path of the image by a slip.
     pub fn misspelt_targets(&self) -> Vec<Found> {
         let (mut places, files) = self.places();
-        places.extend(files.split_whitespace().filter(|file| !file.contains("conf.d")));
+        places.extend(files.split_whitespace().filter(|file| !file.starts_with("/etc/")));
         places.retain(|place| {
             place.len() > "/data/db".len() && !self.runtime.has_files_in(place) && self.runtime.all_calls_known()
         });
         let misspelt = self.runtime.service.volumes.iter().filter_map(|mount| {
             let target = mount.target.known()?.trim_end_matches('/');
-            let meant = closest_within(target, places.iter().copied(), 2)
-                .filter(|_| !target.ends_with("/rabbitmq.config") && !target.starts_with("/var/log/"))?;
+            let meant =
+                closest_within(target, places.iter().copied(), 2).filter(|_| !target.starts_with("/var/log/"))?;
             (!self.mentions(target))
                 .then(|| (DockerEffect::TargetUnread { meant: meant.to_owned() }, mount.target.span, None))
         });

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use crate::lint::members::{name_of, names, place};
+use crate::lint::members::{few, name_of, names, place};
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, Segment, VrrpClaim};
@@ -18,9 +18,34 @@ pub const RULE: Rule = Rule {
 /// The network and the place of an address, and the address.
 type WrittenAddress = (Id<Segment>, Span, IpAddr);
 
+/// What each address is, and the units that have it.
+type Outside<'a> = BTreeMap<WrittenAddress, (&'static str, Vec<&'a str>)>;
+
+/// With so many addresses outside of one network, its subnet is the likely mistake.
+const MANY: usize = 3;
+
+/// Reports such a network once, and removes its addresses.
+fn report_subnets(context: &Context<'_>, outside: &mut Outside<'_>, sink: &mut Sink) {
+    let all: Vec<WrittenAddress> = outside.keys().copied().collect();
+    for addresses in all.chunk_by(|a, b| a.0 == b.0) {
+        let segment = &context.system.segments[addresses[0].0];
+        let count = addresses.iter().filter(|address| outside[*address].0 == "the address").count();
+        let Some(subnet) = segment.subnet.known().filter(|_| count >= MANY) else { continue };
+        sink.finding(format!("{} addresses are outside network `{}`", addresses.len(), segment.name.value))
+            .label(place(&segment.subnet, segment.name.span), "its subnet")
+            .labels(few(addresses.iter().map(|(_, span, _)| (*span, format!("not in {subnet}")))))
+            .note("Docker refuses the addresses when it creates the containers")
+            .help_in_files(format!("correct the subnet, or write addresses of {subnet}"))
+            .emit();
+        for address in addresses {
+            outside.remove(address);
+        }
+    }
+}
+
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
-    let mut outside: BTreeMap<WrittenAddress, (&'static str, Vec<&str>)> = BTreeMap::new();
+    let mut outside: Outside<'_> = BTreeMap::new();
     let strange = |segment: Id<Segment>, ip: &IpAddr| {
         system.segments[segment].subnet.known().is_some_and(|subnet| is_outside(subnet, ip))
     };
@@ -56,6 +81,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             let key = (id, place(&segment.pool, segment.name.span), pool.network().into());
             outside.entry(key).or_insert(("the pool", Vec::new()));
         }
+    }
+    if system.form == Form::Files {
+        report_subnets(context, &mut outside, sink);
     }
     for ((id, span, ip), (what, who)) in outside {
         let segment = &system.segments[id];
