@@ -51,6 +51,7 @@ impl<'a> Word<'a> {
         let text = self.content();
         has_placeholder(text)
             || text.starts_with("${")
+            || ["__", "%%", "%(", "%s", "%d", "[[", "...", "xxx"].iter().any(|mark| text.contains(mark))
             || self.variables().any(|name| name.value.starts_with(char::is_uppercase))
             || text.split(|c: char| !c.is_ascii_alphabetic()).any(is_capitals)
     }

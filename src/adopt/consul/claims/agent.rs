@@ -163,7 +163,7 @@ impl Local {
         let mut sources = SourceMap::new();
         let text = sources.add(LOCAL, value.known()?)?;
         let (tree, problems) = json::read(sources.get(text));
-        problems.is_empty().then_some(Self { tree, span: value.span })
+        problems.iter().all(|problem| problem.code == json::REPEATED).then_some(Self { tree, span: value.span })
     }
 }
 

@@ -35,7 +35,11 @@ impl<'f> Builder<'f> {
         };
         let open: FxHashSet<_> = groups.iter().flatten().filter(is_open).map(|node| project(node)).collect();
         for group in groups {
-            self.unique_values(group);
+            // Agents that only share an address can be alternatives.
+            let is_joined = group.iter().any(|node| !node.agent.joins().is_empty());
+            if is_joined {
+                self.unique_values(group);
+            }
             for node in group {
                 self.lone_settings(node);
             }
@@ -44,7 +48,7 @@ impl<'f> Builder<'f> {
             let alone: Vec<Span> = group.iter().filter(is_certain).filter_map(|node| elects_itself(node)).collect();
             // `bootstrap-expect-mismatch` compares different numbers.
             let most = group.iter().filter_map(|node| node.agent.expects()).max_by_key(|servers| servers.value);
-            if alone.len() > 1 && most.is_none_or(|servers| servers.value == 1) {
+            if is_joined && alone.len() > 1 && most.is_none_or(|servers| servers.value == 1) {
                 self.consul_effect(group[0], ConsulEffect::SeveralBootstrap, alone[0], alone[1..].iter().copied());
             } else if !is_scripted && group.iter().all(|node| !open.contains(&project(node)) && is_enclosed(node)) {
                 self.closed_group(group);

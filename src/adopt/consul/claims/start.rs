@@ -59,6 +59,7 @@ fn in_container(agent: &Agent<'_>, runtime: &Runtime<'_>) -> Option<Diagnostic> 
         && command.has_image_options
         && !runtime.is_built()
         && !text.trim().is_empty()
+        && !text.contains("{{")
     {
         let help = "write one JSON object; in a list of `environment`, quotes after `=` are part of the value";
         return Some(error(format!("`{LOCAL}` is not valid JSON")).label(at, "becomes local.json").help(help));

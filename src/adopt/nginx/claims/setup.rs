@@ -75,7 +75,7 @@ impl<'f> Setup<'f> {
         }
     }
 
-    fn folder(&self) -> &'f Folder {
+    pub fn folder(&self) -> &'f Folder {
         self.builder.folder
     }
 

@@ -91,7 +91,12 @@ pub(super) fn check(unit: Id<Unit>, config: &Config<'_>, setup: &Setup<'_>) -> F
         checks.unread_sites(&mut found);
     }
     found.has_all_ports = found.problems.is_empty() && checks.has_all_ports();
-    for problem in found.problems.iter_mut().filter(|_| is_newer) {
+    // Without a container that shows it, two files of a folder can be alternatives.
+    let is_guess = |problem: &ProblemClaim| {
+        let file = |n: usize| Some(setup.folder().file_at(problem.text.labels.get(n)?.span)?.span);
+        !setup.is_literal && file(1).is_some() && file(0) != file(1)
+    };
+    for problem in found.problems.iter_mut().filter(|problem| is_newer || is_guess(problem)) {
         problem.happens = Happens::Unknown;
     }
     found

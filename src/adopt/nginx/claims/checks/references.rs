@@ -115,7 +115,7 @@ impl<'f> Checks<'_, 'f> {
             };
             used.retain(|name| is_certain || !name.value.contains(char::is_uppercase) && is_slip(name.value));
             found.scopes.push(ScopeClaim {
-                kind: if self.is_closed { &VARIABLE } else { &OPEN_VARIABLE },
+                kind: if is_certain { &VARIABLE } else { &OPEN_VARIABLE },
                 defined: built_in.iter().copied().chain(defined.iter().map(String::as_str)).map(nowhere).collect(),
                 used: used.into_iter().map(|name| name.map(str::to_owned)).collect(),
             });
@@ -159,7 +159,13 @@ fn definitions(line: Directive<'_>) -> impl Iterator<Item = &str> {
     let groups = line.words().flat_map(|word| word.content().split("(?").skip(1));
     let groups =
         groups.filter_map(|rest| rest.trim_start_matches('P').strip_prefix(['<', '\''])?.split(['>', '\'']).next());
-    line.args().skip(skip).take(take).flat_map(Word::variables).map(|name| name.value).chain(groups)
+    // In the block of `geoip2`, a line begins with its variable.
+    line.words()
+        .take(1)
+        .chain(line.args().skip(skip).take(take))
+        .flat_map(Word::variables)
+        .map(|name| name.value)
+        .chain(groups)
 }
 
 fn uses(line: Directive<'_>) -> impl Iterator<Item = Spanned<&str>> {

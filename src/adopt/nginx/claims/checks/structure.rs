@@ -23,7 +23,10 @@ const MAX_SOCKETS: usize = 8;
 impl<'f> Checks<'_, 'f> {
     pub(super) fn structure(&self, found: &mut Found) {
         for block in self.outline.blocks.iter().filter(|block| !block.is_loose()) {
-            found.refuse(self.incomplete(block));
+            // A script can fill a block before nginx starts.
+            if let Some(problem) = self.incomplete(block) {
+                found.refuse_if(self.setup.is_literal, problem);
+            }
             found.refuse(block.head.and_then(wrong_head));
             found.refuse(self.misplaced_location(block));
             found.refuse(forbidden_path(block));

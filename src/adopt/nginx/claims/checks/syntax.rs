@@ -23,6 +23,7 @@ impl<'f> Checks<'_, 'f> {
         let mut near = FxHashMap::default();
         for block in &self.outline.blocks {
             let mut misplaced: Option<Diagnostic> = None;
+            let mut is_certain = self.setup.is_literal;
             for line in block.lines.iter().copied() {
                 let forms = nginx::directive(line.name());
                 let fitting = || forms.iter().filter(|form| form.contexts.common(block.contexts).is_some());
@@ -31,6 +32,8 @@ impl<'f> Checks<'_, 'f> {
                 } else if forms.is_empty() {
                     self.unknown(line, &mut near, found);
                 } else if fitting().next().is_none() {
+                    // The context of the top level of a file depends on who includes it.
+                    is_certain |= line.parent().is_some();
                     // A wrong mount or brace misplaces many directives at once.
                     misplaced = Some(match misplaced {
                         None => wrong_context(block, line, forms),
@@ -48,7 +51,9 @@ impl<'f> Checks<'_, 'f> {
                     found.refuse(no_semicolon(line).or_else(|| self.malformed(line, fitting().next()?)));
                 }
             }
-            found.refuse(misplaced);
+            if let Some(problem) = misplaced {
+                found.refuse_if(is_certain, problem);
+            }
         }
     }
 

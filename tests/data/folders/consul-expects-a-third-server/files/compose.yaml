@@ -1,0 +1,8 @@
+x-consul: &consul {image: "hashicorp/consul:1.21.1", restart: always}
+services:
+  kv1:
+    <<: *consul
+    command: agent -server -bootstrap-expect=3 -retry-join=kv1
+  kv2:
+    <<: *consul
+    command: sh -c "consul agent -data-dir /consul/data -server -bootstrap-expect 3 -retry-join kv1"
