@@ -160,3 +160,16 @@ fn what_is_not_checked_is_named() {
         assert_eq!(found.join(", "), expected, "{path}");
     }
 }
+
+#[test]
+fn services_of_other_formats_are_not_those_of_compose() {
+    for (path, text, refused) in [
+        ("stack.yml", "verison: '3'\nservices:\n  db:\n    image: db:1\n    restrat: always\n", true),
+        ("ci.yml", "services:\n  db:\n    image: db:1\nsteps:\n  build:\n    image: go:1\n", false),
+        ("layer.yaml", "services:\n  lb:\n    override: replace\n    command: lb\n    startup: enabled\n", false),
+        ("values.yaml", "replicas: 2\nservices:\n  db:\n    image: db:1\n", false),
+        ("tasks/docker-compose.yml", "- name: install\n  apt: name=docker\n", false),
+    ] {
+        assert_eq!(is_shown("file-refused", &[(path, text)], &[]), refused, "{path}");
+    }
+}

@@ -8,6 +8,7 @@ use super::name::{Format, Name};
 use super::{FileType, Kind};
 use crate::adopt::{Adapter, among};
 use crate::source::BYTE_ORDER_MARK;
+use crate::suggest::is_one_step;
 
 /// What a file is, and how hacc knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,9 +32,10 @@ pub const LINES: usize = 2000;
 /// Why a manual is not read.
 pub const MANUAL: &str = "a manual that quotes a configuration";
 
-/// Keys of a service of Compose. `services` of other programs have none of them.
+/// The usual keys of a service of Compose.
 const SERVICE: &str = "build cap_add command container_name depends_on deploy entrypoint env_file environment \
-    extends healthcheck hostname image networks network_mode ports privileged profiles restart volumes";
+    extends healthcheck hostname image networks network_mode ports privileged profiles restart volumes \
+    << configs expose extra_hosts labels links logging secrets sysctls ulimits";
 
 /// The syntax that a file seems to have. If its ending tells nothing, adapters are asked for `Unknown` first, and `Lines` last.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -243,21 +245,38 @@ fn compose(name: &str, text: &str, whole: bool) -> Verdict {
     let begins =
         if text.starts_with("services:") { Some(0) } else { memchr::memmem::find(text.as_bytes(), b"\nservices:") };
     let Some(at) = begins else { return if whole { Not(OTHER) } else { More } };
-    let mut deep = None;
-    for line in text[at..].trim_start().lines().skip(1).take(LINES) {
-        let content = line.trim_start();
-        let indent = line.len() - content.len();
-        if content.is_empty() || content.starts_with('#') {
-            continue;
-        }
-        if indent == 0 || content.starts_with("- ") && deep.is_none() {
-            return Not(OTHER);
-        }
-        let service = *deep.get_or_insert(indent);
-        let key = content.split_once(':').map_or("", |(key, _)| key);
-        if indent > service && among(SERVICE, key) {
-            return Is(FileType::COMPOSE, "has services of Compose");
-        }
+    let (before, after) = text.split_at(at);
+    // CI systems, Helm, Lando and Pebble have `services` too. One other key after them can be a line that lost its indent.
+    let is_foreign = foreign_keys(before).next().is_some()
+        || foreign_keys(after).enumerate().any(|(n, key)| n > 0 || among("pipeline steps", key));
+    if (name.contains("compose") || !is_foreign) && has_services(after) {
+        return Is(FileType::COMPOSE, "has services of Compose");
     }
     if whole { Not(OTHER) } else { More }
+}
+
+/// The keys at the top level that are not those of Compose, nor a typing error of one.
+fn foreign_keys(text: &str) -> impl Iterator<Item = &str> {
+    const TOP: [&str; 9] =
+        ["configs", "include", "models", "name", "networks", "secrets", "services", "version", "volumes"];
+    let lines = text.lines().filter(|line| line.starts_with(char::is_alphabetic) && !line.starts_with("x-"));
+    let keys = lines.filter_map(|line| Some(line.split_once(':')?.0));
+    keys.filter(|key| !TOP.iter().any(|known| known == key || is_one_step(known, key)))
+}
+
+/// Whether at least half of the keys in the services at the start of this text are usual ones of Compose.
+fn has_services(text: &str) -> bool {
+    let lines = text.trim_start().lines().skip(1).take(LINES).map(|line| (line.len(), line.trim_start()));
+    let lines = lines.filter(|(_, content)| !content.is_empty() && !content.starts_with('#'));
+    let mut lines = lines.map(|(length, content)| (length - content.len(), content)).take_while(|line| line.0 > 0);
+    let Some((service, _)) = lines.next().filter(|(_, first)| !first.starts_with("- ")) else { return false };
+    let (mut level, mut known, mut all) = (None, 0, 0);
+    for (indent, content) in lines.filter(|(indent, content)| *indent > service && !content.starts_with('-')) {
+        if *level.get_or_insert(indent) == indent {
+            all += 1;
+            // Values of Helm have a mapping there.
+            known += usize::from(content != "image:" && among(SERVICE, content.split(':').next().unwrap_or_default()));
+        }
+    }
+    known > 0 && known * 2 >= all
 }
