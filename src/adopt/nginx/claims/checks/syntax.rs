@@ -66,7 +66,8 @@ impl<'f> Checks<'_, 'f> {
         let meant = *near.entry(name).or_insert_with(|| {
             closest_within(name, nginx::directives(), 2).filter(|_| !nginx::has_name("module", name))
         });
-        let next = line.arg(0).map(Word::content).filter(|next| !nginx::directive(next).is_empty());
+        let next =
+            line.arg(0).map(Word::content).filter(|next| line.parent().is_some() || !nginx::directive(next).is_empty());
         if let Some(meant) = meant {
             let problem = error(format!("nginx has no directive `{}`", clip(name)))
                 .label(place(line), "unknown")
@@ -76,7 +77,7 @@ impl<'f> Checks<'_, 'f> {
             || self.is_stock
                 && self.setup.is_literal
                 && name.contains(|c: char| c.is_uppercase() || "/:.-=".contains(c))
-            || next.is_some() && !name.contains(char::is_alphabetic)
+            || next.is_some() && !name.is_empty() && !name.contains(char::is_alphabetic)
         {
             let problem = error("this line does not begin with a directive").label(place(line), "unknown");
             found.refuse(problem.help("correct or remove this word; a comment begins with `#`"));
