@@ -142,6 +142,7 @@ fn what_is_not_checked_is_named() {
         ("vip.conf", &template, "Template keepalived"),
         ("default.conf.template", SITE, "Template nginx"),
         ("compose.yaml", "services:\n  app:\n    image: {{ image }}\n", "Template Compose"),
+        ("nginx/maps.conf.j2", "map $a $b {\n x {{ y }}z;\n}\n", "Template nginx"),
         ("templates/nginx.html.j2", "<p>{{ name }}</p>", ""),
         ("lb1/setup.sh", &script, "Embedded keepalived"),
         ("lb.yaml", "kind: ConfigMap\ndata:\n  lb: |\n    frontend web\n      bind :80\n", "Embedded HAProxy"),

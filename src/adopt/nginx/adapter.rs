@@ -59,10 +59,20 @@ fn detect(file: &Sample<'_>) -> Option<Verdict> {
         line.contains([';', '{']) && (among(BLOCKS, word) || among(DIRECTIVES, word) || word == "user")
     };
     match file.syntax {
-        Syntax::Lines => Some(Verdict::Is(CONFIG, evidence(file.lines)?)),
+        Syntax::Lines => Some(Verdict::Is(CONFIG, evidence(file.lines).or_else(|| by_folder(file))?)),
         Syntax::Named if !file.lines.iter().any(is_own) => Some(Verdict::Not(OTHER)),
         _ => None,
     }
+}
+
+/// Recognises a part with rare directives or those of modules. syslog-ng and BIND end lines with `};`.
+fn by_folder(file: &Sample<'_>) -> Option<&'static str> {
+    let lines = || file.lines.iter().map(|line| without_comment(line));
+    let fits = file.path.iter().any(|part| part == "nginx")
+        && file.name.rsplit('.').next() == Some("conf")
+        && lines().any(|line| line.ends_with(';'))
+        && lines().all(|line| line.ends_with([';', '{', '}']) && !line.ends_with("};"));
+    fits.then_some("has the syntax of nginx, and is in its folder")
 }
 
 /// Why these lines are for nginx, if they are.
