@@ -103,7 +103,7 @@ def parse() -> argparse.Namespace:
         command.add_argument("--work", type=absolute, help="the folder of mutants and verdicts (/var/tmp/hacc-mutants/SEED)")
         command.add_argument("--cluster", action="append", choices=load_clusters(), help="only this cluster; repeatable")
         command.add_argument("--jobs", type=int, default=2, help="tests or clusters at the same time (%(default)s)")
-    for command, count in ((judging, 160), (both, 30)):
+    for command, count in ((judging, 160), (both, 25)):
         command.add_argument("--per-cluster", type=int, default=count, metavar="N", help="mutants of each cluster (%(default)s)")
     for command in (scoring, both):
         command.add_argument("--hacc", type=absolute, required=True)

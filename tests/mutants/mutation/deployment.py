@@ -1,4 +1,5 @@
 """A Compose project that runs on the isolated daemon."""
+import contextlib
 import http.client
 import json
 import re
@@ -12,13 +13,14 @@ from typing import TypeVar
 from amqp import Refused
 
 from . import compose, daemon, images
-from .process import CLEAN_ENV, Broken, Json, run
+from .process import CLEAN_ENV, Broken, Fatal, Json, run
 
 T = TypeVar("T")
 # Seconds to wait for a state; a working cluster needs a small part of it.
 PATIENCE = 75
 # A container that Docker restarted so often will not recover.
 MAX_RESTARTS = 6
+REMOVE_ATTEMPTS = 10
 LOG_FRAME = re.compile(rb"[\x01\x02]\0\0\0.{4}", re.DOTALL)
 
 
@@ -88,6 +90,14 @@ class Deployment:
             raise Broken("compose up: " + result.stderr.strip()[-600:])
 
     def down(self) -> None:
+        # When `compose up` fails, the daemon still completes the requests that it has got.
+        for _ in range(REMOVE_ATTEMPTS):
+            with contextlib.suppress(Fatal):
+                daemon.remove(self.query)
+                time.sleep(2)
+                if not self.containers():
+                    return
+            time.sleep(2)
         daemon.remove(self.query)
 
     def containers(self, image: str = "") -> list[Container]:
