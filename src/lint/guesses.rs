@@ -1,5 +1,8 @@
 //! A finding that rests on a [guess](crate::system::Guess) says so, has a lower confidence, is no error, and has no safe fix.
 
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
 use rustc_hash::FxHashMap;
 
 use super::{Confidence, Finding, Level, hygiene};
@@ -49,7 +52,10 @@ pub(super) const FROM_ABSENCE: &[&str] = &[
 pub(super) fn apply(system: &System, findings: &mut [Finding]) {
     // The start of each label, the number of its finding, and whether it is the main one.
     let mut labels: Vec<(u32, usize, bool)> = Vec::new();
+    let reached = reached(system);
     for (n, finding) in findings.iter().enumerate() {
+        let port = finding.diagnostic.labels.first().filter(|_| FROM_ABSENCE.contains(&finding.diagnostic.code));
+        labels.extend(port.and_then(|port| reached.get(&port.span.start)).map(|machine| (*machine, n, false)));
         labels.extend(finding.diagnostic.labels.iter().enumerate().map(|(at, label)| (label.span.start, n, at == 0)));
     }
     labels.sort_unstable();
@@ -78,6 +84,19 @@ pub(super) fn apply(system: &System, findings: &mut [Finding]) {
             lower(finding, kind);
         }
     }
+}
+
+/// For the port of each server, the nearest place that gives its address to a machine. A finding rests on it without a label there.
+fn reached(system: &System) -> FxHashMap<u32, u32> {
+    let vrrp = system.vrrps.values().flat_map(|claim| claim.vips.iter().chain([&claim.source]));
+    let all = vrrp.chain(system.hosts.values().map(|host| &host.address));
+    let owners: BTreeSet<(IpAddr, u32)> = all.filter_map(|ip| Some((*ip.known()?, ip.span().start))).collect();
+    let found = system.server_addresses.values().filter_map(|server| {
+        let (ip, at): (IpAddr, u32) = (server.host.value.parse().ok()?, server.port.span().start);
+        let near = [owners.range((ip, 0)..(ip, at)).next_back(), owners.range((ip, at)..(ip, u32::MAX)).next()];
+        Some((at, near.into_iter().flatten().map(|(_, place)| *place).min_by_key(|place| place.abs_diff(at))?))
+    });
+    found.collect()
 }
 
 fn lower(finding: &mut Finding, kind: GuessKind) {

@@ -174,3 +174,18 @@ fn services_of_other_formats_are_not_those_of_compose() {
         assert_eq!(is_shown("file-refused", &[(path, text)], &[]), refused, "{path}");
     }
 }
+
+#[test]
+fn an_address_of_another_environment_is_no_evidence() {
+    let proxy = |to| format!("defaults\n mode tcp\nlisten mq\n bind :5672\n server a {to} check\n");
+    let (inner, outer, vip) = (proxy("10.0.0.5:5672"), proxy("10.0.0.100:5673"), vrrp(51));
+    for (path, shown) in [("prod/edge/haproxy.cfg", true), ("staging/edge/haproxy.cfg", false)] {
+        let files = [(path, outer.as_str()), ("prod/lb1/haproxy.cfg", &inner), ("prod/lb1/keepalived.conf", &vip)];
+        assert_eq!(is_shown("server-port-closed", &files, &[]), shown, "{path}");
+    }
+}
+
+#[test]
+fn the_name_of_a_folder_makes_no_node_name_invalid() {
+    assert!(!is_shown("file-refused", &[("a+b/rabbitmq-env.conf", "NODENAME=shop\n")], &[]));
+}

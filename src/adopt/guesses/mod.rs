@@ -62,11 +62,11 @@ impl<'f> Guesses<'f> {
         self.add(GuessKind::InUse, unused.map(|(_, file)| (file.span, ())));
     }
 
-    /// The folders with a README: each is probably a project.
+    /// The folders with a README or a licence: each is probably a project.
     fn documented(&self) -> impl Iterator<Item = &'f Utf8Path> + use<'f> {
         let paths = self.folder.skipped.iter().map(|of| of.path.as_path());
-        let readmes = paths.filter(|path| path.file_stem().is_some_and(|name| name.eq_ignore_ascii_case("readme")));
-        readmes.filter_map(Utf8Path::parent)
+        let is_mark = |name: &str| ["license", "readme"].iter().any(|mark| name.eq_ignore_ascii_case(mark));
+        paths.filter(move |path| path.file_stem().is_some_and(is_mark)).filter_map(Utf8Path::parent)
     }
 
     /// The key of YAML at this place, with the lines below it.

@@ -129,6 +129,8 @@ impl<'f> Checker<'_, 'f> {
         let long = broker.has_long_name();
         let is_short = long == Some(false) || broker.service.is_none() && broker.env("RABBITMQ_USE_LONGNAME").is_none();
         let is_word = |text: &str| !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || "-_".contains(c));
+        // A host that is not written can be the name of a folder.
+        let host = if broker.has_node_host() { host } else { "localhost" };
         if !is_word(name) || !host.split(['.', ':']).any(is_word) || host.contains(['@', ' ', '"', '\'', '\u{a0}']) {
             if is_plain && ![name, host].iter().any(|part| part.contains(['<', '%', '{', '$']) || part.ends_with('@')) {
                 let text = problem("this is not a valid node name", at, "Erlang refuses it").note(NO_BOOT);
