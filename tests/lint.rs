@@ -4,6 +4,7 @@ mod adopted;
 mod adoption;
 mod allow;
 mod endpoints;
+mod discovery;
 mod explain;
 mod fix;
 mod flags;

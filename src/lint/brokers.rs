@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use crate::releases::{Published, published};
 use crate::source::{Span, Spanned};
-use crate::system::{BrokerClaim, Component, Coverage, Form, Id, System};
+use crate::system::line::rabbitmq::RabbitmqEffect;
+use crate::system::{BrokerClaim, Component, Coverage, Effect, Form, Id, LineClaim, System};
 use crate::values::Version;
 
 use super::images::Image;
@@ -81,4 +82,29 @@ pub(super) fn has_own_image(system: &System, cluster: Id<Component>) -> bool {
 /// Whether a release of RabbitMQ is newer than all known ones: then a missing entry in a table is not a mistake.
 pub(super) fn is_newer(version: Version) -> bool {
     matches!(published("rabbitmq", version), Published::Newer(_))
+}
+
+/// The lines of brokers that have an unexpected effect.
+pub(super) fn effects(system: &System) -> impl Iterator<Item = (&LineClaim, &RabbitmqEffect)> {
+    system
+        .lines
+        .values()
+        .filter_map(|line| if let Effect::Rabbitmq(effect) = &line.effect { Some((line, effect)) } else { None })
+}
+
+/// Stands for the release of hand-written files that name none. Tables call nothing certain for it.
+pub(super) const ANY_RELEASE: Version = Version::new(u32::MAX, 0, 0);
+
+/// The release whose tables judge a value. For files that name none, it is 3.13, which has the keys of both older and newer ones.
+pub(super) fn release_for_values(system: &System, cluster: Id<Component>) -> Option<Version> {
+    let widest = (system.form == Form::Files).then_some(Version::new(3, 13, 7));
+    release(system, cluster).map(|(version, _)| version).or(widest)
+}
+
+/// The level of a weak login. `hacc build` refuses it, but a hand-written cluster works with it.
+pub(super) const fn weak_login(form: Form) -> super::Level {
+    match form {
+        Form::Topology => super::Level::Error,
+        Form::Files => super::Level::Warning,
+    }
 }

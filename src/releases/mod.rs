@@ -1,10 +1,13 @@
 //! Facts about releases: which has what. Tables are in `stdlib/releases/`, each with its as-of date; there is no clock.
 
+mod compose;
 mod conf_keys;
+pub mod consul;
 mod features;
 mod forms;
 mod images;
 mod keys;
+pub mod nginx;
 mod packages;
 mod plugins;
 mod series;
@@ -13,6 +16,7 @@ mod table;
 mod upgrades;
 mod vulnerabilities;
 
+pub use compose::{ComposeKey, compose_keys};
 pub(crate) use conf_keys::names_file;
 #[cfg(test)]
 pub use conf_keys::releases;

@@ -6,7 +6,9 @@
 pub(super) mod closed;
 mod commands;
 mod containers;
+mod docker;
 mod hosts;
+pub(super) mod listing;
 mod lookups;
 mod names;
 mod networks;
@@ -58,10 +60,15 @@ pub fn build_whole(folder: &Folder, machines: &Machines) -> System {
 fn claims(mut builder: Builder<'_>) -> System {
     let (folder, machines) = (builder.folder, builder.machines);
     let mut passes: Vec<_> = Adapter::sidecars_first().map(|of| (of.claims)(folder, machines)).collect();
+    for pass in &mut passes {
+        pass.prepare(&builder);
+    }
     builder.hosts();
     builder.units(&passes);
     builder.networks();
     builder.addresses();
+    // The passes need the names of containers. Ports are added when they are known.
+    builder.names = Names::of(&builder);
     for (member, unit) in machines.members.iter().zip(builder.units.clone()) {
         for pass in &mut passes {
             pass.member(&mut builder, member, unit);
@@ -76,6 +83,7 @@ fn claims(mut builder: Builder<'_>) -> System {
     }
     builder.containers();
     builder.services();
+    builder.docker();
     builder.served();
     builder.servers();
     builder.resolve(&passes);
@@ -86,6 +94,9 @@ fn claims(mut builder: Builder<'_>) -> System {
 
 /// One program's pass over a folder, with its own state. The methods are called in this order.
 pub(super) trait ClaimPass<'f> {
+    /// Reads what it needs of the containers. There are no units yet.
+    fn prepare(&mut self, _builder: &Builder<'f>) {}
+
     /// The number of the first member in the cluster of this one, if the program's files prove its clusters.
     fn cluster_of(&self, _member: usize) -> Option<usize> {
         None
@@ -132,7 +143,7 @@ pub(super) struct Builder<'f> {
     /// The networks of Docker by their names.
     shared: FxHashMap<String, Id<Segment>>,
     /// Containers that use the network of another one.
-    spaces: FxHashMap<Id<Unit>, Id<Unit>>,
+    pub spaces: FxHashMap<Id<Unit>, Id<Unit>>,
     /// Hosts by their addresses.
     hosts_at: FxHashMap<IpAddr, Vec<Id<Host>>>,
     /// Who answers at an address or a name.
@@ -147,6 +158,8 @@ pub(super) struct Builder<'f> {
     pub endpoints: Vec<Endpoint>,
     /// Units whose main program listens on no other ports than the claimed ones: all of its configuration was read.
     pub all_ports_known: FxHashSet<Id<Unit>>,
+    /// Bound addresses that the machine need not have.
+    pub transparent: FxHashSet<Span>,
 }
 
 impl<'f> Builder<'f> {
@@ -181,6 +194,7 @@ impl<'f> Builder<'f> {
             destinations: Vec::new(),
             endpoints: Vec::new(),
             all_ports_known: FxHashSet::default(),
+            transparent: FxHashSet::default(),
         }
     }
 

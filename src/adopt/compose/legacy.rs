@@ -15,7 +15,8 @@ pub(super) fn is_v1(root: Node<'_>, follows: bool) -> bool {
         node.target().is_some_and(|node| ["image", "build", "extends"].iter().any(|key| node.get(key).is_some()))
     };
     let mut parts = root.entries().filter(|entry| !entry.key.text().starts_with("x-"));
-    ["services", "version", "include"].iter().all(|key| root.get(key).is_none())
+    // A workflow of GitHub has `on`, and often a job named `build`.
+    ["services", "version", "include", "on"].iter().all(|key| root.get(key).is_none())
         && (follows || parts.any(|entry| is_service(entry.value)))
 }
 
@@ -43,6 +44,7 @@ impl Keys {
 
     /// Puts them into the places of later versions. The result has the names that its links give to other services.
     pub fn apply(self, service: &mut Service) -> Vec<Alias> {
+        service.is_v1 = true;
         service.network_mode = service.network_mode.take().or(self.net);
         if let Some(build) = &mut service.build {
             build.dockerfile = build.dockerfile.take().or(self.dockerfile);
@@ -73,6 +75,12 @@ pub(super) fn name(services: &mut [Service], aliases: Vec<Alias>) {
     for service in services.iter_mut().filter(|service| service.network_mode.is_none()) {
         let Some(aliases) = names.remove(service.name.written()) else { continue };
         let network = Text::new("default".into(), service.name.span, service.name.origin, false);
-        service.networks.push(Attachment { network, ipv4_address: None, ipv6_address: None, aliases });
+        service.networks.push(Attachment {
+            network,
+            ipv4_address: None,
+            ipv6_address: None,
+            interface_name: None,
+            aliases,
+        });
     }
 }

@@ -3,7 +3,6 @@
 use std::net::{Ipv4Addr, Ipv6Addr};
 
 use super::fields::Field;
-use super::keys::Level;
 use super::map::{Map, Pair};
 use super::setting::{Setting, Text};
 
@@ -14,6 +13,8 @@ pub struct Attachment {
     pub network: Text,
     /// The static address.
     pub ipv4_address: Option<Setting<Ipv4Addr>>,
+    /// The name of its interface in the container.
+    pub interface_name: Option<Text>,
     /// The static IPv6 address.
     pub ipv6_address: Option<Setting<Ipv6Addr>>,
     /// Names by which other containers find the service, besides its own.
@@ -63,10 +64,11 @@ pub(super) fn attachments(map: &mut Map<'_>) -> Vec<Attachment> {
         let attachment = Attachment {
             ipv4_address: map.parsed("ipv4_address", |text| text.parse().ok()),
             ipv6_address: map.parsed("ipv6_address", |text| text.parse().ok()),
+            interface_name: map.text("interface_name"),
             aliases: map.texts("aliases"),
             network: key,
         };
-        map.finish(Level::Attachment);
+        map.finish();
         attachment
     };
     networks.map(attachment).collect()
@@ -85,12 +87,12 @@ pub(super) fn network(key: Text, mut map: Map<'_>) -> Network {
                 gateway: map.text("gateway"),
                 aux_addresses: map.pairs("aux_addresses"),
             });
-            map.finish(Level::Pool);
+            map.finish();
         }
         for known in ["driver", "options"] {
             ipam.take(known);
         }
-        ipam.finish(Level::Ipam);
+        ipam.finish();
     }
     let network = Network {
         key,
@@ -102,7 +104,7 @@ pub(super) fn network(key: Text, mut map: Map<'_>) -> Network {
         internal: map.flag("internal"),
         enable_ipv6: map.flag("enable_ipv6"),
     };
-    map.finish(Level::Network);
+    map.finish();
     network
 }
 

@@ -17,6 +17,7 @@ mod own;
 mod projects;
 mod recognise;
 mod signatures;
+mod size;
 mod survey;
 #[cfg(test)]
 mod tests;
@@ -25,6 +26,7 @@ mod unchecked;
 mod undefined;
 mod walk;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use camino::{Utf8Path, Utf8PathBuf};
@@ -49,6 +51,7 @@ pub use projects::Project;
 pub(super) use recognise::{LINES, MANUAL, OTHER, Sample, Syntax, Verdict, first_word};
 pub use tree::Tree;
 pub(super) use tree::wrap;
+pub(super) use unchecked::is_config_name;
 pub use unchecked::{Unchecked, UncheckedReason};
 
 use own::Own;
@@ -76,7 +79,11 @@ pub struct Folder {
     pub lines: usize,
     /// The configuration among what was skipped.
     pub left_out: Vec<Unchecked>,
+    /// What operators do to brokers by hand.
+    pub broker_setup: crate::adopt::rabbitmq::setup::Setup,
     nonlocal_bind: Option<bool>,
+    /// The paths that the user named.
+    roots: BTreeSet<Utf8PathBuf>,
 }
 
 /// A file that belongs to the cluster.
@@ -106,6 +113,11 @@ impl File {
         (self.kind.commands)(&self.tree).iter().any(|command| command.contains(text))
     }
 
+    /// Whether the user says what it is.
+    pub fn is_mapped(&self) -> bool {
+        self.why == MAPPED
+    }
+
     /// The folder that contains it.
     pub fn parent(&self) -> &Utf8Path {
         self.path.parent().unwrap_or(Utf8Path::new(""))
@@ -126,7 +138,10 @@ pub struct Skipped {
 /// The text of a file, and how it is stored.
 type Text = (String, Encoding);
 
-const TEMPLATE: &str = "a template: hacc reads the file that is made from it";
+/// Why a file with placeholders is [skipped](Skipped).
+pub(super) const TEMPLATE: &str = "a template: hacc reads the file that is made from it";
+
+const MAPPED: &str = "--map says so";
 
 /// The longest chain of ignored files that refer to each other. After it, all ignored files are read.
 const ROUNDS: usize = 4;
@@ -146,6 +161,12 @@ impl Folder {
         // Their texts were added in this order.
         let after = self.files.partition_point(|file| file.span.start <= place.start);
         self.files.get(after.checked_sub(1)?).filter(|file| place.end <= file.span.end)
+    }
+
+    /// What follows the path that the user named.
+    pub(super) fn below_root<'p>(&self, path: &'p Utf8Path) -> &'p Utf8Path {
+        let root = path.ancestors().find(|above| self.roots.contains(*above));
+        root.and_then(|root| path.strip_prefix(root).ok()).unwrap_or(path)
     }
 
     /// The places that hacc does not understand. A line without a line feed at its end is understood, and so is a repeated key.
@@ -175,10 +196,11 @@ impl Folder {
             if !ignored.iter().any(|(path, is_folder)| used.include(path, *is_folder)) {
                 folder.inventory = Inventory::read(world, paths, &folder.projects);
                 let named = folder.skipped.iter().filter(|of| [IGNORED, walk::EXAMPLES].contains(&of.why.as_str()));
-                let paths = named.map(|of| &of.path);
-                let paths =
-                    paths.filter(|path| unchecked::is_config_name(path) || unchecked::holds_config(world, path));
-                folder.left_out.extend(paths.map(|path| Unchecked::new(path, UncheckedReason::Ignored, None)));
+                let named = named.map(|of| &of.path);
+                let named =
+                    named.filter(|path| unchecked::is_config_name(path) || unchecked::holds_config(world, path));
+                folder.left_out.extend(named.map(|path| Unchecked::new(path, UncheckedReason::Ignored, None)));
+                folder.roots = paths.iter().map(|path| walk::for_people(path)).collect();
                 *sources = texts;
                 return folder;
             }
@@ -214,13 +236,18 @@ impl Folder {
     fn parsed(&self, world: &dyn World, survey: &Survey, map: &[Mapping], sources: &mut SourceMap) -> Self {
         let (skipped, errors) = (self.skipped.clone(), self.errors.clone());
         let mut folder = Self { skipped, errors, nonlocal_bind: survey.hints.nonlocal_bind, ..Self::default() };
+        let mut words = 0;
+        folder.broker_setup = survey.hints.broker_setup;
         for (path, decision) in &survey.files {
-            match decision.clone() {
+            match decision.clone().and_then(|read| size::admit(read.0, &read.2.0, &mut words).map(|()| read)) {
                 Ok((kind, why, text)) => {
                     let user = map::said(map, path, |mapping| mapping.user.clone());
                     folder.add(path.clone(), (kind, why, user), text, sources);
                 }
-                Err((why, failed)) => folder.skipped.push(Skipped { path: path.clone(), why, failed }),
+                Err((why, failed)) => {
+                    folder.errors.extend(size::error(path, &why).filter(|_| failed));
+                    folder.skipped.push(Skipped { path: path.clone(), why, failed });
+                }
             }
         }
         folder.skipped.sort_by(|a, b| a.path.cmp(&b.path));
@@ -284,7 +311,7 @@ fn is_template(problem: &Diagnostic) -> bool {
 fn text(world: &dyn World, path: &Utf8Path) -> Result<Text, (String, bool)> {
     let bytes = world.start(path, TEXT + 1).map_err(|error| (error.to_string(), true))?;
     if bytes.len() > TEXT {
-        return Err((format!("it is larger than {} MiB, the most that is read", TEXT >> 20), true));
+        return Err((format!("it is larger than {} MiB, {}", TEXT >> 20, size::AT_MOST), true));
     }
     // Binary files are for other programs.
     Encoding::decode_with_others(bytes).map_err(|found| (found.to_string(), false))
