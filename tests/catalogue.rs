@@ -3,6 +3,7 @@
 use std::fs;
 
 use hacc::lint;
+use hacc::system::Form;
 
 /// Hand-written files that have to be read to see a mistake.
 const FILES: [&str; 5] = ["Dockerfile", "definitions.json", "docker-compose.yml", "keepalived.conf", "nginx.conf"];
@@ -12,18 +13,19 @@ struct Mistake {
     number: usize,
     by: String,
     what: String,
+    by_hand: String,
 }
 
 fn list() -> Vec<Mistake> {
     let text = fs::read_to_string("docs/rules.tsv").unwrap();
     let mut lines = text.lines().filter(|line| !line.starts_with('#'));
-    assert_eq!(lines.next(), Some("number\tabout\tcandidate\tmistake\tby\twhat"));
+    assert_eq!(lines.next(), Some("number\tabout\tcandidate\tmistake\tby\twhat\tby hand"));
     let read = |line: &str| {
         let columns: Vec<&str> = line.split('\t').collect();
-        let [number, _, candidate, mistake, by, what] = columns[..] else { panic!("six columns: {line:?}") };
+        let [number, _, candidate, mistake, by, what, by_hand] = columns[..] else { panic!("seven columns: {line:?}") };
         assert!(!candidate.is_empty() && !mistake.is_empty(), "{line:?}");
         let number = number.parse().unwrap_or_else(|_| panic!("a number: {line:?}"));
-        Mistake { number, by: by.to_owned(), what: what.to_owned() }
+        Mistake { number, by: by.to_owned(), what: what.to_owned(), by_hand: by_hand.to_owned() }
     };
     lines.map(read).collect()
 }
@@ -68,11 +70,20 @@ fn complaint(by: &str, what: &str) -> Option<String> {
 #[test]
 fn every_line_is_true() {
     let mut wrong = Vec::new();
-    for Mistake { number, by, what } in list() {
+    for Mistake { number, by, what, .. } in list() {
         let complaints = what.split(", ").filter_map(|what| complaint(&by, what));
         wrong.extend(complaints.map(|complaint| format!("{number}: {complaint}")));
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn what_a_build_prevents_has_a_rule_for_files_or_a_reason() {
+    for row in list().iter().filter(|row| row.by != "rule" && !row.by_hand.starts_with("none: ")) {
+        for name in row.by_hand.split(", ") {
+            assert!(lint::rule(name).is_some_and(|rule| rule.check.is_for(Form::Files)), "{}: {name}", row.number);
+        }
+    }
 }
 
 #[test]

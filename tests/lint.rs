@@ -3,8 +3,8 @@
 mod adopted;
 mod adoption;
 mod allow;
-mod endpoints;
 mod discovery;
+mod endpoints;
 mod explain;
 mod fix;
 mod flags;

@@ -79,7 +79,9 @@ fn lint(arguments: &Arguments, world: &dyn World, output: &Output) -> Result<Exi
         judged.push((first.as_str(), found));
     }
     let baseline = baseline.map(|baseline| baseline.apply(&mut judged, &sources, &wanted)).transpose()?;
-    //MERGE
+    if let Some((_, files)) = judged.last_mut().filter(|_| !adopted.is_empty()) {
+        files.findings.findings = report::merge_repeats(std::mem::take(&mut files.findings.findings));
+    }
     let unchecked = judged.last().map_or(&[][..], |(_, judged)| &judged.unchecked);
 
     let Together { items, mut allowed, possible } = together(&judged, &selection);
