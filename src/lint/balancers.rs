@@ -42,6 +42,8 @@ pub(super) struct Balancer<'a> {
 pub(super) struct Forwarded {
     /// The place of the port.
     pub(super) place: Span,
+    /// The addresses to which it is bound, with their places; `None` is all addresses.
+    pub(super) binds: BTreeMap<Option<IpAddr>, Span>,
     /// Its servers with their places. `None`: they cannot be compared with those of another machine.
     pub(super) servers: Option<BTreeMap<String, Span>>,
     /// How it talks to them, in words and with places; nothing if the port leads to several groups of servers.
@@ -109,9 +111,12 @@ fn describe<'a>(
         };
         let entry = forwards.entry(*port).and_modify(|known| known.settings.clear()).or_insert_with(|| Forwarded {
             place: listen.port.span(),
+            binds: BTreeMap::new(),
             servers: Some(BTreeMap::new()),
             settings: settings(proxy),
         });
+        let bind = listen.bind.filter(|ip| !ip.value.is_unspecified());
+        entry.binds.insert(bind.map(|ip| ip.value), bind.map_or(Span::NONE, |ip| ip.span));
         let servers = addresses.get(&proxy.forward).map_or(&[][..], Vec::as_slice);
         // A server of the same machine has the same address on each.
         let by_address =

@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use crate::suggest::is_one_step;
+
 /// Words that the name of a header follows, and then its value.
 const SETTERS: [&str; 19] = [
     "add-header",
@@ -67,7 +69,10 @@ pub(super) fn header_values(line: &str) -> Vec<Range<usize>> {
         let is_header = match before(1) {
             // A variable of nginx that a header may get.
             "set" => word.starts_with('$') && super::may_be_secret(word, ""),
-            setter => SETTERS.contains(&setter) && !is_among(&OPEN_HEADERS, word.trim_matches(['"', '\''])),
+            setter => {
+                SETTERS.iter().any(|known| resembles(setter, known))
+                    && !is_among(&OPEN_HEADERS, word.trim_matches(['"', '\'']))
+            }
         };
         // `option httpchk GET / HTTP/1.1\r\nNAME:\ VALUE`
         let in_request =
@@ -76,7 +81,14 @@ pub(super) fn header_values(line: &str) -> Vec<Range<usize>> {
         let is_acl = is_fetch && !is_among(&OPEN_FETCHES, word) && !word.to_ascii_lowercase().contains("(host)");
         let is_compared = (word.contains("($") || before(1) == "(")
             && ["$http_", "$arg_", "$cookie_"].iter().any(|of| word.contains(of));
-        hides |= is_header || in_request || is_acl || is_compared;
+        let is_login = (word.trim_start_matches(['"', '\'']).trim_end_matches('\\') == "AUTH" && n > 0)
+            || resembles(word, "secure_link_md5");
+        hides |= is_login || is_header || in_request || is_acl || is_compared;
     }
     found
+}
+
+/// Whether a word is this keyword, or a slip of it: findings quote just those lines.
+fn resembles(word: &str, keyword: &str) -> bool {
+    word == keyword || (keyword.len() > "set".len() && is_one_step(word, keyword))
 }

@@ -76,7 +76,7 @@ pub use tls::{CertificateFile, Certificates, TlsClaim, UnusableFile};
 pub use unit::{Component, Coverage, Host, Segment, SegmentKind, Unit};
 pub use vrrp::{CheckClaim, GarpClaim, REVERSED, SyncGroup, TrackClaim, Vip, VrrpClaim, VrrpSettings};
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::source::{Span, Spanned};
 use crate::values::TlsFiles;
@@ -207,6 +207,8 @@ pub struct System {
     pub scripts: Arena<ScriptClaim>,
     /// Hosts and ports at which nothing answers.
     pub unreachable: Vec<UnreachableClaim>,
+    /// The HTTP ports of hand-written nginx files, each with whether it expects the PROXY protocol.
+    pub web_ports: BTreeMap<Id<ListenClaim>, Fact<bool>>,
     /// Names with their references.
     pub scopes: Vec<ScopeClaim>,
     /// Values that have to be unique or equal among members.
@@ -293,6 +295,7 @@ impl System {
             nginxes: Arena::default(),
             scripts: Arena::default(),
             unreachable: Vec::new(),
+            web_ports: BTreeMap::new(),
             scopes: Vec::new(),
             member_values: Vec::new(),
             problems: Vec::new(),

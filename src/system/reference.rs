@@ -95,6 +95,8 @@ pub enum Unreachable {
     NoName(Option<String>),
     /// This container has the name, but only on other networks.
     Apart(Id<Unit>),
+    /// The machine's hosts file lacks the name, but another hosts file has it.
+    NotInHostsFile,
     /// Only Docker Desktop has the name.
     DesktopOnly,
     /// No container on this network has the address.

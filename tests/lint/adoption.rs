@@ -44,6 +44,31 @@ fn only_findings_outside_of_the_baseline_fail() {
 }
 
 #[test]
+fn the_same_mistake_in_another_line_is_new() {
+    let (first, second) = (PROXY.replace("1:8000 check", "1:8000 chek"), PROXY.replace("2:8000 check", "2:8000 chek"));
+    let folder = Folder::new(&[("haproxy.cfg", &first)]);
+    folder.lint(&UPDATE);
+    for (text, code) in
+        [(first.replace("    ", "\t").replace('\n', "\r\n"), 0), (second, 1), (PROXY.replace("check", "chek"), 1)]
+    {
+        fs::write(folder.path("haproxy.cfg"), &text).unwrap();
+        assert_eq!(folder.lint(&CHECK).code, Some(code), "{text}");
+    }
+}
+
+#[test]
+fn a_slip_in_a_keyword_or_url_shows_no_secret() {
+    let lines = "    tcp-chek send AUTH\\ zebra\n    http-request set-heder X-Api zebra\n";
+    let compose = "services:\n  mq: {image: 'rabbitmq:4.1.2'}\n  app:\n    image: shop/app:1.0.0\n    environment:\n      \
+                   A: amqp://mq:123/zebra@mq\n      B: amqp://appzebra@mq\n";
+    let folder = Folder::new(&[("lb/haproxy.cfg", &format!("{PROXY}{lines}")), ("mq/compose.yaml", compose)]);
+    let said = folder.lint(&["."]).out;
+    assert!(said.contains("tcp-chek") && said.contains("set-heder") && !said.contains("zebra"), "{said}");
+    folder.lint(&UPDATE);
+    assert!(!fs::read_to_string(folder.path("known.json")).unwrap().contains("zebra"));
+}
+
+#[test]
 fn a_baseline_replaces_no_other_file_and_hides_no_error() {
     let folder = Folder::new(&[("haproxy.cfg", &repeated()), ("topo.kdl", WARNS)]);
     assert!(folder.lint(&CHECK).err.contains("it does not exist"));
@@ -87,7 +112,7 @@ fn a_cause_that_repeats_is_one_finding_with_all_places() {
 fn excluded_paths_are_not_checked() {
     let folder = Folder::new(&[("lb/haproxy.cfg", PROXY), ("sites/paris/edge.cfg", &repeated())]);
     for (pattern, code) in
-        [("paris", 0), ("sites/", 0), ("./sites", 0), ("edge.*", 0), ("**/paris/*.cfg", 0), ("/paris", 1), ("[", 2)]
+        [("paris", 0), ("sites/", 0), ("./sites", 0), ("edge.*", 0), ("**/paris/*.cfg", 0), ("/paris", 1), ("[z-a]", 2)]
     {
         assert_eq!(folder.lint(&[".", "--exclude", pattern]).code, Some(code), "{pattern}");
     }

@@ -4,7 +4,8 @@ use hacc::check::lint_files;
 use hacc::source::SourceMap;
 use hacc::world::Memory;
 
-const RULES: [&str; 8] = [
+const RULES: [&str; 11] = [
+    "proxy-protocol-mismatch",
     "bound-address-missing",
     "host-name-unknown",
     "published-port-closed",
@@ -12,7 +13,9 @@ const RULES: [&str; 8] = [
     "server-port-closed",
     "server-repeated",
     "servers-differ",
+    "tls-mismatch",
     "unreachable-target",
+    "vip-bound-on-backup",
 ];
 
 /// The service `lb` is last, so that a test can add its keys.
@@ -36,11 +39,15 @@ services:
   lb:
 ";
 
-/// The findings of these rules, as `level rule`.
+/// The findings of these rules in the project, as `level rule`.
 fn found(keys: &str, (path, text): (&str, &str)) -> String {
     let keys: Vec<String> = keys.lines().map(|line| format!("    {line}\n")).collect();
     let world = Memory::new().file("compose.yaml", (PROJECT.to_owned() + &keys.concat()).as_str()).file(path, text);
-    let result = lint_files(&world, &[".".into()], &mut SourceMap::new());
+    lint(&world)
+}
+
+fn lint(world: &Memory) -> String {
+    let result = lint_files(world, &[".".into()], &mut SourceMap::new());
     let own = result.findings.likely().filter(|finding| RULES.contains(&finding.diagnostic.code));
     own.map(|finding| format!("{} {}", finding.level.word(), finding.diagnostic.code)).collect::<Vec<_>>().join(", ")
 }
@@ -144,4 +151,56 @@ fn variables_of_applications_are_resolved() {
             "{variables}"
         );
     }
+}
+
+#[test]
+fn an_nginx_that_serves_files_has_to_fit_its_proxy() {
+    let compose = "services:\n  lb: {image: 'haproxy:3.2.6', volumes: ['./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg']}\n  \
+                   web: {image: 'nginx:1.28.0', volumes: ['./site.conf:/etc/nginx/conf.d/default.conf']}\n";
+    for (sends, expects, expected) in [
+        ("send-proxy", "proxy_protocol", ""),
+        ("send-proxy", "", "error proxy-protocol-mismatch"),
+        ("", "proxy_protocol", "error proxy-protocol-mismatch"),
+        ("ssl verify none", "", "error tls-mismatch"),
+    ] {
+        let world = Memory::new()
+            .file("compose.yaml", compose)
+            .file("haproxy.cfg", format!("listen web\n mode http\n bind :80\n server a web:8080 {sends}\n").as_str())
+            .file("site.conf", format!("server {{\n listen 8080 {expects};\n root /srv;\n}}\n").as_str());
+        assert_eq!(lint(&world), expected, "{sends} {expects}");
+    }
+}
+
+#[test]
+fn the_second_machine_is_compared_with_the_first() {
+    let files = [
+        ("hosts", "127.0.0.1 localhost\n10.0.0.21 web1\n10.0.0.22 web2\n"),
+        ("sysctl.conf", "net.ipv4.ip_nonlocal_bind = 1\n"),
+        ("haproxy.cfg", "listen web\n bind 10.0.0.100:80\n server a web1:8080\n server b web2:8080\n"),
+        (
+            "keepalived.conf",
+            "vrrp_instance v {\n interface eth0\n virtual_router_id 51\n virtual_ipaddress {\n 10.0.0.100\n }\n}\n",
+        ),
+    ];
+    for (from, to, expected) in [
+        ("", "", ""),
+        ("10.0.0.22 web2\n", "", "warning host-name-unknown"),
+        ("bind = 1", "bind = 0", "warning vip-bound-on-backup"),
+        ("100:80", "101:80", "error bound-address-missing"),
+        (":8080", ":8081", "warning servers-differ"),
+    ] {
+        let world = files.iter().fold(Memory::new(), |world, (name, text)| {
+            world
+                .file(format!("lb1/etc/{name}").as_str(), *text)
+                .file(format!("lb2/etc/{name}").as_str(), text.replace(from, to).as_str())
+        });
+        assert_eq!(lint(&world), expected, "{from}");
+    }
+}
+
+#[test]
+fn a_machine_that_only_a_condition_names_has_no_container() {
+    let text = "vrrp_script up {\n script \"/usr/bin/curl -f http://status:8080/\"\n}\nvrrp_instance v {\n interface eth0\n \
+                virtual_router_id 51\n @one priority 110\n @two priority 100\n virtual_ipaddress {\n 10.0.0.100\n }\n track_script {\n up\n }\n}\n";
+    assert_eq!(lint(&Memory::new().file("keepalived.conf", text)), "");
 }

@@ -31,6 +31,7 @@ use std::net::IpAddr;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::adopt::Adapter;
+use crate::adopt::compose::Service;
 use crate::adopt::dockerfile;
 use crate::adopt::folder::{File, Folder, Tree};
 use crate::adopt::machines::{Machines, Member};
@@ -198,14 +199,19 @@ impl<'f> Builder<'f> {
         }
     }
 
-    /// The member that a unit stands for.
-    pub fn member_of(&self, unit: Id<Unit>) -> &'f Member {
-        &self.machines.members[unit.index()]
+    /// The member that a unit stands for. A machine that only a condition of keepalived names has none.
+    pub fn member_of(&self, unit: Id<Unit>) -> Option<&'f Member> {
+        self.machines.members.get(unit.index())
     }
 
     /// The service of Compose, if the unit is a container.
-    pub fn service_of(&self, unit: Id<Unit>) -> Option<&'f crate::adopt::compose::Service> {
-        self.member_of(unit).service_in(self.folder)
+    pub fn service_of(&self, unit: Id<Unit>) -> Option<&'f Service> {
+        self.member_of(unit)?.service_in(self.folder)
+    }
+
+    /// The numbers of its project and of that service.
+    fn service_number(&self, unit: Id<Unit>) -> Option<(usize, usize)> {
+        self.member_of(unit)?.service
     }
 
     /// The files that a member uses, in the order in which its programs read them.

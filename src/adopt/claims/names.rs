@@ -180,6 +180,16 @@ impl Builder<'_> {
         self.names.lines.contains_key(&(None, name.to_owned()))
     }
 
+    /// Whether the hosts file of a machine lacks a name that another one has.
+    pub(super) fn lacks_hosts_entry(&self, unit: Id<Unit>, name: &str) -> bool {
+        let has_file = |member| self.files_of(member).any(|file| matches!(file.tree, Tree::Hosts(_)));
+        self.is_in_hosts_file(name)
+            && !self.names.lines.contains_key(&(Some(unit), name.to_owned()))
+            // Its own name can have a loopback address.
+            && self.machine_at(name, "") != Some(self.system.units[unit].host)
+            && self.member_of(unit).is_some_and(|member| member.service.is_none() && has_file(member))
+    }
+
     /// Whether a container or a VIP has this address, on any network.
     pub(super) fn is_taken(&self, ip: IpAddr) -> bool {
         self.names.containers.contains_key(&ip) || self.names.vips.contains_key(&ip)

@@ -76,6 +76,7 @@ pub(super) fn pair(pair: &Pair, word: &str, concern: Concern, sheet: &mut Sheet)
 }
 
 impl<'a> Reader<'a> {
+    #[expect(clippy::too_many_lines, reason = "half of it lists the fields of a service")]
     pub(super) fn service(&self, member: &'a Member, sheet: &mut Sheet) {
         let Some((p, s)) = member.service else { return };
         let service = &self.of.adopted.folder.projects[p].model.services[s];

@@ -8,9 +8,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::check::LintResult;
 use crate::cli::output;
+use crate::digest::{self, hex};
 use crate::lint::Finding;
 use crate::secrecy::Cover;
-use crate::source::{Encoding, SourceMap};
+use crate::source::{Encoding, SourceMap, Span};
 use crate::store::{self, Rewrite};
 use crate::world::{World, why};
 
@@ -25,14 +26,25 @@ struct Stored {
     findings: Vec<Entry>,
 }
 
-/// What identifies a finding. It has no line number, so lines can move, and no source text, which can hold a secret.
+/// A finding. It has no line number, so lines can move, and no source text, which can hold a secret.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Entry {
     /// From the folder of the baseline.
     path: String,
     rule: String,
     level: String,
+    /// For the reader of the file only: a release of hacc can change it.
     message: String,
+    /// A digest of each marked line.
+    lines: Vec<String>,
+}
+
+impl Entry {
+    /// What has to be in the baseline, one key for each marked line.
+    fn keys(&self) -> impl Iterator<Item = [String; 4]> {
+        let lines = self.lines.iter().chain(self.lines.is_empty().then_some(&self.message));
+        lines.map(|line| [&self.path, &self.rule, &self.level, line].map(String::clone))
+    }
 }
 
 /// A baseline, as read from its file.
@@ -95,6 +107,12 @@ impl<'p> Baseline<'p> {
                 rule: finding.diagnostic.code.to_owned(),
                 level: finding.level.word().to_owned(),
                 message: cover.text(&finding.diagnostic.message).into_owned(),
+                lines: finding
+                    .diagnostic
+                    .labels
+                    .iter()
+                    .filter_map(|label| line_digest(sources, &cover, label.span))
+                    .collect(),
             }
         };
         let has_errors = results.iter().any(|(_, result)| !result.errors.is_empty());
@@ -106,20 +124,26 @@ impl<'p> Baseline<'p> {
             self.entries.sort();
             self.write()?;
         }
-        let mut left: BTreeMap<Entry, usize> = BTreeMap::new();
-        for entry in self.entries {
-            *left.entry(entry).or_default() += 1;
+        let mut left: BTreeMap<_, usize> = BTreeMap::new();
+        for key in self.entries.iter().flat_map(Entry::keys) {
+            *left.entry(key).or_default() += 1;
         }
         let mut known = 0;
         for (_, result) in results {
             result.findings.findings.retain(|finding| {
-                let Some(count) = left.get_mut(&entry(finding)).filter(|count| **count > 0) else { return true };
-                *count -= 1;
+                let mut needed: BTreeMap<_, usize> = BTreeMap::new();
+                entry(finding).keys().for_each(|key| *needed.entry(key).or_default() += 1);
+                if needed.iter().any(|(key, count)| left.get(key).is_none_or(|left| left < count)) {
+                    return true;
+                }
+                for (key, count) in needed {
+                    left.entry(key).and_modify(|left| *left -= count);
+                }
                 known += usize::from(shown(finding));
                 false
             });
         }
-        let gone: usize = left.values().sum();
+        let gone = self.entries.iter().filter(|entry| entry.keys().all(|key| left[&key] > 0)).count();
         if gone > 0 && !has_errors {
             output::say(&format!(
                 "hacc: entries of the baseline that match no finding: {gone}; --update-baseline removes them\n"
@@ -144,6 +168,21 @@ impl<'p> Baseline<'p> {
         output::say(&format!("hacc: wrote the baseline `{name}`\n"));
         Ok(())
     }
+}
+
+/// A digest of the line at a place, without blanks and masked text. Its 16 bits cannot confirm a guess of what the line holds.
+fn line_digest(sources: &SourceMap, cover: &Cover, at: Span) -> Option<String> {
+    /// Bytes before and after the place that count: JSON can be one long line.
+    const NEAR: u32 = 500;
+    let (_, source) = sources.source_of(at)?;
+    let (starts, offset) = (source.line_starts(), at.start - source.base());
+    let start = offset.saturating_sub(NEAR).max(*starts[..starts.partition_point(|start| *start <= offset)].last()?);
+    let line = (start..offset.saturating_add(NEAR))
+        .zip(&source.text().as_bytes()[start as usize..])
+        .take_while(|(_, byte)| **byte != b'\n');
+    let shown = line.filter(|(at, byte)| byte.is_ascii_graphic() && !cover.hides(source.base() + at));
+    let text: String = shown.map(|(_, byte)| char::from(*byte)).collect();
+    Some(hex(&digest::of([text.as_str()]))[..4].to_owned())
 }
 
 /// The absolute folder of a file, without links.

@@ -105,6 +105,6 @@ pub enum StartCondition {
     Variable(&'static str),
     /// `MYSQL_USER` is `root`.
     UserIsRoot,
-    /// A volume is where releases of PostgreSQL before 18 had their data.
+    /// A volume is where releases of `postgres` before 18 had their data.
     OldDataFolder,
 }

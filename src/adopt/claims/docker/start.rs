@@ -60,7 +60,7 @@ impl Container<'_, '_> {
         let health = self.runtime.health_calls();
         // A check such as `curl … || wget …` tries several tools.
         let has_fallback =
-            health.iter().any(|call| call.is_conditional && !(call.program == "exit" && !has_word(call, "0")));
+            health.iter().any(|call| call.is_conditional && (call.program != "exit" || has_word(call, "0")));
         let lists = [(self.runtime.calls(), false), (if has_fallback { &[] } else { health.as_slice() }, true)];
         let first = |(calls, in_check): (&[Call], bool)| {
             calls.iter().filter(|call| !call.is_conditional).find_map(|call| {

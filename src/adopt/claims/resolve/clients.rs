@@ -129,7 +129,7 @@ pub(super) fn is_mistake(builder: &Builder<'_>, endpoint: &Endpoint, cause: &Unr
     let needs = |name: &str| own.depends_on.iter().any(|on| on.service.written() == name);
     match cause {
         Unreachable::NoName(meant) => {
-            let project = builder.member_of(endpoint.from).service.map(|(p, _)| &builder.folder.projects[p].model);
+            let project = builder.service_number(endpoint.from).map(|(p, _)| &builder.folder.projects[p].model);
             let has_broker = || {
                 project
                     .iter()
@@ -149,6 +149,6 @@ pub(super) fn is_mistake(builder: &Builder<'_>, endpoint: &Endpoint, cause: &Unr
             *evidence != PortEvidence::Declaration && !is_loopback(&endpoint.host.value) && (is_written || is_broker)
         }
         Unreachable::NoAddress(_) | Unreachable::OtherSubnet(_) => true,
-        Unreachable::DesktopOnly | Unreachable::Loop => false,
+        Unreachable::DesktopOnly | Unreachable::NotInHostsFile | Unreachable::Loop => false,
     }
 }

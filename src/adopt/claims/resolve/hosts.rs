@@ -78,8 +78,11 @@ impl<'b, 'f> Hosts<'b, 'f> {
     /// Why a container certainly finds no address for this name, if so.
     pub fn missing_name(&self, from: Id<Unit>, host: &str) -> Option<Unreachable> {
         let builder = self.builder;
+        if builder.lacks_hosts_entry(from, host) {
+            return Some(Unreachable::NotInHostsFile);
+        }
         let from = builder.network_owner(from);
-        let ((project, _), own) = (builder.member_of(from).service?, builder.service_of(from)?);
+        let ((project, _), own) = (builder.service_number(from)?, builder.service_of(from)?);
         let name = host.to_ascii_lowercase();
         if !is_plain(host) || name == "localhost" || has_own_entry(own, &name) || builder.is_in_hosts_file(host) {
             return None;

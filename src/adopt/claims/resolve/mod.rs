@@ -29,7 +29,7 @@ static SERVER: Consequence = Consequence {
 static CHECK: Consequence =
     Consequence { effect: "every check fails: HAProxy marks the server as down, although it is healthy", ..SERVER };
 static AT_START: Consequence = Consequence {
-    effect: "the proxy does not start (host not found), and Docker restarts it again and again",
+    effect: "the proxy does not start (host not found), so all its other services are down too",
     ..SERVER
 };
 static LATER: Consequence =
@@ -81,8 +81,13 @@ impl<'f> Builder<'f> {
     fn failed_lookups(&self, hosts: &Hosts<'_, 'f>) -> Vec<UnreachableClaim> {
         let failed = self.system.lookups.values().filter_map(|claim| {
             let cause = hosts.missing_name(claim.unit, &claim.name.value)?;
-            // A late lookup is the usual way to make a service optional.
-            if claim.again && matches!(cause, Unreachable::NoName(None) | Unreachable::DesktopOnly) {
+            // A late lookup is the usual way to make a service optional, or to leave room for `web3` after `web2`.
+            let stem = |name: &str| name.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
+            let is_optional = match &cause {
+                Unreachable::NoName(meant) => meant.as_ref().is_none_or(|meant| stem(meant) == stem(&claim.name.value)),
+                other => !matches!(other, Unreachable::Apart(_)),
+            };
+            if claim.again && is_optional {
                 return None;
             }
             let consequence = if claim.again { &LATER } else { &AT_START };

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use rustc_hash::FxHashMap;
 
 use super::is_loopback;
+use crate::adopt::Adapter;
 use crate::adopt::claims::Builder;
 use crate::adopt::compose::{MountKind, Service, Text};
 use crate::adopt::dockerfile::Keyword;
@@ -63,8 +64,7 @@ impl<'b, 'f> Listeners<'b, 'f> {
         let system = &builder.system;
         let mut all = Self { builder, containers: BTreeMap::new(), by_port: FxHashMap::default() };
         for &unit in &builder.units {
-            let (Some(service), Some((project, _))) = (builder.service_of(unit), builder.member_of(unit).service)
-            else {
+            let (Some(service), Some((project, _))) = (builder.service_of(unit), builder.service_number(unit)) else {
                 continue;
             };
             if system.units[unit].on_host_network || system.units[unit].addresses.is_empty() {
@@ -105,7 +105,7 @@ impl<'b, 'f> Listeners<'b, 'f> {
         }
         let closed = |instead, evidence| Some(Unreachable::PortClosed { by, instead, evidence });
         if is_loopback(&endpoint.host.value) {
-            let (project, _) = self.builder.member_of(by).service?;
+            let (project, _) = self.builder.service_number(by)?;
             let other = self.by_port.get(&(project, port)).copied().filter(|other| *other != by);
             // No application has a broker or an agent inside, beside one in its project.
             let is_server = |other| matches!(self.builder.system.program(other), Program::Rabbitmq | Program::Consul);
@@ -121,7 +121,15 @@ impl<'b, 'f> Listeners<'b, 'f> {
             return closed(Some(*inner), PortEvidence::Published);
         }
         if !container.has_unknown {
-            return closed(meant(&container.open, port), PortEvidence::Configuration);
+            // 15672 is no slip for 5672: a usual port can only have been moved.
+            let system = &self.builder.system;
+            let mut listens =
+                system.units[by].listens.iter().map(|id| &system.listens[*id]).filter(|listen| !is_assumed(listen));
+            let instead = match (Adapter::of(system.program(by)).port_name)(port) {
+                Some(name) => listens.find(|listen| listen.name == name).and_then(number),
+                None => meant(&container.open, port),
+            };
+            return closed(instead, PortEvidence::Configuration);
         }
         if self.builder.system.program(by) != Program::Application || is_loopback(&endpoint.host.value) {
             return None;
@@ -155,7 +163,7 @@ impl<'b, 'f> Listeners<'b, 'f> {
 
 impl Container {
     fn add(&mut self, builder: &Builder<'_>, unit: Id<Unit>, service: &Service) {
-        let member = builder.member_of(unit);
+        let Some(member) = builder.member_of(unit) else { return };
         let runtime = builder.runtime(member);
         let listens = || builder.system.units[unit].listens.iter().map(|id| &builder.system.listens[*id]);
         self.open.extend(
@@ -212,7 +220,7 @@ pub(super) fn are_twins(builder: &Builder<'_>, one: Id<Unit>, other: Id<Unit>) -
         let service = builder.service_of(unit)?;
         let name = service.name.written().replace(|c: char| c.is_ascii_digit(), "");
         let build = service.build.as_ref().map(|build| (&build.path, build.dockerfile.as_ref().map(Text::masked)));
-        Some((builder.member_of(unit).service?.0, name, service.image.as_ref().map(Text::masked), build))
+        Some((builder.service_number(unit)?.0, name, service.image.as_ref().map(Text::masked), build))
     };
     one != other && key(one).is_some_and(|own| Some(own) == key(other))
 }

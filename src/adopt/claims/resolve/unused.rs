@@ -66,7 +66,7 @@ pub(super) fn ports(builder: &Builder<'_>, listeners: &Listeners<'_, '_>) -> Vec
         if lines.len() > before || !all_known || !program.is_proxy() || with_vip.contains(&unit) {
             continue;
         }
-        let has_clients = builder.member_of(unit).service.is_none_or(|(project, _)| with_clients.contains(&project));
+        let has_clients = builder.service_number(unit).is_none_or(|(project, _)| with_clients.contains(&project));
         let first: Vec<Span> = published.iter().map(|(_, claim)| claim.span).take(1).collect();
         for (id, port) in idle {
             if port.span.is_some() && (!has_clients || statistics.contains(id) && !mentioned.contains(&port.value)) {
@@ -86,7 +86,7 @@ fn is_closed(builder: &Builder<'_>, unit: Id<Unit>, container: &Container, port:
     // Other programs beside HAProxy, such as keepalived, rarely have a port.
     let is_balancer = builder.system.program(unit) == Program::Haproxy
         && builder.all_ports_known.contains(&unit)
-        && !builder.member_of(unit).is_guess;
+        && builder.member_of(unit).is_some_and(|member| !member.is_guess);
     (is_balancer || !container.has_unknown)
         && !container.open.is_empty()
         && !container.open.contains_key(&port)
@@ -99,7 +99,7 @@ fn projects_with_clients(builder: &Builder<'_>, listeners: &Listeners<'_, '_>) -
         .containers
         .iter()
         .filter(|(unit, of)| builder.system.program(**unit) == Program::Application && of.used.is_empty());
-    clients.filter_map(|(unit, _)| Some(builder.member_of(*unit).service?.0)).collect()
+    clients.filter_map(|(unit, _)| Some(builder.service_number(*unit)?.0)).collect()
 }
 
 /// Containers to which nothing connects, although a proxy forwards to their twins. Brokers are compared with their cluster.

@@ -287,5 +287,6 @@ fn misspelt(subject: &Subject) -> Option<&'static str> {
     let name = super::commands::file_name(name);
     let is_real = among(SERVERS, name) || among("apache mariadb mysql thttpd uhttpd", name);
     let near = SERVERS.split(' ').find(|server| is_one_step(server, name) || server.eq_ignore_ascii_case(name))?;
-    (!is_real && !(matches!(subject, Subject::Pattern(_)) && near.contains(name))).then_some(near)
+    let is_part = matches!(subject, Subject::Pattern(_)) && near.contains(name);
+    (!is_real && !is_part).then_some(near)
 }

@@ -83,6 +83,12 @@ impl Builder<'_> {
                 accept_proxy: line.flag("proxy_protocol").map(Word::span),
             });
         }
+        for port in ports.iter().filter(|_| shared == Shared::Http) {
+            // One `proxy_protocol` counts for all servers of a port.
+            if port.accept_proxy.is_some() || !self.system.web_ports.contains_key(&port.listen) {
+                self.system.web_ports.insert(port.listen, port.accepts_proxy());
+            }
+        }
         // `listen 80; listen [::]:80;` is one port.
         ports.dedup_by_key(|port| port.listen);
         ports

@@ -238,6 +238,10 @@ fn address(text: &str) -> Option<Address<'_>> {
         Some((user, password)) => (Some(user), password),
         None => (None, None),
     };
+    // With a `/` in the password, or without the colon before it, a part of the password would be quoted as a name.
+    if vhost.is_some_and(|path| path.contains('@')) || (user.is_some() && password.is_none()) {
+        return None;
+    }
     let host = place.split(':').next().unwrap_or(place);
     // `//` at the end means `/` for some libraries, and nothing for others.
     let vhost = vhost.filter(|vhost| !vhost.starts_with('/'));

@@ -1,8 +1,8 @@
 use std::net::IpAddr;
 
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::lint::balancers::teams;
+use crate::lint::balancers::{Team, teams};
 use crate::lint::members::few;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::{Effect, Fact};
@@ -36,6 +36,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     }
     let vips: FxHashSet<IpAddr> = vips.filter_map(Fact::known).copied().collect();
     for team in teams(context) {
+        beside_vip(&team, &vips, sink);
         let Some((first, others)) = team.balancers.split_first() else { continue };
         for (ip, span) in first.binds.iter().filter(|(ip, _)| !vips.contains(*ip) && !foreign.contains(*ip)) {
             let also: Vec<_> = others.iter().filter_map(|other| Some((*other.binds.get(ip)?, other.name))).collect();
@@ -51,5 +52,28 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 .help_in_files("write the address that keepalived has, or `*` for all addresses")
                 .emit();
         }
+    }
+}
+
+/// Ports that one balancer binds to the VIP, and another one only to other addresses.
+fn beside_vip(team: &Team<'_>, vips: &FxHashSet<IpAddr>, sink: &mut Sink) {
+    let ports = || {
+        team.balancers
+            .iter()
+            .flat_map(|of| of.forwards.iter().map(move |(port, forwarded)| (of, port, &forwarded.binds)))
+    };
+    let is_vip = |ip: &Option<IpAddr>| ip.is_some_and(|ip| vips.contains(&ip));
+    let at_vip: FxHashMap<_, _> =
+        ports().filter_map(|(_, port, binds)| Some((port, *binds.iter().find(|(ip, _)| is_vip(ip))?.1))).collect();
+    for (balancer, port, binds) in ports().filter(|(of, _, binds)| of.is_complete && !binds.keys().any(is_vip)) {
+        // `None`, for all addresses, is the first key.
+        let (Some(there), Some((Some(ip), here))) = (at_vip.get(port), binds.first_key_value()) else { continue };
+        sink.finding(format!("`{}` binds port {port} to {ip}, but keepalived moves {}", balancer.name, team.vip))
+            .confidence(Confidence::Likely)
+            .label(*here, "not the VIP")
+            .label(*there, "another balancer binds the VIP")
+            .note("when the VIP moves there, clients of this port are refused")
+            .help_in_files("write the address that keepalived has, or `*` for all addresses")
+            .emit();
     }
 }

@@ -2,6 +2,7 @@ use std::collections::BTreeSet;
 
 use crate::derive::Way;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::source::Span;
 use crate::system::{Unreachable, UnreachableClaim};
 
 /// A proxy does not start if it cannot find the address of a server (seen with nginx 1.18 to 1.30: "host not found in upstream"; with
@@ -47,6 +48,12 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 (unit.span, "has no such entry in `extra_hosts`"),
                 "add `extra_hosts: [\"host.docker.internal:host-gateway\"]` to the service".to_owned(),
             ),
+            Unreachable::NotInHostsFile => (
+                format!("the hosts file of `{}` lacks `{name}`", unit.value),
+                "only the hosts file of another machine has this name",
+                (Span::NONE, ""),
+                "add the name to this machine's hosts file, unless DNS has it".to_owned(),
+            ),
             _ => continue,
         };
         if !seen.insert((endpoint.from, name)) {
@@ -59,6 +66,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .label(there.0, there.1)
             .consequence(endpoint.consequence)
             .help_in_files(help);
-        if matches!(cause, Unreachable::DesktopOnly) { finding.level(Level::Advice) } else { finding }.emit();
+        match cause {
+            Unreachable::DesktopOnly => finding.level(Level::Advice).emit(),
+            Unreachable::NotInHostsFile => finding.level(Level::Warning).emit(),
+            _ => finding.emit(),
+        }
     }
 }

@@ -35,16 +35,17 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             let listen = &system.listens[target.listen];
             let of = component(system, listen.unit);
             let reader = match program(system, listen.unit) {
-                program if program.is_proxy() => match hops.forwarding(target.listen) {
-                    // For some clients only.
-                    Some(inner) if inner.accept_proxy.known().is_none() => continue,
-                    Some(inner) => Reader {
-                        expects: inner.accept_proxy.known() == Some(&true),
-                        span: place(&inner.accept_proxy, inner.span),
+                program if program.is_proxy() => {
+                    let inner = hops.forwarding(target.listen);
+                    let accepts = system.web_ports.get(&target.listen).or(inner.map(|inner| &inner.accept_proxy));
+                    // It is not known if it holds for some clients only.
+                    let Some(accepts) = accepts.filter(|accepts| accepts.known().is_some()) else { continue };
+                    Reader {
+                        expects: accepts.known() == Some(&true),
+                        span: place(accepts, inner.map_or(listen.port.span(), |inner| inner.span)),
                         name: format!("`{}` of `{}`", listen.name, of.name.value),
-                    },
-                    None => continue,
-                },
+                    }
+                }
                 Program::Rabbitmq => {
                     // Without its configuration, it is not known what a broker expects.
                     if system.form == Form::Files && !configured.contains(&system.units[listen.unit].component) {

@@ -58,7 +58,9 @@ fn difference<'t, 'a>(
     other: Side<'t, 'a>,
 ) -> Option<((&'t Span, &'t str), &'t Balancer<'a>, Side<'t, 'a>)> {
     let (here, there) = (one.1.servers.as_ref()?, other.1.servers.as_ref()?);
-    if !here.keys().any(|server| there.contains_key(server)) {
+    let host = |server: &'t String| server.rsplit_once(':').map(|(host, _)| host);
+    let has_same_hosts = here.len() > 1 && here.keys().map(host).eq(there.keys().map(host));
+    if !has_same_hosts && !here.keys().any(|server| there.contains_key(server)) {
         return None;
     }
     let only = |here: Side<'t, 'a>, there: Side<'t, 'a>| {

@@ -30,7 +30,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         // hacc knows what brokers and balancers that decrypt expect.
         let tls = match from.get(&id) {
             Some(hop) => hop.tls.is_some(),
-            None if end.protocol.is_some() => end.tls,
+            None if end.protocol.is_some() || system.web_ports.contains_key(&id) => end.tls,
             None => continue,
         };
         let decrypts = proxy.tls.is_some();

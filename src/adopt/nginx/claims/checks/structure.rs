@@ -20,6 +20,8 @@ const SOCKET_OPTIONS: [&str; 5] = ["backlog=", "deferred", "ipv6only=", "reusepo
 /// Sockets of one `server` on which its names are compared: the work is the product of both numbers.
 const MAX_SOCKETS: usize = 8;
 
+type LineTest = fn(Directive<'_>) -> bool;
+
 impl<'f> Checks<'_, 'f> {
     pub(super) fn structure(&self, found: &mut Found) {
         for block in self.outline.blocks.iter().filter(|block| !block.is_loose()) {
@@ -137,7 +139,7 @@ impl<'f> Checks<'_, 'f> {
             let has_options = |line: Directive<'_>| {
                 line.args().skip(1).any(|word| SOCKET_OPTIONS.iter().any(|option| word.raw().starts_with(option)))
             };
-            let tests: [(&str, fn(Directive<'_>) -> bool); 2] =
+            let tests: [(&str, LineTest); 2] =
                 [("the default server of a port", is_default), ("the set of socket options of a port", has_options)];
             found.refuse(tests.into_iter().find_map(|(what, test)| {
                 let mut lines = servers.iter().map(|(_, line)| *line).filter(|line| test(*line));

@@ -100,7 +100,7 @@ impl<'f> Checker<'_, 'f> {
     fn cookie_file(&mut self, broker: &Broker<'f>, runtime: &Runtime<'f>) {
         let is_mounted = runtime.is_mounted(Utf8Path::new(COOKIE_FILE));
         let calls = runtime.build_calls().iter().filter(|_| !is_mounted).chain(runtime.calls());
-        let chmod = calls.filter(|call| call.program == "chmod").last();
+        let chmod = calls.rev().find(|call| call.program == "chmod");
         let is_shared = |mode: &str| u32::from_str_radix(mode, 8).is_ok_and(|mode| mode & 0o077 != 0);
         let mut mounts = runtime.service.volumes.iter();
         let mut steps = runtime.instructions.iter().filter(|_| !is_mounted && chmod.is_none());
