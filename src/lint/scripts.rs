@@ -12,8 +12,3 @@ pub(super) fn commands(claim: &VrrpClaim) -> impl Iterator<Item = (&Fact<String>
 pub(super) fn program(command: &Fact<String>) -> Option<&str> {
     command.known()?.split_whitespace().next()
 }
-
-/// The last part of a path.
-pub(super) fn file_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
-}

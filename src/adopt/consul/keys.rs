@@ -26,6 +26,8 @@ pub struct KeyUse {
     pub removes: bool,
     /// Whether the form alone shows that the store is Consul's.
     pub is_certain: bool,
+    /// The end of the key, if it is written out and is no `IP:PORT`.
+    pub malformed: Option<Span>,
 }
 
 /// Whether a text registers instances.
@@ -48,6 +50,7 @@ pub fn read_text(text: &str, base: u32) -> Keys {
         folder: Spanned::new(text[found.start..found.end].to_owned(), Span::new(place(found.start), place(found.end))),
         removes: found.removes,
         is_certain: found.is_certain,
+        malformed: found.malformed.map(|end| Span::new(place(found.end), place(end))),
     });
     let uses: Vec<KeyUse> = uses.collect();
     let names_consul = !uses.is_empty() && text.to_ascii_lowercase().contains("consul");
@@ -59,6 +62,8 @@ struct Found {
     end: usize,
     removes: bool,
     is_certain: bool,
+    /// Where a key ends that is no `IP:PORT`.
+    malformed: Option<usize>,
 }
 
 fn scan(text: &str) -> Vec<Found> {
@@ -136,9 +141,14 @@ fn folder(text: &str, start: usize, end: usize, removes: bool, is_certain: bool)
     let (written, follows) = rest.split_at(length);
     let slash = written.rfind('/')? + 1;
     let last = &written[slash..];
-    let stores = if last.is_empty() { follows.contains(':') } else { last.contains(':') };
+    let is_ip = |host: &str| host.parse::<std::net::Ipv4Addr>().is_ok();
+    let lacks_port = is_ip(last) && is_certain && !follows.contains([':', '$', '+']);
+    // A word in capitals is a placeholder.
+    let has_name = last.split_once(':').is_some_and(|(host, _)| !is_ip(host) && !host.contains(char::is_uppercase));
+    let malformed = (lacks_port || has_name).then_some(start + length);
+    let stores = if last.is_empty() { follows.contains(':') } else { last.contains(':') || lacks_port };
     let named = written[..slash].bytes().any(|byte| byte != b'/');
-    (stores && named).then_some(Found { start, end: start + slash, removes, is_certain })
+    (stores && named).then_some(Found { start, end: start + slash, removes, is_certain, malformed })
 }
 
 #[cfg(test)]

@@ -37,10 +37,19 @@ pub enum HaproxyEffect {
     },
     /// `tcp-check` without `option tcp-check`.
     StepsIgnored,
-    /// A fetch has no value when HAProxy chooses the backend.
+    /// A fetch has no value when HAProxy evaluates its condition.
     ConditionFails(Blind),
     /// The line chooses a backend, but the one at the other place always decides.
     Overruled,
+    /// The same, because the condition at the other place matches all of its requests.
+    Covered,
+    /// The method of a check is not in capitals.
+    MethodInLowerCase,
+    /// The server at the other place has a host name, but no `resolvers`.
+    NoResolvers {
+        /// Whether the place is an unused `resolvers` section, and not `init-addr none`.
+        has_section: bool,
+    },
     /// No client gets an answer from this section.
     DeadEnd(DeadEnd),
     /// A cookie does not lead clients back to their server.
@@ -85,6 +94,8 @@ pub enum Blind {
     NotDecrypted,
     /// It reads the client's data, for which `mode tcp` does not wait.
     NotWaiting,
+    /// It reads the request in a rule for the response.
+    RequestGone,
 }
 
 /// Why a section serves no client.

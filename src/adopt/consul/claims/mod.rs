@@ -9,6 +9,7 @@ mod command;
 mod formation;
 mod keys;
 mod schema;
+mod services;
 mod start;
 
 use std::net::IpAddr;
@@ -84,6 +85,7 @@ impl<'f> ClaimPass<'f> for Pass<'f> {
         if !self.nodes.is_empty() {
             let groups = builder.consul_clusters(&self.nodes);
             builder.consul_addresses(&self.nodes);
+            builder.consul_services(&self.nodes);
             builder.consul_formation(&groups);
         }
         builder.keys();

@@ -2,8 +2,9 @@
 
 use super::unknown::pasted_in;
 use super::values::is_broken_network;
-use super::{Parser, Step, refuse};
+use super::{Parser, Step, keyword, refuse};
 use crate::adopt::among;
+use crate::adopt::haproxy::Word;
 use crate::adopt::haproxy::faults::{Fault, TESTED};
 use crate::source::Span;
 
@@ -68,7 +69,18 @@ impl Parser<'_, '_> {
                 }
             }
         }
-        for word in self.words.get(self.next..end).unwrap_or_default() {
+        let patterns = self.words.get(self.next..end).unwrap_or_default();
+        // A list of SQL words or of states can contain `OR`, so a fetch has to follow.
+        let joins = |pair: &&[Word<'_>]| {
+            let next = pair[1].raw().trim_start_matches('!').split(['(', ',']).next().unwrap_or_default();
+            among("AND and && OR or ||", pair[0].raw()) && (next == "{" || keyword("fetch", next).is_some())
+        };
+        if let Some(pair) = patterns.windows(2).find(joins) {
+            let help = "write one ACL for each test, and combine them after `if`: `if a b`, or `if a || b`";
+            let fault = Fault::new(pair[0].span(), "an ACL has no operators", help);
+            self.faults.push(fault.ignored("the second test never runs: its words are more patterns of the first one"));
+        }
+        for word in patterns {
             if matches_addresses && !word.is_dynamic() && is_broken_network(word.raw()) {
                 let help = "write addresses or networks, such as `10.0.0.0/8`, with spaces between them";
                 return refuse(Fault::new(word.span(), "this is no valid address or network", help));

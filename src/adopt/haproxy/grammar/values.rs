@@ -163,7 +163,8 @@ fn choice(words: &str, text: &str) -> Option<String> {
 fn is_broken_ipv4(text: &str) -> bool {
     let Some((start, last)) = text.rsplit_once('.') else { return false };
     let count = start.split('.').count() + 1;
-    let is_no_byte = |part: &str| part.parse::<u8>().is_err();
+    // A leading zero makes a number octal.
+    let is_no_byte = |part: &str| u8::from_str_radix(part, if part.starts_with('0') { 8 } else { 10 }).is_err();
     count > 2
         && text.starts_with(|c: char| matches!(c, '1'..='9'))
         && !text.contains(':')

@@ -14,6 +14,7 @@ use crate::source::{Span, Spanned};
 use crate::suggest::is_one_step;
 use crate::system::line::keepalived::{Failing, Impact, KeepalivedEffect as Effect, NotRun, Passing};
 use crate::system::{Consequence, Endpoint};
+use crate::values::file_name;
 
 /// The processes that checks usually look for.
 const SERVERS: &str = "apache2 haproxy httpd mariadbd mysqld nginx pgbouncer postgres proxysql redis-server traefik";
@@ -94,8 +95,7 @@ impl<'f> Site<'_, 'f> {
         let inline = self.runtime.and_then(|_| command.inline());
         let Some(code) = command.file.or(inline.as_ref()) else { return true };
         let always = code.commands().filter(|one| !one.is_conditional()).filter_map(|one| one.words().next()?.value());
-        let mut tools =
-            always.filter(|name| among("curl killall nc netstat pgrep ps ss wget", super::commands::file_name(name)));
+        let mut tools = always.filter(|name| among("curl killall nc netstat pgrep ps ss wget", file_name(name)));
         // The script can have another way to its result.
         tools.all(|tool| self.has_program(&tool, command.at, false))
     }
@@ -284,7 +284,7 @@ fn is_service(subject: &Subject) -> bool {
 fn misspelt(subject: &Subject) -> Option<&'static str> {
     // Distributions and second instances add a digit to the name, and `ps` shows `nginx:`.
     let name = subject.name()?.trim_end_matches(|c: char| c.is_ascii_digit() || matches!(c, ':' | ' '));
-    let name = super::commands::file_name(name);
+    let name = file_name(name);
     let is_real = among(SERVERS, name) || among("apache mariadb mysql thttpd uhttpd", name);
     let near = SERVERS.split(' ').find(|server| is_one_step(server, name) || server.eq_ignore_ascii_case(name))?;
     (!is_real && !(matches!(subject, Subject::Pattern(_)) && near.contains(name))).then_some(near)

@@ -18,6 +18,7 @@ use crate::adopt::shell::{self, Script, Text, TextPart};
 use crate::source::Span;
 use crate::suggest::{closest_within, is_one_step};
 use crate::system::line::keepalived::{Impact, KeepalivedEffect, NotRun};
+use crate::values::file_name;
 
 const SHELLS: &str = "ash bash dash ksh sh zsh";
 const SYSTEM_FOLDERS: &str = "/bin /sbin /usr/bin /usr/sbin";
@@ -279,8 +280,4 @@ fn split(text: &str) -> Vec<String> {
         rest = after.trim_start();
     }
     words
-}
-
-pub(super) fn file_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
 }

@@ -2,12 +2,12 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::commands::file_name;
 use super::config::{Block, Config, Entry};
 use super::keywords;
 use crate::adopt::keepalived::scan::takes_command;
 use crate::source::{Span, Spanned};
 use crate::suggest::closest;
+use crate::values::file_name;
 
 /// With more scripts than this, a misspelt name is not compared with theirs.
 const MAX_COMPARED: usize = 50;

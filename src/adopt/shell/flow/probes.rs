@@ -5,6 +5,7 @@ use super::{Action, FalseMatch, Probe, Range, Run, Subject, Value};
 use crate::adopt::among;
 use crate::adopt::shell::{BlockKind, Command, Separator};
 use crate::source::{Span, Spanned};
+use crate::values::file_name;
 
 /// Programs that stop neither keepalived nor the network.
 const HARMLESS: &str = "awk cat curl cut dig egrep grep haproxy head hostname jq lsof mail mysql mysqladmin nc ncat \
@@ -236,10 +237,6 @@ fn url(word: &str) -> Option<(&str, u16, &str)> {
     let (host, port) = authority.split_once(':').unwrap_or((authority, if scheme == "https" { "443" } else { "80" }));
     let is_host = host == "localhost" || host.parse::<std::net::Ipv4Addr>().is_ok();
     (scheme.starts_with("http") || (scheme.is_empty() && is_host)).then_some((host, port.parse().ok()?, page))
-}
-
-fn file_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
 }
 
 /// Whether a pattern matches only its own text.

@@ -75,6 +75,12 @@ fn by_port(context: &Context<'_>, sink: &mut Sink) {
                 Level::Error,
                 format!("add `{option}`, or remove `port` and `addr`"),
             ),
+            HaproxyEffect::MethodInLowerCase => (
+                "the method of the check is not in capitals".to_owned(),
+                "most servers refuse it (400, 405 or 501)".to_owned(),
+                Level::Warning,
+                "write it in capitals, such as `GET`".to_owned(),
+            ),
             // Only the number of the port shows its protocol.
             HaproxyEffect::HttpCheckTo { protocol, is_tls } => (
                 format!("the check sends plain HTTP to a port of {protocol}"),

@@ -2,7 +2,7 @@ use crate::lint::haproxy::effects;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::line::haproxy::{Blind, HaproxyEffect};
 
-/// A fetch that has no value when HAProxy chooses the backend.
+/// A fetch that has no value when HAProxy evaluates its condition.
 pub const RULE: Rule = Rule {
     name: "condition-has-no-data",
     level: Level::Warning,
@@ -22,11 +22,20 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 "in `mode tcp`, HAProxy does not wait for this data",
                 "for HTTP, write `mode http`; for TLS, add `tcp-request inspect-delay 5s` and `tcp-request content accept if { req.ssl_hello_type 1 }`",
             ),
+            Blind::RequestGone => (
+                "reads the request, which is gone",
+                "keep the value with `http-request set-var(txn.NAME)`, and test `var(txn.NAME)`",
+            ),
         };
-        sink.finding("this condition has no data when HAProxy chooses the backend")
+        let (when, note) = if *why == Blind::RequestGone {
+            ("handles the response", "the ACL never matches, whatever the request was")
+        } else {
+            ("chooses the backend", "some or all clients reach the default backend instead, or none")
+        };
+        sink.finding(format!("this condition has no data when HAProxy {when}"))
             .confidence(Confidence::Likely)
             .label(line.at, label)
-            .note("some or all clients reach the default backend instead, or none")
+            .note(note)
             .help_in_files(help)
             .emit();
     }

@@ -26,16 +26,20 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     }
 }
 
-/// A `use_backend` after one without a condition, or the first of two `default_backend` lines.
+/// A `use_backend` after one with a wider condition or none, or the first of two `default_backend` lines.
 fn by_route(context: &Context<'_>, sink: &mut Sink) {
     for (line, effect) in effects(context) {
-        let HaproxyEffect::Overruled = effect else { continue };
+        let help = match effect {
+            HaproxyEffect::Overruled => "give each `use_backend` a condition, and write one `default_backend`",
+            HaproxyEffect::Covered => "write the narrower condition first, or correct one of them",
+            _ => continue,
+        };
         sink.finding("HAProxy never chooses a backend by this line")
             .level(Level::Warning)
             .label(line.at, "has no effect")
             .labels(others(line, &["applies to all its clients"]))
             .note("the first `use_backend` that matches decides, and otherwise the last `default_backend`")
-            .help_in_files("give each `use_backend` a condition, and write one `default_backend`")
+            .help_in_files(help)
             .emit();
     }
 }

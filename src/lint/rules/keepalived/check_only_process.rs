@@ -2,12 +2,12 @@ use rustc_hash::FxHashSet;
 
 use crate::lint::keepalived::effects;
 use crate::lint::members::{by_place, names};
-use crate::lint::scripts::{file_name, program};
+use crate::lint::scripts::program;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
 use crate::system::line::keepalived::KeepalivedEffect;
 use crate::system::{Form, VrrpClaim};
-use crate::values::Tracked;
+use crate::values::{Tracked, file_name};
 
 /// A check that tests only whether a process exists.
 pub const RULE: Rule = Rule {

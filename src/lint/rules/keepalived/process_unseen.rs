@@ -1,9 +1,9 @@
 use rustc_hash::FxHashMap;
 
 use crate::lint::keepalived::{cause, effects};
-use crate::lint::scripts::file_name;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::system::line::keepalived::{Impact, KeepalivedEffect};
+use crate::values::file_name;
 
 use crate::system::{Id, ServiceClaim, Unit};
 

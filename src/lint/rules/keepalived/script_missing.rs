@@ -2,10 +2,11 @@ use std::collections::BTreeSet;
 
 use crate::lint::keepalived::effects;
 use crate::lint::members::name_of;
-use crate::lint::scripts::{commands, file_name, program};
+use crate::lint::scripts::{commands, program};
 use crate::lint::{Check, Context, Level, Rule, Sink};
 use crate::system::Form;
 use crate::system::line::keepalived::{Impact, KeepalivedEffect};
+use crate::values::file_name;
 
 /// A command that the image does not have: keepalived turns off a check that it cannot find, and reports nothing about
 /// a missing notify program (seen with 2.1.5 to 2.3.4).

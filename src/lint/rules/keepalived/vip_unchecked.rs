@@ -19,6 +19,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     // `tracked-script-undefined` reports these.
     let ignored = context.system.ignored.values().filter(|ignored| matches!(ignored.why, Ignored::Script(_)));
     let ignored: FxHashSet<Id<Unit>> = ignored.map(|ignored| ignored.unit).collect();
+    let containers: FxHashSet<Id<Unit>> = context.system.services.values().map(|service| service.unit).collect();
     let found = by_place(context, |claim| {
         if ignored.contains(&claim.unit) {
             return None;
@@ -27,14 +28,15 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let has_proxy = !files || !context.system.units[claim.unit].listens.is_empty();
         let other = compared.get(&(claim.unit, claim.span)).copied();
         let unchecked = claim.checked.known() == Some(&false) && claim.tracks.is_empty();
+        // A container often ends with its HAProxy, and keepalived with it.
+        let is_likely = !files || other.is_some() || has_proxy && !containers.contains(&claim.unit);
         (unchecked || other.is_some())
-            .then(|| (place(&claim.checked, claim.span), (other.unwrap_or(Span::NONE), has_proxy)))
+            .then(|| (place(&claim.checked, claim.span), (other.unwrap_or(Span::NONE), has_proxy, is_likely)))
     });
-    for (span, (other, has_proxy), who) in found {
+    for (span, (other, has_proxy, is_likely), who) in found {
         let what = if has_proxy { "HAProxy" } else { "service" };
         sink.finding(format!("the VIP stays on {} when its {what} hangs", names(&who)))
-            // Something outside of the files can stop keepalived together with its HAProxy.
-            .confidence(if files && !other.is_some() { Confidence::Possible } else { Confidence::Likely })
+            .confidence(if is_likely { Confidence::Likely } else { Confidence::Possible })
             .label(span, "no check")
             .label(other, "another member checks it")
             .help_in_files("name a `vrrp_script` that asks it in `track_script`")

@@ -2,10 +2,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rustc_hash::FxHashMap;
 
+use crate::lint::haproxy::{effects, others};
 use crate::lint::members::{few, names};
 use crate::lint::proxies::program;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::source::Span;
+use crate::system::line::haproxy::HaproxyEffect;
 use crate::system::{Id, LookupClaim, Named, Program, ServiceClaim, Unit};
 
 /// nginx looks up the host names of servers when it starts, and then keeps their addresses, unless the name is in a variable or has
@@ -23,8 +25,9 @@ const FOR_HAPROXY: &str =
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
+    let reported = without_resolvers(context, sink);
     let mut kept: BTreeMap<Id<Unit>, Vec<(&LookupClaim, Span)>> = BTreeMap::new();
-    for claim in system.lookups.values().filter(|claim| !claim.again) {
+    for claim in system.lookups.values().filter(|claim| !claim.again && !reported.contains(&claim.unit)) {
         if let Named::Container { service, fixed: false } = claim.found {
             kept.entry(claim.unit).or_default().push((claim, service));
         }
@@ -65,6 +68,35 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .help_in_files(if is_nginx { help(&needed) } else { FOR_HAPROXY.to_owned() })
             .emit();
     }
+}
+
+/// Configurations of HAProxy that show that addresses can change. Returns their units.
+fn without_resolvers(context: &Context<'_>, sink: &mut Sink) -> BTreeSet<Id<Unit>> {
+    let mut units = BTreeSet::new();
+    for (line, effect) in effects(context) {
+        let (label, note, help) = match effect {
+            HaproxyEffect::NoResolvers { has_section: true } => (
+                "no server uses this section",
+                "when a server gets another address, HAProxy still connects to the old one",
+                "write `default-server resolvers NAME` in `defaults`, with the name of this section",
+            ),
+            HaproxyEffect::NoResolvers { has_section: false } => (
+                "lets HAProxy start without the address",
+                "a server whose name is unknown at the start stays in maintenance until a reload",
+                "define a `resolvers` section, and write `resolvers NAME` beside `init-addr`",
+            ),
+            _ => continue,
+        };
+        units.insert(line.unit);
+        sink.finding("HAProxy looks up the name of this server only when it starts")
+            .confidence(Confidence::Likely)
+            .label(line.at, label)
+            .labels(others(line, &["has no `resolvers`"]))
+            .note(note)
+            .help_in_files(help)
+            .emit();
+    }
+    units
 }
 
 fn help(services: &[&str]) -> String {

@@ -1,5 +1,7 @@
 //! What follows from settings that a section inherits or lacks.
 
+mod acls;
+mod resolvers;
 mod routing;
 
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -51,12 +53,16 @@ pub(super) fn find(config: &Config<'_>, parsed: &Parsed<'_>, found: &mut Vec<Fou
     let fronts = config.proxies.iter().filter(|proxy| proxy.section.keyword() != "backend");
     let is_managed = config.sections().any(|section| section.keyword() == "program")
         || (fronts.count() > 1 && config.proxies.iter().all(|proxy| proxy.binds.is_empty()));
+    if config.knows_defaults() && !is_managed {
+        found.extend(resolvers::missing(config));
+    }
     for proxy in config.active() {
         let header = proxy.section.header().span();
         let mut search = Search { config, proxy, found: &mut *found };
         search.tcp_mode();
         search.conditions(references.get(&header).map_or(&[], |all| all.as_slice()));
         search.shadowed();
+        search.acls();
         if config.knows_defaults() && (proxy.section.keyword() != "backend" || used.contains(&header)) {
             search.protocols();
             search.checks();
@@ -131,6 +137,15 @@ impl Search<'_, '_> {
         let Some((option, _)) = kind.filter(|(line, kind)| line.branch().is_none() && kind.is("httpchk")) else {
             return;
         };
+        let sent = proxy.section.lines_of(&["http-check", "send"]).find_map(|line| line.value_of("meth"));
+        // A single argument is the path.
+        if let Some(method) = sent.or(option.word(3).and(option.word(2)))
+            && method.raw().contains(char::is_lowercase)
+            && among("GET HEAD OPTIONS POST", &method.raw().to_ascii_uppercase())
+            && proxy.sure_servers().any(|server| server.options.word(Opt::Check).is_some())
+        {
+            self.add(HaproxyEffect::MethodInLowerCase, method.span(), []);
+        }
         // `connect` has options of its own.
         if proxy.settings.line(Key::CheckElsewhere).or(proxy.settings.line(Key::CheckConnect)).is_some() {
             return;

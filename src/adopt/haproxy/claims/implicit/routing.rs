@@ -23,9 +23,11 @@ impl Search<'_, '_> {
             return;
         }
         let decrypting = proxy.binds.iter().filter(|line| line.flag("ssl").is_some()).count();
-        let is_hasty = self.config.mode(proxy) == Some(Mode::Tcp)
-            && self.config.knows_defaults()
-            && proxy.settings.line(Key::InspectDelay).is_none();
+        // The delay alone has no effect: only a rule waits. A named `defaults` can have one.
+        let mut sections = self.config.defaults.iter().filter(|one| one.name().is_some()).chain([&proxy.section]);
+        let waits = proxy.settings.line(Key::InspectDelay).is_some()
+            && sections.any(|section| section.last_of(&["tcp-request", "content"]).is_some());
+        let is_hasty = self.config.mode(proxy) == Some(Mode::Tcp) && self.config.knows_defaults() && !waits;
         let blind = references.iter().filter(|reference| reference.kind == "fetch").find_map(|fetch| {
             let why = match fetch.name.value.as_str() {
                 "req.ssl_sni" | "req_ssl_sni" if decrypting == proxy.binds.len() => Blind::Decrypted,

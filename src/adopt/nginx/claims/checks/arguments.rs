@@ -8,7 +8,13 @@ use crate::suggest::closest_within;
 /// The name of a type, its description, and its test.
 type Type = (&'static str, &'static str, fn(&str) -> bool);
 
-const TYPES: [Type; 16] = [
+const TYPES: [Type; 18] = [
+    ("<page>", "a status from 300 to 599, or the page", |text| {
+        !is_number(text) || text.parse().is_ok_and(|status: u16| (300..600).contains(&status))
+    }),
+    ("<keepalive>", "`on`, `off` or `IDLE:INTERVAL:COUNT`", |text| {
+        matches!(text, "on" | "off") || text.split(':').all(|part| part.is_empty() || time(part).is_some())
+    }),
     ("<levels>", "up to three times 1 or 2, such as `1:2`", |text| {
         text.splitn(3, ':').all(|level| matches!(level, "1" | "2"))
     }),

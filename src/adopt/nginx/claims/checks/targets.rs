@@ -11,10 +11,10 @@ use super::{Checks, Found, REFUSED, place, repeated};
 use crate::adopt::nginx::claims::http::PASSES;
 use crate::adopt::nginx::{Address, Directive, Word};
 use crate::adopt::problems::error;
-use crate::source::Spanned;
+use crate::source::{Span, Spanned};
 use crate::suggest::closest_within;
 use crate::system::line::nginx::NginxEffect;
-use crate::system::{Consequence, NameKind, ScopeClaim};
+use crate::system::{Consequence, Endpoint, Id, NameKind, ScopeClaim, Unit};
 
 static UPSTREAM: NameKind = kind("upstream", true, REFUSED, "define it, or write `HOST:PORT`");
 static UPSTREAM_OR_HOST: NameKind = kind(
@@ -27,6 +27,10 @@ static BAD_GATEWAY: Consequence = Consequence {
     is_fatal: false,
     effect: "nginx starts, but every request that goes there fails (502)",
     help: "write the name of the service, and the port on which it listens in its container",
+};
+static NO_DNS: Consequence = Consequence {
+    help: "write the address of a Consul agent with its DNS port, which is 8600 by default",
+    ..BAD_GATEWAY
 };
 
 /// Unused upstreams with which a name is compared.
@@ -147,6 +151,7 @@ impl<'f> Checks<'_, 'f> {
         // An address without variables makes an upstream of that name, which the others find too.
         let fixed: FxHashSet<&str> =
             targets.iter().filter(|to| !to.word.is_dynamic()).filter_map(|to| Some(to.name?.value)).collect();
+        let mut asked = FxHashSet::default();
         for to in targets.iter().filter(|to| to.word.is_dynamic() && to.upstream.is_none()) {
             let Some(name) = to.name.filter(|name| !fixed.contains(name.value)) else { continue };
             if !self.is_closed && to.address.port.is_none() && !name.value.contains('.') {
@@ -154,6 +159,13 @@ impl<'f> Checks<'_, 'f> {
             }
             match self.outline.inherited(to.block, "resolver") {
                 Some([]) => found.effect(NginxEffect::NoResolver { is_certain: self.is_closed }, to.word.span(), None),
+                // Endpoints are TCP ports. Consul has the same port for UDP, which other name servers need not.
+                Some([resolver]) if name.value.ends_with(".service.consul") => {
+                    found.endpoint(to.address, &BAD_GATEWAY);
+                    if asked.insert(resolver.span()) {
+                        found.endpoints.extend(name_servers(found.unit, *resolver));
+                    }
+                }
                 Some([resolver])
                     if resolver.args().any(|word| word.content().split(':').next() == Some("127.0.0.11")) =>
                 {
@@ -171,6 +183,19 @@ impl<'f> Checks<'_, 'f> {
             }
         }
     }
+}
+
+/// The servers of a `resolver`.
+fn name_servers(from: Id<Unit>, resolver: Directive<'_>) -> impl Iterator<Item = Endpoint> {
+    let servers = resolver.args().filter(|word| !word.is_placeholder() && !word.content().contains(['=', '$']));
+    servers.filter_map(move |word| {
+        let address = word.address();
+        let port = Spanned::new(
+            address.port_number().map_or(53, i64::from),
+            address.port.map_or(Span::NONE, |port| port.span),
+        );
+        Some(Endpoint { from, host: address.host?.map(str::to_owned), port: Some(port), consequence: &NO_DNS })
+    })
 }
 
 /// Whether a name server cannot be Docker's or a container.
