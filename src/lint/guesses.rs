@@ -17,6 +17,7 @@ pub(super) const FROM_ABSENCE: &[&str] = &[
     "brokers-apart",
     "brokers-not-joined",
     "configuration-not-mounted",
+    "consul-without-leader",
     "database-does-not-start",
     "definitions-not-loaded",
     "disk-limit-low",
@@ -30,6 +31,7 @@ pub(super) const FROM_ABSENCE: &[&str] = &[
     "module-not-loaded",
     "mounted-file-missing",
     "name-undefined",
+    "nginx-starts-too-early",
     "parameter-without-plugin",
     "partition-handling-ignore",
     "peer-unknown",
@@ -37,6 +39,7 @@ pub(super) const FROM_ABSENCE: &[&str] = &[
     "port-missing-on-balancer",
     "port-not-published",
     "published-port-closed",
+    "resolver-missing",
     "restart-off",
     "section-serves-nothing",
     "server-address-unusable",
@@ -74,6 +77,7 @@ pub(super) fn apply(system: &System, findings: &mut [Finding]) {
                     // Advice with several places holds for each of them alone.
                     kind if kind.is_grouping() => sides.entry(n).or_insert(*side) != side && !hygiene::has(rule),
                     GuessKind::NothingElse => FROM_ABSENCE.contains(&rule),
+                    GuessKind::CurrentRelease => rule == "file-refused" && findings[n].level < Level::Error,
                     GuessKind::InUse => is_main && rule != "configuration-not-mounted",
                     _ => true,
                 };
@@ -107,19 +111,24 @@ fn lower(finding: &mut Finding, kind: GuessKind) {
     let (assumed, is_probable) = match kind {
         GuessKind::AsWritten => ("no script or installer replaces this text", false),
         GuessKind::NothingElse => ("no script, overlay or excluded file adds what is missing", false),
+        GuessKind::CurrentRelease => ("a current release reads this file, despite its name", false),
         GuessKind::Together => ("these parts run together and are no alternatives", false),
         // Staging and production often share a LAN.
         GuessKind::OneEnvironment => {
             ("these environments share a network", finding.diagnostic.code == "vrid-duplicate")
         }
+        GuessKind::Joined => ("these brokers are one cluster", true),
         GuessKind::OneCluster => ("these files are for one cluster", true),
         GuessKind::UsedThere => ("one machine or service uses these files", true),
         GuessKind::InUse => ("a program loads this file", true),
     };
-    let value = if kind.is_grouping() { "@MACHINE" } else { "KIND" };
+    let confirm = match kind {
+        GuessKind::Joined => "",
+        _ if kind.is_grouping() => "; confirm it with `--map PATH=@MACHINE`",
+        _ => "; confirm it with `--map PATH=KIND`",
+    };
     let effect = finding.diagnostic.note.take().map(|note| format!("{}. ", note.trim_end_matches('.')));
-    let note =
-        format!("{}hacc assumes that {assumed}; confirm it with `--map PATH={value}`", effect.unwrap_or_default());
+    let note = format!("{}hacc assumes that {assumed}{confirm}", effect.unwrap_or_default());
     finding.diagnostic.note = Some(note.into());
     let stays = is_probable && (finding.confidence == Confidence::Certain || finding.level == Level::Error);
     finding.confidence = finding.confidence.min(if stays { Confidence::Likely } else { Confidence::Possible });

@@ -16,10 +16,14 @@ pub enum GuessKind {
     AsWritten,
     /// Nothing adds to a configuration, although a script, an overlay or an excluded file may.
     NothingElse,
+    /// A current release reads a file that is named after another one.
+    CurrentRelease,
     /// Alternatives run at the same time: files that nothing loads together, services of different profiles.
     Together,
     /// Environments or examples are one cluster.
     OneEnvironment,
+    /// Brokers are one cluster, although no file joins them. `--map` cannot confirm it.
+    Joined,
     /// Files that may be separate projects are one cluster.
     OneCluster,
     /// A service or a machine uses a file, by its name or its folder.
@@ -31,6 +35,6 @@ pub enum GuessKind {
 impl GuessKind {
     /// Whether only findings with places on two sides rest on it.
     pub const fn is_grouping(self) -> bool {
-        !matches!(self, Self::AsWritten | Self::NothingElse | Self::InUse)
+        !matches!(self, Self::AsWritten | Self::NothingElse | Self::CurrentRelease | Self::InUse)
     }
 }

@@ -10,6 +10,8 @@ use memchr::memmem;
 pub(super) struct Hints {
     /// See [`Folder::nonlocal_bind`](super::Folder::nonlocal_bind).
     pub nonlocal_bind: Option<bool>,
+    /// See [`Folder::starts_all`](super::Folder::starts_all).
+    pub starts_all: Option<bool>,
     pub broker_setup: crate::adopt::rabbitmq::setup::Setup,
     pub stacks: BTreeSet<Stack>,
 }
@@ -38,6 +40,7 @@ impl Hints {
             return;
         }
         for line in text.replace("\\\n", " ").replace("; ", "\n").split(['\n', '&', '|']) {
+            self.starts_all = self.starts_all.max(starts_all(line));
             let files = compose_files(line);
             if !files.is_empty() {
                 let is_default = path.file_name() == Some(".env") && line.starts_with("COMPOSE_FILE");
@@ -51,6 +54,14 @@ fn allows_nonlocal_bind(line: &str) -> bool {
     let Some((before, after)) = line.split_once("ip_nonlocal_bind") else { return false };
     !before.trim_start().starts_with(['#', ';'])
         && !after.trim_start_matches([' ', '=', ':', '"', '\'']).starts_with('0')
+}
+
+/// Whether a `compose up` in this line names no service.
+fn starts_all(line: &str) -> Option<bool> {
+    let command = line.split_once("compose ")?.1.split(['`', '#', '>']).next()?;
+    let mut words = command.split_whitespace().skip_while(|word| *word != "up");
+    words.next()?;
+    Some(!words.any(|word| word.starts_with(char::is_alphabetic) && !word.contains('=') && word != "always"))
 }
 
 /// The files of `-f a.yml -f b.yml` or `COMPOSE_FILE=a.yml:b.yml`.

@@ -82,6 +82,8 @@ pub struct Folder {
     /// What operators do to brokers by hand.
     pub broker_setup: crate::adopt::rabbitmq::setup::Setup,
     nonlocal_bind: Option<bool>,
+    /// Whether a `docker compose up` of a script or a manual names no service. `None`: there is no such command.
+    pub(in crate::adopt) starts_all: Option<bool>,
     /// The paths that the user named.
     roots: BTreeSet<Utf8PathBuf>,
 }
@@ -237,6 +239,7 @@ impl Folder {
         let (skipped, errors) = (self.skipped.clone(), self.errors.clone());
         let mut folder = Self { skipped, errors, nonlocal_bind: survey.hints.nonlocal_bind, ..Self::default() };
         let mut words = 0;
+        folder.starts_all = survey.hints.starts_all;
         folder.broker_setup = survey.hints.broker_setup;
         for (path, decision) in &survey.files {
             match decision.clone().and_then(|read| size::admit(read.0, &read.2.0, &mut words).map(|()| read)) {

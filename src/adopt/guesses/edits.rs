@@ -118,7 +118,25 @@ fn has_blank(file: &File, line: &str, substitutes: bool, marks: &FxHashSet<Strin
         || words(line).any(|word| word.len() < 100 && (is_marked(word) || is_blank(word, has_variables)))
 }
 
+const fn has_commands(file: &File) -> bool {
+    matches!(file.tree, Tree::Shell(_) | Tree::Dockerfile(_) | Tree::Compose)
+}
+
 impl Guesses<'_> {
+    /// Lines of nginx that name an upstream which a command writes.
+    pub(super) fn written_upstreams(&mut self) {
+        let files = &self.folder.files;
+        let commands = files.iter().filter(|file| has_commands(file) && file.text.contains("upstream "));
+        let heads = commands.flat_map(|file| file.text.split('{')).filter_map(|head| head.trim_end().rsplit_once(' '));
+        let names: FxHashSet<&str> =
+            heads.filter(|(before, _)| before.ends_with("upstream")).map(|(_, name)| name).collect();
+        let configs = files.iter().filter(|file| !names.is_empty() && file.kind.program.is_some());
+        let uses = configs
+            .flat_map(|file| lines(&file.text, file.span.start))
+            .filter(|(_, line)| line.contains("_pass") && words(line).any(|word| names.contains(word)));
+        self.add(GuessKind::NothingElse, uses.map(|(at, _)| (at, ())));
+    }
+
     /// Returns the files that scripts change.
     pub(super) fn edited_lines(&mut self) -> FxHashSet<usize> {
         let all = || self.folder.files.iter().enumerate();
@@ -133,8 +151,7 @@ impl Guesses<'_> {
         }
         let tops: FxHashSet<&Utf8Path> = self.documented().collect();
         let mut edits = Edits::default();
-        for (_, file) in all().filter(|(_, of)| matches!(of.tree, Tree::Shell(_) | Tree::Dockerfile(_) | Tree::Compose))
-        {
+        for (_, file) in all().filter(|(_, of)| has_commands(of)) {
             // A script means the nearest files of a name, within its project.
             edits.add(&file.text, |word| {
                 let (name, folders) = known.get_key_value(word)?;

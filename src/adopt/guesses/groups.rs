@@ -13,6 +13,12 @@ use crate::source::Span;
 use crate::system::GuessKind::{OneCluster, OneEnvironment, Together, UsedThere};
 use crate::system::{GuessKind, Program};
 
+/// A smaller project is meant to start as a whole.
+const MENU_SERVICES: usize = 12;
+
+/// So many sets of unrelated services that need one port are no slip.
+const MENU_CLASHES: usize = 3;
+
 impl Guesses<'_> {
     pub(super) fn groups(&mut self) {
         let folder = self.folder;
@@ -22,6 +28,7 @@ impl Guesses<'_> {
         self.forms();
         for project in &folder.projects {
             self.profiles(project);
+            self.menu(project);
         }
         for member in &self.machines.members {
             if member.service.is_some() {
@@ -116,6 +123,31 @@ impl Guesses<'_> {
         }
         let places = optional.iter().enumerate().map(|(n, service)| (self.block(service.name.span), sets.find(n)));
         self.add(Together, places.collect::<Vec<_>>());
+    }
+
+    /// The ports of a large project from which users pick services: all commands name some, or many ports collide.
+    fn menu(&mut self, project: &Project) {
+        let services = &project.model.services;
+        if services.len() < MENU_SERVICES {
+            return;
+        }
+        let (mut places, mut users) = (Vec::new(), BTreeMap::<_, BTreeSet<String>>::new());
+        for service in services {
+            let role = stem(service.name.written());
+            for port in &service.ports {
+                let Some(published) = &port.published else { continue };
+                places.push((published.span, role.clone()));
+                if let Some(first) =
+                    published.value.and_then(|range| range.ports().next()).filter(|_| service.profiles.is_empty())
+                {
+                    users.entry(first).or_default().insert(role.clone());
+                }
+            }
+        }
+        let clashes: BTreeSet<_> = users.values().filter(|roles| roles.len() > 1).collect();
+        if clashes.len() >= MENU_CLASHES || self.folder.starts_all == Some(false) {
+            self.add(Together, places);
+        }
     }
 
     /// The files of a proxy outside of containers: parts that nothing includes, and files from another folder.

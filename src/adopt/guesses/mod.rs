@@ -25,6 +25,7 @@ pub(super) fn of(folder: &Folder, machines: &Machines) -> Vec<Guess> {
     let mut guesses = Guesses { folder, machines, all: Vec::new() };
     let edited = guesses.edited_lines();
     guesses.open_members(&edited);
+    guesses.written_upstreams();
     guesses.unused_files();
     guesses.groups();
     guesses.all
@@ -52,7 +53,7 @@ impl<'f> Guesses<'f> {
         }
     }
 
-    /// Configurations that no member has, or that illustrate a manual.
+    /// Configurations that no member has, that illustrate a manual, or that are kept for one release.
     fn unused_files(&mut self) {
         let folder = self.folder;
         let used = self.machines.members.iter().flat_map(|member| &member.files);
@@ -60,6 +61,10 @@ impl<'f> Guesses<'f> {
         let used: FxHashSet<usize> = used.map(|used| used.file).collect();
         let unused = folder.files.iter().enumerate().filter(|(n, of)| of.kind.program.is_some() && !used.contains(n));
         self.add(GuessKind::InUse, unused.map(|(_, file)| (file.span, ())));
+        let loose =
+            self.machines.members.iter().filter(|member| member.service.is_none()).flat_map(|member| &member.files);
+        let dated = loose.map(|used| &folder.files[used.file]).filter(|file| stages::names_release(file));
+        self.add(GuessKind::CurrentRelease, dated.map(|file| (file.span, ())));
     }
 
     /// The folders with a README or a licence: each is probably a project.

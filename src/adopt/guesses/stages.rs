@@ -43,3 +43,9 @@ pub(super) fn is_of_series(name: &str) -> bool {
         name.split_once('.').is_some_and(|(major, minor)| [major, minor].iter().all(|n| n.parse::<u8>().is_ok()));
     is_release || words(name).next().is_some_and(|word| among(SERIES, &word.to_ascii_lowercase()))
 }
+
+/// Whether a file is named after a release: `haproxy-1.8.cfg`, `haproxy.1.x.cfg`.
+pub(super) fn names_release(file: &File) -> bool {
+    let name = file.path.file_stem().unwrap_or_default().trim_start_matches(|c: char| !c.is_ascii_digit());
+    name.split_once('.').is_some_and(|(major, minor)| major.len() == 1 && (minor == "x" || minor.parse::<u8>().is_ok()))
+}

@@ -124,6 +124,7 @@ impl Builder<'_> {
             let container = Container { member, runtime: &runtime, folder, usage: &usage };
             problems.extend(container.missing_for_build());
             problems.extend(container.mirror_slips());
+            problems.extend(container.idle_start());
             volumes.add(&container, unit);
             let mut found = container.missing_mounts();
             found.extend(container.wrong_kinds());

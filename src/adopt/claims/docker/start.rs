@@ -2,11 +2,13 @@
 
 use super::{Container, Found};
 use crate::adopt::among;
-use crate::adopt::claims::runtime::{Call, Presence, Variable};
+use crate::adopt::claims::runtime::{Call, Image, Presence, Variable};
+use crate::adopt::compose::refusal;
 use crate::adopt::folder::Tree;
 use crate::adopt::shell::Script;
 use crate::source::Span;
 use crate::suggest::is_one_step;
+use crate::system::ProblemClaim;
 use crate::system::line::docker::{DockerEffect, Ending, Obstacle};
 
 /// Programs that keep a container running, unless they detach.
@@ -158,6 +160,33 @@ impl Container<'_, '_> {
             None => return None,
         };
         Some((DockerEffect::Ends(ending), last.span, None))
+    }
+
+    /// A command that only waits: before the server starts, or in place of a server with published ports.
+    pub fn idle_start(&self) -> Option<ProblemClaim> {
+        let runtime = self.runtime;
+        let calls: Vec<&Call> = runtime.calls().iter().filter(|call| !call.is_wrapper).collect();
+        let is_idle = |call: &&Call| {
+            let is_endless = match call.program.as_str() {
+                "sleep" => has_word(call, "inf infinity") || calls.len() == 1,
+                "tail" => has_word(call, "-f -F") && has_word(call, "/dev/null"),
+                _ => false,
+            };
+            is_endless && !call.in_background && !call.is_conditional
+        };
+        let (before, [idle, after @ ..]) = calls.split_at(calls.iter().position(is_idle)?) else { return None };
+        let of_image = runtime.image().filter(|_| !runtime.service.ports.is_empty() && !runtime.is_built());
+        let later = after.iter().map(|call| call.program.as_str()).find(|program| among(SERVERS, program));
+        let server = later.or(of_image.map(Image::program)).filter(|program| among(SERVERS, program))?;
+        (runtime.all_calls_known() && before.iter().all(|call| call.is_utility())).then(|| ProblemClaim {
+            refused: false,
+            ..refusal(
+                format!("`{server}` never starts in `{}`", self.member.name.value),
+                (idle.span, "only waits"),
+                "clients cannot connect: the container runs without its server",
+                "remove this command, and run the server last, in the foreground",
+            )
+        })
     }
 
     /// `tail -f` ends if none of its files exists; `-F` waits for them.

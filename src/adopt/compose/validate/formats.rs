@@ -42,7 +42,10 @@ const MIN_MEMORY: u64 = 6 << 20;
 /// What is wrong with the value of the key `name`.
 pub(super) fn problem(format: &'static str, name: &str, text: &Text) -> Option<ProblemClaim> {
     let value = text.known().filter(|value| format != "-" && !value.is_empty())?;
-    if !among("capability command", format) && is_placeholder(value) {
+    // A tool replaces an image such as `SHOP-RELEASE`.
+    let is_mark =
+        format == "image" && value.contains(['-', '_']) && !value.contains(|c: char| c.is_lowercase() || c == ':');
+    if is_mark || (!among("capability command", format) && is_placeholder(value)) {
         return None;
     }
     let place = (text.span, "invalid");

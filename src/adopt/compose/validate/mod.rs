@@ -185,6 +185,16 @@ impl Walk<'_> {
         for field in &fields {
             self.field(known, field);
         }
+        let field = |key: &str| fields.iter().find(|field| field.key.written() == key);
+        let kind = field("type").and_then(|field| self.reader.last(&field.layers));
+        let is_bind = name == "volumes" && kind.is_some_and(|kind| self.reader.node(kind).text() == "bind");
+        if is_bind && field("source").is_none() && self.reported.len() == before {
+            self.report_gap(
+                "this bind mount lacks the key `source`".to_owned(),
+                at,
+                "add `source`, with a path of the host".to_owned(),
+            );
+        }
         for (key, _) in known.children.iter().filter(|(_, child)| child.flags.starts_with("required")) {
             // A list in an earlier file stands for the default condition.
             let is_merged = layers.iter().any(|layer| layer.order > 0) && *key == "condition";

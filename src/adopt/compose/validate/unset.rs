@@ -31,6 +31,21 @@ pub(super) fn problems(project: &Project, expanded: &[Text]) -> Vec<ProblemClaim
     }
     // A `.env` that is not in the repository can repeat what an `env_file` has.
     let has_dotenv = project.files.iter().any(|file| file.role == Role::Variables && file.found);
+    for image in project.services.iter().filter_map(|service| service.image.as_ref()) {
+        let is_tag = |name: &str| {
+            [format!(":${name}"), format!(":${{{name}}}")].iter().any(|end| image.written().ends_with(end.as_str()))
+        };
+        let Some((_, name)) = unset(image).find(|(_, name)| is_tag(name) && seen.remove(name)) else { continue };
+        // An unused variable for a tag shows that the value is not meant to come from the shell.
+        if let Some(other) = spare().find(|other| other.written().rsplit('_').next() == name.rsplit('_').next()) {
+            found.push(problem(
+                image,
+                name,
+                (other, "set, and not used"),
+                "set it in `.env`: an image with an empty tag is invalid".to_owned(),
+            ));
+        }
+    }
     for service in &project.services {
         let own = service.environment.iter().filter(|pair| has_dotenv || !pair.name.origin.is_env_file());
         let own = own.filter(|pair| pair.value.as_ref().is_some_and(|value| value.variables().is_empty()));

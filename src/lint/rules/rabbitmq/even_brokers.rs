@@ -18,7 +18,7 @@ const THREE: &str = "run three, of which one can fail, or one";
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let (availability, settings) = (context.availability(), context.settings());
-    let guesses = system.guesses.iter().filter(|guess| guess.kind == GuessKind::OneCluster);
+    let guesses = system.guesses.iter().filter(|guess| guess.kind == GuessKind::Joined);
     let guessed: BTreeSet<_> = guesses.flat_map(|guess| &guess.places).map(|(at, _)| *at).collect();
     for cluster in context.broker_clusters().iter().filter(|cluster| cluster.whole) {
         let brokers = cluster.brokers.len();

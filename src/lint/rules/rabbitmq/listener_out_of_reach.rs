@@ -19,7 +19,11 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let mut wanted: FxHashSet<Id<ListenClaim>> = system.publishes.values().map(|publish| publish.listen).collect();
-    wanted.extend(system.forwards.values().flat_map(|forward| &forward.targets).map(|target| target.listen));
+    for forward in system.forwards.values() {
+        // A proxy reaches its own loopback address.
+        let targets = forward.targets.iter().map(|target| target.listen);
+        wanted.extend(targets.filter(|listen| system.listens[*listen].unit != forward.unit));
+    }
     if system.form == Form::Files {
         from_other_machines(system, sink);
     }

@@ -104,7 +104,7 @@ impl<'f> Checker<'_, 'f> {
                 sides.entry(at).or_insert(proven[*number]);
             }
         }
-        self.builder.system.guesses.push(Guess { kind: GuessKind::OneCluster, places: sides.into_iter().collect() });
+        self.builder.system.guesses.push(Guess { kind: GuessKind::Joined, places: sides.into_iter().collect() });
     }
 
     fn compare(

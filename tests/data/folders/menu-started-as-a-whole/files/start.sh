@@ -1,0 +1,3 @@
+#!/bin/sh
+docker compose up -d mail
+docker compose up -d

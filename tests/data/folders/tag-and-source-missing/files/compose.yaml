@@ -1,0 +1,8 @@
+services:
+  shop:
+    image: example/shop:${SHOP_TAG}
+    volumes:
+      - type: bind
+        target: /data
+  job:
+    image: example/job:${CI_COMMIT}

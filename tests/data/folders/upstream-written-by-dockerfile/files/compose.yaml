@@ -1,0 +1,6 @@
+services:
+  web:
+    build: .
+    restart: always
+  php:
+    image: SHOP-RELEASE
