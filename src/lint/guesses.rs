@@ -78,6 +78,7 @@ pub(super) fn apply(system: &System, findings: &mut [Finding]) {
                     kind if kind.is_grouping() => sides.entry(n).or_insert(*side) != side && !hygiene::has(rule),
                     GuessKind::NothingElse => FROM_ABSENCE.contains(&rule),
                     GuessKind::CurrentRelease => rule == "file-refused" && findings[n].level < Level::Error,
+                    GuessKind::AllStarted => rule == "host-port-duplicate",
                     GuessKind::InUse => is_main && rule != "configuration-not-mounted",
                     _ => true,
                 };
@@ -112,7 +113,7 @@ fn lower(finding: &mut Finding, kind: GuessKind) {
         GuessKind::AsWritten => ("no script or installer replaces this text", false),
         GuessKind::NothingElse => ("no script, overlay or excluded file adds what is missing", false),
         GuessKind::CurrentRelease => ("a current release reads this file, despite its name", false),
-        GuessKind::Together => ("these parts run together and are no alternatives", false),
+        GuessKind::Together | GuessKind::AllStarted => ("these parts run together and are no alternatives", false),
         // Staging and production often share a LAN.
         GuessKind::OneEnvironment => {
             ("these environments share a network", finding.diagnostic.code == "vrid-duplicate")

@@ -18,6 +18,8 @@ pub enum GuessKind {
     NothingElse,
     /// A current release reads a file that is named after another one.
     CurrentRelease,
+    /// All services with one port start, although users seem to pick among them.
+    AllStarted,
     /// Alternatives run at the same time: files that nothing loads together, services of different profiles.
     Together,
     /// Environments or examples are one cluster.
@@ -35,6 +37,6 @@ pub enum GuessKind {
 impl GuessKind {
     /// Whether only findings with places on two sides rest on it.
     pub const fn is_grouping(self) -> bool {
-        !matches!(self, Self::AsWritten | Self::NothingElse | Self::CurrentRelease | Self::InUse)
+        !matches!(self, Self::AsWritten | Self::NothingElse | Self::AllStarted | Self::CurrentRelease | Self::InUse)
     }
 }

@@ -58,10 +58,13 @@ fn allows_nonlocal_bind(line: &str) -> bool {
 
 /// Whether a `compose up` in this line names no service.
 fn starts_all(line: &str) -> Option<bool> {
-    let command = line.split_once("compose ")?.1.split(['`', '#', '>']).next()?;
+    let command =
+        line.split_once("compose ").or_else(|| line.split_once("COMPOSE"))?.1.split(['`', '#', '>']).next()?;
     let mut words = command.split_whitespace().skip_while(|word| *word != "up");
     words.next()?;
-    Some(!words.any(|word| word.starts_with(char::is_alphabetic) && !word.contains('=') && word != "always"))
+    // A wrapper passes names in a variable. `always` belongs to `--pull`.
+    let is_name = |word: &str| word.starts_with(char::is_alphabetic) || word.contains(['$', '{']);
+    Some(!words.any(|word| is_name(word) && !word.contains('=') && word != "always"))
 }
 
 /// The files of `-f a.yml -f b.yml` or `COMPOSE_FILE=a.yml:b.yml`.

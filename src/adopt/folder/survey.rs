@@ -69,7 +69,7 @@ impl Survey {
         if name.format == Format::Foreign {
             if among("ini properties tf toml", name.ending()) || name.plain == "vagrantfile" {
                 self.other(path, &name, &beginning(start().unwrap_or_default()));
-            } else if name.plain.starts_with("readme") || name.plain == "makefile" {
+            } else if name.plain.starts_with("readme") || among("justfile makefile", &name.plain) {
                 self.hints.add(path, &beginning(start().unwrap_or_default()));
             }
             return left(OTHER);

@@ -92,7 +92,7 @@ fn plain(pattern: &str) -> String {
     text.lines().map(str::trim).max_by_key(|part| part.len()).unwrap_or_default().to_owned()
 }
 
-/// Whether a word asks the reader to put in a value: `YOUR_DOMAIN`, `10.0.0.x`, `MASTER_IP`.
+/// Whether a word asks the reader to put in a value: `YOUR_DOMAIN`, `my-host-name`, `10.0.0.x`, `MASTER_IP`.
 fn is_blank(word: &str, has_variables: bool) -> bool {
     let parts = || word.split(['_', '-', '.']);
     let is_x = |part: &str| !part.is_empty() && part.bytes().all(|byte| matches!(byte, b'x' | b'X'));
@@ -100,6 +100,8 @@ fn is_blank(word: &str, has_variables: bool) -> bool {
     let is_value =
         |(_, last): (&str, &str)| among("ADDR ADDRESS HOST IP PORT", last.trim_end_matches(char::is_numeric));
     parts().any(|part| matches!(part, "PLACEHOLDER" | "REPLACE" | "YOUR" | "your") || (is_x(part) && is_address()))
+        || (word.starts_with("my-")
+            && parts().next_back().is_some_and(|last| among("address domain hostname ip name", last)))
         || (!has_variables && word.rsplit_once('_').is_some_and(is_value))
 }
 

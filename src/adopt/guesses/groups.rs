@@ -125,29 +125,29 @@ impl Guesses<'_> {
         self.add(Together, places.collect::<Vec<_>>());
     }
 
-    /// The ports of a large project from which users pick services: all commands name some, or many ports collide.
+    /// Ports of services from which users pick: `app` and `app-dev`, or those of a large project in which many ports collide or that
+    /// commands start only by name.
     fn menu(&mut self, project: &Project) {
         let services = &project.model.services;
-        if services.len() < MENU_SERVICES {
-            return;
-        }
-        let (mut places, mut users) = (Vec::new(), BTreeMap::<_, BTreeSet<String>>::new());
+        // For each port of the host: the names of its services without numbers, and its places.
+        let mut ports: BTreeMap<_, (BTreeSet<String>, Vec<Span>)> = BTreeMap::new();
         for service in services {
-            let role = stem(service.name.written());
-            for port in &service.ports {
-                let Some(published) = &port.published else { continue };
-                places.push((published.span, role.clone()));
-                if let Some(first) =
-                    published.value.and_then(|range| range.ports().next()).filter(|_| service.profiles.is_empty())
-                {
-                    users.entry(first).or_default().insert(role.clone());
-                }
+            for published in service.ports.iter().filter_map(|port| port.published.as_ref()) {
+                let Some(range) = published.value else { continue };
+                let (names, places) = ports.entry(range.first).or_default();
+                names.extend(service.profiles.is_empty().then(|| service.name.written().replace(char::is_numeric, "")));
+                places.push(published.span);
             }
         }
-        let clashes: BTreeSet<_> = users.values().filter(|roles| roles.len() > 1).collect();
-        if clashes.len() >= MENU_CLASHES || self.folder.starts_all == Some(false) {
-            self.add(Together, places);
-        }
+        let clashes: BTreeSet<_> = ports.values().map(|(names, _)| names).filter(|names| names.len() > 1).collect();
+        let is_large = services.len() >= MENU_SERVICES;
+        let is_menu = is_large && clashes.len() >= MENU_CLASHES;
+        let is_picked = is_large && self.folder.starts_all == Some(false);
+        let optional = ports.values().filter(|(names, _)| {
+            let stages: BTreeSet<_> = names.iter().map(|name| stages::of_name(name)).collect();
+            is_menu || (is_picked && names.len() > 1) || (stages.len() > 1 && stages.len() == names.len())
+        });
+        self.add(GuessKind::AllStarted, optional.flat_map(|(_, places)| places).map(|at| (*at, ())));
     }
 
     /// The files of a proxy outside of containers: parts that nothing includes, and files from another folder.

@@ -24,7 +24,12 @@ fn words(name: &str) -> impl DoubleEndedIterator<Item = &str> {
 pub(super) fn of(folder: &Folder, file: &File) -> Option<usize> {
     // `shop.example.com` is the name of a host.
     let path = folder.below_root(&file.path).as_str().to_ascii_lowercase().replace(".example.", ".");
-    words(&path).rev().find_map(|word| STAGES.iter().position(|(names, _)| among(names, word)))
+    of_name(&path)
+}
+
+/// The number of the environment that a name in lower case has as a word.
+pub(super) fn of_name(name: &str) -> Option<usize> {
+    words(name).rev().find_map(|word| STAGES.iter().position(|(names, _)| among(names, word)))
 }
 
 /// Whether a file is for development, tests or a demonstration.

@@ -146,7 +146,9 @@ impl Container<'_, '_> {
             let is_named = if program == Program::Nginx {
                 let has_unread_main = self.runtime.is_mounted("/etc/nginx/nginx.conf".into()) && !has_read_file;
                 let includes = [at.file_name()?, &format!("{}/*", folder.file_name()?), "*/"];
+                // A template can include the file.
                 has_unread_main
+                    || self.runtime.has_files_in("/etc/nginx/templates")
                     || at.starts_with("/etc/nginx/templates")
                     || includes.iter().any(|text| self.mentions(text))
             } else {
