@@ -13,6 +13,12 @@ use crate::source::Span;
 use crate::system::GuessKind::{OneCluster, OneEnvironment, Together, UsedThere};
 use crate::system::{GuessKind, Program};
 
+/// A smaller project is meant to start as a whole.
+const MENU_SERVICES: usize = 12;
+
+/// So many sets of unrelated services that need one port are no slip.
+const MENU_CLASHES: usize = 3;
+
 impl Guesses<'_> {
     pub(super) fn groups(&mut self) {
         let folder = self.folder;
@@ -22,6 +28,7 @@ impl Guesses<'_> {
         self.forms();
         for project in &folder.projects {
             self.profiles(project);
+            self.menu(project);
         }
         for member in &self.machines.members {
             if member.service.is_some() {
@@ -116,6 +123,31 @@ impl Guesses<'_> {
         }
         let places = optional.iter().enumerate().map(|(n, service)| (self.block(service.name.span), sets.find(n)));
         self.add(Together, places.collect::<Vec<_>>());
+    }
+
+    /// Ports of services from which users pick: `app` and `app-dev`, or those of a large project in which many ports collide or that
+    /// commands start only by name.
+    fn menu(&mut self, project: &Project) {
+        let services = &project.model.services;
+        // For each port of the host: the names of its services without numbers, and its places.
+        let mut ports: BTreeMap<_, (BTreeSet<String>, Vec<Span>)> = BTreeMap::new();
+        for service in services {
+            for published in service.ports.iter().filter_map(|port| port.published.as_ref()) {
+                let Some(range) = published.value else { continue };
+                let (names, places) = ports.entry(range.first).or_default();
+                names.extend(service.profiles.is_empty().then(|| service.name.written().replace(char::is_numeric, "")));
+                places.push(published.span);
+            }
+        }
+        let clashes: BTreeSet<_> = ports.values().map(|(names, _)| names).filter(|names| names.len() > 1).collect();
+        let is_large = services.len() >= MENU_SERVICES;
+        let is_menu = is_large && clashes.len() >= MENU_CLASHES;
+        let is_picked = is_large && self.folder.starts_all == Some(false);
+        let optional = ports.values().filter(|(names, _)| {
+            let stages: BTreeSet<_> = names.iter().map(|name| stages::of_name(name)).collect();
+            is_menu || (is_picked && names.len() > 1) || (stages.len() > 1 && stages.len() == names.len())
+        });
+        self.add(GuessKind::AllStarted, optional.flat_map(|(_, places)| places).map(|at| (*at, ())));
     }
 
     /// The files of a proxy outside of containers: parts that nothing includes, and files from another folder.

@@ -24,7 +24,12 @@ fn words(name: &str) -> impl DoubleEndedIterator<Item = &str> {
 pub(super) fn of(folder: &Folder, file: &File) -> Option<usize> {
     // `shop.example.com` is the name of a host.
     let path = folder.below_root(&file.path).as_str().to_ascii_lowercase().replace(".example.", ".");
-    words(&path).rev().find_map(|word| STAGES.iter().position(|(names, _)| among(names, word)))
+    of_name(&path)
+}
+
+/// The number of the environment that a name in lower case has as a word.
+pub(super) fn of_name(name: &str) -> Option<usize> {
+    words(name).rev().find_map(|word| STAGES.iter().position(|(names, _)| among(names, word)))
 }
 
 /// Whether a file is for development, tests or a demonstration.
@@ -42,4 +47,10 @@ pub(super) fn is_of_series(name: &str) -> bool {
     let is_release =
         name.split_once('.').is_some_and(|(major, minor)| [major, minor].iter().all(|n| n.parse::<u8>().is_ok()));
     is_release || words(name).next().is_some_and(|word| among(SERIES, &word.to_ascii_lowercase()))
+}
+
+/// Whether a file is named after a release: `haproxy-1.8.cfg`, `haproxy.1.x.cfg`.
+pub(super) fn names_release(file: &File) -> bool {
+    let name = file.path.file_stem().unwrap_or_default().trim_start_matches(|c: char| !c.is_ascii_digit());
+    name.split_once('.').is_some_and(|(major, minor)| major.len() == 1 && (minor == "x" || minor.parse::<u8>().is_ok()))
 }
