@@ -363,8 +363,8 @@ const VAGUE: [&str; 13] = [
     "stands against",
 ];
 
-/// A rule whose name people may have saved.
-const NAME: &str = "vrrp-address-of-nobody";
+/// A rule whose name people may have saved, and the account of Unix in lists of accounts.
+const NAMES: [&str; 3] = ["vrrp-address-of-nobody", "nobody nogroup", "nobody www-data"];
 
 #[test]
 fn texts_name_who_does_what() {
@@ -383,7 +383,7 @@ fn texts_name_who_does_what() {
     for path in all {
         let text = fs::read_to_string(&path).unwrap().to_lowercase();
         for (n, line) in text.lines().enumerate() {
-            let line = line.replace(NAME, "");
+            let line = NAMES.iter().fold(line.to_owned(), |line, name| line.replace(name, ""));
             // Names of functions are one word.
             let words = line.split(|c: char| !c.is_alphabetic() && c != '_').filter(|word| !word.is_empty());
             let words: Vec<&str> = words.collect();

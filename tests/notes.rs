@@ -66,7 +66,7 @@ fn found() -> Vec<(String, String)> {
 fn impossible() -> BTreeSet<String> {
     let list = fs::read_to_string("docs/rules.tsv").unwrap();
     let rows = list.lines().map(|line| line.split('\t').collect::<Vec<_>>());
-    let rows = rows.filter(|columns| columns.len() == 6 && columns[4] == "construction");
+    let rows = rows.filter(|columns| columns.len() == 7 && columns[4] == "construction");
     rows.map(|columns| columns[2].to_owned()).collect()
 }
 

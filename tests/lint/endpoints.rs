@@ -78,6 +78,7 @@ fn servers_are_resolved_by_every_name_and_address() {
     }
     for (server, expected) in [
         ("orders:7000", ""),
+        ("orders:9500", ""),
         ("orders:7100", "warning server-port-closed"),
         ("web2:8082", "error server-port-closed"),
         ("reports:80", "error host-name-unknown"),

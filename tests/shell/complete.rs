@@ -72,7 +72,7 @@ fn every_command_has_a_page_with_its_options() {
     assert!(names.len() > 10, "{names:?}");
     for name in names.into_iter().filter(|name| !name.is_empty() && *name != "help") {
         let (page, help) = (page(&format!("hacc-{name}")), folder.run(&[name, "--help"]).out);
-        for option in help.split_whitespace().filter(|word| word.starts_with("--") && word.len() > 2) {
+        for option in help.split([' ', '\n', '[']).filter(|word| word.starts_with("--") && word.len() > 2) {
             let option = option.trim_matches(|c: char| !c.is_ascii_alphanumeric() && c != '-');
             assert!(page.contains(option), "{name}: {option}");
         }

@@ -1,6 +1,6 @@
 //! What texts of any format tell about how the files are used: scripts, a Makefile, a README, `.env`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camino::{Utf8Path, Utf8PathBuf};
 use memchr::memmem;
@@ -8,8 +8,7 @@ use memchr::memmem;
 /// The hints of all files.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Hints {
-    /// See [`Folder::nonlocal_bind`](super::Folder::nonlocal_bind).
-    pub nonlocal_bind: Option<bool>,
+    pub nonlocal_bind: NonlocalBind,
     /// See [`Folder::starts_all`](super::Folder::starts_all).
     pub starts_all: Option<bool>,
     pub broker_setup: crate::adopt::rabbitmq::setup::Setup,
@@ -31,11 +30,7 @@ impl Hints {
     pub fn add(&mut self, path: &Utf8Path, text: &str) {
         self.broker_setup.add(text);
         let has = |part: &str| memmem::find(text.as_bytes(), part.as_bytes()).is_some();
-        if has("ip_nonlocal_bind") && text.lines().any(allows_nonlocal_bind) {
-            self.nonlocal_bind = Some(true);
-        } else if path.as_str().contains("sysctl") && path.extension() == Some("conf") {
-            self.nonlocal_bind.get_or_insert(false);
-        }
+        self.nonlocal_bind.add(path, has("ip_nonlocal_bind") && text.lines().any(allows_nonlocal_bind));
         if !has("compose") && !has("COMPOSE") && !has("stack deploy") {
             return;
         }
@@ -47,6 +42,37 @@ impl Hints {
                 self.stacks.insert(Stack { folder: path.parent().unwrap_or(path).to_owned(), files, is_default });
             }
         }
+    }
+}
+
+/// Where files let programs bind addresses that their machine lacks (`ip_nonlocal_bind`).
+#[derive(Clone, Debug, Default)]
+pub struct NonlocalBind {
+    /// For each folder with sysctl files, whether one of them sets it.
+    folders: BTreeMap<Utf8PathBuf, bool>,
+    /// Whether any sysctl file sets it; `None`: there is none.
+    any: Option<bool>,
+    /// Whether a script or a note has it, which can be for every machine.
+    everywhere: bool,
+}
+
+impl NonlocalBind {
+    fn add(&mut self, path: &Utf8Path, allows: bool) {
+        if !path.as_str().contains("sysctl") || path.extension() != Some("conf") {
+            self.everywhere |= allows;
+            return;
+        }
+        let is_inner =
+            |at: &Utf8Path| matches!(at.file_name(), Some("etc" | "sysctl" | "sysctl.d" | "common" | "shared"));
+        let folder = path.ancestors().skip(1).find(|at| !is_inner(at)).unwrap_or(path);
+        *self.folders.entry(folder.to_owned()).or_default() |= allows;
+        self.any = self.any.max(Some(allows));
+    }
+
+    /// Whether it is set on the machine of this file. `None`: no file has settings of the kernel.
+    pub fn of(&self, file: &Utf8Path) -> Option<bool> {
+        let own = file.ancestors().filter_map(|at| self.folders.get(at).copied()).max();
+        if self.everywhere { Some(true) } else { own.or(self.any) }
     }
 }
 

@@ -81,7 +81,7 @@ pub struct Folder {
     pub left_out: Vec<Unchecked>,
     /// What operators do to brokers by hand.
     pub broker_setup: crate::adopt::rabbitmq::setup::Setup,
-    nonlocal_bind: Option<bool>,
+    pub(in crate::adopt) nonlocal_bind: hints::NonlocalBind,
     /// Whether a `docker compose up` of a script or a manual names no service. `None`: there is no such command.
     pub(in crate::adopt) starts_all: Option<bool>,
     /// The paths that the user named.
@@ -237,7 +237,7 @@ impl Folder {
     /// This folder, which has no files yet, with those of a survey.
     fn parsed(&self, world: &dyn World, survey: &Survey, map: &[Mapping], sources: &mut SourceMap) -> Self {
         let (skipped, errors) = (self.skipped.clone(), self.errors.clone());
-        let mut folder = Self { skipped, errors, nonlocal_bind: survey.hints.nonlocal_bind, ..Self::default() };
+        let mut folder = Self { skipped, errors, nonlocal_bind: survey.hints.nonlocal_bind.clone(), ..Self::default() };
         let mut words = 0;
         folder.starts_all = survey.hints.starts_all;
         folder.broker_setup = survey.hints.broker_setup;
@@ -257,12 +257,6 @@ impl Folder {
         folder.projects = projects::read(world, &folder.files, &survey.hints, sources, &mut folder.problems);
         folder.problems.sort_by_key(|problem| problem.labels.first().map(|label| label.span));
         folder
-    }
-
-    /// Whether a file lets programs bind addresses that their machine lacks (`ip_nonlocal_bind`). `None`: no file does, and none has
-    /// settings of the kernel.
-    pub const fn nonlocal_bind(&self) -> Option<bool> {
-        self.nonlocal_bind
     }
 
     fn add(

@@ -69,7 +69,7 @@ impl<'p> Outline<'p> {
     }
 }
 
-/// The projects of these files. `alone`: what each Compose file says by itself.
+/// The projects of these files. `alone`: what each Compose file says without the others.
 pub(super) fn plans(files: &[File], alone: &BTreeMap<usize, &Project>, hints: &Hints) -> Vec<Plan> {
     let outlines: BTreeMap<usize, Outline<'_>> = alone.iter().map(|(n, project)| (*n, Outline::of(project))).collect();
     let anywhere: FxHashSet<Name<'_>> = outlines.values().flat_map(|of| &of.defined).copied().collect();

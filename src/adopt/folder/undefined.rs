@@ -115,10 +115,6 @@ fn problem(model: &compose::Project, service: &Service, (kind, text): Name<'_>) 
         Some(meant) => format!("did you mean `{meant}`? If not, {help}"),
         None => help,
     };
-    let message = format!(
-        "`{}` needs the {kind} `{}`, which the project does not define",
-        service.name.written(),
-        text.written()
-    );
-    refusal(message, (text.span, &format!("unknown {kind}")), BY_COMPOSE, help)
+    let message = format!("the project does not define the {kind} `{}`", text.written());
+    refusal(message, (text.span, &format!("`{}` needs it", service.name.written())), BY_COMPOSE, help)
 }

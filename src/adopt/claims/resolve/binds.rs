@@ -28,7 +28,6 @@ pub(super) fn find(builder: &Builder<'_>) -> Vec<LineClaim> {
             }
         }
     }
-    let in_files = builder.folder.nonlocal_bind();
     let lines = system.listens.values().filter_map(|listen| {
         let (unit, bind) = (listen.unit, listen.bind?);
         let is_special = bind.value.is_loopback() || bind.value.is_unspecified() || scripted.contains(&bind.value);
@@ -36,6 +35,7 @@ pub(super) fn find(builder: &Builder<'_>) -> Vec<LineClaim> {
         if is_special || builder.transparent.contains(&bind.span) || system.program(unit) == Program::Consul {
             return None;
         }
+        let in_files = builder.folder.nonlocal_bind.of(&builder.folder.file_at(bind.span)?.path);
         let is_allowed = nonlocal_bind(builder, unit, in_files);
         let (effect, others) = match vips.get(&bind.value) {
             Some(_) if is_allowed == Some(true) => return None,

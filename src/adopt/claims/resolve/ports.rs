@@ -134,12 +134,15 @@ impl<'b, 'f> Listeners<'b, 'f> {
         if self.builder.system.program(by) != Program::Application || is_loopback(&endpoint.host.value) {
             return None;
         }
-        // An application can have a second port, but then something uses the declared one.
-        let is_unused = |declared: &Spanned<i64>| {
-            !container.used.contains_key(&declared.value)
-                || is_one_step(&declared.value.to_string(), &port.to_string()) && self.twin(by).is_some()
+        // An application can have a second port, and `expose` is often out of date: one hint is not enough.
+        let is_built = self.builder.service_of(by)?.build.is_some();
+        let is_meant = |declared: &Spanned<i64>| {
+            let is_unused = !container.used.contains_key(&declared.value);
+            let (is_near, has_twin) =
+                (is_one_step(&declared.value.to_string(), &port.to_string()), self.twin(by).is_some());
+            if is_unused { is_near || has_twin || is_built } else { is_near && has_twin }
         };
-        let instead = meant(&container.declared, port).filter(is_unused).or_else(|| self.port_of_twin(by, port))?;
+        let instead = meant(&container.declared, port).filter(is_meant).or_else(|| self.port_of_twin(by, port))?;
         closed(Some(instead), PortEvidence::Declaration)
     }
 

@@ -141,7 +141,8 @@ impl<'f> Builder<'f> {
         let machine = &self.machines.machines[member.machine].name.value;
         let short = |name: &String| name.split('.').next().unwrap_or(name).to_owned();
         let own = [machine, &member.name.value].into_iter().map(short).find(|name| ids.contains_key(&**name));
-        if ids.is_empty() || member.service.is_some() || own.is_some() {
+        // Machines that have their own files do not read this one.
+        if ids.keys().all(|id| self.machine_at(id, "").is_some()) || member.service.is_some() || own.is_some() {
             return vec![(unit, own.unwrap_or_default())];
         }
         // With a single name, the lines without a condition are for another machine.

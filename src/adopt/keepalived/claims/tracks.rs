@@ -233,12 +233,11 @@ impl<'r, 'c> Reader<'r, '_, 'c> {
             others.iter().filter_map(|entry| Some(other(Tracked::Other, entry.directive.words().next()?.span()))),
         );
         if found.checked.stated().is_none() {
-            let value = match (machine.serves && block.is_complete, machine.has_proxy) {
+            found.checked.value = match (machine.serves && block.is_complete, machine.has_proxy) {
                 (true, true) => Value::Known(false),
                 (true, false) => Value::Absent,
                 (false, _) => Value::unresolved("not by a script of this file"),
             };
-            found.checked = Fact { value, origin: Origin::Default };
         }
         found
     }

@@ -6,7 +6,7 @@ use crate::system::Agreement;
 /// Members of a cluster with different values of something that has to be equal.
 pub const RULE: Rule = Rule {
     name: "members-differ",
-    level: Level::Error,
+    level: Level::Warning,
     page: include_str!("../../../../docs/rules/members-differ.md"),
     check: Check::Files(check),
 };
