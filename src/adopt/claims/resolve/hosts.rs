@@ -66,7 +66,7 @@ impl<'b, 'f> Hosts<'b, 'f> {
                 match claim.ip.known() {
                     Some(ip) => hosts.fixed.entry(claim.segment).or_default().push((*ip, unit)),
                     None if builder.network_owner(unit) == unit => {
-                        *hosts.dynamic.entry(claim.segment).or_default() += 1
+                        *hosts.dynamic.entry(claim.segment).or_default() += 1;
                     }
                     None => {}
                 }

@@ -185,7 +185,7 @@ impl Container {
         self.has_unknown |= !(is_read || is_sidecar || stock.is_some());
 
         let mut declare = |text: &str, at| {
-            self.declared.extend(text.trim_end_matches("/tcp").parse::<u16>().map(|port| (port.into(), at)))
+            self.declared.extend(text.trim_end_matches("/tcp").parse::<u16>().map(|port| (port.into(), at)));
         };
         let variable = service
             .environment

@@ -258,7 +258,7 @@ impl Follower<'_, '_> {
             for word in command.words() {
                 match args.filter(|_| among("$@ ${@} $*", word.raw().trim_matches('"'))) {
                     Some(args) if command.blocks().all(|block| block.kind != BlockKind::Function) => {
-                        words.extend_from_slice(args)
+                        words.extend_from_slice(args);
                     }
                     _ => words.push(Spanned::new(self.value(word), frame.span.unwrap_or(word.span()))),
                 }

@@ -55,7 +55,7 @@ impl<'f> Shared<'f> {
                 match (&service.image, &service.build) {
                     (Some(image), Some(_)) => all.built.extend(image.known()),
                     (None, None) => {
-                        all.overlaid.extend(project.folder.ancestors().map(|at| (at, service.name.written())))
+                        all.overlaid.extend(project.folder.ancestors().map(|at| (at, service.name.written())));
                     }
                     _ => {}
                 }

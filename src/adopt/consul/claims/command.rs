@@ -124,7 +124,7 @@ impl Command {
             match runtime.path(path.as_str()) {
                 Presence::Present(found) if !found.is_folder && fits(path.as_str()) => files.push(found.file?),
                 _ if listing::is_listable(runtime, &path, "json") => {
-                    files.extend(listing::files(folder, runtime, &path, fits)?)
+                    files.extend(listing::files(folder, runtime, &path, fits)?);
                 }
                 _ => return None,
             }

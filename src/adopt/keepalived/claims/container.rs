@@ -95,7 +95,7 @@ impl Site<'_, '_> {
             let is_elsewhere = !may_place && runtime.image().is_some() && !runtime.has_files_in(path);
             match runtime.path(path) {
                 Presence::Absent => {
-                    self.start_problem(StartProblem::Configuration, Impact::Fatal, call.span, Some(from))
+                    self.start_problem(StartProblem::Configuration, Impact::Fatal, call.span, Some(from));
                 }
                 Presence::Unknown if is_elsewhere && !runtime.is_mounted(path.into()) => {
                     self.start_problem(StartProblem::Configuration, Impact::Harmful, call.span, Some(from));

@@ -16,7 +16,7 @@ impl<'s> Run<'s> {
                 }
                 // Without quotes, an empty value is no word, and a list is several.
                 Value::Text(_) | Value::Matches(_) if word.continues() && !word.is_quoted() => {
-                    words.push(Value::Unknown)
+                    words.push(Value::Unknown);
                 }
                 value => words.push(value),
             }

@@ -35,7 +35,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 .consequence(&kind.consequence);
             match (n < MAX_SUGGESTIONS).then(|| closest(name, names())).flatten() {
                 Some(meant) => {
-                    finding.help_in_files(format!("did you mean `{meant}`? If not, {}", kind.consequence.help)).emit()
+                    finding.help_in_files(format!("did you mean `{meant}`? If not, {}", kind.consequence.help)).emit();
                 }
                 None => finding.emit(),
             }

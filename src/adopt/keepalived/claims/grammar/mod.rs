@@ -199,7 +199,7 @@ impl<'g, 'c> Grammar<'g, 'c> {
                         .label(head(entry.directive), "a `{` follows")
                         .note("its `}` ends the block around it, and keepalived ignores the settings after that")
                         .help("write its value in the same line, without braces"),
-                )
+                );
             }
             _ => {}
         }

@@ -35,7 +35,9 @@ const REQUIRED: [(&str, &str, &str); 15] = [
 
 impl Grammar<'_, '_> {
     pub(super) fn required(&mut self, entry: Entry<'_>, block: &Block<'_>) {
-        let is_open = |entry: &Entry<'_>| is_placeholder(entry.name) || entry.directive.words().all(|w| w.is_dynamic());
+        let is_open = |entry: &Entry<'_>| {
+            is_placeholder(entry.name) || entry.directive.words().all(crate::adopt::keepalived::word::Word::is_dynamic)
+        };
         if !self.is_balanced || !block.is_complete || block.entries.iter().any(is_open) {
             return;
         }

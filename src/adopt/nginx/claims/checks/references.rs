@@ -44,7 +44,7 @@ const WITH_VARIABLES: &str = "access_log add_header alias error_page fastcgi_par
     grpc_set_header hash limit_conn_zone limit_req_zone log_format proxy_cache_bypass proxy_cache_key proxy_no_cache \
     proxy_pass proxy_set_header return root set try_files uwsgi_param uwsgi_pass";
 
-impl<'f> Checks<'_, 'f> {
+impl Checks<'_, '_> {
     pub(super) fn references(&self, found: &mut Found) {
         // The files of a machine are probably complete if they have the main file and sites.
         let is_of_machine = !self.setup.is_container()

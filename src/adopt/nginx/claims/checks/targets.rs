@@ -112,10 +112,12 @@ impl<'f> Checks<'_, 'f> {
                         .help("remove the port, and write it at each `server` of the upstream"),
                 ),
                 // Only a URL has a default port.
-                (None, None) if to.address.scheme.is_none() && (self.is_closed || to.name.is_none()) => {
-                    if to.block.is_stream() || !to.line.is("proxy_pass") {
-                        certain.used.push(host.map(str::to_owned));
-                    }
+                (None, None)
+                    if to.address.scheme.is_none()
+                        && (self.is_closed || to.name.is_none())
+                        && (to.block.is_stream() || !to.line.is("proxy_pass")) =>
+                {
+                    certain.used.push(host.map(str::to_owned));
                 }
                 (None, None) if to.name.is_some() && !self.setup.is_for_docker_dns(host.value) => {
                     let is_plain = !host.value.contains('.') && host.value != "localhost";
@@ -167,12 +169,11 @@ impl<'f> Checks<'_, 'f> {
                     }
                 }
                 Some([resolver])
-                    if resolver.args().any(|word| word.content().split(':').next() == Some("127.0.0.11")) =>
-                {
+                    if resolver.args().any(|word| word.content().split(':').next() == Some("127.0.0.11"))
                     // A late lookup is the usual way to make a service optional.
-                    if self.setup.is_service(name.value) || self.setup.resembles_service(name.value) {
-                        found.endpoint(to.address, &BAD_GATEWAY);
-                    }
+                    && (self.setup.is_service(name.value) || self.setup.resembles_service(name.value)) =>
+                {
+                    found.endpoint(to.address, &BAD_GATEWAY);
                 }
                 Some([resolver])
                     if self.setup.is_service(name.value) && resolver.arg(0).is_some_and(is_outside_docker) =>

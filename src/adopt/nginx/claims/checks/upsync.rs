@@ -18,7 +18,7 @@ static NO_REGISTRY: Consequence = Consequence {
     help: "write the address and the HTTP port of the registry",
 };
 
-impl<'f> Checks<'_, 'f> {
+impl Checks<'_, '_> {
     pub(super) fn upsync(&self, found: &mut Found) {
         for (block, _) in self.outline.named("upstream") {
             let line = block
