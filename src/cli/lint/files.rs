@@ -77,11 +77,11 @@ pub(super) fn announce(
     if read.folder.files.is_empty() && !result.unchecked.is_empty() {
         output::say(&unread(read));
         let error = Diagnostic::new("nothing-checked", "hacc can check none of the configuration that it found");
-        result
-            .errors
-            .push(error.help(
-                "name the files as the programs get them: render templates, or copy the files from the machines",
-            ));
+        let help = "name the files as the programs get them: render templates, or copy the files from the machines";
+        // Another error, such as a limit, names the cause better.
+        if result.errors.is_empty() {
+            result.errors.push(error.help(help));
+        }
         return Ok(());
     }
     let wrong = nothing_read(map, read, paths);

@@ -157,7 +157,8 @@ impl<'f> Builder<'f> {
         meant: impl Fn(&str) -> Option<(Id<Component>, bool)>,
     ) -> Option<(Id<Component>, Login)> {
         if let Some(address) = address(text.masked()) {
-            let (cluster, _) = meant(address.host)?;
+            // If the colon was forgotten, the user's name contains the password.
+            let (cluster, _) = meant(address.host).filter(|_| address.user.is_none() || address.password.is_some())?;
             let password = match address.password {
                 Some(password) if !password.contains([PLACEHOLDER, '$']) => {
                     self.password_of(&decoded(password), within(text, password), address.user)
@@ -238,8 +239,8 @@ fn address(text: &str) -> Option<Address<'_>> {
         Some((user, password)) => (Some(user), password),
         None => (None, None),
     };
-    // With a `/` in the password, or without the colon before it, a part of the password would be quoted as a name.
-    if vhost.is_some_and(|path| path.contains('@')) || (user.is_some() && password.is_none()) {
+    // With a `/` in the password, a part of it would be quoted as a name.
+    if vhost.is_some_and(|path| path.contains('@')) {
         return None;
     }
     let host = place.split(':').next().unwrap_or(place);
