@@ -68,6 +68,11 @@ pub struct Adopted {
 }
 
 impl Adopted {
+    /// The claims for `hacc prove`.
+    pub fn for_proof(&self) -> System {
+        claims::build_for_proof(&self.folder, &self.machines)
+    }
+
     /// The configuration that was not checked, or only in part; sorted.
     pub fn unchecked(&self) -> Vec<Unchecked> {
         self.folder.unchecked(&self.system.unread)

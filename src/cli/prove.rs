@@ -156,13 +156,9 @@ fn subject(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) ->
             }
             output::say(&files::summary(&read, sources, "hacc lint --explain-inputs"));
             output::warn(crate::report::unchecked_line(&read.unchecked()).as_slice());
-            let derived = Derived::of(&read.system);
-            Ok(Subject {
-                system: read.system,
-                derived,
-                cover: Cover::new(sources, &judged.hidden),
-                errors: judged.errors,
-            })
+            let system = read.for_proof();
+            let derived = Derived::of(&system);
+            Ok(Subject { system, derived, cover: Cover::new(sources, &judged.hidden), errors: judged.errors })
         }
         [path] => {
             let path = &super::resolved(path);

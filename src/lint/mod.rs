@@ -12,6 +12,7 @@ mod chains;
 mod clients;
 mod context;
 mod databases;
+mod defects;
 mod deprecated;
 mod effects;
 mod engine;

@@ -8,14 +8,13 @@ use crate::source::Span;
 use crate::system::{Component, Form, Id, System, VrrpClaim};
 
 use super::Breaking;
-use super::copies::Copies;
-use super::differences::difference;
 use super::entries::Entry;
 use super::fault::{Fault, Thing};
 use super::names::{few, list, named, place, several_named, short};
 use super::search::{Failed, Search};
-use super::stays::stays;
 use super::trial::{Broken, Trial};
+use super::vips::differences::difference;
+use super::vips::stays::stays;
 
 /// The first thing that goes wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -153,7 +152,7 @@ fn said(search: &Search<'_, '_>, entry: &Entry, set: &[Failed], reason: Reason, 
         Reason::Stays(group, holder) => stays(search, group, holder, set, refused),
         Reason::Blind(_, holder) => blind(search.system(), &search.system().vrrps[holder], refused),
         Reason::Minority(cluster) => minority(search, cluster, set, refused),
-        Reason::Queue => search.queue(set).map(queue).unwrap_or_default(),
+        Reason::Queue => search.queue(set).map(super::queues::explain).unwrap_or_default(),
         Reason::Between => Explanation {
             steps: vec!["nothing else leads from the entry to what is behind it".to_owned(), refused],
             labels: Vec::new(),
@@ -226,19 +225,6 @@ fn blind(system: &System, own: &VrrpClaim, refused: String) -> Explanation {
     };
     let labels = vec![(own.span, format!("`{name}` holds it"))];
     Explanation { steps: vec![keeps, refused], labels, help: help.to_owned() }
-}
-
-fn queue(copies: &Copies) -> Explanation {
-    let (copy, brokers) = match copies.count {
-        1 => ("one copy of its messages".to_owned(), "one broker"),
-        count => (format!("{count} copies of its messages"), "too few brokers"),
-    };
-    let steps = vec![
-        format!("{} cannot be used: its messages are on {brokers}", copies.what),
-        "clients that use it wait until the broker is back".to_owned(),
-    ];
-    let help = "make it a quorum queue (`type=\"quorum\"`), with more replicas if more brokers may fail";
-    Explanation { steps, labels: vec![(copies.at, copy)], help: help.to_owned() }
 }
 
 fn split(search: &Search<'_, '_>, group: usize, broken: &Broken) -> Explanation {

@@ -14,7 +14,7 @@ use crate::values::FailureKind;
 use super::search::Search;
 use super::times::Times;
 use super::words::seconds;
-use super::{Away, Breaking, Entry, Inputs, Loss, Proved, Question, entries};
+use super::{Breaking, Downtime, Entry, Inputs, Loss, Proved, Question, entries};
 
 /// An expectation that the cluster does not meet, at one entry.
 #[derive(Clone, Debug)]
@@ -35,7 +35,7 @@ pub enum Why {
     /// These failures cut clients off.
     Breaks(Box<Breaking>),
     /// Clients wait longer, after this failure.
-    Slow(Away, String),
+    Slow(Downtime, String),
     /// Confirmed data can be lost.
     Loses(Loss),
     /// hacc does not know what this service can lose.
@@ -83,7 +83,7 @@ pub fn missed<'a>(system: &'a System, derived: &Derived, inputs: Inputs) -> Vec<
 #[derive(Default)]
 struct Worst {
     breaks: Option<(String, Breaking)>,
-    slowest: Option<(String, Away, String)>,
+    slowest: Option<(String, Downtime, String)>,
     loses: Option<(String, Loss)>,
     unknown: Option<(String, Spanned<String>)>,
     incomplete: Option<String>,
@@ -97,8 +97,8 @@ impl Worst {
             if worst.breaks.is_none() {
                 worst.breaks = proved.breaking.first().map(|breaking| (name.clone(), breaking.clone()));
             }
-            if worst.slowest.as_ref().is_none_or(|(_, away, _)| proved.away.most > away.most) {
-                worst.slowest = Some((name.clone(), proved.away, proved.slowest.clone().unwrap_or_default()));
+            if worst.slowest.as_ref().is_none_or(|(_, downtime, _)| proved.downtime.worst > downtime.worst) {
+                worst.slowest = Some((name.clone(), proved.downtime, proved.slowest.clone().unwrap_or_default()));
             }
             if worst.loses.is_none() {
                 worst.loses = proved.losses.first().map(|loss| (name.clone(), loss.clone()));
@@ -118,10 +118,10 @@ impl Worst {
         if let Some((entry, breaking)) = &self.breaks {
             return Some((entry.clone(), Why::Breaks(Box::new(breaking.clone()))));
         }
-        if let (Some(most), Some((entry, away, after))) = (&expect.away, &self.slowest)
-            && away.most > most.value
+        if let (Some(worst), Some((entry, downtime, after))) = (&expect.away, &self.slowest)
+            && downtime.worst > worst.value
         {
-            return Some((entry.clone(), Why::Slow(*away, after.clone())));
+            return Some((entry.clone(), Why::Slow(*downtime, after.clone())));
         }
         if let Some((entry, loss)) = expect.keeps.and(self.loses.as_ref()) {
             return Some((entry.clone(), Why::Loses(loss.clone())));
@@ -163,12 +163,12 @@ impl Missed<'_> {
                 told.labels.extend(others.cloned());
                 Diagnostic { note: story.note.clone(), help: story.help.clone(), ..told }
             }
-            Why::Slow(away, after) => {
-                let expected = expect.away.as_ref().map_or(0, |away| away.value);
-                let (most, usual) = (seconds(away.most), seconds(away.usual));
-                new(format!("clients of `{entry}` can wait {most}, and {} are expected", seconds(expected)))
-                    .label(expect.away.as_ref().map_or(at, |away| away.span), format!("it can take {most}"))
-                    .note(format!("if {after}, clients wait {usual} in most cases, and {most} at most"))
+            Why::Slow(downtime, after) => {
+                let expected = expect.away.as_ref().map_or(0, |downtime| downtime.value);
+                let (worst, typical) = (seconds(downtime.worst), seconds(downtime.typical));
+                new(format!("clients of `{entry}` can wait {worst}, and {} are expected", seconds(expected)))
+                    .label(expect.away.as_ref().map_or(at, |downtime| downtime.span), format!("it can take {worst}"))
+                    .note(format!("if {after}, clients wait {typical} in most cases, and {worst} at most"))
                     .help("allow more time, name a kind= of failure, or shorten the timers; `hacc prove --format json` has the time of each failure")
             }
             Why::Loses(loss) => new(format!("`{entry}` can lose {}", loss.what))

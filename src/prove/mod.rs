@@ -1,23 +1,20 @@
 //! Which failures a cluster survives, for how long its entries are away, and which confirmed data can be lost.
 //!
 //! For each entry, the [search](search) takes away one thing after another, and then every combination, and asks
-//! [`Availability`] what clients still get. The [times](away) follow from the timers in the claims.
+//! [`Availability`] what clients still get. The [times](downtime) follow from the timers in the claims.
 
-mod away;
 mod cause;
-mod copies;
-mod differences;
+mod downtime;
 mod entries;
 mod expect;
 mod fault;
-mod losses;
 mod names;
 mod parts;
-mod policies;
+mod queues;
 mod search;
-mod stays;
 mod times;
 mod trial;
+mod vips;
 mod waits;
 mod words;
 
@@ -25,15 +22,14 @@ use crate::derive::Derived;
 use crate::derive::availability::Availability;
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
-use crate::system::{Component, Id, System};
+use crate::system::{Component, Doubt, Id, System};
 use crate::threads;
 use crate::values::FailureKind;
 
-pub use away::{Away, Inputs};
+pub use downtime::{Downtime, Inputs};
 pub use entries::{Entry, entries};
 pub use expect::{Missed, Why, missed};
 pub use fault::{Fault, Thing};
-pub use losses::Loss;
 pub use words::{assumptions, seconds};
 
 use search::Search;
@@ -59,6 +55,15 @@ impl Default for Question {
     }
 }
 
+/// A finding of `hacc lint` that rules out "yes" for the entries whose path it is on.
+#[derive(Clone, Copy, Debug)]
+pub struct Defect<'a> {
+    /// The finding.
+    pub finding: &'a Diagnostic,
+    /// What it makes unknown; `None`: it is evidence for "no".
+    pub doubt: Option<Doubt>,
+}
+
 /// The answer for all entries.
 #[derive(Clone, Debug)]
 pub struct Proof {
@@ -78,12 +83,12 @@ pub struct Proved {
     /// The smallest sets of failures that cut clients off; the first one has no failure if the entry does not work at all.
     pub breaking: Vec<Breaking>,
     /// The longest time that clients have to wait after failures that the entry survives.
-    pub away: Away,
+    pub downtime: Downtime,
     /// What fails before that.
     pub slowest: Option<String>,
     /// How long clients wait if everything stops at once and starts again, as after a power failure. `None`: something has to
     /// be started by hand, or nothing tells.
-    pub restart: Option<Away>,
+    pub restart: Option<Downtime>,
     /// Confirmed data that the failures can destroy.
     pub losses: Vec<Loss>,
     /// Services behind it that keep data. hacc does not know their programs, and so not what they can lose.
@@ -100,7 +105,7 @@ pub struct Case {
     /// What can fail in this way, with the same effect.
     pub things: Vec<Thing>,
     /// How long clients wait; `None`: until the failure is repaired.
-    pub away: Option<Away>,
+    pub downtime: Option<Downtime>,
 }
 
 /// Failures that cut clients off from an entry.
@@ -114,6 +119,17 @@ pub struct Breaking {
     pub things: Vec<Thing>,
     /// The story: what happens, where it is written, and the change that fixes it.
     pub story: Diagnostic,
+}
+
+/// Confirmed data that can be lost.
+#[derive(Clone, Debug)]
+pub struct Loss {
+    /// The data: "the messages of queue `orders`".
+    pub what: String,
+    /// The failures that destroy it.
+    pub after: String,
+    /// Where it is written that nothing else has the data.
+    pub at: Span,
 }
 
 impl Proved {

@@ -5,18 +5,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use rustc_hash::FxHashMap;
 
 use crate::derive::availability::{Availability, Failure, Touched};
-use crate::system::{Component, Id, ListenClaim, Program, System, Unit, VrrpClaim};
+use crate::system::{Component, Id, ListenClaim, System, Unit, VrrpClaim};
 
-use super::away::Away;
 use super::cause::{self, Reason};
-use super::copies::Copies;
+use super::downtime::Downtime;
 use super::entries::Entry;
 use super::fault::{Fault, Thing};
-use super::losses::{Loss, losses};
 use super::parts::{Class, classes};
+use super::queues::losses;
 use super::times::Times;
 use super::trial::{Broken, Trial};
-use super::{Breaking, Case, Proved, Question};
+use super::{Breaking, Case, Loss, Proved, Question};
 
 /// One thing with its fault.
 pub(super) type Failed = (Thing, Fault);
@@ -42,7 +41,7 @@ struct Found {
     breaking: Vec<Breaking>,
     /// The classes of each set of [`Self::breaking`], in order.
     keys: Vec<Vec<u64>>,
-    away: Away,
+    downtime: Downtime,
     slowest: Option<String>,
     losses: Vec<Loss>,
     complete: bool,
@@ -97,10 +96,10 @@ impl<'t, 'a> Search<'t, 'a> {
                 self.sets(&trial, &entry, size, &alone, &mut found);
             }
         }
-        let Found { cases, breaking, away, slowest, losses, complete, .. } = found;
+        let Found { cases, breaking, downtime, slowest, losses, complete, .. } = found;
         let restart = self.cold_start();
         let unknown = self.touched.ends.iter().copied().filter(|id| self.times.with_data.contains(id)).collect();
-        Proved { entry, cases, breaking, away, slowest, restart, losses, unknown, complete }
+        Proved { entry, cases, breaking, downtime, slowest, restart, losses, unknown, complete }
     }
 
     /// Tries every single failure. Returns those that cut clients off, if only for a while, by class.
@@ -115,13 +114,14 @@ impl<'t, 'a> Search<'t, 'a> {
                 let set = [(thing, fault)];
                 let broken = self.broken(trial, &set);
                 self.lose(&set, found);
-                let away = if broken.is_some() { self.restarts(trial, &set) } else { Some(self.away(trial, &set)) };
-                found.cases.push(Case { fault, things: class.things.clone(), away });
+                let downtime =
+                    if broken.is_some() { self.restarts(trial, &set) } else { Some(self.downtime(trial, &set)) };
+                found.cases.push(Case { fault, things: class.things.clone(), downtime });
                 if broken.is_some() {
                     alone.insert((n, fault));
                 }
-                match (away, broken) {
-                    (Some(away), _) => self.slow(away, &set, found),
+                match (downtime, broken) {
+                    (Some(downtime), _) => self.slow(downtime, &set, found),
                     (None, Some(broken)) => {
                         let reason = cause::reason(self, trial, &set, &broken);
                         let key = (*first.entry(class.key).or_insert(n), reason);
@@ -187,8 +187,8 @@ impl<'t, 'a> Search<'t, 'a> {
             }
             self.lose(&set, found);
             match self.broken(trial, &set) {
-                None => self.slow(self.away(trial, &set), &set, found),
-                Some(_) if let Some(away) = self.restarts(trial, &set) => self.slow(away, &set, found),
+                None => self.slow(self.downtime(trial, &set), &set, found),
+                Some(_) if let Some(downtime) = self.restarts(trial, &set) => self.slow(downtime, &set, found),
                 Some(_) if found.keys.contains(&key) => {}
                 Some(broken) => {
                     let reason = cause::reason(self, trial, &set, &broken);
@@ -271,18 +271,6 @@ impl<'t, 'a> Search<'t, 'a> {
         trial.breaks(&failures).or_else(|| self.queue(set).map(|_| Broken::well(trial)))
     }
 
-    /// Queues that cannot be used after these failures.
-    pub fn queue(&self, set: &[Failed]) -> Option<&Copies> {
-        self.touched.ends.iter().find_map(|cluster| {
-            let component = &self.system().components[*cluster];
-            if component.program != Program::Rabbitmq || component.units.len() < 2 {
-                return None;
-            }
-            let down = self.lost(*cluster, set);
-            self.times.copies.get(cluster)?.iter().find(|copies| down > copies.tolerates())
-        })
-    }
-
     /// How many members of a cluster are lost with these things. A thing can be there with several faults.
     pub fn lost(&self, cluster: Id<Component>, set: &[Failed]) -> usize {
         let is_first = |n: usize, thing: Thing| !set[..n].iter().any(|(other, _)| *other == thing);
@@ -310,9 +298,9 @@ impl<'t, 'a> Search<'t, 'a> {
         }
     }
 
-    fn slow(&self, away: Away, set: &[Failed], found: &mut Found) {
-        if away > found.away {
-            found.away = away;
+    fn slow(&self, downtime: Downtime, set: &[Failed], found: &mut Found) {
+        if downtime > found.downtime {
+            found.downtime = downtime;
             let fails = set.iter().map(|(thing, fault)| thing.fails(*fault, self.system()));
             found.slowest = Some(fails.collect::<Vec<_>>().join(", and "));
         }

@@ -2,12 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use crate::derive::availability::{Entry, Notices, is_reversed};
+use crate::derive::availability::Entry;
 use crate::source::Span;
 use crate::system::{Coverage, Form, OwnClaim, Program, System};
 
 use super::names::{few, list};
-use super::policies::Policies;
 use super::{Proved, Question};
 
 /// A time in seconds: "0.3 s", "12 s", "2 min".
@@ -40,7 +39,7 @@ pub fn assumptions(system: &System, question: &Question, proved: &[Proved]) -> V
             ));
         }
     }
-    checks(system, &mut found);
+    super::vips::assumptions(system, &mut found);
     for claim in system.forwards.values() {
         for server in &claim.elsewhere {
             found.push((
@@ -50,8 +49,7 @@ pub fn assumptions(system: &System, question: &Question, proved: &[Proved]) -> V
         }
     }
     entries(system, proved, &mut found);
-    policies(system, &mut found);
-    found.extend(queues(system));
+    super::queues::assumptions(system, &mut found);
     found.extend(databases(system));
     let used: BTreeSet<Program> = system.components.values().map(|component| component.program).collect();
     let boots: Vec<String> =
@@ -73,34 +71,6 @@ pub fn assumptions(system: &System, question: &Question, proved: &[Proved]) -> V
     found
 }
 
-/// What keepalived tracks, and what hacc takes it to notice.
-fn checks(system: &System, found: &mut Vec<(String, Span)>) {
-    for claim in system.vrrps.values() {
-        let tracks = claim.tracks.iter().map(|track| track.tried.as_ref());
-        for (n, check) in claim.check.iter().map(Some).chain(tracks).enumerate() {
-            let Some((command, at)) = check.and_then(|of| Some((of.script.known()?, of.script.span()))) else {
-                continue;
-            };
-            let taken = match (Notices::of(system, claim, n), Notices::by_command(command)) {
-                (Notices::Nothing, _) => "is taken to pass whatever HAProxy does",
-                (Notices::End, _) => "only notices a process that has ended",
-                (Notices::Silence, Some(_)) => "is taken to fail if HAProxy ends or does not answer",
-                (Notices::Silence, None) => "was not read: taken to fail if HAProxy ends or does not answer",
-            };
-            found.push((format!("the check `{command}` {taken}"), at));
-        }
-        let name = &system.units[claim.unit].name.value;
-        for weight in claim.weights().filter(|weight| weight.known().is_none() && claim.synced.is_none()) {
-            let taken = if is_reversed(weight) {
-                "has `reverse`: taken to leave its priority as it is written"
-            } else {
-                "is not known: a failure there is taken to release the VIP"
-            };
-            found.push((format!("a weight of `{name}` {taken}"), weight.span()));
-        }
-    }
-}
-
 /// What is left out for some entries.
 fn entries(system: &System, proved: &[Proved], found: &mut Vec<(String, Span)>) {
     let mut add = |text: &str, applies: &dyn Fn(&Proved) -> bool| {
@@ -118,17 +88,6 @@ fn entries(system: &System, proved: &[Proved], found: &mut Vec<(String, Span)>) 
     });
 }
 
-/// Policies whose names hacc cannot tell.
-fn policies(system: &System, found: &mut Vec<(String, Span)>) {
-    let mut unread: Vec<_> = Policies::all(system).into_values().filter_map(|policies| policies.unread).collect();
-    unread.sort_by_key(|claim| claim.span);
-    for claim in unread {
-        let text =
-            format!("the pattern of the policy `{}` was not read: taken to match every queue", claim.policy.value);
-        found.push((text, claim.policy.span));
-    }
-}
-
 /// Services whose nodes elect a writer. hacc does not know their programs.
 fn databases(system: &System) -> Option<(String, Span)> {
     let elect = |own: &OwnClaim| own.needs.as_ref().is_some_and(|needs| needs.value > 1);
@@ -138,15 +97,4 @@ fn databases(system: &System) -> Option<(String, Span)> {
     let names: Vec<&str> = names.iter().map(|name| name.value.as_str()).collect();
     let text = "the nodes of a service elect another writer at once";
     Some((format!("{text}: {}", few(&names)), first.span))
-}
-
-/// Clusters in which clients decide how queues are replicated.
-fn queues(system: &System) -> Option<(String, Span)> {
-    let copies = super::copies::copies(system);
-    let brokers = system.components.iter().filter(|(_, of)| of.program == Program::Rabbitmq && of.units.len() > 1);
-    let open: Vec<_> =
-        brokers.filter(|(id, _)| !copies.get(id).is_some_and(|all| all.iter().any(|of| of.by_clients))).collect();
-    let names: Vec<&str> = open.iter().map(|(_, component)| component.name.value.as_str()).collect();
-    let (_, first) = open.first()?;
-    Some((format!("clients of {} declare quorum queues: others are on one broker only", few(&names)), first.name.span))
 }

@@ -170,8 +170,23 @@ pub struct ForwardClaim {
     pub targets: Vec<Target>,
     /// Servers that run elsewhere, after those of `targets`. Nothing is known of them, so no rule concludes from them.
     pub elsewhere: Vec<Elsewhere>,
+    /// Servers after those, of which hand-written files have only a host name or the path of a socket.
+    pub named: Vec<Spanned<String>>,
     /// How servers are checked; `None`: not at all.
     pub check: Option<CheckKind>,
+    /// When the port, or without one the unit, cannot serve without one of these servers.
+    pub needed: Needed,
+}
+
+/// When a program needs another one in order to serve its clients.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Needed {
+    /// At all times.
+    Always,
+    /// Only to replace a failed member of its own component.
+    Failover,
+    /// It serves without it.
+    Never,
 }
 
 /// A server that the topology names by its address.

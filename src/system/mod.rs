@@ -12,6 +12,7 @@ mod container;
 mod definitions;
 mod expect;
 mod fact;
+mod gap;
 mod guess;
 mod ignored;
 pub mod line;
@@ -37,8 +38,8 @@ pub use allow::{Allow, Scope};
 pub use application::{ApplicationClaim, InitClaim};
 pub use arena::{Arena, Id};
 pub use claim::{
-    AddressClaim, BrokerClaim, CookieClaim, Elsewhere, ForwardClaim, Known, ListenClaim, MEMBER_PORT, PublishClaim,
-    ReleaseClaim, SettingClaim, Target, Transport, VolumeClaim,
+    AddressClaim, BrokerClaim, CookieClaim, Elsewhere, ForwardClaim, Known, ListenClaim, MEMBER_PORT, Needed,
+    PublishClaim, ReleaseClaim, SettingClaim, Target, Transport, VolumeClaim,
 };
 pub use container::{ContainerClaim, OPEN_FILES, SPARE_FILES};
 pub use definitions::{
@@ -47,6 +48,7 @@ pub use definitions::{
 };
 pub use expect::ExpectClaim;
 pub use fact::{Fact, Origin, Value};
+pub use gap::{Doubt, Gap, Part};
 pub use guess::{Guess, GuessKind};
 pub use ignored::{AddedClaim, Ignored, IgnoredClaim, KeywordHint};
 pub use line::{Effect, LineClaim, ServerAddressClaim};
@@ -58,8 +60,8 @@ pub use own::{FilesClaim, HealthClaim, Hooks, OwnClaim, RoleClaim, Told};
 pub use problem::{Happens, ProblemClaim};
 pub use program::{Bind, Package, Program, ProgramInfo, Role};
 pub use proxy::{
-    AskClaim, OWN_FALL, OWN_INTER, OWN_RISE, ProbeClaim, ProcessClaim, ProxyClaim, ServerClaim, StatsClaim, StepClaim,
-    TimeoutClaims, USUAL_WEIGHT,
+    AskClaim, Avoids, OWN_FALL, OWN_INTER, OWN_RISE, ProbeClaim, ProcessClaim, ProxyClaim, ServerClaim, ServerState,
+    StatsClaim, StepClaim, TimeoutClaims, USUAL_WEIGHT,
 };
 pub use reference::{
     Agreement, Consequence, Endpoint, MemberValuesClaim, NameKind, PortEvidence, ScopeClaim, Unreachable,
@@ -221,6 +223,10 @@ pub struct System {
     pub guesses: Vec<Guess>,
     /// Those of them whose project describes something redundant, in order.
     pub redundant: Vec<Span>,
+    /// What `hacc prove` does not understand of these files.
+    pub gaps: Vec<Gap>,
+    /// The parts that their files and sections configure. A place belongs to the innermost ones around it.
+    pub owners: Vec<(Span, Part)>,
     /// Places of secrets in plain text in these files.
     pub secret_places: Vec<Span>,
 }
@@ -302,6 +308,8 @@ impl System {
             guesses: Vec::new(),
             redundant: Vec::new(),
             unread: Vec::new(),
+            gaps: Vec::new(),
+            owners: Vec::new(),
             secret_places: Vec::new(),
         }
     }

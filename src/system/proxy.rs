@@ -142,8 +142,36 @@ pub struct ServerClaim {
     pub backup: Fact<bool>,
     /// Most connections at once; absent: no limit.
     pub maxconn: Fact<i64>,
+    /// Whether it can get connections, apart from its weight.
+    pub state: ServerState,
+    /// After which of its failures the proxy uses another server.
+    pub avoids: Avoids,
     /// The place of its `server` node, if it has one.
     pub span: Span,
+}
+
+/// Whether a server can get connections.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum ServerState {
+    /// It can.
+    Enabled,
+    /// The proxy never uses it: `disabled`, `down`, or a check that never passes.
+    Disabled,
+    /// The files prove that nothing answers at its address.
+    Unreachable,
+}
+
+/// The failed servers that a proxy avoids, by checks or by trying another server. Each includes those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Avoids {
+    /// None: a dead server keeps its share of the clients.
+    Nothing,
+    /// Those to which it cannot connect.
+    Dead,
+    /// Those that accept a connection and do not answer.
+    Hung,
+    /// Those that answer with an error, because they lack a majority or something behind them.
+    Failing,
 }
 
 /// The limits of the process of a balancer or an nginx.

@@ -43,7 +43,7 @@ fn every_row_has_its_answer() {
         let proof = answer(&written(&text), 1, Some(FailureKind::Process));
         let vip = entry(&proof, "lb/entry");
         match (reason, vip.breaking.first()) {
-            (None, None) => assert!(vip.away.most > 0, "{one}; {two}: the VIP moves, which takes time"),
+            (None, None) => assert!(vip.downtime.worst > 0, "{one}; {two}: the VIP moves, which takes time"),
             (Some(reason), Some(breaking)) => {
                 let story = told(breaking);
                 assert!(story.contains(reason), "{both}; {one}; {two}:\n{story}");
@@ -79,8 +79,8 @@ fn the_vip_moves_in_the_measured_time() {
         );
         let proof = answer(&written(&text), 1, Some(FailureKind::Process));
         let failed = entry(&proof, "lb/entry").cases.iter().find(|case| case.fault.word() == "check-fails").unwrap();
-        let usual = failed.away.unwrap().usual;
-        let near = usual.abs_diff(measured) <= 500 || (usual * 2 <= measured * 3 && measured * 2 <= usual * 3);
-        assert!(near, "{one}; {two}: measured {measured} ms, predicted {usual} ms");
+        let typical = failed.downtime.unwrap().typical;
+        let near = typical.abs_diff(measured) <= 500 || (typical * 2 <= measured * 3 && measured * 2 <= typical * 3);
+        assert!(near, "{one}; {two}: measured {measured} ms, predicted {typical} ms");
     }
 }

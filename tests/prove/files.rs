@@ -58,7 +58,7 @@ impl Pair<'_> {
 /// The longest wait after this fault of a balancer, in milliseconds; `None`: the VIP stays.
 fn wait(proof: &Proof, fault: Fault) -> Option<u64> {
     let cases = proof.entries[0].cases.iter().filter(|case| case.fault == fault);
-    let waits: Option<Vec<u64>> = cases.map(|case| Some(case.away?.most)).collect();
+    let waits: Option<Vec<u64>> = cases.map(|case| Some(case.downtime?.worst)).collect();
     Some(waits?.into_iter().max().expect("the fault is tried"))
 }
 

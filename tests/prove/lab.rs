@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use hacc::prove::{Away, Proved, seconds};
+use hacc::prove::{Downtime, Proved, seconds};
 use hacc::system::{Program, System};
 
 use super::{answer, entry, file};
@@ -27,8 +27,8 @@ const SCENARIOS: [(&str, &[(Program, &str)]); 15] = [
 ];
 
 /// The time after these failures.
-fn predicted(system: &System, proved: &Proved, failures: &[(Program, &str)]) -> Away {
-    let mut all = Away::default();
+fn predicted(system: &System, proved: &Proved, failures: &[(Program, &str)]) -> Downtime {
+    let mut all = Downtime::default();
     for (program, fault) in failures {
         let cases = proved.cases.iter().filter(|case| case.fault.word() == *fault);
         let of_program = cases.filter(|case| {
@@ -37,17 +37,17 @@ fn predicted(system: &System, proved: &Proved, failures: &[(Program, &str)]) -> 
                 _ => false,
             })
         });
-        let times: Vec<Away> = of_program.filter_map(|case| case.away).collect();
+        let times: Vec<Downtime> = of_program.filter_map(|case| case.downtime).collect();
         assert!(!times.is_empty(), "{program:?} {fault} is not survived");
-        all = times.into_iter().fold(all, Away::with);
+        all = times.into_iter().fold(all, Downtime::with);
     }
     all
 }
 
 /// Within a factor of 1.5, or half a second, of a time that is possible.
-fn agrees(seen: f64, away: Away) -> bool {
-    let [usual, most] = [away.usual, away.most].map(|ms| f64::from(u32::try_from(ms).unwrap()) / 1_000.0);
-    seen >= (usual / 1.5).min(usual - 0.5) && seen <= (most * 1.5).max(most + 0.5)
+fn agrees(seen: f64, downtime: Downtime) -> bool {
+    let [typical, worst] = [downtime.typical, downtime.worst].map(|ms| f64::from(u32::try_from(ms).unwrap()) / 1_000.0);
+    seen >= (typical / 1.5).min(typical - 0.5) && seen <= (worst * 1.5).max(worst + 0.5)
 }
 
 #[test]
@@ -72,7 +72,7 @@ fn outages_of_the_lab_follow_from_the_timers() {
                 }
             }
         }
-        let words = |away: Away| format!("{} / {}", seconds(away.usual), seconds(away.most));
+        let words = |downtime: Downtime| format!("{} / {}", seconds(downtime.typical), seconds(downtime.worst));
         let line = format!("| `{scenario}` | {} | {} |", words(times[0]), words(times[1]));
         if !page.contains(&line) {
             wrong.push(format!("docs/internals/lab.md has another line than {line}"));

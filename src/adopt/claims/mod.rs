@@ -58,6 +58,12 @@ pub fn build_whole(folder: &Folder, machines: &Machines) -> System {
     claims(Builder { whole: true, ..Builder::new(folder, machines) })
 }
 
+/// The same for a proof, which assumes the best of what the files leave open, and lists it in [`System::gaps`].
+#[must_use]
+pub fn build_for_proof(folder: &Folder, machines: &Machines) -> System {
+    claims(Builder { is_proof: true, ..Builder::new(folder, machines) })
+}
+
 fn claims(mut builder: Builder<'_>) -> System {
     let (folder, machines) = (builder.folder, builder.machines);
     let mut passes: Vec<_> = Adapter::sidecars_first().map(|of| (of.claims)(folder, machines)).collect();
@@ -89,6 +95,11 @@ fn claims(mut builder: Builder<'_>) -> System {
     builder.servers();
     builder.resolve(&passes);
     builder.problems(&passes);
+    if builder.is_proof {
+        for pass in &mut passes {
+            pass.prove(&mut builder);
+        }
+    }
     builder.system.allows.clone_from(&folder.allows);
     builder.system
 }
@@ -118,6 +129,9 @@ pub(super) trait ClaimPass<'f> {
     fn happens(&self, _builder: &Builder<'f>, _problem: &Diagnostic, _file: usize) -> Option<Happens> {
         None
     }
+
+    /// Adds what only a proof needs, when all other claims are made.
+    fn prove(&mut self, _builder: &mut Builder<'f>) {}
 }
 
 impl ClaimPass<'_> for () {}
@@ -131,6 +145,8 @@ pub(super) struct Builder<'f> {
     pub system: System,
     /// Whether the claims are for an import.
     pub whole: bool,
+    /// Whether they are for a proof.
+    pub is_proof: bool,
     /// The hosts of the machines, in their order.
     hosts: Vec<Id<Host>>,
     /// The units of the members, in their order.
@@ -181,6 +197,7 @@ impl<'f> Builder<'f> {
             machines,
             system,
             whole: false,
+            is_proof: false,
             hosts: Vec::new(),
             units: Vec::new(),
             runtimes: runtime::all(folder),

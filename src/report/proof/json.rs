@@ -3,7 +3,7 @@ use std::borrow::Cow;
 use serde::Serialize;
 
 use crate::lint::Level;
-use crate::prove::{Away, Proved, Thing};
+use crate::prove::{Downtime, Proved, Thing};
 use crate::report::Item;
 use crate::report::json::{Entry as Told, Region, entry, place};
 use crate::secrecy::Cover;
@@ -129,7 +129,7 @@ fn of<'a>(answer: &'a Answer<'a>, cover: &Cover, proved: &'a Proved) -> Entry<'a
         fault: case.fault.word(),
         kind: case.fault.kind().word(),
         things: named(system, &case.things),
-        away: case.away.map(time),
+        away: case.downtime.map(time),
     });
     Entry {
         name: &proved.entry.name,
@@ -137,7 +137,7 @@ fn of<'a>(answer: &'a Answer<'a>, cover: &Cover, proved: &'a Proved) -> Entry<'a
         place: at_place(sources, proved.entry.at),
         survives: proved.survives(answer.failures),
         complete: proved.complete,
-        away: time(proved.away),
+        away: time(proved.downtime),
         after: proved.slowest.as_deref(),
         restart: proved.restart.map(time),
         breaking: breaking.collect(),
@@ -156,8 +156,8 @@ fn named<'a>(system: &'a System, things: &[Thing]) -> Vec<Named<'a>> {
     things.iter().map(|thing| Named { kind: kind(thing), name: thing.name(system) }).collect()
 }
 
-const fn time(away: Away) -> Time {
-    Time { usual: away.usual, most: away.most }
+const fn time(away: Downtime) -> Time {
+    Time { usual: away.typical, most: away.worst }
 }
 
 fn at_place(sources: &SourceMap, at: Span) -> Option<Region<'_>> {

@@ -105,9 +105,9 @@ fn cells(proved: &Proved, failures: usize) -> [String; 3] {
     };
     let away = match proved.survives(failures) {
         None => "–".to_owned(),
-        Some(_) if proved.away.most == 0 => "0 s".to_owned(),
-        Some(_) if proved.away.most == proved.away.usual => seconds(proved.away.most),
-        Some(_) => format!("{}, mostly {}", seconds(proved.away.most), seconds(proved.away.usual)),
+        Some(_) if proved.downtime.worst == 0 => "0 s".to_owned(),
+        Some(_) if proved.downtime.worst == proved.downtime.typical => seconds(proved.downtime.worst),
+        Some(_) => format!("{}, mostly {}", seconds(proved.downtime.worst), seconds(proved.downtime.typical)),
     };
     let loses = match proved.losses.as_slice() {
         _ if proved.survives(failures).is_none() => "–".to_owned(),

@@ -37,12 +37,15 @@ pub fn text(answer: &Answer<'_>, style: Style) -> String {
         let _ = writeln!(out, "not shown: {} more; `--format json` lists all\n", stories.len() - SHOWN);
     }
     let entries = &answer.proof.entries;
-    let slowest = entries.iter().filter(|proved| proved.away.most > 0).filter_map(|proved| {
-        Some((format!("{} if {}", seconds(proved.away.most), proved.slowest.as_ref()?), proved.entry.name.as_str()))
+    let slowest = entries.iter().filter(|proved| proved.downtime.worst > 0).filter_map(|proved| {
+        Some((
+            format!("{} if {}", seconds(proved.downtime.worst), proved.slowest.as_ref()?),
+            proved.entry.name.as_str(),
+        ))
     });
     facts("Clients wait longest:", slowest, style, &mut out);
     let restarts =
-        entries.iter().filter_map(|proved| Some((seconds(proved.restart?.most), proved.entry.name.as_str())));
+        entries.iter().filter_map(|proved| Some((seconds(proved.restart?.worst), proved.entry.name.as_str())));
     facts("After a power failure, when everything starts again, clients wait at most:", restarts, style, &mut out);
     let losses = entries.iter().flat_map(|proved| proved.losses.iter().map(move |loss| (loss, &proved.entry.name)));
     let losses = losses.map(|(loss, name)| (format!("{} if {}", loss.what, loss.after), name.as_str()));

@@ -2,7 +2,7 @@ use camino::Utf8Path;
 
 use crate::diagnostic::Diagnostic;
 use crate::source::Spanned;
-use crate::system::{Component, Fact, ForwardClaim, Id, InitClaim, RegisterClaim, Role, Target};
+use crate::system::{Component, Fact, ForwardClaim, Id, InitClaim, Needed, RegisterClaim, Role, Target};
 use crate::topology::{Application, Init};
 
 use super::defaults::{EXT_INIT, FAIL_TIMEOUT, INIT_TYPE, INSTANCE_CHECK, MAX_FAILS, REGISTER_KEY, TTL, WEIGHT};
@@ -38,6 +38,8 @@ impl<'a> Builder<'a> {
                     via: None,
                     targets: targets.clone(),
                     elsewhere: Vec::new(),
+                    named: Vec::new(),
+                    needed: Needed::Never,
                     check: None,
                 });
             }

@@ -5,7 +5,7 @@ use crate::releases::Protocol;
 use crate::source::{Span, Spanned};
 use crate::suggest::closest;
 use crate::system::{
-    Component, DeclaredFollow, Elsewhere, Fact, FollowClaim, ForwardClaim, Id, Program, Segment, Target,
+    Component, DeclaredFollow, Elsewhere, Fact, FollowClaim, ForwardClaim, Id, Needed, Program, Segment, Target,
 };
 use crate::topology::{Followed, Listen, Rabbitmq, Role, ServerSettings, Via, Vip};
 use crate::values::{CheckKind, Follow, Mode};
@@ -89,6 +89,8 @@ impl<'a> Builder<'a> {
                 via: via.clone(),
                 targets: resolved.targets.clone(),
                 elsewhere: resolved.elsewhere.clone(),
+                named: Vec::new(),
+                needed: Needed::Always,
                 check,
             });
         }
@@ -143,6 +145,8 @@ impl<'a> Builder<'a> {
                 via: None,
                 targets: targets.clone(),
                 elsewhere: Vec::new(),
+                named: Vec::new(),
+                needed: Needed::Never,
                 check: None,
             });
         }

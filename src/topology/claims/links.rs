@@ -11,8 +11,8 @@ use crate::diagnostic::Diagnostic;
 use crate::releases::{Protocol, rabbitmq_has};
 use crate::source::{Span, Spanned};
 use crate::system::{
-    ALL_UPSTREAMS, Component, Fact, ForwardClaim, Id, LinkClaim, ListenClaim, Origin, ParameterClaim, PluginClaim,
-    Program, SHOVEL, Secret, UPSTREAM, Unit, UserClaim, Value, VhostClaim,
+    ALL_UPSTREAMS, Component, Fact, ForwardClaim, Id, LinkClaim, ListenClaim, Needed, Origin, ParameterClaim,
+    PluginClaim, Program, SHOVEL, Secret, UPSTREAM, Unit, UserClaim, Value, VhostClaim,
 };
 use crate::topology::{Far, Rabbitmq, Shovel, Upstream, Vhost};
 use crate::values::{Permission, PolicyValue, SecretForm, SecretSource};
@@ -367,6 +367,8 @@ impl<'a> Builder<'a> {
                 via: via.clone(),
                 targets: resolved.targets.clone(),
                 elsewhere: resolved.elsewhere.clone(),
+                named: Vec::new(),
+                needed: Needed::Never,
                 check: None,
             };
             let units = &self.system.components[home.cluster].units;

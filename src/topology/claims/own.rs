@@ -1,6 +1,6 @@
 use crate::source::Spanned;
 use crate::system::{
-    ApplicationClaim, Component, Fact, FilesClaim, ForwardClaim, HealthClaim, Id, OwnClaim, RoleClaim, Told,
+    ApplicationClaim, Component, Fact, FilesClaim, ForwardClaim, HealthClaim, Id, Needed, OwnClaim, RoleClaim, Told,
 };
 use crate::topology::{self, Application, Health, VariableValue};
 
@@ -83,6 +83,8 @@ impl<'a> Builder<'a> {
                             via: via.as_ref().map(|via| Spanned::new(via.value.word().to_owned(), via.span)),
                             targets: targets.clone(),
                             elsewhere: Vec::new(),
+                            named: Vec::new(),
+                            needed: Needed::Always,
                             check: None,
                         });
                     }

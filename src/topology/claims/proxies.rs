@@ -3,8 +3,8 @@ use rustc_hash::FxHashMap;
 use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    AskClaim, Fact, ForwardClaim, Id, ListenClaim, OPEN_FILES, ProbeClaim, ProcessClaim, ProxyClaim, SPARE_FILES,
-    ServerClaim, StatsClaim, StepClaim, TimeoutClaims, TlsClaim, Unit,
+    AskClaim, Avoids, Fact, ForwardClaim, Id, ListenClaim, OPEN_FILES, ProbeClaim, ProcessClaim, ProxyClaim,
+    SPARE_FILES, ServerClaim, ServerState, StatsClaim, StepClaim, TimeoutClaims, TlsClaim, Unit,
 };
 use crate::topology::{
     Followed, Haproxy, Http, Listen, Nginx, Port, Role, ServerSettings, Step, Stream, Timeouts, Tls,
@@ -234,6 +234,8 @@ impl<'a> Builder<'a> {
             );
         }
         let claim = |server: Option<&ServerSettings>| ServerClaim {
+            state: ServerState::Enabled,
+            avoids: Avoids::Dead,
             weight: written_or_absent(server.and_then(|server| server.weight.as_ref())),
             backup: match server.and_then(|server| server.backup.as_ref()) {
                 Some(backup) => Fact::written(backup.value, backup.span),

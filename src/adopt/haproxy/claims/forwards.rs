@@ -15,8 +15,8 @@ use crate::adopt::claims::web::Redirect;
 use crate::adopt::haproxy::Word;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    Fact, ForwardClaim, Id, ListenClaim, Origin, ProxyClaim, ServerClaim, StatsClaim, TimeoutClaims, TlsClaim,
-    Transport, Unit, Value,
+    Avoids, Fact, ForwardClaim, Id, ListenClaim, Needed, Origin, ProxyClaim, ServerClaim, ServerState, StatsClaim,
+    TimeoutClaims, TlsClaim, Transport, Unit, Value,
 };
 use crate::values::{CheckKind, Mode, TlsFiles, TlsVersion, Verify};
 
@@ -147,6 +147,8 @@ impl Builder<'_> {
             via: None,
             targets: Vec::new(),
             elsewhere: Vec::new(),
+            named: Vec::new(),
+            needed: Needed::Always,
             check: check.as_ref().map(|check| check.kind.known().copied().unwrap_or(CheckKind::Tcp)),
         });
         let timeouts = TimeoutClaims {
@@ -317,6 +319,8 @@ fn verified(fact: Option<Fact<String>>, value: Verify) -> Fact<Verify> {
 fn server(entry: &Entry<'_>, from: &Fact<i64>) -> Server {
     let (line, options) = (entry.line, &entry.options);
     let claim = ServerClaim {
+        state: ServerState::Enabled,
+        avoids: Avoids::Dead,
         weight: options.number(line, Opt::Weight),
         backup: options.flag(Opt::Backup),
         maxconn: limit(Some(options.number(line, Opt::Maxconn))),

@@ -9,7 +9,7 @@ use crate::adopt::claims::servers::{Server, Wanted};
 use crate::adopt::nginx::{Directive, Word};
 use crate::source::{Span, Spanned};
 use crate::system::{
-    Fact, ForwardClaim, Id, LookupClaim, Named, Origin, ProxyClaim, TimeoutClaims, TlsClaim, Unit, Value,
+    Fact, ForwardClaim, Id, LookupClaim, Named, Needed, Origin, ProxyClaim, TimeoutClaims, TlsClaim, Unit, Value,
 };
 use crate::values::{Mode, TlsFiles, TlsVersion, Verify};
 
@@ -50,6 +50,8 @@ impl Builder<'_> {
             via: None,
             targets: Vec::new(),
             elsewhere: Vec::new(),
+            named: Vec::new(),
+            needed: Needed::Always,
             check: None,
         });
         let encrypted = match address.scheme {

@@ -9,7 +9,7 @@ use super::config::Config;
 use crate::adopt::claims::servers::Server;
 use crate::adopt::nginx::{Address, Directive, Word};
 use crate::source::{Span, Spanned};
-use crate::system::{Fact, Origin, ServerClaim, Value};
+use crate::system::{Avoids, Fact, Origin, ServerClaim, ServerState, Value};
 
 /// The upstreams of a block, by name.
 pub(super) type Upstreams<'a> = FxHashMap<Cow<'a, str>, Vec<Directive<'a>>>;
@@ -53,6 +53,8 @@ pub(super) fn servers(upstream: &[Directive<'_>], port: Option<i64>) -> Vec<Serv
                 None => Fact::absent(),
             };
             let claim = ServerClaim {
+                state: ServerState::Enabled,
+                avoids: Avoids::Dead,
                 weight: option("weight"),
                 backup: line.flag("backup").map_or_else(|| Fact::usual(false), |word| Fact::written(true, word.span())),
                 maxconn: option("max_conns"),
@@ -96,5 +98,12 @@ pub(super) fn is_local(word: Word<'_>) -> bool {
 
 /// The settings of a server that is no part of an upstream.
 pub(super) fn alone(at: Span) -> ServerClaim {
-    ServerClaim { weight: Fact::absent(), backup: Fact::usual(false), maxconn: Fact::absent(), span: at }
+    ServerClaim {
+        state: ServerState::Enabled,
+        avoids: Avoids::Dead,
+        weight: Fact::absent(),
+        backup: Fact::usual(false),
+        maxconn: Fact::absent(),
+        span: at,
+    }
 }

@@ -5,22 +5,11 @@ use crate::source::Span;
 use crate::system::{Form, Program};
 
 use super::copies::Kind;
-use super::fault::Fault;
-use super::search::{Failed, Search};
-
-/// Confirmed data that can be lost.
-#[derive(Clone, Debug)]
-pub struct Loss {
-    /// The data: "the messages of queue `orders`".
-    pub what: String,
-    /// The failures that destroy it.
-    pub after: String,
-    /// Where it is written that nothing else has the data.
-    pub at: Span,
-}
+use crate::prove::search::{Failed, Search};
+use crate::prove::{Fault, Loss};
 
 /// What these failures can destroy behind an entry.
-pub(super) fn losses(search: &Search<'_, '_>, set: &[Failed]) -> Vec<Loss> {
+pub(in crate::prove) fn losses(search: &Search<'_, '_>, set: &[Failed]) -> Vec<Loss> {
     let system = search.system();
     let mut lost = Vec::new();
     let mut lose = |what: String, at: Span| {
@@ -41,7 +30,7 @@ pub(super) fn losses(search: &Search<'_, '_>, set: &[Failed]) -> Vec<Loss> {
             }
             continue;
         }
-        for copies in search.times.copies.get(cluster).into_iter().flatten() {
+        for copies in search.times.queues.copies.get(cluster).into_iter().flatten() {
             let what = format!("messages of {}", copies.what);
             match copies.kind {
                 _ if disks > copies.tolerates() => lose(what, copies.at),

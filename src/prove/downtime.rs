@@ -4,30 +4,30 @@ use crate::system::Program;
 
 /// A time, in milliseconds. It depends on when in its interval a check or an advert was due.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Away {
+pub struct Downtime {
     /// The longest time.
-    pub most: u64,
+    pub worst: u64,
     /// The middle of the possible times.
-    pub usual: u64,
+    pub typical: u64,
 }
 
-impl Away {
+impl Downtime {
     /// Anything between these.
     #[must_use]
-    pub const fn between(least: u64, most: u64) -> Self {
-        Self { most, usual: least.midpoint(most) }
+    pub const fn between(least: u64, worst: u64) -> Self {
+        Self { worst, typical: least.midpoint(worst) }
     }
 
     /// This and another wait, one after the other.
     #[must_use]
     pub const fn then(self, other: Self) -> Self {
-        Self { most: self.most.saturating_add(other.most), usual: self.usual.saturating_add(other.usual) }
+        Self { worst: self.worst.saturating_add(other.worst), typical: self.typical.saturating_add(other.typical) }
     }
 
     /// This and another wait at the same time.
     #[must_use]
     pub fn with(self, other: Self) -> Self {
-        Self { most: self.most.max(other.most), usual: self.usual.max(other.usual) }
+        Self { worst: self.worst.max(other.worst), typical: self.typical.max(other.typical) }
     }
 }
 

@@ -12,7 +12,7 @@ use super::policies::Policies;
 
 /// How copies stay equal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) enum Kind {
+pub(in crate::prove) enum Kind {
     /// A quorum queue or a stream: a majority of its replicas confirms each message.
     Quorum,
     /// A classic queue with mirrors; whether a new mirror also gets older messages.
@@ -23,7 +23,7 @@ pub(super) enum Kind {
 
 /// Queues of a cluster that are replicated in one way.
 #[derive(Clone, Debug)]
-pub(super) struct Copies {
+pub(in crate::prove) struct Copies {
     pub kind: Kind,
     /// How many there are.
     pub count: usize,

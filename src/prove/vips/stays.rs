@@ -4,15 +4,15 @@ use crate::derive::availability::{Member, Notices, is_reversed};
 use crate::source::Span;
 use crate::system::{Fact, Form, Id, System, VrrpClaim};
 
-use super::cause::{Explanation, name};
-use super::fault::{Fault, Thing};
-use super::search::{Failed, Search};
+use crate::prove::cause::{Explanation, name};
+use crate::prove::fault::{Fault, Thing};
+use crate::prove::search::{Failed, Search};
 
 /// The cause in words, its place with a label, and the change that prevents it.
 type Cause = (String, (Span, String), &'static str);
 
 /// The story of a holder that does not serve.
-pub(super) fn stays(
+pub(in crate::prove) fn stays(
     search: &Search<'_, '_>,
     group: usize,
     holder: Id<VrrpClaim>,

@@ -4,7 +4,7 @@ use crate::source::Span;
 use crate::system::{Fact, Value, VrrpClaim};
 
 /// A setting that two members have to share, and do not.
-pub(super) struct Difference {
+pub(in crate::prove) struct Difference {
     /// Its name.
     pub what: &'static str,
     /// Where each member has it, and its value.
@@ -12,7 +12,7 @@ pub(super) struct Difference {
 }
 
 /// The first setting that keeps `one` and `other` from hearing each other, if it is known.
-pub(super) fn difference(one: &VrrpClaim, other: &VrrpClaim) -> Option<Difference> {
+pub(in crate::prove) fn difference(one: &VrrpClaim, other: &VrrpClaim) -> Option<Difference> {
     let spans = [one.span, other.span];
     let second = one.version.known() != Some(&3);
     plain("VRID", &one.vrid, &other.vrid, spans)

@@ -1,0 +1,53 @@
+//! How long brokers and Consul servers need to replace a leader.
+
+use super::copies::Kind;
+use crate::derive::NET_TICKTIME;
+use crate::prove::times::Times;
+use crate::prove::{Downtime, Fault};
+use crate::system::{Component, Form, Id, Program};
+
+/// RabbitMQ asks the members of quorum queues this often whether they answer (`aten`, `poll_interval`); an election begins
+/// after another such time (`ra_server_proc.erl`, `long`).
+const POLL: u64 = 5_000;
+
+/// How long an election of a quorum queue takes once the leader's connection is closed: 100 to 600 ms until a member
+/// begins (`ra_server_proc.erl`, `short`), two rounds of votes, and the publisher's repetition.
+const ELECTION: Downtime = Downtime::between(200, 1_200);
+
+impl Times<'_> {
+    /// Until the other members of a cluster serve what the failed one had led.
+    pub fn leads(&self, cluster: Id<Component>, fault: Fault) -> Downtime {
+        let component = &self.system.components[cluster];
+        if component.units.len() < 2 {
+            return Downtime::default();
+        }
+        if let Some((own, default)) = component.program.info().election_timeout {
+            let timeout = if self.system.form == Form::Topology { own } else { default };
+            return Downtime::between(timeout, 3 * timeout);
+        }
+        if component.program != Program::Rabbitmq {
+            return Downtime::default();
+        }
+        let copies = self.queues.copies.get(&cluster).map_or(&[][..], Vec::as_slice);
+        let is_quorum = copies.iter().all(|copies| copies.kind == Kind::Quorum);
+        if !fault.is_silent() {
+            return if is_quorum { ELECTION } else { Downtime::between(0, ELECTION.worst) };
+        }
+        let tick = self.tick(cluster);
+        let client = self.inputs.client;
+        // Peers declare a broker down after 0.75 to 1.25 times net_ticktime (erlang.org/doc/apps/kernel/kernel_app). A client
+        // that gets no confirm until then connects again.
+        let declared = Downtime::between(tick * 3 / 4, tick * 5 / 4).then(Downtime::between(0, client));
+        if is_quorum {
+            Downtime { typical: Downtime::between(POLL, 2 * POLL + 1_000).typical, ..declared }
+        } else {
+            declared
+        }
+    }
+
+    /// `net_ticktime` of a cluster in milliseconds.
+    pub fn tick(&self, cluster: Id<Component>) -> u64 {
+        let own = || if self.system.form == Form::Topology { NET_TICKTIME * 1_000 } else { 60_000 };
+        self.queues.ticks.get(&cluster).copied().unwrap_or_else(own)
+    }
+}

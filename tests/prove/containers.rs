@@ -1,0 +1,1 @@
+//! Compose projects: dependencies, replicas, start scripts.

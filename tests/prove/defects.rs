@@ -1,0 +1,1 @@
+//! Errors of `hacc lint` rule out "yes".

@@ -1,0 +1,1 @@
+//! Hand-written HAProxy and nginx: which servers they use, and what is not understood.
