@@ -1,4 +1,4 @@
-//! For an import: servers of which only a proxy says that they listen.
+//! Servers of which only a proxy says that they listen.
 
 use std::net::IpAddr;
 
@@ -8,6 +8,7 @@ use super::Builder;
 use super::names::Names;
 use crate::adopt::Adapter;
 use crate::adopt::folder::Tree;
+use crate::source::Span;
 use crate::system::{Fact, Id, ListenClaim, Origin, Program, Transport, Unit, Value};
 
 impl Builder<'_> {
@@ -45,17 +46,7 @@ impl Builder<'_> {
                 };
                 match unit.filter(may_listen) {
                     Some(unit) if added.insert((unit, port)) => {
-                        let origin = Origin::Inferred { from: server.port.span(), certain: false };
-                        self.listen(ListenClaim {
-                            unit,
-                            name: port.to_string(),
-                            port: Fact { value: Value::Known(port), origin },
-                            bind: None,
-                            transport: Transport::Tcp,
-                            protocol: None,
-                            tls: false,
-                            key: None,
-                        });
+                        self.assume_port(unit, port, server.port.span());
                     }
                     Some(_) => {}
                     None => {
@@ -69,5 +60,20 @@ impl Builder<'_> {
         }
         self.wanted = wanted;
         self.names = Names::of(self);
+    }
+
+    /// A port for which the only evidence is that a proxy connects to it.
+    pub(super) fn assume_port(&mut self, unit: Id<Unit>, port: i64, from: Span) -> Id<ListenClaim> {
+        let origin = Origin::Inferred { from, certain: false };
+        self.listen(ListenClaim {
+            unit,
+            name: port.to_string(),
+            port: Fact { value: Value::Known(port), origin },
+            bind: None,
+            transport: Transport::Tcp,
+            protocol: None,
+            tls: false,
+            key: None,
+        })
     }
 }

@@ -1,13 +1,18 @@
 //! The servers of proxies: members of the folder, or programs elsewhere.
 
+mod proof;
+mod sections;
+
 use std::net::{IpAddr, SocketAddr};
 
 use super::Builder;
 use super::closed::Destination;
 use crate::source::Spanned;
 use crate::system::{Elsewhere, Fact, ForwardClaim, Id, ProxyClaim, ServerAddressClaim, ServerClaim};
+pub(in crate::adopt) use sections::{Budget, Gaps, is_listed};
 
 /// A forward whose servers are known by their addresses only.
+#[derive(Clone)]
 pub(in crate::adopt) struct Wanted {
     /// The forward, without targets.
     pub forward: Id<ForwardClaim>,
@@ -18,6 +23,7 @@ pub(in crate::adopt) struct Wanted {
 }
 
 /// A server as a proxy names it.
+#[derive(Clone)]
 pub(in crate::adopt) struct Server {
     /// Its name; for a program that has no such names, its address.
     pub name: Spanned<String>,
@@ -27,13 +33,19 @@ pub(in crate::adopt) struct Server {
     pub port: Fact<i64>,
     /// Its settings.
     pub claim: ServerClaim,
+    /// For a proof: the port that its check asks, if that is another one.
+    pub check_port: Option<i64>,
+    /// For a proof: whether the proxy uses only one of the addresses of its name.
+    pub has_one_address: bool,
 }
 
 impl Builder<'_> {
     /// Finds the members that are meant, after all ports are known. Of servers that are not found, only the address is known: rules
     /// conclude from it alone.
     pub(super) fn servers(&mut self) {
-        for Wanted { forward, proxy, servers } in std::mem::take(&mut self.wanted) {
+        // A proof finds them again when it is known which ports are closed.
+        let wanted = if self.is_proof { self.wanted.clone() } else { std::mem::take(&mut self.wanted) };
+        for Wanted { forward, proxy, servers } in wanted {
             let from = self.system.forwards[forward].unit;
             let (mut known, mut others, mut rest) = (Vec::new(), Vec::new(), Vec::new());
             for server in servers {
@@ -44,7 +56,7 @@ impl Builder<'_> {
                     let port = Spanned::new(port, server.port.span());
                     self.destinations.push(Destination { from, name, host, port, is_check: false });
                 }
-                let Server { name, host, port, claim } = server;
+                let Server { name, host, port, claim, .. } = server;
                 if let Some(target) = target {
                     self.system.forwards[forward].targets.push(target);
                     known.push(claim);

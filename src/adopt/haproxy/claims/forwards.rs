@@ -27,12 +27,12 @@ const MOST: usize = 32;
 const MAX_REPEATS: usize = 200_000;
 
 /// A section of servers behind a port.
-struct Way<'c, 'a> {
-    servers: &'c Proxy<'a>,
+pub(super) struct Way<'c, 'a> {
+    pub servers: &'c Proxy<'a>,
     /// The place that leads there.
-    at: Span,
+    pub at: Span,
     /// The host names for which it does.
-    names: Fact<String>,
+    pub names: Fact<String>,
 }
 
 impl Builder<'_> {
@@ -78,7 +78,13 @@ impl Builder<'_> {
         self.redirects(unit, &redirects);
     }
 
-    fn haproxy_port(&mut self, unit: Id<Unit>, name: &str, proxy: &Proxy<'_>, port: &Port<'_>) -> Id<ListenClaim> {
+    pub(super) fn haproxy_port(
+        &mut self,
+        unit: Id<Unit>,
+        name: &str,
+        proxy: &Proxy<'_>,
+        port: &Port<'_>,
+    ) -> Id<ListenClaim> {
         let mut fact = port.number.clone();
         if proxy.is_unsure()
             && let Value::Known(number) = fact.value
@@ -98,7 +104,13 @@ impl Builder<'_> {
         })
     }
 
-    fn haproxy_statistics(&mut self, unit: Id<Unit>, proxy: &Proxy<'_>, listen: Option<Id<ListenClaim>>, at: Span) {
+    pub(super) fn haproxy_statistics(
+        &mut self,
+        unit: Id<Unit>,
+        proxy: &Proxy<'_>,
+        listen: Option<Id<ListenClaim>>,
+        at: Span,
+    ) {
         // With `mode tcp`, HAProxy warns that it ignores them.
         let answers = proxy.settings.word(Key::Mode, 1).is_some_and(|(_, word)| !word.is("tcp"));
         let is_sure = answers && !proxy.stats.is_empty() && !proxy.is_unsure();
@@ -126,13 +138,14 @@ impl Builder<'_> {
         }
     }
 
-    fn haproxy_way(
+    /// The claims of one way, without servers.
+    pub(super) fn haproxy_forward(
         &mut self,
         unit: Id<Unit>,
         (port, listen): (&Port<'_>, Id<ListenClaim>),
         front: &Proxy<'_>,
         way: &Way<'_, '_>,
-    ) {
+    ) -> (Id<ForwardClaim>, Id<ProxyClaim>) {
         let back = way.servers;
         let check = probe(back, self.whole);
         let first = back.servers.first().and_then(|server| server.line.word(address_at(server.line)));
@@ -179,6 +192,18 @@ impl Builder<'_> {
             servers: Vec::new(),
             span: way.at,
         });
+        (forward, proxy)
+    }
+
+    fn haproxy_way(
+        &mut self,
+        unit: Id<Unit>,
+        (port, listen): (&Port<'_>, Id<ListenClaim>),
+        front: &Proxy<'_>,
+        way: &Way<'_, '_>,
+    ) {
+        let (forward, proxy) = self.haproxy_forward(unit, (port, listen), front, way);
+        let back = way.servers;
         let mut servers: Vec<Server> = back.servers.iter().map(|entry| server(entry, &port.number)).collect();
         // Together, they serve like others.
         let backup = |server: &Server| server.claim.backup.known() == Some(&true);
@@ -316,7 +341,7 @@ fn verified(fact: Option<Fact<String>>, value: Verify) -> Fact<Verify> {
 }
 
 /// A server, with the port to which clients of `from` come.
-fn server(entry: &Entry<'_>, from: &Fact<i64>) -> Server {
+pub(super) fn server(entry: &Entry<'_>, from: &Fact<i64>) -> Server {
     let (line, options) = (entry.line, &entry.options);
     let claim = ServerClaim {
         state: ServerState::Enabled,
@@ -327,14 +352,14 @@ fn server(entry: &Entry<'_>, from: &Fact<i64>) -> Server {
         span: line.span(),
     };
     let name = line.word(1).map_or_else(|| Spanned::new(String::new(), line.span()), named);
-    let (host, port) =
-        line.word(address_at(line)).map_or_else(|| (name.clone(), Fact::absent()), |word| address(word, from));
-    Server { name, host, port, claim }
+    let (host, port) = line
+        .word(address_at(line))
+        .map_or_else(|| (name.clone(), Fact::absent()), |word| address(word, &word.value(), from));
+    Server { name, host, port, claim, check_port: None, has_one_address: false }
 }
 
 /// The host and the port of a server.
-fn address(word: Word<'_>, from: &Fact<i64>) -> (Spanned<String>, Fact<i64>) {
-    let value = word.value();
+pub(super) fn address(word: Word<'_>, value: &str, from: &Fact<i64>) -> (Spanned<String>, Fact<i64>) {
     let start = value.find('@').filter(|at| matches!(&value[..*at], "ipv4" | "ipv6" | "tcp" | "tcp4" | "tcp6"));
     let start = start.map_or(0, |at| at + 1);
     let rest = &value[start..];
@@ -343,9 +368,9 @@ fn address(word: Word<'_>, from: &Fact<i64>) -> (Spanned<String>, Fact<i64>) {
         return (named(word), Fact::absent());
     }
     let same = || Fact { value: from.value.clone(), origin: Origin::Inferred { from: word.span(), certain: true } };
-    let Some((host, port)) = rest.rsplit_once(':') else { return (part(word, &value, start, value.len()), same()) };
-    let mut name = part(word, &value, start, start + host.len());
-    let place = part(word, &value, value.len() - port.len(), value.len());
+    let Some((host, port)) = rest.rsplit_once(':') else { return (part(word, value, start, value.len()), same()) };
+    let mut name = part(word, value, start, start + host.len());
+    let place = part(word, value, value.len() - port.len(), value.len());
     let port = match port.parse::<i64>() {
         _ if port.is_empty() => same(),
         // `+1000` is counted from the client's port.

@@ -11,6 +11,7 @@
 //! references names in the configuration           start     what the container has to provide
 //! machine    misspelt paths outside of containers
 //! implicit   effects of inherited and missing settings
+//! proof      the servers that each port really uses
 //! ```
 
 mod binds;
@@ -24,6 +25,7 @@ mod lines;
 mod machine;
 mod options;
 mod probe;
+mod proof;
 mod references;
 mod release;
 mod settings;
@@ -61,6 +63,10 @@ impl<'f> ClaimPass<'f> for Releases {
     fn happens(&self, builder: &Builder<'f>, problem: &Diagnostic, file: usize) -> Option<Happens> {
         (problem.code == NO_LINE_FEED).then(|| self.need_line_feed(builder, file))
     }
+
+    fn prove(&mut self, builder: &mut Builder<'f>) {
+        builder.servers_for_proof();
+    }
 }
 
 impl<'f> Builder<'f> {
@@ -70,6 +76,9 @@ impl<'f> Builder<'f> {
         let runtime = self.runtime(member);
         let runtime = runtime.as_deref();
         let mut found = Vec::new();
+        if self.is_proof {
+            self.haproxy_templates(unit, &files);
+        }
         // Nothing is concluded from the lines of a template.
         for files in configurations(member, files).iter().filter(|files| !files.iter().any(|file| is_template(file))) {
             let mut config = Config::read(files, self.whole);
@@ -77,8 +86,15 @@ impl<'f> Builder<'f> {
             config.is_closed = is_all.unwrap_or(config.is_closed);
             let (release, first_proxy) = (releases.of_member(self, member, unit), self.system.proxies.len());
             self.haproxy_process(unit, &config);
-            self.haproxy_sections(unit, &config);
             self.haproxy_destinations(unit, &config);
+            if self.is_proof {
+                self.haproxy_proof(unit, &config, runtime, is_all);
+                for file in files {
+                    self.haproxy_passwords(file);
+                }
+                continue;
+            }
+            self.haproxy_sections(unit, &config);
             if !self.whole {
                 let parsed = self.haproxy_validation(&mut config, runtime, release, first_proxy);
                 implicit::find(&config, &parsed, &mut found);

@@ -15,7 +15,7 @@ use crate::system::{Id, Unit};
 use crate::values::Mode;
 
 /// Blocks that can forward requests.
-const INNER: [&str; 3] = ["if", "limit_except", "location"];
+pub(super) const INNER: [&str; 3] = ["if", "limit_except", "location"];
 
 /// Directives that forward requests.
 pub(super) const PASSES: [&str; 5] = ["fastcgi_pass", "grpc_pass", "proxy_pass", "scgi_pass", "uwsgi_pass"];

@@ -10,6 +10,7 @@ mod http;
 mod pages;
 mod pass;
 mod ports;
+mod proof;
 mod scope;
 mod setup;
 mod stream;
@@ -58,11 +59,22 @@ impl<'f> ClaimPass<'f> for Pass {
         let (folder, setup) = (builder.folder, Setup::of(builder, member, unit));
         let is_readable = !builder.files_of(member).any(|file| self.broken.contains(&file.span));
         let exact = Config::starting_at(folder, member, setup.entry.as_deref(), !setup.has_main_of_image());
-        let mut found = is_readable.then(|| checks::check(unit, &exact, &setup));
+        let mut found = (is_readable && !builder.is_proof).then(|| checks::check(unit, &exact, &setup));
         // The other claims are those of the files as they were meant, also if they are mounted at a wrong path.
         let is_right = !builder.whole && exact.main().is_some_and(|main| last(main, "events").is_some());
         let config = Config::starting_at(folder, member, setup.entry.as_deref().filter(|_| is_right), true);
         let is_same = exact.main().is_some() == config.main().is_some();
+        if builder.is_proof {
+            let (has_all_ports, has_default_site) = checks::ports(&exact, &setup);
+            let reader = proof::Reader::new(unit, &config, &setup, builder.runtime(member));
+            drop(setup);
+            reader.read(builder, is_same);
+            builder.all_ports_known.extend((has_all_ports && is_same && is_readable).then_some(unit));
+            if has_default_site {
+                builder.nginx_default_port(unit);
+            }
+            return;
+        }
         drop(setup);
         let missing = found.as_mut().map(|found| std::mem::take(&mut found.missing)).unwrap_or_default();
         builder.nginx(member, unit, config, missing);

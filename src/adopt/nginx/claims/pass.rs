@@ -28,7 +28,7 @@ pub(super) struct Pass<'a> {
 impl Builder<'_> {
     /// What a directive claims that forwards.
     pub(super) fn pass<'a>(&mut self, pass: &Pass<'a>, upstreams: &Upstreams<'a>) {
-        let Pass { unit, port, directive, scope, mode, server_name } = *pass;
+        let Pass { unit, directive, mode, .. } = *pass;
         let Some(word) = directive.arg(0) else { return };
         let address = word.address();
         let upstream = address.host.and_then(|host| upstreams.get(host.value));
@@ -43,6 +43,19 @@ impl Builder<'_> {
             }
             found.into_iter().collect()
         };
+        self.pass_to(pass, word, upstream.map(Vec::as_slice), targets);
+    }
+
+    /// The same with known servers; `word` is its address.
+    pub(super) fn pass_to(
+        &mut self,
+        pass: &Pass<'_>,
+        word: Word<'_>,
+        upstream: Option<&[Directive<'_>]>,
+        targets: Vec<Server>,
+    ) -> Id<ProxyClaim> {
+        let Pass { unit, port, directive, scope, mode, server_name } = *pass;
+        let (address, web) = (word.address(), mode == Mode::Http);
         let forward = self.system.forwards.push(ForwardClaim {
             unit,
             listen: Some(port.listen),
@@ -85,6 +98,7 @@ impl Builder<'_> {
             span: directive.span(),
         });
         self.wanted.push(Wanted { forward, proxy: Some(proxy), servers: targets });
+        proxy
     }
 
     /// A host name that nginx looks up; `again`: also while it runs.

@@ -48,21 +48,25 @@ pub(super) fn servers(upstream: &[Directive<'_>], port: Option<i64>) -> Vec<Serv
     lines
         .filter_map(|line| {
             let word = line.arg(0)?;
-            let option = |name: &'static str| match line.option(name) {
-                Some(value) => number_at(Spanned::new(&*value.value, value.span)),
-                None => Fact::absent(),
-            };
-            let claim = ServerClaim {
-                state: ServerState::Enabled,
-                avoids: Avoids::Dead,
-                weight: option("weight"),
-                backup: line.flag("backup").map_or_else(|| Fact::usual(false), |word| Fact::written(true, word.span())),
-                maxconn: option("max_conns"),
-                span: line.span(),
-            };
-            server(word, word.address(), port, claim)
+            server(word, word.address(), port, settings(*line))
         })
         .collect()
+}
+
+/// The options of a `server` line.
+pub(super) fn settings(line: Directive<'_>) -> ServerClaim {
+    let option = |name: &'static str| match line.option(name) {
+        Some(value) => number_at(Spanned::new(&*value.value, value.span)),
+        None => Fact::absent(),
+    };
+    ServerClaim {
+        state: ServerState::Enabled,
+        avoids: Avoids::Dead,
+        weight: option("weight"),
+        backup: line.flag("backup").map_or_else(|| Fact::usual(false), |word| Fact::written(true, word.span())),
+        maxconn: option("max_conns"),
+        span: line.span(),
+    }
 }
 
 /// The server at an address; `None` for a Unix socket, and for an address that each request decides.
@@ -81,6 +85,8 @@ pub(super) fn server(word: Word<'_>, address: Address<'_>, port: Option<i64>, cl
         host: host.map(str::to_owned),
         port,
         claim,
+        check_port: None,
+        has_one_address: false,
     })
 }
 

@@ -102,6 +102,14 @@ pub(super) fn check(unit: Id<Unit>, config: &Config<'_>, setup: &Setup<'_>) -> F
     found
 }
 
+/// [`Found::has_all_ports`] and [`Found::has_default_site`], without the checks.
+pub(super) fn ports(config: &Config<'_>, setup: &Setup<'_>) -> (bool, bool) {
+    let outline = Outline::of(config, setup);
+    let is_closed = outline.blocks.iter().all(|block| block.is_closed);
+    let checks = Checks { config, setup, outline, is_closed, is_stock: false };
+    (checks.has_all_ports(), checks.has_default_site() == Some(true))
+}
+
 impl Checks<'_, '_> {
     fn has_all_ports(&self) -> bool {
         let top = &self.outline.blocks[0];
@@ -166,7 +174,7 @@ impl Found {
 }
 
 /// The place of the name of a directive.
-fn place(line: Directive<'_>) -> Span {
+pub(super) fn place(line: Directive<'_>) -> Span {
     line.words().next().map_or(line.span(), Word::span)
 }
 
