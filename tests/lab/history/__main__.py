@@ -1,6 +1,7 @@
 """Runs fault histories. Ends with `N passed, N failed`; exit code 0: all passed, 1: not, 2: could not."""
 import argparse
 import importlib
+import json
 import os
 import pkgutil
 import shutil
@@ -13,6 +14,7 @@ from pathlib import Path
 
 from . import scenarios, systems
 from .cluster import ROOT, Cluster
+from .compare import compare
 from .history import History
 from .plan import plan
 from .process import Failure, run
@@ -46,6 +48,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--faults", type=int, default=6, help="in each history, besides a change of the password (default: 6)")
     parser.add_argument("--same-password", dest="password", action="store_false", help="leave that change out")
     parser.add_argument("--scenario", nargs="+", metavar="NAME", help="run these on one cluster, instead of random faults")
+    parser.add_argument("--prove", type=absolute, metavar="FILE", help="add the effect of each fault to FILE, and compare it with hacc prove")
     parser.add_argument("--plan", action="store_true", help="only print the events of each seed")
     parser.add_argument("--hacc", type=absolute, default=os.environ.get("HACC", str(ROOT / "target/debug/hacc")))
     parser.add_argument("--upgrade-from", type=absolute, metavar="HACC", help="start with the files of this hacc, then run the steps")
@@ -55,6 +58,8 @@ def arguments() -> argparse.Namespace:
     options.adapter = known[options.system]
     if unknown := set(options.scenario or ()) - set(scenarios.of(options.adapter)):
         parser.error(f"{options.system} has no scenario {', '.join(unknown)}")
+    if options.prove and options.pieces:
+        parser.error("--prove uses the pieces in the program: leave --pieces out")
     if not options.plan and not options.hacc.exists():
         parser.error(f"no {options.hacc}: run cargo build")
     return options
@@ -82,7 +87,7 @@ def perform(history: History, options: argparse.Namespace, group: list[int]) -> 
         history.recover()
     for seed in () if options.scenario else group:
         log(f"seed {seed}")
-        history.play(plan(seed, options.faults, options.password))
+        history.play(plan(seed, options.faults, options.password), observe=bool(options.prove))
 
 
 def passes(options: argparse.Namespace, group: list[int]) -> bool:
@@ -99,6 +104,10 @@ def passes(options: argparse.Namespace, group: list[int]) -> bool:
             print(f"FAIL {title}: {error if isinstance(error, Failure) else traceback.format_exc()}\n     logs: {cluster.folder}")
             time.sleep(options.hold)
             return False
+        finally:
+            if options.prove:
+                with options.prove.open("a") as file:
+                    print(json.dumps(history.observer.record(title)), file=file)
     shutil.rmtree(cluster.folder)
     print(
         f"ok   {title}: {len(history.writer.confirmed)} confirmed, {len(history.excused)} lost within the bound, "
@@ -124,6 +133,8 @@ def main() -> int:
         return 2
     groups = [options.seeds] if options.one_cluster else [[seed] for seed in options.seeds]
     results = [passes(options, group) for group in groups]
+    if options.prove:
+        results.append(compare(options.hacc, options.prove))
     print(f"{results.count(True)} passed, {results.count(False)} failed")
     return 0 if all(results) else 1
 

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from . import network
+from .observer import Observer
 from .plan import ROLES, Event
 from .process import require, run, wait_for
 from .system import Fault, Login, System
@@ -25,6 +26,7 @@ class History:
         self.rng = random.Random(seed)
         self.nodes = [node for member in system.members for node in member]
         self.writer = Writer(system)
+        self.observer = Observer(system, self.writer)
         self.faults: list[Fault] = []
         self.revoked: list[Login] = []
         self.cuts: list[set[str]] = []  # the addresses on the small side of each partition
@@ -49,7 +51,7 @@ class History:
         time.sleep(LONGEST_BOUND)
         self.recover()
 
-    def play(self, events: list[Event]) -> None:
+    def play(self, events: list[Event], observe: bool = False) -> None:
         roles: dict[str, tuple[str, ...]] = {}
         faulty: set[str] = set()
         for event in events:
@@ -60,6 +62,8 @@ class History:
                 roles, faulty = {}, set()
                 continue
             faulty |= {event.role} if event.role else set(ROLES)
+            if observe:
+                self.observer.hold()
             # The other members get data that this one lacks.
             if event.seconds and len(faulty) == 1 and not self.writer.advances(60):
                 self.log(f"no writes for 60 s: {self.writer.last_error}")
@@ -77,6 +81,7 @@ class History:
         began = time.monotonic()
         yield
         self.faults.append(Fault(action, nodes, began, time.monotonic()))
+        self.observer.round.append(self.faults[-1])
 
     def _bring(self, command: str, status: str, nodes: tuple[str, ...]) -> None:
         """Repeats a command of Docker until the nodes have the status: a container can be between two of its own restarts."""
@@ -132,6 +137,13 @@ class History:
             self._cut([*self.cuts, side])
         wait_for("the partition takes effect", lambda: not connected(), 90)
 
+    def disconnect(self, node: str) -> None:
+        """Cuts the node, or its machine, off from everything until the next `heal`. It replaces all partitions."""
+        cluster = self.cluster
+        with self.recorded("disconnect", (node,)):
+            network.isolate(cluster.name, cluster.namespace(node))
+        require(not network.reaches(cluster.namespace("client"), cluster.namespace(node), cluster.addresses[node]), f"{node} is connected")
+
     def _cut(self, cuts: list[set[str]]) -> None:
         self.cuts = cuts
         addresses = {self.cluster.addresses[node] for node in self.nodes}
@@ -173,6 +185,7 @@ class History:
                 self.log(f"operator: {action}")
             time.sleep(2)
         self.check_writes()
+        self.observer.recovered(len(self.excused))
         self.check_logins()
 
     def check_writes(self) -> None:

@@ -1,5 +1,6 @@
 """Network namespaces, and partitions between the containers of one bridge."""
 import ctypes
+import json
 import os
 import socket
 from collections.abc import Iterator
@@ -29,9 +30,19 @@ def inside(namespace: str) -> Iterator[None]:
 
 def block(table: str, pairs: set[tuple[str, str]]) -> None:
     """Drops the packets between these addresses, and no others. The rules are on the bridge, so they survive restarts."""
+    _filter(table, "".join(f"ip saddr {a} ip daddr {b} drop\nip saddr {b} ip daddr {a} drop\n" for a, b in pairs))
+
+
+def isolate(table: str, namespace: str) -> None:
+    """Drops all frames from and to a namespace, also ARP and those of a VIP, and no others."""
+    with inside(namespace):
+        mac = json.loads(run("ip", "-json", "link", "show", "eth0"))[0]["address"]
+    _filter(table, f"ether saddr {mac} drop\nether daddr {mac} drop\n")
+
+
+def _filter(table: str, rules: str) -> None:
     script = f"add table bridge {table}\ndelete table bridge {table}\n"
-    if pairs:
-        rules = "".join(f"ip saddr {a} ip daddr {b} drop\nip saddr {b} ip daddr {a} drop\n" for a, b in pairs)
+    if rules:
         script += f"table bridge {table} {{\nchain forward {{\ntype filter hook forward priority 0\n{rules}}}\n}}\n"
     with inside(HOST):
         run("nft", "-f", "-", stdin=script)

@@ -30,6 +30,25 @@ def failover(_: System, history: History) -> None:
         history.recover()
 
 
+def single_faults(_: System, history: History) -> None:
+    """Each kind of fault hits the server with the writes."""
+    for inject in (history.kill, history.pause, history.disconnect, history.partition, history.wipe):
+        server = history.ranked()[0][0]
+        inject(server)
+        history.observer.hold()
+        history.heal(server)
+        history.recover()
+
+
+def two_coordinators(_: System, history: History) -> None:
+    """Two members of etcd or two Sentinels are killed, and then the server with the writes."""
+    (server, first), (_server, second), _third = history.ranked()
+    for node in (first, second, server):
+        history.kill(node)
+        history.observer.hold()
+    history.heal(first, second, server)
+
+
 def roll(history: History) -> None:
     began = time.monotonic()
     for step in history.change()["steps"]:
@@ -79,7 +98,9 @@ def five_servers(system: System, history: History) -> None:
 
 def of(adapter: type[System]) -> dict[str, Callable[[System, History], None]]:
     """All scenarios of a system, by name."""
-    found = [getattr(adapter, name) for name in dir(adapter) if name.startswith("scenario_")] + [failover]
+    found = [getattr(adapter, name) for name in dir(adapter) if name.startswith("scenario_")] + [failover, single_faults]
+    if len(adapter.members[0]) > 1:
+        found.append(two_coordinators)
     if (PIECES / f"{adapter.name}.kdl").exists():
         found += [rolling_change, skipped_step]
     # etcd and MongoDB store their members, and `hacc diff` leaves those to the operator.

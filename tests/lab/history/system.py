@@ -43,6 +43,8 @@ class System(ABC):
     # The writer's user, and the secret with its password.
     user: str
     secret: str
+    # The name in `hacc prove` of the entry that the writer uses.
+    entry = "lb/entry"
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster

@@ -22,6 +22,8 @@ class MongoDB(System):
     images = ("mongodb",)
     members = (("docs1",), ("docs2",), ("docs3",))
     user, secret = "admin", "docs-password"
+    # The replica set is no entry. The writer takes the place of this application.
+    entry = "api/main"
     # The writer's connection.
     client: Client | None = None
 

@@ -46,6 +46,7 @@ class Patroni(System):
     images = ("postgres etcd", "--release sid haproxy")
     members = tuple(zip(SERVERS, ETCD))
     user, secret = "app", "pg-password"
+    entry = "lb/entry write"
     session: connection | None = None
     # When `intervene` first and last saw that the servers wait for an operator.
     asked = (0.0, 0.0)

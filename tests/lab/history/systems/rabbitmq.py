@@ -34,6 +34,7 @@ class Connection(pika.BlockingConnection):
 class RabbitMQ(System):
     members = tuple((broker,) for broker in BROKERS)
     user = secret = "app"
+    entry = "edge/amqp"
     version: str
     # Whether the metadata is in Khepri.
     khepri: bool

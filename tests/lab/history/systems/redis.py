@@ -105,7 +105,7 @@ class Redis(System):
         for fault, healed in outages(master, faults):
             if fault.action != "stop" and between(fault.began - LAG, fault.done + (CUT_OFF if fault.action == "partition" else 0)):
                 return True
-            if fault.action in ("pause", "partition") and between(fault.done, healed + RETURNED) and write.confirmed >= healed - RETURNED:
+            if fault.action in ("pause", "partition", "disconnect") and between(fault.done, healed + RETURNED) and write.confirmed >= healed - RETURNED:
                 return True
         # A replica missed the write, and every other server failed before that replica had caught up.
         return any(
