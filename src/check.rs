@@ -11,7 +11,6 @@ use crate::digest::{self, hex};
 use crate::lint;
 use crate::lint::Outcome;
 use crate::secrecy;
-use crate::secrets::certificates;
 use crate::source::{SourceMap, Span};
 use crate::system::Secret;
 use crate::system::{Lock, System};
@@ -19,10 +18,12 @@ use crate::topology::{self, Topology};
 use crate::values::SecretSource;
 use crate::world::World;
 
+mod beside;
 mod catalogue;
 mod files;
 mod recovery;
 
+pub use beside::read_beside;
 pub use catalogue::Entry;
 pub use files::{lint_files, lint_mapped};
 pub use recovery::{Analysis, LintResult, analyse, lint_topology};
@@ -73,7 +74,7 @@ pub fn check(
     let topology::Built { mut system, lock } =
         topology::build(&topology, lock).map_err(|found| topology::at_their_use(found, sources))?;
     let derived = Derived::of(&system);
-    system.certificates = certificates(&system, path.parent().unwrap_or(Utf8Path::new("")), world);
+    read_beside(&mut system, world, path);
     // A build refuses them when it needs them, and a comparison does without.
     system.certificates.unusable.clear();
 

@@ -2,7 +2,7 @@
 
 use camino::Utf8Path;
 use hacc::derive::Derived;
-use hacc::derive::availability::{Availability, Clusters, Entry, Failure, Failures, Holders, Served};
+use hacc::derive::availability::{Availability, Clusters, Entry, Failure, Failures, Holders, Served, Stop};
 use hacc::source::SourceMap;
 use hacc::system::{Host, Id, Lock, System, Unit, VrrpClaim};
 use hacc::topology::build;
@@ -222,7 +222,7 @@ mod clients {
             attach "front"; stream "amqp" port=5672 to="lb/amqp" { publish port=5672 bind="0.0.0.0"; }
         }"#;
 
-    fn served(version: &str, dead: &[&str]) -> (Served, Vec<String>) {
+    fn stop(version: &str, dead: &[&str]) -> Option<Stop> {
         let system = system(&SHOP.replace("VERSION", version));
         let derived = Derived::of(&system);
         let availability = Availability::of(&system, &derived);
@@ -230,21 +230,17 @@ mod clients {
         let before = Holders::default();
         let after = availability.after(&failures, &before);
         let host: Id<Host> = system.hosts.iter().next().unwrap().0;
-        let entry = Entry::Host(host, 5672);
-        let names = after.reached(entry).into_iter().map(|(unit, _)| system.units[unit].name.value.clone());
-        (after.served(entry), names.collect())
+        after.outage(&[Entry::Host(host, 5672)]).map(|outage| outage.stop)
     }
 
     #[test]
     fn one_of_each_may_fail_behind_the_entry() {
         for version in ["3.10.8", "4.3.6"] {
-            let ask = |dead: &[&str]| served(version, dead).0;
-            assert_eq!(served(version, &[]).1, ["mq1", "mq2", "mq3"], "{version}");
-            assert_eq!(served(version, &["mq2", "lb1"]).1, ["mq1", "mq3"], "{version}");
-            assert_eq!(ask(&["mq1", "lb2"]), Served::Everything, "{version}");
-            assert_eq!(ask(&["mq1", "mq2"]), Served::Nothing, "{version}: a minority");
-            assert_eq!(ask(&["lb1", "lb2"]), Served::Nothing, "{version}");
-            assert_eq!(ask(&["edge"]), Served::Nothing, "{version}: there is one entry");
+            let ask = |dead: &[&str]| stop(version, dead);
+            assert_eq!([ask(&[]), ask(&["mq2", "lb1"]), ask(&["mq1", "lb2"])], [None; 3], "{version}");
+            assert!(matches!(ask(&["mq1", "mq2"]), Some(Stop::Minority(_))), "{version}");
+            assert!(matches!(ask(&["lb1", "lb2"]), Some(Stop::NoServer(_))), "{version}");
+            assert_eq!(ask(&["edge"]), Some(Stop::Down), "{version}: there is one entry");
         }
     }
 }

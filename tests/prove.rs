@@ -36,7 +36,12 @@ fn file(path: &str) -> (System, Derived) {
 }
 
 fn answer((system, derived): &(System, Derived), failures: usize, kind: Option<FailureKind>) -> Proof {
-    prove(system, derived, &Question { failures, kind, ..Question::default() })
+    prove(
+        system,
+        derived,
+        &hacc::lint::run(system, derived).defects(),
+        &Question { failures, kind, ..Question::default() },
+    )
 }
 
 /// What `hacc prove --format json` prints in a folder with these files.

@@ -188,7 +188,7 @@ fn every_page_is_true() {
     for rule in selected() {
         let examples = examples(rule.page);
         let needed: &[(Form, bool)] = match rule.check {
-            Check::Claims(_) | Check::Allows(_) => &[(Form::Topology, true), (Form::Topology, false)],
+            Check::Claims(_) | Check::Proof(_) | Check::Allows(_) => &[(Form::Topology, true), (Form::Topology, false)],
             Check::Both(_) => &[(Form::Topology, true), (Form::Topology, false), (Form::Files, true)],
             Check::Files(_) => &[(Form::Files, true), (Form::Files, false)],
         };

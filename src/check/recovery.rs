@@ -11,7 +11,6 @@ use crate::diagnostic::Diagnostic;
 use crate::lint::{self, Outcome};
 use crate::plan;
 use crate::secrecy;
-use crate::secrets::certificates;
 use crate::source::{SourceMap, Span};
 use crate::system::{Coverage, Lock};
 use crate::topology::{self, Built, Read, Topology};
@@ -81,8 +80,7 @@ pub fn analyse(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut So
         if !part.is_whole() {
             built.system.coverage = Coverage::Open { missing: vec!["parts with errors".to_owned()] };
         }
-        let base = path.parent().unwrap_or(Utf8Path::new(""));
-        built.system.certificates = certificates(&built.system, base, world);
+        super::read_beside(&mut built.system, world, path);
     }
     Analysis { errors: topology::at_their_use(errors, sources), built, hidden }
 }

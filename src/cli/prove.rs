@@ -5,17 +5,18 @@ use camino::Utf8PathBuf;
 use clap::{ValueEnum, ValueHint};
 
 use crate::adopt::folder::Mapping;
-use crate::check::lint_mapped;
+use crate::check::{lint_mapped, read_beside};
 use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
-use crate::prove::{Inputs, MOST, Proved, Question, Thing, missed, prove};
+use crate::lint::{self, Level, Outcome};
+use crate::prove::{Inputs, MOST, Missed, Proved, Question, Thing, Verdict, missed, prove};
 use crate::report::{self, Answer};
 use crate::schema::Type;
 use crate::schema::value::amount;
 use crate::secrecy::{self, Cover};
-use crate::source::SourceMap;
+use crate::source::{SourceMap, Span};
 use crate::store::LockFile;
-use crate::system::{Program, System};
+use crate::system::{Gap, Part, Program, System};
 use crate::topology;
 use crate::world::World;
 
@@ -24,7 +25,7 @@ use super::lint::files;
 use super::output::{self, Output, Results};
 use super::{Exit, complete};
 
-/// Find out which failures a cluster survives, for how long it is away, and what is lost.
+/// Find out which failures a cluster survives, its downtime, and the data at risk.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// A topology; or folders and files of HAProxy, keepalived, RabbitMQ, nginx, Consul and Compose, which are one cluster
@@ -37,6 +38,9 @@ pub(super) struct Arguments {
     /// How to print the answer
     #[arg(long, value_enum, default_value_t)]
     format: Format,
+    /// Show each failure step by step, how to prevent it, and all assumptions
+    #[arg(long, short)]
+    verbose: bool,
     /// How long a program needs from its start until it serves: `rabbitmq=40s`
     #[arg(long, value_name = "PROGRAM=TIME", value_parser = boot, add = complete::programs(Program::ALL))]
     boot: Vec<(String, u64)>,
@@ -83,6 +87,7 @@ fn boot(text: &str) -> Result<(String, u64), String> {
 struct Subject {
     system: System,
     derived: Derived,
+    findings: Outcome,
     cover: Cover,
     /// What could not be read.
     errors: Vec<Diagnostic>,
@@ -109,9 +114,11 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
         inputs.set_boot(program, *time);
     }
     let failures = usize::from(arguments.failures);
-    let Subject { system, derived, cover, errors } = &subject;
-    let proof = prove(system, derived, &Question { failures, kind: None, inputs });
-    let missed: Vec<Diagnostic> = missed(system, derived, inputs).iter().map(crate::prove::Missed::told).collect();
+    let Subject { system, derived, findings, cover, errors } = &subject;
+    let defects = findings.defects();
+    let proof = prove(system, derived, &defects, &Question { failures, kind: None, inputs });
+    let told = |missed: &Missed<'_>| (if missed.is_unknown() { Level::Warning } else { Level::Error }, missed.told());
+    let missed: Vec<_> = missed(system, derived, &defects, inputs).iter().map(told).collect();
     if proof.entries.is_empty() {
         output::say("hacc: no port is published for other machines, and there is no VIP: clients have no entry\n");
     }
@@ -119,7 +126,15 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
         let sets = inputs.sets;
         output::say(&format!("hacc: not all sets of failures were tried (limit: {sets}); raise it with `--sets N`\n"));
     }
-    let answer = Answer { sources: &sources, cover, system, failures, proof: &proof, missed: &missed };
+    let answer = Answer {
+        sources: &sources,
+        cover,
+        system,
+        failures,
+        proof: &proof,
+        missed: &missed,
+        verbose: arguments.verbose,
+    };
     match arguments.format {
         Format::Text => output::result(&report::proof_text(&answer, Results::detect().style())),
         Format::Json => output::result(&report::proof_json(&answer)),
@@ -132,7 +147,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     }
     // What the topology expects of an entry replaces the question.
     let expected = |names: &[String]| system.expects.iter().any(|expect| names.contains(&expect.entry.value));
-    let survives = |proved: &Proved| expected(&proved.entry.names) || (proved.complete && proved.breaking.is_empty());
+    let survives = |proved: &Proved| expected(&proved.entry.names) || proved.verdict == Verdict::Yes;
     let is_proven = !proof.entries.is_empty() && proof.entries.iter().all(survives) && missed.is_empty();
     let exit = match (errors.is_empty(), is_proven) {
         (false, _) => Exit::Failed,
@@ -156,20 +171,35 @@ fn subject(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) ->
             }
             output::say(&files::summary(&read, sources, "hacc lint --explain-inputs"));
             output::warn(crate::report::unchecked_line(&read.unchecked()).as_slice());
-            let system = read.for_proof();
+            let mut system = read.for_proof();
+            system.gaps.extend(read.folder.errors.iter().map(|error| {
+                Gap::new(Part::All, error.labels.first().map_or(Span::NONE, |label| label.span), &error.message)
+            }));
+            leave(read);
             let derived = Derived::of(&system);
-            Ok(Subject { system, derived, cover: Cover::new(sources, &judged.hidden), errors: judged.errors })
+            Ok(Subject {
+                system,
+                derived,
+                cover: Cover::new(sources, &judged.hidden),
+                findings: judged.findings,
+                errors: judged.errors,
+            })
         }
         [path] => {
             let path = &super::resolved(path);
             let lock = LockFile::read(world, sources, path)?;
             let topology = topology::load(world, path, sources)?;
             let hidden = secrecy::literals(&topology);
-            let system = topology::build(&topology, &lock.lock)?.system;
+            let mut system = topology::build(&topology, &lock.lock)?.system;
+            read_beside(&mut system, world, path);
             let derived = Derived::of(&system);
+            // The expectations are checked once, with the times of the command line.
+            let expects = std::mem::take(&mut system.expects);
+            let findings = lint::run(&system, &derived);
+            system.expects = expects;
             let cover = Cover::new(sources, &hidden);
             leave(topology);
-            Ok(Subject { system, derived, cover, errors: Vec::new() })
+            Ok(Subject { system, derived, findings, cover, errors: Vec::new() })
         }
         paths => {
             let first = paths.iter().find(|path| !adopted.contains(path)).map_or("", |path| path.as_str());

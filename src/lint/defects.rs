@@ -9,6 +9,6 @@ impl Outcome {
     pub fn defects(&self) -> Vec<Defect<'_>> {
         let errors =
             self.findings.iter().filter(|of| of.level == Level::Error && of.diagnostic.code != "expectation-unmet");
-        errors.map(|of| Defect { finding: &of.diagnostic, doubt: Some(Doubt::Survival) }).collect()
+        errors.map(|of| Defect { finding: &of.diagnostic, is_local: false, doubt: Some(Doubt::Survival) }).collect()
     }
 }

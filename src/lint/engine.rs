@@ -68,6 +68,13 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
         hygiene::apply(system, &mut found);
     }
     outcome.take(found, &mut accepted);
+    for rule in rules::all().iter().filter(|_| !system.expects.is_empty()) {
+        if let Check::Proof(check) = rule.check {
+            let mut sink = Sink::new(rule, system.form);
+            check(&context, &outcome.defects(), &mut sink);
+            outcome.take(sink.into_findings(), &mut accepted);
+        }
+    }
     let mut unused = accepted.unused();
     unused.retain(|allow| !DEPEND_ON_CHECKOUT.contains(&allow.rule.value.as_str()));
     let all_read = match &system.coverage {

@@ -1,4 +1,5 @@
 use crate::diagnostic::{Diagnostic, Sentence};
+use crate::prove::Defect;
 use crate::source::Span;
 use crate::system::{Allow, Consequence, Form};
 
@@ -26,6 +27,8 @@ pub enum Check {
     Both(fn(&Context<'_>, &mut Sink)),
     /// The cluster, only if the files of its programs describe it: a topology cannot have the mistake.
     Files(fn(&Context<'_>, &mut Sink)),
+    /// A topology, with those findings of the rules above that concern availability.
+    Proof(fn(&Context<'_>, &[Defect<'_>], &mut Sink)),
     /// The `allow` nodes, after all other rules have shown which of them were needed.
     Allows(fn(&Context<'_>, &[&Allow], &mut Sink)),
 }
@@ -35,7 +38,7 @@ impl Check {
     #[must_use]
     pub const fn is_for(&self, form: Form) -> bool {
         match self {
-            Self::Claims(_) => matches!(form, Form::Topology),
+            Self::Claims(_) | Self::Proof(_) => matches!(form, Form::Topology),
             Self::Files(_) => matches!(form, Form::Files),
             Self::Both(_) | Self::Allows(_) => true,
         }

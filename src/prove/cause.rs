@@ -2,12 +2,11 @@
 
 use std::fmt::Write as _;
 
-use crate::derive::availability::{self, Failures, Served};
+use crate::derive::availability::{self, Failures, Stop};
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
 use crate::system::{Component, Form, Id, System, VrrpClaim};
 
-use super::Breaking;
 use super::entries::Entry;
 use super::fault::{Fault, Thing};
 use super::names::{few, list, named, place, several_named, short};
@@ -15,10 +14,15 @@ use super::search::{Failed, Search};
 use super::trial::{Broken, Trial};
 use super::vips::differences::difference;
 use super::vips::stays::stays;
+use super::{Breaking, routes};
 
 /// The first thing that goes wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Reason {
+    /// The whole path is on the host that fails.
+    OneHost,
+    /// The path leads through the network that fails.
+    Network,
     /// Everything to which clients connect is lost.
     Entry,
     /// Two members hold the VIP of this group.
@@ -31,18 +35,23 @@ pub(super) enum Reason {
     Unbound(Id<VrrpClaim>),
     /// The holder works, but cannot reach what is behind it.
     Blind(usize, Id<VrrpClaim>),
-    /// Too few members of a cluster are left.
-    Minority(Id<Component>),
     /// A queue has no copy that works.
     Queue,
-    /// Nothing else forwards to the members that are left.
-    Between,
+    /// Connections end on their way.
+    Route(Stop),
 }
 
 /// Why clients are cut off in this state.
 pub(super) fn reason(search: &Search<'_, '_>, trial: &Trial<'_, '_>, set: &[Failed], broken: &Broken) -> Reason {
     let system = search.system();
     let failures = Failures::of(system, set.iter().map(|(thing, fault)| fault.of(*thing)));
+    match set {
+        [(Thing::Host(host), _)] if search.touched.units.iter().all(|unit| system.units[*unit].host == *host) => {
+            return Reason::OneHost;
+        }
+        [(Thing::Segment(_), _)] => return Reason::Network,
+        _ => {}
+    }
     let ports = || trial.ways.iter().all(|way| matches!(way, availability::Entry::Host(..)));
     let open = |way: &availability::Entry| match way {
         availability::Entry::Host(host, _) => failures.is_reached(*host),
@@ -66,20 +75,16 @@ pub(super) fn reason(search: &Search<'_, '_>, trial: &Trial<'_, '_>, set: &[Fail
     {
         return Reason::Unbound(holder);
     }
-    if broken.served == Served::Everything {
-        return Reason::Queue;
-    }
-    let after = search.of.after(&failures, &broken.after);
-    if let Some(cluster) = search.touched.ends.iter().find(|id| after.component(**id) < Served::Everything) {
-        return Reason::Minority(*cluster);
-    }
+    let Some(outage) = broken.outage else { return Reason::Queue };
     // A holder that was disconnected from what is behind it.
     let is_blind = |id: &Id<VrrpClaim>| {
         let unit = Thing::Unit(system.vrrps[*id].unit);
         set.iter().any(|(thing, fault)| *thing == unit && matches!(fault, Fault::Link(_)))
     };
-    let held = broken.after.iter().find_map(|(group, holders)| Some((*group, *holders.first()?)));
-    held.filter(|(_, holder)| is_blind(holder)).map_or(Reason::Between, |(group, id)| Reason::Blind(group, id))
+    let held = broken.after.iter().filter_map(|(group, holders)| Some((*group, *holders.first()?)));
+    held.filter(|(_, holder)| is_blind(holder))
+        .min()
+        .map_or(Reason::Route(outage.stop), |(group, id)| Reason::Blind(group, id))
 }
 
 /// What is said of a reason.
@@ -113,7 +118,12 @@ pub(super) fn story(
         _ => ("failures-together", format!("`{}` does not survive the loss of {what} together", entry.name)),
     };
     let mut story = Diagnostic::new(code, message);
-    let said = said(search, entry, set, reason, broken);
+    let mut said = said(search, entry, set, reason, broken);
+    if let Some(forward) = broken.outage.and_then(|outage| outage.dependency) {
+        routes::dependency(search, forward, &mut said);
+    }
+    let mut places = said.labels.iter().map(|(at, _)| *at).chain(things.iter().map(|thing| place(system, *thing)));
+    let cause = (said.steps.first().cloned().unwrap_or_default(), places.find(|at| at.is_some()).unwrap_or(entry.at));
     for thing in &things {
         let faults: Vec<String> =
             set.iter().filter(|(of, _)| of == thing).map(|(_, fault)| short(system, *fault)).collect();
@@ -135,15 +145,24 @@ pub(super) fn story(
     for (n, step) in failed.into_iter().chain(said.steps).enumerate() {
         let _ = write!(note, "{}{}. {step}", if n == 0 { "" } else { "\n" }, n + 1);
     }
-    Breaking { size: things.len(), what, things, story: story.note(note).help(said.help) }
+    Breaking { size: things.len(), what, things, cause, story: story.note(note).help(said.help) }
 }
 
 fn said(search: &Search<'_, '_>, entry: &Entry, set: &[Failed], reason: Reason, broken: &Broken) -> Explanation {
     let refused = format!("clients of `{}` cannot connect", entry.name);
+    let plain = |step: &str, help: &str| Explanation {
+        steps: vec![step.to_owned(), refused.clone()],
+        labels: Vec::new(),
+        help: help.to_owned(),
+    };
     match reason {
+        Reason::OneHost => {
+            plain("it is the only host on the path", "run the nodes on three hosts, attached to the LAN between them")
+        }
+        Reason::Network => plain("the path leads through this network of Docker", APART),
         Reason::Entry => {
             let mut said = entry_lost(search, set);
-            said.steps = vec![format!("nothing else accepts connections for `{}`", entry.name), refused];
+            said.steps = vec!["nothing else accepts the connections of clients".to_owned(), refused];
             said
         }
         Reason::Split(group) => split(search, group, broken),
@@ -151,13 +170,13 @@ fn said(search: &Search<'_, '_>, entry: &Entry, set: &[Failed], reason: Reason, 
         Reason::Unbound(holder) => unbound(search.system(), entry, &search.system().vrrps[holder], refused),
         Reason::Stays(group, holder) => stays(search, group, holder, set, refused),
         Reason::Blind(_, holder) => blind(search.system(), &search.system().vrrps[holder], refused),
-        Reason::Minority(cluster) => minority(search, cluster, set, refused),
+        Reason::Route(Stop::Minority(cluster)) => minority(search, cluster, set, refused),
         Reason::Queue => search.queue(set).map(super::queues::explain).unwrap_or_default(),
-        Reason::Between => Explanation {
-            steps: vec!["nothing else leads from the entry to what is behind it".to_owned(), refused],
-            labels: Vec::new(),
-            help: "add another node, on another host, for each part on the way".to_owned(),
-        },
+        Reason::Route(Stop::NoServer(forward)) => routes::no_server(search, forward),
+        Reason::Route(Stop::NotAvoided(forward, at, symptom)) => routes::not_avoided(search, forward, at, symptom),
+        Reason::Route(Stop::Down) => {
+            plain("no node that clients can reach is left", "add another node, on another host")
+        }
     }
 }
 

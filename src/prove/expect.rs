@@ -5,16 +5,12 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashMap;
 
 use crate::derive::Derived;
-use crate::derive::availability::Availability;
 use crate::diagnostic::Diagnostic;
-use crate::source::Spanned;
-use crate::system::{ExpectClaim, System};
+use crate::system::{Doubt, ExpectClaim, System};
 use crate::values::FailureKind;
 
-use super::search::Search;
-use super::times::Times;
 use super::words::seconds;
-use super::{Breaking, Downtime, Entry, Inputs, Loss, Proved, Question, entries};
+use super::{Breaking, Cause, Defect, Downtime, Entry, Inputs, Loss, Proved, Prover, Question, entries};
 
 /// An expectation that the cluster does not meet, at one entry.
 #[derive(Clone, Debug)]
@@ -31,27 +27,24 @@ pub struct Missed<'a> {
 #[derive(Clone, Debug)]
 pub enum Why {
     /// No entry has the name; the names that exist.
-    Unknown(Vec<String>),
+    NoEntry(Vec<String>),
     /// These failures cut clients off.
     Breaks(Box<Breaking>),
     /// Clients wait longer, after this failure.
     Slow(Downtime, String),
     /// Confirmed data can be lost.
     Loses(Loss),
-    /// hacc does not know what this service can lose.
-    NotKnown(Spanned<String>),
-    /// There are too many sets of failures to try all.
-    NotTried,
+    /// An error on the path, or something that is not understood.
+    Open(Cause),
 }
 
 /// Checks every `expect`, in their order.
 #[must_use]
-pub fn missed<'a>(system: &'a System, derived: &Derived, inputs: Inputs) -> Vec<Missed<'a>> {
+pub fn missed<'a>(system: &'a System, derived: &Derived, defects: &[Defect<'_>], inputs: Inputs) -> Vec<Missed<'a>> {
     if system.expects.is_empty() {
         return Vec::new();
     }
-    let availability = Availability::of(system, derived);
-    let times = Times::of(system, inputs);
+    let prover = Prover::new(system, derived, defects, inputs);
     let entries = entries(system, derived);
     let mut named: FxHashMap<&str, Vec<&Entry>> = FxHashMap::default();
     for entry in &entries {
@@ -65,15 +58,14 @@ pub fn missed<'a>(system: &'a System, derived: &Derived, inputs: Inputs) -> Vec<
     for expect in &system.expects {
         let name = expect.entry.value.as_str();
         let Some(own) = named.get(name) else {
-            let why = Why::Unknown(entries.iter().take(NAMED + 1).map(|entry| entry.name.clone()).collect());
+            let why = Why::NoEntry(entries.iter().take(NAMED + 1).map(|entry| entry.name.clone()).collect());
             missed.push(Missed { expect, entry: String::new(), why });
             continue;
         };
         let question = Question { failures: expect.failures, kind: expect.kind, inputs };
-        let worst = answers.entry((name, expect.failures, expect.kind.map(FailureKind::word))).or_insert_with(|| {
-            let run = |entry: &&Entry| Search::new(&availability, &times, entry, &question).run((*entry).clone());
-            Worst::of(system, own.iter().map(run))
-        });
+        let worst = answers
+            .entry((name, expect.failures, expect.kind.map(FailureKind::word)))
+            .or_insert_with(|| Worst::of(own.iter().map(|entry| prover.answer((*entry).clone(), &question))));
         missed.extend(worst.against(expect).map(|(entry, why)| Missed { expect, entry, why }));
     }
     missed
@@ -85,12 +77,12 @@ struct Worst {
     breaks: Option<(String, Breaking)>,
     slowest: Option<(String, Downtime, String)>,
     loses: Option<(String, Loss)>,
-    unknown: Option<(String, Spanned<String>)>,
-    incomplete: Option<String>,
+    /// The first error, and the first gap of each kind.
+    causes: BTreeMap<Option<Doubt>, (String, Cause)>,
 }
 
 impl Worst {
-    fn of(system: &System, all: impl Iterator<Item = Proved>) -> Self {
+    fn of(all: impl Iterator<Item = Proved>) -> Self {
         let mut worst = Self::default();
         for proved in all {
             let name = &proved.entry.name;
@@ -103,11 +95,8 @@ impl Worst {
             if worst.loses.is_none() {
                 worst.loses = proved.losses.first().map(|loss| (name.clone(), loss.clone()));
             }
-            if worst.unknown.is_none() {
-                worst.unknown = proved.unknown.first().map(|id| (name.clone(), system.components[*id].name.clone()));
-            }
-            if !proved.complete {
-                worst.incomplete.get_or_insert_with(|| name.clone());
+            for cause in proved.errors.iter().chain(&proved.gaps) {
+                worst.causes.entry(cause.doubt).or_insert_with(|| (name.clone(), cause.clone()));
             }
         }
         worst
@@ -126,10 +115,10 @@ impl Worst {
         if let Some((entry, loss)) = expect.keeps.and(self.loses.as_ref()) {
             return Some((entry.clone(), Why::Loses(loss.clone())));
         }
-        if let Some((entry, service)) = expect.keeps.and(self.unknown.as_ref()) {
-            return Some((entry.clone(), Why::NotKnown(service.clone())));
-        }
-        Some((self.incomplete.clone()?, Why::NotTried))
+        let asked = [Some(Doubt::Survival), expect.keeps.map(|_| Doubt::Data), expect.away.map(|_| Doubt::Downtime)];
+        let (entry, cause) =
+            self.causes.values().find(|(_, cause)| asked.iter().flatten().any(|of| cause.concerns(*of)))?;
+        Some((entry.clone(), Why::Open(cause.clone())))
     }
 }
 
@@ -137,6 +126,12 @@ impl Worst {
 const NAMED: usize = 8;
 
 impl Missed<'_> {
+    /// Whether nothing contradicts the expectation, and nothing proves it.
+    #[must_use]
+    pub const fn is_unknown(&self) -> bool {
+        matches!(&self.why, Why::Open(cause) if cause.doubt.is_some())
+    }
+
     /// What is wrong, with its places.
     #[must_use]
     pub fn told(&self) -> Diagnostic {
@@ -144,7 +139,7 @@ impl Missed<'_> {
         let at = expect.entry.span;
         let new = |message: String| Diagnostic::new("expectation-unmet", message);
         match &self.why {
-            Why::Unknown(names) => {
+            Why::NoEntry(names) => {
                 let named: Vec<&str> = names.iter().map(String::as_str).take(NAMED).collect();
                 let more = if names.len() > NAMED { " and others" } else { "" };
                 let help = match named.as_slice() {
@@ -166,25 +161,31 @@ impl Missed<'_> {
             Why::Slow(downtime, after) => {
                 let expected = expect.away.as_ref().map_or(0, |downtime| downtime.value);
                 let (worst, typical) = (seconds(downtime.worst), seconds(downtime.typical));
-                new(format!("clients of `{entry}` can wait {worst}, and {} are expected", seconds(expected)))
+                new(format!("the downtime of `{entry}` can be {worst}, and at most {} is expected", seconds(expected)))
                     .label(expect.away.as_ref().map_or(at, |downtime| downtime.span), format!("it can take {worst}"))
-                    .note(format!("if {after}, clients wait {typical} in most cases, and {worst} at most"))
+                    .note(format!("if {after}, the worst case is {worst}; the longest typical downtime is {typical}"))
                     .help("allow more time, name a kind= of failure, or shorten the timers; `hacc prove --format json` has the time of each failure")
             }
             Why::Loses(loss) => new(format!("`{entry}` can lose {}", loss.what))
                 .label(expect.keeps.unwrap_or(at), "expected here")
                 .label(loss.at, "there are no other copies")
-                .note(format!("they are lost if {}", loss.after))
+                .note(format!("this data is at risk if {}", loss.after))
                 .help("keep more copies, on hosts that do not fail together, or name a kind= of failure"),
-            Why::NotKnown(service) => new(format!("hacc cannot prove that `{entry}` loses nothing"))
-                .label(expect.keeps.unwrap_or(at), "expected here")
-                .label(service.span, "keeps data in a volume")
-                .note(format!("hacc does not know when the program of `{}` confirms a write", service.value))
-                .help("remove loses="),
-            Why::NotTried => new(format!("hacc cannot prove what is expected of `{entry}`"))
-                .label(at, "expected here")
-                .note("there are too many sets of failures to try all; none of those that were tried contradicts it")
-                .help("name a kind= of failure, or expect fewer at once"),
+            Why::Open(cause) => {
+                let (message, at) = match cause.doubt {
+                    None => (format!("`{entry}` has an error on its path"), at),
+                    Some(Doubt::Data) => {
+                        (format!("hacc cannot prove that `{entry}` loses nothing"), expect.keeps.unwrap_or(at))
+                    }
+                    Some(_) => (format!("hacc cannot prove what is expected of `{entry}`"), at),
+                };
+                let help = if self.is_unknown() {
+                    "change that line or expect less; or test the failover yourself, and `allow` this finding"
+                } else {
+                    "fix that error"
+                };
+                new(message).label(at, "expected here").label(cause.at, "the cause").note(cause.line()).help(help)
+            }
         }
     }
 }

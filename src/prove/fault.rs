@@ -1,7 +1,7 @@
 //! What can fail, and how.
 
-use crate::derive::availability::Failure;
-use crate::system::{Host, Id, Segment, System, Unit, VrrpClaim};
+use crate::derive::availability::{Destination, External, Failure};
+use crate::system::{Avoids, Host, Id, Segment, System, Unit, VrrpClaim};
 use crate::values::FailureKind;
 
 /// Something that can fail.
@@ -9,6 +9,8 @@ use crate::values::FailureKind;
 pub enum Thing {
     /// A container, or a program on a machine.
     Unit(Id<Unit>),
+    /// A server of which only the address or the name is known.
+    Server(External),
     /// A machine.
     Host(Id<Host>),
     /// A network of Docker.
@@ -86,6 +88,8 @@ impl Fault {
             (Thing::Unit(_), Self::Check(claim, n)) => Failure::Tracked(claim, n),
             (Thing::Unit(unit), Self::Link(segment)) => Failure::Link(unit, segment),
             (Thing::Unit(unit), _) => Failure::Unit(unit),
+            (Thing::Server(server), Self::Hangs) => Failure::External(server, Avoids::Hung),
+            (Thing::Server(server), _) => Failure::External(server, Avoids::Dead),
             (Thing::Host(host), Self::Cable) => Failure::Cable(host),
             (Thing::Host(host), _) => Failure::Host(host),
             (Thing::Segment(segment), _) => Failure::Segment(segment),
@@ -94,11 +98,30 @@ impl Fault {
 }
 
 impl Thing {
+    /// The server at a destination, unless a VIP is in front of it.
+    pub(super) fn at(system: &System, to: Destination) -> Option<Self> {
+        match to {
+            Destination::Port(listen) => Some(Self::Unit(system.listens[listen].unit)),
+            Destination::External(server) => Some(Self::Server(server)),
+            Destination::Vip(..) | Destination::Nowhere => None,
+        }
+    }
+
+    /// The machine that it is on, if that is known.
+    pub(super) fn host(self, system: &System) -> Option<Id<Host>> {
+        match self {
+            Self::Unit(unit) => Some(system.units[unit].host),
+            Self::Server(server) => server.host,
+            Self::Segment(segment) => system.segments[segment].host(),
+            Self::Host(_) => None,
+        }
+    }
+
     /// Its place in lists: containers, then machines, then networks.
     #[must_use]
     pub const fn rank(self) -> u8 {
         match self {
-            Self::Unit(_) => 0,
+            Self::Unit(_) | Self::Server(_) => 0,
             Self::Host(_) => 1,
             Self::Segment(_) => 2,
         }
@@ -109,6 +132,7 @@ impl Thing {
     pub fn name(self, system: &System) -> &str {
         match self {
             Self::Unit(unit) => &system.units[unit].name.value,
+            Self::Server(server) => &server.name(system).value,
             Self::Host(host) => &system.hosts[host].name.value,
             Self::Segment(segment) => &system.segments[segment].name.value,
         }
@@ -120,7 +144,7 @@ impl Thing {
         let name = format!("`{}`", self.name(system));
         let program = match self {
             Self::Unit(unit) => system.program(unit).info().title,
-            _ => "",
+            _ => "the program",
         };
         match fault {
             Fault::Exits => format!("{program} of {name} ends"),
@@ -132,8 +156,8 @@ impl Thing {
             Fault::Link(segment) => {
                 format!("{name} loses its connection to the network `{}`", system.segments[segment].name.value)
             }
-            Fault::Lost => format!("the host {name} is lost"),
-            Fault::Cable => format!("the host {name} loses its network"),
+            Fault::Lost => format!("{} is lost", super::names::named(system, &[self], 1)),
+            Fault::Cable => format!("{} loses its network", super::names::named(system, &[self], 1)),
             Fault::Network => format!("the network {name} fails"),
         }
     }

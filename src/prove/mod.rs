@@ -1,17 +1,25 @@
-//! Which failures a cluster survives, for how long its entries are away, and which confirmed data can be lost.
+//! Which failures a cluster survives, the downtime of its entries, and the data at risk.
 //!
 //! For each entry, the [search](search) takes away one thing after another, and then every combination, and asks
 //! [`Availability`] what clients still get. The [times](downtime) follow from the timers in the claims.
+//!
+//! The model assumes the best of what it does not understand, so a "no" has evidence. Each such assumption is a [gap](gaps), and
+//! turns "yes" into "unknown".
 
+mod answer;
 mod cause;
 mod downtime;
 mod entries;
 mod expect;
 mod fault;
+mod gaps;
 mod names;
 mod parts;
 mod queues;
+mod routes;
 mod search;
+mod services;
+mod sets;
 mod times;
 mod trial;
 mod vips;
@@ -21,17 +29,18 @@ mod words;
 use crate::derive::Derived;
 use crate::derive::availability::Availability;
 use crate::diagnostic::Diagnostic;
-use crate::source::Span;
-use crate::system::{Component, Doubt, Id, System};
+use crate::system::{Doubt, System};
 use crate::threads;
 use crate::values::FailureKind;
 
+pub use answer::{Breaking, Case, Cause, Loss, Proof, Proved, Verdict};
 pub use downtime::{Downtime, Inputs};
 pub use entries::{Entry, entries};
 pub use expect::{Missed, Why, missed};
 pub use fault::{Fault, Thing};
-pub use words::{assumptions, seconds};
+pub use words::seconds;
 
+use gaps::Causes;
 use search::Search;
 use times::Times;
 
@@ -62,92 +71,35 @@ pub struct Defect<'a> {
     pub finding: &'a Diagnostic,
     /// What it makes unknown; `None`: it is evidence for "no".
     pub doubt: Option<Doubt>,
+    /// Whether it concerns only the innermost section around its place, and not the whole file or component.
+    pub is_local: bool,
 }
 
-/// The answer for all entries.
-#[derive(Clone, Debug)]
-pub struct Proof {
-    /// Each entry, in the order of [`entries`].
-    pub entries: Vec<Proved>,
-    /// What was assumed, with the place that it is about, if any.
-    pub assumptions: Vec<(String, Span)>,
+/// A system with the indexes that all questions share.
+struct Prover<'a> {
+    availability: Availability<'a>,
+    times: Times<'a>,
+    causes: Causes,
 }
 
-/// The answer for one entry.
-#[derive(Clone, Debug)]
-pub struct Proved {
-    /// The entry.
-    pub entry: Entry,
-    /// Each single failure, with its effect. Things that are alike are there once.
-    pub cases: Vec<Case>,
-    /// The smallest sets of failures that cut clients off; the first one has no failure if the entry does not work at all.
-    pub breaking: Vec<Breaking>,
-    /// The longest time that clients have to wait after failures that the entry survives.
-    pub downtime: Downtime,
-    /// What fails before that.
-    pub slowest: Option<String>,
-    /// How long clients wait if everything stops at once and starts again, as after a power failure. `None`: something has to
-    /// be started by hand, or nothing tells.
-    pub restart: Option<Downtime>,
-    /// Confirmed data that the failures can destroy.
-    pub losses: Vec<Loss>,
-    /// Services behind it that keep data. hacc does not know their programs, and so not what they can lose.
-    pub unknown: Vec<Id<Component>>,
-    /// Whether every set of failures was tried.
-    pub complete: bool,
-}
+impl<'a> Prover<'a> {
+    fn new(system: &'a System, derived: &'a Derived, defects: &[Defect<'_>], inputs: Inputs) -> Self {
+        let times = Times::of(system, inputs);
+        let own = [vips::gaps(system), services::gaps(system)];
+        let gaps = system.gaps.iter().chain(&times.queues.gaps).chain(own.iter().flatten());
+        Self { availability: Availability::of(system, derived), causes: Causes::of(system, gaps, defects), times }
+    }
 
-/// One failure and its effect.
-#[derive(Clone, Debug)]
-pub struct Case {
-    /// How it fails.
-    pub fault: Fault,
-    /// What can fail in this way, with the same effect.
-    pub things: Vec<Thing>,
-    /// How long clients wait; `None`: until the failure is repaired.
-    pub downtime: Option<Downtime>,
-}
-
-/// Failures that cut clients off from an entry.
-#[derive(Clone, Debug)]
-pub struct Breaking {
-    /// How many things fail.
-    pub size: usize,
-    /// The things, in a few words.
-    pub what: String,
-    /// The things themselves, for pictures.
-    pub things: Vec<Thing>,
-    /// The story: what happens, where it is written, and the change that fixes it.
-    pub story: Diagnostic,
-}
-
-/// Confirmed data that can be lost.
-#[derive(Clone, Debug)]
-pub struct Loss {
-    /// The data: "the messages of queue `orders`".
-    pub what: String,
-    /// The failures that destroy it.
-    pub after: String,
-    /// Where it is written that nothing else has the data.
-    pub at: Span,
-}
-
-impl Proved {
-    /// How many failures the entry survives, whichever they are; `None`: it does not work without any.
-    #[must_use]
-    pub fn survives(&self, failures: usize) -> Option<usize> {
-        self.breaking.first().map_or(Some(failures), |breaking| breaking.size.checked_sub(1))
+    fn answer(&self, entry: Entry, question: &Question) -> Proved {
+        Search::new(self, &entry, question).run(entry)
     }
 }
 
 /// Answers `question` for every entry.
 #[must_use]
-pub fn prove(system: &System, derived: &Derived, question: &Question) -> Proof {
-    let availability = Availability::of(system, derived);
-    let entries = entries(system, derived);
-    let times = Times::of(system, question.inputs);
-    let prove = |entry| Search::new(&availability, &times, &entry, question).run(entry);
-    let proved = threads::map(entries, prove);
-    let assumptions = assumptions(system, question, &proved);
-    Proof { entries: proved, assumptions }
+pub fn prove(system: &System, derived: &Derived, defects: &[Defect<'_>], question: &Question) -> Proof {
+    let prover = Prover::new(system, derived, defects, question.inputs);
+    let entries = threads::map(entries(system, derived), |entry| prover.answer(entry, question));
+    let assumptions = words::assumptions(system, question, &entries);
+    Proof { entries, assumptions }
 }

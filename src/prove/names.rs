@@ -4,12 +4,13 @@ use crate::source::Span;
 use crate::system::System;
 
 use super::fault::{Fault, Thing};
-use super::search::Search;
+use super::search::{Failed, Search};
 
 /// Where a thing is declared.
 pub(super) fn place(system: &System, thing: Thing) -> Span {
     match thing {
         Thing::Unit(unit) => system.units[unit].name.span,
+        Thing::Server(server) => server.name(system).span,
         Thing::Host(host) => system.hosts[host].name.span,
         Thing::Segment(segment) => system.segments[segment].name.span,
     }
@@ -40,6 +41,8 @@ pub(super) fn named(system: &System, things: &[Thing], count: usize) -> String {
         _ => "",
     };
     match names.as_slice() {
+        // Files give no name to their Docker host.
+        [one] if one.starts_with("the ") => (*one).to_owned(),
         [one] => format!("{what}`{one}`"),
         all if all.len() == count => few(all),
         all => format!("any {}of {}", if count == 1 { String::new() } else { format!("{count} ") }, few(all)),
@@ -68,6 +71,18 @@ pub(super) fn few(names: &[&str]) -> String {
         all.push(format!("{} more", names.len() - NAMED));
     }
     list(&all, "and")
+}
+
+/// What fails: "`mq1` loses its disk, and host `m2` is lost".
+pub(super) fn failures(system: &System, set: &[Failed]) -> String {
+    set.iter().map(|(thing, fault)| thing.fails(*fault, system)).collect::<Vec<_>>().join(", and ")
+}
+
+/// A text between backticks: more of them than it has in a row itself.
+pub(super) fn code(text: &str) -> String {
+    let longest = text.split(|c| c != '`').map(str::len).max().unwrap_or_default();
+    let (fence, blank) = ("`".repeat(longest + 1), if longest == 0 { "" } else { " " });
+    format!("{fence}{blank}{text}{blank}{fence}")
 }
 
 /// "a, b and c".

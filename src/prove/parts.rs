@@ -10,6 +10,7 @@ use crate::system::{Host, Id, Segment, SegmentKind, System, Unit};
 
 use super::entries::Entry;
 use super::fault::{Fault, Thing};
+use super::times::Times;
 
 /// Things that can replace each other in every respect that matters for an entry.
 #[derive(Clone, Debug)]
@@ -25,20 +26,22 @@ pub(super) struct Class {
 fn hash(value: impl Hash) -> u64 {
     let mut hasher = FxHasher::default();
     value.hash(&mut hasher);
-    hasher.finish()
+    // Keys are sums of hashes, and this hasher alone is nearly linear.
+    let mixed = (hasher.finish() ^ (hasher.finish() >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+    mixed ^ (mixed >> 27)
 }
 
 /// Members of a VIP behind this many better ones only matter as a group.
 const RANKED: usize = 8;
 
 /// Everything that can fail on the way of an entry, in classes.
-pub(super) fn classes(of: &Availability<'_>, entry: &Entry, touched: &Touched) -> Vec<Class> {
+pub(super) fn classes(of: &Availability<'_>, times: &Times<'_>, entry: &Entry, touched: &Touched) -> Vec<Class> {
     let system = of.system();
     let links = links(system, touched);
-    let keys = units(of, touched, &links);
+    let keys = keys(of, times, touched, &links);
     let mut on: BTreeMap<Id<Host>, u64> = BTreeMap::new();
-    for (unit, key) in &keys {
-        let host = on.entry(system.units[*unit].host).or_default();
+    for (host, key) in keys.iter().filter_map(|(thing, key)| Some((thing.host(system)?, key))) {
+        let host = on.entry(host).or_default();
         *host = host.wrapping_add(hash(key));
     }
     let doors: BTreeSet<Id<Host>> =
@@ -58,9 +61,13 @@ pub(super) fn classes(of: &Availability<'_>, entry: &Entry, touched: &Touched) -
         }
         classes[index].things.push(thing);
     };
-    for (unit, key) in &keys {
-        let place = on[&system.units[*unit].host];
-        add(*key, place, Thing::Unit(*unit), &|| faults_of(of, touched, *unit, &links));
+    for (thing, key) in &keys {
+        let host = thing.host(system);
+        add(*key, host.map_or(0, |host| on[&host]), *thing, &|| match (thing, host) {
+            (Thing::Unit(unit), _) => faults_of(of, times, touched, *unit, &links),
+            (_, Some(_)) => vec![Fault::Exits, Fault::Hangs],
+            (_, None) => vec![Fault::Exits, Fault::Hangs, Fault::Lost, Fault::Cable],
+        });
     }
     for (host, key) in &on {
         let has_cable = touched.cables.contains(host) || lan.contains(host);
@@ -86,35 +93,41 @@ fn links(system: &System, touched: &Touched) -> BTreeMap<Id<Unit>, Vec<Id<Segmen
     links
 }
 
-/// What distinguishes each unit from others. Members of VIPs have ranks, so each of the better ones is alone.
-fn units(
+/// What distinguishes each unit and server from others. Members of VIPs have ranks, so each of the better ones is alone.
+fn keys(
     of: &Availability<'_>,
+    times: &Times<'_>,
     touched: &Touched,
     links: &BTreeMap<Id<Unit>, Vec<Id<Segment>>>,
-) -> BTreeMap<Id<Unit>, u64> {
+) -> BTreeMap<Thing, u64> {
     let system = of.system();
-    let mut keys: BTreeMap<Id<Unit>, u64> = BTreeMap::new();
-    for unit in &touched.units {
-        let component = system.units[*unit].component;
-        keys.insert(*unit, hash((component, links.get(unit))));
-    }
-    let mut add = |unit: Id<Unit>, more: u64| {
-        if let Some(key) = keys.get_mut(&unit) {
+    let units = touched.units.iter().map(|unit| {
+        (Thing::Unit(*unit), hash((system.units[*unit].component, links.get(unit), times.restart(*unit).is_some())))
+    });
+    let servers = touched.external.iter().map(|server| (Thing::Server(*server), hash((7, server.host.is_some()))));
+    let mut keys: BTreeMap<Thing, u64> = units.chain(servers).collect();
+    let mut add = |thing: Thing, more: u64| {
+        if let Some(key) = keys.get_mut(&thing) {
             *key = key.wrapping_add(more);
         }
     };
-    for (from, to, _) in &touched.hops {
-        let unit = |id| system.listens[id].unit;
-        add(unit(*from), hash((3, to)));
-        add(unit(*to), hash((4, system.units[unit(*from)].component, &system.listens[*from].name)));
+    for forward in &touched.forwards {
+        let mut servers = 0_u64;
+        for server in of.servers(*forward) {
+            servers = servers.wrapping_add(hash((server.to, server.is_backup, server.avoids)));
+            if let Some(thing) = Thing::at(system, server.to) {
+                add(thing, hash((4, forward, server.is_backup, server.avoids)));
+            }
+        }
+        add(Thing::Unit(system.forwards[*forward].unit), hash((3, servers)));
     }
     for listen in &touched.first {
-        add(system.listens[*listen].unit, hash((5, &system.listens[*listen].name)));
+        add(Thing::Unit(system.listens[*listen].unit), hash((5, &system.listens[*listen].name)));
     }
     for group in &touched.groups {
         for (rank, member) in of.elections[*group].members().iter().enumerate() {
             let fixed = member.weights().flatten().all(|weight| weight.known() == Some(&0));
-            add(member.claim.unit, hash((6, group, rank.min(RANKED), fixed, member.waits)));
+            add(Thing::Unit(member.claim.unit), hash((6, group, rank.min(RANKED), fixed, member.waits)));
         }
     }
     keys
@@ -122,14 +135,16 @@ fn units(
 
 fn faults_of(
     of: &Availability<'_>,
+    times: &Times<'_>,
     touched: &Touched,
     unit: Id<Unit>,
     links: &BTreeMap<Id<Unit>, Vec<Id<Segment>>>,
 ) -> Vec<Fault> {
     let system = of.system();
     let mut faults = vec![Fault::Stops, Fault::Exits, Fault::Hangs];
-    // The others have its data.
-    if of.clusters.needs_others(system.units[unit].component) {
+    let component = system.units[unit].component;
+    if of.clusters.needs_others(component) || times.services.get(&component).is_some_and(|own| !own.volumes.is_empty())
+    {
         faults.push(Fault::Disk);
     }
     let instances: Vec<_> = touched.groups.iter().filter_map(|group| of.instance(*group, unit)).collect();

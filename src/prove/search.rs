@@ -2,20 +2,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::derive::availability::{Availability, Failure, Touched};
-use crate::system::{Component, Id, ListenClaim, System, Unit, VrrpClaim};
+use crate::derive::availability::{Availability, Failure, Failures, Stop, Touched};
+use crate::system::{Avoids, Component, Doubt, ForwardClaim, Id, Part, System, Unit, VrrpClaim};
 
 use super::cause::{self, Reason};
-use super::downtime::Downtime;
-use super::entries::Entry;
-use super::fault::{Fault, Thing};
 use super::parts::{Class, classes};
-use super::queues::losses;
 use super::times::Times;
 use super::trial::{Broken, Trial};
-use super::{Breaking, Case, Loss, Proved, Question};
+use super::{
+    Breaking, Case, Cause, Downtime, Entry, Fault, Loss, Proved, Prover, Question, Thing, Verdict, names, queues,
+    routes, services,
+};
 
 /// One thing with its fault.
 pub(super) type Failed = (Thing, Fault);
@@ -27,24 +26,33 @@ pub(super) struct Search<'t, 'a> {
     pub times: &'t Times<'a>,
     pub question: &'t Question,
     pub touched: Touched,
-    classes: Vec<Class>,
+    pub classes: Vec<Class>,
+    /// The gaps and errors on the path.
+    causes: Vec<(Part, Cause)>,
+    /// What is a backup server of a proxy.
+    pub backups: FxHashSet<Thing>,
     /// The VRRP instances of each unit, with their groups.
     pub instances: FxHashMap<Id<Unit>, Vec<(usize, Id<VrrpClaim>)>>,
-    /// The ports that forward to each unit.
-    pub before: FxHashMap<Id<Unit>, Vec<Id<ListenClaim>>>,
+    /// The forwards to each server, and after which failures they avoid it.
+    pub before: FxHashMap<Thing, Vec<(Id<ForwardClaim>, Avoids)>>,
 }
 
 /// What is found on the way.
 #[derive(Default)]
-struct Found {
+pub(super) struct Found {
     cases: Vec<Case>,
-    breaking: Vec<Breaking>,
+    pub breaking: Vec<Breaking>,
     /// The classes of each set of [`Self::breaking`], in order.
-    keys: Vec<Vec<u64>>,
+    pub keys: Vec<Vec<u64>>,
     downtime: Downtime,
     slowest: Option<String>,
     losses: Vec<Loss>,
-    complete: bool,
+    /// [`Loss::what`] of these.
+    at_risk: FxHashSet<String>,
+    causes: Vec<Cause>,
+    /// The size up to which every set of failures is survived.
+    pub proven: usize,
+    pub complete: bool,
 }
 
 /// Things that cut clients off alone, for one reason. The story tells of the first.
@@ -62,10 +70,11 @@ impl Point {
 }
 
 impl<'t, 'a> Search<'t, 'a> {
-    pub fn new(of: &'t Availability<'a>, times: &'t Times<'a>, entry: &Entry, question: &'t Question) -> Self {
+    pub fn new(prover: &'t Prover<'a>, entry: &Entry, question: &'t Question) -> Self {
+        let (of, times) = (&prover.availability, &prover.times);
         let system = of.system();
         let touched = of.touched(&entry.ways);
-        let classes = classes(of, entry, &touched);
+        let classes = classes(of, times, entry, &touched);
         let mut instances: FxHashMap<_, Vec<_>> = FxHashMap::default();
         for group in &touched.groups {
             for id in &of.derived().vrrp_groups[*group].members {
@@ -73,10 +82,16 @@ impl<'t, 'a> Search<'t, 'a> {
             }
         }
         let mut before: FxHashMap<_, Vec<_>> = FxHashMap::default();
-        for (from, to, _) in touched.hops.iter().filter(|(_, _, by_vip)| !by_vip) {
-            before.entry(system.listens[*to].unit).or_default().push(*from);
+        let mut backups = FxHashSet::default();
+        for forward in &touched.forwards {
+            for server in of.servers(*forward) {
+                let Some(thing) = Thing::at(system, server.to) else { continue };
+                before.entry(thing).or_default().push((*forward, server.avoids));
+                backups.extend(server.is_backup.then_some(thing));
+            }
         }
-        Self { of, times, question, touched, classes, instances, before }
+        let causes = prover.causes.on(of, &touched);
+        Self { of, times, question, touched, classes, causes, backups, instances, before }
     }
 
     pub const fn system(&self) -> &'a System {
@@ -86,20 +101,108 @@ impl<'t, 'a> Search<'t, 'a> {
     /// Answers the question.
     pub fn run(&self, entry: Entry) -> Proved {
         let trial = Trial::new(self.of, &entry.ways, &self.touched);
-        let mut found = Found { complete: true, ..Found::default() };
+        let mut found = Found { complete: true, proven: self.question.failures, ..Found::default() };
         if let Some(broken) = trial.breaks(&[]) {
-            let reason = cause::reason(self, &trial, &[], &broken);
-            found.breaking.push(cause::story(self, &entry, &[], reason, &broken));
+            self.fails_at_once(&trial, &entry, &broken, &mut found);
         } else {
             let alone = self.singles(&trial, &entry, &mut found);
             for size in 2..=self.question.failures {
                 self.sets(&trial, &entry, size, &alone, &mut found);
             }
         }
-        let Found { cases, breaking, downtime, slowest, losses, complete, .. } = found;
-        let restart = self.cold_start();
-        let unknown = self.touched.ends.iter().copied().filter(|id| self.times.with_data.contains(id)).collect();
-        Proved { entry, cases, breaking, downtime, slowest, restart, losses, unknown, complete }
+        self.conclude(entry, found)
+    }
+
+    /// Clients are cut off although nothing has failed.
+    fn fails_at_once(&self, trial: &Trial<'_, 'a>, entry: &Entry, broken: &Broken, found: &mut Found) {
+        let reason = cause::reason(self, trial, &[], broken);
+        let verdict = if self.is_doubtful(&[], reason, found) { Verdict::Unknown } else { Verdict::No };
+        let breaking = cause::story(self, entry, &[], reason, broken);
+        let is_partial = broken.outage.is_some_and(|outage| outage.is_partial || outage.dependency.is_some());
+        if verdict == Verdict::No && !is_partial {
+            found.breaking.push(breaking);
+        } else {
+            let (text, at) = breaking.cause;
+            let doubt = (verdict == Verdict::Unknown).then_some(Doubt::Survival);
+            found.causes.push(Cause { at, text, doubt, rule: None });
+        }
+        found.proven = 0;
+        for class in &self.classes {
+            let case = |fault: &Fault| Case { fault: *fault, things: class.things.clone(), verdict, downtime: None };
+            found.cases.extend(class.faults.iter().filter(|fault| self.is_asked(**fault)).map(case));
+        }
+    }
+
+    /// Whether something that hacc does not see may keep the entry working after these failures.
+    pub fn is_doubtful(&self, set: &[Failed], reason: Reason, found: &mut Found) -> bool {
+        let system = self.system();
+        for (thing, _) in set.iter().filter(|_| !matches!(reason, Reason::Route(Stop::NotAvoided(..)))) {
+            if let Thing::Server(server) = thing
+                && server.host.is_none()
+            {
+                let name = server.name(system);
+                let text = format!("`{}` runs elsewhere, and hacc cannot see whether it is redundant", name.value);
+                found.causes.push(Cause::gap(text, name.span, Doubt::Verdict));
+                return true;
+            }
+        }
+        let failures = Failures::of(system, set.iter().map(|(thing, fault)| fault.of(*thing)));
+        let helps = |unit| failures.runs(unit) && reason != Reason::OneHost;
+        self.causes.iter().filter(|(_, cause)| cause.doubt == Some(Doubt::Verdict)).any(|(part, _)| match part {
+            Part::All => true,
+            _ if reason == Reason::Entry => false,
+            Part::Unit(unit) => helps(*unit),
+            Part::Port(listen) => helps(system.listens[*listen].unit),
+            // Further members may exist.
+            Part::Component(_) | Part::Keepalived(_) => true,
+        })
+    }
+
+    /// The verdicts: what the search has found, and what the gaps and errors on the path leave of it.
+    fn conclude(&self, entry: Entry, found: Found) -> Proved {
+        let Found { mut cases, breaking, downtime, slowest, losses, mut causes, proven, complete, .. } = found;
+        let is_open = self.causes.iter().any(|(_, cause)| cause.concerns(Doubt::Survival));
+        causes.extend(self.causes.iter().map(|(_, cause)| cause.clone()).chain(routes::gaps(self, &entry)));
+        if !complete {
+            let text = "there are too many sets of failures to try all".to_owned();
+            causes.push(Cause::gap(text, entry.at, Doubt::Survival));
+        }
+        causes.sort_unstable();
+        causes.dedup_by(|later, first| (later.at, &later.text) == (first.at, &first.text));
+        let (errors, gaps): (Vec<Cause>, _) = causes.into_iter().partition(|cause| cause.doubt.is_none());
+        let at_best = if errors.is_empty() { Verdict::Unknown } else { Verdict::No };
+        for case in cases.iter_mut().filter(|_| is_open) {
+            (case.verdict, case.downtime) = (case.verdict.min(at_best), None);
+        }
+        let proven = if is_open { 0 } else { proven };
+        let verdict = match breaking[..] {
+            [] if proven == self.question.failures => Verdict::Yes,
+            [] => at_best,
+            _ => Verdict::No,
+        };
+        let survives = breaking.first().is_none_or(|first| first.size > 0).then_some(proven);
+        let unknown = self.causes.iter().filter_map(|(part, cause)| match part {
+            Part::Component(id) if cause.doubt == Some(Doubt::Data) => Some(*id),
+            _ => None,
+        });
+        let unknown = unknown.collect::<BTreeSet<_>>().into_iter().collect();
+        let (restart, assumptions) = (self.cold_start(), routes::assumptions(self));
+        Proved {
+            entry,
+            verdict,
+            survives,
+            errors,
+            gaps,
+            cases,
+            breaking,
+            downtime,
+            slowest,
+            restart,
+            losses,
+            unknown,
+            complete,
+            assumptions,
+        }
     }
 
     /// Tries every single failure. Returns those that cut clients off, if only for a while, by class.
@@ -116,14 +219,17 @@ impl<'t, 'a> Search<'t, 'a> {
                 self.lose(&set, found);
                 let downtime =
                     if broken.is_some() { self.restarts(trial, &set) } else { Some(self.downtime(trial, &set)) };
-                found.cases.push(Case { fault, things: class.things.clone(), downtime });
                 if broken.is_some() {
                     alone.insert((n, fault));
                 }
-                match (downtime, broken) {
-                    (Some(downtime), _) => self.slow(downtime, &set, found),
-                    (None, Some(broken)) => {
-                        let reason = cause::reason(self, trial, &set, &broken);
+                let mut verdict = Verdict::Yes;
+                if let Some(downtime) = downtime {
+                    self.slow(downtime, &set, found);
+                } else if let Some(broken) = broken {
+                    let reason = cause::reason(self, trial, &set, &broken);
+                    found.proven = 0;
+                    verdict = if self.is_doubtful(&set, reason, found) { Verdict::Unknown } else { Verdict::No };
+                    if verdict == Verdict::No {
                         let key = (*first.entry(class.key).or_insert(n), reason);
                         let point = points.entry(key).or_insert_with(|| Point::of(thing, broken));
                         point.things.extend(&class.things);
@@ -131,8 +237,8 @@ impl<'t, 'a> Search<'t, 'a> {
                             point.faults.extend(set);
                         }
                     }
-                    (None, None) => {}
                 }
+                found.cases.push(Case { fault, things: class.things.clone(), verdict, downtime });
             }
         }
         let mut points: Vec<_> = points.into_iter().collect();
@@ -145,61 +251,6 @@ impl<'t, 'a> Search<'t, 'a> {
             found.keys.push(vec![self.classes[n].key]);
         }
         alone
-    }
-
-    /// Tries sets of `size` things, without those that cut clients off alone.
-    fn sets(
-        &self,
-        trial: &Trial<'_, 'a>,
-        entry: &Entry,
-        size: usize,
-        alone: &BTreeSet<(usize, Fault)>,
-        found: &mut Found,
-    ) {
-        let mut parts: Vec<(u64, Failed)> = Vec::new();
-        for (n, class) in self.classes.iter().enumerate() {
-            let faults = class.faults.iter().copied();
-            let faults = faults.filter(|fault| self.is_asked(*fault) && !alone.contains(&(n, *fault)));
-            let faults: Vec<Fault> = faults.filter(|fault| self.counts(&class.things, *fault)).collect();
-            for thing in class.things.iter().take(size) {
-                parts.extend(faults.iter().map(|fault| (class.key, (*thing, *fault))));
-            }
-        }
-        if parts.len() < size {
-            return;
-        }
-        let mut tried = 0;
-        let mut picked: Vec<usize> = (0..size).collect();
-        while picked.last().is_some_and(|last| *last < parts.len()) {
-            let set: Vec<Failed> = picked.iter().map(|n| parts[*n].1).collect();
-            let mut key: Vec<u64> = picked.iter().map(|n| parts[*n].0).collect();
-            key.sort_unstable();
-            next(&mut picked, parts.len());
-            if !self.are_apart(&set)
-                || found.keys.iter().any(|small| (2..size).contains(&small.len()) && holds(&key, small))
-            {
-                continue;
-            }
-            tried += 1;
-            if tried > self.question.inputs.sets {
-                found.complete = false;
-                break;
-            }
-            self.lose(&set, found);
-            match self.broken(trial, &set) {
-                None => self.slow(self.downtime(trial, &set), &set, found),
-                Some(_) if let Some(downtime) = self.restarts(trial, &set) => self.slow(downtime, &set, found),
-                Some(_) if found.keys.contains(&key) => {}
-                Some(broken) => {
-                    let reason = cause::reason(self, trial, &set, &broken);
-                    let mut breaking = cause::story(self, entry, &set, reason, &broken);
-                    breaking.things = self.alike(&key);
-                    found.breaking.push(breaking);
-                    found.keys.push(key);
-                }
-            }
-        }
-        self.without_hosts(size, found);
     }
 
     /// All things of these classes.
@@ -215,54 +266,8 @@ impl<'t, 'a> Search<'t, 'a> {
         class.map_or_else(Vec::new, |class| self.alike(&[class.key]))
     }
 
-    /// Leaves out sets with a host if something that runs on it is enough, unless one kind of failure was asked for.
-    fn without_hosts(&self, size: usize, found: &mut Found) {
-        if self.question.kind.is_some() {
-            return;
-        }
-        let units = |breaking: &Breaking| breaking.things.iter().all(|thing| matches!(thing, Thing::Unit(_)));
-        let small: Vec<Vec<Thing>> =
-            found.breaking.iter().filter(|of| of.size == size && units(of)).map(|of| of.things.clone()).collect();
-        let covers = |outer: &Thing, inner: &Thing| outer == inner || self.is_on(*inner, *outer);
-        let is_repeated = |breaking: &Breaking| {
-            let each = |set: &Vec<Thing>| breaking.things.iter().all(|of| set.iter().any(|inner| covers(of, inner)));
-            breaking.size == size && !units(breaking) && small.iter().any(each)
-        };
-        let keep: Vec<bool> = found.breaking.iter().map(|breaking| !is_repeated(breaking)).collect();
-        let mut kept = keep.iter().copied();
-        found.breaking.retain(|_| kept.next().unwrap_or(true));
-        let mut kept = keep.iter().copied();
-        found.keys.retain(|_| kept.next().unwrap_or(true));
-    }
-
-    fn is_on(&self, inner: Thing, outer: Thing) -> bool {
-        match (inner, outer) {
-            (Thing::Unit(unit), Thing::Host(host)) => self.system().units[unit].host == host,
-            (Thing::Segment(segment), Thing::Host(host)) => self.system().segments[segment].host() == Some(host),
-            _ => false,
-        }
-    }
-
-    /// Whether no thing is on another one of the set.
-    fn are_apart(&self, set: &[Failed]) -> bool {
-        let covered = |(n, (inner, _)): (usize, &Failed)| {
-            set.iter().enumerate().any(|(m, (outer, _))| n != m && (inner == outer || self.is_on(*inner, *outer)))
-        };
-        !set.iter().enumerate().any(covered)
-    }
-
-    fn is_asked(&self, fault: Fault) -> bool {
+    pub fn is_asked(&self, fault: Fault) -> bool {
         self.question.kind.is_none_or(|kind| fault.kind() == kind)
-    }
-
-    /// Whether a fault is tried together with others: of those with one effect, one is enough.
-    fn counts(&self, things: &[Thing], fault: Fault) -> bool {
-        let holds = |thing: &Thing| matches!(thing, Thing::Unit(unit) if self.instances.contains_key(unit));
-        match fault {
-            Fault::Stops | Fault::Lost | Fault::Network | Fault::Disk => true,
-            Fault::Exits => self.question.kind.is_some() || things.first().is_some_and(holds),
-            _ => self.question.kind.is_some(),
-        }
     }
 
     /// The state in which clients are cut off after these failures.
@@ -286,46 +291,19 @@ impl<'t, 'a> Search<'t, 'a> {
             Thing::Host(host) => {
                 system.components[cluster].units.iter().filter(|unit| system.units[**unit].host == host).count()
             }
-            Thing::Segment(_) => 0,
+            Thing::Segment(_) | Thing::Server(_) => 0,
         }
     }
 
-    fn lose(&self, set: &[Failed], found: &mut Found) {
-        for loss in losses(self, set) {
-            if !found.losses.iter().any(|known| known.what == loss.what) {
-                found.losses.push(loss);
-            }
-        }
+    pub fn lose(&self, set: &[Failed], found: &mut Found) {
+        let losses = queues::losses(self, set).into_iter().chain(services::losses(self, set));
+        found.losses.extend(losses.filter(|loss| found.at_risk.insert(loss.what.clone())));
     }
 
-    fn slow(&self, downtime: Downtime, set: &[Failed], found: &mut Found) {
-        if downtime > found.downtime {
-            found.downtime = downtime;
-            let fails = set.iter().map(|(thing, fault)| thing.fails(*fault, self.system()));
-            found.slowest = Some(fails.collect::<Vec<_>>().join(", and "));
+    pub fn slow(&self, downtime: Downtime, set: &[Failed], found: &mut Found) {
+        if downtime.worst > found.downtime.worst {
+            found.slowest = Some(names::failures(self.system(), set));
         }
-    }
-}
-
-/// Whether a sorted list has everything of another one.
-fn holds(all: &[u64], some: &[u64]) -> bool {
-    let mut all = all.iter();
-    some.iter().all(|one| all.any(|other| other == one))
-}
-
-/// The next choice of places below `end`, in order. After the last one, the last place is `end`.
-fn next(picked: &mut [usize], end: usize) {
-    let size = picked.len();
-    for n in (0..size).rev() {
-        if picked[n] + size - n < end {
-            picked[n] += 1;
-            for m in n + 1..size {
-                picked[m] = picked[m - 1] + 1;
-            }
-            return;
-        }
-    }
-    if let Some(last) = picked.last_mut() {
-        *last = end;
+        found.downtime = found.downtime.with(downtime);
     }
 }

@@ -1,9 +1,9 @@
-//! Times that follow from timers: of keepalived, HAProxy, RabbitMQ, Consul and Docker.
+//! Times that follow from timers of proxies and of Docker.
 
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 
 use crate::system::{
-    Component, ContainerClaim, Id, ListenClaim, OWN_FALL, OWN_INTER, OWN_RISE, ProxyClaim, System, Unit,
+    Avoids, Component, ContainerClaim, Form, Id, OWN_FALL, OWN_INTER, OWN_RISE, OwnClaim, ProxyClaim, System, Unit,
 };
 use crate::values::Restart;
 
@@ -19,11 +19,10 @@ const RETRIES: u64 = 3_000;
 pub(super) struct Times<'a> {
     pub system: &'a System,
     pub inputs: Inputs,
-    proxies: FxHashMap<Id<ListenClaim>, &'a ProxyClaim>,
     containers: Vec<Option<&'a ContainerClaim>>,
     pub queues: Queues,
-    /// The services that have volumes.
-    pub with_data: FxHashSet<Id<Component>>,
+    /// What is declared of each service and application.
+    pub services: FxHashMap<Id<Component>, &'a OwnClaim>,
 }
 
 impl<'a> Times<'a> {
@@ -32,10 +31,10 @@ impl<'a> Times<'a> {
         for claim in system.containers.values() {
             containers[claim.unit.index()] = Some(claim);
         }
-        let proxies = system.proxies.values().map(|claim| (claim.listen, claim)).collect();
-        let with_data = system.applications.values().filter(|claim| !claim.own.volumes.is_empty());
-        let with_data = with_data.map(|claim| claim.application).collect();
-        Self { system, inputs, proxies, containers, queues: Queues::of(system), with_data }
+        let services =
+            system.applications.values().filter(|claim| system.components[claim.application].program.is_foreign());
+        let services = services.map(|claim| (claim.application, &claim.own)).collect();
+        Self { system, inputs, containers, queues: Queues::of(system), services }
     }
 
     /// How long a unit is down whose program ends, if something starts it again.
@@ -47,15 +46,21 @@ impl<'a> Times<'a> {
         (*policy != Restart::No).then_some(Downtime { worst: boot + 100, typical: boot + 100 })
     }
 
-    /// Until the proxy at `listen` sends clients to another server than the one with this fault. Clients of other servers do
+    /// Until a proxy, or without one a client, uses another server than the one with this fault. Clients of other servers do
     /// not wait.
-    pub fn avoids(&self, listen: Id<ListenClaim>, fault: Fault) -> Downtime {
-        let Some(proxy) = self.proxies.get(&listen) else { return Downtime::default() };
+    pub fn avoids(&self, proxy: Option<&ProxyClaim>, avoids: Avoids, fault: Fault) -> Downtime {
+        let Some(proxy) = proxy.filter(|_| fault != Fault::Hangs || avoids >= Avoids::Hung) else {
+            return Downtime { typical: 0, worst: if fault.is_silent() { self.inputs.client } else { 0 } };
+        };
         let known = |time: Option<&u64>, default: u64| time.copied().unwrap_or(default);
         let Some(check) = &proxy.check else {
-            // nginx tries the next server at once if the connection is refused.
-            let connect = known(proxy.timeouts.connect.known(), 60_000);
-            return Downtime { typical: 0, worst: if fault == Fault::Exits { 0 } else { connect } };
+            let worst = match fault {
+                // nginx tries the next server at once if the connection is refused.
+                Fault::Exits => 0,
+                Fault::Hangs => known(proxy.timeouts.server.known(), 60_000),
+                _ => known(proxy.timeouts.connect.known(), 60_000),
+            };
+            return Downtime { typical: 0, worst };
         };
         let every = known(check.every.known(), OWN_INTER);
         let fast = known(check.fast.known(), every);
@@ -63,15 +68,21 @@ impl<'a> Times<'a> {
         let fall =
             check.fall.known().and_then(|fall| u64::try_from(*fall).ok()).unwrap_or(OWN_FALL.unsigned_abs()).max(1);
         let worst = match fault {
-            Fault::Exits => RETRIES.min(every.saturating_add((fall - 1).saturating_mul(fast))),
+            Fault::Exits => {
+                let marked = every.saturating_add((fall - 1).saturating_mul(fast));
+                // Backups get nothing before that, and only hacc's own files are sure to retry at another server.
+                let retries = self.system.form == Form::Topology
+                    && proxy.servers.iter().all(|of| of.backup.known() != Some(&true));
+                if retries { RETRIES.min(marked) } else { marked }
+            }
             _ => every.saturating_add(timeout).saturating_add((fall - 1).saturating_mul(fast.saturating_add(timeout))),
         };
         Downtime { typical: 0, worst }
     }
 
-    /// Until the proxy at `listen` sends clients to a server that answers again.
-    pub fn returns(&self, listen: Id<ListenClaim>) -> Downtime {
-        let Some(check) = self.proxies.get(&listen).and_then(|proxy| proxy.check.as_ref()) else {
+    /// Until a proxy sends clients to a server that answers again.
+    pub fn returns(proxy: Option<&ProxyClaim>) -> Downtime {
+        let Some(check) = proxy.and_then(|proxy| proxy.check.as_ref()) else {
             return Downtime::default();
         };
         let every = check.every.known().copied().unwrap_or(OWN_INTER);

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::derive::availability::{Availability, Entry, Failure, Failures, Holders, Served, Touched};
+use crate::derive::availability::{Availability, Entry, Failure, Failures, Holders, Outage, Touched};
 use crate::system::{Id, Unit, VrrpClaim};
 
 /// The question about one entry, with the state of its VIPs before the failures.
@@ -21,15 +21,15 @@ pub(super) struct Trial<'t, 'a> {
 pub(super) struct Broken {
     /// The holders after them.
     pub after: Holders,
-    /// What clients still get.
-    pub served: Served,
+    /// Why the path does not serve; `None`: a VIP is split, or a queue cannot be used.
+    pub outage: Option<Outage>,
 }
 
 impl Broken {
     /// The state before any failure.
     pub fn well(trial: &Trial<'_, '_>) -> Self {
         let holders = trial.starts.first().cloned().unwrap_or_default();
-        Self { after: holders, served: Served::Everything }
+        Self { after: holders, outage: None }
     }
 }
 
@@ -72,8 +72,8 @@ impl<'t, 'a> Trial<'t, 'a> {
         let (failures, held) = (last?, held.into_owned());
         let split = held.values().any(|holders| holders.len() > 1);
         let after = self.of.after(&failures, &held);
-        let served = after.served_at_best(self.ways.iter().copied());
-        (split || served < Served::Everything).then_some(Broken { after: held, served })
+        let outage = after.outage(self.ways);
+        (split || outage.is_some()).then_some(Broken { after: held, outage })
     }
 
     /// The holders of each VIP on the way after these failures.

@@ -1,17 +1,18 @@
 //! How long clients wait after failures.
 
-use crate::system::{Id, Unit};
+use crate::system::{Avoids, Id, Needed, Unit};
 
 use super::downtime::Downtime;
 use super::fault::{Fault, Thing};
 use super::search::{Failed, Search};
+use super::times::Times;
 use super::trial::Trial;
 
 impl<'a> Search<'_, 'a> {
     /// How long failures last that cut clients off, if the entry works again once Docker has restarted the programs that ended.
     pub(super) fn restarts(&self, trial: &Trial<'_, 'a>, set: &[Failed]) -> Option<Downtime> {
         let restart = |failed: &Failed| match failed {
-            (Thing::Unit(unit), Fault::Exits) => self.times.restart(*unit),
+            (Thing::Unit(unit), Fault::Exits) => Some(self.times.restart(*unit)?.then(self.returns(*unit))),
             _ => None,
         };
         let boot = set.iter().filter_map(restart).reduce(Downtime::with)?;
@@ -23,10 +24,22 @@ impl<'a> Search<'_, 'a> {
     pub(super) fn cold_start(&self) -> Option<Downtime> {
         self.touched.units.iter().try_fold(Downtime::default(), |downtime, unit| {
             let boot = self.times.restart(*unit)?;
-            let proxies = self.before.get(unit).into_iter().flatten();
-            let noticed = proxies.map(|listen| self.times.returns(*listen)).fold(Downtime::default(), Downtime::with);
-            Some(downtime.with(boot.then(noticed)))
+            Some(downtime.with(boot.then(self.returns(*unit))))
         })
+    }
+
+    /// Until all proxies use a unit that passes their checks again.
+    fn returns(&self, unit: Id<Unit>) -> Downtime {
+        let forwards = self.before.get(&Thing::Unit(unit)).into_iter().flatten();
+        forwards.map(|(id, _)| Times::returns(self.of.proxy(*id))).fold(Downtime::default(), Downtime::with)
+    }
+
+    /// Until all proxies and applications avoid a server.
+    fn avoided(&self, server: Thing, fault: Fault) -> Downtime {
+        let forwards = self.before.get(&server).into_iter().flatten();
+        let used = forwards.filter(|(id, _)| self.system().forwards[*id].needed == Needed::Always);
+        used.map(|(id, avoids)| self.times.avoids(self.of.proxy(*id), *avoids, fault))
+            .fold(Downtime::default(), Downtime::with)
     }
 
     /// How long clients wait after failures that the entry survives.
@@ -39,6 +52,7 @@ impl<'a> Search<'_, 'a> {
         let together = |downtime: Downtime, unit: Id<Unit>| downtime.with(self.wait_for(trial, unit, fault));
         match thing {
             Thing::Unit(unit) => self.wait_for(trial, unit, fault),
+            Thing::Server(_) => self.avoided(thing, fault),
             Thing::Host(host) => {
                 let units = self.touched.units.iter().copied().filter(|unit| system.units[*unit].host == host);
                 units.fold(Downtime::default(), together)
@@ -62,8 +76,16 @@ impl<'a> Search<'_, 'a> {
         if fault == Fault::Keepalived || matches!(fault, Fault::Check(..)) {
             return downtime;
         }
-        let before = self.before.get(&unit).into_iter().flatten();
-        let downtime = before.fold(downtime, |downtime, listen| downtime.with(self.times.avoids(*listen, fault)));
-        downtime.with(self.times.leads(system.units[unit].component, fault))
+        let component = system.units[unit].component;
+        if system.units[unit].listens.iter().any(|id| self.touched.direct.contains(id)) {
+            downtime = downtime.with(self.times.avoids(None, Avoids::Failing, fault));
+        }
+        if let Some(failover) = self.times.services.get(&component).and_then(|own| own.failover)
+            && self.touched.ends.contains(&component)
+        {
+            let elects = Downtime { typical: failover.value.typical, worst: failover.value.worst };
+            downtime = downtime.with(elects.then(self.returns(unit)));
+        }
+        downtime.with(self.avoided(Thing::Unit(unit), fault)).with(self.times.leads(component, fault))
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::derive::availability::Entry;
 use crate::source::Span;
-use crate::system::{Coverage, Form, OwnClaim, Program, System};
+use crate::system::{Coverage, Form, Program, System};
 
 use super::names::{few, list};
 use super::{Proved, Question};
@@ -27,8 +27,7 @@ pub fn seconds(ms: u64) -> String {
 }
 
 /// Everything on which the answer depends and that no file tells, with its place, if there is one.
-#[must_use]
-pub fn assumptions(system: &System, question: &Question, proved: &[Proved]) -> Vec<(String, Span)> {
+pub(super) fn assumptions(system: &System, question: &Question, proved: &[Proved]) -> Vec<(String, Span)> {
     let mut found: Vec<(String, Span)> = Vec::new();
     if let Coverage::Open { missing } = &system.coverage {
         found.extend(missing.iter().map(|missing| (format!("not in the files: {missing}"), Span::NONE)));
@@ -40,17 +39,14 @@ pub fn assumptions(system: &System, question: &Question, proved: &[Proved]) -> V
         }
     }
     super::vips::assumptions(system, &mut found);
-    for claim in system.forwards.values() {
-        for server in &claim.elsewhere {
-            found.push((
-                format!("`{}` ({}) always works: it runs elsewhere", server.name.value, server.address.value),
-                server.name.span,
-            ));
-        }
+    found.extend(proved.iter().flat_map(|of| of.assumptions.iter().cloned()));
+    if system.components.values().any(|of| of.program.is_foreign()) {
+        let text =
+            "the code of applications and services works, and needs only the servers that their configuration names";
+        found.push((text.to_owned(), Span::NONE));
     }
     entries(system, proved, &mut found);
     super::queues::assumptions(system, &mut found);
-    found.extend(databases(system));
     let used: BTreeSet<Program> = system.components.values().map(|component| component.program).collect();
     let boots: Vec<String> =
         used.iter().map(|of| format!("{} {}", of.word(), seconds(question.inputs.boot_of(*of)))).collect();
@@ -86,15 +82,4 @@ fn entries(system: &System, proved: &[Proved], found: &mut Vec<(String, Span)>) 
     add("a VIP without a port that forwards to a server counts as working while its holder runs", &|of| {
         matches!(of.entry.ways.as_slice(), [Entry::Held(..)])
     });
-}
-
-/// Services whose nodes elect a writer. hacc does not know their programs.
-fn databases(system: &System) -> Option<(String, Span)> {
-    let elect = |own: &OwnClaim| own.needs.as_ref().is_some_and(|needs| needs.value > 1);
-    let claims = system.applications.values().filter(|claim| elect(&claim.own));
-    let names: Vec<_> = claims.map(|claim| &system.components[claim.application].name).collect();
-    let first = names.first()?;
-    let names: Vec<&str> = names.iter().map(|name| name.value.as_str()).collect();
-    let text = "the nodes of a service elect another writer at once";
-    Some((format!("{text}: {}", few(&names)), first.span))
 }

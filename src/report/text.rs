@@ -97,11 +97,6 @@ impl<'a> Text<'a> {
         Self { map, cover, style, handler, topologies: "TOPOLOGY".to_owned() }
     }
 
-    /// What hides secrets in its texts.
-    pub(super) fn cover(&self) -> &Cover {
-        &self.cover
-    }
-
     /// The same with the names of the topologies that the items are about.
     #[must_use]
     pub fn of(self, topologies: &str) -> Self {

@@ -25,6 +25,8 @@ pub struct OwnClaim {
     pub health: Option<HealthClaim>,
     /// How many members must run and reach each other.
     pub needs: Option<Spanned<i64>>,
+    /// How they replace a failed writer.
+    pub failover: Option<Spanned<Failover>>,
     /// The size of `/dev/shm`, in bytes.
     pub shm_size: Option<Spanned<u64>>,
     /// Commands around a change.
@@ -39,6 +41,17 @@ impl OwnClaim {
     pub fn needed(&self) -> usize {
         self.needs.and_then(|needs| usize::try_from(needs.value).ok()).unwrap_or(1)
     }
+}
+
+/// What a topology declares of the replication of a service.
+#[derive(Clone, Copy, Debug)]
+pub struct Failover {
+    /// The usual milliseconds from the failure of the writer until another node accepts writes.
+    pub typical: u64,
+    /// The most milliseconds.
+    pub worst: u64,
+    /// Whether a confirmed write is on [enough](OwnClaim::needed) nodes, and on two at least.
+    pub is_synchronous: bool,
 }
 
 /// Shell commands that run in each node of a service when a change recreates one of them.

@@ -150,6 +150,14 @@ pub struct ServerClaim {
     pub span: Span,
 }
 
+impl ServerClaim {
+    /// Whether the proxy sends new connections there.
+    #[must_use]
+    pub fn is_used(&self) -> bool {
+        self.state != ServerState::Disabled && self.weight.known() != Some(&0)
+    }
+}
+
 /// Whether a server can get connections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ServerState {

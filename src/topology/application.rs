@@ -1,5 +1,5 @@
 use crate::source::{Span, Spanned};
-use crate::system::{Hooks, Program};
+use crate::system::{Failover, Hooks, Program};
 
 use super::{Component, Ref, Reload, Role};
 
@@ -22,6 +22,8 @@ pub struct Application {
     pub ports: Vec<Port>,
     /// Services only: how many nodes must run; by default 1.
     pub needs: Option<Spanned<i64>>,
+    /// How they replace a failed writer.
+    pub failover: Option<Spanned<Failover>>,
     /// The size of `/dev/shm`, in bytes.
     pub shm_size: Option<Spanned<u64>>,
     /// Commands around a change.

@@ -1,4 +1,5 @@
 use crate::source::{Span, Spanned};
+use crate::system::Needed;
 use crate::values::{Recipe, Restart};
 
 use super::{Ref, Via};
@@ -46,6 +47,8 @@ pub struct Variable {
     pub name: Spanned<String>,
     /// Its value.
     pub value: VariableValue,
+    /// When the program needs the server that it names.
+    pub needed: Needed,
 }
 
 /// Where the value of a variable comes from.

@@ -59,7 +59,7 @@ fn each_kind_of_failure_is_tried() {
 #[test]
 fn what_a_database_can_lose_is_not_known() {
     let (system, derived) = written(&format!("{}\nexpect \"lb/entry db\" loses=\"nothing\"", shop("redis", "redis")));
-    let missed = missed(&system, &derived, Inputs::default());
+    let missed = missed(&system, &derived, &[], Inputs::default());
     let messages: Vec<String> = missed.iter().map(|missed| missed.told().message).collect();
     assert_eq!(messages, ["hacc cannot prove that `lb/entry` loses nothing"]);
 }

@@ -32,8 +32,8 @@ impl Cluster {
     fn of(random: &mut Random) -> Self {
         let hosts = 1 + random.below(6);
         // Two of one kind on one host would use the same ports.
-        let mut nodes = |worst: usize| -> Vec<usize> {
-            let (count, first) = (1 + random.below(worst.min(hosts)), random.below(hosts));
+        let mut nodes = |most: usize| -> Vec<usize> {
+            let (count, first) = (1 + random.below(most.min(hosts)), random.below(hosts));
             (0..count).map(|n| (first + n) % hosts).collect()
         };
         let (brokers, balancers, edges) = (nodes(5), nodes(4), nodes(3));

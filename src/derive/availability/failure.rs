@@ -28,6 +28,8 @@ pub enum Failure {
     /// The connection of a machine to the LAN between the hosts: its programs continue, but other machines cannot reach
     /// them.
     Cable(Id<Host>),
+    /// A server outside of the system is dead, or hung.
+    External(super::External, crate::system::Avoids),
     /// All traffic between two units is lost; the lower number first.
     Between(Id<Unit>, Id<Unit>),
 }

@@ -11,13 +11,16 @@ mod hearing;
 mod member;
 mod notice;
 mod reach;
+mod servers;
 mod touch;
 
 use std::net::IpAddr;
 
 use rustc_hash::FxHashMap;
 
-use crate::system::{Component, ForwardClaim, Host, Id, ListenClaim, Segment, System, Unit, VrrpClaim};
+use crate::system::{
+    Component, ForwardClaim, Host, Id, ListenClaim, Needed, ProxyClaim, Segment, System, Unit, VrrpClaim,
+};
 
 use super::Derived;
 
@@ -26,7 +29,8 @@ pub use election::Election;
 pub use failure::{Failure, Failures};
 pub use member::{Member, is_reversed, own_interface, preferred};
 pub use notice::Notices;
-pub use reach::Entry;
+pub use reach::{Entry, MAX_DEPTH, Outage, Stop};
+pub use servers::{Destination, External, Server};
 pub use touch::Touched;
 
 /// A system, ready for queries about failures.
@@ -41,7 +45,13 @@ pub struct Availability<'a> {
     /// The election that decides on each address.
     vips: FxHashMap<(IpAddr, Id<Segment>), usize>,
     /// Where each port forwards connections.
-    forwards: Vec<Option<Id<ForwardClaim>>>,
+    forwards: FxHashMap<Id<ListenClaim>, Vec<Id<ForwardClaim>>>,
+    /// What each unit needs as a client.
+    dependencies: FxHashMap<Id<Unit>, Vec<Id<ForwardClaim>>>,
+    /// The settings of each forward.
+    proxies: Vec<Option<&'a ProxyClaim>>,
+    /// Its servers outside of the system.
+    external: FxHashMap<Id<ForwardClaim>, Vec<External>>,
     /// The first of [`Derived::routes`] of each forward.
     routes: Vec<usize>,
     /// The number of units of a component on each machine.
@@ -73,12 +83,19 @@ impl<'a> Availability<'a> {
                 vips.extend(claim.vips.iter().filter_map(|vip| Some(((*vip.known()?, claim.segment), n))));
             }
         }
-        let mut forwards = vec![None; system.listens.len()];
+        let mut forwards: FxHashMap<_, Vec<_>> = FxHashMap::default();
+        let mut dependencies: FxHashMap<_, Vec<_>> = FxHashMap::default();
+        let mut proxies = vec![None; system.forwards.len()];
+        for proxy in system.proxies.values() {
+            proxies[proxy.forward.index()] = Some(proxy);
+        }
         let mut routes = Vec::with_capacity(system.forwards.len());
         let mut first = 0;
         for (id, claim) in system.forwards.iter() {
-            if let Some(listen) = claim.listen {
-                forwards[listen.index()] = Some(id);
+            match claim.listen {
+                _ if claim.needed == Needed::Never => {}
+                Some(listen) => forwards.entry(listen).or_default().push(id),
+                None => dependencies.entry(claim.unit).or_default().push(id),
             }
             routes.push(first);
             first += claim.targets.len();
@@ -92,7 +109,21 @@ impl<'a> Availability<'a> {
         let meetings = system.components.iter();
         let meetings = meetings.map(|(id, of)| clusters.needs_others(id).then(|| meeting(of)).flatten()).collect();
         let elections = elections.collect();
-        Self { system, derived, clusters, elections, vips, forwards, routes, on, meetings }
+        let external = External::all(system);
+        Self {
+            system,
+            derived,
+            clusters,
+            elections,
+            vips,
+            forwards,
+            dependencies,
+            proxies,
+            external,
+            routes,
+            on,
+            meetings,
+        }
     }
 
     /// The system itself.
@@ -112,6 +143,18 @@ impl<'a> Availability<'a> {
     pub fn listen_at(&self, unit: Id<Unit>, ip: IpAddr, port: i64) -> Option<Id<ListenClaim>> {
         let accepts = |claim: &ListenClaim| claim.port.known() == Some(&port) && claim.is_at(ip);
         self.system.units[unit].listens.iter().copied().find(|id| accepts(&self.system.listens[*id]))
+    }
+
+    /// The ports of units that other machines reach at this port of a host.
+    fn published(&self, host: Id<Host>, port: i64) -> impl Iterator<Item = Id<ListenClaim>> {
+        let uses = self.derived.host_ports.get(&(host, port)).into_iter().flatten();
+        uses.filter(|of| !of.bind.is_loopback()).map(|of| of.listen)
+    }
+
+    /// The routes of a port, and the dependencies of its unit.
+    pub fn needs(&self, listen: Id<ListenClaim>) -> impl Iterator<Item = Id<ForwardClaim>> {
+        let of_unit = self.dependencies.get(&self.system.listens[listen].unit);
+        self.forwards.get(&listen).into_iter().chain(of_unit).flatten().copied()
     }
 
     /// The system after these failures, with the VIPs where they were `before`.
@@ -182,8 +225,14 @@ impl After<'_, '_> {
 
     /// Whether a unit runs and is connected to the network of its component's members.
     fn is_present(&self, unit: Id<Unit>) -> bool {
-        let meeting = self.of.meetings[self.of.system.units[unit].component.index()];
-        self.failures.runs(unit) && !meeting.is_some_and(|segment| self.failures.is_off(unit, segment))
+        let Unit { component, host, .. } = self.of.system.units[unit];
+        let is_spread =
+            || self.of.on.get(&(host, component)) != Some(&self.of.system.components[component].units.len());
+        let is_cut = match self.of.meetings[component.index()] {
+            Some(segment) => self.failures.is_off(unit, segment),
+            None => !self.failures.is_reached(host) && is_spread(),
+        };
+        self.failures.runs(unit) && !is_cut
     }
 
     /// How many members a running unit is connected with, itself included, if `connected` of them are on their network.

@@ -1,15 +1,17 @@
-//! What a client can reach through an address and a port.
+//! Whether clients are served at an address and a port, and if not, why.
 
 use std::net::IpAddr;
-use std::ops::ControlFlow;
 
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 
-use crate::derive::Way;
-use crate::system::{Component, ForwardClaim, Host, Id, ListenClaim, Segment, Unit};
+use crate::source::Span;
+use crate::system::{Avoids, Component, ForwardClaim, Host, Id, ListenClaim, Needed, Program, Segment, Unit};
 use crate::values::CheckKind;
 
-use super::{After, Served};
+use super::{After, Destination, Failure, Minority, Served, Server};
+
+/// The most proxies and dependencies in a row that are followed.
+pub const MAX_DEPTH: usize = 32;
 
 /// Where a client connects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -20,159 +22,221 @@ pub enum Entry {
     Vip(IpAddr, Id<Segment>, i64),
     /// A VIP on its network, for whatever its holder serves.
     Held(IpAddr, Id<Segment>),
-    /// A port of a unit, at its own address.
-    Port(Id<ListenClaim>),
 }
 
-/// A reachable port, and whether through a balancer that checks the membership of brokers.
-type Reached = (Id<ListenClaim>, bool);
+/// Why a port does not serve.
+#[derive(Clone, Copy, Debug)]
+pub struct Outage {
+    /// The cause that is nearest to the data.
+    pub stop: Stop,
+    /// The dependency of an application behind which that is.
+    pub dependency: Option<Id<ForwardClaim>>,
+    /// Whether other routes or servers of a port still work.
+    pub is_partial: bool,
+    /// What a proxy has to notice in order to avoid the port.
+    symptom: Avoids,
+}
 
-/// The way of one client through the cluster.
+/// Where connections end without an answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Stop {
+    /// At the port itself.
+    Down,
+    /// No server of this forward answers.
+    NoServer(Id<ForwardClaim>),
+    /// This forward has a working server, but keeps using the failed one that is written there, which has this symptom.
+    NotAvoided(Id<ForwardClaim>, Span, Avoids),
+    /// Too few members of a cluster are connected.
+    Minority(Id<Component>),
+}
+
+type State = Result<(), Outage>;
+
+const fn outage(stop: Stop, symptom: Avoids) -> State {
+    Err(Outage { stop, dependency: None, is_partial: false, symptom })
+}
+
+const DEAD: State = outage(Stop::Down, Avoids::Dead);
+
+/// The state of the first of these that serves, else of the first one with the deepest cause.
+fn best(states: impl IntoIterator<Item = State>) -> State {
+    let mut deepest: Option<Outage> = None;
+    for state in states {
+        let Err(new) = state else { return Ok(()) };
+        deepest = deepest.filter(|old| old.stop != Stop::Down).or(Some(new));
+    }
+    deepest.map_or(DEAD, Err)
+}
+
+/// One query, with what it has found so far.
 struct Walk<'q, 'a> {
     after: &'q After<'q, 'a>,
-    seen: FxHashSet<Reached>,
-    next: Vec<Reached>,
-    connected: &'q mut Connected,
+    /// Ports that depend on others.
+    ports: FxHashMap<Id<ListenClaim>, State>,
+    /// The number of running and connected members of each cluster.
+    connected: FxHashMap<Id<Component>, usize>,
+    /// The ports that are being asked, from the entry on, each with whether an answer assumed that it serves.
+    path: Vec<(Id<ListenClaim>, bool)>,
 }
 
-/// The number of running and connected members of each cluster that was asked for.
-type Connected = FxHashMap<Id<Component>, usize>;
-
 impl After<'_, '_> {
-    /// How much a client gets at `entry`. If two members hold a VIP, the better one counts.
+    /// Why a client that tries all of these entries is not served. If two members hold a VIP, the better one counts.
     #[must_use]
-    pub fn served(&self, entry: Entry) -> Served {
-        self.served_at_best([entry])
-    }
-
-    /// How much a client gets that tries all of these entries.
-    #[must_use]
-    pub fn served_at_best(&self, entries: impl IntoIterator<Item = Entry>) -> Served {
-        let (mut best, mut connected) = (Served::Nothing, Connected::default());
-        // The first that serves in full is enough.
-        let _ = entries.into_iter().try_for_each(|entry| {
-            self.walk(entry, &mut connected, |_, served| {
-                best = best.max(served);
-                if best == Served::Everything { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-            })
-        });
-        best
-    }
-
-    /// The units that can answer a client at `entry`, behind all proxies, and how much each serves; in their order.
-    #[must_use]
-    pub fn reached(&self, entry: Entry) -> Vec<(Id<Unit>, Served)> {
-        let mut found = Vec::new();
-        let _ = self.walk(entry, &mut Connected::default(), |unit, served| {
-            if served > Served::Nothing {
-                found.push((unit, served));
-            }
-            ControlFlow::Continue(())
-        });
-        found.sort_unstable();
-        found.dedup();
-        found
-    }
-
-    fn walk(
-        &self,
-        entry: Entry,
-        connected: &mut Connected,
-        mut tell: impl FnMut(Id<Unit>, Served) -> ControlFlow<()>,
-    ) -> ControlFlow<()> {
-        if let Entry::Held(ip, segment) = entry {
-            let holders = self.holders(ip, segment).into_iter().map(|claim| self.of.system.vrrps[claim].unit);
-            for unit in holders.filter(|unit| self.failures.runs(*unit)) {
-                tell(unit, Served::Everything)?;
-            }
-        }
-        let (next, seen) = (self.first(entry), FxHashSet::default());
-        let mut walk = Walk { after: self, seen, next, connected };
-        while let Some(reached) = walk.next.pop() {
-            let unit = self.of.system.listens[reached.0].unit;
-            if !walk.seen.insert(reached) || !self.failures.runs(unit) {
-                continue;
-            }
-            match self.of.forwards[reached.0.index()] {
-                Some(forward) => {
-                    // Nothing is known of a server that runs elsewhere: it counts as serving.
-                    if !self.of.system.forwards[forward].elsewhere.is_empty() {
-                        tell(unit, Served::Everything)?;
-                    }
-                    walk.forward(forward);
-                }
-                None => tell(unit, walk.served(unit, reached.1))?,
-            }
-        }
-        ControlFlow::Continue(())
-    }
-
-    /// The ports to which a client connects.
-    fn first(&self, entry: Entry) -> Vec<Reached> {
-        match entry {
-            Entry::Host(host, port) if self.failures.is_reached(host) => {
-                let uses = self.of.derived.host_ports.get(&(host, port)).into_iter().flatten();
-                uses.filter(|of| !of.bind.is_loopback()).map(|of| (of.listen, false)).collect()
-            }
-            Entry::Host(..) | Entry::Held(..) => Vec::new(),
-            Entry::Vip(ip, segment, port) => self.behind_vip(ip, segment, port).map(|listen| (listen, false)).collect(),
-            Entry::Port(listen) => vec![(listen, false)],
-        }
-    }
-
-    /// The port of this number of each unit that holds a VIP.
-    fn behind_vip(&self, ip: IpAddr, segment: Id<Segment>, port: i64) -> impl Iterator<Item = Id<ListenClaim>> {
-        let holders = self.holders(ip, segment).into_iter();
-        holders.filter_map(move |claim| self.of.listen_at(self.of.system.vrrps[claim].unit, ip, port))
+    pub fn outage(&self, entries: &[Entry]) -> Option<Outage> {
+        let mut walk =
+            Walk { after: self, ports: FxHashMap::default(), connected: FxHashMap::default(), path: Vec::new() };
+        best(entries.iter().map(|entry| walk.entry(*entry))).err()
     }
 }
 
 impl Walk<'_, '_> {
-    /// Continues to the reachable servers of a forward.
-    fn forward(&mut self, id: Id<ForwardClaim>) {
+    fn entry(&mut self, entry: Entry) -> State {
         let (of, failures) = (self.after.of, self.after.failures);
-        let claim = &of.system.forwards[id];
-        let gated = claim.check == Some(CheckKind::Member);
-        let routes = of.derived.routes.get(of.routes[id.index()]..).unwrap_or_default();
-        // The first target is the next one.
-        for (target, route) in claim.targets.iter().zip(routes).rev() {
-            let to = of.system.listens[target.listen].unit;
-            let (here, there) = (of.system.units[claim.unit].host, of.system.units[to].host);
-            let leaves = || here == there || failures.is_reached(here);
-            let arrives = match route.way {
-                Way::Direct { segment, .. } => !failures.is_off(claim.unit, segment),
-                Way::Routed { .. } | Way::Published { .. } | Way::Near { .. } => leaves(),
-                Way::None { .. } => false,
-            };
-            if !arrives {
-                continue;
+        match entry {
+            Entry::Host(host, port) if failures.is_reached(host) => {
+                best(of.published(host, port).map(|listen| self.port(listen, false)))
             }
-            if let Some((ip, segment)) = target.vip {
-                let port = of.system.listens[target.listen].port.known().copied().unwrap_or_default();
-                self.next.extend(self.after.behind_vip(ip, segment, port).map(|listen| (listen, gated)));
-                continue;
-            }
-            let is_there = match route.way {
-                Way::Direct { segment, .. } => !failures.is_off(to, segment) && !failures.apart(claim.unit, to),
-                _ => here == there || failures.is_reached(there),
-            };
-            if is_there {
-                self.next.push((target.listen, gated));
+            Entry::Host(..) => DEAD,
+            Entry::Vip(ip, segment, port) => self.vip(ip, segment, port),
+            Entry::Held(ip, segment) => {
+                best(self.after.holders(ip, segment).iter().map(|id| self.unit(of.system.vrrps[*id].unit, false)))
             }
         }
     }
 
-    /// How much a unit serves that does not forward.
-    fn served(&mut self, unit: Id<Unit>, gated: bool) -> Served {
-        let (after, system) = (self.after, self.after.of.system);
-        let id = system.units[unit].component;
-        let component = &system.components[id];
-        if !after.of.clusters.needs_others(id) {
-            return Served::Everything;
+    fn vip(&mut self, ip: IpAddr, segment: Id<Segment>, port: i64) -> State {
+        let of = self.after.of;
+        let holders = self.after.holders(ip, segment).into_iter();
+        let listens = holders.filter_map(|id| of.listen_at(of.system.vrrps[id].unit, ip, port));
+        best(listens.map(|listen| self.port(listen, false)))
+    }
+
+    /// A unit with its cluster. `gated`: behind the membership check of brokers.
+    fn unit(&mut self, unit: Id<Unit>, gated: bool) -> State {
+        let (after, system, clusters) = (self.after, self.after.of.system, &self.after.of.clusters);
+        if !after.failures.runs(unit) {
+            return if after.failures.has(Failure::Hung(unit)) { outage(Stop::Down, Avoids::Hung) } else { DEAD };
         }
-        let connected = *self.connected.entry(id).or_insert_with(|| after.connected(id));
-        let (size, sees) = (component.units.len(), after.sees(unit, connected));
-        let clusters = &after.of.clusters;
-        if gated { clusters.serves(id, size, sees) } else { clusters.gives(id, size, sees) }
+        let id = system.units[unit].component;
+        if !clusters.needs_others(id) {
+            return Ok(());
+        }
+        let (size, sees) = (system.components[id].units.len(), after.sees(unit, self.connected(id)));
+        let served = if gated { clusters.serves(id, size, sees) } else { clusters.gives(id, size, sees) };
+        if served == Served::Everything {
+            return Ok(());
+        }
+        let closes_ports = system.program(unit) == Program::Rabbitmq && clusters.minority(id) == Minority::Pauses;
+        outage(Stop::Minority(id), if closes_ports { Avoids::Dead } else { Avoids::Failing })
+    }
+
+    fn connected(&mut self, id: Id<Component>) -> usize {
+        *self.connected.entry(id).or_insert_with(|| self.after.connected(id))
+    }
+
+    /// A port with all that is behind it.
+    fn port(&mut self, listen: Id<ListenClaim>, gated: bool) -> State {
+        let of = self.after.of;
+        let unit = of.system.listens[listen].unit;
+        self.unit(unit, gated)?;
+        // `Touched::too_deep` names what is cut off here.
+        if of.needs(listen).next().is_none() || self.path.len() >= 4 * MAX_DEPTH {
+            return Ok(());
+        }
+        if let Some(known) = self.ports.get(&listen) {
+            return *known;
+        }
+        if let Some(first) = self.path.iter().position(|(id, _)| *id == listen) {
+            self.path[first].1 = true;
+            // Applications that need each other work while both run. A circle of proxies serves nothing.
+            return if self.path[first..].iter().all(|(id, _)| of.forwards.contains_key(id)) { DEAD } else { Ok(()) };
+        }
+        self.path.push((listen, false));
+        let component = of.system.units[unit].component;
+        let (mut state, mut has_route) = (Ok(()), false);
+        for id in of.needs(listen) {
+            let claim = &of.system.forwards[id];
+            if claim.needed == Needed::Failover
+                && self.connected(component) == of.system.components[component].units.len()
+            {
+                continue;
+            }
+            let own = self.forward(id);
+            has_route |= own.is_ok() && claim.listen.is_some();
+            let dependency = claim.listen.is_none().then_some(id);
+            state = state.and(own.map_err(|outage| Outage { dependency: outage.dependency.or(dependency), ..outage }));
+        }
+        let state = state.map_err(|outage| Outage { is_partial: outage.is_partial || has_route, ..outage });
+        if self.path.pop().is_some_and(|(_, was_assumed)| was_assumed) && state.is_err() {
+            self.ports.retain(|_, known| known.is_err());
+        }
+        self.ports.insert(listen, state);
+        state
+    }
+
+    /// A forward serves if it has a working server, and avoids the failed ones.
+    fn forward(&mut self, id: Id<ForwardClaim>) -> State {
+        let of = self.after.of;
+        let claim = &of.system.forwards[id];
+        // Only the running program knows its servers.
+        if claim.targets.is_empty() && !of.external.contains_key(&id) {
+            return Ok(());
+        }
+        let (mut deepest, mut kept) = (DEAD, None);
+        for is_backup in [false, true] {
+            let (mut works, mut blocks) = (false, kept);
+            for server in of.servers(id).filter(|server| server.is_backup == is_backup) {
+                if works && server.avoids == Avoids::Failing {
+                    continue;
+                }
+                let Err(failed) = self.server(claim, &server) else {
+                    works = true;
+                    continue;
+                };
+                deepest = best([deepest, Err(failed)]);
+                if server.avoids < failed.symptom {
+                    let stop = Stop::NotAvoided(id, server.at, failed.symptom);
+                    kept = kept.or(Some(stop));
+                    blocks = blocks.or((is_backup || !of.moves_on(id, failed.symptom)).then_some(stop));
+                }
+            }
+            if works {
+                let partial = |stop| Outage { stop, dependency: None, is_partial: true, symptom: Avoids::Failing };
+                return blocks.map(partial).map_or(Ok(()), Err);
+            }
+        }
+        deepest.map_err(|failed| {
+            let stop = if failed.stop == Stop::Down { Stop::NoServer(id) } else { failed.stop };
+            Outage { stop, symptom: Avoids::Failing, ..failed }
+        })
+    }
+
+    fn server(&mut self, from: &ForwardClaim, server: &Server) -> State {
+        let (system, failures) = (self.after.of.system, self.after.failures);
+        let here = system.units[from.unit].host;
+        let routed = |there: Id<Host>| here == there || failures.is_reached(here) && failures.is_reached(there);
+        if server.segment.is_some_and(|segment| failures.is_off(from.unit, segment)) {
+            return DEAD;
+        }
+        match server.to {
+            Destination::Port(listen) => {
+                let to = system.listens[listen].unit;
+                let direct = |segment| !failures.is_off(to, segment) && !failures.apart(from.unit, to);
+                let arrives = server.segment.map_or_else(|| routed(system.units[to].host), direct);
+                if arrives { self.port(listen, from.check == Some(CheckKind::Member)) } else { DEAD }
+            }
+            Destination::Vip(ip, on, listen)
+                if server.segment.is_some()
+                    || system.segments[on].host().map_or_else(|| failures.is_reached(here), routed) =>
+            {
+                self.vip(ip, on, system.listens[listen].port.known().copied().unwrap_or_default())
+            }
+            Destination::External(to) if to.host.map_or_else(|| failures.is_reached(here), routed) => {
+                let failed =
+                    [Avoids::Dead, Avoids::Hung].into_iter().find(|how| failures.has(Failure::External(to, *how)));
+                failed.map_or(Ok(()), |symptom| outage(Stop::Down, symptom))
+            }
+            _ => DEAD,
+        }
     }
 }

@@ -1,18 +1,17 @@
 //! What an entry depends on: everything through which, or to which, its clients can ever be forwarded.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 
-use crate::derive::Way;
-use crate::system::{Component, Host, Id, ListenClaim, Segment, Unit, VrrpClaim};
+use crate::system::{Component, ForwardClaim, Host, Id, ListenClaim, Needed, Segment, Unit, VrrpClaim};
 
-use super::{Availability, Entry};
+use super::{Availability, Destination, Entry, External, MAX_DEPTH};
 
 /// The parts of a system that clients of an entry can need. Other parts can fail without an effect on them.
 #[derive(Clone, Debug, Default)]
 pub struct Touched {
     /// Units that forward or serve, and the other members of their clusters.
     pub units: BTreeSet<Id<Unit>>,
-    /// The components that serve in the end.
+    /// The components that serve in the end, without those that only decide a failover.
     pub ends: BTreeSet<Id<Component>>,
     /// Connections of units to networks.
     pub links: BTreeSet<(Id<Unit>, Id<Segment>)>,
@@ -24,6 +23,16 @@ pub struct Touched {
     pub first: Vec<Id<ListenClaim>>,
     /// Each port that forwards, with one of those to which it forwards, and whether a VIP is between them.
     pub hops: Vec<(Id<ListenClaim>, Id<ListenClaim>, bool)>,
+    /// All ports on the way.
+    pub ports: BTreeSet<Id<ListenClaim>>,
+    /// Those to which clients or applications connect without a proxy or a VIP.
+    pub direct: BTreeSet<Id<ListenClaim>>,
+    /// All routes and dependencies on the way.
+    pub forwards: BTreeSet<Id<ForwardClaim>>,
+    /// Servers outside of the system.
+    pub external: BTreeSet<External>,
+    /// A forward that was not followed, because [`MAX_DEPTH`] others are before it.
+    pub too_deep: Option<Id<ForwardClaim>>,
 }
 
 impl Availability<'_> {
@@ -36,49 +45,81 @@ impl Availability<'_> {
             match *entry {
                 Entry::Host(host, port) => {
                     touched.cables.insert(host);
-                    let uses = self.derived.host_ports.get(&(host, port)).into_iter().flatten();
-                    next.extend(uses.filter(|of| !of.bind.is_loopback()).map(|of| of.listen));
+                    next.extend(self.published(host, port));
+                    touched.direct.extend(self.published(host, port));
                 }
                 Entry::Vip(ip, segment, port) => next.extend(self.members(&mut touched, ip, segment, Some(port))),
-                Entry::Held(ip, segment) => next.extend(self.members(&mut touched, ip, segment, None)),
-                Entry::Port(listen) => next.push(listen),
+                Entry::Held(ip, segment) => {
+                    self.members(&mut touched, ip, segment, None);
+                    let holders: Vec<_> = touched.units.iter().map(|unit| self.system.units[*unit].component).collect();
+                    touched.ends.extend(holders);
+                }
             }
         }
         touched.first.clone_from(&next);
-        let mut seen = BTreeSet::new();
-        while let Some(listen) = next.pop() {
-            if !seen.insert(listen) {
+        let mut clusters = touched.ends.clone();
+        // Each port has its depth, and whether it serves the clients.
+        let mut next: VecDeque<_> = next.into_iter().map(|listen| (listen, 0, true)).collect();
+        while let Some((listen, depth, serves)) = next.pop_front() {
+            let unit = self.system.listens[listen].unit;
+            if !self.forwards.contains_key(&listen) {
+                clusters.insert(self.system.units[unit].component);
+                touched.ends.extend(serves.then_some(self.system.units[unit].component));
+            }
+            if !touched.ports.insert(listen) {
                 continue;
             }
-            let unit = self.system.listens[listen].unit;
             touched.units.insert(unit);
-            let Some(forward) = self.forwards[listen.index()] else {
-                self.cluster(&mut touched, unit);
-                continue;
-            };
-            let claim = &self.system.forwards[forward];
-            let routes = self.derived.routes.get(self.routes[forward.index()]..).unwrap_or_default();
-            for (target, route) in claim.targets.iter().zip(routes) {
-                match route.way {
-                    Way::Direct { segment, .. } => drop(touched.links.insert((unit, segment))),
-                    Way::None { .. } => continue,
-                    _ => drop(touched.cables.insert(self.system.units[unit].host)),
+            for forward in self.needs(listen) {
+                if depth == MAX_DEPTH {
+                    touched.too_deep = Some(forward);
+                } else if touched.forwards.insert(forward) {
+                    let serves = self.system.forwards[forward].needed == Needed::Always;
+                    next.extend(self.follow(&mut touched, forward).into_iter().map(|to| (to, depth + 1, serves)));
                 }
-                touched.hops.push((listen, target.listen, target.vip.is_some()));
-                if let Some((ip, segment)) = target.vip {
-                    let port = self.system.listens[target.listen].port.known().copied();
-                    next.extend(self.members(&mut touched, ip, segment, port));
-                    continue;
-                }
-                let there = self.system.listens[target.listen].unit;
-                match route.way {
-                    Way::Direct { segment, .. } => drop(touched.links.insert((there, segment))),
-                    _ => drop(touched.cables.insert(self.system.units[there].host)),
-                }
-                next.push(target.listen);
             }
         }
+        for id in clusters.into_iter().filter(|id| self.clusters.needs(*id) > 1) {
+            self.cluster(&mut touched, id);
+        }
         touched
+    }
+
+    /// Adds the connections of a forward; returns the ports of its servers.
+    fn follow(&self, touched: &mut Touched, forward: Id<ForwardClaim>) -> Vec<Id<ListenClaim>> {
+        let (system, claim) = (self.system, &self.system.forwards[forward]);
+        let mut ports = Vec::new();
+        for server in self.servers(forward) {
+            let there = match server.to {
+                Destination::Nowhere => continue,
+                Destination::External(external) => {
+                    touched.external.insert(external);
+                    touched.cables.extend(external.host);
+                    None
+                }
+                Destination::Vip(ip, segment, to) => {
+                    touched.hops.extend(claim.listen.map(|from| (from, to, true)));
+                    ports.extend(self.members(touched, ip, segment, system.listens[to].port.known().copied()));
+                    None
+                }
+                Destination::Port(to) => {
+                    touched.hops.extend(claim.listen.map(|from| (from, to, false)));
+                    touched.direct.extend((claim.listen.is_none() && claim.needed == Needed::Always).then_some(to));
+                    ports.push(to);
+                    Some(system.listens[to].unit)
+                }
+            };
+            self.connect(touched, there.into_iter().chain([claim.unit]), server.segment);
+        }
+        ports
+    }
+
+    /// Adds that these units need a network, or else the one between their hosts.
+    fn connect(&self, touched: &mut Touched, units: impl Iterator<Item = Id<Unit>>, segment: Option<Id<Segment>>) {
+        match segment {
+            Some(segment) => touched.links.extend(units.map(|unit| (unit, segment))),
+            None => touched.cables.extend(units.map(|unit| self.system.units[unit].host)),
+        }
     }
 
     /// Adds the members of a VIP; returns their ports of this number.
@@ -100,18 +141,11 @@ impl Availability<'_> {
         listens
     }
 
-    /// Adds the other members of a unit that needs a majority of them.
-    fn cluster(&self, touched: &mut Touched, unit: Id<Unit>) {
-        let id = self.system.units[unit].component;
-        let component = &self.system.components[id];
-        // The first one that is found adds all.
-        if !touched.ends.insert(id) || self.clusters.needs(id) < 2 {
-            return;
-        }
-        touched.units.extend(component.units.iter().copied());
-        if let Some(segment) = self.meetings[id.index()] {
-            touched.links.extend(component.units.iter().map(|unit| (*unit, segment)));
-        }
+    /// Adds all members of a cluster that needs several of them.
+    fn cluster(&self, touched: &mut Touched, id: Id<Component>) {
+        let units = &self.system.components[id].units;
+        touched.units.extend(units);
+        self.connect(touched, units.iter().copied(), self.meetings[id.index()]);
     }
 
     /// The VRRP instance of a unit in one of [`Derived::vrrp_groups`](crate::derive::Derived::vrrp_groups).

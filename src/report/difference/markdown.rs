@@ -184,16 +184,16 @@ fn fenced<'a>(out: &mut String, indent: &str, language: &str, lines: impl Iterat
 pub(in crate::report) fn cell(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     let text = clean::line(text, false);
-    let paired = text.matches('`').count().is_multiple_of(2) && !text.contains("``");
-    let mut code = false;
-    for c in text.chars() {
+    let mut rest = &*text;
+    while let Some(c) = rest.chars().next() {
+        if let Some(span) = code_span(rest).filter(|_| !out.ends_with('`')) {
+            out.push_str(&span.replace('|', "\\|"));
+            rest = &rest[span.len()..];
+            continue;
+        }
+        rest = &rest[c.len_utf8()..];
         match c {
-            '`' if paired => {
-                code = !code;
-                out.push(c);
-            }
             '|' => out.push_str("\\|"),
-            c if code => out.push(c),
             '*' | '_' | '[' | ']' | '\\' | '~' | '#' | '`' => out.extend(['\\', c]),
             '<' => out.push_str("&lt;"),
             '&' => out.push_str("&amp;"),
@@ -202,6 +202,16 @@ pub(in crate::report) fn cell(text: &str) -> String {
         }
     }
     out
+}
+
+/// The code span at the start of a text: up to the next run of as many backticks, nine at most.
+fn code_span(text: &str) -> Option<&str> {
+    let fence = Some(text.bytes().take(10).take_while(|c| *c == b'`').count()).filter(|n| (1..10).contains(n))?;
+    let mut end = fence;
+    text.as_bytes()[fence..].chunk_by(|a, b| a == b).find_map(|run| {
+        end += run.len();
+        (run[0] == b'`' && run.len() == fence).then(|| &text[..end])
+    })
 }
 
 /// A path between backticks.
@@ -220,5 +230,6 @@ mod tests {
             r"a\_b \*c\* &lt;d> &#64;e \| `rabbit@mq_1 \| x` f\_"
         );
         assert_eq!(cell("one ` alone @a"), r"one \` alone &#64;a");
+        assert_eq!(cell("`` test `pgrep a_b` <x `` <y ``z`"), r"`` test `pgrep a_b` <x `` &lt;y \`\`z\`");
     }
 }

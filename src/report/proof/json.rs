@@ -1,14 +1,16 @@
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use crate::diagnostic::Diagnostic;
 use crate::lint::Level;
-use crate::prove::{Downtime, Proved, Thing};
+use crate::prove::{self, Downtime, Proved, Thing, Verdict};
 use crate::report::Item;
 use crate::report::json::{Entry as Told, Region, entry, place};
-use crate::secrecy::Cover;
 use crate::source::{SourceMap, Span};
-use crate::system::System;
+use crate::system::{Doubt, System};
+use crate::values::FailureKind;
 
 use super::Answer;
 
@@ -28,9 +30,14 @@ struct Entry<'a> {
     name: &'a str,
     addresses: &'a [String],
     place: Option<Region<'a>>,
-    /// How many failures it survives; null: it does not work without any.
+    verdict: &'static str,
+    kinds: BTreeMap<&'static str, Option<&'static str>>,
+    data: &'static str,
+    errors: Vec<Cause<'a>>,
+    gaps: Vec<Cause<'a>>,
+    /// How many failures it is proven to survive; null: it does not work without any.
     survives: Option<usize>,
-    /// Whether every set of failures was tried.
+    /// Whether every set of failures was tried, with a known result.
     complete: bool,
     away: Time,
     after: Option<&'a str>,
@@ -40,6 +47,16 @@ struct Entry<'a> {
     /// Services that keep data, of which it is not known what they can lose.
     unknown: Vec<&'a str>,
     cases: Vec<Case<'a>>,
+}
+
+#[derive(Serialize)]
+struct Cause<'a> {
+    #[serde(rename = "cause")]
+    text: Cow<'a, str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    about: Option<&'static str>,
+    rule: Option<&'static str>,
+    place: Option<Region<'a>>,
 }
 
 /// Milliseconds.
@@ -74,7 +91,8 @@ struct Case<'a> {
     fault: &'static str,
     kind: &'static str,
     things: Vec<Named<'a>>,
-    /// Null: clients wait until the failure is repaired.
+    verdict: &'static str,
+    /// Null unless the verdict is yes.
     away: Option<Time>,
 }
 
@@ -88,11 +106,18 @@ struct Assumption<'a> {
 #[must_use]
 pub fn json(answer: &Answer<'_>) -> String {
     let cover = answer.cover;
+    let unproven: Vec<_> = answer.proof.entries.iter().map(unproven).collect();
     let report = Report {
         version: 1,
         failures: answer.failures,
-        entries: answer.proof.entries.iter().map(|proved| of(answer, cover, proved)).collect(),
-        missed: answer.missed.iter().map(|told| entry(answer.sources, cover, &Item::from(told))).collect(),
+        entries: answer
+            .proof
+            .entries
+            .iter()
+            .zip(&unproven)
+            .map(|(proved, unproven)| of(answer, proved, unproven.as_ref()))
+            .collect(),
+        missed: answer.missed().map(|item| entry(answer.sources, cover, &item)).collect(),
         assumptions: answer
             .proof
             .assumptions
@@ -106,20 +131,41 @@ pub fn json(answer: &Answer<'_>) -> String {
     text
 }
 
-fn of<'a>(answer: &'a Answer<'a>, cover: &Cover, proved: &'a Proved) -> Entry<'a> {
-    let (sources, system) = (answer.sources, answer.system);
+/// The story of an entry without a yes and without a set that breaks it. Readers that do not know `verdict` take an empty
+/// `breaking` for yes.
+fn unproven(proved: &Proved) -> Option<Diagnostic> {
+    let cause = proved.doubt(Doubt::Survival).filter(|_| proved.breaking.is_empty())?;
+    let told = Diagnostic::new("not-proven", format!("hacc cannot prove that `{}` survives", proved.entry.name));
+    Some(told.label(cause.at, "the cause").note(cause.line()))
+}
+
+fn of<'a>(answer: &'a Answer<'a>, proved: &'a Proved, unproven: Option<&'a Diagnostic>) -> Entry<'a> {
+    let Answer { sources, system, cover, .. } = *answer;
     let breaking = proved.breaking.iter().map(|breaking| Breaking {
         size: breaking.size,
         things: named(system, &breaking.things),
-        story: entry(
-            sources,
-            cover,
-            &Item {
-                level: if breaking.size == 0 { Level::Error } else { Level::Warning },
-                ..Item::from(&breaking.story)
-            },
-        ),
+        story: entry(sources, cover, &breaking.item()),
     });
+    let unproven = unproven.map(|told| Breaking {
+        size: proved.survives.unwrap_or_default() + 1,
+        things: Vec::new(),
+        story: entry(sources, cover, &Item { level: Level::Warning, ..Item::from(told) }),
+    });
+    let cause = |cause: &'a prove::Cause| Cause {
+        text: cover.text(&cause.text),
+        about: cause.doubt.map(|doubt| match doubt {
+            Doubt::Verdict => "verdict",
+            Doubt::Survival => "survival",
+            Doubt::Data => "data",
+            Doubt::Downtime => "downtime",
+        }),
+        rule: cause.rule,
+        place: at_place(sources, cause.at),
+    };
+    let mut unknown: Vec<&str> = proved.unknown.iter().map(|id| system.components[*id].name.value.as_str()).collect();
+    if unknown.is_empty() && proved.keeps_data() == Verdict::Unknown {
+        unknown.push(&proved.entry.name);
+    }
     let losses = proved.losses.iter().map(|loss| Loss {
         what: cover.text(&loss.what),
         after: cover.text(&loss.after),
@@ -129,27 +175,37 @@ fn of<'a>(answer: &'a Answer<'a>, cover: &Cover, proved: &'a Proved) -> Entry<'a
         fault: case.fault.word(),
         kind: case.fault.kind().word(),
         things: named(system, &case.things),
+        verdict: case.verdict.word(),
         away: case.downtime.map(time),
     });
     Entry {
         name: &proved.entry.name,
         addresses: &proved.entry.addresses,
         place: at_place(sources, proved.entry.at),
-        survives: proved.survives(answer.failures),
-        complete: proved.complete,
+        verdict: proved.verdict.word(),
+        kinds: FailureKind::ALL.map(|kind| (kind.word(), proved.of_kind(kind).map(Verdict::word))).into(),
+        data: match proved.keeps_data() {
+            Verdict::Yes => "safe",
+            Verdict::No => "at-risk",
+            Verdict::Unknown => "unknown",
+        },
+        errors: proved.errors.iter().map(cause).collect(),
+        gaps: proved.gaps.iter().map(cause).collect(),
+        survives: proved.survives,
+        complete: proved.complete && proved.verdict != Verdict::Unknown,
         away: time(proved.downtime),
         after: proved.slowest.as_deref(),
         restart: proved.restart.map(time),
-        breaking: breaking.collect(),
+        breaking: breaking.chain(unproven).collect(),
         losses: losses.collect(),
-        unknown: proved.unknown.iter().map(|id| system.components[*id].name.value.as_str()).collect(),
+        unknown,
         cases: cases.collect(),
     }
 }
 
 fn named<'a>(system: &'a System, things: &[Thing]) -> Vec<Named<'a>> {
     let kind = |thing: &Thing| match thing {
-        Thing::Unit(_) => "node",
+        Thing::Unit(_) | Thing::Server(_) => "node",
         Thing::Host(_) => "host",
         Thing::Segment(_) => "network",
     };

@@ -2,35 +2,39 @@ use std::fmt::Write as _;
 
 use crate::report::difference::cell;
 
-use super::{Answer, cells};
-
-/// The most entries and stories in one comment.
-const SHOWN: usize = 100;
+use super::Answer;
+use super::summary::SHOWN;
 
 /// The answer for a wiki, or for a comment on a pull request.
 #[must_use]
 pub fn markdown(answer: &Answer<'_>) -> String {
     let cover = answer.cover;
     let cell = |text: &str| cell(&cover.text(text));
-    let mut out = format!(
-        "| entry | address | survives {}? | away at most | can lose |\n|---|---|---|---|---|\n",
-        answer.question()
-    );
-    for proved in answer.proof.entries.iter().take(SHOWN) {
-        let [survives, away, loses] = cells(proved, answer.failures);
-        let address = proved.entry.addresses.iter().take(3).cloned().collect::<Vec<_>>().join(", ");
-        let name = format!("`{}`", proved.entry.name);
-        let row = [name, address, survives, away, loses].map(|text| cell(&text));
-        let _ = writeln!(out, "| {} |", row.join(" | "));
+    let mut out = String::from("Whether each entry survives one failure of a kind, and its downtime if it does:\n\n");
+    for (n, row) in answer.table().iter().enumerate() {
+        let cells: Vec<String> = row.iter().map(|text| cell(text)).collect();
+        let _ = writeln!(out, "| {} |", cells.join(" | "));
+        if n == 0 {
+            let _ = writeln!(out, "|{}", "---|".repeat(row.len()));
+        }
     }
-    for diagnostic in answer.missed {
-        let _ = writeln!(out, "\n**Not as expected:** {}", cell(&diagnostic.message));
+    out.extend(answer.more_entries().map(|line| format!("\n{line}\n")));
+    for (head, lines) in (Answer { verbose: true, ..*answer }).lists() {
+        let _ = writeln!(out, "\n**{head}**\n");
+        for line in lines {
+            let _ = writeln!(out, "* {}", cell(&line));
+        }
     }
-    for story in answer.stories().iter().take(SHOWN) {
-        let told = &story.breaking.story;
+    let stories = answer.stories();
+    if stories.is_empty() {
+        return out;
+    }
+    let _ = writeln!(out, "\n<details{}><summary>Step by step</summary>", if answer.verbose { " open" } else { "" });
+    for story in stories.iter().take(SHOWN) {
+        let told = story.told();
         let _ = writeln!(out, "\n### {}\n", cell(&told.message));
         for step in told.note.iter().flat_map(|note| note.lines()) {
-            let (number, text) = step.split_once(". ").unwrap_or(("1", step));
+            let (number, text) = step.split_once(". ").filter(|(n, _)| n.parse::<u8>().is_ok()).unwrap_or(("1", step));
             let _ = writeln!(out, "{number}. {}", cell(text));
         }
         let places: Vec<String> = told
@@ -45,16 +49,6 @@ pub fn markdown(answer: &Answer<'_>) -> String {
         if let Some(help) = &told.help {
             let _ = writeln!(out, "\n**Change:** {}", cell(help));
         }
-    }
-    for proved in answer.proof.entries.iter().take(SHOWN) {
-        for loss in &proved.losses {
-            let line = format!("`{}` can lose {} if {}", proved.entry.name, loss.what, loss.after);
-            let _ = writeln!(out, "\n* {}", cell(&line));
-        }
-    }
-    out.push_str("\n<details><summary>Assumed</summary>\n\n");
-    for (assumption, _) in answer.proof.assumptions.iter().take(SHOWN) {
-        let _ = writeln!(out, "* {}", cell(assumption));
     }
     out.push_str("\n</details>\n");
     out

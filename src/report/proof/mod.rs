@@ -2,6 +2,7 @@
 
 mod json;
 mod markdown;
+mod summary;
 mod text;
 
 pub use json::json as proof_json;
@@ -10,11 +11,9 @@ pub use text::text as proof_text;
 
 use std::collections::BTreeMap;
 
-use rustc_hash::FxHashSet;
-
 use crate::diagnostic::Diagnostic;
 use crate::lint::Level;
-use crate::prove::{Breaking, Proof, Proved, seconds};
+use crate::prove::{Breaking, Proof};
 use crate::secrecy::Cover;
 use crate::source::SourceMap;
 use crate::system::System;
@@ -34,8 +33,10 @@ pub struct Answer<'a> {
     pub failures: usize,
     /// The answer for each entry.
     pub proof: &'a Proof,
-    /// Expectations that the cluster does not meet.
-    pub missed: &'a [Diagnostic],
+    /// Expectations that the cluster does not meet; a warning if that is unknown.
+    pub missed: &'a [(Level, Diagnostic)],
+    /// Whether texts have the stories and all assumptions.
+    pub verbose: bool,
 }
 
 /// The story of one set of failures, and the entries that it cuts off.
@@ -52,10 +53,8 @@ impl Answer<'_> {
         for proved in &self.proof.entries {
             for breaking in &proved.breaking {
                 let next = stories.len();
-                // One thing can fail for several reasons, each with its own place and help.
-                let at = breaking.story.labels.first().map(|label| label.span);
-                let help = breaking.story.help.as_deref();
-                let index = *known.entry((breaking.size, breaking.things.as_slice(), at, help)).or_insert(next);
+                // One thing can fail for several reasons.
+                let index = *known.entry((breaking.size, breaking.things.as_slice(), &breaking.cause)).or_insert(next);
                 if index == next {
                     stories.push(Story { breaking, entries: Vec::new() });
                 }
@@ -71,9 +70,23 @@ impl Answer<'_> {
         stories
     }
 
-    /// "any 1 failure".
-    fn question(&self) -> String {
-        if self.failures == 1 { "any 1 failure".to_owned() } else { format!("any {} failures", self.failures) }
+    fn missed(&self) -> impl Iterator<Item = Item<'_>> {
+        self.missed.iter().map(|(level, told)| Item { level: *level, ..Item::from(told) })
+    }
+}
+
+impl Story<'_> {
+    /// Its diagnostic, with a headline that no other story has.
+    fn told(&self) -> Diagnostic {
+        let mut told = self.breaking.story.clone();
+        told.message = format!("{}: {}", told.message, self.breaking.cause.0);
+        if let [_, others @ ..] = self.entries.as_slice()
+            && !others.is_empty()
+        {
+            let note = told.note.take().unwrap_or_default();
+            told.note = Some(format!("{note}\nIt also cuts off {}.", summary::names(others)).into());
+        }
+        told
     }
 }
 
@@ -86,35 +99,4 @@ impl Breaking {
     fn item(&self) -> Item<'_> {
         Item { level: self.level(), ..Item::from(&self.story) }
     }
-}
-
-/// The cells of an entry's line: whether it survives, how long it is away, what is lost.
-fn cells(proved: &Proved, failures: usize) -> [String; 3] {
-    let survives = match proved.survives(failures) {
-        None => "does not work".to_owned(),
-        Some(all) if all == failures && proved.complete => "yes".to_owned(),
-        Some(all) if all == failures => "none found".to_owned(),
-        Some(some) => {
-            // One thing can break it in several ways.
-            let mut seen = FxHashSet::default();
-            let sets = proved.breaking.iter().filter(|of| of.size == some + 1).map(|of| of.what.as_str());
-            let sets: Vec<&str> = sets.filter(|what| seen.insert(*what)).collect();
-            let more = if sets.len() > 3 { format!(" and {} more", sets.len() - 3) } else { String::new() };
-            format!("no: {}{more}", sets[..sets.len().min(3)].join("; "))
-        }
-    };
-    let away = match proved.survives(failures) {
-        None => "–".to_owned(),
-        Some(_) if proved.downtime.worst == 0 => "0 s".to_owned(),
-        Some(_) if proved.downtime.worst == proved.downtime.typical => seconds(proved.downtime.worst),
-        Some(_) => format!("{}, mostly {}", seconds(proved.downtime.worst), seconds(proved.downtime.typical)),
-    };
-    let loses = match proved.losses.as_slice() {
-        _ if proved.survives(failures).is_none() => "–".to_owned(),
-        [] if !proved.unknown.is_empty() => "not known".to_owned(),
-        [] => "nothing".to_owned(),
-        [one] => one.what.clone(),
-        [one, more @ ..] => format!("{} and {} more", one.what, more.len()),
-    };
-    [survives, away, loses]
 }

@@ -16,6 +16,7 @@ mod default_network;
 pub(super) mod defaults;
 mod definitions;
 mod forwards;
+mod gaps;
 mod link_logins;
 mod links;
 mod names;
@@ -77,6 +78,7 @@ pub fn build(topology: &Topology, lock: &Lock) -> Result<Built, Vec<Diagnostic>>
     builder.shared_ports();
     builder.links();
     builder.publish_to_readers();
+    builder.gaps();
     if builder.problems.is_empty() {
         builder.check_circles();
         builder.check_order();

@@ -1,6 +1,7 @@
 use crate::source::Spanned;
 use crate::system::{
-    ApplicationClaim, Component, Fact, FilesClaim, ForwardClaim, HealthClaim, Id, Needed, OwnClaim, RoleClaim, Told,
+    ApplicationClaim, Component, Fact, FilesClaim, ForwardClaim, HealthClaim, Id, Needed, OwnClaim, RoleClaim, Target,
+    Told,
 };
 use crate::topology::{self, Application, Health, VariableValue};
 
@@ -75,6 +76,12 @@ impl<'a> Builder<'a> {
                         ),
                     ));
                     let Some(targets) = self.targets(to, via.as_ref()) else { continue };
+                    // `needs=` tells how many of its own nodes a service needs.
+                    let is_own =
+                        |to: &Target| self.system.units[self.system.listens[to.listen].unit].component == component;
+                    let is_client =
+                        self.system.components[component].program.is_foreign() && !targets.iter().any(is_own);
+                    let needed = if is_client { variable.needed } else { Needed::Never };
                     for unit in self.system.components[component].units.clone() {
                         self.system.forwards.push(ForwardClaim {
                             unit,
@@ -84,7 +91,7 @@ impl<'a> Builder<'a> {
                             targets: targets.clone(),
                             elsewhere: Vec::new(),
                             named: Vec::new(),
-                            needed: Needed::Always,
+                            needed,
                             check: None,
                         });
                     }
@@ -126,6 +133,7 @@ impl<'a> Builder<'a> {
             command: application.map(|of| of.command.clone()).unwrap_or_default(),
             health: application.and_then(|of| of.health.as_ref()).map(health),
             needs: application.and_then(|of| of.needs),
+            failover: application.and_then(|of| of.failover),
             shm_size: application.and_then(|of| of.shm_size),
             hooks: application.map(|of| of.hooks.clone()).unwrap_or_default(),
             roles: roles

@@ -49,8 +49,12 @@ impl<'a> Builder<'a> {
                     let Some(id) = builder.listen_named(unit, &listen.name.value) else { continue };
                     let Some(forward) = forwards.get(&id).copied() else { continue };
                     let way = Way { to: listen.to.as_ref().unwrap_or(&listen.name), followed: None, forward };
-                    let servers = builder.server_claims(&way, &listen.servers);
                     let kind = builder.system.forwards[forward].check.unwrap_or(CheckKind::Tcp);
+                    let awaits_answer = kind != CheckKind::Tcp
+                        || role.is_some_and(|role| role.user.is_some())
+                        || asks.steps.iter().any(|step| matches!(step, StepClaim::Expect(..)));
+                    let avoids = if awaits_answer { Avoids::Failing } else { Avoids::Dead };
+                    let servers = builder.server_claims(&way, &listen.servers, avoids);
                     let check = Some(ProbeClaim { password, asks, ..probe(listen, kind, role) });
                     let mut claim = listen_claim(haproxy, listen, (unit, id, forward), check, servers);
                     let single = port.and_then(|port| port.single.as_ref()).filter(|single| single.value);
@@ -73,7 +77,7 @@ impl<'a> Builder<'a> {
                         followed: stream.followed.as_ref(),
                         forward,
                     };
-                    let servers = builder.server_claims(&way, &stream.servers);
+                    let servers = builder.server_claims(&way, &stream.servers, Avoids::Dead);
                     builder.judge_balance(stream.balance.as_ref(), stream.followed.as_ref());
                     builder.system.proxies.push(stream_claim(stream, (unit, id, forward), servers));
                 }
@@ -82,7 +86,7 @@ impl<'a> Builder<'a> {
                     let Some(forward) = forwards.get(&id).copied() else { continue };
                     let way =
                         Way { to: http.to.as_ref().unwrap_or(&http.name), followed: http.followed.as_ref(), forward };
-                    let servers = builder.server_claims(&way, &http.servers);
+                    let servers = builder.server_claims(&way, &http.servers, Avoids::Failing);
                     builder.judge_balance(http.balance.as_ref(), http.followed.as_ref());
                     let redirect = builder.redirect_of(unit, http.tls.as_ref());
                     let claim = http_claim(http, (unit, id, forward), servers);
@@ -188,7 +192,7 @@ impl<'a> Builder<'a> {
     }
 
     /// A claim for each target. Settings of a node that is not a server of the port are an error.
-    fn server_claims(&mut self, way: &Way<'_>, said: &[ServerSettings]) -> Vec<ServerClaim> {
+    fn server_claims(&mut self, way: &Way<'_>, said: &[ServerSettings], avoids: Avoids) -> Vec<ServerClaim> {
         let targets = &self.system.forwards[way.forward].targets;
         let units: Vec<Id<Unit>> = targets.iter().map(|target| self.system.listens[target.listen].unit).collect();
         let by_vip = targets.first().is_some_and(|target| target.vip.is_some());
@@ -235,7 +239,7 @@ impl<'a> Builder<'a> {
         }
         let claim = |server: Option<&ServerSettings>| ServerClaim {
             state: ServerState::Enabled,
-            avoids: Avoids::Dead,
+            avoids,
             weight: written_or_absent(server.and_then(|server| server.weight.as_ref())),
             backup: match server.and_then(|server| server.backup.as_ref()) {
                 Some(backup) => Fact::written(backup.value, backup.span),

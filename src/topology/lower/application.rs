@@ -56,6 +56,7 @@ impl Lowering<'_> {
             health: started.health,
             ports: Vec::new(),
             needs: None,
+            failover: None,
             shm_size: None,
             hooks: crate::system::Hooks::default(),
             listens,

@@ -2,6 +2,7 @@ use crate::diagnostic::Diagnostic;
 use crate::schema::value::{Scalar, Service};
 use crate::schema::{RefKind, shown};
 use crate::source::{Span, Spanned};
+use crate::system::Needed;
 
 use super::super::{Container, Files, Log, Variable, VariableValue, Volume};
 use super::at::Field;
@@ -121,7 +122,9 @@ impl Lowering<'_> {
             .or_else(|| secret.reference(RefKind::Secret).map(VariableValue::Secret))
             .or(to)
             .or_else(|| own.map(VariableValue::Own));
-        Some(Variable { name: at.arg("name").env()?, value: value? })
+        let needed = [("always", Needed::Always), ("failover", Needed::Failover), ("never", Needed::Never)];
+        let needed = at.prop("needed").choice(&needed).map_or(Needed::Always, |needed| needed.value);
+        Some(Variable { needed, name: at.arg("name").env()?, value: value? })
     }
 
     /// Reports a text that names an unknown fact, or none of the `known` ones. Other braces may be JSON, or a shell's.

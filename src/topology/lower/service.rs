@@ -1,6 +1,6 @@
 use crate::diagnostic::Diagnostic;
 use crate::source::Spanned;
-use crate::system::{Hooks, Program};
+use crate::system::{Failover, Hooks, Program};
 
 use super::super::{Application, Health, Node, Port};
 use super::at::Field;
@@ -26,6 +26,7 @@ impl Lowering<'_> {
                     .help("declare more nodes, or write a smaller number"),
             );
         }
+        let failover = at.child("failover").and_then(|at| self.failover(at));
         let shm_size = at.prop("shm-size").size();
         self.within("service", "shm-size", shm_size);
         let [before, after] = ["before-change", "after-change"].map(|word| {
@@ -45,6 +46,7 @@ impl Lowering<'_> {
             health: started.health,
             ports,
             needs,
+            failover,
             shm_size,
             hooks: Hooks { before, after },
             listens: Vec::new(),
@@ -52,6 +54,20 @@ impl Lowering<'_> {
             register: None,
             init: None,
         })
+    }
+
+    fn failover(&mut self, at: At<'_>) -> Option<Spanned<Failover>> {
+        let (typical, worst) = (at.prop("typical").duration()?, at.prop("worst").duration()?);
+        if worst.value < typical.value {
+            self.found.push(
+                Diagnostic::new("failover-times", "the worst case of a failover is shorter than the typical one")
+                    .label(worst.span, "the longest time")
+                    .label(typical.span, "the usual time")
+                    .help("swap the two times"),
+            );
+        }
+        let is_synchronous = at.prop("synchronous").boolean()?.value;
+        Some(Spanned::new(Failover { typical: typical.value, worst: worst.value, is_synchronous }, at.span()))
     }
 
     /// How a program of the user starts.

@@ -1,0 +1,115 @@
+//! Which gaps, and which findings of `hacc lint`, are on the path of an entry.
+
+use std::cmp::Reverse;
+
+use rustc_hash::FxHashMap;
+
+use crate::derive::availability::{Availability, MAX_DEPTH, Touched};
+use crate::source::Span;
+use crate::system::{Doubt, Form, Gap, Part, System};
+
+use super::{Cause, Defect};
+
+/// The most causes of one kind that are kept for a part. One decides the answer, and every entry repeats them.
+const MAX_CAUSES: usize = 10;
+
+/// What rules out "yes", by the part that it is about.
+#[derive(Debug, Default)]
+pub(super) struct Causes(FxHashMap<Part, Vec<Cause>>);
+
+/// A file, a section or a node, and the parts that it configures.
+struct Region {
+    span: Span,
+    parts: Vec<Part>,
+    /// The number of the region around it.
+    outer: Option<usize>,
+    causes: Vec<Cause>,
+}
+
+fn add(list: &mut Vec<Cause>, cause: &Cause) {
+    if list.iter().filter(|old| old.doubt == cause.doubt).count() < MAX_CAUSES && !list.contains(cause) {
+        list.push(cause.clone());
+    }
+}
+
+impl Causes {
+    pub fn of<'g>(system: &System, gaps: impl Iterator<Item = &'g Gap>, defects: &[Defect<'_>]) -> Self {
+        let mut all = Self::default();
+        let mut regions = if defects.is_empty() { Vec::new() } else { regions(system) };
+        for Defect { finding, doubt, is_local } in defects {
+            let at = finding.labels.first().map_or(Span::NONE, |label| label.span);
+            let main = Cause { text: finding.message.clone(), at, rule: Some(finding.code), doubt: *doubt };
+            let near = Cause { doubt: doubt.or(Some(Doubt::Survival)), ..main.clone() };
+            let mut is_placed = false;
+            for label in finding.labels.iter().filter(|label| label.span.is_some()) {
+                let mut next = innermost(&regions, label.span);
+                while let Some(n) = next {
+                    add(&mut regions[n].causes, if is_placed { &near } else { &main });
+                    is_placed = true;
+                    next = regions[n].outer.filter(|_| !is_local);
+                }
+            }
+            // In a topology, it is about a host, a network or a secret. Among files, it is in one that nothing uses.
+            if !is_placed && system.form == Form::Topology {
+                add(all.0.entry(Part::All).or_default(), &near);
+            }
+        }
+        for region in &regions {
+            for cause in &region.causes {
+                region.parts.iter().for_each(|part| add(all.0.entry(*part).or_default(), cause));
+            }
+        }
+        for gap in gaps {
+            add(all.0.entry(gap.part).or_default(), &Cause::gap(gap.cause.clone(), gap.at, gap.doubt));
+        }
+        all
+    }
+
+    /// Those on a path, each with its part.
+    pub fn on(&self, of: &Availability<'_>, touched: &Touched) -> Vec<(Part, Cause)> {
+        let system = of.system();
+        let units = touched.units.iter().flat_map(|id| [Part::Unit(*id), Part::Component(system.units[*id].component)]);
+        let members = touched.groups.iter().flat_map(|group| &of.derived().vrrp_groups[*group].members);
+        let members = members.map(|id| Part::Keepalived(system.vrrps[*id].unit));
+        let parts = units.chain(members).chain(touched.ports.iter().copied().map(Part::Port)).chain([Part::All]);
+        let mut parts: Vec<Part> = parts.filter(|part| self.0.contains_key(part)).collect();
+        parts.sort_unstable();
+        parts.dedup();
+        // What only decides a failover has no data of the clients.
+        let counts = |(part, cause): &(Part, Cause)| {
+            !matches!(part, Part::Component(id) if !touched.ends.contains(id) && system.components[*id].program.is_foreign())
+                || cause.concerns(Doubt::Survival)
+        };
+        let causes = parts.into_iter().flat_map(|part| self.0[&part].iter().map(move |cause| (part, cause.clone())));
+        let too_deep = touched.too_deep.map(|id| {
+            let text = format!("hacc follows at most {MAX_DEPTH} proxies and dependencies in a row");
+            (Part::All, Cause::gap(text, system.forwards[id].to.span, Doubt::Survival))
+        });
+        causes.filter(counts).chain(too_deep).collect()
+    }
+}
+
+/// All regions, by their start; of two with one start, the outer one first.
+fn regions(system: &System) -> Vec<Region> {
+    let mut owners = system.owners.clone();
+    if system.form == Form::Topology {
+        owners.extend(system.components.iter().map(|(id, of)| (of.span, Part::Component(id))));
+        owners.extend(system.units.iter().map(|(id, of)| (of.span, Part::Unit(id))));
+        owners.extend(system.proxies.values().map(|of| (of.span, Part::Port(of.listen))));
+        owners.extend(system.stats.values().map(|of| (of.span, Part::Port(of.listen))));
+        let members = system.vrrps.values();
+        owners.extend(members.filter_map(|of| Some((system.vips[of.declared?].span, Part::Keepalived(of.unit)))));
+    }
+    owners.sort_unstable_by_key(|(span, part)| (span.start, Reverse(span.end), *part));
+    let mut regions = Vec::new();
+    for same in owners.chunk_by(|one, other| one.0 == other.0) {
+        let (span, parts) = (same[0].0, same.iter().map(|(_, part)| *part).collect());
+        regions.push(Region { span, parts, outer: innermost(&regions, span), causes: Vec::new() });
+    }
+    regions
+}
+
+fn innermost(regions: &[Region], at: Span) -> Option<usize> {
+    let last = regions.partition_point(|region| region.span.start <= at.start).checked_sub(1);
+    std::iter::successors(last, |n| regions[*n].outer).find(|n| regions[*n].span.covers(at))
+}
