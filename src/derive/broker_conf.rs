@@ -101,6 +101,19 @@ impl<'a> BrokerConf<'a> {
         self.property("heartbeat").and_then(|claim| claim.value.value.whole()).unwrap_or_else(default)
     }
 
+    /// The value of a key; the last one counts.
+    #[must_use]
+    pub fn get(&self, key: &str) -> Option<&'a Spanned<PolicyValue>> {
+        self.settings.iter().copied().rfind(|claim| claim.key.value == key).map(|claim| &claim.value)
+    }
+
+    /// hacc's default for the replicas of a quorum queue: all of a small cluster, five of a large one, never an even number.
+    #[must_use]
+    pub fn replicas(size: usize) -> usize {
+        let most = size.clamp(1, 5);
+        if most.is_multiple_of(2) { most - 1 } else { most }
+    }
+
     /// The lines that `set` writes, in the order of the topology.
     pub fn set(&self) -> impl Iterator<Item = &'a SettingClaim> {
         self.settings.iter().copied().filter(|claim| claim.property.is_none())

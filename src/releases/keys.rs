@@ -27,7 +27,7 @@ pub fn rabbitmq_queue_arguments() -> &'static Table {
 }
 
 /// Queues of some types, and exchanges.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Kinds(u8);
 
 impl Kinds {

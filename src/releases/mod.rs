@@ -1,5 +1,6 @@
 //! Facts about releases: which has what. Tables are in `stdlib/releases/`, each with its as-of date; there is no clock.
 
+mod cluster_effects;
 mod compose;
 mod conf_keys;
 pub mod consul;
@@ -16,6 +17,7 @@ mod table;
 mod upgrades;
 mod vulnerabilities;
 
+pub use cluster_effects::cluster_effect;
 pub use compose::{ComposeKey, compose_keys};
 pub(crate) use conf_keys::names_file;
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! What `hacc prove` does not understand, and which part of a cluster it is about.
 
+use crate::releases::cluster_effect;
 use crate::source::Span;
 
 use super::{Component, Id, ListenClaim, Unit};
@@ -30,6 +31,19 @@ pub enum Doubt {
     Data,
     /// Only the downtime.
     Downtime,
+}
+
+impl Doubt {
+    /// What a setting of RabbitMQ or Consul makes unknown, in a scope of `stdlib/releases/cluster-effects.tsv`.
+    #[must_use]
+    pub fn of_setting(scope: &str, name: &str, value: &str) -> Option<Self> {
+        match cluster_effect(scope, name, value) {
+            Some("modelled" | "none") => None,
+            Some("data") => Some(Self::Data),
+            Some("downtime") => Some(Self::Downtime),
+            _ => Some(Self::Survival),
+        }
+    }
 }
 
 /// A statement that is neither modelled nor listed as having no effect on availability.

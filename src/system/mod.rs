@@ -44,7 +44,7 @@ pub use claim::{
 pub use container::{ContainerClaim, OPEN_FILES, SPARE_FILES};
 pub use definitions::{
     ALL_UPSTREAMS, BindingClaim, Definitions, ExchangeClaim, LinkClaim, OWN_APPLY_TO, ParameterClaim, PluginClaim,
-    PolicyClaim, QueueClaim, QueuePlace, SHOVEL, UPSTREAM, UserClaim, VhostClaim,
+    PolicyClaim, QueueClaim, QueuePlace, SHOVEL, UPSTREAM, UserClaim, VHOST_METADATA, VhostClaim,
 };
 pub use expect::ExpectClaim;
 pub use fact::{Fact, Origin, Value};

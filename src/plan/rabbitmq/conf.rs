@@ -147,12 +147,12 @@ impl Planner<'_> {
             initial_quorum_size: (has("quorum-initial-cluster-size")
                 && size > 1
                 && writes("quorum_queue.initial_cluster_size"))
-            .then_some(odd(size)),
+            .then_some(BrokerConf::replicas(size)),
             reconciles: reconciles && writes("quorum_queue.continuous_membership_reconciliation.enabled"),
             // It is the minimum for every queue: a smaller number elsewhere would have no effect.
             target_quorum_size: (reconciles
                 && writes("quorum_queue.continuous_membership_reconciliation.target_group_size"))
-            .then(|| own.number("quorum_queue.initial_cluster_size").unwrap_or(odd(size))),
+            .then(|| own.number("quorum_queue.initial_cluster_size").unwrap_or(BrokerConf::replicas(size))),
             leader_locator: Some(leader_locator).filter(|line| writes(&line.key)),
             listeners: if writes("listeners.tcp.1") && writes("listeners.tcp") {
                 match self.binds_of(unit, "amqp") {
@@ -212,11 +212,11 @@ impl Planner<'_> {
             ),
             (
                 "quorum_queue.initial_cluster_size",
-                (has("quorum-initial-cluster-size") && size > 1).then(|| odd(size).to_string()),
+                (has("quorum-initial-cluster-size") && size > 1).then(|| BrokerConf::replicas(size).to_string()),
             ),
         ];
         if has("quorum-membership-reconciliation") && size > 2 {
-            let target = own.number("quorum_queue.initial_cluster_size").unwrap_or(odd(size));
+            let target = own.number("quorum_queue.initial_cluster_size").unwrap_or(BrokerConf::replicas(size));
             lines.push(("quorum_queue.continuous_membership_reconciliation.enabled", Some("true".to_owned())));
             lines.push((
                 "quorum_queue.continuous_membership_reconciliation.target_group_size",
@@ -288,12 +288,6 @@ impl<'a> Own<'a> {
     fn below(&self, key: &str) -> bool {
         self.0.keys().any(|set| set.strip_prefix(key).is_some_and(|rest| rest.is_empty() || rest.starts_with('.')))
     }
-}
-
-/// Replicas of a quorum queue: all of a small cluster, five of a large one, never an even number.
-fn odd(size: usize) -> usize {
-    let most = size.min(5);
-    if most.is_multiple_of(2) { most - 1 } else { most }
 }
 
 #[cfg(test)]

@@ -1,144 +1,189 @@
-//! How many copies RabbitMQ keeps of the messages of a cluster.
+//! How many copies RabbitMQ keeps of the messages of one queue.
 
-use rustc_hash::FxHashMap;
+use rustc_hash::FxHashSet;
 
 use crate::derive::BrokerConf;
 use crate::derive::availability::majority;
-use crate::source::Span;
-use crate::system::{Component, Id, PolicyClaim, Program, QueueClaim, System};
-use crate::values::{PolicyValue, QueueKind};
+use crate::releases::{Kinds, rabbitmq_has};
+use crate::source::{Span, Spanned};
+use crate::system::{PolicyClaim, QueueClaim};
+use crate::values::PolicyValue;
 
-use super::policies::Policies;
+pub(super) const INITIAL_SIZE: &str = "quorum_queue.initial_cluster_size";
+pub(super) const RECONCILES: &str = "quorum_queue.continuous_membership_reconciliation.enabled";
+pub(super) const TARGET_SIZE: &str = "quorum_queue.continuous_membership_reconciliation.target_group_size";
+pub(super) const SIZE_HINT: &str = "cluster_formation.target_cluster_size_hint";
 
-/// How copies stay equal.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(in crate::prove) enum Kind {
-    /// A quorum queue or a stream: a majority of its replicas confirms each message.
-    Quorum,
-    /// A classic queue with mirrors; whether a new mirror also gets older messages.
-    Mirrored(bool),
-    /// A classic queue on one broker.
-    Single,
-}
-
-/// Queues of a cluster that are replicated in one way.
-#[derive(Clone, Debug)]
-pub(in crate::prove) struct Copies {
-    pub kind: Kind,
-    /// How many there are.
-    pub count: usize,
-    /// The queues: "queue `orders`".
-    pub what: String,
-    /// Whether clients declare them.
-    pub by_clients: bool,
-    pub at: Span,
-}
-
-/// Replicas of a quorum queue by default (`quorum_queue.initial_cluster_size`; releases before 3.9 create up to five).
+/// Replicas of a quorum queue by default (releases before 3.9 create up to five).
 const REPLICAS: usize = 3;
 
+/// How copies stay equal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Kind {
+    /// A classic queue on one broker.
+    Single,
+    /// A quorum queue or a stream: a majority of its replicas confirms each message.
+    Quorum,
+    /// A classic queue with mirrors.
+    Mirrored(Mirror),
+}
+
+/// What a mirror does that lacks older messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Mirror {
+    Synchronises,
+    /// It becomes the leader without them.
+    Promoted,
+    /// It waits for the old leader.
+    Waits,
+}
+
+/// The copies of a queue.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Copies {
+    pub count: usize,
+    pub kind: Kind,
+    /// How to get more.
+    pub help: &'static str,
+}
+
 impl Copies {
+    /// How many brokers may lose their disks, whichever they are.
+    pub fn spare(&self) -> usize {
+        self.count.saturating_sub(if self.kind == Kind::Quorum { majority(self.count) } else { 1 })
+    }
+
     /// How many brokers may be down, whichever they are.
     pub fn tolerates(&self) -> usize {
-        match self.kind {
-            Kind::Quorum => self.count.saturating_sub(majority(self.count)),
-            Kind::Mirrored(_) => self.count.saturating_sub(1),
-            Kind::Single => 0,
+        if self.kind == Kind::Mirrored(Mirror::Waits) { 1 } else { self.spare() }
+    }
+}
+
+/// A queue with its type and policy.
+#[derive(Clone, Copy)]
+pub(super) struct Queue<'a> {
+    /// `None`: a client declares it.
+    pub claim: Option<&'a QueueClaim>,
+    pub kind: Kinds,
+    pub policy: Option<&'a PolicyClaim>,
+}
+
+impl<'a> Queue<'a> {
+    fn argument(&self, key: &str) -> Option<&'a Spanned<PolicyValue>> {
+        let mut arguments = self.claim?.arguments.iter();
+        arguments.find(|(name, _)| name.value.strip_prefix("x-") == Some(key)).map(|(_, value)| value)
+    }
+
+    pub fn key(&self, key: &str) -> Option<&'a Spanned<PolicyValue>> {
+        self.policy?.get(key)
+    }
+
+    /// Where it is set to dead-letter messages without confirms (`dead_letter_handler` in `rabbit_quorum_queue.erl`).
+    pub fn dead_letters_at_most_once(&self) -> Option<Span> {
+        let get = |key| self.argument(key).or_else(|| self.key(key));
+        let is_confirmed = self.kind == Kinds::QUORUM
+            && is(get("dead-letter-strategy"), "at-least-once")
+            && is(self.key("overflow").or_else(|| self.argument("overflow")), "reject-publish");
+        get("dead-letter-exchange").filter(|_| !is_confirmed && self.kind != Kinds::STREAMS).map(|to| to.span)
+    }
+}
+
+pub(super) fn is(value: Option<&Spanned<PolicyValue>>, word: &str) -> bool {
+    value.is_some_and(|value| value.value.line() == word)
+}
+
+fn number(value: Option<&Spanned<PolicyValue>>) -> Option<usize> {
+    usize::try_from(value?.value.whole()?).ok()
+}
+
+/// What decides the copies of all queues of a cluster.
+pub(super) struct Replication<'a> {
+    pub size: usize,
+    pub can_mirror: bool,
+    /// The names of the nodes, if all are known.
+    nodes: Option<FxHashSet<&'a str>>,
+    /// The replicas of a new quorum queue, if a setting has them.
+    initial: Option<usize>,
+    /// The number of replicas to which quorum queues grow, if they do.
+    target: Option<usize>,
+    /// How many brokers have joined when the queues of the definitions are declared.
+    at_boot: usize,
+}
+
+impl<'a> Replication<'a> {
+    /// `is_built`: hacc writes the settings that are not set.
+    pub fn of(conf: &BrokerConf<'a>, nodes: Option<FxHashSet<&'a str>>, is_built: bool, has_streams: bool) -> Self {
+        let size = conf.component.units.len().max(1);
+        let has = |feature| conf.version().is_none_or(|version| rabbitmq_has(feature, version));
+        let chosen = number(conf.get(INITIAL_SIZE)).or(is_built.then_some(BrokerConf::replicas(size)));
+        let by_default = is_built && has("quorum-membership-reconciliation") && size > 2;
+        let reconciles = conf.get(RECONCILES).map_or(by_default, |on| on.value.on() == Some(true));
+        let target = number(conf.get(TARGET_SIZE)).or(chosen.filter(|_| by_default));
+        let own_hint = is_built.then_some(if by_default && !has_streams { majority(size) } else { size });
+        Self {
+            size,
+            can_mirror: has("mirrored-queues"),
+            nodes,
+            initial: chosen.filter(|_| has("quorum-initial-cluster-size")),
+            target: reconciles.then_some(target.unwrap_or_default()),
+            at_boot: number(conf.get(SIZE_HINT))
+                .or(own_hint)
+                .filter(|_| has("definitions-wait-for-members"))
+                .unwrap_or(1),
         }
     }
-}
 
-/// The copies in each cluster of brokers; each way of replication is there once.
-pub(super) fn copies(system: &System) -> FxHashMap<Id<Component>, Vec<Copies>> {
-    let policies = Policies::all(system);
-    let confs = BrokerConf::all(system);
-    let mut found: FxHashMap<Id<Component>, Vec<Copies>> = FxHashMap::default();
-    let mut for_all: FxHashMap<Id<Component>, Vec<Option<&PolicyClaim>>> = FxHashMap::default();
-    for vhost in system.vhosts.values() {
-        let policy = policies.get(&(vhost.cluster, vhost.name.value.as_str())).and_then(Policies::of_others);
-        for_all.entry(vhost.cluster).or_default().push(policy.filter(|policy| mirrors(policy)));
-    }
-    let add = |all: &mut Vec<Copies>, new: Copies| {
-        if !all.iter().any(|old| (old.kind, old.count, old.by_clients) == (new.kind, new.count, new.by_clients)) {
-            all.push(new);
+    /// `is_loaded`: brokers declare the queue when they boot.
+    pub fn copies(&self, queue: Queue<'_>, is_loaded: bool) -> Copies {
+        if queue.kind == Kinds::CLASSIC {
+            return self.mirrors(queue);
         }
-    };
-    for claim in system.queues.values() {
-        let Some(conf) = confs.get(&claim.cluster) else { continue };
-        if claim.durable.known() == Some(&false) || claim.auto_delete.known() == Some(&true) {
-            continue;
+        let (wanted, grown, help) = if queue.kind == Kinds::STREAMS {
+            let written = queue.key("initial-cluster-size").or_else(|| queue.argument("initial-cluster-size"));
+            (number(written).unwrap_or(self.size), 0, "raise `initial-cluster-size` of the stream")
+        } else {
+            let grown = self.target.map_or(0, |all| all.max(number(queue.key("target-group-size")).unwrap_or(0)));
+            // A queue that is declared with fewer replicas is in use before it grows.
+            let written = number(queue.argument("quorum-initial-group-size")).or(self.initial);
+            let help = "raise `x-quorum-initial-group-size` of the queue, or `quorum_queue.initial_cluster_size`";
+            (written.unwrap_or(REPLICAS.max(grown)), grown, help)
+        };
+        let (count, help) = match (wanted.min(self.size), self.at_boot.max(grown)) {
+            (wanted, early) if is_loaded && early < wanted => (
+                early,
+                "declare the queues after all brokers have joined: set `cluster_formation.target_cluster_size_hint` \
+                 to their number (RabbitMQ 3.9.13 or newer)",
+            ),
+            (wanted, _) if wanted == self.size || self.size < REPLICAS => {
+                (wanted, "add brokers: three replicas tolerate one failure, and five tolerate two")
+            }
+            (wanted, _) => (wanted, help),
+        };
+        Copies { count: count.max(1), kind: Kind::Quorum, help }
+    }
+
+    fn mirrors(&self, queue: Queue<'_>) -> Copies {
+        let single = |help| Copies { count: 1, kind: Kind::Single, help };
+        let Some(mode) = queue.key("ha-mode") else { return single("use durable quorum queues") };
+        if !self.can_mirror {
+            return single("use quorum queues: RabbitMQ 4.0 and newer do not mirror queues");
         }
-        let policies = policies.get(&(claim.cluster, system.vhost(claim.vhost)));
-        add(found.entry(claim.cluster).or_default(), of_queue(claim, conf, policies));
-    }
-    for (id, component) in system.components.iter().filter(|(_, of)| of.program == Program::Rabbitmq) {
-        let size = component.units.len();
-        let Some(conf) = confs.get(&id) else { continue };
-        let (what, by_clients, at) = ("queues that clients declare".to_owned(), true, component.name.span);
-        let default = conf.queue_type();
-        // In a vhost without such a policy, clients decide.
-        let of_each: Option<Vec<&PolicyClaim>> = for_all.get(&id).and_then(|all| all.iter().copied().collect());
-        let fewest = of_each.into_iter().flatten().map(|policy| mirrored(policy, size));
-        let new = match fewest.min_by_key(|copies| (copies.count, copies.kind)) {
-            _ if default == "quorum" => Copies { kind: Kind::Quorum, count: REPLICAS.min(size), what, by_clients, at },
-            Some(copies) => Copies { what, by_clients, ..copies },
-            None if size == 1 => Copies { kind: Kind::Single, count: 1, what, by_clients, at },
-            // Clients choose the type of each queue, and files may lack policies: an assumption says so.
-            None => continue,
+        let count = match (mode.value.line().as_str(), queue.key("ha-params")) {
+            ("exactly", count) => number(count).unwrap_or(self.size).min(self.size),
+            ("nodes", Some(nodes)) => {
+                let exists = |name: &&str| self.nodes.as_ref().is_none_or(|nodes| nodes.contains(name));
+                nodes.value.line().split(',').filter(exists).collect::<FxHashSet<_>>().len().min(self.size)
+            }
+            _ => self.size,
         };
-        add(found.entry(id).or_default(), new);
-    }
-    found
-}
-
-fn of_queue(claim: &QueueClaim, conf: &BrokerConf<'_>, policies: Option<&Policies<'_>>) -> Copies {
-    let size = conf.component.units.len();
-    let (what, at) = (format!("queue `{}`", claim.name.value), claim.name.span);
-    let default = || conf.queue_type();
-    let is_quorum = match claim.kind.known() {
-        Some(QueueKind::Quorum | QueueKind::Stream) => true,
-        Some(QueueKind::Classic) => false,
-        None => default() == "quorum",
-    };
-    if is_quorum {
-        let written = |key: &str| {
-            let value = claim.arguments.iter().find(|(known, _)| known.value == key).map(|(_, value)| &value.value);
-            value.and_then(PolicyValue::whole).and_then(|count| usize::try_from(count).ok())
+        let help = "mirror to more brokers, with `ha-sync-mode` `automatic`, or use quorum queues";
+        let mirror = if is(queue.key("ha-sync-mode"), "automatic") {
+            Mirror::Synchronises
+        } else if is(queue.key("ha-promote-on-failure"), "when-synced") {
+            Mirror::Waits
+        } else {
+            Mirror::Promoted
         };
-        let count = written("x-quorum-initial-group-size").or_else(|| written("x-initial-cluster-size"));
-        return Copies {
-            kind: Kind::Quorum,
-            count: count.unwrap_or(REPLICAS).clamp(1, size.max(1)),
-            what,
-            by_clients: false,
-            at,
-        };
-    }
-    match policies.and_then(|policies| policies.of(&claim.name.value)).filter(|policy| mirrors(policy)) {
-        Some(policy) => Copies { what, at, ..mirrored(policy, size) },
-        None => Copies { kind: Kind::Single, count: 1, what, by_clients: false, at },
-    }
-}
-
-fn mirrors(policy: &PolicyClaim) -> bool {
-    policy.get("ha-mode").is_some()
-}
-
-/// The copies of a queue that `policy` mirrors in a cluster of `size` brokers.
-fn mirrored(policy: &PolicyClaim, size: usize) -> Copies {
-    let automatic = policy.get("ha-sync-mode").is_some_and(|mode| mode.value.line() == "automatic");
-    let count = match (policy.get("ha-mode").map(|mode| mode.value.line()).as_deref(), policy.get("ha-params")) {
-        (Some("exactly"), Some(count)) => count.value.whole().and_then(|count| usize::try_from(count).ok()),
-        (Some("nodes"), Some(nodes)) => Some(if let PolicyValue::List(nodes) = &nodes.value { nodes.len() } else { 1 }),
-        _ => None,
-    };
-    let count = count.unwrap_or(size).clamp(1, size.max(1));
-    let kind = if count > 1 { Kind::Mirrored(automatic) } else { Kind::Single };
-    Copies {
-        kind,
-        count,
-        what: String::new(),
-        by_clients: false,
-        at: policy.place_of("ha-mode").unwrap_or(policy.span),
+        if count > 1 { Copies { count, kind: Kind::Mirrored(mirror), help } } else { single(help) }
     }
 }

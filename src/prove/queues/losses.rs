@@ -1,54 +1,107 @@
 //! Which confirmed data failures can destroy.
 
+use super::copies::{Kind, Mirror};
+use super::inventory::{Held, Life};
 use crate::derive::availability::{Minority, majority};
-use crate::source::Span;
-use crate::system::{Form, Program};
-
-use super::copies::Kind;
+use crate::prove::names::few;
 use crate::prove::search::{Failed, Search};
 use crate::prove::{Fault, Loss};
+use crate::source::Span;
+use crate::system::{Component, Id, ListenClaim};
+
+const SPLIT: &str = " that a disconnected broker still accepts";
 
 /// What these failures can destroy behind an entry.
 pub(in crate::prove) fn losses(search: &Search<'_, '_>, set: &[Failed]) -> Vec<Loss> {
-    let system = search.system();
-    let mut lost = Vec::new();
+    let (system, queues) = (search.system(), &search.times.queues);
+    let (mut lost, mut others, mut after) = (Vec::new(), Vec::new(), None);
     let mut lose = |what: String, at: Span| {
-        let after: Vec<String> = set.iter().map(|(thing, fault)| thing.fails(*fault, system)).collect();
-        lost.push(Loss { what, after: after.join(", and "), at });
+        let fails = || set.iter().map(|(thing, fault)| thing.fails(*fault, system)).collect::<Vec<_>>().join(", and ");
+        lost.push(Loss { what, after: after.get_or_insert_with(fails).clone(), at });
     };
-    for cluster in &search.touched.ends {
-        let component = &system.components[*cluster];
-        let (name, size) = (&component.name.value, component.units.len());
-        let count = |is: fn(Fault) -> bool| -> usize {
-            set.iter().filter(|(_, fault)| is(*fault)).map(|(thing, fault)| search.down(*cluster, *thing, *fault)).sum()
-        };
-        // A machine that is lost takes its disks along.
-        let disks = count(|fault| matches!(fault, Fault::Disk | Fault::Lost));
-        if component.program != Program::Rabbitmq {
-            if let Some(contents) = component.program.info().contents.filter(|_| disks >= majority(size)) {
-                lose(format!("{contents} in `{name}`"), component.name.span);
-            }
+    for cluster in search.touched.ends.iter().copied() {
+        let component = &system.components[cluster];
+        let count = |is: fn(Fault) -> bool| search.members_down(cluster, set, is);
+        let down = count(|_| true);
+        if down == 0 {
             continue;
         }
-        for copies in search.times.queues.copies.get(cluster).into_iter().flatten() {
-            let what = format!("messages of {}", copies.what);
-            match copies.kind {
-                _ if disks > copies.tolerates() => lose(what, copies.at),
+        // A machine that is lost takes its disks along.
+        let disks = count(|fault| matches!(fault, Fault::Disk | Fault::Lost));
+        let stopped = count(|fault| matches!(fault, Fault::Disk | Fault::Lost | Fault::Exits | Fault::Stops));
+        let Some(held) = queues.held.get(&cluster) else {
+            let emptied = if queues.in_memory.contains(&cluster) { stopped } else { disks };
+            let is_lost = emptied >= majority(component.units.len()) && !queues.clients.contains(&cluster);
+            if let Some(contents) = component.program.info().contents.filter(|_| is_lost) {
+                lose(format!("{contents} in `{}`", component.name.value), component.name.span);
+            }
+            continue;
+        };
+        let is_split = count(|fault| matches!(fault, Fault::Link(_) | Fault::Cable | Fault::Network)) > 0
+            && search.of.clusters.minority(cluster) == Minority::GoesOn
+            && has_clients_in_minority(search, cluster);
+        for ((copies, life), names) in &held.queues {
+            let which = match (copies.kind, life) {
+                _ if disks > copies.spare() => "",
+                (_, Life::AutoDelete) => "",
+                (_, Life::Transient) if stopped > copies.spare() => "",
+                (Kind::Mirrored(_), _) if is_split => SPLIT,
                 // A mirror that was down has only the messages since then, until an operator synchronises it.
-                Kind::Mirrored(false) if count(|_| true) > 1 => {
-                    lose(format!("{what} that are older than the last restart of a mirror"), copies.at);
+                (Kind::Mirrored(mirror), _)
+                    if down > 1 && (mirror == Mirror::Promoted || mirror == Mirror::Waits && disks > 0) =>
+                {
+                    " that are older than the last restart of a mirror"
                 }
-                _ => {}
+                _ => continue,
+            };
+            for name in names {
+                lose(format!("messages of {}{which}", name.value), name.span);
             }
         }
-        let is_cut = |(thing, fault): &Failed| {
-            matches!(fault, Fault::Link(_) | Fault::Cable) && search.down(*cluster, *thing, *fault) > 0
-        };
-        // The membership check keeps clients away from a minority, except for one of two brokers.
-        let is_used = system.form == Form::Files || size == 2;
-        if size > 1 && is_used && set.iter().any(is_cut) && search.of.clusters.minority(*cluster) == Minority::GoesOn {
-            lose("messages that a disconnected broker still accepts".to_owned(), component.name.span);
+        if is_split && held.clients_choose {
+            lose(format!("messages{SPLIT}"), component.name.span);
         }
+        for what in &held.unconfirmed {
+            lose(what.value.clone(), what.span);
+        }
+        others.extend(with_other_disks(search, cluster, held, disks));
+    }
+    lost.append(&mut others);
+    lost
+}
+
+/// What is lost with as many disks of brokers that the search does not try: it takes brokers as alike, and stays on the path.
+fn with_other_disks(search: &Search<'_, '_>, cluster: Id<Component>, held: &Held, disks: usize) -> Vec<Loss> {
+    let system = search.system();
+    let component = &system.components[cluster];
+    let mut lost = Vec::new();
+    for (other, copies, name) in held.shovelled.iter().filter(|(_, copies, _)| disks > copies.spare()) {
+        let after = format!("`{}` loses {} of its disks", system.components[*other].name.value, copies.spare() + 1);
+        lost.push(Loss { what: format!("messages of {}", name.value), after, at: name.span });
+    }
+    let has_ram =
+        held.disc_nodes.len() < component.units.len() && search.of.clusters.minority(cluster) != Minority::Reads;
+    if has_ram && (1..=disks).contains(&held.disc_nodes.len()) {
+        let names: Vec<&str> = held.disc_nodes.iter().map(|unit| system.units[*unit].name.value.as_str()).collect();
+        lost.push(Loss {
+            what: format!("the definitions and queues of `{}`", component.name.value),
+            after: format!("every disc node ({}) loses its disk, and the RAM nodes restart", few(&names)),
+            at: component.name.span,
+        });
     }
     lost
+}
+
+/// Whether a disconnected broker gets clients. Only the membership check keeps them away, and it passes on one of two brokers.
+fn has_clients_in_minority(search: &Search<'_, '_>, cluster: Id<Component>) -> bool {
+    let (system, touched) = (search.system(), &search.touched);
+    let is_member = |port: &Id<ListenClaim>| system.units[system.listens[*port].unit].component == cluster;
+    match system.components[cluster].units.len() {
+        0 | 1 => false,
+        2 => true,
+        _ => {
+            touched.first.iter().any(is_member)
+                || touched.hops.iter().any(|(from, to, _)| is_member(to) && !search.times.queues.checked.contains(from))
+        }
+    }
 }

@@ -1,93 +1,136 @@
 //! RabbitMQ and Consul: which queues stay usable, how long their failover takes, and which data is at risk.
 
 mod copies;
+mod gaps;
+mod inventory;
 mod losses;
 mod policies;
 mod times;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::cause::Explanation;
-use super::names::few;
+use super::names::{few, list};
 use super::search::{Failed, Search};
-use crate::source::Span;
-use crate::system::{Component, Gap, Id, Program, System};
-use copies::{Copies, copies};
+use super::{Fault, Thing};
+use crate::source::{Span, Spanned};
+use crate::system::line::consul::ConsulEffect;
+use crate::system::{Component, Effect, Gap, Id, ListenClaim, System};
+use crate::values::CheckKind;
+use copies::Copies;
+use inventory::{Held, Inventory, Life};
 pub(super) use losses::losses;
-use policies::Policies;
 
 /// The queues of all clusters.
 #[derive(Debug)]
 pub(super) struct Queues {
-    /// `net_ticktime` of each cluster, in milliseconds.
-    ticks: FxHashMap<Id<Component>, u64>,
-    /// The copies of messages in each cluster of brokers.
-    copies: FxHashMap<Id<Component>, Vec<Copies>>,
+    /// `net_ticktime` of brokers, and the election timeout of Consul servers, in milliseconds.
+    timers: FxHashMap<Id<Component>, u64>,
+    held: FxHashMap<Id<Component>, Held>,
+    /// Ports of proxies that use the membership check.
+    checked: FxHashSet<Id<ListenClaim>>,
+    /// Consul clients: they have no data.
+    clients: FxHashSet<Id<Component>>,
+    /// Consul agents with `-dev`.
+    in_memory: FxHashSet<Id<Component>>,
     /// The settings, policies and arguments whose effect is not known.
     pub gaps: Vec<Gap>,
 }
 
 impl Queues {
     pub fn of(system: &System) -> Self {
-        let ticks = system.settings.values().filter(|claim| claim.key.value == "net_ticktime");
-        let ticks =
-            ticks.filter_map(|claim| Some((claim.cluster, u64::try_from(claim.value.value.whole()?).ok()? * 1_000)));
-        Self { ticks: ticks.collect(), copies: copies(system), gaps: Vec::new() }
+        let timers =
+            system.settings.values().filter(|claim| matches!(&*claim.key.value, "net_ticktime" | "raft_multiplier"));
+        let timers =
+            timers.filter_map(|of| Some((of.cluster, u64::from(u32::try_from(of.value.value.whole()?).ok()?) * 1_000)));
+        let checked = system.forwards.values().filter(|claim| claim.check == Some(CheckKind::Member));
+        let dev =
+            system.lines.values().filter(|line| matches!(line.effect, Effect::Consul(ConsulEffect::DevMode { .. })));
+        let Inventory { held, mut gaps, .. } = Inventory::of(system);
+        gaps.extend(gaps::gaps(system));
+        gaps.sort_by_key(|gap| (gap.at, gap.part));
+        gaps.dedup();
+        Self {
+            timers: timers.collect(),
+            held,
+            checked: checked.filter_map(|claim| claim.listen).collect(),
+            clients: system.consul_clients.iter().map(|claim| system.units[claim.unit].component).collect(),
+            in_memory: dev.map(|line| system.units[line.unit].component).collect(),
+            gaps,
+        }
+    }
+}
+
+/// The queues of a cluster in which some brokers are down.
+#[derive(Clone, Copy)]
+pub(super) struct Outage<'q> {
+    held: &'q Held,
+    down: usize,
+}
+
+impl<'q> Outage<'q> {
+    fn unusable(self) -> impl Iterator<Item = (Copies, &'q Spanned<String>)> {
+        let groups = self
+            .held
+            .queues
+            .iter()
+            .filter(move |((copies, life), _)| *life != Life::Internal && self.down > copies.tolerates());
+        groups.flat_map(|((copies, _), names)| names.iter().map(move |name| (*copies, name)))
     }
 }
 
 impl Search<'_, '_> {
-    /// Queues that cannot be used after these failures.
-    pub fn queue(&self, set: &[Failed]) -> Option<&Copies> {
-        self.touched.ends.iter().find_map(|cluster| {
-            let component = &self.system().components[*cluster];
-            if component.program != Program::Rabbitmq || component.units.len() < 2 {
-                return None;
-            }
-            let down = self.lost(*cluster, set);
-            self.times.queues.copies.get(cluster)?.iter().find(|copies| down > copies.tolerates())
+    /// A cluster with queues that cannot be used after these failures.
+    pub fn queue(&self, set: &[Failed]) -> Option<Outage<'_>> {
+        let mut clusters = self.touched.ends.iter().filter(|id| self.system().components[**id].units.len() > 1);
+        clusters.find_map(|id| {
+            let outage = Outage { held: self.times.queues.held.get(id)?, down: self.members_down(*id, set, |_| true) };
+            outage.unusable().next().map(|_| outage)
         })
     }
-}
 
-/// Why these queues cannot be used.
-pub(super) fn explain(copies: &Copies) -> Explanation {
-    let (copy, brokers) = match copies.count {
-        1 => ("one copy of its messages".to_owned(), "one broker"),
-        count => (format!("{count} copies of its messages"), "too few brokers"),
-    };
-    let steps = vec![
-        format!("{} cannot be used: its messages are on {brokers}", copies.what),
-        "clients that use it wait until the broker is back".to_owned(),
-    ];
-    let help = "make it a quorum queue (`type=\"quorum\"`), with more replicas if more brokers may fail";
-    Explanation { steps, labels: vec![(copies.at, copy)], help: help.to_owned() }
-}
-
-/// What is assumed of queues.
-pub(super) fn assumptions(system: &System, found: &mut Vec<(String, Span)>) {
-    policies(system, found);
-    found.extend(queues(system));
-}
-
-/// Policies whose names hacc cannot tell.
-fn policies(system: &System, found: &mut Vec<(String, Span)>) {
-    let mut unread: Vec<_> = Policies::all(system).into_values().filter_map(|policies| policies.unread).collect();
-    unread.sort_by_key(|claim| claim.span);
-    for claim in unread {
-        let text =
-            format!("the pattern of the policy `{}` was not read: taken to match every queue", claim.policy.value);
-        found.push((text, claim.policy.span));
+    /// How many members the rest of a cluster loses by the faults that count. A thing can be there with several faults.
+    fn members_down(&self, cluster: Id<Component>, set: &[Failed], counts: fn(Fault) -> bool) -> usize {
+        let network = self.times.queues.held.get(&cluster).and_then(|held| held.network);
+        let parts = |(_, fault): &&Failed| match fault {
+            Fault::Link(segment) if network.is_some_and(|own| own != *segment) => false,
+            Fault::Check(..) => false,
+            _ => counts(*fault),
+        };
+        let set: Vec<Failed> = set.iter().filter(parts).copied().collect();
+        let down = self.lost(cluster, &set);
+        if set.iter().any(|(thing, _)| Some(*thing) == network.map(Thing::Segment)) {
+            return down.max(self.system().components[cluster].units.len().saturating_sub(1));
+        }
+        down
     }
 }
 
-/// Clusters in which clients decide how queues are replicated.
-fn queues(system: &System) -> Option<(String, Span)> {
-    let copies = copies(system);
-    let brokers = system.components.iter().filter(|(_, of)| of.program == Program::Rabbitmq && of.units.len() > 1);
+/// Why queues cannot be used.
+pub(super) fn explain(outage: Outage<'_>) -> Explanation {
+    const NAMED: usize = 3;
+    let Some((first, _)) = outage.unusable().next() else { return Explanation::default() };
+    let all: Vec<String> = outage.unusable().map(|(_, name)| name.value.clone()).collect();
+    let (named, more) = all.split_at(all.len().min(NAMED));
+    let names: Vec<String> =
+        named.iter().cloned().chain((!more.is_empty()).then(|| format!("{} more", more.len()))).collect();
+    let brokers = if outage.unusable().all(|(copies, _)| copies.count == 1) { "one broker" } else { "too few brokers" };
+    let mut steps = vec![format!("{} cannot be used: the messages are on {brokers}", list(&names, "and"))];
+    steps.extend((!more.is_empty()).then(|| format!("the others are {}", list(more, "and"))));
+    steps.push("their clients wait until the broker is back".to_owned());
+    let label = |(copies, name): (Copies, &Spanned<String>)| match copies.count {
+        1 => (name.span, "one copy of its messages".to_owned()),
+        count => (name.span, format!("{count} copies of its messages")),
+    };
+    Explanation { steps, labels: outage.unusable().take(NAMED).map(label).collect(), help: first.help.to_owned() }
+}
+
+/// What is assumed of clusters in which clients decide how queues are replicated.
+pub(super) fn assumptions(system: &System, found: &mut Vec<(String, Span)>) {
+    let held = Inventory::of(system).held;
     let open: Vec<_> =
-        brokers.filter(|(id, _)| !copies.get(id).is_some_and(|all| all.iter().any(|of| of.by_clients))).collect();
+        system.components.iter().filter(|(id, _)| held.get(id).is_some_and(|of| of.clients_choose)).collect();
     let names: Vec<&str> = open.iter().map(|(_, component)| component.name.value.as_str()).collect();
-    let (_, first) = open.first()?;
-    Some((format!("clients of {} declare quorum queues: others are on one broker only", few(&names)), first.name.span))
+    let text = format!("clients of {} declare quorum queues: others are on one broker only", few(&names));
+    found.extend(open.first().map(|(_, first)| (text, first.name.span)));
 }

@@ -1,4 +1,4 @@
-//! Which policy applies to a classic queue: of those in its virtual host that match its name, the one with the highest
+//! Which policy applies to a queue: of those in its virtual host that match its name, the one with the highest
 //! priority (rabbitmq.com/docs/policies).
 
 use fancy_regex::{BytesMode, Regex, RegexBuilder};
@@ -11,13 +11,13 @@ use crate::system::{Component, Id, PolicyClaim, System};
 /// The most patterns of one virtual host that each name is matched against.
 const MOST_PATTERNS: usize = 100;
 
-/// The policies for the classic queues of one virtual host.
+/// The policies for the queues of one type in one virtual host.
 #[derive(Default)]
 pub(super) struct Policies<'a> {
     exact: FxHashMap<String, &'a PolicyClaim>,
     prefixes: FxHashMap<String, &'a PolicyClaim>,
     patterns: Vec<(Regex, &'a PolicyClaim)>,
-    /// The highest one whose pattern hacc cannot read. It is taken to match every name.
+    /// The highest one whose pattern hacc cannot read. It is taken to match every name if it adds mirrors, else none.
     pub unread: Option<&'a PolicyClaim>,
 }
 
@@ -37,15 +37,23 @@ fn rank(claim: &PolicyClaim) -> (i64, bool) {
 }
 
 impl<'a> Policies<'a> {
-    /// Those of each virtual host that has some, by its cluster and name.
-    pub fn all(system: &'a System) -> FxHashMap<(Id<Component>, &'a str), Self> {
+    /// Those of each virtual host that has some, by its cluster, its name and the type of the queues.
+    pub fn all(system: &'a System) -> FxHashMap<(Id<Component>, &'a str, Kinds), Self> {
         let mut all: FxHashMap<_, Self> = FxHashMap::default();
         for claim in system.policies.values() {
-            if claim.apply_to.known().is_none_or(|to| Kinds::of_policy(to).meets(Kinds::CLASSIC)) {
-                all.entry((claim.cluster, system.vhost(claim.vhost))).or_default().add(claim);
+            for kind in
+                [Kinds::CLASSIC, Kinds::QUORUM, Kinds::STREAMS].into_iter().filter(|kind| Self::applies(claim, *kind))
+            {
+                all.entry((claim.cluster, system.vhost(claim.vhost), kind)).or_default().add(claim);
             }
         }
         all
+    }
+
+    /// Whether a policy can apply to this type. Other queues than classic ones skip a policy with mirrors.
+    pub fn applies(claim: &PolicyClaim, kind: Kinds) -> bool {
+        claim.apply_to.known().is_none_or(|to| Kinds::of_policy(to).meets(kind))
+            && (kind == Kinds::CLASSIC || kind == Kinds::EXCHANGES || claim.get("ha-mode").is_none())
     }
 
     fn add(&mut self, claim: &'a PolicyClaim) {
@@ -76,12 +84,10 @@ impl<'a> Policies<'a> {
             pattern.is_match(name.as_bytes()).unwrap_or_else(|_| claim.get("ha-mode").is_none())
         });
         let others = others.map(|(_, claim)| claim);
-        plain.chain(others).chain(&self.unread).copied().max_by_key(|claim| rank(claim))
-    }
-
-    /// The policy of queues whose names no pattern singles out.
-    pub fn of_others(&self) -> Option<&'a PolicyClaim> {
-        // Only a pattern for all names matches a character that no name has.
-        self.of("\0")
+        plain
+            .chain(others)
+            .chain(self.unread.iter().filter(|claim| claim.get("ha-mode").is_some()))
+            .copied()
+            .max_by_key(|claim| rank(claim))
     }
 }

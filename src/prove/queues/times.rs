@@ -23,13 +23,14 @@ impl Times<'_> {
         }
         if let Some((own, default)) = component.program.info().election_timeout {
             let timeout = if self.system.form == Form::Topology { own } else { default };
+            let timeout = self.queues.timers.get(&cluster).copied().unwrap_or(timeout);
             return Downtime::between(timeout, 3 * timeout);
         }
         if component.program != Program::Rabbitmq {
             return Downtime::default();
         }
-        let copies = self.queues.copies.get(&cluster).map_or(&[][..], Vec::as_slice);
-        let is_quorum = copies.iter().all(|copies| copies.kind == Kind::Quorum);
+        let mut groups = self.queues.held.get(&cluster).into_iter().flat_map(|held| held.queues.keys());
+        let is_quorum = groups.all(|(copies, _)| copies.kind == Kind::Quorum);
         if !fault.is_silent() {
             return if is_quorum { ELECTION } else { Downtime::between(0, ELECTION.worst) };
         }
@@ -48,6 +49,6 @@ impl Times<'_> {
     /// `net_ticktime` of a cluster in milliseconds.
     pub fn tick(&self, cluster: Id<Component>) -> u64 {
         let own = || if self.system.form == Form::Topology { NET_TICKTIME * 1_000 } else { 60_000 };
-        self.queues.ticks.get(&cluster).copied().unwrap_or_else(own)
+        self.queues.timers.get(&cluster).copied().unwrap_or_else(own)
     }
 }

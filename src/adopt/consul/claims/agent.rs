@@ -88,7 +88,7 @@ impl<'f> Agent<'f> {
     }
 
     /// The last value under these keys, the outermost first, and its place. `local.json` comes after most names of files.
-    fn value<T>(&self, keys: &[&str], read: impl Fn(Json<'_>) -> T) -> Option<(T, Span)> {
+    pub(super) fn value<T>(&self, keys: &[&str], read: impl Fn(Json<'_>) -> T) -> Option<(T, Span)> {
         if let Some(local) = &self.local
             && let Some(value) = local.tree.at(keys)
         {
@@ -187,6 +187,6 @@ fn name(key: &str) -> String {
         .map_or_else(|| key.replace('_', "-"), |(_, name)| (*name).to_owned())
 }
 
-fn integer(value: Json<'_>) -> Value<i64> {
+pub(super) fn integer(value: Json<'_>) -> Value<i64> {
     value.as_integer().map_or_else(|| Value::invalid(value.text()), Value::Known)
 }

@@ -67,7 +67,7 @@ impl<'f> Builder<'f> {
     }
 
     /// A new component for the agents of a group that are in this one.
-    fn split_component(&mut self, old: Id<Component>, group: &[&Node<'f>]) -> Id<Component> {
+    pub(super) fn split_component(&mut self, old: Id<Component>, group: &[&Node<'f>]) -> Id<Component> {
         let system = &mut self.system;
         let units: Vec<_> =
             group.iter().map(|node| node.unit).filter(|unit| system.units[*unit].component == old).collect();

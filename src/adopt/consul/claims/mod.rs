@@ -8,6 +8,7 @@ mod clusters;
 mod command;
 mod formation;
 mod keys;
+mod proof;
 mod schema;
 mod services;
 mod start;
@@ -82,7 +83,10 @@ impl<'f> ClaimPass<'f> for Pass<'f> {
     }
 
     fn finish(&mut self, builder: &mut Builder<'f>) {
-        if !self.nodes.is_empty() {
+        if builder.is_proof {
+            let groups = builder.consul_clusters(&self.nodes);
+            builder.prove_consul(&groups);
+        } else if !self.nodes.is_empty() {
             let groups = builder.consul_clusters(&self.nodes);
             builder.consul_addresses(&self.nodes);
             builder.consul_services(&self.nodes);

@@ -38,6 +38,7 @@ impl<'f> Definer<'_, 'f> {
         let Some(command) = text(0) else { return };
         match (&*command.value, text(1)) {
             ("add_vhost", Some(name)) => {
+                self.default_queue_type(name.clone(), call.value(&["default-queue-type"]).cloned());
                 self.vhost(name, call.span);
             }
             ("add_user", Some(name)) => self.user(name, text(2), Fact::absent(), call.span),

@@ -10,9 +10,9 @@ use crate::adopt::json::Value as Json;
 use crate::source::{Span, Spanned};
 use crate::system::{
     BindingClaim, Component, ExchangeClaim, Fact, Id, OWN_APPLY_TO, Origin, ParameterClaim, PolicyClaim, QueueClaim,
-    UserClaim, Value, VhostClaim,
+    UserClaim, VHOST_METADATA, Value, VhostClaim,
 };
-use crate::values::{BindingTarget, Permission, QueueKind};
+use crate::values::{BindingTarget, Permission, PolicyValue, QueueKind};
 
 /// Adds the definitions of one cluster.
 pub(super) struct Definer<'b, 'f> {
@@ -45,6 +45,9 @@ impl<'b, 'f> Definer<'b, 'f> {
         for vhost in root.each("vhosts") {
             if let Some(name) = vhost.get("name") {
                 self.vhost(Placement::Same.text(name), vhost.span());
+                // RabbitMQ ignores the same key beside `metadata` (`add_vhost` in `rabbit_definitions.erl`).
+                let kind = vhost.get("metadata").and_then(|all| all.get("default_queue_type"));
+                self.default_queue_type(Placement::Same.text(name), kind.map(|kind| Placement::Same.text(kind)));
             }
         }
         for user in root.each("users") {
@@ -81,6 +84,26 @@ impl<'b, 'f> Definer<'b, 'f> {
         let cluster = self.cluster;
         let vhosts = &mut self.builder.system.vhosts;
         *self.vhosts.entry(name.value.clone()).or_insert_with(|| vhosts.push(VhostClaim { cluster, name, span }))
+    }
+
+    /// The default queue type of a virtual host, for a proof.
+    pub fn default_queue_type(&mut self, vhost: Spanned<String>, kind: Option<Spanned<String>>) {
+        // Before 3.11, a vhost has none.
+        let version = self.builder.system.components[self.cluster].release.version.known();
+        let Some(kind) = kind.filter(|_| self.builder.is_proof && version.is_none_or(|of| of.at_least(3, 11, 0)))
+        else {
+            return;
+        };
+        let span = kind.span;
+        self.builder.system.parameters.push(ParameterClaim {
+            cluster: self.cluster,
+            name: vhost.clone(),
+            vhost,
+            component: Spanned::new(VHOST_METADATA.to_owned(), span),
+            definition: vec![(Spanned::new("default_queue_type".to_owned(), span), kind.map(PolicyValue::Text))],
+            link: None,
+            span,
+        });
     }
 
     /// The virtual host in which something is; it may be declared elsewhere, so it has no place of its own.

@@ -148,27 +148,41 @@ impl<'f> Broker<'f> {
         }
     }
 
-    fn knows_settings(&self) -> bool {
-        let mut trees = self.files.iter().filter_map(|(file, _)| file.tree.get::<Parsed>());
-        let is_read = trees.clone().all(|tree| match tree {
-            Parsed::Conf(conf) => conf.is_complete() && conf.includes().len() == 0,
-            Parsed::Terms(terms) => terms.is_complete(),
+    /// Whether all files with its settings are there, and were read to their ends.
+    fn has_whole_files(&self) -> bool {
+        let is_read = self.files.iter().all(|(file, _)| match file.tree.get() {
+            Some(Parsed::Conf(conf)) => conf.is_complete() && conf.includes().len() == 0,
+            Some(Parsed::Terms(terms)) => terms.is_complete(),
             _ => true,
         });
+        let mut moved = MOVES.iter().filter_map(|name| self.env(name));
+        is_read
+            && moved.all(|of| of.known().is_some_and(|path| self.has_file(path)))
+            && (self.service.is_none() || self.has_all(CONFIGURATION))
+    }
+
+    /// The same, and neither a script nor an unknown image writes others.
+    pub fn has_read_files(&self) -> bool {
+        let is_stock = self.service.is_none()
+            || self.is_bitnami()
+            || self.runtime.as_ref().is_some_and(|of| of.is_official("rabbitmq"));
+        is_stock
+            && self.has_whole_files()
+            && !["rabbitmq.conf", "advanced.config", "conf.d", "_ARGS="].iter().any(|text| self.mentions(text))
+    }
+
+    fn knows_settings(&self) -> bool {
+        let mut trees = self.files.iter().filter_map(|(file, _)| file.tree.get::<Parsed>());
         let sets_nothing =
             |text: &str| text.split_whitespace().all(|word| !word.starts_with('-') || among("-setcookie", word));
-        is_read
+        self.has_whole_files()
             && self.lines.iter().all(|line| line.is_variable || !line.is_open)
             && ERLANG_OPTIONS
                 .iter()
                 .filter_map(|name| self.env(name))
                 .all(|of| !of.text.starts_with('$') && sets_nothing(&of.text))
-            && MOVES
-                .iter()
-                .filter_map(|name| self.env(name))
-                .all(|of| of.known().is_some_and(|path| self.has_file(path)))
             && match self.service {
-                Some(_) => self.keeps_configuration() && self.has_all(CONFIGURATION),
+                Some(_) => self.keeps_configuration(),
                 None => trees.any(|tree| matches!(tree, Parsed::Conf(_) | Parsed::Terms(_))),
             }
     }

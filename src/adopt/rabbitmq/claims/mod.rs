@@ -19,6 +19,7 @@ mod names;
 mod places;
 mod ports;
 mod project;
+mod proof;
 #[cfg(test)]
 mod tests;
 
@@ -78,6 +79,7 @@ impl<'f> Builder<'f> {
         let by_hand = |call: &Call| call.is(Tool::Control, "import_definitions") || call.is(Tool::Admin, "import");
         let imported = brokers.calls.iter().any(by_hand);
         let calls = |cluster: &[usize]| calls.get(&cluster[0]).map_or(&[][..], Vec::as_slice);
+        let change = (self.is_proof && !brokers.all.is_empty()).then(|| proof::unread_change(self)).flatten();
         let mut closed = FxHashSet::default();
         for cluster in brokers.clusters() {
             let Some(first) = cluster.first().map(|first| &brokers.all[*first]) else { continue };
@@ -92,7 +94,12 @@ impl<'f> Builder<'f> {
                 self.broker(brokers, *number, id, options.get(number).copied());
                 let broker = &brokers.all[*number];
                 self.broker_ports(broker, self.units[broker.member], &plugins);
-                self.loads(broker, imported);
+                if !self.is_proof {
+                    self.loads(broker, imported);
+                }
+            }
+            if self.is_proof {
+                self.prove_cluster(brokers, &cluster, id, calls(&cluster), change);
             }
             let mut definer = Definer::new(self, id);
             definer.files(brokers, &cluster);
@@ -101,6 +108,9 @@ impl<'f> Builder<'f> {
         }
         self.joins(brokers);
         self.logins(brokers, &closed);
+        if self.is_proof {
+            return;
+        }
         let mut checker = Checker::new(self, brokers);
         checker.hosts_files();
         for cluster in brokers.clusters() {

@@ -1,0 +1,271 @@
+//! The queues of each cluster: those that are declared, those of clients, and those of shovels and federation.
+
+use std::collections::BTreeMap;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::copies::{Copies, Queue, Replication, is};
+use super::policies::Policies;
+use crate::derive::BrokerConf;
+use crate::derive::availability::meeting;
+use crate::releases::Kinds;
+use crate::source::{Span, Spanned};
+use crate::system::{
+    BrokerClaim, Component, Definitions, Doubt, Form, Gap, Id, ParameterClaim, Part, PolicyClaim, QueueClaim,
+    QueuePlace, SHOVEL, Segment, System, UPSTREAM, Unit, VHOST_METADATA,
+};
+use crate::values::{NodeKind, QueueKind};
+
+/// How long a queue exists.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Life {
+    Durable,
+    /// Until its last copy stops.
+    Transient,
+    /// Until its last consumer disconnects.
+    AutoDelete,
+    /// Durable, but only federation uses it: no client waits for it.
+    Internal,
+}
+
+/// What a cluster of brokers holds.
+#[derive(Debug, Default)]
+pub(super) struct Held {
+    /// Queues that fail alike, each as "queue `orders`".
+    pub queues: BTreeMap<(Copies, Life), Vec<Spanned<String>>>,
+    /// Messages that brokers pass on without confirms.
+    pub unconfirmed: Vec<Spanned<String>>,
+    /// Queues of other clusters to which shovels move its messages.
+    pub shovelled: Vec<(Id<Component>, Copies, Spanned<String>)>,
+    /// Whether queues of clients are replicated only if these ask for it.
+    pub clients_choose: bool,
+    /// The brokers that are no RAM nodes.
+    pub disc_nodes: Vec<Id<Unit>>,
+    /// The network between its brokers.
+    pub network: Option<Id<Segment>>,
+}
+
+pub(super) struct Inventory<'a> {
+    system: &'a System,
+    policies: FxHashMap<(Id<Component>, &'a str, Kinds), Policies<'a>>,
+    /// The replication and the default queue type of each cluster.
+    clusters: FxHashMap<Id<Component>, (Replication<'a>, Kinds)>,
+    /// The default queue types of vhosts.
+    types: FxHashMap<(Id<Component>, &'a str), Kinds>,
+    declared: FxHashMap<QueuePlace<'a>, (Copies, Spanned<String>)>,
+    /// The first cluster and vhost with a queue of each name, and whether another cluster and another vhost have one.
+    names: FxHashMap<&'a str, (Id<Component>, &'a str, bool, bool)>,
+    pub held: FxHashMap<Id<Component>, Held>,
+    pub gaps: Vec<Gap>,
+}
+
+fn kind_of(word: &str) -> Option<Kinds> {
+    match word {
+        "classic" => Some(Kinds::CLASSIC),
+        "quorum" => Some(Kinds::QUORUM),
+        "stream" => Some(Kinds::STREAMS),
+        _ => None,
+    }
+}
+
+impl<'a> Inventory<'a> {
+    pub fn of(system: &'a System) -> Self {
+        let metadata = system.parameters.values().filter(|claim| claim.component.value == VHOST_METADATA);
+        let types = metadata.filter_map(|of| {
+            Some(((of.cluster, of.vhost.value.as_str()), kind_of(&of.get("default_queue_type")?.value.line())?))
+        });
+        let mut all = Self {
+            system,
+            policies: Policies::all(system),
+            clusters: FxHashMap::default(),
+            types: types.collect(),
+            declared: FxHashMap::default(),
+            names: FxHashMap::default(),
+            held: FxHashMap::default(),
+            gaps: Vec::new(),
+        };
+        for claim in system.queues.values() {
+            let vhost = system.vhost(claim.vhost);
+            let first = all.names.entry(&claim.name.value).or_insert((claim.cluster, vhost, false, false));
+            first.2 |= first.0 != claim.cluster;
+            first.3 |= first.1 != vhost;
+        }
+        for claim in all.policies.values().filter_map(|policies| policies.unread) {
+            let cause = format!("hacc cannot read the pattern of the policy `{}`", claim.policy.value);
+            all.gaps.push(Gap::new(Part::Component(claim.cluster), claim.policy.span, cause));
+        }
+        all.clusters();
+        let federates = |claim: &&PolicyClaim| {
+            Policies::applies(claim, Kinds::EXCHANGES)
+                && claim.definition.iter().any(|(key, _)| key.value.starts_with(UPSTREAM))
+        };
+        let federated: FxHashSet<_> =
+            system.policies.values().filter(federates).map(|of| (of.cluster, system.vhost(of.vhost))).collect();
+        for claim in system.parameters.values().filter(|claim| [SHOVEL, UPSTREAM].contains(&&*claim.component.value)) {
+            all.link(claim, federated.contains(&(claim.cluster, claim.vhost.value.as_str())));
+        }
+        all
+    }
+
+    fn clusters(&mut self) {
+        let system = self.system;
+        let is_built = system.form == Form::Topology;
+        let mut definitions = system.definitions();
+        let brokers: FxHashMap<_, &BrokerClaim> = system.brokers.values().map(|claim| (claim.unit, claim)).collect();
+        let files = system.loads.values().filter_map(|claim| claim.file.as_ref());
+        let loaded: BTreeMap<_, _> = files.map(|file| (file.span.start, file.span.end)).collect();
+        let is_loaded =
+            |at: Span| is_built || loaded.range(..=at.start).next_back().is_some_and(|(_, end)| at.end <= *end);
+        let unread: FxHashSet<_> = system.gaps.iter().filter(|_| !is_built).map(|gap| (gap.part, gap.doubt)).collect();
+        for (id, conf) in BrokerConf::all(system) {
+            let (units, own) = (&conf.component.units, definitions.remove(&id).unwrap_or_default());
+            let members = || units.iter().filter_map(|unit| brokers.get(unit).copied());
+            let nodes =
+                members().map(|of| of.node.known().filter(|_| is_built || of.node.is_written()).map(String::as_str));
+            let has_streams = own.queues.iter().any(|claim| claim.kind.known() == Some(&QueueKind::Stream));
+            let default =
+                if is_built || conf.version().is_some() { Some(conf.queue_type()) } else { conf.default_queue_type() };
+            let replication = Replication::of(&conf, nodes.collect(), is_built, has_streams);
+            self.clusters.insert(id, (replication, default.and_then(kind_of).unwrap_or(Kinds::CLASSIC)));
+            let disc_nodes = members().filter(|of| of.kind.known() != Some(&NodeKind::Ram)).map(|of| of.unit).collect();
+            self.held.insert(id, Held { disc_nodes, network: meeting(system, units), ..Held::default() });
+            // What was not read of a whole cluster can add copies to any queue.
+            let has = |doubt| unread.contains(&(Part::Component(id), doubt));
+            if !(has(Doubt::Verdict) || units.len() > 1 && has(Doubt::Survival)) {
+                let used = own.queues.iter().filter_map(|claim| self.declare(claim, is_loaded(claim.span))).collect();
+                self.of_clients(id, &own, &used);
+            }
+        }
+    }
+
+    fn queue(&self, (cluster, vhost, name): QueuePlace<'a>, kind: Option<Kinds>) -> Queue<'a> {
+        let default = || self.types.get(&(cluster, vhost)).or_else(|| Some(&self.clusters.get(&cluster)?.1)).copied();
+        let kind = kind.or_else(default).unwrap_or(Kinds::CLASSIC);
+        Queue { claim: None, kind, policy: self.policies.get(&(cluster, vhost, kind)).and_then(|all| all.of(name)) }
+    }
+
+    fn add(
+        &mut self,
+        cluster: Id<Component>,
+        queue: Queue<'_>,
+        life: Life,
+        is_loaded: bool,
+        name: Spanned<String>,
+    ) -> Option<Copies> {
+        let copies = self.clusters.get(&cluster)?.0.copies(queue, is_loaded);
+        let held = self.held.get_mut(&cluster)?;
+        if let Some(at) = queue.dead_letters_at_most_once() {
+            held.unconfirmed.push(Spanned::new(format!("dead-lettered messages of {}", name.value), at));
+        }
+        let alike = held.queues.entry((copies, life)).or_default();
+        if alike.last().is_none_or(|last| last.value != name.value) {
+            alike.push(name);
+        }
+        Some(copies)
+    }
+
+    /// Adds a declared queue, and returns the place of its policy.
+    fn declare(&mut self, claim: &'a QueueClaim, is_loaded: bool) -> Option<Span> {
+        let place = (claim.cluster, self.system.vhost(claim.vhost), claim.name.value.as_str());
+        let life = match (claim.auto_delete.known(), claim.durable.known()) {
+            (Some(true), _) => Life::AutoDelete,
+            (_, Some(false)) => Life::Transient,
+            _ => Life::Durable,
+        };
+        let written =
+            claim.kind.stated().map(|kind| kind.known().and_then(|kind| kind_of(kind.word())).unwrap_or(Kinds::QUORUM));
+        // Only classic queues can be temporary, whatever the default type is.
+        let queue = Queue {
+            claim: Some(claim),
+            ..self.queue(place, written.or((life != Life::Durable).then_some(Kinds::CLASSIC)))
+        };
+        let (.., in_clusters, in_vhosts) = *self.names.get(place.2)?;
+        let vhost = if in_vhosts { format!(" in vhost `{}`", place.1) } else { String::new() };
+        let cluster =
+            if in_clusters { format!(" of `{}`", self.system.components[place.0].name.value) } else { String::new() };
+        let name = Spanned::new(format!("queue `{}`{vhost}{cluster}", place.2), claim.name.span);
+        if !self.declared.contains_key(&place) {
+            let copies = self.add(claim.cluster, queue, life, is_loaded, name.clone())?;
+            self.declared.insert(place, (copies, name));
+        }
+        queue.policy.map(|policy| policy.span)
+    }
+
+    /// Adds the queues that clients declare in each vhost, and under each policy that is not `used` by a declared queue.
+    fn of_clients(&mut self, id: Id<Component>, own: &Definitions<'a>, used: &FxHashSet<Span>) {
+        let (system, mut open) = (self.system, None);
+        let component = &system.components[id];
+        let is_decided = |queue: Queue<'_>| {
+            queue.kind != Kinds::CLASSIC || queue.key("ha-mode").is_some() || component.units.len() == 1
+        };
+        // Only a pattern for all names matches a character that no name has.
+        let any = |vhost| (id, vhost, "\0");
+        for vhost in
+            own.vhosts.iter().map(|vhost| vhost.name.value.as_str()).chain(own.vhosts.is_empty().then_some("/"))
+        {
+            let queue = self.queue(any(vhost), None);
+            if is_decided(queue) {
+                let at = queue.policy.and_then(|policy| policy.place_of("ha-mode")).unwrap_or(component.name.span);
+                self.add(id, queue, Life::Durable, false, Spanned::new("queues that clients declare".to_owned(), at));
+            } else {
+                self.held.entry(id).or_default().clients_choose = true;
+                // Where queues are declared, an assumption covers further ones.
+                open = own.queues.is_empty().then_some(component.name.span);
+            }
+        }
+        for policy in own.policies.iter().copied().filter(|policy| !used.contains(&policy.span)) {
+            let place = any(system.vhost(policy.vhost));
+            let kinds = [self.queue(place, None).kind, Kinds::CLASSIC, Kinds::QUORUM, Kinds::STREAMS];
+            let Some(kind) = kinds.into_iter().find(|kind| Policies::applies(policy, *kind)) else { continue };
+            let others = self.queue(place, Some(kind));
+            let queue = Queue { policy: Some(policy), ..others };
+            if others.policy.is_some_and(|all| {
+                all.priority.known() > policy.priority.known() || kind == kinds[0] && std::ptr::eq(all, policy)
+            }) {
+                continue;
+            }
+            if is_decided(queue) {
+                let name = policy.policy.clone().map(|name| format!("queues with the policy `{name}`"));
+                self.add(id, queue, Life::Durable, false, name);
+            } else {
+                open.get_or_insert(policy.policy.span);
+            }
+        }
+        let cause = format!("clients of `{}` choose whether their queues are replicated", component.name.value);
+        self.gaps.extend(open.map(|at| Gap::new(Part::Component(id), at, cause).about(Doubt::Data)));
+    }
+
+    /// Adds a shovel or an upstream. `has_exchanges`: its vhost has federated exchanges.
+    fn link(&mut self, claim: &'a ParameterClaim, has_exchanges: bool) {
+        let is_shovel = claim.component.value == SHOVEL;
+        let name = format!("{} `{}`", if is_shovel { SHOVEL } else { "upstream" }, claim.name.value);
+        if let Some(mode) = claim.get("ack-mode").filter(|mode| !is(Some(mode), "on-confirm")) {
+            let what = Spanned::new(format!("messages that {name} is moving"), mode.span);
+            self.held.entry(claim.cluster).or_default().unconfirmed.push(what);
+        }
+        let link = claim.link.as_deref();
+        // A URI without a host is the broker itself.
+        let is_local = |uri: String| uri == "amqp://" || uri.starts_with("amqp:///");
+        let is_inward =
+            link.is_some_and(|link| link.inward) || claim.get("dest-uri").is_some_and(|uri| is_local(uri.value.line()));
+        let keeps_there = if is_shovel { !is_inward } else { has_exchanges };
+        if let Some([from, to]) = claim.ends() {
+            let there =
+                self.declared.get(&to).filter(|_| from.0 != to.0).map(|(copies, name)| (to.0, *copies, name.clone()));
+            self.held.entry(from.0).or_default().shovelled.extend(there);
+        } else if keeps_there && let Some((link, other)) = link.and_then(|link| Some((link, link.other?))) {
+            let kind = claim.get("queue-type").and_then(|kind| kind_of(&kind.value.line()));
+            let queue = self.queue((other, &link.vhost.value, "federation: \0"), kind);
+            self.add(
+                other,
+                queue,
+                Life::Internal,
+                false,
+                Spanned::new(format!("the queues for {name}"), claim.name.span),
+            );
+        } else if keeps_there {
+            let cause = format!("hacc does not know the queues at the other end of {name}");
+            self.gaps.push(Gap::new(Part::Component(claim.cluster), claim.name.span, cause).about(Doubt::Data));
+        }
+    }
+}
