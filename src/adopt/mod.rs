@@ -70,7 +70,7 @@ pub struct Adopted {
 impl Adopted {
     /// The claims for `hacc prove`.
     pub fn for_proof(&self) -> System {
-        claims::build_for_proof(&self.folder, &self.machines)
+        claims::build_for_proof(&self.folder, &self.machines, &self.system.guesses)
     }
 
     /// The configuration that was not checked, or only in part; sorted.

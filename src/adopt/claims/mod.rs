@@ -14,6 +14,7 @@ mod names;
 mod networks;
 pub(crate) mod own;
 mod problems;
+mod proof;
 mod resolve;
 pub(super) mod runtime;
 mod scripts;
@@ -38,8 +39,8 @@ use crate::adopt::machines::{Machines, Member};
 use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    Coverage, Endpoint, Fact, Form, Happens, Host, Id, ListenClaim, Secret, SecretId, Segment, SegmentKind, System,
-    Unit, secret_fact,
+    Coverage, Endpoint, Fact, Form, Guess, Happens, Host, Id, ListenClaim, Secret, SecretId, Segment, SegmentKind,
+    System, Unit, secret_fact,
 };
 use crate::values::{SecretForm, SecretSource};
 use closed::{Closed, Destination, Ports};
@@ -49,22 +50,24 @@ use servers::Wanted;
 /// The system that the files of a folder describe.
 #[must_use]
 pub fn build(folder: &Folder, machines: &Machines) -> System {
-    claims(Builder::new(folder, machines))
+    claims(Builder::new(folder, machines)).system
 }
 
 /// The same for an import, which needs every way from a port to servers, and takes the word of a proxy that its servers listen.
 #[must_use]
 pub fn build_whole(folder: &Folder, machines: &Machines) -> System {
-    claims(Builder { whole: true, ..Builder::new(folder, machines) })
+    claims(Builder { whole: true, ..Builder::new(folder, machines) }).system
 }
 
 /// The same for a proof, which assumes the best of what the files leave open, and lists it in [`System::gaps`].
 #[must_use]
-pub fn build_for_proof(folder: &Folder, machines: &Machines) -> System {
-    claims(Builder { is_proof: true, ..Builder::new(folder, machines) })
+pub fn build_for_proof(folder: &Folder, machines: &Machines, guesses: &[Guess]) -> System {
+    let mut builder = claims(Builder { is_proof: true, ..Builder::new(folder, machines) });
+    proof::add(&mut builder, guesses);
+    builder.system
 }
 
-fn claims(mut builder: Builder<'_>) -> System {
+fn claims(mut builder: Builder<'_>) -> Builder<'_> {
     let (folder, machines) = (builder.folder, builder.machines);
     let mut passes: Vec<_> = Adapter::sidecars_first().map(|of| (of.claims)(folder, machines)).collect();
     for pass in &mut passes {
@@ -90,7 +93,9 @@ fn claims(mut builder: Builder<'_>) -> System {
     }
     builder.containers();
     builder.services();
-    builder.docker();
+    if !builder.is_proof {
+        builder.docker();
+    }
     builder.served();
     builder.servers();
     builder.resolve(&passes);
@@ -101,7 +106,7 @@ fn claims(mut builder: Builder<'_>) -> System {
         }
     }
     builder.system.allows.clone_from(&folder.allows);
-    builder.system
+    builder
 }
 
 /// One program's pass over a folder, with its own state. The methods are called in this order.

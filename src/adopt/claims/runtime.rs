@@ -216,6 +216,11 @@ impl<'f> Runtime<'f> {
         self.is_closed && !self.start.is_open
     }
 
+    /// Whether a command of the build or of the start can write a configuration.
+    pub fn writes_configuration(&self) -> bool {
+        self.start.created.any || self.start.created.has_configuration() || self.build.created.has_configuration()
+    }
+
     /// Its start scripts, by their numbers in [`Folder::files`].
     pub fn scripts(&self) -> &[usize] {
         &self.start.scripts

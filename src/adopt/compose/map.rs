@@ -9,6 +9,7 @@ use super::fields::Field;
 use super::layers::{Layer, Reader, tag};
 use super::setting::{Setting, Text};
 use crate::adopt::yaml::Kind;
+use crate::source::Span;
 
 /// A name and its value: of an environment variable, a label, a sysctl, an option.
 #[derive(Clone, Debug, PartialEq)]
@@ -41,6 +42,12 @@ impl<'r> Map<'r> {
     /// Another mapping, such as a value of this one.
     pub fn inner(&self, layers: &[Layer], what: &str) -> Self {
         Self::new(self.reader, self.unread, layers, what)
+    }
+
+    /// The places of the keys and values that are left.
+    pub fn places(&self) -> impl Iterator<Item = Span> {
+        let values = self.fields.iter().flat_map(|field| &field.layers).map(|layer| self.reader.node(*layer).span());
+        values.chain(self.fields.iter().map(|field| field.key.span))
     }
 
     /// The layers of a value; without a value there are none.

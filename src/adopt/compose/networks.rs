@@ -40,6 +40,8 @@ pub struct Network {
     pub enable_ipv6: Option<Setting<bool>>,
     /// The ranges of addresses.
     pub pools: Vec<Pool>,
+    /// Its part of [`Project::unread`](super::Project::unread).
+    pub unread: std::ops::Range<usize>,
 }
 
 /// A range of addresses of a network.
@@ -99,6 +101,7 @@ pub(super) fn network(key: Text, mut map: Map<'_>) -> Network {
         name,
         external,
         pools,
+        unread: 0..0,
         driver: map.text("driver"),
         driver_opts: map.pairs("driver_opts"),
         internal: map.flag("internal"),

@@ -117,15 +117,20 @@ pub fn read(files: &mut dyn Files, request: &Request) -> (Project, Vec<Diagnosti
             }
             let Some(last) = layers.last().copied() else { continue };
             let mut map = Map::new(&reader, &unread, &layers, key.written());
+            let places = layers.iter().map(|layer| reader.node(*layer).span()).chain(map.places()).collect();
+            let before = unread.borrow().len();
             parts.push((kind, Field { key: key.clone(), layers }));
             match kind {
                 "services" => {
                     let old = is_v1.then(|| legacy::Keys::take(&mut map));
                     let mut service = Service::read(key, last, map, &mut env_files);
                     aliases.extend(old.map(|old| old.apply(&mut service)).unwrap_or_default());
-                    project.services.push(service);
+                    project.services.push(Service { places, unread: before..unread.borrow().len(), ..service });
                 }
-                "networks" => project.networks.push(network(key, map)),
+                "networks" => {
+                    let network = network(key, map);
+                    project.networks.push(Network { unread: before..unread.borrow().len(), ..network });
+                }
                 "volumes" => {
                     let (external, name) = external(&mut map);
                     let (driver, driver_opts) = (map.text("driver"), map.pairs("driver_opts"));

@@ -122,6 +122,10 @@ pub struct Service {
     pub replaced_volumes: Vec<(Span, Mount)>,
     /// Whether its file has version 1 of the format, which declares no volumes.
     pub is_v1: bool,
+    /// Where it is written: its mapping in each file, and its keys and values, which can be those of an anchor.
+    pub places: Vec<Span>,
+    /// Its part of [`Project::unread`](super::Project::unread).
+    pub unread: std::ops::Range<usize>,
 }
 
 /// Whether an item of `environment` sets a variable. `- NAME:value` names a variable of the caller, which does not exist.
@@ -183,6 +187,8 @@ impl Service {
             volumes: mounts(&map, &volumes),
             replaced_volumes,
             is_v1: false,
+            places: Vec::new(),
+            unread: 0..0,
             tmpfs: map.texts("tmpfs"),
             command: Command::read(&mut map, "command"),
             entrypoint: Command::read(&mut map, "entrypoint"),

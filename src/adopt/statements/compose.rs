@@ -113,6 +113,8 @@ impl<'a> Reader<'a> {
             has_provider: _,
             replaced_volumes: _,
             is_v1: _,
+            places: _,
+            unread: _,
             expose: _,
             build: _,
             command: _,

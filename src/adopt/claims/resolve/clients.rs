@@ -23,9 +23,9 @@ static HEALTH_CHECK: Consequence = Consequence {
 };
 
 /// Schemes of URLs, with their default ports.
-const SCHEMES: [(&str, i64); 4] = [("amqp", 5672), ("amqps", 5671), ("http", 80), ("https", 443)];
+pub const SCHEMES: [(&str, i64); 4] = [("amqp", 5672), ("amqps", 5671), ("http", 80), ("https", 443)];
 /// Parts of the names of variables with an address for browsers, or with the application's own.
-const NOT_FOR_CLIENTS: [&str; 12] = [
+pub const NOT_FOR_CLIENTS: [&str; 12] = [
     "PUBLIC",
     "EXTERNAL",
     "VITE_",

@@ -4,7 +4,7 @@
 //! configuration was read.
 
 mod binds;
-mod clients;
+pub(super) mod clients;
 mod hosts;
 mod ports;
 mod unused;
@@ -150,6 +150,6 @@ fn address(host: &str) -> Option<IpAddr> {
 }
 
 /// Whether a host is the machine or container itself. Other loopback addresses can be Docker's DNS server.
-fn is_loopback(host: &str) -> bool {
+pub(super) fn is_loopback(host: &str) -> bool {
     matches!(host, "localhost" | "127.0.0.1" | "::1" | "[::1]")
 }

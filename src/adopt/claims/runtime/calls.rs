@@ -62,6 +62,11 @@ impl Call {
         !listens && [READERS, WRITERS, INSTALLERS].iter().any(|list| among(list, &self.program))
     }
 
+    /// Whether it is a known server, or a tool of one.
+    pub fn is_server(&self) -> bool {
+        among(SERVERS, &self.program)
+    }
+
     /// Whether an argument can be one of these paths, or a folder above one.
     pub(super) fn names_folder_of(&self, paths: &[Utf8PathBuf]) -> bool {
         self.words().any(|word| word == "." || paths.iter().any(|path| path.starts_with(word.trim_end_matches('*'))))
@@ -88,7 +93,7 @@ pub(super) struct Trace {
 #[derive(Default)]
 pub(super) struct Names {
     names: FxHashSet<String>,
-    any: bool,
+    pub any: bool,
 }
 
 impl Names {
@@ -98,6 +103,12 @@ impl Names {
             Some(name) => self.names.extend([name.to_owned()]),
             None => self.any = true,
         }
+    }
+
+    /// Whether one is named like the configuration of a server, or its folder.
+    pub fn has_configuration(&self) -> bool {
+        let own = self.names.iter().filter(|name| !among("limits.conf resolv.conf rsyslog.conf sysctl.conf", name));
+        own.filter_map(|name| name.rsplit('.').next()).any(|ending| among("cfg conf config d hcl json", ending))
     }
 
     fn covers(&self, path: &Utf8Path) -> bool {
@@ -125,7 +136,7 @@ impl Trace {
             "cp" | "curl" | "install" | "ln" | "mv" | "openssl" | "tee" | "touch" | "wget" => {
                 call.words().for_each(|word| self.created.add(word));
             }
-            program => self.is_open |= !call.is_utility() && !among(SERVERS, program),
+            _ => self.is_open |= !call.is_utility() && !call.is_server(),
         }
         self.calls.push(call);
     }

@@ -1,0 +1,61 @@
+//! What only a proof needs to know about machines and containers, whatever their programs are.
+
+mod dependencies;
+mod keys;
+mod owners;
+mod purpose;
+mod references;
+mod replicas;
+mod start;
+mod unread;
+
+use std::rc::Rc;
+
+use super::Builder;
+use super::runtime::Runtime;
+use crate::adopt::among;
+use crate::adopt::machines::Member;
+use crate::source::Span;
+use crate::system::{Gap, Guess, Id, Part, Unit};
+use purpose::Purpose;
+
+/// A member that is a service of Compose.
+struct Container<'f> {
+    unit: Id<Unit>,
+    member: &'f Member,
+    project: usize,
+    runtime: Rc<Runtime<'f>>,
+    purpose: Purpose,
+}
+
+impl Container<'_> {
+    fn gap(&self, at: Span, cause: impl Into<String>) -> Gap {
+        Gap::new(Part::Unit(self.unit), at, cause)
+    }
+
+    fn name(&self) -> &str {
+        &self.member.name.value
+    }
+}
+
+/// Completes the claims, after the passes of all programs.
+pub(super) fn add(builder: &mut Builder<'_>, guesses: &[Guess]) {
+    let containers = builder.machines.members.iter().zip(&builder.units).filter_map(|(member, &unit)| {
+        let runtime = builder.runtime(member)?;
+        Some(Container { unit, member, project: member.service?.0, purpose: Purpose::of(member, &runtime), runtime })
+    });
+    let containers: Vec<_> = containers.collect();
+    let owners = owners::all(builder, &containers);
+    unread::add(builder, &owners, guesses);
+    builder.system.owners.extend(owners);
+    builder.system.gaps.extend(keys::gaps(&containers));
+    start::add(builder, &containers);
+    dependencies::add(builder, &containers);
+    replicas::add(&mut builder.system, &containers);
+    purpose::add_data(&mut builder.system, &containers);
+}
+
+/// Whether a word of a name or a path is in a list, in any case.
+fn has_word(list: &str, name: &str) -> bool {
+    name.to_ascii_lowercase().split(|c: char| !c.is_ascii_alphabetic()).any(|word| among(list, word))
+}
