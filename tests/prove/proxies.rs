@@ -32,7 +32,8 @@ fn haproxy(lines: &str) -> Value {
 
 fn nginx(upstream: &str, site: &str) -> Value {
     let text = format!("upstream pool {{ {upstream} }}\nserver {{ listen 8000; {site} }}\n");
-    let text = text.replace("BOTH", "server a:81; server b:81;").replace("ROOT", "location / { proxy_pass http://pool; }");
+    let text =
+        text.replace("BOTH", "server a:81; server b:81;").replace("ROOT", "location / { proxy_pass http://pool; }");
     proved("nginx:1.28.0", "/etc/nginx/conf.d/default.conf", &text)
 }
 
@@ -105,7 +106,11 @@ fn nginx_needs_the_servers_that_it_cannot_replace() {
         ("server a:81 max_fails=0; server b:81 max_fails=0;", "proxy_next_upstream off; ROOT", "needs [a b]"),
         ("BOTH", "fastcgi_next_upstream off; ROOT", "needs []"),
         ("BOTH", "ROOT location /c { fastcgi_pass b:9000; }", "needs [b]"),
-        ("BOTH", "ROOT } server { listen 8000; server_name c; location / { proxy_pass http://stock; }", "needs [stock]"),
+        (
+            "BOTH",
+            "ROOT } server { listen 8000; server_name c; location / { proxy_pass http://stock; }",
+            "needs [stock]",
+        ),
         ("BOTH", "ROOT location /.well-known/acme-challenge/ { proxy_pass http://stock; }", "needs []"),
         ("BOTH", "resolver 127.0.0.11; set $to a:81; location / { proxy_pass http://$to$request_uri; }", "needs [a]"),
         ("BOTH", "location / { set $to pool; if ($arg_c) { set $to a; } proxy_pass http://$to; }", "running nginx"),

@@ -35,8 +35,6 @@ pub(in crate::adopt) struct Server {
     pub claim: ServerClaim,
     /// For a proof: the port that its check asks, if that is another one.
     pub check_port: Option<i64>,
-    /// For a proof: whether the proxy uses only one of the addresses of its name.
-    pub has_one_address: bool,
 }
 
 impl Builder<'_> {

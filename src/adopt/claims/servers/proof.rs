@@ -74,7 +74,7 @@ impl Builder<'_> {
             if server.claim.state == ServerState::Enabled && server.claim.weight.known() != Some(&0) {
                 // A second line adds no redundancy. Nor does a request that nginx hands to another site of the same port.
                 let is_own = target.as_ref().is_some_and(|target| Some(target.listen) == listen);
-                if !seen.insert((ip.ok_or_else(|| host.clone()), port)) {
+                if target.is_none() && !seen.insert((ip.ok_or_else(|| host.clone()), port)) {
                     continue;
                 } else if is_own {
                     gaps.add(server.host.span, "this server is the port that forwards to it");
@@ -125,10 +125,6 @@ impl Builder<'_> {
             if !(is_application || is_broker || unit.is_some_and(has_port)) {
                 gaps.add(at, "the check asks another port, and hacc does not know what answers there");
             }
-        }
-        let replicas = service.and_then(|service| service.deploy.as_ref()?.replicas.as_ref());
-        if server.has_one_address && replicas.is_some_and(|replicas| replicas.value != Some(1)) {
-            gaps.add(at, "without `resolvers`, HAProxy keeps one address for all replicas of this service");
         }
     }
 

@@ -1,6 +1,6 @@
 //! The host names that HAProxy looks up when it starts, and the ports that only its checks use.
 
-use super::config::{Config, Server};
+use super::config::{Config, Server, address_at};
 use super::options::Opt;
 use super::settings::Key;
 use super::values::part;
@@ -39,7 +39,7 @@ impl Builder<'_> {
 
 /// The address of a server without its port.
 fn host(server: &Server<'_>) -> Option<Spanned<String>> {
-    let word = server.line.word(2).filter(|word| !word.is_dynamic())?;
+    let word = server.line.word(address_at(server.line)).filter(|word| !word.is_dynamic())?;
     let value = word.value();
     Some(part(word, &value, 0, value.rfind(':').unwrap_or(value.len())))
 }

@@ -355,7 +355,7 @@ pub(super) fn server(entry: &Entry<'_>, from: &Fact<i64>) -> Server {
     let (host, port) = line
         .word(address_at(line))
         .map_or_else(|| (name.clone(), Fact::absent()), |word| address(word, &word.value(), from));
-    Server { name, host, port, claim, check_port: None, has_one_address: false }
+    Server { name, host, port, claim, check_port: None }
 }
 
 /// The host and the port of a server.

@@ -81,7 +81,7 @@ impl<'f> Builder<'f> {
         }
         // Nothing is concluded from the lines of a template.
         for files in configurations(member, files).iter().filter(|files| !files.iter().any(|file| is_template(file))) {
-            let mut config = Config::read(files, self.whole);
+            let mut config = Config::read(files, self.whole || self.is_proof);
             let is_all = runtime.and_then(start::reads_known_files);
             config.is_closed = is_all.unwrap_or(config.is_closed);
             let (release, first_proxy) = (releases.of_member(self, member, unit), self.system.proxies.len());

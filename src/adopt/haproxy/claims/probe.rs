@@ -1,6 +1,6 @@
 //! Health checks of servers.
 
-use super::config::{Proxy, Server};
+use super::config::Proxy;
 use super::options::Opt;
 use super::settings::{Key, Settings};
 use super::values::{part, text};
@@ -12,13 +12,8 @@ use crate::values::{CheckKind, CheckPort};
 /// How the servers of a section are checked, as the first of them that is: `None` if none is.
 /// With `whole`, a check of another port has its kind too.
 pub(super) fn probe(backend: &Proxy<'_>, whole: bool) -> Option<ProbeClaim> {
-    of_servers(backend, &backend.servers, whole)
-}
-
-/// The same for these servers of the section.
-pub(super) fn of_servers(backend: &Proxy<'_>, servers: &[Server<'_>], whole: bool) -> Option<ProbeClaim> {
     let settings = &backend.settings;
-    let server = servers.iter().find(|server| server.options.word(Opt::Check).is_some())?;
+    let server = backend.servers.iter().find(|server| server.options.word(Opt::Check).is_some())?;
     let (line, options) = (server.line, &server.options);
     let every = options.time(line, Opt::Inter).unwrap_or_else(|| Fact::usual(OWN_INTER));
     let pace = |option| options.time(line, option).unwrap_or_else(|| inherited(&every));

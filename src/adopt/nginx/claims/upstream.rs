@@ -86,7 +86,6 @@ pub(super) fn server(word: Word<'_>, address: Address<'_>, port: Option<i64>, cl
         port,
         claim,
         check_port: None,
-        has_one_address: false,
     })
 }
 

@@ -90,7 +90,7 @@ impl Builder<'_> {
                         if let Some(at) = back.pins.or(back.hashes).or(back.fills_first) {
                             self.system.proxies[proxy].balance = Fact::written("source".to_owned(), at);
                         }
-                        self.system.proxies[proxy].check = super::probe::of_servers(way.servers, &back.servers, false);
+
                         let servers = pools.servers(to, &port.number, &mut gaps);
                         self.wanted.push(Wanted { forward, proxy: Some(proxy), servers });
                     } else if !back.has_page && back.ends.is_none() {

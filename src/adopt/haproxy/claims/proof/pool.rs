@@ -16,6 +16,9 @@ use crate::system::{Avoids, Fact, ServerState};
 /// An HTTP check of a server on one of these ports asks an agent for its role.
 const DATABASE_PORTS: [i64; 5] = [3_306, 5_432, 6_379, 6_432, 27_017];
 
+/// More servers of a template change no answer: at most three things fail at once.
+const MAX_SLOTS: usize = 4;
+
 pub(super) struct Pools<'c, 'a, 'f> {
     config: &'c Config<'a>,
     rules: &'c [Rules<'a>],
@@ -41,8 +44,7 @@ impl<'c, 'a, 'f> Pools<'c, 'a, 'f> {
                 && entry.options.word(Opt::Weight).is_none_or(|weight| !weight.is("0"))
         };
         // A retry goes to a backup only after checks have marked all other servers as down.
-        let has_other =
-            entries.iter().filter(is_active).enumerate().any(|(n, entry)| n > 0 || entry.line.keyword() != "server");
+        let has_other = entries.iter().filter(is_active).map(|entry| slots(entry.line)).sum::<usize>() > 1;
         let retried = if has_other { self.retried(n) } else { Avoids::Nothing };
         let has_backup = entries.iter().any(|entry| has(entry, Opt::Backup));
         for entry in entries {
@@ -50,7 +52,7 @@ impl<'c, 'a, 'f> Pools<'c, 'a, 'f> {
                 gaps.add(entry.line.span(), "only the running HAProxy knows the address or the weight of this server");
                 return Vec::new();
             };
-            server.has_one_address = !has(entry, Opt::Resolvers);
+
             if has(entry, Opt::Disabled) {
                 server.claim.state = ServerState::Disabled;
             } else {
@@ -60,7 +62,7 @@ impl<'c, 'a, 'f> Pools<'c, 'a, 'f> {
                     gaps.add(entry.line.span(), "only retries avoid this server, and they never reach a backup");
                 }
             }
-            servers.push(server);
+            servers.extend(std::iter::repeat_n(server, slots(entry.line)));
         }
         servers
     }
@@ -161,6 +163,14 @@ impl<'c, 'a, 'f> Pools<'c, 'a, 'f> {
             _ => Avoids::Hung,
         }
     }
+}
+
+/// How many servers a line stands for.
+fn slots(line: Line<'_>) -> usize {
+    let Some(range) = line.word(2).filter(|_| line.keyword() == "server-template").map(Word::raw) else { return 1 };
+    let (first, last) = range.split_once('-').unwrap_or(("1", range));
+    let more = last.parse::<usize>().ok().and_then(|last| last.checked_sub(first.parse().ok()?));
+    more.unwrap_or_default().min(MAX_SLOTS - 1) + 1
 }
 
 /// The path or the name of a local socket.

@@ -46,7 +46,7 @@ impl Address {
     fn server(self, word: Word<'_>, claim: ServerClaim) -> Server {
         let host = Spanned::new(self.host, word.address().host.map_or(word.span(), |host| host.span));
         let port = self.port.map_or_else(Fact::absent, |port| Fact::written(port, word.span()));
-        Server { name: host.clone(), host, port, claim, check_port: None, has_one_address: false }
+        Server { name: host.clone(), host, port, claim, check_port: None }
     }
 }
 
