@@ -11,6 +11,7 @@ fn proved(image: &str, path: &str, text: &str) -> Value {
         "services:
   a: {{image: 'example.org/a:1.0.0'}}
   b: {{image: 'example.org/b:1.0.0'}}
+  twins: {{image: 'example.org/c:1.0.0', deploy: {{replicas: 2}}}}
   stock: {{image: 'nginx:1.28.0'}}
   lb:
     image: {image}
@@ -49,7 +50,8 @@ fn outcome(entry: &Value) -> String {
         return "does not work".to_owned();
     }
     let things: Vec<_> = list(&entry["breaking"]).iter().flat_map(|set| list(&set["things"])).collect();
-    let needed = ["a", "b", "stock"].into_iter().filter(|name| things.iter().any(|thing| thing["name"] == *name));
+    let needed =
+        ["a", "b", "stock", "twins"].into_iter().filter(|name| things.iter().any(|thing| thing["name"] == *name));
     format!("needs [{}]", needed.collect::<Vec<_>>().join(" "))
 }
 
@@ -93,6 +95,9 @@ fn haproxy_needs_the_servers_that_it_cannot_replace() {
         ("CHECKS; BOTH; option httpchk GET /primary", "a role"),
         ("CHECKS; BOTH; http-request deny", "every request"),
         ("CHECKS;.if defined(X); BOTH;.endif", "this branch"),
+        ("CHECKS; BOTH;.if defined(X); option dontlognull;.endif", "needs []"),
+        ("CHECKS; server-template s 2 twins:81 resolvers dns;resolvers dns; parse-resolv-conf", "needs []"),
+        ("CHECKS; server s twins:81", "needs [twins]"),
     ];
     compare(&cases.map(|(lines, expected)| (lines.to_owned(), haproxy(lines), expected)));
 }
@@ -100,7 +105,8 @@ fn haproxy_needs_the_servers_that_it_cannot_replace() {
 #[test]
 fn nginx_needs_the_servers_that_it_cannot_replace() {
     let cases = [
-        ("BOTH", "ROOT", "needs []"),
+        ("BOTH", "gzip_comp_level 6; ROOT", "needs []"),
+        ("server twins:81;", "ROOT", "needs []"),
         ("server a:81; server b:81 backup;", "ROOT", "needs []"),
         ("server a:81; server b:81 down;", "ROOT", "needs [a]"),
         ("server a:81 max_fails=0; server b:81 max_fails=0;", "proxy_next_upstream off; ROOT", "needs [a b]"),

@@ -10,8 +10,8 @@ use crate::adopt::claims::Builder;
 use crate::adopt::claims::names::Names;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    Avoids, Elsewhere, Gap, Id, ListenClaim, MEMBER_PORT, Origin, Part, PortEvidence, Program, ServerState, Unit,
-    Unreachable,
+    Avoids, Doubt, Elsewhere, Gap, Id, ListenClaim, MEMBER_PORT, Origin, Part, PortEvidence, Program, ServerState,
+    Unit, Unreachable,
 };
 use crate::values::LOOPBACK;
 
@@ -77,7 +77,8 @@ impl Builder<'_> {
                 if target.is_none() && !seen.insert((ip.ok_or_else(|| host.clone()), port)) {
                     continue;
                 } else if is_own {
-                    gaps.add(server.host.span, "this server is the port that forwards to it");
+                    let cause = "this server is the port that forwards to it";
+                    gaps.push(Gap::new(Part::All, server.host.span, cause).about(Doubt::Verdict));
                     continue;
                 }
                 let unit = target.as_ref().map(|target| self.system.listens[target.listen].unit);

@@ -117,7 +117,7 @@ impl<'a> Rules<'a> {
             rules.expects = None;
         }
         for line in section.lines().filter(|line| !line.keyword().starts_with('.')) {
-            if let Some(branch) = line.branch() {
+            if let Some(branch) = line.branch().filter(|_| !has_no_effect(line)) {
                 rules.gaps.add(branch.header().span(), "hacc does not know whether HAProxy takes this branch");
             }
             rules.allow(line);
@@ -236,9 +236,14 @@ impl<'a> Rules<'a> {
 fn allow(set: &str, word: Word<'_>, gaps: &mut Gaps) {
     let name = word.value();
     let is_keyword = keyword(set, &name).is_some();
-    if !(is_keyword && is_listed(set, &name)) {
+    if !(is_keyword && (is_listed(set, &name) || is_listed("modelled", &name))) {
         gaps.unlisted(word.span(), &name, is_keyword);
     }
+}
+
+fn has_no_effect(line: Line<'_>) -> bool {
+    is_listed("proxy", line.keyword())
+        || line.keyword() == "option" && line.word(1).is_some_and(|word| is_listed("option", word.raw()))
 }
 
 fn condition(line: Line<'_>) -> impl Iterator<Item = Word<'_>> {
