@@ -137,6 +137,7 @@ pub const RABBITMQCTL: Syntax = Syntax {
                 | "priority"
                 | "apply-to"
                 | "erlang-cookie"
+                | "default-queue-type"
         )
     },
     operands_end: false,

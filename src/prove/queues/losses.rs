@@ -100,7 +100,7 @@ fn has_clients_in_minority(search: &Search<'_, '_>, cluster: Id<Component>) -> b
         0 | 1 => false,
         2 => true,
         _ => {
-            touched.first.iter().any(is_member)
+            touched.first.iter().chain(&touched.direct).any(is_member)
                 || touched.hops.iter().any(|(from, to, _)| is_member(to) && !search.times.queues.checked.contains(from))
         }
     }

@@ -50,10 +50,12 @@ impl<'a> Policies<'a> {
         all
     }
 
-    /// Whether a policy can apply to this type. Other queues than classic ones skip a policy with mirrors.
+    /// Whether a policy can apply to this type. Other queues than classic ones skip a policy with a key that only those have.
     pub fn applies(claim: &PolicyClaim, kind: Kinds) -> bool {
         claim.apply_to.known().is_none_or(|to| Kinds::of_policy(to).meets(kind))
-            && (kind == Kinds::CLASSIC || kind == Kinds::EXCHANGES || claim.get("ha-mode").is_none())
+            && (kind == Kinds::CLASSIC
+                || kind == Kinds::EXCHANGES
+                || ["ha-mode", "queue-mode", "queue-master-locator"].iter().all(|key| claim.get(key).is_none()))
     }
 
     fn add(&mut self, claim: &'a PolicyClaim) {

@@ -88,7 +88,7 @@ impl<'b, 'f> Definer<'b, 'f> {
 
     /// The default queue type of a virtual host, for a proof.
     pub fn default_queue_type(&mut self, vhost: Spanned<String>, kind: Option<Spanned<String>>) {
-        // Before 3.11, a vhost has none.
+        // Before 3.11, imported queues do not get it.
         let version = self.builder.system.components[self.cluster].release.version.known();
         let Some(kind) = kind.filter(|_| self.builder.is_proof && version.is_none_or(|of| of.at_least(3, 11, 0)))
         else {
@@ -184,7 +184,9 @@ impl<'b, 'f> Definer<'b, 'f> {
     fn queue_of(&mut self, queue: Json<'_>) {
         let Some(name) = queue.get("name") else { return };
         let arguments = queue.get("arguments").map(|all| Placement::Same.pairs(all)).unwrap_or_default();
-        let kind = queue.get("arguments").and_then(|all| all.get("x-queue-type")).or_else(|| queue.get("type"));
+        // An export has `type`, but an import ignores it.
+        let exported = queue.get("type").filter(|_| !self.builder.is_proof);
+        let kind = queue.get("arguments").and_then(|all| all.get("x-queue-type")).or(exported);
         let claim = QueueClaim {
             cluster: self.cluster,
             vhost: self.inside(queue.get("vhost").and_then(Json::as_str)),

@@ -39,8 +39,8 @@ use crate::adopt::claims::{Builder, ClaimPass};
 use crate::adopt::rabbitmq::adapter::DEFINITIONS;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    BrokerClaim, Component, CookieClaim, Effect, Fact, HostsClaim, Id, JoinClaim, Leads, LineClaim, LoadClaim, Origin,
-    Peer, PeersClaim, PluginClaim, SettingClaim, Value,
+    BrokerClaim, Component, CookieClaim, Doubt, Effect, Fact, Gap, HostsClaim, Id, JoinClaim, Leads, LineClaim,
+    LoadClaim, Origin, Part, Peer, PeersClaim, PluginClaim, SettingClaim, Value,
 };
 use crate::values::{NodeKind, PolicyValue};
 
@@ -237,6 +237,14 @@ impl<'f> Builder<'f> {
                 resets: call.is_some_and(|call| emptied.contains(&place(call))),
                 span: call.map_or(join.node.span, |call| call.span),
             };
+            if self.is_proof && join.to == Found::Elsewhere && self.system.components[claim.cluster].units.len() == 1 {
+                let gap = Gap::new(
+                    Part::Component(claim.cluster),
+                    claim.span,
+                    "the files of the broker that it joins are missing",
+                );
+                self.system.gaps.push(gap.about(Doubt::Verdict));
+            }
             self.system.joins.push(claim);
         }
     }
