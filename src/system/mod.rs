@@ -33,6 +33,7 @@ mod settings;
 mod tls;
 mod unit;
 mod vrrp;
+pub mod watch;
 
 pub use allow::{Allow, Scope};
 pub use application::{ApplicationClaim, InitClaim};

@@ -4,6 +4,7 @@ use crate::source::{Span, Spanned};
 use crate::values::{AuthType, Tracked};
 
 use super::settings::settings;
+use super::watch::{Health, Watch};
 use super::{Component, Fact, Id, Segment, Unit};
 
 /// The text of an unresolved weight that is written with `reverse`: a failure has the opposite effect.
@@ -56,6 +57,11 @@ pub struct VrrpClaim {
     /// What keepalived ignores of that, because it does not find the script or may not run it: numbers in
     /// [`weights`](Self::weights). Only in hand-written files.
     pub unused: Vec<usize>,
+    /// What each tracked thing returns, in the order of [`weights`](Self::weights); then what else can stop its
+    /// keepalived. In hand-written files, only proofs have them.
+    pub watches: Vec<Watch>,
+    /// The unit that runs keepalived in the network of `unit`, if that is another one. Only in proofs.
+    pub sidecar: Option<Id<Unit>>,
     /// Gratuitous ARP.
     pub garp: GarpClaim,
     /// Whether keepalived runs its commands as root.
@@ -134,6 +140,18 @@ impl VrrpClaim {
     /// The weights of everything that is tracked: of the check, then of the rest.
     pub fn weights(&self) -> impl Iterator<Item = &Fact<i64>> {
         self.check.iter().map(|check| &check.weight).chain(self.tracks.iter().map(|track| &track.weight))
+    }
+
+    /// The kind, the command or name, and the timers of everything that is tracked, in the same order.
+    pub fn tracked(&self) -> impl Iterator<Item = (Tracked, &Fact<String>, Option<&CheckClaim>)> {
+        let check = self.check.iter().map(|check| (Tracked::Script, &check.script, Some(check)));
+        check.chain(self.tracks.iter().map(|track| (track.what, &track.name, track.tried.as_ref())))
+    }
+
+    /// Whether the result of the tracked thing of this number gets worse when its own program is in this state.
+    #[must_use]
+    pub fn notices(&self, n: usize, health: Health) -> bool {
+        self.watches.get(n).is_some_and(|watch| watch.when(self.unit, health) > watch.when(self.unit, Health::Up))
     }
 
     /// Whether its peers are the addresses of all other members, which is what hacc chooses.

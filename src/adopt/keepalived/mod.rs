@@ -28,6 +28,7 @@ mod word;
 
 pub(super) use adapter::ADAPTER;
 pub use blocks::MAX_DEPTH;
+pub use claims::follow_checks;
 pub use definition::{Condition, Definition};
 pub use directive::{Directive, Directives};
 pub use file::File;

@@ -2,9 +2,10 @@
 
 use rustc_hash::FxHashSet;
 
+use crate::system::watch::{Health, Outcome, Watch};
 use crate::system::{Host, Id, Segment, SegmentKind, System, Unit, VrrpClaim};
 
-use super::{Member, Notices};
+use super::Member;
 
 /// One thing that fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -115,21 +116,40 @@ impl<'a> Failures<'a> {
         !self.has(Failure::Host(host)) && !self.has(Failure::Cable(host))
     }
 
+    /// The state of the main program of a unit, as the checks of an instance see it.
+    #[must_use]
+    pub fn health(&self, from: &VrrpClaim, unit: Id<Unit>) -> Health {
+        let own = &self.system.units[unit];
+        let is_gone = if own.on_host_network { self.has(Failure::Host(own.host)) } else { self.is_down(unit) };
+        if is_gone || self.is_off(unit, from.segment) || self.apart(from.unit, unit) {
+            Health::Unreachable
+        } else if self.is_down(unit) || self.has(Failure::Program(unit)) {
+            Health::Ended
+        } else if self.has(Failure::Hung(unit)) {
+            Health::Hung
+        } else {
+            Health::Up
+        }
+    }
+
     /// The priority with which a member of a VIP takes part in the election. `None`: it does not run, or is in FAULT.
     #[must_use]
     pub fn priority(&self, id: Id<VrrpClaim>, member: &Member<'_>) -> Option<i64> {
         let unit = member.claim.unit;
-        if self.is_down(unit) || self.has(Failure::Keepalived(unit)) || self.is_off(unit, member.claim.segment) {
+        // On the network of the host, a sidecar outlives the container of its proxy.
+        let runner = member.claim.sidecar.filter(|_| self.system.units[unit].on_host_network).unwrap_or(unit);
+        if self.is_down(runner) || self.has(Failure::Keepalived(unit)) || self.is_off(unit, member.claim.segment) {
             return None;
         }
-        if self.failed.is_empty() {
-            return Some(member.well());
+        let claim = member.claim;
+        let outcome = |watch: &Watch| watch.outcome(|asked| self.health(claim, asked));
+        let mut used = claim.watches.iter().enumerate().filter(|(n, _)| !claim.unused.contains(n));
+        if used.any(|(_, watch)| outcome(watch) == Outcome::Releases) {
+            return None;
         }
-        let needed = match (self.has(Failure::Program(unit)), self.has(Failure::Hung(unit))) {
-            (true, _) => Some(Notices::End),
-            (_, hung) => hung.then_some(Notices::Silence),
-        };
-        let fails = |n| needed.is_some_and(|needed| Notices::of(self.system, member.claim, n) >= needed);
+        let is_cut = |watch: &Watch| watch.links.iter().any(|segment| self.is_off(unit, *segment));
+        let fails =
+            |n: usize| claim.watches.get(n).is_some_and(|watch| outcome(watch) == Outcome::Fails || is_cut(watch));
         member.priority(|n| fails(n) || self.has(Failure::Tracked(id, n)))
     }
 }

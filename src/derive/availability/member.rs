@@ -139,8 +139,7 @@ impl<'a> Member<'a> {
     /// `None`: FAULT, it releases the addresses.
     pub fn priority(&self, fails: impl Fn(usize) -> bool) -> Option<i64> {
         let mut sum = self.bonus;
-        let check = self.claim.check.iter().map(|_| Tracked::Script);
-        let kinds = check.chain(self.claim.tracks.iter().map(|track| track.what));
+        let kinds = self.claim.tracked().map(|(what, ..)| what);
         let failed = |n: &usize| fails(*n) && !self.claim.unused.contains(n);
         for (_, (weight, what)) in self.weights().zip(kinds).enumerate().filter(|(n, _)| failed(n)) {
             match self.effect(what, weight) {

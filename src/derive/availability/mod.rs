@@ -9,7 +9,6 @@ mod election;
 mod failure;
 mod hearing;
 mod member;
-mod notice;
 mod reach;
 mod servers;
 mod touch;
@@ -28,7 +27,6 @@ pub use cluster::{Clusters, Minority, Served, enough, heeds_partitions, majority
 pub use election::Election;
 pub use failure::{Failure, Failures};
 pub use member::{Member, is_reversed, own_interface, preferred};
-pub use notice::Notices;
 pub use reach::{Entry, MAX_DEPTH, Outage, Stop};
 pub use servers::{Destination, External, Server};
 pub use touch::Touched;

@@ -1,42 +1,50 @@
 //! VIPs: why one does not move, how long a move takes, and what is known of the checks.
 
 pub(super) mod differences;
+mod gaps;
 pub(super) mod stays;
 mod times;
 
-use crate::derive::availability::{Notices, is_reversed};
+use super::cause::{Explanation, name};
+use super::search::{Failed, Search};
+use crate::derive::availability::Failures;
 use crate::source::Span;
-use crate::system::{Gap, System};
+use crate::system::System;
+use crate::system::watch::{Health, Outcome};
 
-/// The settings and checks of keepalived whose effect is not known.
-pub(super) fn gaps(_system: &System) -> Vec<Gap> {
-    Vec::new()
-}
+pub(super) use gaps::gaps;
 
-/// What keepalived tracks, and what hacc takes it to notice.
+/// What checks are assumed to get.
 pub(super) fn assumptions(system: &System, found: &mut Vec<(String, Span)>) {
-    for claim in system.vrrps.values() {
-        let tracks = claim.tracks.iter().map(|track| track.tried.as_ref());
-        for (n, check) in claim.check.iter().map(Some).chain(tracks).enumerate() {
-            let Some((command, at)) = check.and_then(|of| Some((of.script.known()?, of.script.span()))) else {
-                continue;
-            };
-            let taken = match (Notices::of(system, claim, n), Notices::by_command(command)) {
-                (Notices::Nothing, _) => "is taken to pass whatever HAProxy does",
-                (Notices::End, _) => "only notices a process that has ended",
-                (Notices::Silence, Some(_)) => "is taken to fail if HAProxy ends or does not answer",
-                (Notices::Silence, None) => "was not read: taken to fail if HAProxy ends or does not answer",
-            };
-            found.push((format!("the check `{command}` {taken}"), at));
+    for (watch, (_, command, _)) in system.vrrps.values().flat_map(|claim| claim.watches.iter().zip(claim.tracked())) {
+        if watch.pings_gateway {
+            found.push(("the address that a check pings is a gateway, and always answers".to_owned(), command.span()));
         }
-        let name = &system.units[claim.unit].name.value;
-        for weight in claim.weights().filter(|weight| weight.known().is_none() && claim.synced.is_none()) {
-            let taken = if is_reversed(weight) {
-                "has `reverse`: taken to leave its priority as it is written"
-            } else {
-                "is not known: a failure there is taken to release the VIP"
-            };
-            found.push((format!("a weight of `{name}` {taken}"), weight.span()));
+        if watch.requests.iter().any(|(_, request)| request.is_strict) {
+            found.push(("healthy servers answer the request of a check with status 200".to_owned(), Span::NONE));
         }
     }
+}
+
+/// Why a member that works does not take the VIP, if one of its checks is the cause.
+pub(super) fn unheld(search: &Search<'_, '_>, group: usize, set: &[Failed]) -> Option<Explanation> {
+    let system = search.system();
+    let failures = Failures::of(system, set.iter().map(|(thing, fault)| fault.of(*thing)));
+    let claims = search.of.elections[group].members().iter().map(|member| member.claim);
+    claims.filter(|claim| failures.runs(claim.unit) && !failures.is_off(claim.unit, claim.segment)).find_map(|claim| {
+        let health = |unit| failures.health(claim, unit);
+        let mut watches = claim.watches.iter().zip(claim.tracked()).enumerate();
+        let (_, (watch, (_, command, _))) =
+            watches.find(|(n, (watch, _))| !claim.unused.contains(n) && watch.outcome(health) != Outcome::Passes)?;
+        let why = match watch.units.iter().find(|unit| health(**unit) != Health::Up) {
+            Some(other) => format!("asks `{}`", system.units[*other].name.value),
+            None if watch.asks_vip => "asks the VIP itself".to_owned(),
+            None => "fails although its program works".to_owned(),
+        };
+        Some(Explanation {
+            steps: vec![format!("`{}` does not take the VIP: its check {why}", name(system, claim))],
+            labels: vec![(command.span(), why)],
+            help: "let the check ask its own proxy at 127.0.0.1, and exit with 0 if that answers".to_owned(),
+        })
+    })
 }

@@ -1,7 +1,8 @@
 //! Why a member keeps the VIP although its HAProxy has failed.
 
-use crate::derive::availability::{Member, Notices, is_reversed};
+use crate::derive::availability::{Member, is_reversed};
 use crate::source::Span;
+use crate::system::watch::Health;
 use crate::system::{Fact, Form, Id, System, VrrpClaim};
 
 use crate::prove::cause::{Explanation, name};
@@ -20,6 +21,10 @@ pub(in crate::prove) fn stays(
     refused: String,
 ) -> Explanation {
     let system = search.system();
+    if let Some(mut said) = super::unheld(search, group, set) {
+        said.steps.push(refused);
+        return said;
+    }
     let own = &system.vrrps[holder];
     let members = search.of.elections[group].members();
     let Some(member) = members.iter().find(|member| std::ptr::eq(member.claim, own)) else {
@@ -28,8 +33,8 @@ pub(in crate::prove) fn stays(
     let best = members.iter().filter(|other| !std::ptr::eq(other.claim, own)).max_by_key(|other| other.well());
     // The story tells of the first fault of each thing.
     let told = set.iter().find(|(thing, _)| *thing == Thing::Unit(own.unit)).map(|(_, fault)| *fault);
-    let needed = if told == Some(Fault::Hangs) { Notices::Silence } else { Notices::End };
-    let failing = || own.weights().enumerate().filter(|(n, _)| Notices::of(system, own, *n) >= needed);
+    let needed = if told == Some(Fault::Hangs) { Health::Hung } else { Health::Ended };
+    let failing = || own.weights().enumerate().filter(|(n, _)| own.notices(*n, needed));
     let (why, label, help) = match failing().find(|(n, _)| !own.unused.contains(n)) {
         Some((_, weight)) => too_light(system, member, weight, best),
         None => match failing().next() {
@@ -46,7 +51,7 @@ pub(in crate::prove) fn stays(
     // A better check alone would not help.
     let is_light =
         |weight: i64| weight != 0 && best.is_some_and(|best| best.waits || best.well() <= member.without(weight));
-    let mut weights = own.weights().enumerate().filter(|(n, _)| Notices::of(system, own, *n) == Notices::End);
+    let mut weights = own.weights().enumerate().filter(|(n, _)| own.notices(*n, Health::Ended));
     if failing().next().is_none()
         && let Some((_, weight)) = weights.find(|(_, weight)| weight.known().copied().is_some_and(is_light))
     {
@@ -61,24 +66,24 @@ pub(in crate::prove) fn stays(
 
 /// Nothing that the member tracks fails.
 fn unnoticed(system: &System, own: &VrrpClaim) -> Cause {
-    let files = system.form == Form::Files;
-    if let Some(n) = (0..own.weights().count()).find(|n| Notices::of(system, own, *n) == Notices::End) {
-        let help = if files {
-            "let a check send a request to HAProxy, or ask its socket"
-        } else {
-            "remove script=: hacc's own check asks HAProxy through its socket"
-        };
+    let program = system.program(own.unit).info().title;
+    let program =
+        if system.form == Form::Files && system.units[own.unit].listens.is_empty() { "the service" } else { program };
+    let help = match (system.form, &own.check) {
+        (Form::Files, _) => {
+            "track a `vrrp_script` that fails without an answer: `curl -fs -m 1 http://127.0.0.1:PORT/PAGE`"
+        }
+        (_, None) => "remove `check #false`",
+        (_, Some(_)) => "remove script=: hacc's own check asks HAProxy through its socket",
+    };
+    if let Some(n) = (0..own.weights().count()).find(|n| own.notices(*n, Health::Ended)) {
         let label = (place(own, n), "passes for a process that does not answer".to_owned());
         return ("its check only looks for the process or its port".to_owned(), label, help);
     }
-    let label =
-        if own.weights().next().is_none() { (own.span, "no check") } else { (place(own, 0), "not about HAProxy") };
-    let help = match (files, &own.check) {
-        (true, _) => "add a `vrrp_script` that checks HAProxy, and track it",
-        (false, None) => "remove `check #false`",
-        (false, Some(_)) => "remove script=: hacc's own check asks HAProxy through its socket",
-    };
-    ("its keepalived does not check HAProxy".to_owned(), (label.0, label.1.to_owned()), help)
+    match own.tracked().position(|(_, _, check)| check.is_some()) {
+        Some(n) => (format!("its check passes without {program}"), (place(own, n), "exits with 0".to_owned()), help),
+        None => (format!("its keepalived does not check {program}"), (own.span, "no check".to_owned()), help),
+    }
 }
 
 /// A check fails, and its weight does not move the VIP.
@@ -115,6 +120,5 @@ fn too_light(system: &System, member: &Member<'_>, weight: &Fact<i64>, best: Opt
 
 /// The place of the tracked thing of this number.
 fn place(own: &VrrpClaim, n: usize) -> Span {
-    let mut all = own.check.iter().map(|check| &check.script).chain(own.tracks.iter().map(|track| &track.name));
-    all.nth(n).map(Fact::span).filter(|at| at.is_some()).unwrap_or(own.span)
+    own.tracked().nth(n).map(|(_, name, _)| name.span()).filter(|at| at.is_some()).unwrap_or(own.span)
 }

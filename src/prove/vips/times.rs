@@ -1,25 +1,34 @@
 //! How long a VIP needs to move.
 
-use crate::derive::availability::{Member, Notices};
+use crate::derive::availability::Member;
 use crate::prove::times::Times;
 use crate::prove::{Downtime, Fault};
+use crate::system::watch::{Health, Outcome};
 use crate::system::{CheckClaim, Form, VrrpClaim};
 
 impl Times<'_> {
     /// Until another member has the VIP that `holder` held.
     pub fn moves(&self, holder: &VrrpClaim, next: &Member<'_>, fault: Fault) -> Downtime {
         let delay = next.preempt_delay();
+        let own = Member::of(self.system, holder);
+        let suffices = |n| own.priority(|failed| failed == n).is_none_or(|left| !next.waits && left < next.well());
         let next = next.claim;
         let advert = next.advert.known().copied().unwrap_or(1_000);
         let silence = next.silence().unwrap_or(4 * advert);
         let skew = silence.saturating_sub(3 * advert);
         // The last advert came up to one interval before the failure.
         let silence = Downtime::between(silence.saturating_sub(advert), silence);
-        let check = |check: &CheckClaim, hangs: bool| {
+        let one = |n: usize, check: &CheckClaim, health: Health| {
+            let watch = holder.watches.get(n);
             let every = check.every.known().copied().unwrap_or(1_000);
             let fall = check.fall.known().and_then(|fall| u64::try_from(*fall).ok()).unwrap_or(1).max(1);
-            let timeout = if hangs { check.timeout.known().copied().unwrap_or(every) } else { 0 };
-            let least = (fall - 1) * every.max(timeout) + timeout;
+            let timeout = check.timeout.known().copied().unwrap_or(every);
+            let run = if health == Health::Hung { timeout } else { watch.map_or(0, |of| of.sleep).min(timeout) };
+            // `fall` does not count, and a keepalived that is killed says no goodbye.
+            if watch.is_some_and(|of| of.when(holder.unit, health) == Outcome::Releases) {
+                return (true, Downtime::between(run, run + every).then(Downtime { typical: skew, ..silence }));
+            }
+            let least = (fall - 1) * every.max(run) + run;
             let weighs = check.weight.known().is_some_and(|weight| *weight != 0);
             // With a weight, the holder goes on sending adverts, and the next member has to preempt it.
             let released = if weighs {
@@ -27,24 +36,23 @@ impl Times<'_> {
             } else {
                 Downtime { worst: skew, typical: skew }
             };
-            Downtime::between(least, least + every).then(released)
+            (suffices(n), Downtime::between(least, least + every).then(released))
         };
-        let checks = || {
-            let tracks = holder.tracks.iter().map(|track| track.tried.as_ref());
-            holder.check.iter().map(Some).chain(tracks).enumerate().filter(|(n, _)| !holder.unused.contains(n))
+        // The first check decides whose failure alone moves the VIP; else the last one.
+        let first = |fails: &dyn Fn(usize) -> bool, health: Health| {
+            let failed = holder.tracked().enumerate().filter(|(n, _)| fails(*n) && !holder.unused.contains(n));
+            let all: Vec<_> =
+                failed.map(|(n, (.., of))| of.map_or((suffices(n), silence), |of| one(n, of, health))).collect();
+            all.iter().filter(|(suffices, _)| *suffices).min().or(all.iter().max()).map_or(silence, |(_, time)| *time)
         };
-        // The first check that fails decides.
-        let first = |fails: &dyn Fn(usize) -> bool, hangs: bool| {
-            let failed = checks().filter(|(n, _)| fails(*n));
-            failed.map(|(_, of)| of.map_or(silence, |of| check(of, hangs))).min().unwrap_or(silence)
-        };
-        let notices = |n| Notices::of(self.system, holder, n);
+        let noticed = |health| first(&|n| holder.notices(n, health), health);
         match fault {
             // The container of a topology ends with HAProxy, and keepalived says goodbye.
             Fault::Exits if self.system.form == Form::Topology => Downtime { worst: skew, typical: skew },
-            Fault::Exits => first(&|n| notices(n) >= Notices::End, false),
-            Fault::Check(_, failed) => first(&|n| n == failed, false),
-            Fault::Hangs => first(&|n| notices(n) == Notices::Silence, true),
+            Fault::Exits => noticed(Health::Ended),
+            Fault::Stops if holder.sidecar.is_some() => noticed(Health::Ended).with(silence),
+            Fault::Check(_, failed) => first(&|n| n == failed, Health::Up),
+            Fault::Hangs => noticed(Health::Hung),
             _ => silence,
         }
     }

@@ -43,6 +43,7 @@ impl<'a> Builder<'a> {
             }
         }
         self.allocate_vrids(open);
+        crate::adopt::keepalived::follow_checks(&mut self.system);
     }
 
     fn vip(
@@ -128,6 +129,8 @@ impl<'a> Builder<'a> {
             excluded: Vec::new(),
             synced: None,
             unused: Vec::new(),
+            watches: Vec::new(),
+            sidecar: None,
             check: (checked.known() == Some(&true)).then(|| said.check()),
             checked,
             tracks: said.tracks(),

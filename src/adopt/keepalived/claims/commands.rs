@@ -40,6 +40,7 @@ pub(super) struct ScriptFiles<'f> {
     followed: FxHashMap<(Span, Vec<String>), Option<Paths>>,
     /// Where the notify scripts start.
     pub notifiers: FxHashSet<u32>,
+    pub is_proof: bool,
 }
 
 /// A command that keepalived runs.
@@ -47,7 +48,7 @@ pub(super) struct Command<'f> {
     pub at: Span,
     /// Its script; `None`: the code is in the configuration.
     pub file: Option<&'f Script>,
-    code: String,
+    pub code: String,
     /// The arguments of the script, from `$0` on.
     words: Vec<String>,
     errexit: bool,
@@ -67,21 +68,41 @@ impl<'f> ScriptFiles<'f> {
         files
     }
 
+    /// For the commands of a topology, whose scripts are not read.
+    pub(super) fn for_proof() -> Self {
+        Self { is_proof: true, ..Self::default() }
+    }
+
     /// The paths through a command to which keepalived adds `more` arguments.
     pub(super) fn paths(&mut self, command: &Command<'_>, more: &[&str]) -> Option<Paths> {
-        let words: Vec<String> = command.words.iter().cloned().chain(more.iter().map(ToString::to_string)).collect();
+        let mut words: Vec<String> =
+            command.words.iter().cloned().chain(more.iter().map(ToString::to_string)).collect();
         let Some(script) = command.file else {
-            return command.inline()?.paths(&words, command.errexit).map(Rc::from);
+            // A search for processes also finds the shell that has the code as an argument.
+            if self.is_proof && words.is_empty() && command.code.contains(['|', '&', ';', '$', '`']) {
+                words.push(format!("sh -c {}", command.code));
+            }
+            return command.inline()?.paths(&words, command.errexit, self.is_proof).map(Rc::from);
         };
         let may_follow = self.followed.len() < MAX_FOLLOWED;
         let follow = |(_, words): &(Span, Vec<String>)| {
-            may_follow.then(|| script.paths(words, command.errexit)).flatten().map(Rc::from)
+            may_follow.then(|| script.paths(words, command.errexit, self.is_proof)).flatten().map(Rc::from)
         };
         self.followed.entry((script.span(), words)).or_insert_with_key(follow).clone()
     }
 }
 
 impl Command<'_> {
+    /// The command of a topology, unless it needs a shell and starts none.
+    pub(super) fn of(text: &str) -> Option<Self> {
+        let code = match &split(text)[..] {
+            [shell, option, code] if among(SHELLS, file_name(shell)) && option == "-c" => code.clone(),
+            _ if text.contains(['|', '&', ';', '<', '>', '$', '`', '!']) => return None,
+            _ => text.to_owned(),
+        };
+        Some(Self { at: Span::NONE, file: None, code, words: Vec::new(), errexit: false, is_certain: true })
+    }
+
     pub(super) fn inline(&self) -> Option<Script> {
         let (script, problems) = shell::read_text(&Text::joined(&*self.code, [TextPart { local: 0, global: 0 }]));
         problems.is_empty().then_some(script)

@@ -225,6 +225,8 @@ fn claim(
         excluded: addresses.excluded,
         synced: None,
         unused: found.unused(),
+        watches: Vec::new(),
+        sidecar: None,
         checked: found.checked,
         check: found.check,
         tracks: found.tracks,

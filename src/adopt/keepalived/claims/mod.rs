@@ -17,6 +17,7 @@ mod lvs;
 mod machine;
 mod networks;
 mod partners;
+mod proof;
 mod references;
 mod scripts;
 mod site;
@@ -45,6 +46,8 @@ use networks::Speaker;
 use scripts::Scripts;
 use site::Site;
 
+pub use proof::follow_checks;
+
 pub(super) struct Pass<'f> {
     /// VRRP instances whose networks are not known yet.
     speakers: Vec<Speaker<'f>>,
@@ -52,6 +55,7 @@ pub(super) struct Pass<'f> {
     scripts: Scripts,
     files: ScriptFiles<'f>,
     virtual_servers: VirtualServers,
+    proof: proof::Read,
     /// The fixed addresses of all containers.
     addresses: Option<FxHashSet<IpAddr>>,
 }
@@ -63,12 +67,21 @@ impl<'f> Pass<'f> {
             scripts: Scripts::of(folder),
             files: ScriptFiles::of(folder),
             virtual_servers: VirtualServers::default(),
+            proof: proof::Read::default(),
             addresses: None,
         }
     }
 }
 
 impl<'f> ClaimPass<'f> for Pass<'f> {
+    fn prepare(&mut self, builder: &Builder<'f>) {
+        self.files.is_proof = builder.is_proof;
+        if builder.is_proof {
+            // A proof keeps the weight of such a check, and follows when it stops keepalived.
+            self.scripts.stopping.clear();
+        }
+    }
+
     fn member(&mut self, builder: &mut Builder<'f>, member: &'f Member, unit: Id<Unit>) {
         builder.keepalived(member, unit, self);
     }
@@ -77,6 +90,10 @@ impl<'f> ClaimPass<'f> for Pass<'f> {
         builder.vrrp_networks(&self.speakers);
         self.virtual_servers.compare(&mut builder.system);
         builder.added();
+    }
+
+    fn prove(&mut self, builder: &mut Builder<'f>) {
+        std::mem::take(&mut self.proof).finish(builder);
     }
 
     /// The VIP also moves if a notify script fails, so its syntax errors are warnings.
@@ -121,10 +138,14 @@ impl<'f> Builder<'f> {
             let fixed = pass.addresses.get_or_insert_with(fixed);
             let mut site =
                 Site { builder: self, machine: &machine, member, unit, runtime, release, here: includes.here() };
-            site.references();
-            site.container(fixed);
-            site.virtual_servers(&mut pass.virtual_servers, &pass.files);
-            machine.stopping = site.commands(&mut pass.files);
+            if pass.files.is_proof {
+                site.prove(&mut pass.proof, &mut pass.files);
+            } else {
+                site.references();
+                site.container(fixed);
+                site.virtual_servers(&mut pass.virtual_servers, &pass.files);
+                machine.stopping = site.commands(&mut pass.files);
+            }
             self.instances(&machine, unit, includes.here(), pass);
             self.system.unread.extend(config.unread.take());
         }

@@ -12,7 +12,7 @@ pub(in crate::adopt::keepalived) struct Scripts {
     /// The names of files that mention HAProxy.
     about_haproxy: FxHashSet<String>,
     /// For each file name: whether every script with that name stops keepalived.
-    stopping: FxHashMap<String, bool>,
+    pub(super) stopping: FxHashMap<String, bool>,
     /// Whether one adds the user with whose rights keepalived runs scripts by default.
     pub(super) add_user: bool,
 }

@@ -6,6 +6,7 @@
 mod builtins;
 mod control;
 mod probes;
+mod proof;
 mod tree;
 mod value;
 
@@ -14,6 +15,7 @@ use std::collections::BTreeMap;
 use super::Script;
 use crate::source::{Span, Spanned};
 use crate::system::line::keepalived::FalseMatch;
+use crate::system::watch::Request;
 use tree::Tree;
 use value::{Range, Value};
 
@@ -33,6 +35,28 @@ pub enum Subject {
     Service(String),
     /// A host, and its TCP port.
     Host(String, Option<u16>),
+    /// The answer of a host and port to a request. Only proofs have this and the following ones.
+    Http(String, u16, Request),
+    /// A socket of HAProxy.
+    Socket {
+        /// Its path.
+        path: String,
+        /// Whether an answer is needed, or only a connection.
+        answers: bool,
+    },
+    /// A TCP port on which this machine listens.
+    Port(u16),
+    /// An address that this machine has.
+    Address(std::net::IpAddr),
+}
+
+/// A command that waits for an answer.
+#[derive(Clone, Debug)]
+pub struct Exchange {
+    /// What it asks.
+    pub subject: Subject,
+    /// The most milliseconds that it waits.
+    pub limit: u64,
 }
 
 /// A question about something that is either up or down during a whole run.
@@ -68,6 +92,8 @@ pub struct Path {
     pub end: Option<Span>,
     /// What it asks.
     pub probes: Vec<Probe>,
+    /// Its requests. Only in proofs.
+    pub exchanges: Vec<Exchange>,
     /// What it starts and stops, in order.
     pub actions: Vec<Action>,
     /// Whether it runs something that can stop keepalived or the network, such as another script.
@@ -90,7 +116,7 @@ impl Subject {
     pub fn name(&self) -> Option<&str> {
         match self {
             Self::Process(name) | Self::Pattern(name) | Self::Service(name) => Some(name),
-            Self::Host(..) => None,
+            _ => None,
         }
     }
 }
@@ -134,13 +160,14 @@ struct Run<'s> {
     output: Value,
     /// Whether a condition is being evaluated: `set -e` does not apply there.
     is_tested: bool,
+    is_proof: bool,
     path: Path,
 }
 
 impl Script {
     /// All paths through the script if it is started with these words, from `$0` on. `None` if hacc cannot follow it.
     #[must_use]
-    pub fn paths(&self, words: &[String], errexit: bool) -> Option<Vec<Path>> {
+    pub fn paths(&self, words: &[String], errexit: bool, is_proof: bool) -> Option<Vec<Path>> {
         if self.print().len() > MAX_BYTES {
             return None;
         }
@@ -162,6 +189,7 @@ impl Script {
                 status: Range::SUCCESS,
                 output: Value::Unknown,
                 is_tested: false,
+                is_proof,
                 path: Path::default(),
             };
             if !matches!(run.list(0), Ok(()) | Err(Jump::Exit)) {

@@ -1,7 +1,7 @@
 //! The programs with which scripts look for processes, ask ports, and start and stop services.
 
 use super::value::Matches;
-use super::{Action, FalseMatch, Probe, Range, Run, Subject, Value};
+use super::{Action, FalseMatch, Probe, Range, Run, Subject, Value, proof};
 use crate::adopt::among;
 use crate::adopt::shell::{BlockKind, Command, Separator};
 use crate::source::{Span, Spanned};
@@ -15,23 +15,26 @@ const HARMLESS: &str = "awk cat curl cut dig egrep grep haproxy head hostname jq
 const NAME_LENGTH: usize = 15;
 
 /// The arguments of a program, all of them known.
-struct Call<'a> {
-    options: Vec<&'a str>,
+pub(super) struct Call<'a> {
+    pub words: Vec<&'a str>,
+    pub options: Vec<&'a str>,
     /// The other words, also the values of options.
-    operands: Vec<&'a str>,
-    at: Span,
+    pub operands: Vec<&'a str>,
+    /// The milliseconds of a `timeout` before it.
+    pub limit: Option<u64>,
+    pub at: Span,
 }
 
 impl Call<'_> {
-    fn has(&self, letter: char) -> bool {
+    pub(super) fn has(&self, letter: char) -> bool {
         self.options.iter().any(|option| !option.starts_with("--") && option.contains(letter))
     }
 
-    fn has_long(&self, start: &str) -> bool {
+    pub(super) fn has_long(&self, start: &str) -> bool {
         self.options.iter().any(|option| option.starts_with(start))
     }
 
-    fn has_only(&self, letters: &str) -> bool {
+    pub(super) fn has_only(&self, letters: &str) -> bool {
         self.options.iter().all(|option| option.chars().skip(1).all(|letter| letters.contains(letter)))
     }
 }
@@ -41,16 +44,25 @@ impl Run<'_> {
         self.status = Range::ANY_STATUS;
         let is_wrapper = |word: &&Value| {
             let is_time = |word: &str| word.starts_with(|c: char| c.is_ascii_digit());
-            word.text().is_some_and(|word| among("env exec sudo timeout", file_name(word)) || is_time(word))
+            word.text().is_some_and(|word| {
+                among("env exec sudo timeout", file_name(word))
+                    || is_time(word)
+                    || self.is_proof && among("-n -u root", word)
+            })
         };
-        let mut words = words.iter().skip_while(is_wrapper).map(Value::text);
+        let (wrappers, words) = words.split_at(words.iter().take_while(is_wrapper).count());
+        let limit = wrappers.iter().find_map(|word| proof::millis(word.text()?));
+        let mut words = words.iter().map(Value::text);
         let Some(path) = words.next() else { return };
         let (path, args) = (path.unwrap_or_default(), words.collect::<Option<Vec<&str>>>());
         let is_known = args.is_some_and(|args| {
-            let (options, operands) = args.into_iter().partition(|word| word.starts_with('-'));
-            self.known(command, path, &Call { options, operands, at: command.span() }, input)
+            let (options, operands) = args.iter().partition(|word| word.starts_with('-'));
+            let call = Call { words: args, options, operands, limit, at: command.span() };
+            let proved = if self.is_proof { self.proved(command, file_name(path), &call, input) } else { None };
+            proved.unwrap_or_else(|| self.known(command, path, &call, input))
         });
-        self.path.has_unknown_effects |= !is_known && !among(HARMLESS, file_name(path));
+        let harmless = if self.is_proof { proof::HARMLESS } else { HARMLESS };
+        self.path.has_unknown_effects |= !is_known && !among(harmless, file_name(path));
     }
 
     /// Follows a call, if hacc knows what it does.
@@ -108,7 +120,7 @@ impl Run<'_> {
         true
     }
 
-    fn probe(&mut self, subject: Subject, span: Span) -> bool {
+    pub(super) fn probe(&mut self, subject: Subject, span: Span) -> bool {
         let known = self.path.probes.iter().find(|probe| probe.subject == subject).map(|probe| probe.is_up);
         known.unwrap_or_else(|| {
             let is_up = self.choose();
@@ -142,13 +154,13 @@ impl Run<'_> {
         self.found(is_up, Vec::new(), at);
     }
 
-    fn found(&mut self, is_up: bool, others: Vec<FalseMatch>, at: Span) {
+    pub(super) fn found(&mut self, is_up: bool, others: Vec<FalseMatch>, at: Span) {
         self.path.false_match = others.first().map(|other| Spanned::new(*other, at));
         self.status = Range::of(Some(is_up || !others.is_empty()));
         self.output = Value::Matches(Matches { is_up, others });
     }
 
-    fn count(&mut self, call: &Call<'_>) {
+    pub(super) fn count(&mut self, call: &Call<'_>) {
         if let (true, Value::Matches(matches)) = (call.has('c'), &self.output) {
             self.output = Value::Number(matches.count());
         }
@@ -183,7 +195,8 @@ impl Run<'_> {
                 self.found(is_up, others, call.at);
             }
             Value::Matches(matches) if call.has('v') && pattern == "grep" => {
-                let others = matches.others.iter().copied().filter(|other| *other != FalseMatch::Grep);
+                let hides_all = self.is_proof && self.name.contains("grep");
+                let others = matches.others.iter().copied().filter(|other| *other != FalseMatch::Grep && !hides_all);
                 let at = self.path.false_match.as_ref().map_or(call.at, |found| found.span);
                 self.found(matches.is_up, others.collect(), at);
             }
@@ -230,7 +243,7 @@ impl Run<'_> {
 }
 
 /// The host, port and path of a URL. Without a scheme, only an address or `localhost` counts.
-fn url(word: &str) -> Option<(&str, u16, &str)> {
+pub(super) fn url(word: &str) -> Option<(&str, u16, &str)> {
     let (scheme, rest) = word.split_once("://").unwrap_or(("", word));
     let (authority, page) = rest.split_once(['/', '?']).unwrap_or((rest, ""));
     let authority = authority.rsplit('@').next()?;

@@ -66,6 +66,12 @@ pub(super) enum Value {
     Number(Range),
     /// The output of `ps` for all processes, with their arguments.
     ProcessList,
+    /// The output of `ss -ltn`.
+    PortList,
+    /// The output of `ip address`.
+    AddressList,
+    /// The output of `systemctl is-active`: whether it is `active`.
+    ServiceState(bool),
     Matches(Matches),
     Unknown,
 }
@@ -87,13 +93,18 @@ impl Value {
     pub fn is_empty(&self) -> Option<bool> {
         match self {
             Self::Text(text) => Some(text.is_empty()),
-            Self::Number(_) | Self::ProcessList => Some(false),
+            Self::Number(_) | Self::ProcessList | Self::PortList | Self::AddressList | Self::ServiceState(_) => {
+                Some(false)
+            }
             Self::Matches(matches) => matches.count().is_zero(),
             Self::Unknown => None,
         }
     }
 
     pub fn equals(&self, other: &Self) -> Option<bool> {
+        if let (Self::ServiceState(is_active), Some("active")) = (self, other.text()) {
+            return Some(*is_active);
+        }
         match (self.text(), other.text()) {
             (Some(one), Some(other)) => (!other.contains(['*', '?', '['])).then_some(one == other),
             (Some(""), _) => other.is_empty(),
