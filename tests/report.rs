@@ -48,6 +48,7 @@ fn several_files_the_main_one_first() {
         .note("a note that is long enough to be wrapped at the width of eighty columns, which it now is\nand a second line")
         .help("write something else");
     let finding = Finding {
+        before_guess: None,
         level: Level::Error,
         confidence: Confidence::Certain,
         diagnostic,

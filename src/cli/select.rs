@@ -84,6 +84,7 @@ mod tests {
     #[test]
     fn what_is_only_possible_is_for_the_pedantic() {
         let finding = |confidence| Finding {
+            before_guess: None,
             level: Level::Warning,
             confidence,
             diagnostic: Diagnostic::new("vrid-mismatch", ""),

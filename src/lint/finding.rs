@@ -34,6 +34,8 @@ pub struct Finding {
     pub level: Level,
     /// Its confidence.
     pub confidence: Confidence,
+    /// What the rule gave it, if a [guess](crate::system::Guess) lowered these two.
+    pub before_guess: Option<(Level, Confidence)>,
     /// Its text; the code is the rule's name.
     pub diagnostic: Diagnostic,
     /// The fix, if it is certain.

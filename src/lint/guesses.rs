@@ -131,6 +131,7 @@ fn lower(finding: &mut Finding, kind: GuessKind) {
     let effect = finding.diagnostic.note.take().map(|note| format!("{}. ", note.trim_end_matches('.')));
     let note = format!("{}hacc assumes that {assumed}{confirm}", effect.unwrap_or_default());
     finding.diagnostic.note = Some(note.into());
+    finding.before_guess = Some((finding.level, finding.confidence));
     let stays = is_probable && (finding.confidence == Confidence::Certain || finding.level == Level::Error);
     finding.confidence = finding.confidence.min(if stays { Confidence::Likely } else { Confidence::Possible });
     finding.level = finding.level.min(Level::Warning);

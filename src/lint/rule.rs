@@ -74,6 +74,7 @@ impl Sink {
     /// Begins a finding; nothing is reported before [`FindingBuilder::emit`].
     pub fn finding(&mut self, message: impl Into<String>) -> FindingBuilder<'_> {
         let finding = Finding {
+            before_guess: None,
             level: self.rule.level,
             confidence: Confidence::Certain,
             diagnostic: Diagnostic::new(self.rule.name, message),

@@ -11,6 +11,7 @@ from . import failover, store
 from .cluster import Cluster, load_clusters
 from .configtest import ConfigTest
 from .process import Broken, Fatal
+from .proof import Comparison
 from .score import Score
 from .slips import Slip, slips
 from .store import Mutant
@@ -60,7 +61,7 @@ def judge(options: argparse.Namespace) -> Checks:
     return {f"{name} passes unmutated": True for name in clusters}
 
 
-def score(options: argparse.Namespace) -> Checks:
+def stored_mutants(options: argparse.Namespace) -> list[Mutant]:
     if not options.hacc.is_file():
         raise Fatal(f"{options.hacc} is missing")
     mutants = [
@@ -69,7 +70,11 @@ def score(options: argparse.Namespace) -> Checks:
     ]
     if not mutants:
         raise Fatal(f"no such verdicts in {options.work}: run `judge` first")
-    result = Score(options.hacc, options.work, mutants, options.jobs)
+    return mutants
+
+
+def score(options: argparse.Namespace) -> Checks:
+    result = Score(options.hacc, options.work, stored_mutants(options), options.jobs)
     if options.started_flagged:
         clusters = load_clusters()
         failover.judge(failover.sample(result.flagged(), clusters, options.seed, options.started_flagged), clusters, options.jobs)
@@ -79,10 +84,18 @@ def score(options: argparse.Namespace) -> Checks:
     return result.checks()
 
 
+def prove(options: argparse.Namespace) -> Checks:
+    result = Comparison(options.hacc, stored_mutants(options), options.jobs)
+    if not options.quiet:
+        result.print_cases()
+    result.print_table()
+    return result.checks()
+
+
 def short(options: argparse.Namespace) -> Checks:
     with tempfile.TemporaryDirectory(prefix="hacc-mutants.") as scratch:
         options.work = options.work or Path(scratch)
-        return judge(options) | score(options)
+        return judge(options) | score(options) | prove(options)
 
 
 def absolute(text: str) -> Path:
@@ -90,25 +103,28 @@ def absolute(text: str) -> Path:
 
 
 def parse() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description="Measures `hacc lint` on mutants that the real programs judge.")
+    parser = argparse.ArgumentParser(description="Measures `hacc lint` and `hacc prove` on mutants that the real programs judge.")
     commands = parser.add_subparsers(required=True)
     judging = commands.add_parser("judge", help="make mutants and store their verdicts; continues an interrupted run")
-    scoring = commands.add_parser("score", help="compare a hacc with stored verdicts")
-    both = commands.add_parser("short", help="both for a few mutants, with configuration tests only")
+    scoring = commands.add_parser("score", help="compare `hacc lint` with stored verdicts")
+    proving = commands.add_parser("prove", help="compare `hacc prove` with stored verdicts")
+    brief = commands.add_parser("short", help="all three for a few mutants, with configuration tests only")
     judging.set_defaults(command=judge)
     scoring.set_defaults(command=score)
-    both.set_defaults(command=short, started=0, started_flagged=0, max_starts=None)
-    for command in (judging, scoring, both):
+    proving.set_defaults(command=prove)
+    brief.set_defaults(command=short, started=0, started_flagged=0, max_starts=None)
+    for command in (judging, scoring, proving, brief):
         command.add_argument("--seed", type=int, default=1)
         command.add_argument("--work", type=absolute, help="the folder of mutants and verdicts (/var/tmp/hacc-mutants/SEED)")
         command.add_argument("--cluster", action="append", choices=load_clusters(), help="only this cluster; repeatable")
         command.add_argument("--jobs", type=int, default=2, help="tests or clusters at the same time (%(default)s)")
-    for command, count in ((judging, 160), (both, 25)):
+    for command, count in ((judging, 160), (brief, 25)):
         command.add_argument("--per-cluster", type=int, default=count, metavar="N", help="mutants of each cluster (%(default)s)")
-    for command in (scoring, both):
+    for command in (scoring, proving, brief):
         command.add_argument("--hacc", type=absolute, required=True)
         command.add_argument("--program", action="append", help="only mutants of this program's files; repeatable")
         command.add_argument("--quiet", action="store_true", help="print only the figures")
+    for command in (scoring, brief):
         command.add_argument("--unconfirmed", action="store_true", help="also list errors for mutants that were not started")
     judging.add_argument("--started", type=int, default=70, metavar="N", help="mutants to start (%(default)s)")
     judging.add_argument("--max-starts", type=int, metavar="N", help="replaces `max_starts` of the clusters that are slow to start")

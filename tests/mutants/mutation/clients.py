@@ -1,6 +1,7 @@
 """The clients. Each uses its cluster, fails the active member, and uses the cluster again."""
 import contextlib
 import http.client
+import itertools
 import json
 import os
 import re
@@ -39,7 +40,8 @@ def answering(deployment: Deployment, host: str, port: int, path: str, count: in
     for sent in range(1, MAX_REQUESTS + 1):
         answers.add(request(host, port, path))
         servers = [container for container in containers if container.config["Hostname"] in answers]
-        if sent >= MIN_REQUESTS and len(servers) >= count:
+        if sent >= MIN_REQUESTS and len(servers) >= deployment.required(count):
+            deployment.ports = [port]
             return servers
     raise NotYet(f"{len(servers)} of {count} servers answer {path}")
 
@@ -92,6 +94,7 @@ def consul(deployment: Deployment, members: int) -> None:
         entries = [entry for server in deployment.containers("consul") for entry in server.published()]
         if not entries:
             raise NotYet("no port is published")
+        deployment.ports = [port for _, port, _ in entries]
         return [request(host, port, path, body) for host, port, _ in entries]
 
     def formed() -> Container:
@@ -99,7 +102,7 @@ def consul(deployment: Deployment, members: int) -> None:
         voters = [server for server in json.loads(ask("/v1/operator/raft/configuration")[0])["Servers"] if server["Voter"]]
         leaders = {voter["Address"].split(":")[0] for voter in voters if voter["Leader"]}
         for server in deployment.containers("consul"):
-            if len(voters) == members and leaders.intersection(server.addresses):
+            if len(voters) >= deployment.required(members) and leaders.intersection(server.addresses):
                 return server
         raise NotYet(f"{len(voters)} of {members} servers vote")
 
@@ -122,6 +125,7 @@ def application_channel(deployment: Deployment) -> Iterator[tuple[amqp.Connectio
     else:
         raise Broken("no container has an AMQP URL")
     user, password, host, port, vhost = map(urllib.parse.unquote, match.groups())
+    deployment.ports = [int(port)]
     address = container.execute("getent", "ahostsv4", host).split()[0]
     connection = amqp.Connection(address, int(port), user, password, vhost or "/", timeout=30)
     with connection.sock:
@@ -147,10 +151,10 @@ def rabbitmq(deployment: Deployment, members: int, queue: str) -> None:
         question = (f'{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"{vhost}">>, queue, <<"{queue}">>)), '
                     "{length(rabbit_nodes:all_running()), node(amqqueue:get_pid(Q))}.")
         answer = brokers[0].execute("rabbitmqctl", "eval", question).replace("'", "").strip()
-        for broker in brokers:
-            if answer.endswith(f"{{{members},rabbit@{broker.config['Hostname']}}}"):
+        for broker, size in itertools.product(brokers, range(deployment.required(members), members + 1)):
+            if answer.endswith(f"{{{size},rabbit@{broker.config['Hostname']}}}"):
                 return broker
-        raise Broken(f"before the failover: no cluster of {members}; size and queue leader are {answer}")
+        raise NotYet(f"no cluster of {members}; size and queue leader are {answer}")
 
     def receive() -> None:
         with application_channel(deployment) as (connection, _):

@@ -18,6 +18,8 @@ from .process import CLEAN_ENV, Broken, Fatal, Json, run
 T = TypeVar("T")
 # Seconds to wait for a state; a working cluster needs a small part of it.
 PATIENCE = 75
+# The same for a client that has already waited in vain for a flawless cluster.
+LAST_PATIENCE = 15
 # A container that Docker restarted so often will not recover.
 MAX_RESTARTS = 6
 REMOVE_ATTEMPTS = 10
@@ -80,6 +82,14 @@ class Deployment:
         self.query = urllib.parse.urlencode({"filters": json.dumps({"label": [f"com.docker.compose.project={name}"]})})
         # The container of the failover. Nothing is expected of it any more, nor of its sidecars.
         self.victim: Container | None = None
+        # The first reason why the cluster is broken. The test goes on, to see whether the client is served despite it.
+        self.flaw = ""
+        # The ports that served the client last.
+        self.ports: list[int] = []
+
+    def required(self, members: int) -> int:
+        """How many of these members have to take part."""
+        return 1 if self.flaw else members
 
     def up(self, folder: Path) -> None:
         project = compose.resolve(folder, self.name)
@@ -90,6 +100,7 @@ class Deployment:
             raise Broken("compose up: " + result.stderr.strip()[-600:])
 
     def down(self) -> None:
+        self.flaw = ""
         # When `compose up` fails, the daemon still completes the requests that it has got.
         for _ in range(REMOVE_ATTEMPTS):
             with contextlib.suppress(Fatal):
@@ -103,6 +114,8 @@ class Deployment:
     def containers(self, image: str = "") -> list[Container]:
         """Those that should run, of images with this in their name."""
         found = [Container(item["Id"]) for item in json.loads(daemon.api(f"/containers/json?all=1&{self.query}"))]
+        if self.flaw:
+            found = [each for each in found if each.state["Status"] == "running"]
         if self.victim:
             found = [each for each in found if self.victim.id not in each.id + each.details["HostConfig"]["NetworkMode"]]
         return sorted((each for each in found if image in each.config["Image"]), key=lambda each: each.name)
@@ -115,7 +128,7 @@ class Deployment:
 
     def check_containers(self) -> None:
         """Every container runs, is healthy, and listens on its published ports."""
-        for container in self.containers():
+        for container in [] if self.flaw else self.containers():
             health = container.state.get("Health", {}).get("Status", "healthy")
             if container.state["Status"] != "running" or health != "healthy":
                 raise NotYet(f"{container.name} is {container.state['Status'] if health == 'healthy' else health}")
@@ -126,14 +139,14 @@ class Deployment:
                     raise NotYet(f"{container.name} publishes port {port}: {error}") from error
 
     def wait(self, check: Callable[[], T], patience: float = PATIENCE, times: int = 1, max_restarts: int = MAX_RESTARTS) -> T:
-        """Waits until the check passes so many times in a row. A container that has ended for good ends the wait."""
+        """Waits until the check passes so many times in a row. A time-out, or a container that has ended for good, is a flaw."""
         phase = f"after the failure of {self.victim.name}" if self.victim else "before the failover"
-        deadline = time.monotonic() + patience
+        deadline = time.monotonic() + (patience / 2 if self.flaw else patience)
         passes = 0
         while True:
             for container in self.containers():
                 if container.state["Status"] == "exited" or container.details["RestartCount"] >= max_restarts:
-                    raise Broken(f"{phase}: {container.name} exits: {container.log(8)[-900:]}")
+                    self.flaw = self.flaw or f"{phase}: {container.name} exits: {container.log(8)[-900:]}"
             try:
                 result = check()
                 passes += 1
@@ -142,5 +155,7 @@ class Deployment:
             except (NotYet, OSError, Refused, http.client.HTTPException) as reason:
                 passes = 0
                 if time.monotonic() > deadline:
-                    raise Broken(f"{phase}: {reason}") from reason
+                    if self.flaw:
+                        raise Broken(f"{phase}: {reason}") from reason
+                    self.flaw, deadline = f"{phase}: {reason}", time.monotonic() + LAST_PATIENCE
             time.sleep(2)

@@ -36,11 +36,14 @@ def start(mutant: Mutant, cluster: Cluster) -> None:
         try:
             deployment.up(shutil.copytree(mutant.files, Path(scratch, "files").resolve()))
             CLIENTS[settings.pop("kind")](deployment, **settings)
-            mutant.works, mutant.message = True, ""
+            mutant.survives, mutant.message = True, deployment.flaw
         except Broken as reason:
-            mutant.works, mutant.message = False, str(reason)
+            mutant.survives, mutant.message = False, f"{deployment.flaw}\n{reason}".strip()
         finally:
             deployment.down()
+    mutant.works = not mutant.message
+    if deployment.victim:
+        mutant.ports, mutant.victim = deployment.ports, deployment.victim.name
     print(f"started {mutant.name}: {'works' if mutant.works else 'broken'} ({time.monotonic() - begin:.0f} s)", flush=True)
 
 

@@ -2,7 +2,7 @@
 import difflib
 import json
 import shutil
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from .cluster import Cluster
@@ -21,6 +21,10 @@ class Mutant:
     # The verdicts of judge 1 and judge 2; None if the judge has not run.
     accepted: bool | None = None
     works: bool | None = None
+    # If the client was served, also by a broken cluster: at which ports, which service then failed, and whether it was served again.
+    ports: list[int] = field(default_factory=list)
+    victim: str = ""
+    survives: bool | None = None
     # Started as a part of the random sample, and not because of what hacc reported.
     sampled: bool = False
     message: str = ""
