@@ -39,7 +39,7 @@ const TABLE: &[(Effect, Scope, &str)] = &[
     (
         Effect::Fatal,
         Scope::File,
-        "backend-missing backup-with-hash cookie-form exchange-type-unknown file-not-in-container file-refused \
+        "backup-with-hash cookie-form exchange-type-unknown file-not-in-container file-refused \
          follow-by-name-too-old gossip-key-form haproxy-cannot-start health-check-missing include-missing \
          link-release-too-old log-out-of-range mirror-parameters module-not-loaded mount-target-wrong \
          mounted-file-missing policy-value-invalid port-out-of-range queue-argument-refused ram-node-removed \

@@ -22,6 +22,9 @@ use super::json_of;
 const HARMLESS: [&str; 5] =
     ["cookie-guessable", "expectation-unmet", "guest-over-network", "password-guessable", "stats-without-login"];
 
+/// Entries of examples that are behind the proxy with the mistake, and work.
+const UNAFFECTED: [(&str, &str); 2] = [("server-port-closed", "web/80"), ("tls-mismatch", "lb1/pages")];
+
 fn linted(example: Example<'_>) -> (System, Outcome) {
     let mut sources = SourceMap::new();
     if example.form == Form::Files {
@@ -29,8 +32,12 @@ fn linted(example: Example<'_>) -> (System, Outcome) {
         let (read, judged) = lint_mapped(&world, &[".".into()], &[], &mut sources);
         return (read.for_proof(), judged.findings);
     }
+    // Examples of networks have nothing that runs.
+    let is_empty =
+        example.text.lines().all(|line| ["topology ", "host ", "network "].iter().any(|of| line.starts_with(of)));
+    let added = r#"host "added" address="10.99.0.1"; service "added" image="added:1.0" on="added" { node "added1"; }"#;
     let world = Memory::new()
-        .file("topo.kdl", example.text)
+        .file("topo.kdl", format!("{}{}", example.text, if is_empty { added } else { "" }))
         .file("certs/shop.pem", include_str!("../data/tls/shop.pem"))
         .file("certs/mq.pem", include_str!("../data/tls/chains/complete.pem"))
         .file("certs/other-ca.pem", include_str!("../data/tls/chains/ca-rsa.pem"));
@@ -89,7 +96,8 @@ fn every_bad_example_with_an_error_rules_out_yes_and_names_its_rule() {
                 continue;
             }
             let entries = |system: &System| prove(system, &Derived::of(system), &defects, &Question::default()).entries;
-            let own = entries(&system);
+            let mut own = entries(&system);
+            own.retain(|of| !UNAFFECTED.contains(&(rule.name, &of.entry.name)));
             publish_all(&mut system);
             let mut named = entries(&system);
             named.retain(|of| of.errors.iter().chain(&of.gaps).any(|cause| cause.rule == Some(rule.name)));
@@ -142,13 +150,13 @@ fn the_kind_of_a_finding_decides_the_verdict() {
 
 #[test]
 fn an_error_that_rests_on_a_guess_is_no_evidence() {
-    let text = "== lb/haproxy.cfg\nfrontend web\n    bind *:80\n    default_backend missing\n";
-    let (mut system, certain) = linted(Example { form: Form::Files, bad: true, line: 1, text });
+    let all = examples(lint::rule("vrrp-strict").unwrap().page).unwrap();
+    let (mut system, certain) = linted(all.into_iter().find(|of| of.bad && of.form == Form::Files).unwrap());
     let doubts = |outcome: &Outcome| -> Vec<_> {
-        outcome.defects().iter().filter(|of| of.finding.code == "backend-missing").map(|of| of.doubt).collect()
+        outcome.defects().iter().filter(|of| of.finding.code == "vrrp-strict").map(|of| of.doubt).collect()
     };
     assert_eq!(doubts(&certain), [None]);
     let places = certain.findings.iter().map(|of| (of.diagnostic.labels[0].span, 0)).collect();
-    system.guesses.push(Guess { kind: GuessKind::NothingElse, places });
+    system.guesses.push(Guess { kind: GuessKind::AsWritten, places });
     assert_eq!(doubts(&lint::run(&system, &Derived::of(&system))), [Some(Doubt::Survival)]);
 }

@@ -92,10 +92,16 @@ def consul(deployment: Deployment, members: int) -> None:
     """Writes and reads keys through every published port. The victim is the leader."""
     def ask(path: str, body: str | None = None) -> list[str]:
         entries = [entry for server in deployment.containers("consul") for entry in server.published()]
-        if not entries:
-            raise NotYet("no port is published")
-        deployment.ports = [port for _, port, _ in entries]
-        return [request(host, port, path, body) for host, port, _ in entries]
+        answers, reasons = {}, []
+        for host, port, _ in entries:
+            try:
+                answers[port] = request(host, port, path, body)
+            except NotYet as reason:
+                reasons.append(str(reason))
+        if not answers or len(answers) < deployment.required(len(entries)):
+            raise NotYet("; ".join(reasons) or "no port is published")
+        deployment.ports = list(answers)
+        return list(answers.values())
 
     def formed() -> Container:
         ask("/v1/kv/before", "kept")

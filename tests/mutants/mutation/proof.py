@@ -90,7 +90,9 @@ class Comparison:
         cluster = self.clusters[mutant.cluster]
         entries = used(prove(self.hacc, mutant), cluster, mutant, mutant.ports or self.originals[mutant.cluster].ports)
         fault = "exits" if "process" in cluster.client else "stops"
-        return max((answer(entry, fault, mutant.victim) for entry in entries), key=ANSWERS.index, default=UNKNOWN)
+        failures = [("host-lost", name) for name in cluster.machines] or [(fault, mutant.victim)]
+        answers = [min((answer(entry, *failure) for failure in failures), key=ANSWERS.index) for entry in entries]
+        return max(answers, key=ANSWERS.index, default=UNKNOWN)
 
     def print_cases(self) -> None:
         for mutant, result, said in self.rows:
