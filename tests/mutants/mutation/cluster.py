@@ -21,6 +21,8 @@ class Cluster:
     machines: dict[str, dict[str, str]] = field(default_factory=dict)
     # With Compose: `kind` and the settings of a class in clients.py.
     client: Json = field(default_factory=dict)
+    # Without a VIP: the published ports that the client uses in the unmutated cluster.
+    ports: list[int] = field(default_factory=list)
     # The most mutants in the started sample, for a cluster that is slow to start.
     max_starts: int | None = None
 

@@ -31,17 +31,15 @@ def prove(hacc: Path, mutant: Mutant) -> list[Json]:
     return json.loads(result.stdout)["entries"] if result.stdout else []
 
 
-def used(entries: list[Json], cluster: Cluster, mutant: Mutant, ports: list[int]) -> list[Json]:
-    """The entries of the client. Without its ports, all that depend on the mutated file."""
+def used(entries: list[Json], cluster: Cluster, mutant: Mutant) -> list[Json]:
+    """The entries of the client. Without Compose, all that depend on the mutated file."""
     if vip := cluster.client.get("address"):
         addresses = {vip, f"{vip}:{cluster.client['port']}"}
-    elif ports:
-        addresses = {f"the Docker host:{port}" for port in ports}
     elif cluster.machines:
         # On the machines, Consul and the balancers do not use each other.
         return [entry for entry in entries if ("consul" in entry["name"]) == (mutant.program == "consul")]
     else:
-        return entries
+        addresses = {f"the Docker host:{port}" for port in mutant.ports or cluster.ports}
     return [entry for entry in entries if addresses.intersection(entry["addresses"])]
 
 
@@ -88,7 +86,7 @@ class Comparison:
 
     def ask(self, mutant: Mutant) -> str:
         cluster = self.clusters[mutant.cluster]
-        entries = used(prove(self.hacc, mutant), cluster, mutant, mutant.ports or self.originals[mutant.cluster].ports)
+        entries = used(prove(self.hacc, mutant), cluster, mutant)
         fault = "exits" if "process" in cluster.client else "stops"
         failures = [("host-lost", name) for name in cluster.machines] or [(fault, mutant.victim)]
         answers = [min((answer(entry, *failure) for failure in failures), key=ANSWERS.index) for entry in entries]
