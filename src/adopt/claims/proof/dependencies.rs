@@ -237,18 +237,21 @@ impl<'f> Dependencies<'_, 'f> {
             || to.vip.is_some_and(|(_, segment)| system.segments[segment].kind == SegmentKind::Lan)
     }
 
-    /// The code of an application can name a store of its project that no variable names.
+    /// The code of an application can name a store of its project, if no variable names that store or if it names none.
     fn unnamed_stores(&mut self, containers: &[Container<'f>]) {
         // A tool such as Adminer is not what a database is there for.
         let is_need = |of: &&ForwardClaim| of.listen.is_none() && self.purpose(of.unit) != Purpose::Auxiliary;
         let named = self.builder.system.forwards.values().filter(is_need).flat_map(|of| &of.targets);
         let used: FxHashSet<_> = named.flat_map(|to| self.components_at(to)).collect();
+        let clients: FxHashSet<_> = self.builder.system.forwards.values().filter(is_need).map(|of| of.unit).collect();
         for project in containers.chunk_by(|a, b| a.project == b.project) {
             let is_store = |of: &&Container<'_>| of.purpose.is_store() || of.member.program == Program::Rabbitmq;
-            let stores = project.iter().filter(is_store).filter(|of| !used.contains(&self.component(of.unit)));
-            let stores: Vec<_> = stores.take(MAX_NODES).collect();
+            let stores: Vec<_> = project.iter().filter(is_store).take(MAX_NODES).collect();
             for from in project.iter().filter(|of| of.purpose == Purpose::Application) {
-                if let Some(store) = stores.iter().find(|store| self.shares_network(from.unit, store.unit)) {
+                let mut open = stores
+                    .iter()
+                    .filter(|of| !clients.contains(&from.unit) || !used.contains(&self.component(of.unit)));
+                if let Some(store) = open.find(|store| self.shares_network(from.unit, store.unit)) {
                     self.doubt(from, store.unit, store.member.span, "whether");
                 }
             }

@@ -3,8 +3,9 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Container, Runtime, has_word};
+use crate::adopt::among;
 use crate::adopt::compose::{Mount, MountKind, Text};
-use crate::adopt::machines::{Member, program_of_image};
+use crate::adopt::machines::{Member, program_of_image, stem};
 use crate::source::Spanned;
 use crate::system::System;
 
@@ -13,7 +14,7 @@ use crate::system::System;
 /// Stores whose clients use only the nodes that they are given.
 pub(super) const STORES: &str = "activemq arangodb artemis clickhouse cockroach consul couchdb dragonfly elasticsearch emqx etcd \
     galera influxdb keydb mariadb meilisearch minio mosquitto mssql mysql neo opensearch oracle patroni percona pgvector postgis \
-    postgres postgresql qdrant rabbitmq redis rethinkdb solr spilo sql timescaledb valkey vault zookeeper";
+    postgres postgresql qdrant rabbitmq redis redismod rethinkdb solr spilo sql timescaledb valkey vault zookeeper";
 /// Stores whose clients learn the other nodes from the first one.
 pub(super) const SEEDED: &str = "cassandra couchbase kafka mongo mongodb nats redpanda scylla sentinel";
 const PROXIES: &str = "apisix caddy envoy fabio haproxy kong maxscale nginx openresty pgbouncer pgcat pgpool proxy proxysql \
@@ -56,18 +57,21 @@ impl Purpose {
         // `mssql/server`
         let mut names = image.rsplit('/').filter_map(|part| part.split([':', '@']).next());
         let name = names.find(|name| *name != "server").unwrap_or_default();
-        let is = |list| has_word(list, name);
-        let is_job = program_of_image(image).is_some() || !is(SEEDED) && has_word(AUXILIARY, service.name.written());
+        let role = stem(service.name.written());
+        let is = |list| has_word(list, name) || among(list, &role);
+        let is_store = is(STORES) || is(SEEDED) || among("database db", &role);
+        // `cassandra-seed` runs the server of its image, `db-seed` with a command does not.
+        let is_server = is_store && service.command.is_none() && service.entrypoint.is_none();
+        let is_job = !is_server && role.rsplit('-').take(1).any(|last| among(AUXILIARY, last));
         if !member.program.is_foreign() {
             Self::Builtin
-        } else if is(AUXILIARY) || is_job && !(is(STORES) && service.command.is_none() && service.entrypoint.is_none())
-        {
+        } else if has_word(AUXILIARY, name) || is_job || program_of_image(image).is_some() {
             Self::Auxiliary
-        } else if is(CLIENTS) {
+        } else if has_word(CLIENTS, name) {
             Self::Application
         } else if is(PROXIES) || runtime.has_files_in("/usr/local/apache2/conf") {
             Self::Proxy
-        } else if is(STORES) || is(SEEDED) {
+        } else if is_store {
             Self::Store { is_seeded: is(SEEDED) || is("cluster") || has_word("sentinel", service.name.written()) }
         } else if is("memcached") {
             Self::Cache
