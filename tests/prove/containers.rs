@@ -139,3 +139,29 @@ fn a_proxy_needs_its_configuration() {
         assert_gap(&entry(&[&format!("lb: {{ports: ['80:80'], {keys}}}")], &[]), gap, keys);
     }
 }
+
+#[test]
+fn gaps_of_a_keepalived_container_count_for_its_vip() {
+    let compose = format!(
+        "services:\n  lb: {{{PROXY}}}\n  app: {{image: 'acme/app:1'}}\n  vrrp: {{image: 'acme/keepalived:1', \
+         network_mode: 'service:lb', cap_add: [NET_ADMIN], volumes: ['./keepalived.conf:/etc/keepalived/keepalived.conf']}}\n"
+    );
+    let vrrp = "vrrp_instance A {\n interface eth0\n virtual_router_id 7\n virtual_ipaddress {\n  172.20.0.99\n }\n}\n";
+    let config = format!("{HAPROXY} server app app:81 check\n");
+    let json =
+        super::json_of(&[("compose.yml", &compose), ("haproxy.cfg", &config), ("keepalived.conf", vrrp)], &["."]);
+    assert_gap(&json["entries"][0], "", "the published port");
+    assert_gap(&json["entries"][1], "start of `vrrp`", "the VIP");
+    assert!(!json["entries"][1]["gaps"].to_string().contains("network_mode"));
+}
+
+#[test]
+fn machines_of_two_environments_may_not_stand_in_for_each_other() {
+    let config = format!("{HAPROXY} server a 10.0.0.1:81 check\n server b 10.0.0.2:81 check\n");
+    for (paths, is_pair) in
+        [(["lb1/haproxy.cfg", "lb2/haproxy.cfg"], true), (["haproxy-prod.cfg", "haproxy-test.cfg"], false)]
+    {
+        let json = super::json_of(&paths.map(|path| (path, config.as_str())), &["."]);
+        assert_eq!(json["entries"][0]["verdict"] == "yes", is_pair, "{json}");
+    }
+}

@@ -5,7 +5,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::{Container, Purpose, has_word};
 use crate::adopt::among;
 use crate::adopt::compose::{MountKind, Network, Pair, Text, Unread};
-use crate::system::{Doubt, Gap, Part};
+use crate::system::{Doubt, Gap, Id, Part, Unit};
 
 /// The [unread](Unread) keys of `stdlib/releases/compose.tsv` that are modelled or checked elsewhere, or have no effect.
 const HARMLESS: &str = "additional_contexts annotations attach attachable cache_from cache_to cgroup cgroup_parent consistency \
@@ -18,7 +18,7 @@ const OPTIONS: &str = "disable_ipv6 enable_ipv6 ip_forward ip_local_port_range i
     parent somaxconn tcp_fin_timeout tcp_keepalive_intvl tcp_keepalive_probes tcp_keepalive_time tcp_max_syn_backlog \
     tcp_syncookies tcp_tw_reuse";
 
-pub(super) fn gaps(containers: &[Container<'_>]) -> Vec<Gap> {
+pub(super) fn gaps(containers: &[Container<'_>], is_sidecar: impl Fn(Id<Unit>) -> bool) -> Vec<Gap> {
     let mut gaps = Vec::new();
     for project in containers.chunk_by(|a, b| a.project == b.project) {
         let model = &project[0].runtime.project.model;
@@ -64,9 +64,10 @@ pub(super) fn gaps(containers: &[Container<'_>]) -> Vec<Gap> {
             // Another container can be the one that answers at the ports of an application.
             let guest = hosts.get(service.name.written()).copied().filter(|_| container.purpose != Purpose::Builtin);
             let driver = service.logging.as_ref().and_then(|logging| logging.driver.as_ref());
+            let is_open = |_: &&Text| !is_sidecar(container.unit);
             let values = [
-                ("network_mode", service.network_mode.as_ref().or(guest), "bridge default host"),
-                ("pid", service.pid.as_ref(), "host"),
+                ("network_mode", service.network_mode.as_ref().or(guest).filter(is_open), "bridge default host"),
+                ("pid", service.pid.as_ref().filter(is_open), "host"),
                 ("logging.driver", driver, "journald json-file local none"),
             ];
             let values = values

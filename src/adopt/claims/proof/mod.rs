@@ -11,6 +11,8 @@ mod unread;
 
 use std::rc::Rc;
 
+use rustc_hash::FxHashMap;
+
 use super::Builder;
 use super::runtime::Runtime;
 use crate::adopt::among;
@@ -48,11 +50,22 @@ pub(super) fn add(builder: &mut Builder<'_>, guesses: &[Guess]) {
     let owners = owners::all(builder, &containers);
     unread::add(builder, &owners, guesses);
     builder.system.owners.extend(owners);
-    builder.system.gaps.extend(keys::gaps(&containers));
+    let sidecars: FxHashMap<_, _> =
+        builder.system.vrrps.values().filter_map(|of| Some((of.sidecar?, of.unit))).collect();
+    builder.system.gaps.extend(keys::gaps(&containers, |unit| sidecars.contains_key(&unit)));
     start::add(builder, &containers);
     dependencies::add(builder, &containers);
     replicas::add(&mut builder.system, &containers);
     purpose::add_data(&mut builder.system, &containers);
+    // A container with only keepalived is on a path as the keepalived of its proxy.
+    let owned = builder.system.owners.iter_mut().map(|(_, part)| part);
+    for part in builder.system.gaps.iter_mut().map(|gap| &mut gap.part).chain(owned) {
+        if let Part::Unit(unit) | Part::Keepalived(unit) = *part
+            && let Some(proxy) = sidecars.get(&unit)
+        {
+            *part = Part::Keepalived(*proxy);
+        }
+    }
 }
 
 /// Whether a word of a name or a path is in a list, in any case.
