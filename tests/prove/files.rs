@@ -1,22 +1,27 @@
 //! Pairs of keepalived and HAProxy in files that people wrote: checks, weights, delays and addresses.
 
+use std::collections::BTreeSet;
+
 use camino::Utf8PathBuf;
 use hacc::check::lint_mapped;
 use hacc::derive::Derived;
-use hacc::prove::{Fault, Proof};
+use hacc::prove::{Fault, Proof, Proved, Question, Verdict};
 use hacc::source::SourceMap;
 use hacc::values::FailureKind;
 use hacc::world::Memory;
 
-use super::{answer, told};
+use super::{json_of, told};
 
-const HAPROXY: &str = "defaults\n mode tcp\n timeout connect 2s\n timeout client 3h\n timeout server 3h\n";
+const HAPROXY: &str = "defaults\n mode tcp\n timeout connect 2s\n timeout client 3h\n timeout server 3h\n\
+    frontend health\n mode http\n bind :8404\n monitor-uri /up\nglobal\n stats socket /run/haproxy.sock\n";
 
 /// What differs from a pair with the priorities 110 and 100, whose HAProxy listens on every address.
 #[derive(Clone, Copy)]
 struct Pair<'a> {
     /// The body of each `vrrp_script`.
     scripts: &'a [&'a str],
+    /// What `check.sh` has.
+    code: &'a str,
     /// More lines of the instance.
     instance: &'a str,
     vips: &'a str,
@@ -24,12 +29,14 @@ struct Pair<'a> {
     binds: [&'a [&'a str]; 2],
 }
 
-const ASKS: &str = "script \"/usr/bin/curl -sf http://127.0.0.1:8404/\"";
-const PAIR: Pair<'static> = Pair { scripts: &[ASKS], instance: "", vips: "10.0.0.100", binds: [&[":5672"]; 2] };
+const ASKS: &str = "script \"/usr/bin/curl -sf http://127.0.0.1:8404/up\"";
+const FILE: &str = "script /etc/keepalived/check.sh\ninterval 3";
+const PAIR: Pair<'static> =
+    Pair { scripts: &[ASKS], code: "", instance: "", vips: "10.0.0.100", binds: [&[":5672"]; 2] };
 
 impl Pair<'_> {
-    fn proof(self) -> Proof {
-        let mut world = Memory::new();
+    fn files(self) -> Vec<(String, String)> {
+        let mut files = vec![("c/common/hosts".to_owned(), "10.0.0.11 lb0\n10.0.0.12 lb1\n".to_owned())];
         for (n, binds) in self.binds.into_iter().enumerate() {
             let scripts = self.scripts.iter().enumerate();
             let defined: Vec<String> =
@@ -44,15 +51,45 @@ impl Pair<'_> {
                 self.vips,
                 tracked.concat()
             );
-            let listen = |(n, bind)| format!("listen l{n}\n bind {bind}\n server a 10.0.0.21:5672 check\n");
+            let listen = |(n, bind)| {
+                format!("listen l{n}\n bind {bind}\n server a 10.0.0.21:5672 check\n server b 10.0.0.22:5672 check\n")
+            };
             let listens: Vec<String> = binds.iter().enumerate().map(listen).collect();
-            world = world.file(format!("c/lb{n}/keepalived.conf"), keepalived);
-            world = world.file(format!("c/lb{n}/haproxy.cfg"), format!("{HAPROXY}{}", listens.concat()));
+            files.push((format!("c/lb{n}/keepalived.conf"), keepalived));
+            files.push((format!("c/lb{n}/haproxy.cfg"), format!("{HAPROXY}{}", listens.concat())));
+            files.push((format!("c/lb{n}/check.sh"), format!("#!/bin/bash\n{}\n", self.code)));
         }
-        let (read, _) = lint_mapped(&world, &[Utf8PathBuf::from("c")], &[], &mut SourceMap::new());
-        let derived = Derived::of(&read.system);
-        answer(&(read.system, derived), 1, Some(FailureKind::Process))
+        files
     }
+
+    fn proof(self) -> Proof {
+        prove(self.files())
+    }
+}
+
+fn prove(files: Vec<(String, String)>) -> Proof {
+    let world = files.into_iter().fold(Memory::new(), |world, (path, text)| world.file(path, text));
+    let system = lint_mapped(&world, &[Utf8PathBuf::from("c")], &[], &mut SourceMap::new()).0.for_proof();
+    hacc::prove::prove(
+        &system,
+        &Derived::of(&system),
+        &[],
+        &Question { kind: Some(FailureKind::Process), ..Question::default() },
+    )
+}
+
+/// For each entry: "broken", the faults that it does not survive, or its verdict.
+fn summary(proof: &Proof) -> String {
+    let entry = |of: &Proved| {
+        let fatal: BTreeSet<_> =
+            of.cases.iter().filter(|case| case.verdict == Verdict::No).map(|case| case.fault.word()).collect();
+        match of.verdict {
+            Verdict::No if of.survives.is_none() => "broken".to_owned(),
+            Verdict::No => Vec::from_iter(fatal).join(" "),
+            other => format!("{other:?}").to_lowercase(),
+        }
+    };
+    proof.entries.iter().map(entry).collect::<Vec<_>>().join(", ")
 }
 
 /// The longest wait after this fault of a balancer, in milliseconds; `None`: the VIP stays.
@@ -67,20 +104,20 @@ fn a_check_notices_what_its_command_can_see() {
     let finds = "script \"/usr/bin/killall -0 haproxy\"";
     for (scripts, end, hang, story) in [
         (&[ASKS][..], true, true, ""),
-        (&["script \"/etc/keepalived/check.sh\""], true, true, ""),
         (&[finds, ASKS], true, true, ""),
         (&[ASKS, finds], true, true, ""),
+        (&[], false, false, "does not check HAProxy"),
         (&[finds], true, false, "only looks for the process"),
         (&["script \"/usr/bin/killall -0 haproxy\"\nweight -11"], true, false, "only looks for the process"),
         (&["script \"pkill -0 haproxy\""], true, false, "only looks for the process"),
         (&["script \"/bin/sh -c 'pidof haproxy'\""], true, false, "only looks for the process"),
         (&["script \"nc -z localhost 5672\""], true, false, "or its port"),
-        (&["script \"/usr/bin/killall -0 sshd\""], false, false, "does not check HAProxy"),
+        (&["script \"/usr/bin/killall -0 sshd\""], false, false, "passes without HAProxy"),
         (&["script \"nc -vz localhost 5672\""], true, false, "or its port"),
         (&["script \"socat /dev/null TCP:127.0.0.1:5672\""], true, false, "or its port"),
         (&["script \"sudo -u root killall -0 haproxy\""], true, false, "only looks for the process"),
-        (&["script \"/usr/bin/killall -0 nginx\""], false, false, "does not check HAProxy"),
-        (&["script \"/bin/true\""], false, false, "does not check HAProxy"),
+        (&["script \"/usr/bin/killall -0 nginx\""], false, false, "passes without HAProxy"),
+        (&["script \"/bin/true\""], false, false, "passes without HAProxy"),
         (&["script \"curl http://localhost/\"\nweight -60 reverse"], false, false, "with `reverse`"),
     ] {
         let proof = Pair { scripts, ..PAIR }.proof();
@@ -104,15 +141,148 @@ fn a_weight_waits_for_the_delay_of_the_next_member_and_a_fault_does_not() {
 #[test]
 fn a_port_counts_only_on_the_address_that_it_is_bound_to() {
     let local = Pair { binds: [&["127.0.0.1:5672"]; 2], ..PAIR }.proof();
-    assert_eq!(local.entries[0].survives(1), None);
+    assert_eq!(local.entries[0].survives, None);
     assert!(
         told(&local.entries[0].breaking[0]).contains("`lb0` holds the VIP, but does not listen on 10.0.0.100:5672")
     );
     let second = Pair { binds: [&[":5672"], &["10.0.0.12:5672"]], ..PAIR }.proof();
-    assert_eq!(second.entries[0].survives(1), Some(0));
+    assert_eq!(second.entries[0].survives, Some(0));
     assert!(told(&second.entries[0].breaking[0]).contains("`lb1` holds the VIP, but does not listen"));
     let binds = [&["10.0.0.100:5672", "10.0.0.101:80"][..]; 2];
     let two = Pair { binds, vips: "10.0.0.100\n10.0.0.101", ..PAIR }.proof();
-    let entries: Vec<_> = two.entries.iter().map(|of| (of.entry.addresses[0].as_str(), of.survives(1))).collect();
+    let entries: Vec<_> = two.entries.iter().map(|of| (of.entry.addresses[0].as_str(), of.survives)).collect();
     assert_eq!(entries, [("10.0.0.100:5672", Some(1)), ("10.0.0.101:80", Some(1))]);
+}
+
+#[test]
+fn the_result_of_a_script_follows_from_its_paths() {
+    for (code, expected) in [
+        // Seen with keepalived 2.2.7 and HAProxy 2.6.12.
+        ("curl -sf URL", "yes"),
+        ("curl -sf URL || true", "exits"),
+        ("curl -sf -m 1 URL || true", "exits hangs"),
+        ("curl -sf -m 1 http://10.0.0.100:8404/up", "broken"),
+        ("echo show info | socat stdio /run/haproxy.sock", "hangs"),
+        ("echo show info | socat stdio /run/haproxy.sock | grep -q Uptime", "yes"),
+        ("echo > /dev/tcp/127.0.0.1/8404", "hangs"),
+        ("curl -s http://127.0.0.1:8404/other", "yes"),
+        ("ss -ltn | grep -q :8404 || sleep 4", "hangs"),
+        // Not run.
+        ("if pidof haproxy; then echo 0; else echo 1; fi", "exits hangs"),
+        ("ps aux | grep haproxy", "exits hangs"),
+        ("! curl -sf URL", "broken"),
+        ("curl -sfm1 URL || pidof haproxy", "hangs"),
+        ("[ \"$(systemctl is-active haproxy)\" = active ]", "hangs"),
+        ("[ $(curl -s -o /dev/null -w '%{http_code}' URL) = 200 ]", "yes"),
+        ("[ -f /etc/keepalived/down ] && exit 1; wget -q -O /dev/null URL", "yes"),
+        ("curl -sf URL || exit 1; if ip addr | grep -q 10.0.0.100; then curl -sf 10.0.0.100:8404/up; fi", "yes"),
+        ("ping -c 1 10.0.0.1 && curl -sf URL", "yes"),
+        ("curl -sf http://10.0.0.11:8404/up", "exits hangs"),
+        ("ping -c 1 10.0.0.77 && curl -sf URL", "unknown"),
+        ("curl -sf http://127.0.0.1:8404/other", "unknown"),
+        ("curl -sf http://127.0.0.1:8405/up", "unknown"),
+        ("curl -sfk https://127.0.0.1:8404/up", "unknown"),
+        ("curl -s http://127.0.0.1:5672/", "unknown"),
+        ("curl -sf URL | grep -q fine", "unknown"),
+        ("/opt/probe && curl -sf URL", "unknown"),
+        (". /etc/default/check; curl -sf URL", "unknown"),
+    ] {
+        let code = &code.replace("URL", "http://127.0.0.1:8404/up");
+        assert_eq!(summary(&Pair { scripts: &[FILE], code, ..PAIR }.proof()), expected, "{code}");
+    }
+}
+
+#[test]
+fn a_script_that_stops_keepalived_in_time_needs_no_weight() {
+    let light = format!("{FILE}\nweight -2");
+    for (probe, sleep, expected) in [
+        ("pidof haproxy", 2, "hangs"),
+        ("pidof haproxy", 4, "exits hangs"),
+        ("curl -sf -m 0.5 localhost:8404/up", 1, "yes"),
+        ("curl -sf localhost:8404/up", 1, "hangs"),
+    ] {
+        let code =
+            &format!("{probe} && exit\nsystemctl start haproxy\nsleep {sleep}\n{probe} || systemctl stop keepalived");
+        assert_eq!(summary(&Pair { scripts: &[&light], code, ..PAIR }.proof()), expected, "{code}");
+    }
+}
+
+#[test]
+fn what_is_not_understood_is_a_gap() {
+    let with = |instance| Pair { instance, code: "logger \"now $3\"", ..PAIR }.files();
+    let script = |script| Pair { scripts: &[script], ..PAIR }.files();
+    for (files, cause) in [
+        (with("garp_master_delay 1\nnotify /etc/keepalived/check.sh"), ""),
+        (with("notify /etc/keepalived/missing.py"), "cannot follow"),
+        (with("notify_backup \"/bin/systemctl stop haproxy\""), "starts or stops"),
+        (with("no_accept"), "`no_accept`"),
+        (with("virtual_router_id ${VRID}"), "the election depends"),
+        (with("track_file {\nf\n}"), "what keepalived tracks"),
+        (script("script /opt/missing.py\nweight -2"), "cannot follow"),
+        (script("script \"/bin/sh -c 'curl -sf localhost:8404/up &>/dev/null'\""), "cannot follow"),
+        (script("script \"curl -sf localhost:8404/up\"\n}\nvirtual_server 10.0.0.100 5672 {"), "LVS"),
+        (script("script \"curl -sf localhost:8404/up\"\n}\nvirtual_server 10.0.0.100 53 {"), ""),
+        (with("").into_iter().filter(|(path, _)| !path.contains("lb1")).collect(), "its partner"),
+    ] {
+        let proof = prove(files);
+        let gaps = &proof.entries[0].gaps;
+        assert_eq!(summary(&proof), if cause.is_empty() { "yes" } else { "unknown" }, "{cause}: {gaps:?}");
+        assert!(cause.is_empty() || gaps.iter().any(|gap| gap.text.contains(cause)), "{cause}: {gaps:?}");
+    }
+}
+
+#[test]
+fn a_check_through_the_proxy_ties_other_ports_to_its_servers() {
+    let pair = Pair { scripts: &["script \"curl -sf localhost\""], binds: [&[":80", ":5672"]; 2], ..PAIR };
+    assert_eq!(summary(&pair.proof()), "yes, unknown");
+}
+
+#[test]
+fn a_sidecar_holds_the_vip_for_its_proxy() {
+    let service = |n| {
+        format!(
+            "  lb{n}:\n    image: haproxy:3.0\n    volumes: ['./lb{n}/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg']\n  \
+             vrrp{n}:\n    image: acme/keepalived\n    network_mode: service:lb{n}\n    \
+             volumes: ['./lb{n}/keepalived.conf:/etc/keepalived/keepalived.conf']\n"
+        )
+    };
+    for (scripts, stays) in [(&[ASKS][..], false), (&[], true)] {
+        let mut files = Pair { scripts, ..PAIR }.files();
+        files.push(("c/compose.yml".to_owned(), format!("services:\n{}{}", service(0), service(1))));
+        let proof = prove(files);
+        assert_eq!(proof.entries[0].entry.addresses, ["10.0.0.100:5672"]);
+        let fatal = proof.entries[0].cases.iter().filter(|case| case.verdict == Verdict::No).map(|case| case.fault);
+        assert_eq!(fatal.collect::<Vec<_>>(), Vec::from_iter(stays.then_some(Fault::Hangs)));
+    }
+}
+
+#[test]
+fn a_topology_has_the_same_checks() {
+    for (body, kind, expected) in [
+        ("", "process", "yes"),
+        (r#"check script="/usr/bin/bash -c '</dev/tcp/127.0.0.1/80'""#, "process", "no"),
+        (r#"check script="/opt/probe""#, "process", "unknown"),
+        ("", "disconnected", "no"),
+        (r#"track interface="eth1""#, "disconnected", "unknown"),
+        (r#"track interface="eth0"; track interface="eth1""#, "disconnected", "yes"),
+    ] {
+        let text = format!(
+            r#"topology "t"
+            host "m"
+            network "front" subnet="172.30.1.0/24" on="m"
+            network "back" subnet="172.30.2.0/24" on="m"
+            secret "cookie" generate=32
+            haproxy "lb" version="3.2.26" {{
+                attach "front"; attach "back"; node "lb1"; node "lb2"
+                listen "amqp" port=80 to="mq/amqp"
+                vip "entry" "172.30.1.100" {{ {body} }}
+            }}
+            rabbitmq "mq" version="4.3.6" cookie="cookie" {{ attach "back"; node "mq1"; node "mq2"; node "mq3"; }}"#
+        );
+        let json = json_of(&[("topo.kdl", &text)], &["topo.kdl"]);
+        let cases = json["entries"][0]["cases"].as_array().unwrap().iter();
+        let cases = cases.filter(|case| case["kind"] == kind || case["fault"] == kind);
+        // "no" < "unknown" < "yes".
+        assert_eq!(cases.filter_map(|case| case["verdict"].as_str()).min(), Some(expected), "{body}: {json}");
+    }
 }

@@ -67,6 +67,8 @@ impl Run<'_> {
                 return Some(self.socat(command, if among("stdio STDIO /dev/null", one) { other } else { one }, call));
             }
             ("socat", [address], _) if call.options == ["-"] => return Some(self.socat(command, address, call)),
+            // The name of a process is not its title.
+            ("pgrep" | "pkill", [pattern], _) if pattern.contains(':') && !call.has('f') => return Some(false),
             // These may never end.
             ("nc" | "ncat", ..) if !call.has('z') => return Some(false),
             ("ping", ..) if !call.has('c') => return Some(false),

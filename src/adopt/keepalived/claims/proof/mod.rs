@@ -28,6 +28,8 @@ pub(super) struct Read {
     paths: FxHashMap<(Id<Unit>, String), Paths>,
     /// What else releases the addresses of a unit.
     releases: FxHashMap<Id<Unit>, Vec<Watch>>,
+    /// Each `virtual_server`, with its port if it has a single one.
+    virtual_servers: Vec<(Id<Unit>, Option<i64>, Span)>,
 }
 
 /// Adds the [watches](VrrpClaim::watches) of a topology, and their gaps.
@@ -35,7 +37,8 @@ pub fn follow_checks(system: &mut System) {
     let (mut read, mut files) = (Read::default(), ScriptFiles::for_proof());
     for claim in system.vrrps.values() {
         for text in claim.commands().filter_map(|check| check.script.known()) {
-            let paths = Command::of(text).and_then(|command| files.paths(&command, &[]));
+            let paths =
+                Command::of(text).filter(|of| of.fits_shell(text)).and_then(|command| files.paths(&command, &[]));
             read.paths.extend(paths.map(|paths| ((claim.unit, text.clone()), paths)));
         }
         if let Some(text) = claim.notify.known() {
@@ -53,6 +56,15 @@ type Found = (Vec<(Id<VrrpClaim>, Vec<Watch>)>, Vec<Gap>);
 
 impl Read {
     pub(super) fn finish(mut self, builder: &mut Builder<'_>) {
+        let system = &mut builder.system;
+        for &(unit, port, at) in &self.virtual_servers {
+            let mut ports = system.units[unit].listens.iter().map(|id| system.listens[*id].port.known().copied());
+            // The other ports of a proxy do not depend on it.
+            if port.is_none() || ports.len() == 0 || ports.any(|own| own == port) {
+                system.gaps.push(Gap::new(Part::Keepalived(unit), at, "hacc does not model virtual servers (LVS)"));
+                self.releases.insert(unit, vec![Watch::best(unit)]);
+            }
+        }
         self.sidecars(builder);
         let found = self.watches(&builder.system, Some(builder));
         self.store(&mut builder.system, found);

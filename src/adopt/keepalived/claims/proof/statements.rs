@@ -11,11 +11,9 @@ use super::super::site::Site;
 use super::super::{instance, keywords};
 use super::Read;
 use super::table::UNREAD;
-use crate::adopt::among;
 use crate::adopt::keepalived::scan::takes_command;
 use crate::adopt::shell::Script;
 use crate::adopt::shell::flow::Path;
-use crate::system::watch::Watch;
 use crate::system::{Doubt, Gap, Part};
 
 /// The section of each listed keyword, whether it changes the downtime, and its name.
@@ -37,6 +35,17 @@ pub(super) fn notifier(paths: Option<&[Path]>) -> Option<&'static str> {
     paths.iter().any(|path| !path.actions.is_empty()).then_some("this notify script starts or stops a service")
 }
 
+impl Command<'_> {
+    /// Whether bash runs it, if it needs that: `sh` can be dash. `text` is the whole command.
+    pub(super) fn fits_shell(&self, text: &str) -> bool {
+        let code = self.file.map_or(text, Script::print);
+        let program = text.split(' ').next().filter(|first| crate::values::file_name(first) != "sh");
+        text.contains("bash ")
+            || program.and(self.file).and_then(Script::interpreter).is_some_and(|line| line.contains("bash"))
+            || !["/dev/tcp", "[[", "&>", " == ", "pipefail"].iter().any(|word| code.contains(word))
+    }
+}
+
 impl<'f> Site<'_, 'f> {
     pub(in crate::adopt::keepalived::claims) fn prove(&mut self, read: &mut Read, files: &mut ScriptFiles<'f>) {
         let machine = self.machine;
@@ -48,9 +57,10 @@ impl<'f> Site<'_, 'f> {
         for script in &machine.scripts {
             self.unlisted(&script.block, "vrrp_script");
             let line = script.block.last(&["script"]);
-            let command = line.and_then(|line| self.command(line, files)).filter(|of| self.may_run(of, &script.block));
-            let key = instance::command(machine, line).known().map(|text| (self.unit, text.clone()));
-            read.paths.extend(key.zip(command.and_then(|command| files.paths(&command, &[]))));
+            let Some(text) = instance::command(machine, line).known().cloned() else { continue };
+            let command = line.and_then(|line| self.command(line, files));
+            let command = command.filter(|of| of.fits_shell(&text) && self.may_run(of, &script.block));
+            read.paths.extend(command.and_then(|of| files.paths(&of, &[])).map(|paths| ((self.unit, text), paths)));
         }
         for owner in machine.instances.iter().chain(&machine.groups) {
             self.unlisted(&owner.block, owner.entry.name);
@@ -66,9 +76,9 @@ impl<'f> Site<'_, 'f> {
                 self.builder.system.gaps.extend(gap);
             }
         }
-        // With LVS, the VIP may need no other program.
-        if machine.top.last(&["virtual_server"]).is_some() {
-            read.releases.insert(self.unit, vec![Watch::best(self.unit)]);
+        for line in machine.top.all("virtual_server").map(|entry| entry.directive) {
+            let port = line.arg(1).filter(|_| line.flag("fwmark").is_none()).and_then(|word| word.value().parse().ok());
+            read.virtual_servers.push((self.unit, port.filter(|port| *port != 0), head(line)));
         }
     }
 
@@ -85,13 +95,12 @@ impl<'f> Site<'_, 'f> {
         let part = Part::Keepalived(self.unit);
         for entry in &block.entries {
             let (name, at) = (entry.directive.name(), head(entry.directive));
+            let is_default = name == "quorum" && entry.directive.arg(0).is_some_and(|word| word.is("1"));
             // A misspelt keyword is claimed as the one that was meant, although keepalived ignores it.
-            let gap = if LISTED.contains(&(section, false, name)) {
+            let gap = if is_default || LISTED.contains(&(section, false, name)) {
                 continue;
             } else if LISTED.contains(&(section, true, name)) {
                 Gap::keyword(part, at, name).about(Doubt::Downtime)
-            } else if among("virtual_server virtual_server_group", name) {
-                Gap::new(part, at, "hacc does not model virtual servers (LVS)")
             } else if keywords::named(name).is_empty() {
                 // The word can be a password.
                 Gap::new(part, at, "hacc does not know this keyword of keepalived")

@@ -9,7 +9,7 @@ use crate::adopt::shell::flow::Subject;
 use crate::adopt::{among, haproxy, nginx};
 use crate::system::watch::{Health, Request, Watch};
 use crate::system::{Host, Id, ListenClaim, Program, System, Unit, VrrpClaim};
-use crate::values::{LOOPBACK, file_name};
+use crate::values::LOOPBACK;
 
 /// The states in which a request, a connection and a ping succeed.
 const ANSWERS: &[Health] = &[Health::Up];
@@ -69,7 +69,8 @@ impl Asker<'_> {
         let (found, states) = match subject {
             Subject::Process(name) | Subject::Service(name) => (self.process(|word| word == name), RUNS),
             Subject::Pattern(text) => {
-                let name = file_name(text.split([':', ' ']).next().unwrap_or_default());
+                let is_title = text.starts_with("nginx:") && "nginx: master process".starts_with(text);
+                let name = if is_title { "nginx" } else { text };
                 (self.process(|word| name.len() > 3 && word.contains(name)), RUNS)
             }
             Subject::Port(port) => {
