@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use camino::Utf8PathBuf;
 use hacc::check::lint_mapped;
 use hacc::derive::Derived;
-use hacc::prove::{Fault, Proof, Proved, Question, Verdict};
+use hacc::prove::{Fault, Proof, Proved, Question, Thing, Verdict};
 use hacc::source::SourceMap;
 use hacc::values::FailureKind;
 use hacc::world::Memory;
@@ -94,7 +94,8 @@ fn summary(proof: &Proof) -> String {
 
 /// The longest wait after this fault of a balancer, in milliseconds; `None`: the VIP stays.
 fn wait(proof: &Proof, fault: Fault) -> Option<u64> {
-    let cases = proof.entries[0].cases.iter().filter(|case| case.fault == fault);
+    let cases =
+        proof.entries[0].cases.iter().filter(|case| case.fault == fault && matches!(case.things[0], Thing::Unit(_)));
     let waits: Option<Vec<u64>> = cases.map(|case| Some(case.downtime?.worst)).collect();
     Some(waits?.into_iter().max().expect("the fault is tried"))
 }
@@ -234,7 +235,9 @@ fn what_is_not_understood_is_a_gap() {
 #[test]
 fn a_check_through_the_proxy_ties_other_ports_to_its_servers() {
     let pair = Pair { scripts: &["script \"curl -sf localhost\""], binds: [&[":80", ":5672"]; 2], ..PAIR };
-    assert_eq!(summary(&pair.proof()), "yes, unknown");
+    assert_eq!(summary(&pair.proof()), "yes, yes", "both ports have the same servers");
+    let apart = pair.files().into_iter().map(|(path, text)| (path, text.replacen(":5672 check", ":80 check", 2)));
+    assert_eq!(summary(&prove(apart.collect())), "yes, unknown");
 }
 
 #[test]
@@ -268,7 +271,7 @@ fn a_topology_has_the_same_checks() {
     ] {
         let text = format!(
             r#"topology "t"
-            host "m"
+            host "m" address="192.168.10.11"
             network "front" subnet="172.30.1.0/24" on="m"
             network "back" subnet="172.30.2.0/24" on="m"
             secret "cookie" generate=32

@@ -92,8 +92,13 @@ fn requests(system: &System, gaps: &mut Vec<Gap>) {
         routes.entry(proxy.listen).or_default().push(proxy);
     }
     let of = |listen| routes.get(&listen).map_or(&[][..], Vec::as_slice);
-    let pools =
-        |listen| of(listen).iter().map(|proxy| &system.forwards[proxy.forward].to.value).collect::<FxHashSet<_>>();
+    let pool = |proxy: &&ProxyClaim| {
+        let forward = &system.forwards[proxy.forward];
+        let targets: Vec<_> = forward.targets.iter().map(|of| of.listen).collect();
+        let outside = forward.elsewhere.iter().map(|of| of.address.value.to_string());
+        (targets, outside.chain(forward.named.iter().map(|of| of.value.clone())).collect::<Vec<_>>())
+    };
+    let pools = |listen| of(listen).iter().map(pool).collect::<FxHashSet<_>>();
     let stats = system.stats.values().filter(|page| page.user.stated().is_none() && system.form == Form::Topology);
     let stats: FxHashMap<_, _> = stats.filter_map(|page| Some((page.listen, page.path.known()?))).collect();
     let mut seen = FxHashSet::default();
