@@ -128,11 +128,12 @@ fn what_is_not_listed_is_a_gap_only_on_the_path() {
 }
 
 #[test]
-fn a_proxy_needs_its_configuration() {
+fn a_port_needs_its_configuration() {
     let cases = [
         ("image: 'nginx:1.26.3'", ""),
         ("image: 'nginx:1.26.3', volumes: ['/srv/sites:/etc/nginx/conf.d']", "has not read all"),
         ("image: 'acme/nginx:1'", "all that runs"),
+        ("image: 'rabbitmq:3.13.7'", "opens this port"),
         ("image: 'caddy:2.8'", "configuration of the proxy"),
     ];
     for (keys, gap) in cases {

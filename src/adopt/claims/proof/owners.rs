@@ -1,12 +1,14 @@
 //! Which part each file and each service configures.
 
+use rustc_hash::FxHashSet;
+
 use super::{Builder, Container};
 use crate::adopt::compose::Pair;
 use crate::adopt::folder::FileType;
 use crate::source::Span;
 use crate::system::Part;
 
-/// Sorted by place. A file that no member uses has no owner.
+/// Sorted by place. A file that configures no member has no owner.
 pub(super) fn all(builder: &Builder<'_>, containers: &[Container<'_>]) -> Vec<(Span, Part)> {
     let folder = builder.folder;
     let file_at = |at: Span| folder.file_at(at).map(|file| file.span);
@@ -38,6 +40,19 @@ pub(super) fn all(builder: &Builder<'_>, containers: &[Container<'_>]) -> Vec<(S
             let all = own.chain(files).chain(overlays).chain(dotenv).chain(service.environment.iter().flat_map(places));
             owners.extend(all.map(|at| (at, Part::Unit(*unit))));
         }
+    }
+    // Operators load some definitions and run some scripts by hand.
+    let (system, owned): (_, FxHashSet<_>) = (&builder.system, owners.iter().map(|(at, _)| *at).collect());
+    let objects = (system.policies.values().map(|of| (of.span, of.cluster)))
+        .chain(system.queues.values().map(|of| (of.span, of.cluster)))
+        .chain(system.exchanges.values().map(|of| (of.span, of.cluster)))
+        .chain(system.bindings.values().map(|of| (of.span, of.cluster)))
+        .chain(system.parameters.values().map(|of| (of.span, of.cluster)))
+        .chain(system.users.values().map(|of| (of.span, of.cluster)));
+    for (at, cluster) in objects {
+        // A script of a setup job configures the brokers too.
+        let file = folder.file_at(at).filter(|file| file.kind == FileType::SHELL || !owned.contains(&file.span));
+        owners.extend(file.map(|file| (file.span, Part::Component(cluster))));
     }
     owners.sort_unstable();
     owners.dedup();

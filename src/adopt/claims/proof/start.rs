@@ -1,14 +1,14 @@
 //! Whether a container starts its program with the configuration that hacc has read.
 
 use camino::Utf8Path;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Builder, Container, Purpose, has_word};
 use crate::adopt::among;
 use crate::adopt::claims::runtime::Call;
 use crate::adopt::compose::Text;
 use crate::adopt::folder::is_config_name;
-use crate::system::{Fact, Gap, Origin, Part, Program, Value};
+use crate::system::{Effect, Fact, Gap, Origin, Part, Program, Value};
 use crate::values::Restart;
 
 /// Images that start their program as the official ones do. From memory.
@@ -27,6 +27,7 @@ const OPTIONS: [(&str, &str); 3] = [
 
 pub(super) fn add<'f>(builder: &mut Builder<'f>, containers: &[Container<'f>]) {
     let claims: FxHashMap<_, _> = builder.system.containers.iter().map(|(id, claim)| (claim.unit, id)).collect();
+    let mut unconfigured = FxHashSet::default();
     for container in containers {
         let Container { member, runtime, unit, .. } = container;
         let (name, at) = (container.name(), member.span);
@@ -49,7 +50,9 @@ pub(super) fn add<'f>(builder: &mut Builder<'f>, containers: &[Container<'f>]) {
         // keepalived alone counts as an HAProxy.
         let has_main = has_own || !has_sidecar || runtime.calls().iter().any(is_main);
         let gaps = &mut builder.system.gaps;
-        gaps.extend(configuration(container, has_own || !has_main).or_else(|| commands(container)));
+        let unread = configuration(container, has_own || !has_main);
+        unconfigured.extend(unread.as_ref().map(|_| (member.program, runtime.project.folder.as_path())));
+        gaps.extend(unread.or_else(|| commands(container)));
         for (program, part, is_meant) in
             [(main, Part::Unit(*unit), has_main), ("keepalived", Part::Keepalived(*unit), has_sidecar)]
         {
@@ -64,6 +67,32 @@ pub(super) fn add<'f>(builder: &mut Builder<'f>, containers: &[Container<'f>]) {
         if let (true, Some(last), Some(id)) = (has_main && runtime.all_calls_known(), last, claims.get(unit)) {
             let origin = Origin::Inferred { from: last.span, certain: true };
             builder.system.containers[*id].restart = Fact { value: Value::Known(Restart::No), origin };
+        }
+    }
+    for (member, &unit) in builder.machines.members.iter().zip(&builder.units).filter(|(of, _)| of.service.is_none()) {
+        let mut folders = builder.files_of(member).flat_map(|file| file.path.ancestors());
+        if folders.any(|folder| unconfigured.contains(&(member.program, folder))) {
+            let cause = "this file may be meant for a container: name its service with `--map PATH=@NAME`";
+            builder.system.gaps.push(Gap::new(Part::Unit(unit), member.span, cause));
+        }
+    }
+    closed_ports(builder);
+}
+
+/// Published ports on which a broker or a registry does not listen. Those of proxies have a gap already.
+fn closed_ports(Builder { system, .. }: &mut Builder<'_>) {
+    let closed = system.lines.values().filter_map(|line| match line.effect {
+        Effect::PublishedClosed { port, .. } if !system.program(line.unit).is_proxy() => Some((line.unit, port)),
+        _ => None,
+    });
+    let closed: FxHashSet<_> = closed.collect();
+    for claim in system.publishes.values() {
+        if system.listens[claim.listen].port.known().is_some_and(|port| closed.contains(&(claim.unit, *port))) {
+            system.gaps.push(Gap::new(
+                Part::Port(claim.listen),
+                claim.span,
+                "no configuration that hacc has read opens this port",
+            ));
         }
     }
 }
