@@ -52,12 +52,18 @@ pub(super) fn reason(search: &Search<'_, '_>, trial: &Trial<'_, '_>, set: &[Fail
         [(Thing::Segment(_), _)] => return Reason::Network,
         _ => {}
     }
+    let split = broken.after.iter().filter(|(_, holders)| holders.len() > 1).map(|(group, _)| *group).min();
+    let (None, Some(outage)) = (split, broken.outage) else { return split.map_or(Reason::Queue, Reason::Split) };
     let ports = || trial.ways.iter().all(|way| matches!(way, availability::Entry::Host(..)));
     let open = |way: &availability::Entry| match way {
         availability::Entry::Host(host, _) => failures.is_reached(*host),
         _ => true,
     };
-    let first = || search.touched.first.iter().any(|id| failures.runs(system.listens[*id].unit));
+    let works = |unit| {
+        failures.runs(unit)
+            && !set.iter().any(|failed| matches!(failed, (Thing::Unit(of), Fault::Link(_)) if *of == unit))
+    };
+    let first = || search.touched.first.iter().any(|id| works(system.listens[*id].unit));
     if !search.touched.first.is_empty() && ports() && (!first() || !trial.ways.iter().any(open)) {
         return Reason::Entry;
     }
@@ -65,8 +71,7 @@ pub(super) fn reason(search: &Search<'_, '_>, trial: &Trial<'_, '_>, set: &[Fail
         match holders.as_slice() {
             [] => return Reason::Unheld(*group),
             [holder] if !failures.runs(system.vrrps[*holder].unit) => return Reason::Stays(*group, *holder),
-            [_] => {}
-            _ => return Reason::Split(*group),
+            _ => {}
         }
     }
     if let [availability::Entry::Vip(ip, segment, port)] = *trial.ways
@@ -75,7 +80,6 @@ pub(super) fn reason(search: &Search<'_, '_>, trial: &Trial<'_, '_>, set: &[Fail
     {
         return Reason::Unbound(holder);
     }
-    let Some(outage) = broken.outage else { return Reason::Queue };
     // A holder that was disconnected from what is behind it.
     let is_blind = |id: &Id<VrrpClaim>| {
         let unit = Thing::Unit(system.vrrps[*id].unit);
@@ -119,11 +123,17 @@ pub(super) fn story(
     };
     let mut story = Diagnostic::new(code, message);
     let mut said = said(search, entry, set, reason, broken);
-    if let Some(forward) = broken.outage.and_then(|outage| outage.dependency) {
+    if let (Reason::Route(_), Some(forward)) = (reason, broken.outage.and_then(|outage| outage.dependency)) {
         routes::dependency(search, forward, &mut said);
     }
     let mut places = said.labels.iter().map(|(at, _)| *at).chain(things.iter().map(|thing| place(system, *thing)));
-    let cause = (said.steps.first().cloned().unwrap_or_default(), places.find(|at| at.is_some()).unwrap_or(entry.at));
+    let step = said.steps.first().map_or("", String::as_str);
+    let cause = (
+        step.strip_prefix(&what)
+            .filter(|_| !set.is_empty())
+            .map_or_else(|| step.to_owned(), |rest| format!("it{rest}")),
+        places.find(|at| at.is_some()).unwrap_or(entry.at),
+    );
     for thing in &things {
         let faults: Vec<String> =
             set.iter().filter(|(of, _)| of == thing).map(|(_, fault)| short(system, *fault)).collect();
@@ -235,7 +245,7 @@ fn unbound(system: &System, entry: &Entry, own: &VrrpClaim, refused: String) -> 
 
 fn blind(system: &System, own: &VrrpClaim, refused: String) -> Explanation {
     let name = name(system, own);
-    let keeps = format!("`{name}` keeps the VIP: its check asks whether HAProxy answers, not what HAProxy can reach");
+    let keeps = format!("`{name}` keeps the VIP without the network of its servers: its check asks only the proxy");
     let help = if system.form == Form::Files {
         "let the check of keepalived also fail if HAProxy has no server that works (`show stat` on its socket)"
     } else {

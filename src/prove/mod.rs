@@ -22,6 +22,7 @@ mod services;
 mod sets;
 mod times;
 mod trial;
+mod verdict;
 mod vips;
 mod waits;
 mod words;

@@ -29,9 +29,12 @@ pub(super) fn no_server(search: &Search<'_, '_>, forward: Id<ForwardClaim>) -> E
         _ => ("", (claim.to.span, "connections go here"), "add another server, on another host"),
     };
     let name = if dead.is_some() { &unit.name.value } else { &system.components[unit.component].name.value };
-    let what = if claim.listen.is_some() { "server" } else { "server that it needs" };
-    let steps = vec![format!("`{name}` reaches no working {what}{why}")];
-    Explanation { steps, labels: vec![(label.0, label.1.to_owned())], help: help.to_owned() }
+    let needed = claim.targets.first().filter(|_| claim.listen.is_none());
+    let step = match needed.map(|to| &system.components[system.units[system.listens[to.listen].unit].component]) {
+        Some(other) => format!("`{name}` needs `{}`, and reaches no working node of it{why}", other.name.value),
+        None => format!("`{name}` reaches no working server{why}"),
+    };
+    Explanation { steps: vec![step], labels: vec![(label.0, label.1.to_owned())], help: help.to_owned() }
 }
 
 /// A proxy keeps using the failed server at `at`.

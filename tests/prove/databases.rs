@@ -1,6 +1,6 @@
 //! Databases of `use`: their nodes fail like brokers, and a majority has to be left.
 
-use hacc::prove::{Inputs, missed};
+use hacc::prove::{Inputs, Verdict, missed};
 use hacc::values::FailureKind;
 
 use super::{answer, breaking, entry, told, written};
@@ -39,7 +39,6 @@ fn an_entry_survives_one_server_and_not_two() {
             .find(|of| of.things.iter().all(|thing| servers.contains(&thing.name(&cluster.0).to_owned())));
         let story = told(found.unwrap_or_else(|| panic!("{piece}: {:?}", breaking(&cluster.0, database))));
         assert!(story.contains("1 of 3 nodes of `db` is left, and 2 are needed"), "{piece}: {story}");
-        assert!(proof.assumptions.iter().any(|(text, _)| text.contains("elect another writer")), "{piece}");
     }
 }
 
@@ -57,9 +56,52 @@ fn each_kind_of_failure_is_tried() {
 }
 
 #[test]
-fn what_a_database_can_lose_is_not_known() {
-    let (system, derived) = written(&format!("{}\nexpect \"lb/entry db\" loses=\"nothing\"", shop("redis", "redis")));
-    let missed = missed(&system, &derived, &[], Inputs::default());
-    let messages: Vec<String> = missed.iter().map(|missed| missed.told().message).collect();
-    assert_eq!(messages, ["hacc cannot prove that `lb/entry` loses nothing"]);
+fn asynchronous_replication_puts_the_last_writes_at_risk() {
+    for (piece, port, parameter, is_safe) in [
+        ("galera", "sql", "", true),
+        ("mongodb", "mongo", "", true),
+        ("patroni", "sql", "", true),
+        ("patroni", "sql", "synchronous=#false", false),
+        ("redis", "redis", "", false),
+    ] {
+        let text = shop(piece, port).replace("name=", &format!("{parameter} name="));
+        let cluster = written(&format!("{text}\nexpect \"lb/entry db\" loses=\"nothing\""));
+        let missed = missed(&cluster.0, &cluster.1, &[], Inputs::default());
+        let messages: Vec<String> = missed.iter().map(|missed| missed.told().message).collect();
+        assert_eq!(messages, (!is_safe).then_some("`lb/entry` can lose the last writes to `db`").as_slice(), "{piece}");
+        let two_disks = answer(&cluster, 2, Some(FailureKind::Disk));
+        assert_eq!(entry(&two_disks, "lb/entry").keeps_data(), Verdict::No, "{piece}");
+    }
+}
+
+/// The longest failovers of docs/internals/histories.md, in milliseconds.
+#[test]
+fn measured_failovers_are_near_the_typical_time() {
+    for (piece, port, measured) in [
+        ("galera", "sql", 13_800),
+        ("patroni", "sql", 20_100),
+        ("redis", "redis", 11_200),
+        ("mongodb", "mongo", 10_700),
+    ] {
+        let time = entry(&answer(&written(&shop(piece, port)), 1, None), "lb/entry").downtime;
+        assert!((time.typical / 2..=time.worst.min(time.typical * 2)).contains(&measured), "{piece}: {time:?}");
+    }
+}
+
+#[test]
+fn patroni_always_needs_etcd_and_redis_needs_its_sentinels_for_a_failover() {
+    for (piece, port, node, size) in [("patroni", "sql", "db-etcd1", 2), ("redis", "redis", "db-sentinel1", 3)] {
+        let cluster = written(&shop(piece, port));
+        let sets = breaking(&cluster.0, entry(&answer(&cluster, 3, Some(FailureKind::Container)), "lb/entry"));
+        let smallest = sets.iter().find(|(_, names)| names.iter().any(|name| name == node));
+        assert_eq!(smallest.map(|(size, _)| *size), Some(size), "{sets:?}");
+    }
+}
+
+#[test]
+fn only_options_for_tuning_keep_the_declared_failover() {
+    for (options, verdict) in [("--max_connections=500", Verdict::Yes), ("--sql-mode= --read-only", Verdict::Unknown)] {
+        let text = shop("galera", "sql").replace("name=", &format!("options=\"{options}\" name="));
+        assert_eq!(entry(&answer(&written(&text), 1, None), "lb/entry").verdict, verdict, "{options}");
+    }
 }

@@ -20,19 +20,34 @@ fn has(text: &str, parts: &[&str]) {
 
 #[test]
 fn for_people() {
-    let (code, out, err) = hacc(&["examples/srm/topo.kdl", "--failures", "2"]);
+    let (code, out, err) = hacc(&["examples/srm/topo.kdl", "--failures", "2", "--verbose"]);
     assert_eq!((code, err.as_str()), (Some(1), ""));
-    has(&out, &["SURVIVES ANY 2 FAILURES?", "does not survive the loss of `edge`", "examples/srm/topo.kdl:"]);
+    has(&out, &["disk  any 2", "does not survive the loss of `edge`", "examples/srm/topo.kdl:"]);
     has(&out, &["any 2 of `mq3`, `mq2` and `mq4`", "1 of 3 brokers of `mq` is left, and 2 are needed", "Assumed:"]);
-    let (code, out, err) = hacc(&["examples/three-hosts/topo.kdl"]);
+    let (code, out, err) = hacc(&["examples/three-hosts/topo.kdl", "--verbose"]);
     assert_eq!((code, err.as_str()), (Some(0), ""));
-    has(&out, &["192.168.169.100:5600", "2 of 2 entries survive any 1 failure", "Clients wait longest:"]);
+    has(&out, &["192.168.169.100:5600  yes ", "Worst-case downtime:\n  • 35 s if RabbitMQ of `mq1`"]);
+}
+
+#[test]
+fn the_guide_has_the_answer_for_the_readme() {
+    let fence = |page: &str, kind: &str| {
+        let text = fs::read_to_string(page).unwrap();
+        text.split_once(&format!("```{kind}\n")).unwrap().1.split_once("```").unwrap().0.to_owned()
+    };
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("topo.kdl");
+    fs::write(&path, fence("README.md", "kdl")).unwrap();
+    let path = path.to_str().unwrap();
+    assert_eq!(hacc(&[path]).1.replace(path, "topo.kdl"), fence("docs/guides/prove.md", "text"));
+    let (_, out, _) = hacc(&[path, "--verbose"]);
+    assert_eq!(out.matches("does not survive the loss of host `vm`").count(), 1, "{out}");
 }
 
 #[test]
 fn markdown() {
     let (_, out, _) = hacc(&["tests/data/notes/topo.kdl", "--format", "markdown"]);
-    has(&out, &["| `haproxy/vip` | 173.200.7.100:5600 | does not work |", "VRID 51", "**Change:**"]);
+    has(&out, &["| haproxy/vip | 173.200.7.100:5600 | no |", "**Does not work**", "VRID 51", "**Change:**"]);
 }
 
 /// The schema without room for fields that it does not describe.
@@ -91,9 +106,8 @@ fn what_is_alike_is_told_once() {
         "host \"h0\" address=\"10.0.0.1\"\nhost \"h1\" address=\"10.0.0.2\"\nnetwork \"lan\" subnet=\"10.0.0.0/24\"";
     fs::write(&path, format!("topology \"t\"\nsecret \"c\" generate=32\n{hosts}\n{brokers}\n{balancers}\n")).unwrap();
     let (_, out, _) = hacc(&[path.to_str().unwrap()]);
-    has(&out, &["no: lb0; any of mq0 and mq1; ", "does not survive the loss of any of `mq0` and `mq1`"]);
-    assert_eq!(out.matches("any of mq0 and mq1;").count(), 1, "{out}");
-    assert_eq!(out.matches("the loss of any of `mq0` and `mq1`\n").count(), 1, "{out}");
+    has(&out, &["• `lb0`: nothing else accepts", "• any of `mq0` and `mq1`; host `h1`: 1 of 2 brokers"]);
+    assert_eq!([out.matches("any of `mq0` and `mq1`").count(), out.matches("host `h0`:").count()], [1, 1], "{out}");
 }
 
 #[test]
@@ -175,7 +189,7 @@ fn a_search_that_was_cut_proves_nothing() {
     assert_eq!((code, err.as_str()), (Some(0), ""), "{out}");
     let (code, out, err) = run(&text, &["--sets", "3"]);
     assert_eq!(code, Some(1));
-    has(&out, &["none found"]);
+    has(&out, &["yes        yes   yes      -     unknown", "too many sets"]);
     has(&err, &["(limit: 3)", "--sets"]);
     has(&run(&text, &["--sets", "3", "--format", "json"]).1, &["\"complete\": false"]);
 

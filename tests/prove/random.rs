@@ -3,7 +3,9 @@
 
 use std::fmt::Write as _;
 
-use super::{answer, written};
+use hacc::values::FailureKind;
+
+use super::{answer, entry, written};
 
 /// Numbers that are the same in every run (splitmix64).
 struct Random(u64);
@@ -123,6 +125,52 @@ fn no_pair_of_failures_breaks_what_survives_two() {
             assert!(size > survives, "{name}: proven for {survives}, and {broken:?} breaks it\n{text}");
             assert!(proved.complete);
         }
+    }
+    assert!(seen.iter().all(|count| *count > 0), "{seen:?}");
+}
+
+/// Two routes with unused and backup servers, and a dependency: here the answer has to be exact.
+#[test]
+fn routes_and_dependencies_survive_as_many_hosts_as_their_weakest_part() {
+    let mut random = Random(38);
+    let mut seen = [0; 4];
+    for _ in 0..150 {
+        let mut text = String::from("topology \"t\"\nnetwork \"lan\" subnet=\"10.0.0.0/24\"\n");
+        for host in 0..6 {
+            let _ = writeln!(text, "host \"h{host}\" address=\"10.0.0.1{host}\"");
+        }
+        let [lb, shop, blog, db] = ["lb", "shop", "blog", "db"].map(|name| {
+            let (count, first) = (2 + random.below(5), random.below(6));
+            let node = |n: usize| format!("node \"{name}{n}\" on=\"h{}\"\n", (first + n) % 6);
+            (count, format!("attach \"lan\"\n{}", (0..count).map(node).collect::<String>()))
+        });
+        let (needs, needed) = ([1, db.0 / 2 + 1][random.below(2)], ["always", "never"][random.below(2)]);
+        // How many hosts have to fail, for each part.
+        let mut cuts = vec![lb.0, if needed == "always" { db.0 - needs + 1 } else { 6 }];
+        let _ = writeln!(text, "service \"db\" image=\"d:1.0.0\" needs={needs} {{\n{}port \"p\" 7000\n}}", db.1);
+        let mut listens = String::new();
+        for (name, port, (count, nodes)) in [("shop", 7001, shop), ("blog", 7002, blog)] {
+            let env = format!("env \"DB\" to=\"db/p\" needed=\"{needed}\"");
+            let _ = writeln!(text, "service \"{name}\" image=\"a:1.0.0\" {{\n{nodes}port \"p\" {port}\n{env}\n}}");
+            let server = |n| {
+                format!(
+                    "server \"{name}{n}\" {}\n",
+                    ["weight=0", "backup=#true", "weight=1", "weight=2"][random.below(4)]
+                )
+            };
+            let servers: String = (1..count).map(server).collect();
+            cuts.push(count - servers.matches("weight=0").count());
+            let route = format!("port=80 mode=\"http\" server-name=\"{name}.example.org\" to=\"{name}/p\"");
+            let _ = writeln!(listens, "listen \"{name}\" {route} {{\n{servers}}}");
+        }
+        let _ = writeln!(text, "haproxy \"lb\" version=\"3.2.26\" {{\n{}{listens}vip \"v\" \"10.0.0.100\"\n}}", lb.1);
+        let expected = cuts.into_iter().min().unwrap().min(4) - 1;
+        assert_eq!(
+            entry(&answer(&written(&text), 3, Some(FailureKind::Host)), "lb/v").survives,
+            Some(expected),
+            "{text}"
+        );
+        seen[expected] += 1;
     }
     assert!(seen.iter().all(|count| *count > 0), "{seen:?}");
 }

@@ -185,20 +185,6 @@ impl After<'_, '_> {
         masters
     }
 
-    /// How much clients get of a whole component, at the member that is connected to most others.
-    #[must_use]
-    pub fn component(&self, id: Id<Component>) -> Served {
-        let size = self.of.system.components[id].units.len();
-        let connected = self.connected(id);
-        let best = if self.failures.cut_off() {
-            let units = self.of.system.components[id].units.iter().filter(|unit| self.failures.runs(**unit));
-            units.map(|unit| self.sees(*unit, connected)).max().unwrap_or_default()
-        } else {
-            connected
-        };
-        self.of.clusters.serves(id, size, best)
-    }
-
     /// How many members of a component run and are connected to its network.
     fn connected(&self, id: Id<Component>) -> usize {
         let (system, failures) = (self.of.system, self.failures);

@@ -1,6 +1,7 @@
 //! The short answer, for text and Markdown: a row for each entry, and a line for each cause.
 
 use std::fmt::Write as _;
+use std::hash::Hash;
 
 use rustc_hash::FxHashMap;
 
@@ -125,8 +126,8 @@ impl Answer<'_> {
 }
 
 /// The values of each key, in the order in which the keys first occur.
-fn grouped<'a, T>(all: impl Iterator<Item = (&'a str, T)>) -> Vec<(&'a str, Vec<T>)> {
-    let (mut groups, mut known) = (Vec::<(&str, Vec<T>)>::new(), FxHashMap::default());
+fn grouped<K: Copy + Eq + Hash, T>(all: impl Iterator<Item = (K, T)>) -> Vec<(K, Vec<T>)> {
+    let (mut groups, mut known) = (Vec::<(K, Vec<T>)>::new(), FxHashMap::default());
     for (key, value) in all {
         let n = *known.entry(key).or_insert_with(|| {
             groups.push((key, Vec::new()));
@@ -144,15 +145,15 @@ fn causes(all: &[Cause]) -> Vec<(String, Span)> {
 /// A line for each cause, with all sets of such a size that have it.
 fn breaking(proved: &Proved, has_size: fn(usize) -> bool) -> Vec<(String, Span)> {
     let sets = proved.breaking.iter().filter(|of| has_size(of.size));
-    let lines = grouped(sets.map(|of| (of.cause.0.as_str(), of))).into_iter().map(|(cause, sets)| {
+    let lines = grouped(sets.map(|of| (&of.cause, of))).into_iter().map(|((cause, at), sets)| {
         let things = grouped(sets.iter().map(|of| (of.what.as_str(), ())));
         let mut things: Vec<String> = things.into_iter().map(|(what, _)| what.to_owned()).collect();
         if things.len() > FEW {
             let more = things.split_off(FEW).len();
             things.push(format!("{more} more"));
         }
-        let text = if sets[0].size == 0 { cause.to_owned() } else { format!("{}: {cause}", things.join("; ")) };
-        (text, sets[0].cause.1)
+        let text = if sets[0].size == 0 { cause.clone() } else { format!("{}: {cause}", things.join("; ")) };
+        (text, *at)
     });
     lines.collect()
 }

@@ -52,7 +52,7 @@ fn table(answer: &Answer<'_>, style: Style, out: &mut String) {
     let widths: Vec<usize> = (0..rows[0].len()).map(width).collect();
     let pad = |cell: &str, width: usize| format!("{cell}{}", " ".repeat(width.saturating_sub(cell.chars().count())));
     let [names, kinds] = [&widths[..2], &widths[2..widths.len() - 3]].map(|columns| columns.iter().sum());
-    let _ = writeln!(out, "{}{}downtime", pad("", names), pad("survives the failure of one", kinds));
+    let _ = writeln!(out, "{}{}downtime if it does", pad("", names), pad("survives the failure of one", kinds));
     for row in &rows {
         let line: String = row.iter().zip(&widths).map(|(cell, width)| pad(cell, *width)).collect();
         let _ = writeln!(out, "{}", line.trim_end());

@@ -26,12 +26,11 @@ impl Builder<'_> {
         let mut gaps = Vec::new();
         let system = &self.system;
         let nodes = std::cell::LazyCell::new(|| {
-            let names = system.units.values().map(|unit| (unit.name.value.clone(), unit.component));
-            let own = system.addresses.values().map(|claim| (&claim.ip, claim.unit));
-            let vips = system.vrrps.values().flat_map(|claim| claim.vips.iter().map(|vip| (vip, claim.unit)));
-            let addresses =
-                own.chain(vips).filter_map(|(ip, unit)| Some((ip.known()?.to_string(), system.units[unit].component)));
-            names.chain(addresses).collect::<FxHashMap<String, Id<Component>>>()
+            let names = system.units.values().map(|unit| (unit.name.value.clone(), Some(unit.component)));
+            let own = system.addresses.values().map(|claim| &claim.ip);
+            let vips = system.vrrps.values().flat_map(|claim| &claim.vips);
+            let addresses = own.chain(vips).filter_map(|ip| Some((ip.known()?.to_string(), None)));
+            names.chain(addresses).collect::<FxHashMap<String, Option<Id<Component>>>>()
         });
         for declared in self.topology.components() {
             let Some(id) = self.components.get(&declared.name.value) else { continue };
@@ -57,7 +56,7 @@ impl Builder<'_> {
                 let (VariableValue::Text(text), name) = (&variable.value, &variable.name.value) else { continue };
                 if has_failover && let Some(option) = unknown_option(&text.value) {
                     gaps.push(Gap::keyword(part, text.span, option));
-                } else if names_server(name, &text.value, |host| nodes.get(host).is_some_and(|of| *of != id)) {
+                } else if names_server(name, &text.value, |host| nodes.get(host).is_some_and(|of| *of != Some(id))) {
                     let cause = format!("`{name}` names a server: write to=\"component/port\", or needed=\"never\"");
                     gaps.push(Gap::new(part, variable.name.span, cause));
                 }
