@@ -8,7 +8,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::derive::Derived;
 use crate::derive::availability;
 use crate::source::Span;
-use crate::system::{Component, Id, ListenClaim, Segment, SegmentKind, System, Unit};
+use crate::system::{Component, Host, Id, ListenClaim, Segment, SegmentKind, System, Unit};
 
 /// Where clients connect. If there are several addresses, clients try all of them.
 #[derive(Clone, Debug)]
@@ -31,11 +31,18 @@ pub struct Entry {
 #[must_use]
 pub fn entries(system: &System, derived: &Derived) -> Vec<Entry> {
     let forwards: FxHashSet<Id<ListenClaim>> = system.forwards.values().filter_map(|claim| claim.listen).collect();
-    let mut found = Found { system, entries: Vec::new(), by_port: FxHashMap::default() };
+    let mut found =
+        Found { system, entries: Vec::new(), by_port: FxHashMap::default(), addresses: FxHashSet::default() };
+    let mut sockets = availability::sockets(system);
     for publish in system.publishes.values() {
         let (Some(port), Some(bind)) = (publish.port.known(), publish.bind.known()) else { continue };
         if !bind.is_loopback() && !system.units[publish.unit].on_host_network {
             found.port(publish.listen, publish.host, *port, publish.span);
+            // It also opens the other host names of the port.
+            let shared = system.listens[publish.listen].socket().and_then(|socket| sockets.remove(&socket));
+            for listen in shared.into_iter().flatten().filter(|id| forwards.contains(id)) {
+                found.port(listen, publish.host, *port, publish.span);
+            }
         }
     }
     vips(system, derived, &forwards, &mut found);
@@ -59,11 +66,13 @@ struct Found<'a> {
     system: &'a System,
     entries: Vec<Entry>,
     by_port: FxHashMap<(Id<Component>, &'a str), usize>,
+    /// The addresses of each entry, by its number.
+    addresses: FxHashSet<(usize, Id<Host>, i64)>,
 }
 
 impl Found<'_> {
     /// Adds a port of a host. Ports of one name on the units of one component are one entry.
-    fn port(&mut self, listen: Id<ListenClaim>, host: Id<crate::system::Host>, port: i64, at: Span) {
+    fn port(&mut self, listen: Id<ListenClaim>, host: Id<Host>, port: i64, at: Span) {
         let system = self.system;
         let claim = &system.listens[listen];
         let id = system.units[claim.unit].component;
@@ -76,9 +85,9 @@ impl Found<'_> {
             let (addresses, ways) = (Vec::new(), Vec::new());
             self.entries.push(Entry { name, names, at, addresses, ways, within: None });
         }
-        let way = availability::Entry::Host(host, port);
+        let way = availability::Entry::Host(host, listen);
         let entry = &mut self.entries[index];
-        if !entry.ways.contains(&way) {
+        if self.addresses.insert((index, host, port)) {
             entry.addresses.push(format!("{}:{port}", system.hosts[host].name.value));
             entry.ways.push(way);
         }

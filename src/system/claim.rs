@@ -39,6 +39,12 @@ pub struct ListenClaim {
 }
 
 impl ListenClaim {
+    /// Its unit, its number, and its address unless it has all. Ports for different host names share these.
+    #[must_use]
+    pub fn socket(&self) -> Option<(Id<Unit>, i64, Option<IpAddr>)> {
+        Some((self.unit, *self.port.known()?, self.bind.map(|ip| ip.value).filter(|ip| !ip.is_unspecified())))
+    }
+
     /// Whether it accepts connections to this address of its unit.
     #[must_use]
     pub fn is_at(&self, ip: IpAddr) -> bool {

@@ -42,6 +42,8 @@ pub struct Availability<'a> {
     pub elections: Vec<Election<'a>>,
     /// The election that decides on each address.
     vips: FxHashMap<(IpAddr, Id<Segment>), usize>,
+    /// The ports of each socket.
+    sockets: Sockets,
     /// Where each port forwards connections.
     forwards: FxHashMap<Id<ListenClaim>, Vec<Id<ForwardClaim>>>,
     /// What each unit needs as a client.
@@ -56,6 +58,19 @@ pub struct Availability<'a> {
     on: FxHashMap<(Id<Host>, Id<Component>), usize>,
     /// The network that connects the members of each component that needs a majority.
     meetings: Vec<Option<Id<Segment>>>,
+}
+
+/// Ports by their [socket](ListenClaim::socket).
+pub type Sockets = FxHashMap<(Id<Unit>, i64, Option<IpAddr>), Vec<Id<ListenClaim>>>;
+
+/// Those of all units.
+#[must_use]
+pub fn sockets(system: &System) -> Sockets {
+    let mut all = Sockets::default();
+    for (id, socket) in system.listens.iter().filter_map(|(id, claim)| Some((id, claim.socket()?))) {
+        all.entry(socket).or_default().push(id);
+    }
+    all
 }
 
 /// The holders of each VIP before a failure, by its number in [`Derived::vrrp_groups`]. A VIP that is not in it is at
@@ -114,6 +129,7 @@ impl<'a> Availability<'a> {
             clusters,
             elections,
             vips,
+            sockets: sockets(system),
             forwards,
             dependencies,
             proxies,
@@ -136,17 +152,18 @@ impl<'a> Availability<'a> {
         self.derived
     }
 
-    /// The port of a unit that accepts connections to this address.
+    /// The ports of a unit that accept connections to this address: several if they serve different host names.
     #[must_use]
-    pub fn listen_at(&self, unit: Id<Unit>, ip: IpAddr, port: i64) -> Option<Id<ListenClaim>> {
-        let accepts = |claim: &ListenClaim| claim.port.known() == Some(&port) && claim.is_at(ip);
-        self.system.units[unit].listens.iter().copied().find(|id| accepts(&self.system.listens[*id]))
+    pub fn listens_at(&self, unit: Id<Unit>, ip: IpAddr, port: i64) -> &[Id<ListenClaim>] {
+        let found = [Some(ip), None].into_iter().find_map(|bind| self.sockets.get(&(unit, port, bind)));
+        found.map_or(&[], Vec::as_slice)
     }
 
-    /// The ports of units that other machines reach at this port of a host.
-    fn published(&self, host: Id<Host>, port: i64) -> impl Iterator<Item = Id<ListenClaim>> {
-        let uses = self.derived.host_ports.get(&(host, port)).into_iter().flatten();
-        uses.filter(|of| !of.bind.is_loopback()).map(|of| of.listen)
+    /// Those of them that a forward to the port `like` of another member uses.
+    fn listens_like(&self, unit: Id<Unit>, ip: IpAddr, like: Id<ListenClaim>) -> &[Id<ListenClaim>] {
+        let like = &self.system.listens[like];
+        let all = self.listens_at(unit, ip, like.port.known().copied().unwrap_or_default());
+        all.iter().find(|id| self.system.listens[**id].name == like.name).map_or(all, std::slice::from_ref)
     }
 
     /// The routes of a port, and the dependencies of its unit.

@@ -16,8 +16,8 @@ pub const MAX_DEPTH: usize = 32;
 /// Where a client connects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Entry {
-    /// A port of a machine, used from another one.
-    Host(Id<Host>, i64),
+    /// A port of a unit, used from another machine through its host.
+    Host(Id<Host>, Id<ListenClaim>),
     /// A port of a VIP on its network.
     Vip(IpAddr, Id<Segment>, i64),
     /// A VIP on its network, for whatever its holder serves.
@@ -93,22 +93,29 @@ impl Walk<'_, '_> {
     fn entry(&mut self, entry: Entry) -> State {
         let (of, failures) = (self.after.of, self.after.failures);
         match entry {
-            Entry::Host(host, port) if failures.is_reached(host) => {
-                best(of.published(host, port).map(|listen| self.port(listen, false)))
-            }
+            Entry::Host(host, listen) if failures.is_reached(host) => self.port(listen, false),
             Entry::Host(..) => DEAD,
-            Entry::Vip(ip, segment, port) => self.vip(ip, segment, port),
+            Entry::Vip(ip, segment, port) => self.vip(ip, segment, |unit| of.listens_at(unit, ip, port)),
             Entry::Held(ip, segment) => {
                 best(self.after.holders(ip, segment).iter().map(|id| self.unit(of.system.vrrps[*id].unit, false)))
             }
         }
     }
 
-    fn vip(&mut self, ip: IpAddr, segment: Id<Segment>, port: i64) -> State {
-        let of = self.after.of;
-        let holders = self.after.holders(ip, segment).into_iter();
-        let listens = holders.filter_map(|id| of.listen_at(of.system.vrrps[id].unit, ip, port));
-        best(listens.map(|listen| self.port(listen, false)))
+    /// All these ports of the holder of a VIP.
+    fn vip<'l>(
+        &mut self,
+        ip: IpAddr,
+        segment: Id<Segment>,
+        ports: impl Fn(Id<Unit>) -> &'l [Id<ListenClaim>],
+    ) -> State {
+        let after = self.after;
+        best(after.holders(ip, segment).into_iter().map(|id| {
+            let states: Vec<State> =
+                ports(after.of.system.vrrps[id].unit).iter().map(|id| self.port(*id, false)).collect();
+            let worst = states.iter().copied().reduce(State::and).unwrap_or(DEAD);
+            worst.map_err(|of| Outage { is_partial: of.is_partial || states.iter().any(State::is_ok), ..of })
+        }))
     }
 
     /// A unit with its cluster. `gated`: behind the membership check of brokers.
@@ -229,7 +236,8 @@ impl Walk<'_, '_> {
                 if server.segment.is_some()
                     || system.segments[on].host().map_or_else(|| failures.is_reached(here), routed) =>
             {
-                self.vip(ip, on, system.listens[listen].port.known().copied().unwrap_or_default())
+                let of = self.after.of;
+                self.vip(ip, on, |unit| of.listens_like(unit, ip, listen))
             }
             Destination::External(to) if to.host.map_or_else(|| failures.is_reached(here), routed) => {
                 let failed =

@@ -43,14 +43,16 @@ impl Availability<'_> {
         let mut next = Vec::new();
         for entry in entries {
             match *entry {
-                Entry::Host(host, port) => {
+                Entry::Host(host, listen) => {
                     touched.cables.insert(host);
-                    next.extend(self.published(host, port));
-                    touched.direct.extend(self.published(host, port));
+                    next.push(listen);
+                    touched.direct.insert(listen);
                 }
-                Entry::Vip(ip, segment, port) => next.extend(self.members(&mut touched, ip, segment, Some(port))),
+                Entry::Vip(ip, segment, port) => {
+                    next.extend(self.members(&mut touched, ip, segment, |unit| self.listens_at(unit, ip, port)))
+                }
                 Entry::Held(ip, segment) => {
-                    self.members(&mut touched, ip, segment, None);
+                    self.members(&mut touched, ip, segment, |_| &[]);
                     let holders: Vec<_> = touched.units.iter().map(|unit| self.system.units[*unit].component).collect();
                     touched.ends.extend(holders);
                 }
@@ -99,7 +101,7 @@ impl Availability<'_> {
                 }
                 Destination::Vip(ip, segment, to) => {
                     touched.hops.extend(claim.listen.map(|from| (from, to, true)));
-                    ports.extend(self.members(touched, ip, segment, system.listens[to].port.known().copied()));
+                    ports.extend(self.members(touched, ip, segment, |unit| self.listens_like(unit, ip, to)));
                     None
                 }
                 Destination::Port(to) => {
@@ -122,13 +124,13 @@ impl Availability<'_> {
         }
     }
 
-    /// Adds the members of a VIP; returns their ports of this number.
-    fn members(
+    /// Adds the members of a VIP; returns these ports of them.
+    fn members<'l>(
         &self,
         touched: &mut Touched,
         ip: std::net::IpAddr,
         segment: Id<Segment>,
-        port: Option<i64>,
+        ports: impl Fn(Id<Unit>) -> &'l [Id<ListenClaim>],
     ) -> Vec<Id<ListenClaim>> {
         let Some(group) = self.vips.get(&(ip, segment)).copied() else { return Vec::new() };
         touched.groups.insert(group);
@@ -136,7 +138,7 @@ impl Availability<'_> {
         for claim in self.derived.vrrp_groups[group].members.iter().map(|id| &self.system.vrrps[*id]) {
             touched.units.insert(claim.unit);
             touched.links.insert((claim.unit, claim.segment));
-            listens.extend(port.and_then(|port| self.listen_at(claim.unit, ip, port)));
+            listens.extend(ports(claim.unit));
         }
         listens
     }
