@@ -230,7 +230,9 @@ mod clients {
         let before = Holders::default();
         let after = availability.after(&failures, &before);
         let host: Id<Host> = system.hosts.iter().next().unwrap().0;
-        after.outage(&[Entry::Host(host, system.publishes.values().next().unwrap().listen)]).map(|outage| outage.stop)
+        after
+            .outage(&[Entry::Host(host, system.publishes.values().next().unwrap().listen)], None)
+            .map(|outage| outage.stop)
     }
 
     #[test]

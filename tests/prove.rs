@@ -86,11 +86,11 @@ fn the_sample_pairs_fail_for_their_reasons() {
     let notes = file("tests/data/notes/topo.kdl");
     let proof = answer(&notes, 1, None);
     let split = entry(&proof, "haproxy/vip");
-    assert_eq!(split.survives(1), None, "both members hold the VIP from the start");
+    assert_eq!(split.survives, None, "both members hold the VIP from the start");
     let story = told(&split.breaking[0]);
     assert!(story.contains("VRID 100") && story.contains("VRID 51"), "{story}");
     let stays = entry(&proof, "intro/intro-vip");
-    assert_eq!(stays.survives(1), Some(0));
+    assert_eq!(stays.survives, Some(0));
     let story = told(&stays.breaking[0]);
     assert!(story.contains("from 105 to 103") && story.contains("weight -2"), "{story}");
 }
@@ -101,7 +101,7 @@ fn three_hosts_survive_any_one_thing() {
     let trio = file("examples/three-hosts/topo.kdl");
     let proof = answer(&trio, 2, None);
     let amqp = entry(&proof, "lb/entry");
-    assert_eq!(amqp.survives(2), Some(1), "{:#?}", amqp.breaking);
+    assert_eq!(amqp.survives, Some(1), "{:#?}", amqp.breaking);
     assert!(amqp.downtime.worst > 0 && amqp.slowest.is_some(), "a failover happens, and takes time");
     let sets = breaking(&trio.0, amqp);
     assert_eq!(
@@ -109,8 +109,8 @@ fn three_hosts_survive_any_one_thing() {
         [(2, ["mq1", "mq2", "mq3"].map(str::to_owned).to_vec())],
         "any two brokers, whatever runs beside them"
     );
-    assert_eq!(entry(&answer(&trio, 1, Some(FailureKind::Host)), "lb/entry").survives(1), Some(1));
-    assert_eq!(entry(&answer(&trio, 2, Some(FailureKind::Host)), "lb/entry").survives(2), Some(1));
+    assert_eq!(entry(&answer(&trio, 1, Some(FailureKind::Host)), "lb/entry").survives, Some(1));
+    assert_eq!(entry(&answer(&trio, 2, Some(FailureKind::Host)), "lb/entry").survives, Some(1));
 }
 
 /// Each single failure has the same effect on all things of its class: symmetry hides nothing.

@@ -76,6 +76,7 @@ pub const PROVED: &[Shape] = &[
     Shape { name: "proof: brokers behind one VIP", n: 250, files: |n| one(behind(n)) },
     Shape { name: "proof: balancers of one VIP", n: 60, files: |n| one(one_vip(n)) },
     Shape { name: "proof: listens of one balancer", n: 250, files: |n| one(listens(n)) },
+    Shape { name: "proof: routes of one port", n: 250, files: |n| vec![("haproxy.cfg".to_owned(), routes(n))] },
     Shape { name: "proof: instances", n: 250, files: |n| one(stack::stack(1, n, "upsync")) },
     Shape { name: "proof: hosts on one network", n: 60, files: |n| one(stack::lan(n)) },
 ];
@@ -148,6 +149,18 @@ fn listens(n: usize) -> String {
         },
         "}\n",
     )
+}
+
+fn routes(n: usize) -> String {
+    let head =
+        "defaults\n mode http\n timeout connect 1s\n timeout client 9s\n timeout server 9s\nfrontend web\n bind :80\n";
+    let route = |out: &mut String, n| {
+        let _ = writeln!(out, " use_backend b{n} if {{ path /{n} }}");
+    };
+    let pool = |out: &mut String, n| {
+        let _ = writeln!(out, "backend b{n}\n server a a{n}.example:80 check\n server b b{n}.example:80 check");
+    };
+    each(&each(head, n, route, ""), n, pool, "")
 }
 
 fn vips(n: usize) -> String {

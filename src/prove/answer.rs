@@ -144,11 +144,6 @@ pub struct Loss {
 }
 
 impl Proved {
-    /// TEMP
-    pub fn survives(&self, _: usize) -> Option<usize> {
-        self.survives
-    }
-
     /// Whether it survives each single failure of a kind; `None`: nothing on its path can fail like that.
     #[must_use]
     pub fn of_kind(&self, kind: FailureKind) -> Option<Verdict> {

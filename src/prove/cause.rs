@@ -206,6 +206,10 @@ fn entry_lost(search: &Search<'_, '_>, set: &[Failed]) -> Explanation {
 }
 
 fn unheld(search: &Search<'_, '_>, group: usize, set: &[Failed], refused: String) -> Explanation {
+    if let Some(mut said) = super::vips::unheld(search, group, set) {
+        said.steps.push(refused);
+        return said;
+    }
     let system = search.system();
     let members = search.of.elections[group].members();
     let names: Vec<&str> = members.iter().map(|member| name(system, member.claim)).collect();
@@ -249,7 +253,7 @@ fn blind(system: &System, own: &VrrpClaim, refused: String) -> Explanation {
     let help = if system.form == Form::Files {
         "let the check of keepalived also fail if HAProxy has no server that works (`show stat` on its socket)"
     } else {
-        "track the interface of that network too (`track interface=` in `vip`), or attach the balancers and their \
+        "track all interfaces of the balancers (`track interface=` in `vip`), or attach the balancers and their \
          servers to one network"
     };
     let labels = vec![(own.span, format!("`{name}` holds it"))];

@@ -107,6 +107,10 @@ impl Thing {
         }
     }
 
+    pub(super) const fn unit(self) -> Option<Id<Unit>> {
+        if let Self::Unit(unit) = self { Some(unit) } else { None }
+    }
+
     /// The machine that it is on, if that is known.
     pub(super) fn host(self, system: &System) -> Option<Id<Host>> {
         match self {

@@ -41,8 +41,13 @@ impl Causes {
             let main = Cause { text: finding.message.clone(), at, rule: Some(finding.code), doubt: *doubt };
             let near = Cause { doubt: doubt.or(Some(Doubt::Survival)), ..main.clone() };
             let mut is_placed = false;
-            for label in finding.labels.iter().filter(|label| label.span.is_some()) {
-                let mut next = innermost(&regions, label.span);
+            let places = finding.labels.iter().filter(|label| label.span.is_some());
+            let mut places: Vec<usize> = places.filter_map(|label| innermost(&regions, label.span)).collect();
+            // A mistake of one port can have a place in the defaults of all ports.
+            let port = places.iter().copied().find(|n| *is_local && matches!(regions[*n].parts[0], Part::Port(_)));
+            places.retain(|n| port.is_none_or(|port| port == *n || !regions[*n].span.covers(regions[port].span)));
+            for place in places {
+                let mut next = Some(place);
                 while let Some(n) = next {
                     add(&mut regions[n].causes, if is_placed { &near } else { &main });
                     is_placed = true;
@@ -57,6 +62,15 @@ impl Causes {
         for region in &regions {
             for cause in &region.causes {
                 region.parts.iter().for_each(|part| add(all.0.entry(*part).or_default(), cause));
+            }
+        }
+        // A container does not start before those that it waits for are healthy.
+        for service in system.services.values() {
+            let awaited = service.waits.iter().filter_map(|other| all.0.get(&Part::Unit(other.value))).flatten();
+            let errors = awaited.filter(|cause| cause.concerns(Doubt::Survival));
+            for cause in errors.map(|cause| Cause { doubt: Some(Doubt::Survival), ..cause.clone() }).collect::<Vec<_>>()
+            {
+                add(all.0.entry(Part::Unit(service.unit)).or_default(), &cause);
             }
         }
         for gap in gaps {

@@ -6,6 +6,7 @@
 //! The model assumes the best of what it does not understand, so a "no" has evidence. Each such assumption is a [gap](gaps), and
 //! turns "yes" into "unknown".
 
+mod affected;
 mod answer;
 mod cause;
 mod downtime;
@@ -101,6 +102,6 @@ impl<'a> Prover<'a> {
 pub fn prove(system: &System, derived: &Derived, defects: &[Defect<'_>], question: &Question) -> Proof {
     let prover = Prover::new(system, derived, defects, question.inputs);
     let entries = threads::map(entries(system, derived), |entry| prover.answer(entry, question));
-    let assumptions = words::assumptions(system, question, &entries);
+    let assumptions = words::assumptions(&prover.times, &entries);
     Proof { entries, assumptions }
 }

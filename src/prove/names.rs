@@ -78,13 +78,6 @@ pub(super) fn failures(system: &System, set: &[Failed]) -> String {
     set.iter().map(|(thing, fault)| thing.fails(*fault, system)).collect::<Vec<_>>().join(", and ")
 }
 
-/// A text between backticks: more of them than it has in a row itself.
-pub(super) fn code(text: &str) -> String {
-    let longest = text.split(|c| c != '`').map(str::len).max().unwrap_or_default();
-    let (fence, blank) = ("`".repeat(longest + 1), if longest == 0 { "" } else { " " });
-    format!("{fence}{blank}{text}{blank}{fence}")
-}
-
 /// "a, b and c".
 pub(super) fn list(items: &[String], word: &str) -> String {
     match items {

@@ -1,12 +1,14 @@
 //! The search for the smallest sets of failures that cut clients off from one entry.
 
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::derive::availability::{Availability, Failure, Touched};
-use crate::system::{Avoids, Component, ForwardClaim, Id, Part, System, Unit, VrrpClaim};
+use crate::system::{Avoids, Component, Doubt, ForwardClaim, Id, Part, System, Unit, VrrpClaim};
 
+use super::affected::Affected;
 use super::cause::{self, Reason};
 use super::parts::{Class, classes};
 use super::times::Times;
@@ -19,6 +21,8 @@ use super::{
 /// One thing with its fault.
 pub(super) type Failed = (Thing, Fault);
 
+type ByKey = (FxHashMap<u64, BTreeSet<Thing>>, FxHashMap<Thing, u64>);
+
 /// The question about one entry, ready to be answered.
 #[derive(Debug)]
 pub(super) struct Search<'t, 'a> {
@@ -26,8 +30,11 @@ pub(super) struct Search<'t, 'a> {
     pub times: &'t Times<'a>,
     pub question: &'t Question,
     pub touched: Touched,
+    pub affected: Affected,
     pub classes: Vec<Class>,
-    /// The gaps and errors on the path.
+    /// The things with each [`Class::key`], in their order, and the key of each thing.
+    by_key: OnceCell<ByKey>,
+    /// The gaps and errors on the path; first those that can hide redundancy.
     pub causes: Vec<(Part, Cause)>,
     /// What is a backup server of a proxy.
     pub backups: FxHashSet<Thing>,
@@ -90,8 +97,21 @@ impl<'t, 'a> Search<'t, 'a> {
                 backups.extend(server.is_backup.then_some(thing));
             }
         }
-        let causes = prover.causes.on(of, &touched);
-        Self { of, times, question, touched, classes, causes, backups, instances, before }
+        let mut causes = prover.causes.on(of, &touched);
+        causes.sort_by_key(|(_, cause)| cause.doubt != Some(Doubt::Verdict));
+        Self {
+            of,
+            times,
+            question,
+            affected: Affected::of(of, &touched),
+            by_key: OnceCell::new(),
+            touched,
+            classes,
+            causes,
+            backups,
+            instances,
+            before,
+        }
     }
 
     pub const fn system(&self) -> &'a System {
@@ -102,7 +122,7 @@ impl<'t, 'a> Search<'t, 'a> {
     pub fn run(&self, entry: Entry) -> Proved {
         let trial = Trial::new(self.of, &entry.ways, &self.touched);
         let mut found = Found { complete: true, proven: self.question.failures, ..Found::default() };
-        if let Some(broken) = trial.breaks(&[]) {
+        if let Some(broken) = trial.breaks(&[], None) {
             self.fails_at_once(&trial, &entry, &broken, &mut found);
         } else {
             let alone = self.singles(&trial, &entry, &mut found);
@@ -161,17 +181,26 @@ impl<'t, 'a> Search<'t, 'a> {
         alone
     }
 
+    fn by_key(&self) -> &ByKey {
+        self.by_key.get_or_init(|| {
+            let mut index = ByKey::default();
+            for class in &self.classes {
+                index.0.entry(class.key).or_default().extend(&class.things);
+                index.1.extend(class.things.iter().map(|thing| (*thing, class.key)));
+            }
+            index
+        })
+    }
+
     /// All things of these classes.
     pub fn alike(&self, keys: &[u64]) -> Vec<Thing> {
-        let classes = self.classes.iter().filter(|of| keys.contains(&of.key));
-        let all: BTreeSet<Thing> = classes.flat_map(|of| of.things.iter().copied()).collect();
+        let all: BTreeSet<Thing> = keys.iter().filter_map(|key| self.by_key().0.get(key)).flatten().copied().collect();
         all.into_iter().collect()
     }
 
     /// All things that are like this one, on whichever host.
     pub fn like(&self, thing: Thing) -> Vec<Thing> {
-        let class = self.classes.iter().find(|of| of.things.contains(&thing));
-        class.map_or_else(Vec::new, |class| self.alike(&[class.key]))
+        self.alike(self.by_key().1.get(&thing).copied().as_slice())
     }
 
     pub fn is_asked(&self, fault: Fault) -> bool {
@@ -181,7 +210,7 @@ impl<'t, 'a> Search<'t, 'a> {
     /// The state in which clients are cut off after these failures.
     pub fn broken(&self, trial: &Trial<'_, 'a>, set: &[Failed]) -> Option<Broken> {
         let failures: Vec<Failure> = set.iter().map(|(thing, fault)| fault.of(*thing)).collect();
-        trial.breaks(&failures).or_else(|| self.queue(set).map(|_| Broken::well(trial)))
+        trial.breaks(&failures, self.routes(set).as_ref()).or_else(|| self.queue(set).map(|_| Broken::well(trial)))
     }
 
     /// How many members of a cluster are lost with these things. A thing can be there with several faults.
@@ -192,13 +221,13 @@ impl<'t, 'a> Search<'t, 'a> {
     }
 
     /// How many members of a cluster are lost with a thing.
-    pub fn down(&self, cluster: Id<Component>, thing: Thing, fault: Fault) -> usize {
+    fn down(&self, cluster: Id<Component>, thing: Thing, fault: Fault) -> usize {
         let system = self.system();
         match thing {
-            Thing::Unit(unit) => usize::from(system.units[unit].component == cluster && fault != Fault::Keepalived),
-            Thing::Host(host) => {
-                system.components[cluster].units.iter().filter(|unit| system.units[**unit].host == host).count()
-            }
+            Thing::Unit(unit) => usize::from(
+                system.units[unit].component == cluster && !matches!(fault, Fault::Keepalived | Fault::Check(..)),
+            ),
+            Thing::Host(host) => self.of.members_on(host, cluster),
             Thing::Segment(_) | Thing::Server(_) => 0,
         }
     }

@@ -38,7 +38,7 @@ pub(super) fn losses(search: &Search<'_, '_>, set: &[Failed]) -> Vec<Loss> {
     let disks: Vec<Failed> =
         set.iter().copied().filter(|(_, fault)| matches!(fault, Fault::Disk | Fault::Lost)).collect();
     let mut lost = Vec::new();
-    for id in &search.touched.ends {
+    for id in &search.ends(set) {
         let Some(own) = search.times.services.get(id) else { continue };
         let (name, size) = (&system.components[*id].name.value, system.components[*id].units.len());
         let mut lose = |what, at| lost.push(Loss { what, after: super::names::failures(system, set), at });

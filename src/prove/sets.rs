@@ -101,11 +101,7 @@ impl<'a> Search<'_, 'a> {
 
     /// Whether a fault is tried together with others: of those with one effect, one is enough.
     fn counts(&self, trial: &Trial<'_, 'a>, thing: Thing, fault: Fault) -> bool {
-        let member = if let Thing::Unit(unit) = thing {
-            Some(unit).filter(|unit| self.instances.contains_key(unit))
-        } else {
-            None
-        };
+        let member = thing.unit().filter(|unit| self.instances.contains_key(unit));
         // No single failure shows whether the failure of a standby is noticed.
         let is_standby = || member.is_some_and(|unit| !trial.can_hold(unit)) || self.backups.contains(&thing);
         self.question.kind.is_some()

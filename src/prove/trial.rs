@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::derive::availability::{Availability, Entry, Failure, Failures, Holders, Outage, Touched};
+use crate::derive::availability::{Availability, Entry, Failure, Failures, Holders, Outage, Routes, Touched};
 use crate::system::{Id, Unit, VrrpClaim};
 
 /// The question about one entry, with the state of its VIPs before the failures.
@@ -51,18 +51,18 @@ impl<'t, 'a> Trial<'t, 'a> {
     }
 
     /// Where clients are cut off after these failures, at once or one after the other in any order; `None`: nowhere.
-    pub fn breaks(&self, failed: &[Failure]) -> Option<Broken> {
+    pub fn breaks(&self, failed: &[Failure], only: Option<&Routes>) -> Option<Broken> {
         let mut orders = vec![vec![failed.to_vec()]];
         // The order decides only which member holds a VIP.
         if !self.touched.groups.is_empty() && failed.len() > 1 {
             orders
                 .extend(permutations(failed).into_iter().map(|order| order.into_iter().map(|one| vec![one]).collect()));
         }
-        orders.iter().find_map(|steps| self.starts.iter().find_map(|start| self.run(start, steps)))
+        orders.iter().find_map(|steps| self.starts.iter().find_map(|start| self.run(start, steps, only)))
     }
 
     /// The holders after steps of failures, if clients are cut off then.
-    fn run(&self, start: &Holders, steps: &[Vec<Failure>]) -> Option<Broken> {
+    fn run(&self, start: &Holders, steps: &[Vec<Failure>], only: Option<&Routes>) -> Option<Broken> {
         let (mut failed, mut held, mut last) = (Vec::new(), Cow::Borrowed(start), None);
         for step in steps {
             failed.extend_from_slice(step);
@@ -72,7 +72,7 @@ impl<'t, 'a> Trial<'t, 'a> {
         let (failures, held) = (last?, held.into_owned());
         let split = held.values().any(|holders| holders.len() > 1);
         let after = self.of.after(&failures, &held);
-        let outage = after.outage(self.ways);
+        let outage = after.outage(self.ways, only);
         (split || outage.is_some()).then_some(Broken { after: held, outage })
     }
 

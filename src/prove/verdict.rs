@@ -46,7 +46,7 @@ impl<'a> Search<'_, 'a> {
         }
         let failures = Failures::of(system, set.iter().map(|(thing, fault)| fault.of(*thing)));
         let helps = |unit| failures.runs(unit) && reason != Reason::OneHost;
-        self.causes.iter().filter(|(_, cause)| cause.doubt == Some(Doubt::Verdict)).any(|(part, _)| match part {
+        self.causes.iter().take_while(|(_, cause)| cause.doubt == Some(Doubt::Verdict)).any(|(part, _)| match part {
             Part::All => true,
             _ if reason == Reason::Entry => false,
             Part::Unit(unit) => helps(*unit),

@@ -23,7 +23,7 @@ impl<'a> Search<'_, 'a> {
     /// How long clients wait if everything on the way stops at once and starts again.
     pub(super) fn cold_start(&self) -> Option<Downtime> {
         self.touched.units.iter().try_fold(Downtime::default(), |downtime, unit| {
-            let boot = self.times.restart(*unit)?;
+            let boot = self.times.restart(*unit)?.then(self.elects(*unit).unwrap_or_default());
             Some(downtime.with(boot.then(self.returns(*unit))))
         })
     }
@@ -48,20 +48,16 @@ impl<'a> Search<'_, 'a> {
     }
 
     fn wait(&self, trial: &Trial<'_, 'a>, thing: Thing, fault: Fault) -> Downtime {
-        let system = self.system();
-        let together = |downtime: Downtime, unit: Id<Unit>| downtime.with(self.wait_for(trial, unit, fault));
-        match thing {
-            Thing::Unit(unit) => self.wait_for(trial, unit, fault),
-            Thing::Server(_) => self.avoided(thing, fault),
-            Thing::Host(host) => {
-                let units = self.touched.units.iter().copied().filter(|unit| system.units[*unit].host == host);
-                units.fold(Downtime::default(), together)
-            }
-            Thing::Segment(segment) => {
-                let links = self.touched.links.iter().filter(|(_, on)| *on == segment);
-                links.map(|(unit, _)| *unit).fold(Downtime::default(), together)
-            }
-        }
+        let wait = |thing: Thing| {
+            thing.unit().map_or_else(|| self.avoided(thing, fault), |unit| self.wait_for(trial, unit, fault))
+        };
+        self.within(thing).into_iter().map(wait).fold(Downtime::default(), Downtime::with)
+    }
+
+    /// Until a service has another writer, if it declares that.
+    fn elects(&self, unit: Id<Unit>) -> Option<Downtime> {
+        let failover = self.times.services.get(&self.system().units[unit].component)?.failover?.value;
+        Some(Downtime { typical: failover.typical, worst: failover.worst })
     }
 
     fn wait_for(&self, trial: &Trial<'_, 'a>, unit: Id<Unit>, fault: Fault) -> Downtime {
@@ -77,13 +73,10 @@ impl<'a> Search<'_, 'a> {
             return downtime;
         }
         let component = system.units[unit].component;
-        if system.units[unit].listens.iter().any(|id| self.touched.direct.contains(id)) {
+        if self.touched.direct.contains(&unit) {
             downtime = downtime.with(self.times.avoids(None, Avoids::Failing, fault));
         }
-        if let Some(failover) = self.times.services.get(&component).and_then(|own| own.failover)
-            && self.touched.ends.contains(&component)
-        {
-            let elects = Downtime { typical: failover.value.typical, worst: failover.value.worst };
+        if let Some(elects) = self.elects(unit).filter(|_| self.touched.ends.contains(&component)) {
             downtime = downtime.with(elects.then(self.returns(unit)));
         }
         downtime.with(self.avoided(Thing::Unit(unit), fault)).with(self.times.leads(component, fault))

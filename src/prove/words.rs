@@ -6,8 +6,9 @@ use crate::derive::availability::Entry;
 use crate::source::Span;
 use crate::system::{Coverage, Form, Program, System};
 
+use super::Proved;
 use super::names::{few, list};
-use super::{Proved, Question};
+use super::times::Times;
 
 /// A time in seconds: "0.3 s", "12 s", "2 min".
 #[must_use]
@@ -27,7 +28,8 @@ pub fn seconds(ms: u64) -> String {
 }
 
 /// Everything on which the answer depends and that no file tells, with its place, if there is one.
-pub(super) fn assumptions(system: &System, question: &Question, proved: &[Proved]) -> Vec<(String, Span)> {
+pub(super) fn assumptions(times: &Times<'_>, proved: &[Proved]) -> Vec<(String, Span)> {
+    let system = times.system;
     let mut found: Vec<(String, Span)> = Vec::new();
     if let Coverage::Open { missing } = &system.coverage {
         found.extend(missing.iter().map(|missing| (format!("not in the files: {missing}"), Span::NONE)));
@@ -46,17 +48,21 @@ pub(super) fn assumptions(system: &System, question: &Question, proved: &[Proved
         found.push((text.to_owned(), Span::NONE));
     }
     entries(system, proved, &mut found);
-    super::queues::assumptions(system, &mut found);
+    super::queues::assumptions(system, &times.queues, &mut found);
+    if times.services.values().any(|own| own.failover.is_some()) {
+        let text = "databases behave as their `failover` says, their nodes hang as a whole, and clients wait for the default confirmation of a write";
+        found.push((text.to_owned(), Span::NONE));
+    }
     let used: BTreeSet<Program> = system.components.values().map(|component| component.program).collect();
     let boots: Vec<String> =
-        used.iter().map(|of| format!("{} {}", of.word(), seconds(question.inputs.boot_of(*of)))).collect();
+        used.iter().map(|of| format!("{} {}", of.word(), seconds(times.inputs.boot_of(*of)))).collect();
     if !boots.is_empty() {
         found.push((
             format!("a program needs this time to start: {} (--boot PROGRAM=TIME)", list(&boots, "and")),
             Span::NONE,
         ));
     }
-    let client = seconds(question.inputs.client);
+    let client = seconds(times.inputs.client);
     found.push((
         format!("a client closes a connection that is idle for {client}, and connects again (--client TIME)"),
         Span::NONE,

@@ -176,7 +176,7 @@ pub struct ForwardClaim {
     pub targets: Vec<Target>,
     /// Servers that run elsewhere, after those of `targets`. Nothing is known of them, so no rule concludes from them.
     pub elsewhere: Vec<Elsewhere>,
-    /// Servers after those, of which hand-written files have only a host name or the path of a socket.
+    /// Servers after those, of which hand-written files have only `NAME:PORT` or the path of a socket.
     pub named: Vec<Spanned<String>>,
     /// How servers are checked; `None`: not at all.
     pub check: Option<CheckKind>,

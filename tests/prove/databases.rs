@@ -31,7 +31,7 @@ fn an_entry_survives_one_server_and_not_two() {
         let cluster = written(&shop(piece, port));
         let proof = answer(&cluster, 2, None);
         let database = entry(&proof, "lb/entry");
-        assert_eq!(database.survives(2), Some(1), "{piece}: {:?}", breaking(&cluster.0, database));
+        assert_eq!(database.survives, Some(1), "{piece}: {:?}", breaking(&cluster.0, database));
         let servers = ["db1", "db2", "db3"].map(str::to_owned).to_vec();
         let found = database
             .breaking
@@ -48,7 +48,7 @@ fn each_kind_of_failure_is_tried() {
     for kind in [FailureKind::Container, FailureKind::Host, FailureKind::Disk] {
         let proof = answer(&cluster, 1, Some(kind));
         let database = entry(&proof, "lb/entry");
-        assert_eq!(database.survives(1), Some(1), "{kind:?}");
+        assert_eq!(database.survives, Some(1), "{kind:?}");
         let named = database.cases.iter().flat_map(|case| &case.things).map(|thing| thing.name(&cluster.0));
         let expected = if kind == FailureKind::Host { "a" } else { "db1" };
         assert!(named.clone().any(|name| name == expected), "{kind:?}: {:?}", named.collect::<Vec<_>>());

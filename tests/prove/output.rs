@@ -151,7 +151,7 @@ fn a_password_in_a_check_stays_hidden() {
     fs::write(folder.path().join("keepalived.conf"), conf).unwrap();
     for format in ["text", "json", "markdown"] {
         let (_, out, _) = hacc(&[folder.path().to_str().unwrap(), "--format", format]);
-        assert!(out.contains("the check") && !out.contains("Hunter2pw") && !out.contains("Pw2secret"), "{out}");
+        assert!(out.contains("this command") && !out.contains("Hunter2pw") && !out.contains("Pw2secret"), "{out}");
     }
 }
 

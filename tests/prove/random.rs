@@ -115,7 +115,7 @@ fn no_pair_of_failures_breaks_what_survives_two() {
         let parts: Vec<&str> = parts.iter().map(String::as_str).collect();
         for proved in answer(&written(&text), 2, None).entries {
             let name = proved.entry.name.as_str();
-            let survives = proved.survives(2).unwrap_or_else(|| panic!("{name}: {:#?}\n{text}", proved.breaking));
+            let survives = proved.survives.unwrap_or_else(|| panic!("{name}: {:#?}\n{text}", proved.breaking));
             seen[survives] += 1;
             let singles = parts.iter().map(|part| vec![*part]);
             let pairs = parts.iter().flat_map(|one| parts.iter().map(move |other| vec![*one, *other]));

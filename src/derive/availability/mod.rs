@@ -27,7 +27,7 @@ pub use cluster::{Clusters, Minority, Served, enough, heeds_partitions, majority
 pub use election::Election;
 pub use failure::{Failure, Failures};
 pub use member::{Member, is_reversed, own_interface, preferred};
-pub use reach::{Entry, MAX_DEPTH, Outage, Stop};
+pub use reach::{Entry, MAX_DEPTH, Outage, Routes, Stop};
 pub use servers::{Destination, External, Server};
 pub use touch::Touched;
 
@@ -166,6 +166,12 @@ impl<'a> Availability<'a> {
         all.iter().find(|id| self.system.listens[**id].name == like.name).map_or(all, std::slice::from_ref)
     }
 
+    /// How many units of a component run on a host.
+    #[must_use]
+    pub fn members_on(&self, host: Id<Host>, component: Id<Component>) -> usize {
+        self.on.get(&(host, component)).copied().unwrap_or_default()
+    }
+
     /// The routes of a port, and the dependencies of its unit.
     pub fn needs(&self, listen: Id<ListenClaim>) -> impl Iterator<Item = Id<ForwardClaim>> {
         let of_unit = self.dependencies.get(&self.system.listens[listen].unit);
@@ -211,7 +217,7 @@ impl After<'_, '_> {
         }
         // There are fewer failures than running units.
         let lost = failures.iter().map(|failure| match failure {
-            Failure::Host(host) => self.of.on.get(&(*host, id)).copied().unwrap_or_default(),
+            Failure::Host(host) => self.of.members_on(*host, id),
             Failure::Unit(unit) if system.units[*unit].component == id => {
                 usize::from(!failures.has(Failure::Host(system.units[*unit].host)))
             }
@@ -227,8 +233,7 @@ impl After<'_, '_> {
     /// Whether a unit runs and is connected to the network of its component's members.
     fn is_present(&self, unit: Id<Unit>) -> bool {
         let Unit { component, host, .. } = self.of.system.units[unit];
-        let is_spread =
-            || self.of.on.get(&(host, component)) != Some(&self.of.system.components[component].units.len());
+        let is_spread = || self.of.members_on(host, component) < self.of.system.components[component].units.len();
         let is_cut = match self.of.meetings[component.index()] {
             Some(segment) => self.failures.is_off(unit, segment),
             None => !self.failures.is_reached(host) && is_spread(),

@@ -1,5 +1,6 @@
 //! Whether clients are served at an address and a port, and if not, why.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use rustc_hash::FxHashMap;
@@ -50,6 +51,9 @@ pub enum Stop {
     Minority(Id<Component>),
 }
 
+/// Forwards, by their units and ports.
+pub type Routes = FxHashMap<Id<Unit>, BTreeMap<Id<ListenClaim>, BTreeSet<Id<ForwardClaim>>>>;
+
 type State = Result<(), Outage>;
 
 const fn outage(stop: Stop, symptom: Avoids) -> State {
@@ -71,6 +75,7 @@ fn best(states: impl IntoIterator<Item = State>) -> State {
 /// One query, with what it has found so far.
 struct Walk<'q, 'a> {
     after: &'q After<'q, 'a>,
+    only: Option<&'q Routes>,
     /// Ports that depend on others.
     ports: FxHashMap<Id<ListenClaim>, State>,
     /// The number of running and connected members of each cluster.
@@ -81,10 +86,11 @@ struct Walk<'q, 'a> {
 
 impl After<'_, '_> {
     /// Why a client that tries all of these entries is not served. If two members hold a VIP, the better one counts.
+    /// With `only`, all other routes are known to work.
     #[must_use]
-    pub fn outage(&self, entries: &[Entry]) -> Option<Outage> {
+    pub fn outage(&self, entries: &[Entry], only: Option<&Routes>) -> Option<Outage> {
         let mut walk =
-            Walk { after: self, ports: FxHashMap::default(), connected: FxHashMap::default(), path: Vec::new() };
+            Walk { after: self, only, ports: FxHashMap::default(), connected: FxHashMap::default(), path: Vec::new() };
         best(entries.iter().map(|entry| walk.entry(*entry))).err()
     }
 }
@@ -111,8 +117,16 @@ impl Walk<'_, '_> {
     ) -> State {
         let after = self.after;
         best(after.holders(ip, segment).into_iter().map(|id| {
-            let states: Vec<State> =
-                ports(after.of.system.vrrps[id].unit).iter().map(|id| self.port(*id, false)).collect();
+            let unit = after.of.system.vrrps[id].unit;
+            let all = ports(unit);
+            let states: Vec<State> = match self.only {
+                Some(only) => {
+                    let open =
+                        only.get(&unit).into_iter().flat_map(BTreeMap::keys).filter(|id| all.binary_search(id).is_ok());
+                    all.first().into_iter().chain(open).map(|id| self.port(*id, false)).collect()
+                }
+                None => all.iter().map(|id| self.port(*id, false)).collect(),
+            };
             let worst = states.iter().copied().reduce(State::and).unwrap_or(DEAD);
             worst.map_err(|of| Outage { is_partial: of.is_partial || states.iter().any(State::is_ok), ..of })
         }))
@@ -161,7 +175,14 @@ impl Walk<'_, '_> {
         self.path.push((listen, false));
         let component = of.system.units[unit].component;
         let (mut state, mut has_route) = (Ok(()), false);
-        for id in of.needs(listen) {
+        let needs: Vec<_> = match self.only {
+            Some(only) => {
+                let routes = only.get(&unit).and_then(|ports| ports.get(&listen)).into_iter().flatten();
+                routes.chain(of.dependencies.get(&unit).into_iter().flatten()).copied().collect()
+            }
+            None => of.needs(listen).collect(),
+        };
+        for id in needs {
             let claim = &of.system.forwards[id];
             if claim.needed == Needed::Failover
                 && self.connected(component) == of.system.components[component].units.len()

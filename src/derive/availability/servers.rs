@@ -41,8 +41,11 @@ impl External {
                 let host = if ip.is_loopback() { Some(here) } else { hosts.get(&ip).copied() };
                 (host, if host.is_some() { port.to_string() } else { ip.to_string() })
             });
-            let is_local = |name: &str| name.starts_with('/') || name == "localhost";
-            let by_name = claim.named.iter().map(|name| (is_local(&name.value).then_some(here), name.value.clone()));
+            let by_name = claim.named.iter().map(|Spanned { value: name, .. }| match name.rsplit_once(':') {
+                _ if name.starts_with('/') => (Some(here), name.clone()),
+                Some((host, _)) => (None, host.to_owned()),
+                None => (None, name.clone()),
+            });
             for (n, key) in by_address.chain(by_name).enumerate() {
                 let new = Self { first: (id, n), host: key.0 };
                 all.entry(id).or_default().push(*known.entry(key).or_insert(new));

@@ -25,8 +25,8 @@ pub struct Touched {
     pub hops: Vec<(Id<ListenClaim>, Id<ListenClaim>, bool)>,
     /// All ports on the way.
     pub ports: BTreeSet<Id<ListenClaim>>,
-    /// Those to which clients or applications connect without a proxy or a VIP.
-    pub direct: BTreeSet<Id<ListenClaim>>,
+    /// Units to which clients or applications connect without a proxy or a VIP.
+    pub direct: BTreeSet<Id<Unit>>,
     /// All routes and dependencies on the way.
     pub forwards: BTreeSet<Id<ForwardClaim>>,
     /// Servers outside of the system.
@@ -46,7 +46,7 @@ impl Availability<'_> {
                 Entry::Host(host, listen) => {
                     touched.cables.insert(host);
                     next.push(listen);
-                    touched.direct.insert(listen);
+                    touched.direct.insert(self.system.listens[listen].unit);
                 }
                 Entry::Vip(ip, segment, port) => {
                     next.extend(self.members(&mut touched, ip, segment, |unit| self.listens_at(unit, ip, port)))
@@ -106,7 +106,9 @@ impl Availability<'_> {
                 }
                 Destination::Port(to) => {
                     touched.hops.extend(claim.listen.map(|from| (from, to, false)));
-                    touched.direct.extend((claim.listen.is_none() && claim.needed == Needed::Always).then_some(to));
+                    touched.direct.extend(
+                        (claim.listen.is_none() && claim.needed == Needed::Always).then_some(system.listens[to].unit),
+                    );
                     ports.push(to);
                     Some(system.listens[to].unit)
                 }

@@ -3,7 +3,7 @@
 use super::copies::{Kind, Mirror};
 use super::inventory::{Held, Life};
 use crate::derive::availability::{Minority, majority};
-use crate::prove::names::few;
+use crate::prove::names::{failures, few};
 use crate::prove::search::{Failed, Search};
 use crate::prove::{Fault, Loss};
 use crate::source::Span;
@@ -16,10 +16,9 @@ pub(in crate::prove) fn losses(search: &Search<'_, '_>, set: &[Failed]) -> Vec<L
     let (system, queues) = (search.system(), &search.times.queues);
     let (mut lost, mut others, mut after) = (Vec::new(), Vec::new(), None);
     let mut lose = |what: String, at: Span| {
-        let fails = || set.iter().map(|(thing, fault)| thing.fails(*fault, system)).collect::<Vec<_>>().join(", and ");
-        lost.push(Loss { what, after: after.get_or_insert_with(fails).clone(), at });
+        lost.push(Loss { what, after: after.get_or_insert_with(|| failures(system, set)).clone(), at });
     };
-    for cluster in search.touched.ends.iter().copied() {
+    for cluster in search.ends(set) {
         let component = &system.components[cluster];
         let count = |is: fn(Fault) -> bool| search.members_down(cluster, set, is);
         let down = count(|_| true);
@@ -100,7 +99,8 @@ fn has_clients_in_minority(search: &Search<'_, '_>, cluster: Id<Component>) -> b
         0 | 1 => false,
         2 => true,
         _ => {
-            touched.first.iter().chain(&touched.direct).any(is_member)
+            touched.first.iter().any(is_member)
+                || system.components[cluster].units.iter().any(|unit| touched.direct.contains(unit))
                 || touched.hops.iter().any(|(from, to, _)| is_member(to) && !search.times.queues.checked.contains(from))
         }
     }

@@ -82,7 +82,8 @@ impl<'q> Outage<'q> {
 impl Search<'_, '_> {
     /// A cluster with queues that cannot be used after these failures.
     pub fn queue(&self, set: &[Failed]) -> Option<Outage<'_>> {
-        let mut clusters = self.touched.ends.iter().filter(|id| self.system().components[**id].units.len() > 1);
+        let ends = self.ends(set);
+        let mut clusters = ends.iter().filter(|id| self.system().components[**id].units.len() > 1);
         clusters.find_map(|id| {
             let outage = Outage { held: self.times.queues.held.get(id)?, down: self.members_down(*id, set, |_| true) };
             outage.unusable().next().map(|_| outage)
@@ -94,7 +95,6 @@ impl Search<'_, '_> {
         let network = self.times.queues.held.get(&cluster).and_then(|held| held.network);
         let parts = |(_, fault): &&Failed| match fault {
             Fault::Link(segment) if network.is_some_and(|own| own != *segment) => false,
-            Fault::Check(..) => false,
             _ => counts(*fault),
         };
         let set: Vec<Failed> = set.iter().filter(parts).copied().collect();
@@ -126,8 +126,8 @@ pub(super) fn explain(outage: Outage<'_>) -> Explanation {
 }
 
 /// What is assumed of clusters in which clients decide how queues are replicated.
-pub(super) fn assumptions(system: &System, found: &mut Vec<(String, Span)>) {
-    let held = Inventory::of(system).held;
+pub(super) fn assumptions(system: &System, queues: &Queues, found: &mut Vec<(String, Span)>) {
+    let held = &queues.held;
     let open: Vec<_> =
         system.components.iter().filter(|(id, _)| held.get(id).is_some_and(|of| of.clients_choose)).collect();
     let names: Vec<&str> = open.iter().map(|(_, component)| component.name.value.as_str()).collect();

@@ -1,0 +1,92 @@
+//! What a failure can affect. Each route of a port has its own servers, so asking all routes after each failure would be quadratic.
+
+use std::collections::BTreeSet;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::derive::availability::{Availability, Routes, Touched};
+use crate::system::{Component, ForwardClaim, Host, Id, Needed, Unit};
+
+use super::Thing;
+use super::search::{Failed, Search};
+
+/// The path of an entry, indexed by what can fail.
+#[derive(Debug, Default)]
+pub(super) struct Affected {
+    /// The units and servers of each host.
+    on: FxHashMap<Id<Host>, Vec<Thing>>,
+    /// The forwards of each unit.
+    own: FxHashMap<Id<Unit>, Vec<Id<ForwardClaim>>>,
+    /// Forwards that can fail although none of their servers does: they lead to a VIP, or to nothing.
+    always: Vec<Id<ForwardClaim>>,
+}
+
+impl Affected {
+    pub fn of(of: &Availability<'_>, touched: &Touched) -> Self {
+        let (system, mut all) = (of.system(), Self::default());
+        let things =
+            touched.units.iter().copied().map(Thing::Unit).chain(touched.external.iter().copied().map(Thing::Server));
+        for (host, thing) in things.filter_map(|thing| Some((thing.host(system)?, thing))) {
+            all.on.entry(host).or_default().push(thing);
+        }
+        for id in &touched.forwards {
+            all.own.entry(system.forwards[*id].unit).or_default().push(*id);
+            if of.servers(*id).map(|server| Thing::at(system, server.to).is_none()).max().unwrap_or(true) {
+                all.always.push(*id);
+            }
+        }
+        all
+    }
+}
+
+impl Search<'_, '_> {
+    /// The units and servers on the path that fail with a thing, or lose a connection.
+    pub fn within(&self, thing: Thing) -> Vec<Thing> {
+        match thing {
+            Thing::Host(host) => self.affected.on.get(&host).cloned().unwrap_or_default(),
+            Thing::Segment(segment) => {
+                self.touched.links.iter().filter(|(_, on)| *on == segment).map(|(unit, _)| Thing::Unit(*unit)).collect()
+            }
+            _ => vec![thing],
+        }
+    }
+
+    /// The components at the end of the path that lose a member by these failures.
+    pub fn ends(&self, set: &[Failed]) -> BTreeSet<Id<Component>> {
+        let units = set.iter().flat_map(|(thing, _)| self.within(*thing)).filter_map(Thing::unit);
+        units.map(|unit| self.system().units[unit].component).filter(|id| self.touched.ends.contains(id)).collect()
+    }
+
+    /// The routes that these failures can break; `None`: no unit has several.
+    pub fn routes(&self, set: &[Failed]) -> Option<Routes> {
+        let system = self.system();
+        if self.affected.own.len() == self.touched.forwards.len() {
+            return None;
+        }
+        let mut things: Vec<Thing> = set.iter().flat_map(|(thing, _)| self.within(*thing)).collect();
+        let (mut forwards, mut clusters) = (self.affected.always.clone(), BTreeSet::new());
+        for unit in things.iter().filter_map(|thing| thing.unit()) {
+            let (own, id) = (self.affected.own.get(&unit).map_or(&[][..], Vec::as_slice), system.units[unit].component);
+            forwards.extend(own);
+            if self.of.clusters.needs_others(id) || own.iter().any(|id| system.forwards[*id].needed == Needed::Failover)
+            {
+                clusters.insert(id);
+            }
+        }
+        things.extend(clusters.into_iter().flat_map(|id| &system.components[id].units).copied().map(Thing::Unit));
+        let (mut routes, mut seen) = (Routes::default(), FxHashSet::default());
+        loop {
+            for id in forwards.drain(..) {
+                let claim = &system.forwards[id];
+                if let Some(listen) = claim.listen {
+                    routes.entry(claim.unit).or_default().entry(listen).or_default().insert(id);
+                }
+                things.push(Thing::Unit(claim.unit));
+            }
+            let Some(thing) = things.pop() else { return Some(routes) };
+            if seen.insert(thing) {
+                forwards.extend(self.before.get(&thing).into_iter().flatten().map(|(id, _)| *id));
+            }
+        }
+    }
+}
