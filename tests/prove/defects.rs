@@ -35,7 +35,8 @@ fn linted(example: Example<'_>) -> (System, Outcome) {
     // Examples of networks have nothing that runs.
     let is_empty =
         example.text.lines().all(|line| ["topology ", "host ", "network "].iter().any(|of| line.starts_with(of)));
-    let added = r#"host "added" address="10.99.0.1"; service "added" image="added:1.0" on="added" { node "added1"; }"#;
+    let added = r#"host "added" address="10.99.0.1"; network "added" on="added" subnet="10.98.0.0/24"
+        service "added" image="added:1.0" on="added" { attach "added"; node "added1"; }"#;
     let world = Memory::new()
         .file("topo.kdl", format!("{}{}", example.text, if is_empty { added } else { "" }))
         .file("certs/shop.pem", include_str!("../data/tls/shop.pem"))

@@ -48,18 +48,24 @@ def answering(deployment: Deployment, host: str, port: int, path: str, count: in
 
 def web(deployment: Deployment, paths: dict[str, int]) -> None:
     """Enters by any published port. The victim is the first server, by name, of the first path."""
-    def served(lost: int) -> Container:
+    def served(wanted: dict[str, int]) -> dict[str, list[Container]]:
         reasons = []
         for host, port, _ in (entry for container in deployment.containers() for entry in container.published()):
-            try:
-                return [answering(deployment, host, port, path, count - lost) for path, count in paths.items()][0][0]
-            except NotYet as reason:
-                reasons.append(str(reason))
+            servers = {}
+            for path, count in wanted.items():
+                try:
+                    servers[path] = answering(deployment, host, port, path, count)
+                except NotYet as reason:
+                    reasons.append(str(reason))
+            # Every path that was served before the failover has to be served after it.
+            if len(servers) >= (len(wanted) if deployment.victim else deployment.required(len(wanted))):
+                return servers
         raise NotYet("; ".join(reasons) or "no port is published")
 
     deployment.wait(deployment.check_containers)
-    deployment.kill(deployment.wait(lambda: served(0)))
-    deployment.wait(lambda: served(1), times=2)
+    before = deployment.wait(lambda: served(paths))
+    deployment.kill(next(iter(before.values()))[0])
+    deployment.wait(lambda: served({path: paths[path] - 1 for path in before}), times=2)
 
 
 def vip(deployment: Deployment, address: str, port: int, paths: dict[str, int], process: str = "") -> None:

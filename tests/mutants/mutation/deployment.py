@@ -87,9 +87,9 @@ class Deployment:
         # The ports that served the client last.
         self.ports: list[int] = []
 
-    def required(self, members: int) -> int:
-        """How many of these members have to take part."""
-        return 1 if self.flaw else members
+    def required(self, count: int) -> int:
+        """How many of these members, ports or paths have to work."""
+        return 1 if self.flaw else count
 
     def up(self, folder: Path) -> None:
         project = compose.resolve(folder, self.name)
