@@ -33,6 +33,8 @@ def failover(_: System, history: History) -> None:
 def single_faults(_: System, history: History) -> None:
     """Each kind of fault hits the server with the writes."""
     for inject in (history.kill, history.pause, history.disconnect, history.partition, history.wipe):
+        # A healthy member can still be down in HAProxy, and the statistics of RabbitMQ can name an old leader.
+        time.sleep(10)
         server = history.ranked()[0][0]
         inject(server)
         history.observer.hold()
