@@ -63,7 +63,7 @@ enum Command {
     Init(init::Arguments),
     /// Draw a topology as a graph: for Graphviz, as a Mermaid flowchart or as an SVG picture
     Graph(graph::Arguments),
-    /// Find out which failures a cluster survives, for how long it is away, and what is lost
+    /// Find out which failures a cluster survives, its downtime, and the data at risk
     Prove(prove::Arguments),
     /// Explain a rule, or a word of a topology
     Explain(explain::Arguments),

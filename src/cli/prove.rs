@@ -38,7 +38,7 @@ pub(super) struct Arguments {
     /// How to print the answer
     #[arg(long, value_enum, default_value_t)]
     format: Format,
-    /// Show each failure step by step, how to prevent it, and all assumptions
+    /// Show each failure step by step, how to prevent it, and more assumptions
     #[arg(long, short)]
     verbose: bool,
     /// How long a program needs from its start until it serves: `rabbitmq=40s`

@@ -169,7 +169,7 @@ fn said(search: &Search<'_, '_>, entry: &Entry, set: &[Failed], reason: Reason, 
         Reason::OneHost => {
             plain("it is the only host on the path", "run the nodes on three hosts, attached to the LAN between them")
         }
-        Reason::Network => plain("the path leads through this network of Docker", APART),
+        Reason::Network => plain("the path depends on this Docker network", APART),
         Reason::Entry => {
             let mut said = entry_lost(search, set);
             said.steps = vec!["nothing else accepts the connections of clients".to_owned(), refused];
@@ -249,7 +249,9 @@ fn unbound(system: &System, entry: &Entry, own: &VrrpClaim, refused: String) -> 
 
 fn blind(system: &System, own: &VrrpClaim, refused: String) -> Explanation {
     let name = name(system, own);
-    let keeps = format!("`{name}` keeps the VIP without the network of its servers: its check asks only the proxy");
+    let keeps = format!(
+        "`{name}` keeps the VIP after losing the network to its servers, because its check tests only the proxy"
+    );
     let help = if system.form == Form::Files {
         "let the check of keepalived also fail if HAProxy has no server that works (`show stat` on its socket)"
     } else {

@@ -17,7 +17,7 @@ pub(super) fn no_server(search: &Search<'_, '_>, forward: Id<ForwardClaim>) -> E
     let dead = search.of.servers(forward).find(|server| server.to == Destination::Nowhere);
     let (why, label, help) = match (dead, unused) {
         (Some(server), _) => (
-            ": nothing answers at an address that it has",
+            ": nothing answers at a server's address",
             (server.at, "does not answer"),
             "correct the address or the port",
         ),

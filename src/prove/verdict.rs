@@ -17,7 +17,10 @@ impl<'a> Search<'_, 'a> {
         let verdict = if self.is_doubtful(&[], reason, found) { Verdict::Unknown } else { Verdict::No };
         let breaking = cause::story(self, entry, &[], reason, broken);
         let is_partial = broken.outage.is_some_and(|outage| outage.is_partial || outage.dependency.is_some());
-        if verdict == Verdict::No && !is_partial {
+        // It can work while the preferred member holds the VIP.
+        let has_moved =
+            !matches!(reason, Reason::Split(_) | Reason::Unheld(_)) && trial.starts.first() != Some(&broken.after);
+        if verdict == Verdict::No && !is_partial && !has_moved {
             found.breaking.push(breaking);
         } else {
             let (text, at) = breaking.cause;

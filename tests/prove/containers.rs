@@ -40,6 +40,7 @@ fn an_application_needs_the_stores_that_it_names() {
         ("environment: ['MAIN=app:hunter2@tcp(db:5432)/app']", DB, true, ""),
         ("command: serve --db-host db", DB, true, ""),
         ("depends_on: [db]", DB, true, ""),
+        ("environment: [DB_HOST=db]", "{image: 'acme/postgres-init:16'}", false, "whether"),
         ("links: ['db:sql'], environment: [DB_HOST=sql]", DB, true, ""),
         ("depends_on: [db]", "{image: 'memcached:1.6'}", true, ""),
         ("depends_on: [db]", "{image: 'axllent/mailpit:v1'}", false, ""),
@@ -164,5 +165,27 @@ fn machines_of_two_environments_may_not_stand_in_for_each_other() {
     {
         let json = super::json_of(&paths.map(|path| (path, config.as_str())), &["."]);
         assert_eq!(json["entries"][0]["verdict"] == "yes", is_pair, "{json}");
+    }
+}
+
+#[test]
+fn sqlite_is_data_without_a_volume() {
+    let entry = entry(
+        &["app: {image: 'a:1.0.0', ports: ['80:80'], environment: ['DB=sqlite:///app.db']}"],
+        &[("nginx.conf", "events {}\n")],
+    );
+    assert_eq!(entry["data"], "at-risk");
+}
+
+#[test]
+fn a_check_of_nginx_needs_a_location() {
+    let config = format!("{HAPROXY} option httpchk GET /ready\n server a site:80 check\n");
+    let services = [
+        &format!("lb: {{{PROXY}}}"),
+        "site: {image: 'nginx:1.28.0', volumes: ['./a.conf:/etc/nginx/conf.d/default.conf:ro']}",
+    ];
+    for (location, cause) in [("= /ready", ""), ("/", ""), ("= /up", "no `location`")] {
+        let site = format!("server {{ listen 80; location {location} {{ return 204; }} }}\n");
+        assert_gap(&entry(&services, &[("haproxy.cfg", &config), ("a.conf", &site)]), cause, location);
     }
 }

@@ -105,3 +105,16 @@ fn only_options_for_tuning_keep_the_declared_failover() {
         assert_eq!(entry(&answer(&written(&text), 1, None), "lb/entry").verdict, verdict, "{options}");
     }
 }
+
+#[test]
+fn a_check_that_replaces_the_role_has_to_be_known() {
+    for (asks, verdict) in [
+        (r#"path="/replica""#, Verdict::Yes),
+        (r#"path="/standby-leader""#, Verdict::Unknown),
+        (r#"path="/replica" status=204"#, Verdict::Unknown),
+    ] {
+        let text =
+            shop("patroni", "sql").replace("/sql\"", &format!(r#"/sql" {{ check kind="http" port="api" {asks}; }}"#));
+        assert_eq!(entry(&answer(&written(&text), 1, None), "lb/entry").verdict, verdict, "{asks}");
+    }
+}

@@ -289,3 +289,26 @@ fn a_topology_has_the_same_checks() {
         assert_eq!(cases.filter_map(|case| case["verdict"].as_str()).min(), Some(expected), "{body}: {json}");
     }
 }
+
+#[test]
+fn lines_beside_the_check_and_the_servers_can_take_a_yes_away() {
+    for (old, new, expected) in [
+        ("/up\n", "/up\n monitor fail if { nbsrv(l0) lt 2 }\n", "unknown"),
+        ("bind :8404", "bind :8404 accept-proxy", "unknown"),
+        ("/up\n", "/up\n tcp-request connection reject unless { src 10.0.0.0/8 }\n", "unknown"),
+        ("/up\n", "/up\n tcp-request connection reject unless { src 127.0.0.1 }\n", "yes"),
+        ("priority", "virtual_routes {\n10.9.0.0/24 via 10.0.0.1 dev eth0\n}\npriority", "yes"),
+        ("priority", "virtual_routes {\n10.9.0.0/24 via 10.0.0.1 dev eth1\n}\npriority", "unknown"),
+        ("10.0.0.22:", "second:", "yes"),
+        ("10.0.0.22:", "first:", "unknown"),
+    ] {
+        let edit = |text: String| text.replace(old, new).replace(" lb1\n", " lb1\n10.0.0.21 first\n");
+        assert_eq!(
+            summary(&prove(PAIR.files().into_iter().map(|(path, text)| (path, edit(text))).collect())),
+            expected,
+            "{new}"
+        );
+    }
+    let standby = Pair { binds: [&[":5672"], &["127.0.0.1:5672"]], instance: "nopreempt", ..PAIR }.proof();
+    assert_eq!((standby.entries[0].verdict, standby.entries[0].survives), (Verdict::No, Some(0)));
+}

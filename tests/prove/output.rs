@@ -106,7 +106,7 @@ fn what_is_alike_is_told_once() {
         "host \"h0\" address=\"10.0.0.1\"\nhost \"h1\" address=\"10.0.0.2\"\nnetwork \"lan\" subnet=\"10.0.0.0/24\"";
     fs::write(&path, format!("topology \"t\"\nsecret \"c\" generate=32\n{hosts}\n{brokers}\n{balancers}\n")).unwrap();
     let (_, out, _) = hacc(&[path.to_str().unwrap()]);
-    has(&out, &["• `lb0`: nothing else accepts", "• any of `mq0` and `mq1`; host `h1`: queues that clients declare"]);
+    has(&out, &["• `lb0`: nothing else accepts", "• any of `mq0` and `mq1` or host `h1`: queues that clients declare"]);
     assert_eq!([out.matches("any of `mq0` and `mq1`").count(), out.matches("host `h0`:").count()], [1, 1], "{out}");
 }
 

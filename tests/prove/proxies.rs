@@ -86,6 +86,8 @@ fn haproxy_needs_the_servers_that_it_cannot_replace() {
         ("server a a:81 track c/a; server b b:81 track c/b;backend c; CHECKS; BOTH", "needs []"),
         ("CHECKS; BOTH; use_backend c if { path /c };backend c; server b b:81", "needs [b]"),
         ("CHECKS; BOTH; http-request deny if { path /c };backend unused; option persist", "needs []"),
+        ("CHECKS; BOTH init-addr none", "needs [a]"),
+        ("CHECKS; BOTH;backend c; default_backend c", "in a backend"),
         ("stats enable", "needs []"),
         ("CHECKS; BOTH; acl down nbsrv(web) lt 1; use_backend c if down;backend c; BOTH", "takes this route"),
         ("CHECKS; BOTH; use_backend %[req.hdr(host)]", "which backend"),
@@ -128,4 +130,18 @@ fn nginx_needs_the_servers_that_it_cannot_replace() {
         ("BOTH include /srv/more.conf;", "ROOT", "`include`"),
     ];
     compare(&cases.map(|(upstream, site, expected)| (format!("{upstream} {site}"), nginx(upstream, site), expected)));
+}
+
+#[test]
+fn a_slower_check_of_one_server_makes_the_downtime_unknown() {
+    assert_eq!(haproxy("CHECKS; BOTH inter 1h")["gaps"][0]["about"], "downtime");
+}
+
+#[test]
+fn a_port_of_nginx_has_to_be_open_for_ipv4() {
+    let site = |listen: &str| {
+        proved("nginx:1.28.0", "/etc/nginx/conf.d/default.conf", &format!("server {{ listen {listen}; }}\n"))
+    };
+    let cases = [("[::]:8000", "IPv6"), ("[::]:8000 ipv6only=off", "needs []"), ("[::]:8000; listen 8000", "needs []")];
+    compare(&cases.map(|(listen, expected)| (listen.to_owned(), site(listen), expected)));
 }

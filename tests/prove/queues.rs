@@ -190,7 +190,7 @@ fn files_of_brokers_are_modelled_or_unknown() {
     ];
     let classic = (QUORUM, r#""arguments": {}"#);
     let mirrors = ("status", r#"set_policy ha '^' '{"ha-mode": "all", "ha-sync-mode": "automatic"}'"#);
-    let shovel = r#"set_parameter shovel s '{"src-uri": "amqp://far", "src-queue": "b", "dest-uri": "amqp://", "dest-queue": "a", "ack-mode": "no-ack"}'
+    let shovel = r#"set_parameter shovel s '{"src-uri": "amqp://far.example.org", "src-queue": "b", "dest-uri": "amqp://", "dest-queue": "a", "ack-mode": "no-ack"}'
         docker compose exec mq1 rabbitmq-plugins enable rabbitmq_shovel"#;
     let cases: [(&[(&str, &str)], _); 14] = [
         (&[], REPLICATED),

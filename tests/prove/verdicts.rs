@@ -62,7 +62,11 @@ fn an_application_needs_what_its_variables_name() {
         (r#"env "DB" to="10.9.9.9:5432""#, "unknown 8"),
         (r#"env "DB" "postgres://sql.example.org/shop""#, "unknown 8"),
         (r#"env "DB" "postgres://sql.example.org/shop" needed="never""#, "yes safe"),
+        (r#"env "DB_HOST" "sql.example.org""#, "unknown 8"),
+        (r#"command "--store=db1:5432""#, "unknown 8"),
         (r#"after "db""#, "unknown 8"),
+        (r#"after "db"; env "SELF" to="lb/web""#, "unknown 8"),
+        (r#"after "db"; env "DB" to="db/sql" needed="never""#, "yes safe"),
         (r#"volume "uploads" at="/uploads""#, "yes unknown 8"),
     ] {
         assert_eq!(summary(&vip(&[("topo.kdl", &shop(application, HTTP, ""))], &[])), expected, "{application}");

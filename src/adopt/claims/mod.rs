@@ -45,6 +45,7 @@ use crate::system::{
 use crate::values::{SecretForm, SecretSource};
 use closed::{Closed, Destination, Ports};
 use names::Names;
+pub(crate) use proof::references;
 use servers::Wanted;
 
 /// The system that the files of a folder describe.
@@ -180,6 +181,8 @@ pub(super) struct Builder<'f> {
     pub endpoints: Vec<Endpoint>,
     /// Units whose main program listens on no other ports than the claimed ones: all of its configuration was read.
     pub all_ports_known: FxHashSet<Id<Unit>>,
+    /// For a proof: the paths that each nginx answers without a file. A `*` at the end stands for any rest.
+    pub pages: FxHashMap<Id<Unit>, FxHashSet<String>>,
     /// Bound addresses that the machine need not have.
     pub transparent: FxHashSet<Span>,
 }
@@ -217,6 +220,7 @@ impl<'f> Builder<'f> {
             destinations: Vec::new(),
             endpoints: Vec::new(),
             all_ports_known: FxHashSet::default(),
+            pages: FxHashMap::default(),
             transparent: FxHashSet::default(),
         }
     }

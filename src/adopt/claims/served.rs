@@ -11,7 +11,20 @@ use crate::adopt::folder::Tree;
 use crate::source::Span;
 use crate::system::{Fact, Id, ListenClaim, Origin, Program, Transport, Unit, Value};
 
-impl Builder<'_> {
+impl<'f> Builder<'f> {
+    /// What the hosts files say.
+    pub(super) fn addresses_of_names(&self) -> FxHashMap<&'f str, IpAddr> {
+        let files = self.folder.files.iter();
+        let lines =
+            files.filter_map(|file| if let Tree::Hosts(hosts) = &file.tree { Some(hosts.entries()) } else { None });
+        let mut addresses: FxHashMap<&str, IpAddr> = FxHashMap::default();
+        for entry in lines.flatten() {
+            let ip = entry.ip().filter(|ip| !ip.is_loopback());
+            addresses.extend(entry.names().filter_map(|name| Some((name.value, ip?))));
+        }
+        addresses
+    }
+
     /// Gives applications the ports to which proxies connect: `expose` is optional. Servers elsewhere get the addresses of their names.
     pub(super) fn served(&mut self) {
         if !self.whole {
@@ -21,14 +34,7 @@ impl Builder<'_> {
         for (member, unit) in self.machines.members.iter().zip(&self.units).filter(|(of, _)| of.service.is_some()) {
             by_name.entry(&member.name.value).and_modify(|known| *known = None).or_insert(Some(*unit));
         }
-        let files = self.folder.files.iter();
-        let lines =
-            files.filter_map(|file| if let Tree::Hosts(hosts) = &file.tree { Some(hosts.entries()) } else { None });
-        let mut addresses: FxHashMap<&str, IpAddr> = FxHashMap::default();
-        for entry in lines.flatten() {
-            let ip = entry.ip().filter(|ip| !ip.is_loopback());
-            addresses.extend(entry.names().filter_map(|name| Some((name.value, ip?))));
-        }
+        let addresses = self.addresses_of_names();
         let (mut wanted, mut added) = (std::mem::take(&mut self.wanted), FxHashSet::default());
         for wanted in &mut wanted {
             let from = self.system.forwards[wanted.forward].unit;

@@ -49,7 +49,7 @@ impl Availability<'_> {
                     touched.direct.insert(self.system.listens[listen].unit);
                 }
                 Entry::Vip(ip, segment, port) => {
-                    next.extend(self.members(&mut touched, ip, segment, |unit| self.listens_at(unit, ip, port)))
+                    next.extend(self.members(&mut touched, ip, segment, |unit| self.listens_at(unit, ip, port)));
                 }
                 Entry::Held(ip, segment) => {
                     self.members(&mut touched, ip, segment, |_| &[]);

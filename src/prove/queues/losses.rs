@@ -30,7 +30,8 @@ pub(in crate::prove) fn losses(search: &Search<'_, '_>, set: &[Failed]) -> Vec<L
         let stopped = count(|fault| matches!(fault, Fault::Disk | Fault::Lost | Fault::Exits | Fault::Stops));
         let Some(held) = queues.held.get(&cluster) else {
             let emptied = if queues.in_memory.contains(&cluster) { stopped } else { disks };
-            let is_lost = emptied >= majority(component.units.len()) && !queues.clients.contains(&cluster);
+            let is_lost = emptied >= majority(component.units.len())
+                && (queues.servers.contains(&cluster) || queues.in_memory.contains(&cluster));
             if let Some(contents) = component.program.info().contents.filter(|_| is_lost) {
                 lose(format!("{contents} in `{}`", component.name.value), component.name.span);
             }

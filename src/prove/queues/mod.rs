@@ -29,8 +29,8 @@ pub(super) struct Queues {
     held: FxHashMap<Id<Component>, Held>,
     /// Ports of proxies that use the membership check.
     checked: FxHashSet<Id<ListenClaim>>,
-    /// Consul clients: they have no data.
-    clients: FxHashSet<Id<Component>>,
+    /// Consul servers: other agents have no data.
+    servers: FxHashSet<Id<Component>>,
     /// Consul agents with `-dev`.
     in_memory: FxHashSet<Id<Component>>,
     /// The settings, policies and arguments whose effect is not known.
@@ -54,7 +54,7 @@ impl Queues {
             timers: timers.collect(),
             held,
             checked: checked.filter_map(|claim| claim.listen).collect(),
-            clients: system.consul_clients.iter().map(|claim| system.units[claim.unit].component).collect(),
+            servers: system.consuls.values().map(|claim| system.units[claim.unit].component).collect(),
             in_memory: dev.map(|line| system.units[line.unit].component).collect(),
             gaps,
         }

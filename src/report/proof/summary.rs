@@ -16,7 +16,7 @@ use super::Answer;
 pub(super) const SHOWN: usize = 100;
 
 /// The most lines of a list without `--verbose`.
-const FEW: usize = 8;
+const FEW: usize = 12;
 
 /// A text, its place, and the entry that it is about, if any.
 type Line<'a> = (String, Span, Option<&'a str>);
@@ -45,7 +45,7 @@ impl Answer<'_> {
         let mut row = vec![proved.entry.name.clone(), address];
         row.extend(FailureKind::ALL.map(|kind| proved.of_kind(kind).map_or("-", Verdict::word).to_owned()));
         row.extend((self.failures > 1).then(|| proved.verdict.word().to_owned()));
-        let best = proved.cases.iter().map(|case| case.verdict).max().unwrap_or(Verdict::No);
+        let best = FailureKind::ALL.into_iter().filter_map(|kind| proved.of_kind(kind)).max().unwrap_or(Verdict::No);
         row.extend([proved.downtime.typical, proved.downtime.worst].map(|time| match best {
             Verdict::No => "-".to_owned(),
             _ if proved.doubt(Doubt::Downtime).is_some() => "unknown".to_owned(),
@@ -88,7 +88,7 @@ impl Answer<'_> {
             ("Single points of failure", each(&|of| breaking(of, |size| size == 1)), few),
             ("Failures together", each(&|of| breaking(of, |size| size > 1)), few),
             ("Unknown", each(&|of| causes(&of.gaps)), few),
-            ("Data at risk", each(&losses), SHOWN),
+            ("Data at risk, with one failure that loses it", each(&losses), SHOWN),
             ("Worst-case downtime", each(&times), few),
             ("Assumed", assumed.map(|(text, at)| (text.clone(), *at, None)).collect(), few),
         ];
@@ -152,7 +152,11 @@ fn breaking(proved: &Proved, has_size: fn(usize) -> bool) -> Vec<(String, Span)>
             let more = things.split_off(FEW).len();
             things.push(format!("{more} more"));
         }
-        let text = if sets[0].size == 0 { cause.clone() } else { format!("{}: {cause}", things.join("; ")) };
+        let text = if sets[0].size == 0 {
+            cause.clone()
+        } else {
+            format!("{}: {cause}", things.join(if sets[0].size == 1 { " or " } else { "; or " }))
+        };
         (text, *at)
     });
     lines.collect()

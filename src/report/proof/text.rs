@@ -24,7 +24,7 @@ pub fn text(answer: &Answer<'_>, style: Style) -> String {
         out.push('\n');
         stories(answer, style, &mut out);
     } else if !answer.proof.entries.is_empty() {
-        out.push_str("\n`--verbose` shows each cause step by step, how to remove it, and all assumptions.\n");
+        out.push_str("\n`--verbose` shows each cause step by step, how to remove it, and more assumptions.\n");
     }
     out
 }

@@ -2,18 +2,17 @@
 
 use std::net::SocketAddr;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::system::{Component, Gap, Id, Needed, Part};
-use crate::topology::VariableValue;
+use crate::adopt::claims::references;
+use crate::source::Spanned;
+use crate::system::{Component, Gap, Id, ListenClaim, Needed, Part, System};
+use crate::topology::{Listen, Port, Role, VariableValue};
 
 use super::Builder;
 
 /// Beginnings of the variables that RabbitMQ, Erlang, Consul and the dynamic linker read.
 const SETTINGS: [&str; 4] = ["RABBITMQ_", "ERL_", "CONSUL_", "LD_"];
-
-/// Beginnings of the URLs of databases and brokers.
-const SCHEMES: [&str; 9] = ["amqp", "jdbc", "kafka", "mariadb", "mongodb", "mysql", "nats", "postgres", "redis"];
 
 /// Parts of the names of database options without an effect on a failover: sizes, logs and the dialect of SQL.
 const TUNING: &str = "-size cache threads capacity max-connections max-allowed-packet open-files character-set collation sql-mode \
@@ -32,6 +31,7 @@ impl Builder<'_> {
             let addresses = own.chain(vips).filter_map(|ip| Some((ip.known()?.to_string(), None)));
             names.chain(addresses).collect::<FxHashMap<String, Option<Id<Component>>>>()
         });
+        let clients = std::cell::LazyCell::new(|| clients(system));
         for declared in self.topology.components() {
             let Some(id) = self.components.get(&declared.name.value) else { continue };
             let (container, program, part) = (&declared.container, system.components[id].program, Part::Component(id));
@@ -50,19 +50,32 @@ impl Builder<'_> {
                 );
                 continue;
             }
+            let is_other = |host: &str| nodes.get(host).is_some_and(|of| *of != Some(id));
             let has_failover =
                 self.applications.get(declared.name.value.as_str()).is_some_and(|of| of.failover.is_some());
             for variable in container.env.iter().filter(|variable| variable.needed != Needed::Never) {
                 let (VariableValue::Text(text), name) = (&variable.value, &variable.name.value) else { continue };
                 if has_failover && let Some(option) = unknown_option(&text.value) {
                     gaps.push(Gap::keyword(part, text.span, option));
-                } else if names_server(name, &text.value, |host| nodes.get(host).is_some_and(|of| *of != Some(id))) {
+                } else if names_server(name, text, is_other) {
                     let cause = format!("`{name}` names a server: write to=\"component/port\", or needed=\"never\"");
                     gaps.push(Gap::new(part, variable.name.span, cause));
                 }
             }
-            if !container.env.iter().any(|variable| matches!(variable.value, VariableValue::To(..))) {
-                for after in &container.after {
+            let application = self.applications.get(declared.name.value.as_str());
+            for text in application
+                .iter()
+                .flat_map(|of| of.start.iter().chain(&of.command))
+                .filter(|text| names_server("", text, is_other))
+            {
+                gaps.push(Gap::new(part, text.span, "this command names a server: pass it with `env` and to="));
+            }
+            for after in &container.after {
+                let leads = |from: &Id<Component>| {
+                    clients.get(from).zip(self.components.get(&after.value)).is_some_and(|(all, to)| all.contains(&to))
+                };
+                // Directly, or through a proxy.
+                if !leads(&id) && !clients.get(&id).into_iter().flatten().any(leads) {
                     let cause = format!(
                         "`{}` starts after `{}`, and no `env` with to= tells whether it needs it",
                         declared.name.value, after.value
@@ -71,9 +84,33 @@ impl Builder<'_> {
                 }
             }
         }
-        drop(nodes);
+        drop((nodes, clients));
         self.system.gaps.append(&mut gaps);
     }
+}
+
+/// Pages of Patroni that a cluster with a primary and a replica answers with 200.
+const PATRONI_PAGES: [&str; 5] = ["/leader", "/primary", "/read-only", "/read-write", "/replica"];
+
+/// A check of a listen that replaces the `role` of its port: maybe no node passes it.
+pub(super) fn of_check(id: Id<ListenClaim>, listen: &Listen, port: Option<&Port>) -> Option<Gap> {
+    let (check, role) = (listen.check.as_ref().filter(|check| check.role.is_written())?, port?.role.as_ref()?);
+    let asks = |role: &Role| {
+        let path = role
+            .path
+            .as_ref()
+            .map(|path| if PATRONI_PAGES.contains(&&*path.value) { PATRONI_PAGES[0] } else { &path.value }.to_owned());
+        (
+            role.kind.map(|of| of.value),
+            role.port.clone().map(|of| of.value),
+            role.status.map_or(200, |of| of.value),
+            path,
+        )
+    };
+    let is_known = asks(&check.role) == asks(role) && role.steps.is_empty();
+    (!is_known).then(|| {
+        Gap::new(Part::Port(id), check.span.unwrap_or(listen.span), "hacc does not know which nodes pass this check")
+    })
 }
 
 /// The name of the first option in a text that may change the declared failover.
@@ -83,12 +120,20 @@ fn unknown_option(text: &str) -> Option<&str> {
     names.find(|name| !TUNING.split(' ').any(|part| name.replace('_', "-").contains(part)))
 }
 
-/// Whether a variable has the address of another node, or of a database or broker anywhere.
-fn names_server(name: &str, value: &str, is_node: impl Fn(&str) -> bool) -> bool {
+/// Whether a text names another node, a remote address and port, or a database or broker anywhere.
+fn names_server(name: &str, text: &Spanned<String>, is_node: impl Fn(&str) -> bool) -> bool {
     let is_remote = |address: SocketAddr| !address.ip().is_unspecified() && !address.ip().is_loopback();
-    let is_store = value.contains("://") && SCHEMES.iter().any(|scheme| value.starts_with(scheme));
-    let is_address = value.contains([':', '.']) || ["HOST", "ADDR", "SERVER"].iter().any(|word| name.contains(word));
-    is_store
-        || value.parse().is_ok_and(is_remote)
-        || is_address && value.split([':', '/', '@', ',', '=', ' ']).any(is_node)
+    text.value.parse().is_ok_and(is_remote)
+        || references(name, &text.value, None, text.span)
+            .any(|of| of.is_store || of.hosts.iter().any(|(host, _)| is_node(host)))
+}
+
+/// For each component, those that its forwards lead to.
+fn clients(system: &System) -> FxHashMap<Id<Component>, FxHashSet<Id<Component>>> {
+    let mut all: FxHashMap<_, FxHashSet<_>> = FxHashMap::default();
+    for claim in system.forwards.values() {
+        let to = claim.targets.first().map(|to| system.units[system.listens[to.listen].unit].component);
+        all.entry(system.units[claim.unit].component).or_default().extend(to);
+    }
+    all
 }

@@ -16,6 +16,9 @@ use crate::system::{
 /// The most nodes that stand in for one that an application names.
 const MAX_NODES: usize = 16;
 
+/// A component, and its port if it is a proxy.
+type Service = (Id<Component>, Option<i64>);
+
 struct Dependencies<'a, 'f> {
     builder: &'a mut Builder<'f>,
     by_unit: FxHashMap<Id<Unit>, &'a Container<'f>>,
@@ -24,8 +27,8 @@ struct Dependencies<'a, 'f> {
     behind: FxHashMap<Id<ListenClaim>, FxHashSet<Id<Component>>>,
     /// Ports that other hosts can reach.
     published: FxHashSet<Id<ListenClaim>>,
-    /// What the current application needs, by component and port of a proxy. One target of each list is enough.
-    needs: BTreeMap<(Id<Component>, Option<i64>), Spanned<Vec<Target>>>,
+    /// What the current application needs. One target of each list is enough.
+    needs: BTreeMap<Service, Spanned<Vec<Target>>>,
 }
 
 pub(super) fn add<'f>(builder: &mut Builder<'f>, containers: &[Container<'f>]) {
@@ -109,6 +112,9 @@ impl<'f> Dependencies<'_, 'f> {
             let exact = port.and_then(|port| self.builder.reached(from.unit, host, port));
             let exact = exact.filter(|to| named.is_some() || !is_namesake(to));
             match exact.as_ref().map(|to| self.unit(to)).or(named) {
+                Some(unit) if is_store && unit != from.unit && self.purpose(unit) == Purpose::Auxiliary => {
+                    self.doubt(from, unit, at, "whether");
+                }
                 Some(unit) => targets.extend(self.target(from, unit, exact, at, is_shared)),
                 None => is_outside = true,
             }

@@ -46,7 +46,7 @@ pub(super) fn gaps(containers: &[Container<'_>], is_sidecar: impl Fn(Id<Unit>) -
         for container in project {
             let service = container.runtime.service;
             let mut add = |text: Option<&Text>, cause: &str, doubt| {
-                gaps.extend(text.map(|of| container.gap(of.span, cause).about(doubt)))
+                gaps.extend(text.map(|of| container.gap(of.span, cause).about(doubt)));
             };
             add(swarm, "hacc does not know on which hosts Swarm runs this stack", Doubt::Verdict);
             add(service.profiles.first(), "hacc does not know whether this profile is active", Doubt::Survival);

@@ -20,6 +20,7 @@ use crate::adopt::machines::Member;
 use crate::source::Span;
 use crate::system::{Gap, Guess, Id, Part, Unit};
 use purpose::Purpose;
+pub(crate) use references::references;
 
 /// A member that is a service of Compose.
 struct Container<'f> {

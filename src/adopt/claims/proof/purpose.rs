@@ -9,7 +9,7 @@ use crate::adopt::machines::{Member, program_of_image, stem};
 use crate::source::Spanned;
 use crate::system::System;
 
-// The names of images on Docker Hub as of 2026-12-28, from memory.
+// Common image names as of 2026-12-28; not checked against a registry.
 
 /// Stores whose clients use only the nodes that they are given.
 pub(super) const STORES: &str = "activemq arangodb artemis clickhouse cockroach consul couchdb dragonfly elasticsearch emqx etcd \
@@ -28,7 +28,7 @@ const CLIENTS: &str =
     "admin api app backup browser cli client connect console dashboards express fpm insight php rest template ui uwsgi";
 
 /// Words in the targets of mounts with data.
-const DATA: &str = "bitnami data db media pgdata storage upload uploads";
+const DATA: &str = "bitnami content data db media pgdata storage upload uploads";
 /// The same for code, configuration, and what a program creates again.
 const NO_DATA: &str = "assets bundle cache certs conf config etc initdb log logs modules run sock socket src ssl static \
     staticfiles tmp vendor venv";
@@ -102,7 +102,9 @@ pub(super) fn add_data(system: &mut System, containers: &[Container<'_>]) {
         let mounts = container.runtime.service.volumes.iter().filter(|mount| has_data(mount));
         let own: &mut Vec<_> = volumes.entry(component).or_default();
         own.extend(mounts.map(|mount| (text(mount.source.as_ref().unwrap_or(&mount.target)), text(&mount.target))));
-        if is_store && own.is_empty() {
+        let values = container.runtime.service.environment.iter().filter_map(|pair| pair.value.as_ref());
+        let has_file = values.map(Text::masked).any(|value| has_word("sqlite", value));
+        if (is_store || has_file) && own.is_empty() {
             // Without a mount, the data is in the container.
             own.push((name.clone(), Spanned::new("/".to_owned(), name.span)));
         }

@@ -16,7 +16,7 @@ const STORE_WORDS: &str = "amqp amqps broker brokers cache connectionstrings dat
     mqtt pg pghost rabbit rediss sqlserver";
 
 /// A host, or a list of hosts.
-pub(super) struct Reference<'f> {
+pub(crate) struct Reference<'f> {
     pub hosts: Vec<(&'f str, Option<i64>)>,
     pub at: Span,
     /// Whether its name or its scheme is that of a database, a broker or a cache.
@@ -48,25 +48,31 @@ pub(super) fn of<'f>(container: &Container<'f>) -> Vec<Reference<'f>> {
     });
     let mut found = Vec::new();
     for (name, (value, at, is_shared)) in texts.iter().map(|(name, text)| (*name, *text)).chain(arguments) {
-        let upper = name.to_ascii_uppercase();
-        if NOT_FOR_CLIENTS.iter().chain(&["ALLOWED", "TRUSTED", "NO_PROXY"]).any(|part| upper.contains(part)) {
-            continue;
-        }
         let port = name
             .rsplit_once("HOST")
             .and_then(|(prefix, _)| texts.get(format!("{prefix}PORT").as_str())?.0.parse().ok());
-        for word in value.split_whitespace() {
-            let scheme = word.split_once("://").map_or("", |(scheme, _)| scheme);
-            let is_store =
-                || [STORES, SEEDED, STORE_WORDS].iter().any(|list| has_word(list, name) || has_word(list, scheme));
-            let hosts = hosts(word, names_host(name), port);
-            if !hosts.is_empty() && !has_word("file sqlite udp unix", scheme) {
-                found.push(Reference { hosts, at, is_store: is_store(), is_shared });
-            }
-        }
+        found.extend(references(name, value, port, at).map(|reference| Reference { is_shared, ..reference }));
     }
     found.sort_by_key(|reference| reference.at);
     found
+}
+
+/// Those in the value of a variable or an option. `port` is that of hosts without their own.
+pub(crate) fn references<'f>(
+    name: &str,
+    value: &'f str,
+    port: Option<i64>,
+    at: Span,
+) -> impl Iterator<Item = Reference<'f>> {
+    let upper = name.to_ascii_uppercase();
+    let is_client = !NOT_FOR_CLIENTS.iter().chain(&["ALLOWED", "TRUSTED", "NO_PROXY"]).any(|part| upper.contains(part));
+    value.split_whitespace().filter(move |_| is_client).filter_map(move |word| {
+        let scheme = word.split_once("://").map_or("", |(scheme, _)| scheme);
+        let hosts = Some(hosts(word, names_host(name), port))
+            .filter(|hosts| !hosts.is_empty() && !has_word("file sqlite udp unix", scheme))?;
+        let is_store = [STORES, SEEDED, STORE_WORDS].iter().any(|list| has_word(list, name) || has_word(list, scheme));
+        Some(Reference { hosts, at, is_store, is_shared: false })
+    })
 }
 
 /// `DB_HOST_2` does, `DB_SERVER_VERSION` does not.

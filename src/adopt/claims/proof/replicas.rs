@@ -46,7 +46,7 @@ pub(super) fn add(system: &mut System, containers: &[Container<'_>]) {
             }
             Some(1) => {}
             _ if is_single => {
-                system.gaps.push(gap(format!("only one replica of `{name}` can have its port, name or address")))
+                system.gaps.push(gap(format!("only one replica of `{name}` can have its port, name or address")));
             }
             _ if container.member.program.is_store() || holders.contains(&unit) => {
                 let cause = format!("hacc does not know how the replicas of `{name}` form a cluster");

@@ -31,8 +31,9 @@ impl Builder<'_> {
         });
         let causes: Causes = causes.collect();
         self.assume_ports(&wanted, &causes);
+        let addresses = self.addresses_of_names();
         for wanted in wanted {
-            self.pool(wanted, &causes);
+            self.pool(wanted, &causes, &addresses);
         }
         self.unread_ports();
         self.checks_of_proxies();
@@ -59,7 +60,12 @@ impl Builder<'_> {
         }
     }
 
-    fn pool(&mut self, Wanted { forward, proxy, mut servers }: Wanted, causes: &Causes) {
+    fn pool(
+        &mut self,
+        Wanted { forward, proxy, mut servers }: Wanted,
+        causes: &Causes,
+        addresses: &FxHashMap<&str, IpAddr>,
+    ) {
         let (from, listen) = (self.system.forwards[forward].unit, self.system.forwards[forward].listen);
         let (mut targets, mut elsewhere, mut named) = (Vec::new(), Vec::new(), Vec::new());
         let (mut claims, mut gaps, mut seen) = ([const { Vec::new() }; 3], Gaps::default(), FxHashSet::default());
@@ -71,6 +77,8 @@ impl Builder<'_> {
             }
             let host = server.host.value.trim_matches(['[', ']']).to_owned();
             let ip = if host == "localhost" { Some(LOOPBACK) } else { host.parse::<IpAddr>().ok() };
+            // Two names can be one machine.
+            let ip = ip.or(addresses.get(host.as_str()).copied().filter(|_| self.system.units[from].on_host_network));
             if server.claim.state == ServerState::Enabled && server.claim.weight.known() != Some(&0) {
                 // A second line adds no redundancy. Nor does a request that nginx hands to another site of the same port.
                 let is_own = target.as_ref().is_some_and(|target| Some(target.listen) == listen);
@@ -141,7 +149,7 @@ impl Builder<'_> {
         system.gaps.extend(gaps);
     }
 
-    /// A proxy can answer a check itself. That matters if the proxies of a pool have different servers.
+    /// A proxy can answer a check itself. That matters if the proxies of a pool have different servers, or lack the page.
     fn checks_of_proxies(&mut self) {
         let system = &mut self.system;
         let mut behind: FxHashMap<Id<ListenClaim>, u64> = FxHashMap::default();
@@ -155,6 +163,26 @@ impl Builder<'_> {
         for proxy in system.proxies.values().filter(|proxy| proxy.check.is_some()) {
             let servers = system.forwards[proxy.forward].targets.iter().zip(&proxy.servers);
             let checked = servers.filter(|(_, server)| server.avoids == Avoids::Failing);
+            let path = proxy
+                .check
+                .as_ref()
+                .and_then(|check| check.path.known()?.split('?').next())
+                .filter(|path| *path != "/");
+            let lacks = |pages: &FxHashSet<String>, path: &str| {
+                let mut starts = path.char_indices().map(|(end, _)| &path[..end]).chain([path]);
+                !pages.contains(path) && !starts.any(|start| pages.contains(&format!("{start}*")))
+            };
+            for (target, server) in checked.clone() {
+                if self
+                    .pages
+                    .get(&system.listens[target.listen].unit)
+                    .zip(path)
+                    .is_some_and(|(pages, path)| lacks(pages, path))
+                {
+                    let cause = "no `location` of this nginx answers the check, unless a file does";
+                    system.gaps.push(Gap::new(Part::Port(proxy.listen), server.span, cause));
+                }
+            }
             let pools: FxHashSet<_> = checked.map(|(target, _)| behind.get(&target.listen)).collect();
             if pools.len() > 1 {
                 let cause = "hacc does not know whether the check of these proxies reaches the servers behind them";

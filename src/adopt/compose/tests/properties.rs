@@ -84,8 +84,9 @@ fn written() -> impl Strategy<Value = Written> {
     ]
 }
 
-/// The text of a command is only in its short form.
+/// The text of a command is only in its short form, and the forms have other places.
 fn plain(mut service: Service) -> Service {
+    service.places.clear();
     if let Some(command) = &mut service.command {
         command.text = None;
     }

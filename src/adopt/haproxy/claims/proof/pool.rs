@@ -1,5 +1,7 @@
 //! The servers of a section, and which of their failures HAProxy avoids.
 
+use std::net::IpAddr;
+
 use rustc_hash::FxHashMap;
 
 use super::rules::Rules;
@@ -11,7 +13,7 @@ use crate::adopt::haproxy::claims::options::Opt;
 use crate::adopt::haproxy::claims::settings::Key;
 use crate::adopt::haproxy::grammar::is_placeholder;
 use crate::adopt::haproxy::{Line, Word};
-use crate::system::{Avoids, Fact, ServerState};
+use crate::system::{Avoids, Doubt, Fact, Gap, Part, ServerState};
 
 /// An HTTP check of a server on one of these ports asks an agent for its role.
 const DATABASE_PORTS: [i64; 5] = [3_306, 5_432, 6_379, 6_432, 27_017];
@@ -47,13 +49,24 @@ impl<'c, 'a, 'f> Pools<'c, 'a, 'f> {
         let has_other = entries.iter().filter(is_active).map(|entry| slots(entry.line)).sum::<usize>() > 1;
         let retried = if has_other { self.retried(n) } else { Avoids::Nothing };
         let has_backup = entries.iter().any(|entry| has(entry, Opt::Backup));
+        let timers =
+            |entry: &Entry<'a>| [Opt::Inter, Opt::Fastinter, Opt::Fall].map(|of| entry.options.word(of).map(Word::raw));
+        let first_timers = entries.iter().find(|entry| has(entry, Opt::Check)).map(timers);
         for entry in entries {
             let Some(mut server) = self.server(entry, from) else {
                 gaps.add(entry.line.span(), "only the running HAProxy knows the address or the weight of this server");
                 return Vec::new();
             };
-
-            if has(entry, Opt::Disabled) {
+            if has(entry, Opt::Check) && Some(timers(entry)) != first_timers {
+                gaps.push(
+                    Gap::new(Part::All, entry.line.span(), "this server has other check times than the first one")
+                        .about(Doubt::Downtime),
+                );
+            }
+            let stays_unresolved = entry.options.word(Opt::InitAddr).is_some_and(|how| how.is("none"))
+                && !has(entry, Opt::Resolvers)
+                && server.host.value.parse::<IpAddr>().is_err();
+            if has(entry, Opt::Disabled) || stays_unresolved {
                 server.claim.state = ServerState::Disabled;
             } else {
                 let checked = self.checked(n, entry, &mut server, gaps);

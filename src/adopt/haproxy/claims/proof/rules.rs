@@ -92,7 +92,13 @@ pub(super) fn read<'a>(config: &Config<'a>, global: &mut Gaps) -> Vec<Rules<'a>>
                 last = Rules { servers: Vec::new(), ..from.unwrap_or(&none).with(section) };
                 named.extend(section.name().map(|name| (name.value(), last.clone())));
             }
-            "listen" | "frontend" | "backend" => all.push(from.unwrap_or(&last).with(section)),
+            "listen" | "frontend" | "backend" => {
+                // It may form a loop, which stops HAProxy.
+                for line in section.lines_of(&["default_backend"]).filter(|_| section.keyword() == "backend") {
+                    global.add(line.span(), "HAProxy ignores or refuses this line in a backend");
+                }
+                all.push(from.unwrap_or(&last).with(section));
+            }
             other if is_listed("section", other) => {}
             other => global.unlisted(section.header().span(), other, true),
         }
@@ -137,10 +143,10 @@ impl<'a> Rules<'a> {
             ("server" | "server-template", _) => self.allow_options("server", line, address_at(line) + 1),
             ("redirect" | "block", _) => self.action(line, first),
             ("tcp-request" | "tcp-response", Some(word)) if !word.is("inspect-delay") => {
-                self.action(line, line.word(2).unwrap_or(word))
+                self.action(line, line.word(2).unwrap_or(word));
             }
             ("tcp-request" | "tcp-response" | "http-request" | "http-response" | "http-after-response", Some(word)) => {
-                self.action(line, word)
+                self.action(line, word);
             }
             _ => allow("proxy", first, &mut self.gaps),
         }
@@ -200,7 +206,7 @@ impl<'a> Rules<'a> {
             ("stats" | "monitor-uri", _) => self.has_page = true,
             ("errorfile", "503") => self.has_page |= line.section().is_some_and(|of| of.keyword() != "defaults"),
             ("option", "httpchk") | ("http-check" | "tcp-check", "connect" | "send" | "expect") => {
-                self.check(line, second == "expect")
+                self.check(line, second == "expect");
             }
             _ => {}
         }

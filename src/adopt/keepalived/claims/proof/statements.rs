@@ -11,6 +11,7 @@ use super::super::site::Site;
 use super::super::{instance, keywords};
 use super::Read;
 use super::table::UNREAD;
+use crate::adopt::keepalived::Directive;
 use crate::adopt::keepalived::scan::takes_command;
 use crate::adopt::shell::Script;
 use crate::adopt::shell::flow::Path;
@@ -96,8 +97,15 @@ impl<'f> Site<'_, 'f> {
         for entry in &block.entries {
             let (name, at) = (entry.directive.name(), head(entry.directive));
             let is_default = name == "quorum" && entry.directive.arg(0).is_some_and(|word| word.is("1"));
+            // A route on another interface makes the instance track that one.
+            let is_own = |route: Directive<'_>| {
+                route
+                    .value_of("dev")
+                    .is_none_or(|dev| block.word(&["interface"]).is_some_and(|own| own.value() == dev.value()))
+            };
+            let is_route = name == "virtual_routes" && entry.directive.children().all(is_own);
             // A misspelt keyword is claimed as the one that was meant, although keepalived ignores it.
-            let gap = if is_default || LISTED.contains(&(section, false, name)) {
+            let gap = if is_default || is_route || LISTED.contains(&(section, false, name)) {
                 continue;
             } else if LISTED.contains(&(section, true, name)) {
                 Gap::keyword(part, at, name).about(Doubt::Downtime)

@@ -138,6 +138,9 @@ impl Asker<'_> {
         let unit = unit.or((is_local && self.is_alone()).then_some(self.claim.unit))?;
         if let Some((id, request)) = listen.zip(request) {
             let listen = &self.system.listens[id];
+            if self.may_refuse(listen, request) == Some(true) {
+                self.gap = Some("a rule of HAProxy can fail this check while the proxy works");
+            }
             if listen.tls != request.tls || self.has_page(listen, request) != Some(true) {
                 self.watch.requests.push((id, request.clone()));
             }
@@ -152,7 +155,7 @@ impl Asker<'_> {
             (Some(vip), ..) => return Answer::Vip(vip, IS_REACHED),
             (_, Some(unit), _) => return Answer::While(*unit, IS_REACHED),
             (.., Some(IpAddr::V4(ip))) if !is_peer && matches!(ip.octets()[3], 1 | 254) => {
-                self.watch.pings_gateway = true
+                self.watch.pings_gateway = true;
             }
             _ => self.gap = Some("hacc does not know the machine that this check pings"),
         }
@@ -167,6 +170,26 @@ impl Asker<'_> {
         let lines = files.filter_map(|file| file.tree.get::<haproxy::File>()).flat_map(haproxy::File::lines);
         let mut sockets = lines.filter(|line| line.starts_with(&["stats", "socket"])).filter_map(|line| line.word(2));
         sockets.any(|word| word.value().trim_start_matches("/var") == path)
+    }
+
+    /// Whether a working HAProxy with servers can refuse a request.
+    fn may_refuse(&self, listen: &ListenClaim, request: &Request) -> Option<bool> {
+        let at = listen.port.span();
+        let section =
+            self.files?.folder.file_at(at)?.tree.get::<haproxy::File>()?.sections().find(|of| of.span().covers(at))?;
+        let has = |line: haproxy::Line<'_>, start: &str| line.words().any(|word| word.raw().starts_with(start));
+        let is_last = |line: haproxy::Line<'_>| {
+            [("lt", "1"), ("eq", "0")].iter().any(|(test, n)| line.value_of(test).is_some_and(|of| of.is(n)))
+        };
+        let only_without_servers = section.lines().filter(|line| has(*line, "nbsrv")).map(is_last).min() == Some(true);
+        let admits_loopback =
+            section.lines().any(|line| has(line, "src") && has(line, "127.") || has(line, "LOCALHOST"));
+        Some(section.lines().any(|line| match line.keyword() {
+            "bind" => line.span().covers(at) && has(line, "accept-proxy"),
+            "monitor" => request.is_strict && !only_without_servers,
+            "tcp-request" => has(line, "reject") && (has(line, "unless") || has(line, "!")) && !admits_loopback,
+            _ => false,
+        }))
     }
 
     /// Whether a proxy answers a request itself, with success and whatever its servers do.

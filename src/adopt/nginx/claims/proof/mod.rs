@@ -3,6 +3,7 @@
 mod pool;
 mod site;
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -19,7 +20,7 @@ use crate::adopt::claims::servers::{Budget, Gaps, is_listed};
 use crate::adopt::names::is_glob;
 use crate::adopt::nginx::Directive;
 use crate::releases::nginx::directive;
-use crate::system::{Fact, Id, Part, Unit};
+use crate::system::{Fact, Gap, Id, Part, Unit};
 use crate::values::Mode;
 use site::{Inherited, module};
 
@@ -66,6 +67,7 @@ impl<'c, 'f> Reader<'c, 'f> {
                 self.sites(builder, &block, mode, (&mut ports, &mut budget), &mut gaps);
             }
         }
+        builder.pages.entry(self.unit).or_default().extend(self.pages());
         builder.upsync(self.unit, self.config);
         if let Some(first) = self.config.directives().next().filter(|_| !is_used || self.config.is_cut()) {
             gaps.add(place(first), "hacc does not know which of these files nginx reads");
@@ -84,6 +86,7 @@ impl<'c, 'f> Reader<'c, 'f> {
     ) {
         let (unit, outer) = (self.unit, Inherited::default().inside(block));
         let (mut upstreams, mut seen) = (FxHashMap::default(), FxHashSet::default());
+        let mut is_open: BTreeMap<_, bool> = BTreeMap::new();
         for head in block.iter().filter(|line| line.is("upstream")) {
             let lines = self.config.children(*head);
             builder.lookups_of(unit, &lines, None);
@@ -102,7 +105,10 @@ impl<'c, 'f> Reader<'c, 'f> {
             if let Some(socket) = addresses.find(|word| word.listen_address().socket.is_some() && !routes.is_empty()) {
                 global.add(socket.span(), "hacc does not follow connections to this socket");
             }
+            let open = all_ipv4(&lines);
             for port in builder.nginx_ports(unit, server, &lines, shared, ports) {
+                let number = builder.system.listens[port.listen].port.known();
+                *is_open.entry(port.listen).or_default() |= number.is_none_or(|number| open.contains(number));
                 let part = Part::Port(port.listen);
                 builder.system.owners.push((server.span(), part));
                 gaps.claim(&mut builder.system, part);
@@ -132,6 +138,17 @@ impl<'c, 'f> Reader<'c, 'f> {
                     builder.system.owners.extend(upstream.map(|(at, _)| (*at, part)));
                     gaps.claim(&mut builder.system, part);
                 }
+            }
+        }
+        // The claim of a port has one address, or all.
+        for (id, _) in is_open.into_iter().filter(|(_, is_open)| !is_open) {
+            let claim = &builder.system.listens[id];
+            if let Some((.., None)) = claim.socket() {
+                builder.system.gaps.push(Gap::new(
+                    Part::Port(id),
+                    claim.port.span(),
+                    "this port is open only for IPv6, or on some addresses",
+                ));
             }
         }
     }
@@ -165,4 +182,17 @@ impl<'c, 'f> Reader<'c, 'f> {
         }
         is_known
     }
+}
+
+/// The ports that a `server` with these directives opens on all IPv4 addresses.
+fn all_ipv4(lines: &[Directive<'_>]) -> FxHashSet<i64> {
+    let mut listens = lines.iter().filter(|line| line.is("listen")).peekable();
+    let default = listens.peek().is_none().then_some(80);
+    let written = listens.filter_map(|line| {
+        let address = line.arg(0)?.listen_address();
+        let is_all =
+            address.host.is_none_or(|host| among("* 0.0.0.0", host.value)) || line.flag("ipv6only=off").is_some();
+        address.port.map_or(Some(80), |port| port.value.parse().ok()).filter(|_| is_all)
+    });
+    written.chain(default).collect()
 }

@@ -75,6 +75,25 @@ impl<'f> Route<'f> {
 }
 
 impl<'f> Reader<'_, 'f> {
+    /// The paths that a check can ask without a file that hacc does not see.
+    pub(super) fn pages(&self) -> impl Iterator<Item = String> {
+        let answers = |line: &Directive<'_>| match line.name() {
+            "return" => line.arg(0).is_some_and(|code| !code.raw().starts_with(['4', '5'])),
+            "try_files" => line.args().last().is_some_and(|last| !last.raw().starts_with('=')),
+            name => PASSES.contains(&name) || among("empty_gif stub_status", name),
+        };
+        let blocks = self.config.directives().filter(|head| head.is("location") || head.is("server"));
+        blocks.filter(move |head| self.config.children(*head).iter().any(answers)).map(|head| {
+            match [0, 1].map(|n| head.arg(n).map(Word::content)) {
+                [Some("="), Some(path)] => path.to_owned(),
+                [Some("^~"), Some(path)] | [Some(path), None] => {
+                    format!("{}*", path.strip_prefix('=').filter(|rest| !rest.is_empty()).unwrap_or(path))
+                }
+                _ => "*".to_owned(),
+            }
+        })
+    }
+
     /// The routes of a `server` with these directives.
     pub(super) fn routes(&self, server: &[Directive<'f>], outer: &Inherited<'f>, gaps: &mut Gaps) -> Vec<Route<'f>> {
         let mut blocks = vec![(None, outer.inside(server), server.to_vec())];
