@@ -41,8 +41,8 @@ const ALONE: &[(&str, &[&str])] = &[
     ("rabbitmq.node.tls.key", &["tls-file-missing"]),
     ("rabbitmq.node.tls.authority", &["tls-file-missing"]),
     // The port of the servers has to expect TLS.
-    ("haproxy.listen.send-tls", &["tls-mismatch"]),
-    ("haproxy.listen.send-tls.authority", &["tls-mismatch"]),
+    ("haproxy.listen.send-tls", &["expectation-unmet", "tls-mismatch"]),
+    ("haproxy.listen.send-tls.authority", &["expectation-unmet", "tls-mismatch"]),
     // The check needs kind="tcp".
     ("haproxy.listen.check.send", &["check-path-ignored"]),
     ("haproxy.listen.check.expect", &["check-path-ignored"]),

@@ -15,7 +15,7 @@ enum Effect {
     OnlyErrors,
     /// Warnings rule it out too. The default for rules of the level error.
     Breaks,
-    /// The same, and a certain error is evidence for "no".
+    /// The same, and an error is evidence for "no".
     Fatal,
     /// The entry works, but data can be lost.
     LosesData,
@@ -100,9 +100,8 @@ impl Outcome {
         let all = self.findings.iter().map(|finding| (finding, false)).chain(accepted);
         all.filter_map(|(finding, is_accepted)| {
             let (effect, scope) = *rows.get(finding.diagnostic.code).unwrap_or(&(Effect::OnlyErrors, Scope::File));
-            let is_evidence = finding.level == Level::Error && finding.confidence == Confidence::Certain;
             let doubt = match effect {
-                Effect::Fatal if is_evidence && !is_accepted => None,
+                Effect::Fatal if finding.level == Level::Error && !is_accepted => None,
                 Effect::LosesData => Some(Doubt::Data),
                 _ => Some(Doubt::Survival),
             };

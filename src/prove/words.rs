@@ -67,7 +67,7 @@ pub(super) fn assumptions(times: &Times<'_>, proved: &[Proved]) -> Vec<(String, 
         format!("a client closes a connection that is idle for {client}, and connects again (--client TIME)"),
         Span::NONE,
     ));
-    found.push(("the network between the hosts works: only connections of single hosts fail".to_owned(), Span::NONE));
+    found.push(("the network between the hosts works: only connections of single hosts fail, and such a host is cut off from the clients too".to_owned(), Span::NONE));
     let mut seen = BTreeSet::new();
     found.retain(|(text, _)| seen.insert(text.clone()));
     found

@@ -97,7 +97,7 @@ impl Command<'_> {
     pub(super) fn of(text: &str) -> Option<Self> {
         let code = match &split(text)[..] {
             [shell, option, code] if among(SHELLS, file_name(shell)) && option == "-c" => code.clone(),
-            _ if text.contains(['|', '&', ';', '<', '>', '$', '`', '!']) => return None,
+            _ if text.contains(['|', '&', ';', '<', '>', '$', '`']) || text.starts_with('!') => return None,
             _ => text.to_owned(),
         };
         Some(Self { at: Span::NONE, file: None, code, words: Vec::new(), errexit: false, is_certain: true })
