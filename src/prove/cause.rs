@@ -75,7 +75,7 @@ pub(super) fn reason(search: &Search<'_, '_>, trial: &Trial<'_, '_>, set: &[Fail
         }
     }
     if let [availability::Entry::Vip(ip, segment, port)] = *trial.ways
-        && let [holder] = *search.of.after(&failures, &broken.after).holders(ip, segment)
+        && let [holder] = *search.of.settled(&failures, &broken.after).holders(ip, segment)
         && search.of.listens_at(system.vrrps[holder].unit, ip, port).is_empty()
     {
         return Reason::Unbound(holder);

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::derive::availability::{Availability, MAX_DEPTH, Touched};
 use crate::source::Span;
@@ -71,6 +71,15 @@ impl Causes {
             for cause in errors.map(|cause| Cause { doubt: Some(Doubt::Survival), ..cause.clone() }).collect::<Vec<_>>()
             {
                 add(all.0.entry(Part::Unit(service.unit)).or_default(), &cause);
+            }
+        }
+        // A keepalived whose mistake cost it its instances may be meant for any VIP.
+        let members: FxHashSet<Part> = system.vrrps.values().map(|claim| Part::Keepalived(claim.unit)).collect();
+        let others = all.0.iter().filter(|(part, _)| matches!(part, Part::Keepalived(_)) && !members.contains(part));
+        if let Some(cause) = others.flat_map(|(_, causes)| causes).min() {
+            let cause = Cause { doubt: Some(Doubt::Survival), ..cause.clone() };
+            for part in members {
+                add(all.0.entry(part).or_default(), &cause);
             }
         }
         for gap in gaps {

@@ -71,7 +71,7 @@ impl<'t, 'a> Trial<'t, 'a> {
         }
         let (failures, held) = (last?, held.into_owned());
         let split = held.values().any(|holders| holders.len() > 1);
-        let after = self.of.after(&failures, &held);
+        let after = self.of.settled(&failures, &held);
         let outage = after.outage(self.ways, only);
         (split || outage.is_some()).then_some(Broken { after: held, outage })
     }

@@ -40,6 +40,7 @@ fn an_application_needs_the_stores_that_it_names() {
         ("environment: ['MAIN=app:hunter2@tcp(db:5432)/app']", DB, true, ""),
         ("command: serve --db-host db", DB, true, ""),
         ("depends_on: [db]", DB, true, ""),
+        ("depends_on: [db], logging: {options: {max-age: 1d}}", DB, true, "`max-age`"),
         ("environment: [DB_HOST=db]", "{image: 'acme/postgres-init:16'}", false, "whether"),
         ("links: ['db:sql'], environment: [DB_HOST=sql]", DB, true, ""),
         ("depends_on: [db]", "{image: 'memcached:1.6'}", true, ""),

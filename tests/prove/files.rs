@@ -312,3 +312,12 @@ fn lines_beside_the_check_and_the_servers_can_take_a_yes_away() {
     let standby = Pair { binds: [&[":5672"], &["127.0.0.1:5672"]], instance: "nopreempt", ..PAIR }.proof();
     assert_eq!((standby.entries[0].verdict, standby.entries[0].survives), (Verdict::No, Some(0)));
 }
+
+#[test]
+fn the_mistake_of_a_keepalived_without_an_instance_is_named() {
+    let mut files = PAIR.files();
+    files.push(("c/lb2/keepalived.conf".to_owned(), files[1].1.replace("vrrp_instance v {\n", "")));
+    let files: Vec<(&str, &str)> = files.iter().map(|(path, text)| (path.as_str(), text.as_str())).collect();
+    let entry = json_of(&files, &["c"])["entries"][0].take();
+    assert!(entry["verdict"] == "unknown" && entry["gaps"].to_string().contains("lb2/keepalived.conf"), "{entry}");
+}

@@ -123,6 +123,8 @@ fn nginx_needs_the_servers_that_it_cannot_replace() {
         ("BOTH", "resolver 127.0.0.11; set $to a:81; location / { proxy_pass http://$to$request_uri; }", "needs [a]"),
         ("BOTH", "location / { set $to pool; if ($arg_c) { set $to a; } proxy_pass http://$to; }", "running nginx"),
         ("BOTH", "proxy_next_upstream off; ROOT", "`fail_timeout`"),
+        ("BOTH", "error_log /via/error.log; ROOT", "this folder"),
+        ("BOTH", "error_log /var/log/nginx/error.log; ROOT", "needs []"),
         ("BOTH", "deny all; ROOT", "every request"),
         ("BOTH", "allow 10.0.0.0/8; deny all; ROOT", "needs []"),
         ("BOTH", "error_page 502 = @c; ROOT location @c { proxy_pass http://stock; }", "this location"),
@@ -144,4 +146,18 @@ fn a_port_of_nginx_has_to_be_open_for_ipv4() {
     };
     let cases = [("[::]:8000", "IPv6"), ("[::]:8000 ipv6only=off", "needs []"), ("[::]:8000; listen 8000", "needs []")];
     compare(&cases.map(|(listen, expected)| (listen.to_owned(), site(listen), expected)));
+}
+
+#[test]
+fn harmless_directives_that_nginx_refuses_are_errors_on_the_path() {
+    for (lines, is_refused) in [
+        ("rewrite ^/a/(.*)$ /b/$;", true),
+        ("rewrite ^/a/(.*)$ /b/$1;", false),
+        ("limit_conn z 2; limit_conn z 3;", true),
+        ("limit_conn z 2; location /a { limit_conn z 3; }", false),
+    ] {
+        let text = format!("limit_conn_zone $binary_remote_addr zone=z:1m;\nserver {{ listen 8000; {lines} }}\n");
+        let entry = proved("nginx:1.28.0", "/etc/nginx/conf.d/default.conf", &text);
+        assert_eq!(entry["errors"][0]["rule"] == "file-refused", is_refused, "{lines}");
+    }
 }

@@ -83,6 +83,8 @@ pub struct After<'q, 'a> {
     of: &'q Availability<'a>,
     failures: &'q Failures<'a>,
     before: &'q Holders,
+    /// Whether these holders are already the result of the failures.
+    is_settled: bool,
 }
 
 impl<'a> Availability<'a> {
@@ -181,7 +183,13 @@ impl<'a> Availability<'a> {
     /// The system after these failures, with the VIPs where they were `before`.
     #[must_use]
     pub const fn after<'q>(&'q self, failures: &'q Failures<'a>, before: &'q Holders) -> After<'q, 'a> {
-        After { of: self, failures, before }
+        After { of: self, failures, before, is_settled: false }
+    }
+
+    /// The same, if the elections after these failures have chosen the `holders`.
+    #[must_use]
+    pub const fn settled<'q>(&'q self, failures: &'q Failures<'a>, holders: &'q Holders) -> After<'q, 'a> {
+        After { is_settled: true, ..self.after(failures, holders) }
     }
 }
 
@@ -191,6 +199,7 @@ impl After<'_, '_> {
     pub fn masters(&self, group: usize) -> Vec<Id<VrrpClaim>> {
         let Some(election) = self.of.elections.get(group) else { return Vec::new() };
         match self.before.get(&group) {
+            Some(holders) if self.is_settled => holders.clone(),
             Some(before) => election.masters(self.failures, before),
             None => election.masters(self.failures, election.best().as_slice()),
         }

@@ -18,6 +18,9 @@ const OPTIONS: &str = "disable_ipv6 enable_ipv6 ip_forward ip_local_port_range i
     parent somaxconn tcp_fin_timeout tcp_keepalive_intvl tcp_keepalive_probes tcp_keepalive_time tcp_max_syn_backlog \
     tcp_syncookies tcp_tw_reuse";
 
+/// The options of the local log drivers. With another one, Docker does not create the container.
+const LOG_OPTIONS: &str = "compress env env-regex labels labels-regex max-buffer-size max-file max-size mode tag";
+
 pub(super) fn gaps(containers: &[Container<'_>], is_sidecar: impl Fn(Id<Unit>) -> bool) -> Vec<Gap> {
     let mut gaps = Vec::new();
     for project in containers.chunk_by(|a, b| a.project == b.project) {
@@ -77,6 +80,8 @@ pub(super) fn gaps(containers: &[Container<'_>], is_sidecar: impl Fn(Id<Unit>) -
             let attached =
                 attached.chain((service.networks.is_empty() && service.network_mode.is_none()).then_some("default"));
             let keys = unlisted(&model.unread[service.unread.clone()], &service.sysctls);
+            let options = service.logging.iter().flat_map(|logging| &logging.options).map(|of| &of.name);
+            let keys = keys.chain(options.filter(|name| !among(LOG_OPTIONS, name.written())));
             let keys = keys.chain(attached.filter_map(|name| *networks.get(name)?)).map(|key| (key.written(), key));
             gaps.extend(values.chain(keys).map(|(key, text)| Gap::keyword(Part::Unit(container.unit), text.span, key)));
         }

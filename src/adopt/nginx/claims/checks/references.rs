@@ -7,6 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::{Checks, Found, REFUSED, repeated};
 use crate::adopt::among;
 use crate::adopt::nginx::{Directive, Word};
+use crate::adopt::problems::error;
 use crate::releases::nginx;
 use crate::source::{Span, Spanned};
 use crate::suggest::is_one_step;
@@ -51,9 +52,21 @@ impl Checks<'_, '_> {
             && !self.outline.blocks[0].is_loose()
             && self.outline.named("server").next().is_some();
         let mut scopes = BTreeMap::new();
-        let mut firsts = FxHashMap::default();
+        let (mut firsts, mut limits) = (FxHashMap::default(), FxHashMap::default());
         for (block, line) in self.outline.lines() {
+            for word in with_variables(line).filter(|word| word.content().ends_with('$')) {
+                let problem = error("no name of a variable follows this `$`")
+                    .label(word.span(), "ends with `$`")
+                    .help("write the name after it, or remove it");
+                found.refuse_if(self.setup.is_literal, problem);
+            }
             let Some((kind, defines, name)) = reference(line) else { continue };
+            if let Some(head) = block.head.filter(|_| among("limit_conn limit_req", line.name()))
+                && let Some(first) = limits.insert((head.span(), name.value.clone()), name.span)
+                && first != name.span
+            {
+                found.refuse(repeated("this limit", first, name.span));
+            }
             let server = self.outline.outwards(block).find(|block| block.is("server"));
             let (owner, is_closed) = if kind.noun == LOCATION.noun {
                 (server.and_then(|server| Some(server.head?.span())), server.is_some_and(|server| server.is_closed))
@@ -96,7 +109,8 @@ impl Checks<'_, '_> {
                 .outline
                 .lines()
                 .filter(|(block, _)| if module == "http" { block.is_http() } else { block.is_stream() });
-            let mut used: Vec<Spanned<&str>> = lines.flat_map(|(_, line)| uses(line)).collect();
+            let mut used: Vec<Spanned<&str>> =
+                lines.flat_map(|(_, line)| with_variables(line)).flat_map(Word::variables).collect();
             used.retain(|name| {
                 let name = name.value.to_lowercase();
                 !name.starts_with(|c: char| c.is_ascii_digit())
@@ -168,12 +182,13 @@ fn definitions(line: Directive<'_>) -> impl Iterator<Item = &str> {
         .chain(groups)
 }
 
-fn uses(line: Directive<'_>) -> impl Iterator<Item = Spanned<&str>> {
+/// The arguments in which nginx replaces variables.
+fn with_variables(line: Directive<'_>) -> impl Iterator<Item = Word<'_>> {
     let (skip, take) = match line.name() {
         "if" | "map" => (0, 1),
         "rewrite" => (1, 1),
         name if line.args().any(|word| word.raw().contains('$')) && among(WITH_VARIABLES, name) => (0, usize::MAX),
         _ => (0, 0),
     };
-    line.args().skip(skip).take(take).flat_map(Word::variables)
+    line.args().skip(skip).take(take)
 }

@@ -24,6 +24,9 @@ use crate::system::{Fact, Gap, Id, Part, Unit};
 use crate::values::Mode;
 use site::{Inherited, module};
 
+/// Folders for logs are assumed to exist below these.
+const USUAL_FOLDERS: &str = "app data dev etc home log logs mnt opt proc run srv tmp usr var www";
+
 /// Reads the configuration of one nginx.
 pub(super) struct Reader<'c, 'f> {
     unit: Id<Unit>,
@@ -168,6 +171,14 @@ impl<'c, 'f> Reader<'c, 'f> {
             } else if name == "include" && line.arg(0).is_some_and(|path| self.unread.contains(path.content())) {
                 is_known = false;
                 gaps.add(line.span(), "hacc has not read the files of this `include`");
+            } else if among("access_log error_log pid", name)
+                && let Some((top, _)) = line.arg(0).and_then(|path| path.content().strip_prefix('/')?.split_once('/'))
+                && !among(USUAL_FOLDERS, top)
+            {
+                gaps.add(
+                    line.span(),
+                    "nginx does not start without this folder, and hacc does not know whether it exists",
+                );
             } else if name == "listen" || name == "server" {
                 let set = if name == "listen" { "nginx-listen" } else { "nginx-server" };
                 for word in line
