@@ -10,7 +10,8 @@
 //! ```
 //!
 //! Phases are pure functions. Each module imports only from those above it in this file. [`world`] is
-//! the only door to the outside; [`store`] writes output folders, locks and secrets.
+//! the only door to the outside; [`store`] writes output folders, locks and secrets. Only [`operate`] reaches hosts, through
+//! [`remote`].
 
 pub mod source;
 
@@ -57,6 +58,10 @@ pub mod inputs;
 pub mod diff;
 
 pub mod build;
+
+pub mod remote;
+
+pub mod operate;
 
 /// The topology for a cluster that exists: the way back from claims to KDL.
 pub mod import;

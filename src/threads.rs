@@ -24,6 +24,20 @@ pub(crate) fn map<T: Send, R: Send>(list: Vec<T>, work: impl Fn(T) -> R + Sync) 
     list.into_iter().map(work).collect()
 }
 
+/// As [`map`], with a thread for each item: for work that waits for other machines.
+pub(crate) fn map_waiting<T: Sync, R: Send>(list: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
+    std::thread::scope(|scope| {
+        let work = &work;
+        let start = |item| (item, std::thread::Builder::new().spawn_scoped(scope, move || work(item)));
+        let started: Vec<_> = list.iter().map(start).collect();
+        let results = started.into_iter().map(|(item, thread)| match thread {
+            Ok(thread) => thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
+            Err(_) => work(item),
+        });
+        results.collect()
+    })
+}
+
 /// The results of `work` for each chunk of `size` items, in their order.
 pub(crate) fn map_chunks<'l, T: Sync, R: Send>(
     list: &'l [T],

@@ -23,6 +23,7 @@ mod lint;
 mod lsp;
 mod nginx;
 mod notes;
+mod operate;
 mod partial;
 mod prove;
 mod reference;

@@ -10,6 +10,7 @@ mod explain;
 mod fix;
 mod fmt;
 mod graph;
+mod hosts;
 mod import;
 mod init;
 mod interrupt;

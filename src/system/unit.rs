@@ -26,6 +26,8 @@ pub struct Host {
     pub name: Spanned<String>,
     /// The address under which other machines reach it.
     pub address: Fact<IpAddr>,
+    /// The destination for `ssh`; `None`: hacc does not contact it.
+    pub ssh: Option<Spanned<String>>,
     /// The distribution, if its programs run as packages; `None`: they run in containers, or the files do not tell.
     pub packages: Option<Spanned<Distribution>>,
     /// Hosts with the same number are certainly different machines. Those with other numbers may be one machine, of which the files do

@@ -15,6 +15,8 @@ pub struct Host {
     pub name: Spanned<String>,
     /// The address under which other machines reach it.
     pub address: Spanned<IpAddr>,
+    /// The destination for `ssh`; `None`: hacc does not contact it.
+    pub ssh: Option<Spanned<String>>,
     /// With `runs="packages"`: the distribution whose packages it runs. `None`: it runs Docker.
     pub packages: Option<Spanned<Distribution>>,
     /// The whole node.

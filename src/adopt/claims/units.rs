@@ -29,7 +29,13 @@ enum Role {
 impl Builder<'_> {
     pub(super) fn hosts(&mut self) {
         for machine in &self.machines.machines {
-            let host = Host { name: machine.name.clone(), address: Fact::absent(), packages: None, row: machine.row };
+            let host = Host {
+                name: machine.name.clone(),
+                address: Fact::absent(),
+                ssh: None,
+                packages: None,
+                row: machine.row,
+            };
             self.hosts.push(self.system.hosts.push(host));
         }
     }

@@ -169,7 +169,13 @@ impl<'a> Builder<'a> {
     fn hosts_and_networks(&mut self) {
         for host in &self.topology.hosts {
             let address = Fact::written(host.address.value, host.address.span);
-            let id = self.system.hosts.push(Host { name: host.name.clone(), address, packages: host.packages, row: 0 });
+            let id = self.system.hosts.push(Host {
+                name: host.name.clone(),
+                address,
+                ssh: host.ssh.clone(),
+                packages: host.packages,
+                row: 0,
+            });
             self.hosts.add(&host.name, id);
         }
         for network in &self.topology.networks {
@@ -199,7 +205,7 @@ impl<'a> Builder<'a> {
         let found = self.hosts.resolve(reference, &mut self.problems);
         found.unwrap_or_else(|| {
             let address = Fact::absent();
-            self.system.hosts.push(Host { name: reference.clone(), address, packages: None, row: 0 })
+            self.system.hosts.push(Host { name: reference.clone(), address, ssh: None, packages: None, row: 0 })
         })
     }
 

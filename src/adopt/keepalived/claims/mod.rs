@@ -171,8 +171,13 @@ impl<'f> Builder<'f> {
         let row = self.system.hosts[self.system.units[unit].host].row;
         for (id, span) in ids {
             let name = Spanned::new((*id).to_owned(), *span);
-            let host =
-                self.system.hosts.push(Host { name: name.clone(), address: Fact::absent(), packages: None, row });
+            let host = self.system.hosts.push(Host {
+                name: name.clone(),
+                address: Fact::absent(),
+                ssh: None,
+                packages: None,
+                row,
+            });
             let component = self.system.units[unit].component;
             let unit = self.system.units.push(Unit {
                 name,

@@ -1,0 +1,1 @@
+//! The commands that reach hosts, with mocks of ssh and Docker.
