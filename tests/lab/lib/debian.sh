@@ -2,16 +2,18 @@
 # shellcheck shell=bash disable=SC2154,SC2016
 # $cache is common.sh's; $lab is the prefix of the names of containers and network, $machines has lines `NAME ADDRESS`.
 
-# What an `install` of hacc may ask apt for. The machine has it in a folder, so that it needs no network.
-offered='haproxy keepalived rabbitmq-server nginx libnginx-mod-stream socat curl openssl iputils-arping'
+# What an `install` of hacc may ask apt for, and Docker. The machine has it in a folder, so that it needs no network.
+offered='haproxy keepalived rabbitmq-server nginx libnginx-mod-stream socat curl openssl iputils-arping docker.io'
 
-# machine_image RELEASE: prints its name; made once, and again after a change of this file.
+# machine_image RELEASE: prints its name; made once, and again after a change of this function or of the packages.
 machine_image() {
 	local tar="$cache/$1/machine.tar" image
-	image="hacc-pkg/machine:$1-$(sha256sum "${BASH_SOURCE[0]}" | cut -c1-12)"
+	image="hacc-pkg/machine:$1-$({ declare -f machine_image && echo "$offered"; } | sha256sum | cut -c1-12)"
 	if ! docker image inspect "$image" >/dev/null 2>&1; then
 		# shellcheck disable=SC2016 # the hooks' own $1 is the root
-		make_root "$1" "$tar" minbase systemd,systemd-sysv,dbus,iproute2,procps,python3,sudo \
+		make_root "$1" "$tar" minbase systemd,systemd-sysv,dbus,iproute2,procps,python3,sudo,openssh-server \
+			--customize-hook='chroot "$1" useradd --create-home --password "*" deploy' \
+			--customize-hook='echo "deploy ALL=(ALL) NOPASSWD: ALL" >"$1/etc/sudoers.d/deploy"' \
 			--customize-hook='rm -f "$1"/var/cache/apt/archives/*.deb' \
 			--customize-hook="chroot \"\$1\" apt-get install --download-only --yes $offered" \
 			--customize-hook='mkdir "$1/srv/packages" && mv "$1"/var/cache/apt/archives/*.deb "$1/srv/packages"' \
@@ -54,6 +56,25 @@ start_machines() {
 	while read -r name _; do
 		within 60 booted "$name" >/dev/null || die "$name does not boot: $(booted "$name")"
 	done <<<"$machines"
+}
+
+# ssh_to_machines FOLDER: writes FOLDER/ssh, for PATH. It logs in to a machine, by name or address, as the user `deploy`, who may use
+# sudo. It refuses every other destination.
+ssh_to_machines() {
+	local name address
+	need ssh openssh-client
+	mkdir -p "$1"
+	ssh-keygen -q -t ed25519 -N '' -f "$1/key"
+	while read -r name address; do
+		docker exec -i -u deploy "$lab-$name" sh -c 'mkdir -p ~/.ssh && cat >~/.ssh/authorized_keys' <"$1/key.pub"
+		printf '%s %s\n' "$address" "$(on "$name" cat /etc/ssh/ssh_host_ed25519_key.pub)" >>"$1/known_hosts"
+		printf 'Host %s %s\nHostName %s\nProxyCommand none\n' "$name" "$address" "$address" >>"$1/config"
+		within 60 on "$name" systemctl is-active ssh >/dev/null || die "sshd does not start on $name"
+	done <<<"$machines"
+	printf '%s\n' 'Host *' 'ProxyCommand false' 'User deploy' "IdentityFile $1/key" 'IdentitiesOnly yes' 'IdentityAgent none' \
+		"UserKnownHostsFile $1/known_hosts" 'StrictHostKeyChecking yes' >>"$1/config"
+	printf '#!/bin/sh\nexec %s -F %s "$@"\n' "$(command -v ssh)" "$1/config" >"$1/ssh"
+	chmod +x "$1/ssh"
 }
 
 # on MACHINE COMMAND…
