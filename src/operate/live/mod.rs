@@ -1,10 +1,29 @@
 //! Asks the running programs for their state, on their own hosts. No probe changes anything.
 
+mod answers;
+mod certificates;
+mod consul;
+mod entries;
+mod members;
+mod proxies;
+mod queues;
+mod rabbitmq;
+mod script;
+mod services;
+
 use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::time::Duration;
 
 use crate::check::Checked;
 use crate::remote::{Fleet, Unreachable};
+use crate::system::{Component, Id, Program, System, Unit};
+
+use answers::Answers;
+pub use services::switchover_script;
+
+/// For the script of one host: more than the limits in `probe.sh` add up to.
+const LIMIT: Duration = Duration::from_secs(50);
 
 /// What to ask.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,7 +92,7 @@ pub enum State {
 pub struct Problem {
     /// Its kind.
     pub kind: ProblemKind,
-    /// The name of its component.
+    /// The name of its component; empty for a container that belongs to none.
     pub component: String,
     /// The members that it concerns; none: the whole component.
     pub members: Vec<String>,
@@ -97,7 +116,7 @@ pub enum ProblemKind {
     Alarm,
     /// A queue or database lacks replicas. The members are those that must not stop.
     Replicas,
-    /// A proxy does not reach a server.
+    /// A proxy, shovel or federation link does not reach a server.
     ServerDown,
     /// A certificate has expired, or will soon.
     Certificate,
@@ -109,8 +128,83 @@ pub enum ProblemKind {
     Unknown,
 }
 
+impl Scope<'_> {
+    fn includes(self, component: &Component) -> bool {
+        self == Scope::All || self == Scope::Component(&component.name.value)
+    }
+}
+
+impl Live {
+    /// Adds a problem. What several members report in the same words is one problem.
+    fn report(&mut self, kind: ProblemKind, component: &str, members: Vec<String>, message: String) {
+        self.problems.push(Problem { kind, component: component.to_owned(), members, message });
+    }
+
+    /// Adds a problem of one member.
+    fn report_member(&mut self, kind: ProblemKind, name: &str, message: String) {
+        let component = self.members.get(name).map(|member| member.component.clone()).unwrap_or_default();
+        self.report(kind, &component, vec![name.to_owned()], message);
+    }
+
+    fn state(&self, name: &str) -> State {
+        self.members.get(name).map_or(State::Unknown, |member| member.state)
+    }
+
+    fn merge_problems(&mut self) {
+        self.problems.sort_by(|a, b| (a.kind, &a.component, &a.message).cmp(&(b.kind, &b.component, &b.message)));
+        self.problems.dedup_by(|next, kept| {
+            let same = (next.kind, &next.component, &next.message) == (kept.kind, &kept.component, &kept.message);
+            if same {
+                kept.members.append(&mut next.members);
+                kept.members.sort();
+                kept.members.dedup();
+            }
+            same
+        });
+    }
+}
+
 /// Asks all hosts at once, with one script for each. `running` is the topology that they run.
 pub fn probe(fleet: &Fleet, running: &Checked, scope: Scope<'_>) -> Live {
-    let _ = (fleet, running, scope);
-    Live::default()
+    let system = &running.system;
+    let services = members::services(running, scope);
+    let entries = if scope == Scope::All { entries::of(running) } else { Vec::new() };
+    let replies = fleet.each(|machine| {
+        script::of(machine, system, &services, &entries, scope).map(|script| machine.run(&script, LIMIT))
+    });
+    let mut live = Live::default();
+    let mut answers = Answers::default();
+    for (machine, reply) in replies {
+        if let Some(Err(why)) = reply.map(|reply| answers.add(machine, &reply?)) {
+            live.unreachable.insert(machine.name.clone(), why);
+        }
+    }
+    members::read(system, &services, &answers, &mut live);
+    let mut components: Vec<_> = system.components.values().filter(|component| scope.includes(component)).collect();
+    // The view of a proxy is compared with the states and roles of its servers.
+    components.sort_by_key(|component| component.program.is_proxy());
+    for component in components {
+        let output = |unit: &Id<Unit>| Some((*unit, answers.of(system, *unit, "program").ok()?));
+        let outputs = component.units.iter().filter_map(output).collect();
+        match component.program {
+            Program::Rabbitmq => rabbitmq::read(system, component, &outputs, &mut live),
+            Program::Haproxy | Program::Nginx => proxies::read(running, &outputs, &mut live),
+            Program::Consul => consul::read(system, component, &outputs, &mut live),
+            Program::Application | Program::Service => services::read(system, component, &outputs, scope, &mut live),
+        }
+    }
+    proxies::read_vips(system, &answers, scope, &mut live);
+    if scope == Scope::All {
+        members::read_strays(system, &answers, &mut live);
+        entries::read(system, &entries, &answers, &mut live);
+        certificates::read(system, &answers, &mut live);
+    }
+    live.merge_problems();
+    live
+}
+
+/// The names of a unit's host and of the unit.
+fn names(system: &System, unit: Id<Unit>) -> (&str, &str) {
+    let unit = &system.units[unit];
+    (&system.hosts[unit.host].name.value, &unit.name.value)
 }

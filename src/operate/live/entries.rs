@@ -1,0 +1,148 @@
+//! Connects to the ports for clients, each from its own host.
+
+use std::net::{IpAddr, Ipv6Addr, SocketAddr};
+
+use crate::check::Checked;
+use crate::remote::quoted;
+use crate::system::{Id, ListenClaim, Program, ProxyClaim, System, Unit};
+use crate::values::{LOOPBACK, Mode};
+
+use super::answers::Answers;
+use super::{Live, ProblemKind, State, names};
+
+/// An address at which clients connect to a member.
+pub(super) struct Entry {
+    pub unit: Id<Unit>,
+    listen: Id<ListenClaim>,
+    address: SocketAddr,
+    is_vip: bool,
+    /// Bytes that the server has to answer, for `printf %b`. Without any, the connection only has to stay open.
+    request: String,
+}
+
+impl Entry {
+    fn topic(&self, system: &System) -> String {
+        format!("{}@{}", system.listens[self.listen].name, self.address)
+    }
+
+    /// The command that probes it.
+    pub fn job(&self, system: &System) -> String {
+        let [name, topic, request] = [names(system, self.unit).1, &self.topic(system), &self.request].map(quoted);
+        let seconds = if self.request.is_empty() { "0.3" } else { "4" };
+        format!("answer {name} {topic} connect {} {} {request} {seconds}", self.address.ip(), self.address.port())
+    }
+}
+
+/// Published ports, and the ports for clients on hosts and VIPs.
+pub(super) fn of(running: &Checked) -> Vec<Entry> {
+    let system = &running.system;
+    let mut entries = Vec::new();
+    let mut add = |listen: Id<ListenClaim>, ip: IpAddr, port: Option<&i64>, is_vip| {
+        let Some(port) = port.and_then(|port| u16::try_from(*port).ok()) else { return };
+        let loopback = if ip.is_ipv4() { LOOPBACK } else { Ipv6Addr::LOCALHOST.into() };
+        let address = SocketAddr::new(if ip.is_unspecified() { loopback } else { ip }, port);
+        let request = request(system, listen).unwrap_or_default();
+        entries.push(Entry { unit: system.listens[listen].unit, listen, address, is_vip, request });
+    };
+    for publish in system.publishes.values() {
+        if let Some(ip) = publish.bind.known() {
+            add(publish.listen, *ip, publish.port.known(), false);
+        }
+    }
+    for (id, listen) in system.listens.iter() {
+        if !(system.program(listen.unit).info().is_client_port)(&listen.name) {
+            continue;
+        }
+        let claims = system.vrrps.values().filter(|claim| claim.unit == listen.unit);
+        let vips: Vec<_> = claims.flat_map(|claim| &claim.vips).filter_map(|ip| ip.known().copied()).collect();
+        for ip in running.derived.binds.get(&id).into_iter().flatten().filter(|ip| !vips.contains(ip)) {
+            add(id, *ip, listen.port.known(), false);
+        }
+        for ip in vips.into_iter().filter(|ip| listen.is_at(*ip)) {
+            add(id, ip, listen.port.known(), true);
+        }
+    }
+    entries.retain(|entry| !may_block(system, entry.listen));
+    entries
+}
+
+/// A port, then the first server of each proxy behind it.
+fn path(system: &System, id: Id<ListenClaim>) -> impl Iterator<Item = (&ListenClaim, Option<&ProxyClaim>)> {
+    let hop = |id: Id<ListenClaim>| (&system.listens[id], system.proxies.values().find(|proxy| proxy.listen == id));
+    let hops = std::iter::successors(Some(hop(id)), move |&(_, proxy)| {
+        Some(hop(system.forwards[proxy?.forward].targets.first()?.listen))
+    });
+    hops.take(system.proxies.len() + 1)
+}
+
+/// Whether a port leads to MySQL or MariaDB. They block an address after 100 connections without a login
+/// (`max_connect_errors`), and with it all clients of a proxy.
+pub(super) fn may_block(system: &System, id: Id<ListenClaim>) -> bool {
+    path(system, id).any(|(listen, proxy)| {
+        let image = system.components[system.units[listen.unit].component].release.image.known();
+        let mut elsewhere = proxy.into_iter().flat_map(|proxy| &system.forwards[proxy.forward].elsewhere);
+        listen.port.known() == Some(&3306)
+            || elsewhere.any(|server| server.address.value.port() == 3306)
+            || image.is_some_and(|image| ["mysql", "mariadb", "percona"].iter().any(|name| image.contains(name)))
+    })
+}
+
+/// A request in the protocol of a port, which may be that of the servers behind it.
+fn request(system: &System, id: Id<ListenClaim>) -> Option<String> {
+    // An empty ClientHello, to which a server replies with an alert.
+    const TLS: &str = r"\x16\x03\x01\x00\x04\x01\x00\x00\x00";
+    for (hop, (listen, proxy)) in path(system, id).enumerate() {
+        let Some(proxy) = proxy else {
+            let cluster = system.units[listen.unit].component;
+            let needs_header =
+                system.settings.values().any(|of| of.cluster == cluster && of.key.value.ends_with("proxy_protocol"));
+            return match system.program(listen.unit) {
+                _ if hop == 0 && needs_header => None,
+                Program::Rabbitmq if listen.tls => Some(TLS.to_owned()),
+                Program::Rabbitmq if listen.name == "amqp" => Some(r"AMQP\x00\x00\x09\x01".to_owned()),
+                _ => None,
+            };
+        };
+        if hop == 0 && proxy.accept_proxy.known() == Some(&true) {
+            return None;
+        } else if proxy.tls.is_some() {
+            return Some(TLS.to_owned());
+        } else if proxy.mode.known() == Some(&Mode::Http) {
+            let host = proxy.names().next().unwrap_or("localhost").replace('*', "www");
+            return Some(format!(r"HEAD / HTTP/1.0\r\nHost: {host}\r\nUser-Agent: hacc\r\n\r\n"));
+        } else if proxy.send_tls.is_some() || proxy.names().next().is_some() {
+            return None;
+        }
+    }
+    None
+}
+
+pub(super) fn read(system: &System, entries: &[Entry], answers: &Answers, live: &mut Live) {
+    for entry in entries {
+        let (host, name) = names(system, entry.unit);
+        let Some(member) = live.members.get(name).filter(|member| member.state == State::Healthy) else { continue };
+        if entry.is_vip && !member.vips.contains(&entry.address.ip()) {
+            continue;
+        }
+        let place = format!("`{}` of `{name}` at {} on `{host}`", system.listens[entry.listen].name, entry.address);
+        let output = answers.of(system, entry.unit, &entry.topic(system)).map(str::to_owned);
+        let output = output.unwrap_or_else(|why| why);
+        let fault = match output.split_whitespace().collect::<Vec<_>>()[..] {
+            ["reply", _, status @ ("502" | "503" | "504")] => format!("answers with status {status}"),
+            ["reply", ..] => continue,
+            ["silent"] if entry.request.is_empty() => continue,
+            // The bridges of rootless Docker are not on the host.
+            ["elsewhere"] if entry.is_vip => continue,
+            ["elsewhere"] => "accepts no connection: the host does not have this address".to_owned(),
+            ["silent"] => "accepts a connection, but does not answer".to_owned(),
+            ["closed"] => "closes a connection without an answer".to_owned(),
+            ["refused"] => "accepts no connection".to_owned(),
+            _ => {
+                let why = output.lines().next().unwrap_or_default();
+                live.report_member(ProblemKind::Unknown, name, format!("cannot probe {place}: {why}"));
+                continue;
+            }
+        };
+        live.report_member(ProblemKind::Unavailable, name, format!("{place} {fault}"));
+    }
+}

@@ -1,0 +1,151 @@
+//! The servers of HAProxy and nginx, and the holders of VIPs.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use crate::check::Checked;
+use crate::derive::Way;
+use crate::system::{Id, Program, System, Unit};
+use crate::values::CheckKind;
+
+use super::answers::{Answers, HOST};
+use super::{Live, ProblemKind, Scope, State, entries, names};
+
+pub(super) fn question(running: &Checked, unit: Id<Unit>, scope: Scope<'_>) -> String {
+    let program = running.system.program(unit);
+    let mut call = vec![format!("ask_{}", program.word())];
+    if program == Program::Nginx && scope == Scope::All {
+        call.extend(upstreams(running, unit).into_keys());
+    }
+    format!("{}\n{}", include_str!("../../../stdlib/operate/probe-proxy.sh"), call.join(" "))
+}
+
+/// The declared servers of an nginx as `ADDRESS/PORT`, each with its member unless it is a VIP.
+fn upstreams(running: &Checked, unit: Id<Unit>) -> BTreeMap<String, Option<&str>> {
+    let system = &running.system;
+    let servers = running.derived.routes.iter().filter_map(|route| {
+        let forward = Some(&system.forwards[route.forward]).filter(|of| of.unit == unit && of.listen.is_some())?;
+        let (Way::Direct { ip, port, .. } | Way::Routed { ip, port } | Way::Published { ip, port, .. }) = route.way
+        else {
+            return None;
+        };
+        let target = forward.targets.get(route.target).filter(|target| !entries::may_block(system, target.listen))?;
+        let member = names(system, system.listens[target.listen].unit).1;
+        Some((format!("{ip}/{port}"), target.vip.is_none().then_some(member)))
+    });
+    servers.collect()
+}
+
+pub(super) fn read(running: &Checked, outputs: &BTreeMap<Id<Unit>, &str>, live: &mut Live) {
+    let system = &running.system;
+    for (&unit, output) in outputs {
+        let name = names(system, unit).1;
+        let after = |start: &'static str| output.lines().filter_map(move |line| line.strip_prefix(start));
+        let Some(member) = live.members.get_mut(name) else { continue };
+        if let Some(version) = after("Version: ").next() {
+            member.release = version.split(['-', ' ']).next().map(str::to_owned);
+        }
+        if let Some(program) = after("suspended ").next() {
+            (member.state, member.detail) = (State::Unhealthy, format!("a process of {program} is suspended"));
+        }
+        if member.state != State::Healthy {
+            continue;
+        }
+        if system.program(unit) == Program::Haproxy {
+            read_statistics(system, unit, output, live);
+        }
+        for (address, server) in upstreams(running, unit) {
+            if after("down ").any(|down| down == address) && !server.is_some_and(|server| has_failed(live, server)) {
+                let message = format!("`{name}` cannot connect to its server {}", address.replace('/', ":"));
+                live.report_member(ProblemKind::ServerDown, name, message);
+            }
+        }
+    }
+}
+
+/// Whether the state of a member already explains that proxies do not reach it.
+fn has_failed(live: &Live, name: &str) -> bool {
+    !matches!(live.state(name), State::Healthy | State::Unknown)
+}
+
+/// Reads `show stat`, whose columns have fixed positions (management.txt, 9.1).
+fn read_statistics(system: &System, unit: Id<Unit>, output: &str, live: &mut Live) {
+    let name = names(system, unit).1;
+    let Some((_, table)) = output.split_once("# pxname,") else {
+        return live.report_member(ProblemKind::Unknown, name, format!("`{name}` does not list its servers"));
+    };
+    let mut up: Vec<&str> = Vec::new();
+    for line in table.lines().skip(1) {
+        let cells: Vec<_> = line.split(',').collect();
+        let (&[listen, server, ..], Some(&status), Some(&check)) = (&cells[..], cells.get(17), cells.get(36)) else {
+            continue;
+        };
+        if server == "BACKEND" {
+            // The only server that passes a role check is the primary, unless its program has told its role.
+            if let ([only], true) = (&up[..], checks_role(system, unit, listen)) {
+                live.members.entry((*only).to_owned()).and_modify(|member| member.is_primary |= member.role.is_none());
+            }
+            up.clear();
+        } else if status.starts_with("UP") {
+            up.push(server);
+        }
+        let (kind, what) = match (server, status.split(' ').next().unwrap_or_default()) {
+            (_, "OPEN" | "UP" | "no") => continue,
+            ("FRONTEND", _) => (ProblemKind::Unavailable, format!("accepts no connections ({status})")),
+            ("BACKEND", _) => (ProblemKind::Unavailable, "has no server".to_owned()),
+            _ if has_failed(live, server) => continue,
+            // A server with another role still accepts the connection of the check.
+            (_, "DOWN") if checks_role(system, unit, listen) && !check.contains("L4") => continue,
+            (_, "DOWN") => (ProblemKind::ServerDown, format!("has marked `{server}` as down ({check})")),
+            _ => (ProblemKind::ServerDown, format!("does not use `{server}` ({status})")),
+        };
+        live.report_member(kind, name, format!("`{listen}` of `{name}` {what}"));
+    }
+}
+
+/// Whether the check of a listen can fail on a healthy server, such as a replica.
+fn checks_role(system: &System, unit: Id<Unit>, listen: &str) -> bool {
+    system.proxies.values().filter(|of| of.unit == unit && system.listens[of.listen].name == listen).any(|proxy| {
+        let mut targets = system.forwards[proxy.forward].targets.iter();
+        targets.all(|target| system.program(system.listens[target.listen].unit) == Program::Service)
+            && proxy.check.iter().any(|of| of.kind.known() == Some(&CheckKind::Http) || !of.asks.steps.is_empty())
+    })
+}
+
+/// Whether a member has an address; `None`: unknown.
+fn holds(system: &System, unit: Id<Unit>, ip: IpAddr, answers: &Answers, live: &Live) -> Option<bool> {
+    let (host, name) = names(system, unit);
+    let addresses = match live.state(name) {
+        // The address stays on the host if keepalived is killed.
+        _ if system.units[unit].on_host_network => answers.get(host, HOST, "addresses").ok()?,
+        State::Absent | State::Stopped | State::Paused => return Some(false),
+        _ => answers.of(system, unit, "program").ok()?,
+    };
+    Some(addresses.contains(&format!(" {ip}/")))
+}
+
+pub(super) fn read_vips(system: &System, answers: &Answers, scope: Scope<'_>, live: &mut Live) {
+    let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for claim in system.vrrps.values() {
+        let component = &system.components[system.units[claim.unit].component];
+        for &ip in claim.vips.iter().filter_map(|ip| ip.known()).filter(|_| scope.includes(component)) {
+            let member = (names(system, claim.unit).1, holds(system, claim.unit, ip, answers, live));
+            groups.entry((&component.name.value, ip)).or_default().push(member);
+        }
+    }
+    for ((component, ip), members) in groups {
+        let holders: Vec<_> = members.iter().filter(|of| of.1 == Some(true)).map(|of| of.0.to_owned()).collect();
+        for holder in &holders {
+            live.members.entry(holder.clone()).and_modify(|member| member.vips.push(ip));
+        }
+        let (kind, message) = match (holders.len(), members.iter().find(|of| of.1.is_none())) {
+            (0, Some((silent, _))) => (ProblemKind::Unknown, format!("cannot tell whether `{silent}` holds")),
+            (0, _) => (ProblemKind::Vip, "no running member holds".to_owned()),
+            (1, _) => continue,
+            _ => (ProblemKind::Vip, format!("`{}` each hold", holders.join("` and `"))),
+        };
+        let unknown = members.iter().filter(|of| of.1.is_none()).map(|of| of.0.to_owned());
+        let concerned = if kind == ProblemKind::Vip { holders } else { unknown.collect() };
+        live.report(kind, component, concerned, format!("{message} the VIP {ip}"));
+    }
+}

@@ -1,0 +1,129 @@
+# shellcheck shell=sh
+# Functions for the probes of one host. They write no file, so they work on a full disk.
+# The caller defines `question SERVICE`, which prints the script for the program of a member, if it has one.
+
+# answer SUBJECT TOPIC COMMAND…: prints `SUBJECT TOPIC LINE` for each line of output, then `SUBJECT TOPIC=CODE`.
+# Probes share one pipe, which keeps a write of up to 4096 bytes together.
+answer() (
+    label="$1 $2"
+    shift 2
+    output=$("$@" 2>&1)
+    code=$?
+    [ -z "$output" ] || printf '%s\n' "$output" |
+        LABEL=$label LC_ALL=C awk '{ print ENVIRON["LABEL"], substr($0, 1, 3500); fflush() }' || code=1
+    printf '%s=%s\n' "$label" "$code"
+)
+
+limited() { timeout -k 1 "$@"; }
+
+# inside CONTAINER SECONDS COMMAND…: the command needs a limit of its own, because it survives the end of `docker exec`.
+inside() {
+    target=$1 seconds=$2
+    shift 2
+    # shellcheck disable=SC2016  # for the shell of the container
+    limited $((seconds + 2)) docker exec -i "$target" sh -c \
+        'if command -v timeout >/dev/null; then exec timeout -s KILL "$0" "$@"; fi; exec "$@"' "$seconds" "$@"
+}
+
+# ask SERVICE COMMAND…: gives the question of a member to a shell.
+ask() {
+    service=$1 script=$(question "$1")
+    shift
+    [ -z "$script" ] || printf '{\n%s\n} </dev/null\n' "$script" | answer "$service" program "$@"
+}
+
+# container /NAME STATUS EXIT-CODE HEALTH IMAGE [TIMEOUT-IN-NS KIND-OF-CHECK WORD…]
+container() {
+    name=${1#/} service=${1#"/$prefix"} seconds=$(((${6:-0} + 999999999) / 1000000000))
+    printf '%s state %s\n%s state=0\n' "$service" "$2 $3 $4 $5" "$service"
+    [ "$2" = running ] || return 0
+    if [ "$seconds" -eq 0 ] || [ "$seconds" -gt 30 ]; then seconds=30; fi
+    ask "$service" inside "$name" 15 sh &
+    case ${7-}:${8-} in
+        CMD-SHELL:*) set -- inside "$name" "$seconds" sh -c "$8" ;;
+        CMD:/etc/hacc/*) shift 7 && set -- inside "$name" "$seconds" "$@" ;;
+        # This image may have no shell.
+        CMD:*) shift 7 && set -- limited $((seconds + 2)) docker exec "$name" "$@" ;;
+        *) set -- true ;;
+    esac
+    answer "$service" health "$@" </dev/null
+    wait
+}
+
+# containers PREFIX NAME…: lists all containers, and probes these. Docker writes the calls of `container`.
+containers() {
+    prefix=$1
+    shift
+    answer - containers limited 10 docker ps --all --format '{{.Names}} {{.Label "com.docker.compose.project"}}' &
+    word="'{{join (split . \"'\") \"'\\\\''\"}}'"
+    format="container {{.Name}} {{.State.Status}} {{if .State.OOMKilled}}oom{{else}}{{.State.ExitCode}}{{end}}"
+    format="$format {{with .State.Health}}'{{.Status}}'{{else}}none{{end}} {{with .Config.Image}}$word{{end}}"
+    format="$format {{with .Config.Healthcheck}}{{json .Timeout}}{{range .Test}} $word{{end}}{{end}} &"
+    eval "$(limited 10 docker container inspect --format "$format" -- "$@" 2>/dev/null)"
+    wait
+}
+
+# unit_state UNIT CHECK: the state of a service of systemd, in the words of `container`.
+unit_state() {
+    shown=$(limited 10 systemctl show -p ActiveState,SubState,ExecMainStatus,ExecMainStartTimestampMonotonic "$1") || return
+    property() { printf '%s\n' "$shown" | sed -n "s/^$1=//p"; }
+    IFS=. read -r now _ </proc/uptime
+    health=none
+    [ $((now - $(property ExecMainStartTimestampMonotonic) / 1000000)) -gt 60 ] || health=starting
+    case $(property ActiveState)/$(property SubState) in
+        */auto-restart*) status=restarting ;;
+        activating/*) status=running health=starting ;;
+        active/* | reloading/*) status=running ;;
+        *) status=exited ;;
+    esac
+    [ -e "$2" ] || status=absent
+    echo "$status $(property ExecMainStatus) $health"
+}
+
+unit_health() {
+    limited 10 "$1" || return
+    [ -z "$2" ] || limited 10 systemctl --quiet is-active "$2" || { echo "$2 does not run"; return 1; }
+}
+
+# package SERVICE UNIT CHECK [SECOND-UNIT]
+package() {
+    state=$(answer "$1" state unit_state "$2" "$3")
+    printf '%s\n' "$state"
+    case $state in *' state running '*) ;; *) return 0 ;; esac
+    ask "$1" limited 15 sh &
+    answer "$1" health unit_health "$3" "${4-}"
+    wait
+}
+
+# certificates PREFIX: the time, then name and certificates of each file. Keys in the same files are not printed.
+certificates() {
+    date +%s
+    for file in "$1"*.pem "$1"*.crt; do
+        [ -f "$file" ] || continue
+        printf 'file %s\n' "${file##*/}"
+        awk '/-----BEGIN/ { on = /^-----BEGIN [A-Z0-9 ]*CERTIFICATE-----/ } on; /-----END/ { on = 0 }' "$file" || return
+    done
+}
+
+# connect ADDRESS PORT REQUEST SECONDS: prints `reply` and its first bytes, `closed`, `silent` or `refused`.
+# It connects only to this host and its bridges; for other addresses it prints `elsewhere`.
+connect() {
+    command -v ip >/dev/null || { echo 'ip is not installed'; return 1; }
+    case $(ip -o route get "$1" 2>/dev/null) in
+        local\ * | "$1 dev br-"*) ;;
+        *) echo elsewhere; return ;;
+    esac
+    # shellcheck disable=SC2016  # for bash
+    LC_ALL=C limited 6 bash -c '
+        trap "" PIPE
+        { exec 3<>"/dev/tcp/$0/$1"; } 2>/dev/null || { echo refused; exit; }
+        printf %b "$2" >&3 2>/dev/null
+        read -r -d "" -n 12 -t "$3" start <&3 2>/dev/null
+        code=$?
+        if [ "$code" = 0 ] || [ -n "$start" ]; then echo "reply ${start//[^ -~]/.}"
+        elif [ "$code" -gt 128 ]; then echo silent
+        else echo closed; fi' "$@"
+    code=$?
+    [ "$code" -eq 124 ] || return "$code"
+    echo refused
+}
