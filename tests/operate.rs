@@ -1,1 +1,4 @@
 //! The commands that reach hosts, with mocks of ssh and Docker.
+
+mod preflight;
+mod waiting;

@@ -33,12 +33,21 @@ pub struct Request<'a> {
     pub ansible: Option<&'a Utf8Path>,
     /// Build in spite of findings of level error.
     pub force: bool,
-    /// Whether to return [`Written::sides`].
-    pub compare: bool,
+    /// Describes the change from the last build to this one. `None`: they are not compared, and no steps are kept.
+    pub compare: Option<fn(&SourceMap, &Side, &Side) -> Description>,
     /// Which secrets need values.
     pub secrets: SecretOptions,
     /// Whether and how to write.
     pub options: store::Options,
+}
+
+/// A change in words, without secrets.
+#[derive(Debug, Default)]
+pub struct Description {
+    /// For the terminal.
+    pub printed: String,
+    /// For the output folder; `None`: the running cluster needs nothing.
+    pub steps: Option<String>,
 }
 
 /// The result of a build, as far as it got.
@@ -50,7 +59,7 @@ pub struct Built {
     pub checked: Option<Arc<Checked>>,
     /// What happened to the files; `None` if findings or errors prevented the build.
     pub written: Option<Written>,
-    /// Sentences about files with secrets that git does not ignore.
+    /// Sentences about files with secrets that git does not ignore, and about steps that were not kept.
     pub warnings: Vec<String>,
     /// Why the build failed.
     pub errors: Vec<Diagnostic>,
@@ -64,8 +73,10 @@ pub struct Written {
     pub playbook: Option<Outcome>,
     /// Those of the lock and the secret store that changed.
     pub sidecars: Vec<Utf8PathBuf>,
-    /// The cluster before and after; `None` without a change, and without an earlier build that can be compared.
-    pub sides: Option<(Side, Side)>,
+    /// The change and its steps; empty without a change, and without an earlier build that can be compared.
+    pub change: String,
+    /// Whether steps of earlier builds were waiting in the output folder.
+    pub had_steps: bool,
 }
 
 impl Written {
@@ -106,12 +117,20 @@ fn run<Guard>(
     drop(guard);
 
     // The comparison reads the files of the last build. A build does not depend on its success.
-    let has_change = request.compare && out.built().is_ok() && !out.is_current(&tree, &facts);
-    let sides = has_change.then(|| diff::sides_of_build(world, &out, path, checked, &inputs, sources).ok()).flatten();
+    let compare = request.compare.filter(|_| out.built().is_ok() && !out.is_current(&tree, &facts));
+    let description = compare.and_then(|describe| {
+        let (old, new) = diff::sides_of_build(world, &out, path, checked, &inputs, sources).ok()?;
+        Some(describe(sources, &old, &new))
+    });
+    let Description { printed: change, steps } = description.unwrap_or_default();
+    // The playbook finds its steps when it runs.
+    let steps = steps.as_deref().filter(|_| playbook.is_none());
+    let had_steps = store::waiting_steps(request.out).is_some();
 
     let private = gitignore::with_secrets(checked, &tree);
-    let outcome = write::files(request, &out, (&tree, &facts), &inputs, &private, world, &mut built.warnings)?;
+    let outcome = write::files(request, &out, (&tree, &facts, steps), &inputs, &private, world, &mut built.warnings)?;
     let playbook = playbook.map(|playbook| playbook.write(request.options)).transpose()?;
-    built.written = Some(Written { outcome, playbook, sidecars: write::changed_sidecars(path, &inputs), sides });
+    let sidecars = write::changed_sidecars(path, &inputs);
+    built.written = Some(Written { outcome, playbook, sidecars, change, had_steps });
     Ok(())
 }

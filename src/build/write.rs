@@ -5,7 +5,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 use crate::diagnostic::Diagnostic;
 use crate::inputs::BuildInputs;
 use crate::plan::Tree;
-use crate::store::{self, Facts, Options, Outcome, OutputDir, Run};
+use crate::store::{self, AddedSteps, Facts, Options, Outcome, OutputDir, Run};
 use crate::world::{World, plain};
 
 use super::{Request, gitignore};
@@ -29,11 +29,11 @@ pub(super) fn changed_sidecars(topology: &Utf8Path, inputs: &BuildInputs) -> Vec
     files.iter().filter(|(_, changed)| *changed).map(|(ending, _)| topology.with_extension(ending)).collect()
 }
 
-/// Makes `out` hold the tree, and makes git ignore the secret store and the `private` files.
+/// Makes `out` hold the tree and the steps, and makes git ignore the secret store and the `private` files.
 pub(super) fn files(
     request: &Request<'_>,
     out: &OutputDir,
-    (tree, facts): (&Tree, &Facts),
+    (tree, facts, steps): (&Tree, &Facts, Option<&str>),
     inputs: &BuildInputs,
     private: &[String],
     world: &dyn World,
@@ -44,6 +44,7 @@ pub(super) fn files(
         return out.write(tree, facts, Options { run, ..request.options });
     }
     let is_new = !request.out.exists();
+    let mut added = None;
     let first = || {
         require_unchanged(world)?;
         if inputs.kept.is_changed() || inputs.kept.path().exists() {
@@ -51,9 +52,20 @@ pub(super) fn files(
         }
         store::save(&inputs.kept, &inputs.lock)?;
         gitignore::files(request.out, private, world, warnings);
+        // Before the files: once they change, no later build can calculate these steps.
+        if let Some(steps) = steps {
+            added = AddedSteps::write(request.out, steps).map_err(|error| vec![*error])?;
+            if added.is_none() {
+                warnings.push("the steps are not kept: hacc did not write STEPS.txt of the output folder".to_owned());
+            }
+        }
         Ok(())
     };
     let outcome = out.write_after(first, tree, facts, request.options);
+    let is_undone = |_| OutputDir::look(request.out, None).is_ok_and(|now| now.built().ok() == out.built().ok());
+    if let Some(added) = added.filter(|_| outcome.as_ref().map_or_else(is_undone, |outcome| !outcome.changed)) {
+        added.undo();
+    }
     // Again, to drop the lines of files that are gone. A build that was undone leaves nothing behind.
     let has_changed = store::ignore(request.out, if outcome.is_ok() { private } else { &[] });
     if outcome.is_err() && is_new && has_changed.unwrap_or(false) {

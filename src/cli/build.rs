@@ -83,7 +83,7 @@ pub(super) fn once(arguments: &Arguments, world: &dyn World, output: &Output) ->
         target: arguments.target,
         ansible: arguments.ansible.as_deref(),
         force: arguments.force,
-        compare: arguments.format == Format::Text && !arguments.check,
+        compare: (!arguments.check).then_some(built::describe),
         secrets: SecretOptions { need, new_secrets: arguments.new_secrets },
         options: Options { run, overwrite_edited: arguments.overwrite_edited, durable: arguments.durable },
     };

@@ -5,13 +5,13 @@ use std::fmt::Write as _;
 use camino::{Utf8Path, Utf8PathBuf};
 use serde::Serialize;
 
-use crate::build::{Built, Written};
+use crate::build::{Built, Description, Written};
 use crate::check::Checked;
-use crate::diff::effects;
+use crate::diff::{Side, effects};
 use crate::inputs::Target;
-use crate::report::{self, Compared, Item, Summary};
+use crate::report::{self, Compared, Item, Style, Summary};
 use crate::source::SourceMap;
-use crate::store::{Change, Outcome};
+use crate::store::{Change, Outcome, waiting_steps};
 
 use super::build::Arguments;
 use super::output::{self, Output, Results};
@@ -35,7 +35,7 @@ pub(super) fn print(arguments: &Arguments, built: &Built, output: &Output) {
         output::say(&output.rendered(&built.sources, hidden, arguments.topology.file().as_str(), items, allowed));
     }
     match checked.zip(built.written.as_ref()) {
-        Some((checked, written)) => text(arguments, &built.sources, checked, written),
+        Some((checked, written)) => text(arguments, checked, written),
         None if built.errors.is_empty() => output::say(
             "hacc: build refused because of findings of level error. Fix them, accept them with a reason\n\
              (`allow RULE reason=\"…\"`), or build anyway with --force\n",
@@ -45,23 +45,35 @@ pub(super) fn print(arguments: &Arguments, built: &Built, output: &Output) {
     }
 }
 
+/// The change between two builds.
+pub(super) fn describe(sources: &SourceMap, old: &Side, new: &Side) -> Description {
+    let (findings, difference) = (&new.checked.findings, &effects(old, new));
+    let compared = Compared { sources, old, new, findings, difference, unfolded: false };
+    Description {
+        printed: report::consequences(&compared, Results::detect().style()),
+        steps: compared.needs_action().then(|| report::consequences(&compared, Style::default())),
+    }
+}
+
 /// The result for the files, the steps of a change, and what to do next.
-fn text(arguments: &Arguments, sources: &SourceMap, checked: &Checked, written: &Written) {
-    let Written { outcome, playbook, sidecars, sides } = written;
+fn text(arguments: &Arguments, checked: &Checked, written: &Written) {
+    let Written { outcome, playbook, sidecars, change, had_steps } = written;
     output::result(&summary(arguments, &arguments.out, sidecars, outcome));
     if let (Some(folder), Some(playbook)) = (&arguments.ansible, playbook) {
         output::result(&summary(arguments, folder, &[], playbook));
     }
-    if let Some((old, new)) = sides {
-        let (findings, difference) = (&checked.findings, &effects(old, new));
-        let compared = Compared { sources, old, new, findings, difference, unfolded: false };
-        output::result(&report::consequences(&compared, Results::detect().style()));
+    output::result(change);
+    if let Some(file) = waiting_steps(&arguments.out) {
+        let gap = if change.is_empty() { "" } else { "\n" };
+        output::result(&format!("{gap}{}\n", next::waiting(&file, *had_steps)));
     }
     if is_first(arguments, outcome) {
         let secrets = Some(arguments.topology.file().with_extension("secrets")).filter(|secrets| secrets.exists());
         output::result(&match (arguments.target, &arguments.ansible) {
             (Target::Docker, Some(folder)) => next::after_first_playbook(folder),
-            (Target::Docker, None) => next::after_first_build(checked, &arguments.out, secrets.as_deref()),
+            (Target::Docker, None) => {
+                next::after_first_build(checked, &arguments.topology.file(), &arguments.out, secrets.as_deref())
+            }
             (Target::Kubernetes, _) => next::after_first_manifests(&arguments.out),
         });
     }
@@ -130,8 +142,10 @@ fn summary(arguments: &Arguments, out: &Utf8Path, sidecars: &[Utf8PathBuf], outc
         .collect();
     retired.dedup();
     if !retired.is_empty() {
-        let _ =
-            writeln!(text, "kept for removed containers that still run (the build of the next change deletes them):");
+        let _ = writeln!(
+            text,
+            "kept for removed containers that still run (after their steps, the next change deletes them):"
+        );
         name(&mut text, retired.into_iter());
     }
     if !outcome.foreign.is_empty() {
@@ -168,6 +182,9 @@ struct Report<'a, D: Serialize> {
     /// With --ansible: the result for every file of the playbook, relative to its folder.
     #[serde(skip_serializing_if = "Option::is_none")]
     ansible: Option<Vec<File<'a>>>,
+    /// The file with the steps of this build or of earlier ones, if any wait.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    waiting_steps: Option<String>,
 }
 
 #[derive(Serialize)]
@@ -198,6 +215,7 @@ fn json(arguments: &Arguments, built: &Built, items: Vec<Item<'_>>, allowed: usi
         files: outcome.map(files_of).unwrap_or_default(),
         foreign: outcome.map_or(&[], |outcome| &outcome.foreign),
         ansible: written.and_then(|of| of.playbook.as_ref()).map(files_of),
+        waiting_steps: waiting_steps(&arguments.out).map(Utf8PathBuf::into_string),
     };
     let mut text = serde_json::to_string_pretty(&report).unwrap_or_default();
     text.push('\n');

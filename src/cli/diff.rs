@@ -7,15 +7,15 @@ use crate::diff::model::changes;
 use crate::diff::{Difference, LeftOut, Side, UnrenderedSide, compare, compare_models, sides};
 use crate::import::Existing;
 use crate::inputs::{BuildInputs, SecretOptions, Target};
-use crate::report::{Compared, difference_json, difference_markdown, difference_text};
+use crate::report::{Compared, difference_brief, difference_json, difference_markdown, difference_text};
 use crate::secrets::{FingerprintKey, Need};
 use crate::source::SourceMap;
-use crate::store::{LockFile, MANIFEST};
+use crate::store::{LockFile, MANIFEST, waiting_steps};
 use crate::world::{Revision, World};
 
 use super::exit::leave;
 use super::output::{Output, Results};
-use super::{Exit, complete, progress};
+use super::{Exit, complete, next, progress};
 
 /// Show what a change does to a running cluster, before you apply it.
 #[derive(Debug, clap::Args)]
@@ -32,6 +32,9 @@ pub(super) struct Arguments {
     /// How to print the result
     #[arg(long, value_enum, default_value_t)]
     format: Format,
+    /// Show the changed lines of files also if they push the steps off the screen
+    #[arg(long)]
+    files: bool,
     /// Show long texts in full
     #[arg(long)]
     unfold: bool,
@@ -82,10 +85,14 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
             difference: &difference,
             unfolded: arguments.unfold,
         };
+        let text = if arguments.files || arguments.unfold { difference_text } else { difference_brief };
         match arguments.format {
-            Format::Text => Results::detect().paged(|style| difference_text(&compared, style)),
+            Format::Text => Results::detect().paged(|style| text(&compared, style)),
             Format::Json => super::output::result(&difference_json(&compared)),
             Format::Markdown => super::output::result(&difference_markdown(&compared)),
+        }
+        if let Some(file) = old.is_built.then(|| waiting_steps(old.name.as_str().into())).flatten() {
+            super::output::warn(&[next::waiting(&file, true)]);
         }
     }
     drop(difference);

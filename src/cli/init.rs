@@ -2,8 +2,8 @@ use std::io::ErrorKind;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use super::Exit;
-use super::output;
+use super::build::OUT;
+use super::{Exit, next, output};
 use crate::store;
 use crate::world::why;
 
@@ -33,7 +33,11 @@ pub(super) fn run(arguments: &Arguments) -> Exit {
     };
     match store::create(file, &text) {
         Ok(()) => {
-            output::result(&format!("{file} written; build it with\n  hacc build {file} -o out/\n"));
+            let [local, remote] = [true, false].map(|local| next::apply(file, OUT.into(), local));
+            output::result(&format!(
+                "{file} written\nNEXT\n  start the cluster on this machine: {local}\n  \
+                 or give the host its address= and ssh=\"USER@HOST\", and start it there: {remote}\n"
+            ));
             Exit::Fine
         }
         Err(error) => {

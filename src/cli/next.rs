@@ -1,4 +1,4 @@
-//! What to do after the first build into a folder.
+//! What to do after `hacc init` and after a build.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -8,33 +8,71 @@ use camino::{Utf8Path, Utf8PathBuf};
 use crate::check::Checked;
 use crate::derive::BrokerConf;
 use crate::plan::OwnFile;
+use crate::remote::quoted;
 use crate::system::{Host, Secret};
 use crate::values::SecretSource;
+
+use super::TOPOLOGY;
+use super::build::OUT;
 
 /// With more hosts, only the first ones are listed.
 const SHOWN: usize = 8;
 
+/// The command line of `hacc apply`, without the arguments that are its defaults.
+pub(super) fn apply(topology: &Utf8Path, out: &Utf8Path, local: bool) -> String {
+    let argument = |option: &str, path: &str, default: &str| match path {
+        _ if Utf8Path::new(path) == Utf8Path::new(default) => String::new(),
+        _ if path.chars().all(|c| c.is_alphanumeric() || "./-_".contains(c)) => format!(" {option}{path}"),
+        _ => format!(" {option}{}", quoted(&path.replace(char::is_control, "?"))),
+    };
+    let (topology, out) = (argument("", topology.as_str(), TOPOLOGY), argument("-o ", out.as_str(), OUT));
+    format!("hacc apply{topology}{out}{}", if local { " --local" } else { "" })
+}
+
+/// The reminder of the steps in `file`; `earlier`: it has others than those that were just printed.
+pub(super) fn waiting(file: &Utf8Path, earlier: bool) -> String {
+    let file = file.as_str().escape_debug();
+    if earlier {
+        format!("steps of an earlier build still wait in {file}: read it first, and delete it when all are done")
+    } else {
+        format!("these steps are kept in {file}: delete it when they are done")
+    }
+}
+
 /// The next command, the place of the passwords, and the user's own files that still have to be copied.
 ///
 /// `secrets` is the store beside the topology, if there is one.
-pub(super) fn after_first_build(checked: &Checked, out: &Utf8Path, secrets: Option<&Utf8Path>) -> String {
+pub(super) fn after_first_build(
+    checked: &Checked,
+    topology: &Utf8Path,
+    out: &Utf8Path,
+    secrets: Option<&Utf8Path>,
+) -> String {
     let used: BTreeSet<_> = checked.system.units.iter().map(|(_, unit)| unit.host).collect();
     let hosts: Vec<&Host> = used.into_iter().map(|host| &checked.system.hosts[host]).collect();
     let mut text = String::from("NEXT\n");
     for (folder, files) in own_files(checked) {
         let _ = writeln!(text, "  copy your own files into {}/: {files}", out.join(folder).as_str().escape_debug());
     }
+    let has_ssh = hosts.iter().all(|host| host.ssh.is_some());
+    let local = !has_ssh && checked.system.hosts.len() == 1;
+    let how = match (has_ssh, local) {
+        (true, _) => "start the cluster",
+        (_, true) => "start the cluster on this machine",
+        _ => "give each host ssh=\"USER@HOST\", then start the cluster",
+    };
+    let _ = writeln!(text, "  {how}: {}", apply(topology, out, local));
     let up = |host: &Host| if host.packages.is_some() { "./install" } else { "docker compose up -d --build" };
     match &hosts[..] {
         [] => return String::new(),
         [only] => {
-            let _ = writeln!(text, "  on {}, in {}: {}", machine(only), folder(out, only), up(only));
+            let _ = writeln!(text, "  or on {}, in {}: {}", machine(only), folder(out, only), up(only));
         }
         several => {
             let first = up(several[0]);
             let same = several.iter().all(|host| up(host) == first);
             let run = if same { first } else { "the command after its name" };
-            let _ = writeln!(text, "  copy to each host its folder (rsync -a), and run there: {run}");
+            let _ = writeln!(text, "  or copy to each host its folder (rsync -a), and run there: {run}");
             for host in several.iter().take(SHOWN) {
                 let command = if same { String::new() } else { format!(": {}", up(host)) };
                 let _ = writeln!(text, "    {} to {}{command}", folder(out, host), machine(host));

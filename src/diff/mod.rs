@@ -45,11 +45,11 @@ pub struct Side {
     /// What its files are for.
     pub target: Target,
     /// What Compose runs, as it is planned.
-    services: Vec<Service>,
+    pub(crate) services: Vec<Service>,
     /// What Kubernetes has, as it is planned.
     objects: Vec<Object>,
     /// Whether a template of the user may have written the compose files: those may run something else.
-    own_compose: bool,
+    pub(crate) own_compose: bool,
     /// Whether it is an output folder.
     pub is_built: bool,
     /// Of an output folder: what was changed there since it was built.

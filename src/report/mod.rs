@@ -28,7 +28,9 @@ mod xml;
 
 pub use catalogue::{rule_table, rules_json};
 pub use diff::{diff, diff_of};
-pub use difference::{Compared, consequences, difference_json, difference_markdown, difference_text, told as change};
+pub use difference::{
+    Compared, consequences, difference_brief, difference_json, difference_markdown, difference_text, told as change,
+};
 pub use dot::dot;
 pub use explain::{explain, rule_list, summary};
 pub use format::{Checkout, FORMATS, Format, Judged, Report, format};

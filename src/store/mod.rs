@@ -32,6 +32,7 @@ mod replace;
 mod rewrite;
 mod secrets;
 mod sidecar;
+mod steps;
 mod untracked;
 mod walk;
 mod writing;
@@ -50,6 +51,7 @@ pub use outcome::{Change, FileOutcome, Outcome};
 pub use output_dir::{Out, OutputDir};
 pub use rewrite::Rewrite;
 pub use secrets::SecretsFile;
+pub use steps::{AddedSteps, clear_steps, waiting_steps};
 pub use writing::{Writing, end, forget};
 
 /// The file in an output folder that lists what hacc wrote there.

@@ -10,7 +10,7 @@ use super::folder::{Folder, Look};
 use super::manifest::{Entry, Manifest};
 use super::output_dir::{CHUNK, OutputDir};
 use super::walk::{Stop, Walk, split};
-use super::{Change, Facts, FileOutcome, Options, Run};
+use super::{Change, Facts, FileOutcome, Options, Run, steps};
 use crate::plan::{Artifact, Keep, Tree};
 use crate::threads;
 
@@ -66,8 +66,8 @@ pub(super) struct Reconciler<'a> {
     root: Option<&'a Folder>,
     dir: &'a OutputDir,
     tree: &'a Tree,
-    /// Whether the last complete build was of the same topology.
-    is_same: bool,
+    /// Whether containers that earlier builds removed may still run: the topology is the same, or steps wait.
+    keeps_retired: bool,
     options: Options,
     /// Paths that will be removed, before all other decisions.
     removed: FxHashSet<&'a str>,
@@ -97,7 +97,8 @@ impl<'a> Reconciler<'a> {
         options: Options,
     ) -> Self {
         let is_same = dir.past.manifest.as_ref().is_some_and(|last| last.manifest.facts.said == facts.said);
-        Self { root, dir, tree, is_same, options, removed: FxHashSet::default() }
+        let keeps_retired = is_same || root.and_then(steps::read).is_some();
+        Self { root, dir, tree, keeps_retired, options, removed: FxHashSet::default() }
     }
 }
 
@@ -219,7 +220,7 @@ impl<'a> Reconciler<'a> {
             return None;
         }
         let is_mounted = !folder.ends_with("/images/") && last.get(&format!("{host}/docker-compose.yml")).is_some();
-        last.get(path).filter(|_| is_mounted).or_else(|| last.get_retired(path).filter(|_| self.is_same))
+        last.get(path).filter(|_| is_mounted).or_else(|| last.get_retired(path).filter(|_| self.keeps_retired))
     }
 
     fn decide_stale(&self, walk: Option<&mut Walk<'_>>, path: &&'a str) -> Result<Decision<'a>, Problem> {

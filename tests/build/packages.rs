@@ -117,7 +117,7 @@ fn a_change_has_steps_for_systemd() {
     site.build();
     site.edit("port=5600", "port=5601");
     site.edit("memory=\"2GiB\"", "memory=\"3GiB\"");
-    let said = site.run(&["diff", "out", "topo.kdl"]);
+    let said = site.run(&["diff", "out", "topo.kdl", "--files"]);
     assert!(!said.out.contains("docker"), "{}", said.out);
     insta::assert_snapshot!(said.out);
 }

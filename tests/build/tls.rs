@@ -292,7 +292,7 @@ fn a_renewed_certificate_is_an_input_and_needs_no_restart() {
     site.write("mq.pem", RSA[0]);
     site.write("mq.key", RSA[1]);
     assert_eq!(site.run(&["build", "topo.kdl", "-o", "out", "--check"]).code, Some(1));
-    let said = site.run(&["diff", "out", "topo.kdl"]);
+    let said = site.run(&["diff", "out", "topo.kdl", "--files"]);
     for command in [
         "docker exec shop-mq1 /etc/hacc/start files",
         "docker exec shop-mq3 /etc/hacc/start files",
@@ -305,7 +305,7 @@ fn a_renewed_certificate_is_an_input_and_needs_no_restart() {
     assert!(!said.out.contains("BEGIN") && !said.out.contains(RSA[1].lines().nth(1).unwrap()), "{}", said.out);
     // TLS between brokers that was not there: they cannot talk with those that have none.
     site.edit("inter-node=#true", "");
-    let said = site.run(&["diff", "out", "topo.kdl"]);
+    let said = site.run(&["diff", "out", "topo.kdl", "--files"]);
     assert!(said.out.contains("down together"), "{}", said.out);
 }
 

@@ -162,7 +162,7 @@ pub fn said(command: &mut Command) -> Said {
     Said { code: status.code(), out: String::from_utf8(stdout).unwrap(), err: String::from_utf8(stderr).unwrap() }
 }
 
-/// Every file below a folder, without the `.gitignore` that is no part of the manifest. What is neither a file nor a folder is an error.
+/// Every file below a folder, without the `.gitignore` and `STEPS.txt` that are no part of the manifest. What is neither a file nor a folder is an error.
 pub fn tree(top: &Path) -> Tree {
     let mut tree = Tree::new();
     let mut open = vec![top.to_owned()];
@@ -177,7 +177,7 @@ pub fn tree(top: &Path) -> Tree {
             }
             assert!(meta.is_file(), "{}", path.display());
             let below = path.strip_prefix(top).unwrap().to_str().unwrap().to_owned();
-            if below == ".gitignore" {
+            if below == ".gitignore" || below == "STEPS.txt" {
                 continue;
             }
             let text = String::from_utf8(fs::read(&path).unwrap()).unwrap();

@@ -22,7 +22,7 @@ fn built() -> Site {
 #[track_caller]
 fn diff(site: &Site, arguments: &[&str]) -> Said {
     let before = inodes(&site.path(""));
-    let said = site.run(&[&["diff"], arguments].concat());
+    let said = site.run(&[&["diff", "--files"], arguments].concat());
     assert_eq!(inodes(&site.path("")), before, "{arguments:?}");
     said
 }
@@ -244,7 +244,7 @@ fn drift_is_seen_from_three_sides() {
     assert_eq!(report["by_hand"].as_array().unwrap().len(), 5);
     let markdown = diff(&site, &["topo.kdl", "--format", "markdown"]);
     let folders = diff(&site, &["out", "out", "--unfold"]);
-    let painted = said(site.command(&["diff", "topo.kdl"]).env("CLICOLOR_FORCE", "1"));
+    let painted = said(site.command(&["diff", "topo.kdl", "--files"]).env("CLICOLOR_FORCE", "1"));
     assert!(painted.out.contains("\x1b[") && !text.out.contains('\x1b'));
     for said in [&text, &json, &markdown, &folders, &painted] {
         for secret in PASTED.iter().chain(&[KNOWN, "COOKIEthatNobody", "STATSpassword"]) {

@@ -170,7 +170,7 @@ fn data_of_a_removed_member_are_offered_for_deletion_and_never_used_again() {
 }
 
 #[test]
-fn a_removed_container_keeps_its_files_until_the_next_change() {
+fn a_removed_container_keeps_its_files_until_the_first_change_after_its_steps() {
     for (node, folder) in [("mq4", "out/vm/mq4"), ("lb2", "out/vm/lb2"), ("c3", "out/web/c3")] {
         let fewer = without(SRM, &format!("node \"{node}\""));
         let site = edited(SRM, &fewer);
@@ -187,6 +187,11 @@ fn a_removed_container_keeps_its_files_until_the_next_change() {
         site.write("topo.kdl", &fewer);
         build(&site);
         site.edit("every=\"5s\"", "every=\"4s\"");
+        build(&site);
+        assert!(site.path(folder).exists());
+        std::fs::remove_file(site.path("out/STEPS.txt")).unwrap();
+        assert_eq!(site.run(&["build", "--check", "--force"]).code, Some(0));
+        site.edit("every=\"4s\"", "every=\"3s\"");
         build(&site);
         assert!(!site.path(folder).exists());
     }

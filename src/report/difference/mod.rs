@@ -21,7 +21,7 @@ use self::hunks::{Hunk, hunks};
 pub use json::json as difference_json;
 pub(super) use markdown::cell;
 pub use markdown::markdown as difference_markdown;
-pub use text::{consequences, text as difference_text};
+pub use text::{brief as difference_brief, consequences, text as difference_text};
 
 /// A comparison with everything that a report needs.
 #[derive(Clone, Copy)]
@@ -38,6 +38,15 @@ pub struct Compared<'a> {
     pub difference: &'a Difference<'a>,
     /// Show long texts in full.
     pub unfolded: bool,
+}
+
+impl Compared<'_> {
+    /// Whether the running cluster needs steps, or cannot take the change at all.
+    #[must_use]
+    pub fn needs_action(&self) -> bool {
+        let impact = &self.difference.impact;
+        impact.refused || !impact.steps.is_empty() || !impact.destructive.is_empty()
+    }
 }
 
 /// How many lines of one file's changes are shown; the rest are counted.
@@ -149,10 +158,8 @@ fn commented(step: &Step<'_>) -> Vec<String> {
 
 /// What "no difference" between a topology and its output folder does not tell.
 fn not_compared(compared: &Compared<'_>) -> Option<&'static str> {
-    (compared.old.is_built && !compared.new.is_built).then_some(
-        "hacc compared with the last build, not with the running cluster. That has a change only after the steps that \
-         the build printed; `hacc diff --ref REVISION` prints them again",
-    )
+    (compared.old.is_built && !compared.new.is_built)
+        .then_some("hacc compared with the last build, not with the running cluster")
 }
 
 /// The wait after a step.

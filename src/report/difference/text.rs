@@ -1,5 +1,6 @@
 use std::fmt::Write as _;
 
+use crate::diff::files::Planned;
 use crate::lint::Finding;
 use crate::report::{Style, clean};
 
@@ -12,9 +13,22 @@ use super::{
 /// How many folders with new or removed files are named; the rest are counted.
 const NAMED: usize = 12;
 
+/// How many lines about files may follow the steps in [`brief`].
+const AFTER_STEPS: usize = 16;
+
 /// All differences, for people.
 #[must_use]
 pub fn text(compared: &Compared<'_>, style: Style) -> String {
+    within(compared, style, usize::MAX)
+}
+
+/// The same, but files are only named if their changes would push the steps off the screen.
+#[must_use]
+pub fn brief(compared: &Compared<'_>, style: Style) -> String {
+    within(compared, style, if compared.needs_action() { AFTER_STEPS } else { usize::MAX })
+}
+
+fn within(compared: &Compared<'_>, style: Style, lines_of_files: usize) -> String {
     let mut page = Page { out: String::new(), style };
     let difference = compared.difference;
     page.line(0, &format!("{} → {}", compared.old.name, compared.new.name));
@@ -29,8 +43,14 @@ pub fn text(compared: &Compared<'_>, style: Style) -> String {
     page.model(compared);
     page.impact(compared);
     page.findings(compared);
-    page.drift(compared);
+    let start = page.out.len();
+    page.drift(compared, true);
     page.files(compared);
+    if page.out[start..].lines().count() > lines_of_files {
+        page.out.truncate(start);
+        page.drift(compared, false);
+        page.file_names(compared);
+    }
     page.out
 }
 
@@ -181,7 +201,7 @@ impl Page {
         }
     }
 
-    fn drift(&mut self, compared: &Compared<'_>) {
+    fn drift(&mut self, compared: &Compared<'_>, with_lines: bool) {
         let changes = &compared.difference.by_hand;
         if changes.is_empty() {
             return;
@@ -191,9 +211,24 @@ impl Page {
         );
         for change in changes {
             self.line(2, &format!("{}/{}: {}", change.folder, change.path, done(change)));
-            if let Some([written, now]) = &change.texts {
+            if let Some([written, now]) = change.texts.as_ref().filter(|_| with_lines) {
                 self.hunks(&super::hunks(written, now), compared.unfolded);
             }
+        }
+    }
+
+    fn file_names(&mut self, compared: &Compared<'_>) {
+        const SHOWN: usize = 4;
+        self.part("FILES (--files shows their changes)");
+        for planned in [Planned::Changed, Planned::Added, Planned::Removed, Planned::Mode] {
+            let mut files = compared.difference.files.iter().filter(|file| file.planned == planned);
+            let named: Vec<&str> = files.by_ref().take(SHOWN).map(|file| file.path.as_str()).collect();
+            let more = match files.count() {
+                0 if named.is_empty() => continue,
+                0 => String::new(),
+                more => format!(" and {more} more"),
+            };
+            self.line(2, &format!("{}: {}{more}", planned.word(), named.join(", ")));
         }
     }
 

@@ -1,0 +1,147 @@
+//! The checks before a change, with answers in the form of Docker 20.10 and iproute2 6.1.
+
+use std::collections::BTreeSet;
+use std::process::Command;
+use std::time::{Duration, SystemTime};
+
+use hacc::diff::Side;
+use hacc::operate::preflight::{check, download_script};
+use hacc::remote::{Fleet, Machine, Reply, Shell, Unreachable};
+
+use crate::common::site::{Site, said};
+
+const STARTER: &str = include_str!("../../stdlib/init.kdl");
+const LAN: &str = include_str!("../../examples/three-hosts/topo.kdl");
+const PACKAGES: &str = include_str!("../../examples/packages/topo.kdl");
+const ALL: &str = "mq1 mq2 mq3 lb1 lb2 edge kv1";
+
+/// A host with these facts, and otherwise good ones.
+struct Mock(String);
+
+impl Shell for Mock {
+    fn run(&self, _: &str, _: Duration) -> Result<Reply, Unreachable> {
+        let now = SystemTime::UNIX_EPOCH.elapsed().unwrap().as_secs().to_string();
+        let good = [
+            ("== sockets", "tcp 0.0.0.0:22  "),
+            ("== system", "debian-12"),
+            ("== addresses", "2: eth0    inet 192.168.169.11/24 brd\n3: tun0    inet 192.168.10.11 peer"),
+            ("== links", "2: eth0@if7: <UP> mtu 1500"),
+            ("== memory", "MemTotal:  16777216 kB\nMemAvailable:  8388608 kB"),
+            ("== disks", "/dev/vda 264212084 16841516 78444372 18% /"),
+            ("== time", &now),
+        ];
+        let rest = good.into_iter().filter(|(name, _)| !self.0.contains(name)).flat_map(<[&str; 2]>::from);
+        Ok(Reply { stdout: Vec::from_iter(rest.chain([&*self.0])).join("\n"), ..Reply::default() })
+    }
+}
+
+fn sides(old: &str, new: &str) -> (Side, Side) {
+    let mut sources = hacc::source::SourceMap::new();
+    let [old, new] = [old, new].map(|text| {
+        let world = hacc::world::Memory::new().file("topo.kdl", text);
+        hacc::diff::UnrenderedSide::topology(&world, "topo.kdl".into(), &mut sources).unwrap()
+    });
+    hacc::diff::sides(old, new).unwrap()
+}
+
+fn first_host(side: &Side, facts: &str) -> Machine {
+    let host = side.checked.system.hosts.values().next().unwrap();
+    let (name, packages) = (host.name.value.clone(), host.packages.is_some());
+    Machine { name, packages, folder: "/srv".into(), shell: Box::new(Mock(facts.into())) }
+}
+
+/// The errors and warnings of the first host, a line each.
+fn found(old: Option<&str>, new: &str, starting: &str, facts: &str) -> String {
+    let (before, after) = sides(old.unwrap_or(new), new);
+    let machine = first_host(&after, facts);
+    let fleet = Fleet { machines: [(machine.name.clone(), machine)].into() };
+    let found = check(&fleet, old.map(|_| &before), &after, &starting.split(' ').collect());
+    let errors = found.errors.iter().map(|error| format!("error {}", error.message));
+    Vec::from_iter(errors.chain(found.warnings)).join("\n")
+}
+
+#[test]
+fn an_empty_host_passes_and_bridges_need_no_address() {
+    for topology in [STARTER, LAN, PACKAGES] {
+        assert_eq!(found(None, topology, ALL, ""), "");
+    }
+}
+
+#[test]
+fn all_conflicts_and_risks_are_named_at_once() {
+    let facts = "== no compose\n== containers\nf1|web|running|0.0.0.0:8100-8101->80-81/tcp, :::9->9/tcp|shop\n\
+        f2|my-cluster-mq2|exited||\n== networks\nhost\nshop_default 172.30.20.128/25\n\
+        == sockets\ntcp *:5672 users:((\"beam\x1b\",pid=7,fd=3)) 0::/user.slice\ntcp [::]:15672\nudp 0.0.0.0:15673\n\
+        tcp 127.0.0.53%lo:15674\n== addresses\n2: eth0    inet 172.30.21.9/24 brd\n\
+        == memory\nMemTotal: 4194304 kB\nMemAvailable: 1048576 kB\n== disks\na 9 9 512000 9% /data\nb 9 9 0 100% /home";
+    insta::assert_snapshot!(found(None, STARTER, ALL, facts));
+    assert!(found(None, STARTER, ALL, "== time\n1").starts_with("main: its clock differs"));
+    assert_eq!(found(None, STARTER, ALL, "== no docker\ndenied"), "error main: Docker does not answer: denied");
+    assert_eq!(found(None, STARTER, ALL, "== memory"), "main: memory was not checked");
+}
+
+#[test]
+fn what_the_cluster_holds_is_no_conflict() {
+    let facts = "== containers\nf1|my-cluster-edge|running|0.0.0.0:5672->5672/tcp|my-cluster-main\n\
+        == networks\nmy-cluster-front 172.30.20.0/24\n== sockets\ntcp 0.0.0.0:5672";
+    assert_eq!(found(None, STARTER, ALL, facts), "");
+    for renamed in [STARTER.replace("my-cluster", "next"), STARTER.replace("\"main\"", "\"next\"")] {
+        assert_eq!(found(Some(STARTER), &renamed, ALL, facts), "");
+    }
+    assert_eq!(
+        found(Some(STARTER), STARTER, "edge", &facts.replace("running", "exited")),
+        "error main: `edge` cannot listen on 0.0.0.0:5672: another program uses that port"
+    );
+    let facts = "== active\nhaproxy\n== sockets\ntcp *:4369\ntcp 0.0.0.0:5600 users: 0::/system.slice/haproxy.service";
+    assert_eq!(found(None, PACKAGES, ALL, facts), "");
+}
+
+#[test]
+fn a_port_that_a_reload_opens_is_checked_by_its_owner() {
+    for (process, expected) in [
+        ("users:((\"haproxy\",pid=7,fd=3)) 0::/docker/f00d", ""),
+        ("users:((\"nc\",pid=7,fd=3)) 0::/", "error m1: `lb1` cannot listen on 0.0.0.0:5601: `nc` uses that port"),
+        ("", "m1: port 5601 is in use; `ss -lntup` as root shows whether by `lb1`"),
+    ] {
+        let facts = format!("== containers\nf00d|trio-lb1|running||trio-m1\n== sockets\ntcp 0.0.0.0:5601 {process}");
+        assert_eq!(found(Some(LAN), &LAN.replace("5600", "5601"), "", &facts), expected);
+    }
+}
+
+#[test]
+fn the_host_has_to_be_the_declared_one() {
+    let moved = LAN.replace("169.11", "169.21");
+    let message = "m1: `lb1` needs the address 192.168.169.21, but no interface has it";
+    assert_eq!(found(None, &moved, ALL, ""), format!("error {message}"));
+    assert_eq!(found(Some(LAN), &moved, ALL, ""), format!("{message} yet"));
+    let bound = STARTER.replace("0.0.0.0", "192.168.1.10");
+    assert!(found(None, &bound, ALL, "").starts_with("error main: `edge` needs the address 192.168.1.10"));
+    let on = |name| found(None, &LAN.replace("prefer=", &format!("interface=\"{name}\" prefer=")), ALL, "");
+    assert_eq!([on("eth0"), on("eth1")], ["", "error m1: `lb1` cannot hold its VIP: there is no interface `eth1`"]);
+    assert_eq!(
+        found(None, PACKAGES, ALL, "== system\ndebian-13\n== no systemd"),
+        "error m1: no service can start: systemd does not run\n\
+         error m1: the files are for debian-12, but the host has debian-13"
+    );
+}
+
+#[test]
+fn only_missing_images_and_packages_are_downloaded() {
+    let site = Site::of("");
+    let mock = "#!/bin/sh\ncase $* in\n*--images*) printf 'here\\nabsent\\nabsent\\n' ;;\n\
+        *inspect*) [ \"$4\" = here ] ;;\n-W*socat) echo installed ;;\n-W*) ;;\n*) echo \"$*\" >&2 ;;\nesac\n";
+    site.write("mock", mock);
+    for name in ["docker", "apt-get", "dpkg-query"] {
+        site.program(name, site.path("mock"));
+    }
+    let calls = |topology| {
+        let (_, new) = sides(topology, topology);
+        assert_eq!(download_script(&first_host(&new, ""), &new, &BTreeSet::new()), None);
+        let script = download_script(&first_host(&new, ""), &new, &ALL.split(' ').collect()).unwrap();
+        let path = format!("{}:/usr/bin:/bin", site.path("").display());
+        said(Command::new("sh").args(["-c", &script]).env("PATH", path)).err
+    };
+    assert_eq!(calls(STARTER), "compose build lb1\npull --quiet -- absent\n");
+    let calls = calls(PACKAGES);
+    assert!(calls.ends_with(" install rabbitmq-server haproxy keepalived iproute2\n"), "{calls}");
+}
