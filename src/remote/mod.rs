@@ -2,12 +2,14 @@
 //!
 //! A script travels on standard input, so its text is in no list of processes.
 
+mod relay;
 mod session;
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 
+pub use relay::Relay;
 pub use session::Session;
 
 use crate::threads;
