@@ -2,7 +2,9 @@
 # shellcheck shell=bash disable=SC2154
 
 # change PLAN EDIT: edits the topology with sed, compares, and builds; PLAN gets the steps.
-change() {
+change() { compare "$@" && rebuild; }
+
+compare() {
 	local site
 	site=$(dirname "$topology")
 	cp -p "$topology" "$site/before.kdl"
@@ -10,9 +12,14 @@ change() {
 	cp -p "${topology%.kdl}.secrets" "$site/before.secrets"
 	sed -i "$2" "$topology"
 	as_user env -i PATH="$PATH" "$work/hacc" diff "$site/before.kdl" "$topology" --format json >"$1" || [ $? -eq 1 ] || { no "compared"; return 1; }
-	build_tree || { no "built" "$(tail -n 3 "$work/build.log")"; return 1; }
-	python3 "$here/lib/tree.py" "$tree" "$(compose_of sid)" "$only" >"$facts"
 }
+
+rebuild() {
+	build_tree || { no "built" "$(tail -n 3 "$work/build.log")"; return 1; }
+	read_tree
+}
+
+read_tree() { python3 "$here/lib/tree.py" "$tree" "$(compose_of sid)" "$only" >"$facts"; }
 
 # follow PLAN NAME [LIST]: its steps, or those of another list, one by one.
 follow() {

@@ -33,6 +33,11 @@ machine_image() {
 boot='umount /etc/hosts /etc/hostname /etc/resolv.conf
 [ -s /etc/hostname ] || uname -n >/etc/hostname
 [ -s /etc/hosts ] || printf "127.0.0.1 localhost\n127.0.1.1 %s\n" "$(uname -n)" >/etc/hosts
+# A Docker daemon in the machine writes the cgroups and network settings of the namespaces of the machine.
+if [ -d /var/lib/docker ]; then
+	mount --bind /proc/sys/net /proc/sys/net
+	for place in /proc/sys/net $(findmnt -rno TARGET -t cgroup,cgroup2); do mount -o remount,bind,rw "$place"; done
+fi
 exec /sbin/init'
 
 # options_of MACHINE: more options for `docker run`, without blanks in any. A script may have its own.
@@ -108,4 +113,32 @@ remove_machines() {
 		docker rm -f --volumes "$lab-$name" >/dev/null 2>&1 || true
 	done <<<"$machines"
 	docker network rm "$lab" >/dev/null 2>&1 || true
+}
+
+# docker_options: for `options_of` a machine that gets a Docker daemon. Its storage needs a file system that is no overlay.
+# It can give its containers only the capabilities that it has.
+docker_options() {
+	printf '%s ' --cap-add DAC_READ_SEARCH -v /var/lib/docker -v "$(compose_of sid):/usr/libexec/docker/cli-plugins/docker-compose:ro"
+}
+
+# install_docker MACHINE: a daemon of its own, which the user `deploy` may use.
+install_docker() {
+	on "$1" sh -c 'apt-get update && apt-get install --yes --no-install-recommends docker.io && usermod -aG docker deploy && docker info' \
+		>"$work/docker.log" 2>&1 || die "Docker does not start on $1: $(tail "$work/docker.log")"
+}
+
+# give_image MACHINE IMAGE: a machine reaches no registry and no mirror. So HAProxy comes with the packages that hacc's Dockerfile asks for.
+give_image() {
+	local image=$2
+	if [ "${image%:*}" = haproxy ]; then
+		image=hacc-pkg/$2
+		DOCKER_BUILDKIT=0 docker build --quiet -t "$image" - >/dev/null 2>"$work/docker.log" <<-END || die "no $image: $(tail "$work/docker.log")"
+			FROM $2
+			USER root
+			RUN apt-get update && apt-get install -y --no-install-recommends keepalived iproute2 socat iputils-arping && rm -r /etc/apt/sources.list*
+			USER haproxy
+		END
+	fi
+	docker save "$image" | docker exec -i "$lab-$1" docker load >/dev/null
+	on "$1" docker tag "$image" "$2"
 }

@@ -1,9 +1,25 @@
-# What `hacc diff` says of a change is done as it says, step by step, while clients work: nobody is cut off where nobody is said to
-# be, and where somebody is, that is seen. After each change, every broker exports the definitions of the topology.
+# `hacc apply --local` takes over the cluster, and makes one change after the other while clients work. They see an outage only if
+# `hacc diff` announces one. After each change, every broker exports the definitions of the topology.
+# HACC_LAB_STEPS=pasted runs the commands that `hacc diff` prints instead.
 # shellcheck shell=bash disable=SC2154
 
 # shellcheck source=tests/lab/lib/changes.sh
 . "$here/lib/changes.sh"
+# shellcheck source=tests/lab/lib/operator.sh
+. "$here/lib/operator.sh"
+reach=--local
+
+pasted() { [ "${HACC_LAB_STEPS-}" = pasted ]; }
+started() { everything | xargs docker inspect -f '{{.Name}} {{.State.StartedAt}}' | cut -c2-; }
+
+# --local needs a topology with one host. Its address is a sample, which this machine does not have.
+prepare() {
+	sed -i -E '/^(host "(app|web)"|secret "gossip"|allow "consul-)/d; s/^(host "vm") .*/\1/; /^consul /,$d' "$topology"
+	build_tree || die "the topology does not build: $(cat "$work/build.log")"
+	# That of HACC_LAB_CGROUP would keep naming removed services.
+	pasted || rm -f "$tree/vm/docker-compose.override.yml"
+	link_compose
+}
 
 # Of each change: its name, what happens to a service (as diff calls it), whether an outage is told, and the edit.
 changes() {
@@ -29,23 +45,46 @@ changes() {
 }
 
 scenario() {
-	local name class told edit
+	local name class told edit before
+	if ! pasted; then
+		settled 120 || return 0
+		before=$(started)
+		verdict 'apply takes over the cluster' exits 0 '^(applied|nothing to do)' apply --yes -o "$tree"
+		verdict 'without a restart' restarted "$before" .
+	fi
 	while IFS='|' read -r -u 8 name class told edit; do
 		# HACC_LAB_CHANGES: only these. `revoked` needs `declared`; `readded` needs `added` and `removed`.
 		case " ${HACC_LAB_CHANGES:-$name} " in *" $name "*) ;; *) continue ;; esac
 		applied "$name" "$class" "$told" "${edit/DEFINITIONS/$here/../data/lab/definitions.txt}"
 	done 8< <(changes)
+	pasted && return
+	verdict 'status: healthy and equal' within 60 reports 0
+	verdict 'another apply has nothing to do' nothing_to_do -o "$tree"
+	verdict 'hacc has printed no secret' no_secret_in "$work/hacc.log"
+}
+
+# consent PLAN NAME: runs its steps that destroy data.
+consent() {
+	if pasted; then follow "$1" "$2" destructive_steps; else
+		verdict "$2" applies -o "$tree" --destroy "$(python3 -c 'import json, sys
+print(*(step["id"] for step in json.load(sys.stdin)["destructive_steps"]), sep=",")' <"$1")"
+	fi
 }
 
 applied() {
 	# shellcheck disable=SC2034 # load.sh reads it
 	local current="change-$1" class=$2 told=$3 plan=$work/$1.json begin=$SECONDS
 	settled 120 && load_begin || return 0
-	change "$plan" "$4" || return 0
+	before=$(started)
+	compare "$plan" "$4" || return 0
+	! pasted || rebuild || return 0
 	verdict "$1: something has to $class" says "$plan" "$class"
 	! declare -F "before_$1" >/dev/null || "before_$1"
 	kill -USR1 "$load_pid"
-	follow "$plan" "$1"
+	if pasted; then follow "$plan" "$1"; else
+		verdict "$1: apply" applies -o "$tree"
+		read_tree
+	fi
 	sleep 3
 	if [ "$told" = no ]; then
 		load_end all 5 0
@@ -78,17 +117,26 @@ after_revoked() {
 	second_pid=''
 	verdict 'revoked: without consent, all that holds data is as it was' \
 		diff <(echo exchanges:kept:events queues:gone:moved queues:kept:jobs queues:kept:old vhosts:gone) <(same_definitions srm-mq4)
-	follow "$plan" 'revoked, with consent' destructive_steps
+	consent "$plan" 'revoked, with consent'
+	pasted || return 0
 	follow "$plan" 'revoked, again'
 	follow "$plan" 'revoked, again with consent' destructive_steps
 }
 
 before_removed() { verdict 'removed: the broker is healthy after the build' docker exec srm-mq5 /etc/hacc/health; }
 
+after_added() { verdict 'added: no other member has restarted' restarted "$before" .; }
+
+after_removed() {
+	verdict 'removed: no other member has restarted' restarted "$before" . srm-mq5
+	pasted || consent "$plan" 'removed, with consent'
+}
+
 before_readded() {
+	pasted || return 0
 	local refused='readded: the first step refuses the old volume'
 	if by_hand vm "$(steps_of "$plan" | sed -n 1p | cut -f2)"; then no "$refused"; else ok "$refused"; fi
-	follow "$work/removed.json" 'readded, with consent' destructive_steps
+	consent "$work/removed.json" 'readded, with consent'
 }
 
 after_readded() { verdict 'readded: the broker has joined' within 60 joined srm-mq5; }

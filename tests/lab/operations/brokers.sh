@@ -1,0 +1,29 @@
+# A broker is removed and added again. No other member restarts, and its data go only with consent.
+# shellcheck shell=bash disable=SC2154
+
+has_data() {
+	if packaged "$host"; then at "$host" test -d /var/lib/rabbitmq/mnesia/rabbit@mq3; else
+		at "$host" docker volume ls -q | grep "^$cluster-.*mq3"
+	fi
+}
+has_no_data() { ! has_data; }
+
+remove_and_add() {
+	local before host
+	before=$(started) host=$(host_of mq3)
+	sed -i 's|node "mq3"|// &|' "$topology"
+	verdict 'apply removes mq3' applies
+	verdict 'its data wait for consent' grep 'NOT DONE' "$work/said"
+	verdict 'and still exist' has_data
+	verdict 'two brokers remain' as_declared
+	verdict 'consent deletes the data' applies --destroy "data/$host/mq3"
+	verdict 'they are gone' has_no_data
+	sed -i 's|// \(node "mq3"\)|\1|' "$topology"
+	verdict 'apply adds mq3' applies
+	verdict 'no other member has restarted' restarted "$before" . mq3
+}
+
+scenario() {
+	under_load 5 remove_and_add
+	converged
+}
