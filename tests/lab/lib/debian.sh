@@ -116,9 +116,9 @@ remove_machines() {
 }
 
 # docker_options: for `options_of` a machine that gets a Docker daemon. Its storage needs a file system that is no overlay.
-# It can give its containers only the capabilities that it has.
+# It can give its containers only the capabilities that it has; `docker exec` needs SYS_PTRACE.
 docker_options() {
-	printf '%s ' --cap-add DAC_READ_SEARCH -v /var/lib/docker -v "$(compose_of sid):/usr/libexec/docker/cli-plugins/docker-compose:ro"
+	printf '%s ' --cap-add DAC_READ_SEARCH --cap-add SYS_PTRACE -v /var/lib/docker -v "$(compose_of sid):/usr/libexec/docker/cli-plugins/docker-compose:ro"
 }
 
 # install_docker MACHINE: a daemon of its own, which the user `deploy` may use.
