@@ -20,6 +20,17 @@ pub(super) struct Hosts {
 }
 
 impl Hosts {
+    /// These arguments for a command in a message, each after a blank.
+    pub(super) fn words(&self) -> String {
+        let is_plain = |path: &str| path.chars().all(|c| c.is_alphanumeric() || "/._-".contains(c));
+        let path = match self.topology.path.as_ref().map(|path| path.as_str()) {
+            None | Some(super::TOPOLOGY) => String::new(),
+            Some(path) if is_plain(path) => format!(" {path}"),
+            Some(path) => format!(" {}", crate::remote::quoted(path)),
+        };
+        path + if self.local { " --local" } else { "" }
+    }
+
     /// Reads the topology and what the hosts have installed, or prints why that is not possible.
     pub(super) fn survey(&self, world: &dyn World, output: &Output) -> Result<(Survey, SourceMap), Exit> {
         let (path, mut sources) = (self.topology.file(), SourceMap::default());

@@ -24,6 +24,7 @@ mod parse;
 mod progress;
 mod prove;
 mod select;
+mod status;
 mod watch;
 mod watchdog;
 
@@ -66,6 +67,8 @@ enum Command {
     Graph(graph::Arguments),
     /// Find out which failures a cluster survives, its downtime, and the data at risk
     Prove(prove::Arguments),
+    /// Show the health of a running cluster, how it differs from the topology, and what may fail now
+    Status(status::Arguments),
     /// Explain a rule, or a word of a topology
     Explain(explain::Arguments),
     /// Print a KDL file as hacc reads it
@@ -82,6 +85,7 @@ impl Command {
         match self {
             Self::Build(arguments) => arguments.topology.settle(),
             Self::Graph(arguments) => arguments.topology.settle(),
+            Self::Status(arguments) => arguments.hosts.topology.settle(),
             Self::Diff(arguments) if arguments.first.is_none() => {
                 arguments.first = Some(default_topology()?);
                 Ok(())
@@ -107,7 +111,13 @@ impl Command {
             Self::Build(arguments) => !arguments.writes_nothing(),
             Self::Lint(arguments) => arguments.writes(),
             Self::Import(_) | Self::Watch(_) | Self::Fmt(_) | Self::Init(_) | Self::Man(_) => true,
-            Self::Diff(_) | Self::Graph(_) | Self::Prove(_) | Self::Explain(_) | Self::Parse(_) | Self::Lsp(_) => false,
+            Self::Diff(_)
+            | Self::Graph(_)
+            | Self::Prove(_)
+            | Self::Status(_)
+            | Self::Explain(_)
+            | Self::Parse(_)
+            | Self::Lsp(_) => false,
         }
     }
 
@@ -122,6 +132,7 @@ impl Command {
             Self::Init(arguments) => init::run(arguments),
             Self::Graph(arguments) => graph::run(arguments, world, output),
             Self::Prove(arguments) => prove::run(arguments, world, output),
+            Self::Status(arguments) => status::run(arguments, world, output),
             Self::Explain(arguments) => explain::run(arguments),
             Self::Parse(arguments) => parse::run(arguments, world, output),
             Self::Man(arguments) => man::run(arguments),

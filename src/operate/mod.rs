@@ -2,6 +2,7 @@
 
 pub mod live;
 pub mod preflight;
+pub mod status;
 mod survey;
 
 pub use survey::{Drift, DriftKind, Survey};

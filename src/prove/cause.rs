@@ -158,7 +158,13 @@ pub(super) fn story(
     Breaking { size: things.len(), what, things, cause, story: story.note(note).help(said.help) }
 }
 
-fn said(search: &Search<'_, '_>, entry: &Entry, set: &[Failed], reason: Reason, broken: &Broken) -> Explanation {
+pub(super) fn said(
+    search: &Search<'_, '_>,
+    entry: &Entry,
+    set: &[Failed],
+    reason: Reason,
+    broken: &Broken,
+) -> Explanation {
     let refused = format!("clients of `{}` cannot connect", entry.name);
     let plain = |step: &str, help: &str| Explanation {
         steps: vec![step.to_owned(), refused.clone()],

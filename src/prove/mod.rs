@@ -13,6 +13,7 @@ mod downtime;
 mod entries;
 mod expect;
 mod fault;
+mod forecast;
 mod gaps;
 mod names;
 mod parts;
@@ -40,6 +41,7 @@ pub use downtime::{Downtime, Inputs};
 pub use entries::{Entry, entries};
 pub use expect::{Missed, Why, missed};
 pub use fault::{Fault, Thing};
+pub use forecast::{Forecast, Observed, forecast};
 pub use words::seconds;
 
 use gaps::Causes;

@@ -1,6 +1,6 @@
 //! Times that follow from timers of proxies and of Docker.
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::system::{
     Avoids, Component, ContainerClaim, Form, Id, OWN_FALL, OWN_INTER, OWN_RISE, OwnClaim, ProxyClaim, System, Unit,
@@ -23,6 +23,8 @@ pub(super) struct Times<'a> {
     pub queues: Queues,
     /// What is declared of each service and application.
     pub services: FxHashMap<Id<Component>, &'a OwnClaim>,
+    /// Units of a running cluster that are known not to be the primary.
+    pub replicas: FxHashSet<Id<Unit>>,
 }
 
 impl<'a> Times<'a> {
@@ -34,7 +36,7 @@ impl<'a> Times<'a> {
         let services =
             system.applications.values().filter(|claim| system.components[claim.application].program.is_foreign());
         let services = services.map(|claim| (claim.application, &claim.own)).collect();
-        Self { system, inputs, containers, queues: Queues::of(system), services }
+        Self { system, inputs, containers, queues: Queues::of(system), services, replicas: FxHashSet::default() }
     }
 
     /// How long a unit is down whose program ends, if something starts it again.

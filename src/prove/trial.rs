@@ -53,8 +53,8 @@ impl<'t, 'a> Trial<'t, 'a> {
     /// Where clients are cut off after these failures, at once or one after the other in any order; `None`: nowhere.
     pub fn breaks(&self, failed: &[Failure], only: Option<&Routes>) -> Option<Broken> {
         let mut orders = vec![vec![failed.to_vec()]];
-        // The order decides only which member holds a VIP.
-        if !self.touched.groups.is_empty() && failed.len() > 1 {
+        // The order decides only which member holds a VIP. A running cluster can have too many failures to try each order.
+        if !self.touched.groups.is_empty() && (2..=usize::from(super::MOST)).contains(&failed.len()) {
             orders
                 .extend(permutations(failed).into_iter().map(|order| order.into_iter().map(|one| vec![one]).collect()));
         }

@@ -57,7 +57,9 @@ impl<'a> Search<'_, 'a> {
     /// Until a service has another writer, if it declares that.
     fn elects(&self, unit: Id<Unit>) -> Option<Downtime> {
         let failover = self.times.services.get(&self.system().units[unit].component)?.failover?.value;
-        Some(Downtime { typical: failover.typical, worst: failover.worst })
+        // Synchronous writes can wait for a lost replica too.
+        (failover.is_synchronous || !self.times.replicas.contains(&unit))
+            .then_some(Downtime { typical: failover.typical, worst: failover.worst })
     }
 
     fn wait_for(&self, trial: &Trial<'_, 'a>, unit: Id<Unit>, fault: Fault) -> Downtime {

@@ -21,6 +21,7 @@ mod repeats;
 mod sarif;
 mod scene;
 mod snippet;
+mod status;
 mod svg;
 mod text;
 mod unchecked;
@@ -41,6 +42,7 @@ pub use language::{
 pub use mermaid::mermaid;
 pub use proof::{Answer, proof_json, proof_markdown, proof_text};
 pub use repeats::merge_repeats;
+pub use status::StatusReport;
 pub use svg::{svg, svg_of_points};
 pub use text::{Style, Text};
 pub use unchecked::unchecked_line;

@@ -59,6 +59,12 @@ impl Queues {
             gaps,
         }
     }
+
+    /// The queues of a cluster without `down` of its brokers, if some cannot be used then.
+    pub fn outage(&self, cluster: Id<Component>, down: usize) -> Option<Outage<'_>> {
+        let outage = Outage { held: self.held.get(&cluster)?, down };
+        outage.unusable().next().map(|_| outage)
+    }
 }
 
 /// The queues of a cluster in which some brokers are down.
@@ -84,10 +90,7 @@ impl Search<'_, '_> {
     pub fn queue(&self, set: &[Failed]) -> Option<Outage<'_>> {
         let ends = self.ends(set);
         let mut clusters = ends.iter().filter(|id| self.system().components[**id].units.len() > 1);
-        clusters.find_map(|id| {
-            let outage = Outage { held: self.times.queues.held.get(id)?, down: self.members_down(*id, set, |_| true) };
-            outage.unusable().next().map(|_| outage)
-        })
+        clusters.find_map(|id| self.times.queues.outage(*id, self.members_down(*id, set, |_| true)))
     }
 
     /// How many members the rest of a cluster loses by the faults that count. A thing can be there with several faults.
