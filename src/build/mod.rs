@@ -1,5 +1,6 @@
 //! The pipeline of `hacc build`: check, plan, compare, write.
 
+mod applied;
 pub(crate) mod gitignore;
 mod playbook;
 mod write;
@@ -18,6 +19,7 @@ use crate::store::{self, Change, LockFile, Outcome};
 use crate::system::System;
 use crate::world::World;
 
+pub(crate) use applied::write_applied;
 use playbook::Playbook;
 
 /// What to build, and how.

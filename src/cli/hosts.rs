@@ -1,12 +1,16 @@
 //! What the commands that reach hosts have in common.
 
+use camino::Utf8PathBuf;
+
+use super::build::OUT;
 use super::output::Output;
-use super::{Exit, Topology};
-use crate::check::check;
-use crate::operate::Survey;
-use crate::remote::{Fleet, Machine, Session};
+use super::{Exit, TOPOLOGY, Topology, complete};
+use crate::inputs::SecretOptions;
+use crate::operate::{Access, Cluster, Failure, Request, Survey};
+use crate::remote::quoted;
+use crate::report;
+use crate::secrets::Need;
 use crate::source::SourceMap;
-use crate::store::LockFile;
 use crate::world::World;
 
 // Which cluster, and how to reach it. A doc comment would replace the first line of each command's help.
@@ -17,40 +21,52 @@ pub(super) struct Hosts {
     /// The only host of the topology is this machine
     #[arg(long)]
     local: bool,
+    /// Do not contact these hosts: they are down or gone
+    #[arg(long, value_name = "HOST", value_delimiter = ',')]
+    lost: Vec<String>,
+    /// The output folder of the topology
+    #[arg(short, long, default_value = OUT, value_name = "DIR", value_parser = super::file_name(),
+          add = complete::folders())]
+    out: Utf8PathBuf,
+    /// The socket of the playbook
+    #[arg(long, hide = true, conflicts_with = "local")]
+    relay: Option<Utf8PathBuf>,
 }
 
+/// For commands that write no secret.
+pub(super) const AT_HAND: SecretOptions = SecretOptions { need: Need::AtHand, new_secrets: false };
+
 impl Hosts {
-    /// These arguments for a command in a message, each after a blank.
+    /// The arguments with which another command reaches the same cluster, each after a blank.
     pub(super) fn words(&self) -> String {
-        let is_plain = |path: &str| path.chars().all(|c| c.is_alphanumeric() || "/._-".contains(c));
-        let path = match self.topology.path.as_ref().map(|path| path.as_str()) {
-            None | Some(super::TOPOLOGY) => String::new(),
-            Some(path) if is_plain(path) => format!(" {path}"),
-            Some(path) => format!(" {}", crate::remote::quoted(path)),
+        let path = self.topology.path.iter().map(|path| path.as_str()).filter(|path| *path != TOPOLOGY);
+        let is_plain = |word: &str| word.chars().all(|c| c.is_alphanumeric() || "-_./".contains(c));
+        let word = |word: &str| [" ".to_owned(), if is_plain(word) { word.to_owned() } else { quoted(word) }];
+        path.chain(self.local.then_some("--local")).flat_map(word).collect()
+    }
+
+    /// Does some work with the cluster, and prints its errors.
+    pub(super) fn operate<T>(
+        &self,
+        secrets: SecretOptions,
+        world: &dyn World,
+        output: &Output,
+        work: impl FnOnce(Cluster<'_>) -> Result<T, Failure>,
+    ) -> Result<(T, SourceMap), Exit> {
+        let access = self.relay.as_deref().map_or(if self.local { Access::Local } else { Access::Ssh }, Access::Relay);
+        let request = Request { path: &self.topology.file(), out: &self.out, access, lost: &self.lost, secrets };
+        let mut sources = SourceMap::default();
+        let (errors, exit) = match Cluster::new(request, world, &mut sources).and_then(work) {
+            Ok(result) => return Ok((result, sources)),
+            Err(Failure::Refused(errors)) => (errors, Exit::Failed),
+            Err(Failure::Stopped(errors)) => (errors, Exit::Findings),
         };
-        path + if self.local { " --local" } else { "" }
+        output.errors(&sources, &errors);
+        Err(exit)
     }
 
     /// Reads the topology and what the hosts have installed, or prints why that is not possible.
     pub(super) fn survey(&self, world: &dyn World, output: &Output) -> Result<(Survey, SourceMap), Exit> {
-        let (path, mut sources) = (self.topology.file(), SourceMap::default());
-        let lock = LockFile::read(world, &mut sources, &path);
-        let checked = lock.and_then(|lock| check(world, &path, &lock.lock, &mut sources)).map_err(|errors| {
-            output.errors(&sources, &errors);
-            Exit::Failed
-        })?;
-        let mut fleet = Fleet::default();
-        for host in checked.system.hosts.values() {
-            let (name, packages) = (host.name.value.clone(), host.packages.is_some());
-            let shell = match &host.ssh {
-                _ if self.local => Session::local(packages),
-                Some(ssh) => Session::ssh(&ssh.value, packages),
-                None => return Err(Exit::Failed),
-            };
-            let folder = format!("{}/out/{name}", world.env("PWD").unwrap_or_default());
-            fleet.machines.insert(name.clone(), Machine { name, packages, folder, shell: Box::new(shell) });
-        }
-        let (drained, drift, secrets) = Default::default();
-        Ok((Survey { fleet, running: checked.into(), generation: None, drained, drift, secrets }, sources))
+        self.operate(AT_HAND, world, output, |cluster| cluster.survey(report::change))
     }
 }

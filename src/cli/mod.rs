@@ -4,6 +4,7 @@ mod bash;
 mod build;
 mod built;
 mod complete;
+mod console;
 mod diff;
 mod exit;
 mod explain;
@@ -19,6 +20,7 @@ mod lint;
 mod lsp;
 mod man;
 mod next;
+mod operate;
 mod output;
 mod parse;
 mod progress;
@@ -53,6 +55,8 @@ enum Command {
     Build(build::Arguments),
     /// Show what a change does to a running cluster, before you apply it
     Diff(diff::Arguments),
+    #[command(flatten)]
+    Operate(Box<operate::Operation>),
     /// Check topologies, and configuration files that you have; with --fix, fix what is found
     Lint(lint::Arguments),
     /// Write a topology for the configuration files that you have
@@ -86,6 +90,7 @@ impl Command {
             Self::Build(arguments) => arguments.topology.settle(),
             Self::Graph(arguments) => arguments.topology.settle(),
             Self::Status(arguments) => arguments.hosts.topology.settle(),
+            Self::Operate(operation) => operation.topology().settle(),
             Self::Diff(arguments) if arguments.first.is_none() => {
                 arguments.first = Some(default_topology()?);
                 Ok(())
@@ -105,7 +110,7 @@ impl Command {
         }
     }
 
-    /// Whether it may write files.
+    /// Whether Ctrl-C has to wait for files. Operations handle it themselves.
     fn writes(&self) -> bool {
         match self {
             Self::Build(arguments) => !arguments.writes_nothing(),
@@ -115,6 +120,7 @@ impl Command {
             | Self::Graph(_)
             | Self::Prove(_)
             | Self::Status(_)
+            | Self::Operate(_)
             | Self::Explain(_)
             | Self::Parse(_)
             | Self::Lsp(_) => false,
@@ -136,6 +142,7 @@ impl Command {
             Self::Explain(arguments) => explain::run(arguments),
             Self::Parse(arguments) => parse::run(arguments, world, output),
             Self::Man(arguments) => man::run(arguments),
+            Self::Operate(operation) => operation.run(world, output),
             Self::Lsp(arguments) => lsp::run(arguments),
         }
     }

@@ -21,7 +21,7 @@ pub struct Secrecy {
     /// Whether possible secrets were left out of the side when it was stored: the topology of an output folder.
     pub withheld: bool,
     /// Available values, of both sides.
-    pub(super) known: Arc<KnownValues>,
+    pub(crate) known: Arc<KnownValues>,
 }
 
 impl Side {

@@ -41,7 +41,7 @@ pub(super) fn follow(old: &mut Side, new: &Side) {
 }
 
 /// Hosts whose names only the old side has, with the names that only the new side has for their addresses.
-fn renamed(old: &System, new: &System) -> Vec<(Id<Host>, Spanned<String>)> {
+pub(crate) fn renamed(old: &System, new: &System) -> Vec<(Id<Host>, Spanned<String>)> {
     let names = |system: &System| system.hosts.values().map(|host| host.name.value.clone()).collect::<BTreeSet<_>>();
     let (before, after) = (names(old), names(new));
     let come = new.hosts.values().filter(|host| !before.contains(&host.name.value));

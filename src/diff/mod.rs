@@ -22,6 +22,7 @@ mod read;
 
 pub use findings::Findings;
 pub use hidden::Secrecy;
+pub(crate) use machines::renamed as renamed_hosts;
 pub use read::{UnrenderedSide, sides, sides_of_build};
 
 use std::collections::BTreeMap;
@@ -58,6 +59,20 @@ pub struct Side {
     pub renamed_hosts: Vec<[Spanned<String>; 2]>,
     /// What is known of its secrets.
     pub secrets: Secrecy,
+    /// Of the old side, if the running cluster was asked: when each node changes.
+    pub turns: BTreeMap<String, Turn>,
+}
+
+/// When a running node changes, among those of its component.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Turn {
+    /// It serves no clients, and the change may repair it.
+    Unhealthy,
+    /// It has no special role.
+    #[default]
+    Ordinary,
+    /// It is a primary or holds a VIP. As the last one, it causes only one failover.
+    Primary,
 }
 
 impl Side {
@@ -76,6 +91,7 @@ impl Side {
             by_hand: Vec::new(),
             renamed_hosts: Vec::new(),
             secrets: Secrecy::default(),
+ turns: BTreeMap::new(),
         }
     }
 }

@@ -27,17 +27,19 @@ use super::machines::follow;
 use super::{ByHand, Secrecy, Side};
 
 /// A side that was read, before its files are created: only both sides together show which secrets changed.
+#[derive(Clone)]
 pub struct UnrenderedSide {
     name: String,
     /// Secrets that are known to have changed, whatever their fingerprints.
     made: BTreeSet<String>,
-    checked: Arc<Checked>,
+    pub(crate) checked: Arc<Checked>,
     origin: Origin,
     /// What its files are for; a topology has files for both targets.
     target: Option<Target>,
 }
 
 /// Where a side comes from.
+#[derive(Clone)]
 enum Origin {
     /// A topology with the files beside it.
     Topology(Arc<BuildInputs>),

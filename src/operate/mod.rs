@@ -1,8 +1,83 @@
 //! Looks at a running cluster, and changes it.
+//!
+//! ```text
+//!  topology ─► build ─┐                        ┌─► survey ─► status
+//!  hosts ─► state ────┴─► cluster ─► compare ──┴─► plan ─► preflight ─► execute
+//! ```
+//!
+//! The steps and their order come from [`crate::diff`]. This module adds what only the hosts know.
 
+mod access;
+mod apply;
+mod build;
+mod cluster;
+mod compare;
+mod execute;
+mod gates;
 pub mod live;
+mod maintenance;
+mod member;
+mod observe;
+mod plan;
 pub mod preflight;
+mod preview;
+mod repair;
+mod resume;
+mod rollback;
+mod state;
 pub mod status;
 mod survey;
+mod takeover;
+mod task;
 
+pub use access::Access;
+pub use apply::Options;
+pub use cluster::{Cluster, Request};
+pub use state::Generation;
 pub use survey::{Drift, DriftKind, Survey};
+pub use takeover::Takeover;
+
+use crate::diagnostic::Diagnostic;
+use crate::diff::model::Change;
+
+/// The operator of a run.
+pub trait Console: Sync {
+    /// Prints a line, which may have control characters of a host.
+    fn say(&self, line: &str);
+    /// A change of the topology, in one line.
+    fn describe(&self, change: &Change) -> String;
+    /// Asks for consent. `--yes` does not give it for what is `irreversible`.
+    ///
+    /// # Errors
+    /// Without consent.
+    fn confirm(&self, question: &str, irreversible: bool) -> Result<(), Failure>;
+    /// Whether the run ends before it changes anything.
+    fn is_dry_run(&self) -> bool;
+    /// Seconds for each wait, instead of its own limit.
+    fn timeout(&self) -> Option<u64>;
+    /// From now on, Ctrl-C leaves time to free the lock.
+    fn catch_interrupts(&self);
+    /// Whether the operator has pressed Ctrl-C since.
+    fn is_interrupted(&self) -> bool;
+}
+
+/// Why a command did not complete.
+#[derive(Debug)]
+pub enum Failure {
+    /// It was not possible, and changed nothing.
+    Refused(Vec<Diagnostic>),
+    /// The operator declined, or a step failed.
+    Stopped(Vec<Diagnostic>),
+}
+
+impl From<Vec<Diagnostic>> for Failure {
+    fn from(errors: Vec<Diagnostic>) -> Self {
+        Self::Refused(errors)
+    }
+}
+
+impl From<Diagnostic> for Failure {
+    fn from(error: Diagnostic) -> Self {
+        Self::Refused(vec![error])
+    }
+}

@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use super::{Cluster, Failure, Takeover};
 use crate::check::Checked;
+use crate::diff::effects;
+use crate::diff::model::Change;
 use crate::remote::Fleet;
 use crate::secrecy::KnownValues;
 
@@ -46,4 +49,43 @@ pub enum DriftKind {
     Unfinished,
     /// An operator holds the lock.
     Locked,
+}
+
+impl Cluster<'_> {
+    /// Compares the hosts with the topology, and changes nothing. `describe` puts a change into words.
+    ///
+    /// # Errors
+    /// If there is no way to a host, or the state of the hosts cannot be read.
+    pub fn survey(mut self, describe: fn(&Change) -> String) -> Result<Survey, Failure> {
+        self.connect()?;
+        let generation = self.journal.installed();
+        let mut drift = Vec::new();
+        let mut add = |kind, host: Option<&str>, message| drift.push(Drift { kind, host: host.map(str::to_owned), message });
+        if let Err(Failure::Refused(errors) | Failure::Stopped(errors)) = self.take_over(&Takeover::default()) {
+            errors.into_iter().for_each(|error| add(DriftKind::NotApplied, None, error.message));
+        }
+        if let Some((_, holder)) = self.holder() {
+            add(DriftKind::Locked, None, format!("the cluster is locked by {holder}"));
+        }
+        if let Some(run) = self.journal.runs.last() {
+            let next = run.tasks.get(run.done).map(|task| format!(" at step {} of {}: {}", run.done + 1, run.tasks.len(), task.what));
+            add(DriftKind::Unfinished, None, format!("a change is unfinished{}", next.unwrap_or_default()));
+        }
+        let (old, new) = self.compare(self.base())?;
+        let (edited, changes) = (self.edited(), effects(&old, &new).model);
+        for (host, path) in edited.iter().filter_map(|path| path.split_once('/')).chain(self.edited_in_etc()) {
+            add(DriftKind::EditedFile, Some(host), format!("{path} was edited or deleted"));
+        }
+        changes.iter().for_each(|change| add(DriftKind::NotApplied, None, describe(change)));
+        if changes.is_empty() && self.journal.installed().is_some() {
+            for (host, path) in (&self.outdated() - &edited).iter().filter_map(|path| path.split_once('/')) {
+                add(DriftKind::NotApplied, Some(host), format!("{path} has another text or mode than the built one"));
+            }
+        }
+        if self.target.inputs.as_ref().is_some_and(|inputs| !inputs.values.are_known()) && self.journal.installed().is_some() {
+            add(DriftKind::NotApplied, None, "files with secrets were not compared: some secrets have no value here".to_owned());
+        }
+        let (running, secrets) = (old.checked, new.secrets.known);
+        Ok(Survey { fleet: self.fleet, running, generation, drained: self.journal.drained, drift, secrets })
+    }
 }

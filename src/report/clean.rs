@@ -24,7 +24,7 @@ pub(super) const fn substitute(c: char, ascii: bool) -> Option<char> {
 }
 
 /// Text of one line that is safe to print.
-pub(super) fn line(text: &str, ascii: bool) -> Cow<'_, str> {
+pub(crate) fn line(text: &str, ascii: bool) -> Cow<'_, str> {
     if text.chars().all(|c| substitute(c, ascii).is_none()) {
         return Cow::Borrowed(text);
     }

@@ -28,6 +28,7 @@ mod unchecked;
 mod xml;
 
 pub use catalogue::{rule_table, rules_json};
+pub(crate) use clean::line as clean_line;
 pub use diff::{diff, diff_of};
 pub use difference::{
     Compared, consequences, difference_brief, difference_json, difference_markdown, difference_text, told as change,

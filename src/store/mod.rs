@@ -17,6 +17,7 @@
 
 mod commit;
 mod create;
+mod describe;
 mod digest;
 mod drift;
 mod errors;
@@ -44,6 +45,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub use create::create;
+pub use describe::manifest_of;
 pub use drift::ManualEdit;
 pub use ignore::ignore;
 pub use lock::LockFile;

@@ -383,7 +383,7 @@ impl<'a> Reconciler<'a> {
 }
 
 impl Entry {
-    fn of(artifact: &Artifact, digest: Digest) -> Self {
+    pub(super) fn of(artifact: &Artifact, digest: Digest) -> Self {
         Self {
             path: artifact.shared_path(),
             from: artifact.from.clone(),

@@ -45,7 +45,7 @@ impl<'a> Services<'a> {
 }
 
 /// For each node with `health`, the seconds after its start until Docker calls it unhealthy at the latest.
-pub(super) fn startup_seconds(system: &System) -> BTreeMap<&str, u64> {
+pub(crate) fn startup_seconds(system: &System) -> BTreeMap<&str, u64> {
     let mut all = BTreeMap::new();
     for claim in system.applications.values() {
         let Some(health) = &claim.own.health else { continue };

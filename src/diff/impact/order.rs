@@ -63,7 +63,10 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
         let component = service.unit.map(|unit| system.units[unit].component.index());
         let turn = members.turn(service, services.is_stopped(service.host, service.name));
         let priority = service.unit.and_then(|unit| priorities.get(&unit));
-        (rank(service), component, turn, priority, service.unit.map(Id::index))
+        // Balancers with other VRRP settings have their own order.
+        let is_fixed = service.unit.is_some_and(|unit| services.turns.contains_key(&system.units[unit].component));
+        let live = old.turns.get(service.name).filter(|_| !is_fixed).copied().unwrap_or_default();
+        (rank(service), component, turn, live, priority, service.unit.map(Id::index))
     });
 
     let (new_ones, replacing): (Vec<&Service<'_>>, Vec<&Service<'_>>) = left

@@ -37,16 +37,18 @@ pub(in crate::diff) fn data_folder(system: &System, unit: &Unit) -> Option<&'sta
     system.components[unit.component].program.info().package.data_folder
 }
 
+/// The systemd units of a node, in the order in which they stop.
+pub(crate) fn systemd_units(program: Program, has_vip: bool) -> Vec<&'static str> {
+    std::iter::once(program.info().package.service).chain(has_vip.then_some("keepalived")).collect()
+}
+
 impl<'a> Packaged<'a> {
     pub(super) fn of(systems: [&'a System; 2]) -> Self {
         let mut found = Self { hosts: BTreeMap::new() };
         for system in systems {
             let with_vips: BTreeSet<_> = system.vips.values().map(|vip| vip.component).collect();
             for (_, unit) in system.units.iter().filter(|(id, _)| system.is_packaged(*id)) {
-                let units = match system.components[unit.component].program {
-                    Program::Haproxy if with_vips.contains(&unit.component) => vec!["haproxy", "keepalived"],
-                    program => vec![program.info().package.service],
-                };
+                let units = systemd_units(system.components[unit.component].program, with_vips.contains(&unit.component));
                 found.hosts.entry(&system.hosts[unit.host].name.value).or_default().insert(&unit.name.value, units);
             }
         }

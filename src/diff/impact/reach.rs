@@ -13,7 +13,7 @@ use crate::system::{Component, Id, System, Unit};
 use super::Side;
 
 /// For each component, the number of others between it and the last server: one that does not forward has 0.
-pub(super) fn ranks(system: &System) -> Vec<usize> {
+pub(crate) fn ranks(system: &System) -> Vec<usize> {
     let mut graph: DiGraph<(), ()> = DiGraph::new();
     let nodes: Vec<_> = system.components.iter().map(|_| graph.add_node(())).collect();
     let mut drawn = BTreeSet::new();

@@ -92,7 +92,7 @@ impl Platform<'_> {
     }
 
     /// Runs a command where a service runs.
-    fn exec(&self, container: Container<'_>, command: &str) -> String {
+    pub(crate) fn exec(&self, container: Container<'_>, command: &str) -> String {
         match (self, container) {
             (Self::Docker { old: topology, .. }, Container::Old(service))
             | (Self::Docker { new: topology, .. }, Container::New(service)) => {

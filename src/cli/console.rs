@@ -1,0 +1,76 @@
+//! The questions and the progress of commands that change a cluster.
+
+use std::io::{IsTerminal as _, stdin};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use signal_hook::consts::{SIGINT, SIGTERM};
+use signal_hook::flag::{register, register_conditional_default};
+
+use super::output;
+use crate::diagnostic::Diagnostic;
+use crate::diff::model::Change;
+use crate::operate::{Console, Failure};
+use crate::report;
+
+#[derive(Debug, clap::Args)]
+pub(super) struct Terminal {
+    /// Do not ask before the first step
+    #[arg(short, long)]
+    yes: bool,
+    /// Change nothing; only show the steps
+    #[arg(long)]
+    dry_run: bool,
+    /// The limit of each wait for health [default: 900 after a start, 120 before a stop]
+    #[arg(long, value_name = "SECONDS")]
+    timeout: Option<u64>,
+    #[arg(skip)]
+    interrupted: Arc<AtomicBool>,
+}
+
+impl Console for Terminal {
+    fn say(&self, line: &str) {
+        output::result(&format!("{}\n", report::clean_line(line, false)));
+    }
+
+    fn describe(&self, change: &Change) -> String {
+        report::change(change)
+    }
+
+    fn confirm(&self, question: &str, irreversible: bool) -> Result<(), Failure> {
+        if self.yes && !irreversible {
+            return Ok(());
+        }
+        let mut answer = String::new();
+        if !self.yes && stdin().is_terminal() {
+            output::say(&format!("{question} [y/N] "));
+            let _ = stdin().read_line(&mut answer);
+        }
+        if ["y", "yes"].contains(&answer.trim().to_lowercase().as_str()) {
+            return Ok(());
+        }
+        let (what, flag) = if irreversible { ("the irreversible steps need", "--irreversible") } else { ("this needs", "--yes") };
+        let declined = Diagnostic::new("no-consent", format!("{what} your consent")).note("nothing was changed");
+        Err(Failure::Stopped(vec![declined.help(format!("to give it without a question, pass {flag}"))]))
+    }
+
+    fn is_dry_run(&self) -> bool {
+        self.dry_run
+    }
+
+    fn timeout(&self) -> Option<u64> {
+        self.timeout
+    }
+
+    fn catch_interrupts(&self) {
+        for signal in [SIGINT, SIGTERM] {
+            // In this order, the second signal ends the process. Without handlers, the first one does.
+            let _ = register_conditional_default(signal, Arc::clone(&self.interrupted));
+            let _ = register(signal, Arc::clone(&self.interrupted));
+        }
+    }
+
+    fn is_interrupted(&self) -> bool {
+        self.interrupted.load(Ordering::Relaxed)
+    }
+}

@@ -1,0 +1,159 @@
+//! The commands that change a running cluster.
+
+use fancy_regex::Regex;
+
+use super::console::Terminal;
+use super::hosts::{AT_HAND, Hosts};
+use super::output::{self, Output};
+use super::{Exit, Topology};
+use crate::diagnostic::Diagnostic;
+use crate::inputs::SecretOptions;
+use crate::lint::Level;
+use crate::operate::{Cluster, Console as _, Failure, Options, Takeover};
+use crate::secrets::Need;
+use crate::world::World;
+
+#[derive(Debug, clap::Subcommand)]
+pub(super) enum Operation {
+    /// Install, change or repair the cluster on its hosts, one member at a time
+    Apply {
+        #[command(flatten)]
+        common: Common,
+        #[command(flatten)]
+        consent: Consent,
+        #[command(flatten)]
+        takeover: Takeover,
+        /// Apply in spite of findings of level error
+        #[arg(long)]
+        force: bool,
+        /// Create generated secrets again that are missing, and replace those of the hosts
+        #[arg(long)]
+        new_secrets: bool,
+    },
+    /// Change the cluster back to an earlier generation
+    Rollback {
+        #[command(flatten)]
+        common: Common,
+        #[command(flatten)]
+        consent: Consent,
+        /// The generation [default: that before the last change]
+        #[arg(long, value_name = "NUMBER")]
+        to: Option<u32>,
+        /// Only list the generations
+        #[arg(long, conflicts_with = "to")]
+        list: bool,
+    },
+    /// Stop the members of one host for maintenance, if the cluster serves without them
+    Drain {
+        /// The host's name in the topology
+        host: String,
+        #[command(flatten)]
+        common: Common,
+        /// Stop them even if the cluster needs them
+        #[arg(long)]
+        force: bool,
+    },
+    /// Start the members of a drained host again
+    Undrain {
+        /// The host's name in the topology
+        host: String,
+        #[command(flatten)]
+        common: Common,
+    },
+    /// Stop the whole cluster in a safe order, and keep its data
+    Stop(Common),
+    /// Free the lock that a killed run has left on the hosts
+    Unlock(Common),
+}
+
+#[derive(Debug, clap::Args)]
+pub(super) struct Common {
+    #[command(flatten)]
+    hosts: Hosts,
+    #[command(flatten)]
+    terminal: Terminal,
+}
+
+#[derive(Debug, clap::Args)]
+pub(super) struct Consent {
+    /// Run the steps that a rollback cannot undo, such as an upgrade
+    #[arg(long)]
+    irreversible: bool,
+    /// Run these steps that destroy data
+    #[arg(long, value_name = "ID", value_delimiter = ',')]
+    destroy: Vec<String>,
+    /// Forget these steps that destroy data, and keep the data
+    #[arg(long, value_name = "ID", value_delimiter = ',')]
+    keep: Vec<String>,
+    /// Leave out the steps whose description begins with this
+    #[arg(long, value_name = "REGEX", value_parser = prefix)]
+    skip: Option<Regex>,
+}
+
+fn prefix(pattern: &str) -> Result<Regex, String> {
+    if pattern.is_empty() {
+        return Err("it would match every step".to_owned());
+    }
+    Regex::new(&format!("^(?:{pattern})")).map_err(|error| error.to_string())
+}
+
+impl Consent {
+    fn options(&self) -> Options {
+        Options { destroy: self.destroy.clone(), keep: self.keep.clone(), irreversible: self.irreversible, skip: self.skip.clone() }
+    }
+}
+
+impl Operation {
+    pub(super) const fn topology(&mut self) -> &mut Topology {
+        let (Self::Apply { common, .. } | Self::Rollback { common, .. } | Self::Drain { common, .. } | Self::Undrain { common, .. } | Self::Stop(common) | Self::Unlock(common)) = self;
+        &mut common.hosts.topology
+    }
+
+    pub(super) fn run(&self, world: &dyn World, output: &Output) -> Exit {
+        let (Common { hosts, terminal }, secrets) = match self {
+            Self::Apply { common, new_secrets, .. } => (common, SecretOptions { need: Need::All, new_secrets: *new_secrets }),
+            Self::Rollback { common, .. } | Self::Drain { common, .. } | Self::Undrain { common, .. } | Self::Stop(common) | Self::Unlock(common) => (common, AT_HAND),
+        };
+        let done = hosts.operate(secrets, world, output, |mut cluster| match self {
+            Self::Apply { consent, takeover, force, .. } => {
+                // An output folder has passed its build.
+                if !hosts.topology.file().is_dir() {
+                    findings(&cluster, *force, output)?;
+                }
+                cluster.apply(takeover, &consent.options(), terminal)
+            }
+            Self::Rollback { list: true, .. } => list(&mut cluster, terminal),
+            Self::Rollback { consent, to, .. } => cluster.rollback(*to, &consent.options(), terminal),
+            Self::Drain { host, force, .. } => cluster.drain(host, *force, terminal),
+            Self::Undrain { host, .. } => cluster.undrain(host, terminal),
+            Self::Stop(_) => cluster.stop(terminal),
+            Self::Unlock(_) => cluster.unlock(terminal),
+        });
+        done.err().unwrap_or(Exit::Fine)
+    }
+}
+
+/// Prints the findings of the topology, and refuses errors as a build does.
+fn findings(cluster: &Cluster<'_>, force: bool, output: &Output) -> Result<(), Failure> {
+    let (checked, sources) = cluster.topology();
+    let items = output::items(&checked.findings);
+    if !items.is_empty() {
+        output.report(sources, &checked.hidden, &items, checked.findings.allowed.len());
+    }
+    if checked.findings.worst() == Some(Level::Error) && !force {
+        let refusal = Diagnostic::new("findings", "nothing was applied, because of findings of level error");
+        return Err(Failure::Stopped(vec![refusal.help("fix them, accept them with `allow RULE reason=\"…\"`, or pass --force")]));
+    }
+    Ok(())
+}
+
+fn list(cluster: &mut Cluster<'_>, terminal: &Terminal) -> Result<(), Failure> {
+    let generations = cluster.generations()?;
+    if generations.is_empty() {
+        terminal.say("the hosts have no generation");
+    }
+    for (n, of) in generations.iter().rev().enumerate() {
+        terminal.say(&format!("{:>4}  {}  {}{}", of.number, of.time, of.operator, if n == 0 { "  installed" } else { "" }));
+    }
+    Ok(())
+}

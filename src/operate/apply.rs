@@ -1,0 +1,234 @@
+//! `hacc apply`: plan, check, ask, change.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fancy_regex::Regex;
+
+use super::execute::{Executor, Stop};
+use super::live::{Live, ProblemKind, State};
+use super::member::{Place, members};
+use super::observe::Health;
+use super::plan::Plan;
+use super::state::{Generation, Holder, Journal, Snapshot};
+use super::task::{Kind, Task};
+use super::{Access, Cluster, Console, Failure, Takeover, preflight, preview};
+use crate::diagnostic::Diagnostic;
+
+/// What the operator has decided in advance.
+#[derive(Debug, Default)]
+pub struct Options {
+    /// The ids of destructive steps to run.
+    pub destroy: Vec<String>,
+    /// The ids of destructive steps to forget.
+    pub keep: Vec<String>,
+    /// Consent to the steps that no rollback undoes.
+    pub irreversible: bool,
+    /// Steps whose description matches are left out.
+    pub skip: Option<Regex>,
+}
+
+impl Cluster<'_> {
+    /// Makes the hosts run the topology.
+    ///
+    /// # Errors
+    /// If the change is refused or declined, or a step fails.
+    pub fn apply(&mut self, takeover: &Takeover, options: &Options, console: &dyn Console) -> Result<(), Failure> {
+        self.connect()?;
+        self.require_hosts()?;
+        self.take_over(takeover)?;
+        let has_other_key = self.base().key.as_ref().zip(self.target.key.as_ref()).is_some_and(|(old, new)| old != new);
+        if has_other_key && self.target.inputs.is_some() && !self.request.secrets.new_secrets {
+            let file = self.request.path.with_extension("secrets");
+            return Err(Diagnostic::new("other-secrets", format!("the hosts run `{}` with other secrets than those of `{file}`", self.name()))
+                .note("the change would replace all generated passwords; nothing was changed")
+                .help("restore that file, or give a second cluster another name. To replace the secrets, pass --new-secrets")
+                .into());
+        }
+        self.change(options, console)
+    }
+
+    /// Makes the hosts run the target.
+    pub(super) fn change(&mut self, options: &Options, console: &dyn Console) -> Result<(), Failure> {
+        self.require_hosts()?;
+        // A host that has only old data left need not answer.
+        self.journal.undecided.clone().into_keys().try_for_each(|number| self.load(number))?;
+        let plan = self.plan()?;
+        let consented = plan.deletions.iter().filter(|(id, _)| options.destroy.contains(id)).map(|(_, of)| &of.task);
+        let left = || plan.left().iter().filter(|task| self.is_due(task, options));
+        let tasks: Vec<&Task> = plan.starts.iter().chain(left()).chain(consented).collect();
+        self.check(&plan, options)?;
+
+        let mut journal = self.journal.clone();
+        journal.undecided = undecided(&plan, options);
+        let is_installed = journal.installed() == Some(plan.run.generation) && journal.runs.is_empty();
+        let is_idle = tasks.is_empty() && is_installed && self.outdated().is_empty();
+        let is_recorded = self.hosts.values().all(|host| host.journal.as_ref() == Some(&journal) && host.lock.is_none());
+        let wanted = self.wanted(&plan);
+        let is_healthy = Health::of(&plan.live).healthy(&wanted) == wanted.len();
+        let starts = tasks.iter().flat_map(|task| &task.commands).flat_map(|command| &command.starts);
+        let starting: BTreeSet<&str> = starts.map(String::as_str).collect();
+        if !is_idle || plan.live.members.values().any(|member| member.state == State::Unknown) {
+            let checks = preflight::check(&self.fleet, journal.installed().map(|_| &plan.old), &plan.new, &starting);
+            checks.warnings.iter().for_each(|warning| console.say(&format!("warning: {warning}")));
+            if !checks.errors.is_empty() {
+                return Err(checks.errors.into());
+            }
+        }
+        if !is_idle {
+            self.preview(console, &plan, &tasks);
+            if console.is_dry_run() {
+                preview::rest(console, &plan, &Live::default(), options);
+                return Ok(());
+            }
+            console.confirm("Apply this?", false)?;
+            if !options.irreversible && left().any(|task| task.irreversible) {
+                console.confirm("A rollback cannot undo the irreversible steps. Run them?", true)?;
+            }
+        }
+
+        let mut live = plan.live.clone();
+        if !(is_idle && is_recorded && is_healthy || console.is_dry_run()) {
+            let executor = Executor::new(self, &plan.observer, &plan.new.secrets.known, console)?;
+            self.save_secrets(console)?;
+            let prepared = self.prepare(&executor, &plan, &starting);
+            prepared.map_err(|stop| executor.failure(stop, "no member was changed. Remove the cause, and run the command again"))?;
+            let help = "remove the cause, on the host or in the topology, and run the command again: it continues. \
+                        `hacc rollback` returns to the last complete generation";
+            live = self.execute(&executor, &plan, options, journal, tasks.len()).map_err(|stop| executor.failure(stop, help))?;
+        }
+        if let Some(inputs) = self.target.inputs.as_ref().filter(|_| !console.is_dry_run()) {
+            for warning in crate::build::write_applied(self.request.out, &plan.new.checked, inputs, self.reader.world) {
+                console.say(&format!("warning: {warning}"));
+            }
+        }
+        preview::rest(console, &plan, &live, options);
+        let runs = format!("the hosts run generation {} of `{}`", plan.run.generation, self.name());
+        if live.problems.iter().any(|of| matches!(of.kind, ProblemKind::Unavailable | ProblemKind::Vip | ProblemKind::Primary)) && !console.is_dry_run() {
+            let error = Diagnostic::new("unavailable", format!("{runs}, but it does not serve all clients"));
+            return Err(Failure::Stopped(vec![error.help("`hacc status` shows the problems")]));
+        }
+        console.say(&format!("{}: {runs}", if is_idle { "nothing to do" } else { "applied" }));
+        Ok(())
+    }
+
+    fn is_due(&self, task: &Task, options: &Options) -> bool {
+        !self.request.lost.contains(&task.host) && !options.skip.iter().any(|skip| skip.is_match(&task.what).unwrap_or(false))
+    }
+
+    /// The members that have to be healthy at the end.
+    fn wanted(&self, plan: &Plan) -> BTreeSet<Place> {
+        let is_up = |place: &Place| self.hosts.contains_key(&place.host) && !self.journal.drained.contains(&place.host);
+        members(&plan.new).into_keys().filter(is_up).collect()
+    }
+
+    /// Refuses options that name nothing, and tasks for a host that is out of service.
+    fn check(&self, plan: &Plan, options: &Options) -> Result<(), Failure> {
+        let mut errors = Vec::new();
+        // The variables of a playbook are often in a file, and stay there.
+        if !matches!(self.request.access, Access::Relay(_)) {
+            for id in options.destroy.iter().chain(&options.keep).filter(|id| !plan.deletions.contains_key(*id)) {
+                let unknown = Diagnostic::new("unknown-step", format!("no destructive step has the id `{id}`"));
+                errors.push(unknown.help("leave it out; `hacc apply --dry-run` lists the ids"));
+            }
+        }
+        for id in options.destroy.iter().filter(|id| options.keep.contains(id)) {
+            errors.push(Diagnostic::new("unknown-step", format!("both --destroy and --keep name `{id}`")).help("leave one out"));
+        }
+        let stays = |host: &&String| self.target.files.of(host).next().is_some();
+        for host in self.request.lost.iter().filter(stays).filter(|host| plan.left().iter().any(|task| task.host == **host)) {
+            let refusal = Diagnostic::new("lost-host", format!("{host} is lost, and the topology still has nodes there"));
+            errors.push(refusal.note("they would return with their old files").help("remove them, or move them to another host"));
+        }
+        for host in self.journal.drained.iter().filter(stays).filter(|host| plan.left().iter().any(|task| task.host == **host)) {
+            let refusal = Diagnostic::new("drained", format!("{host} is drained, and the change has steps there"));
+            errors.push(refusal.help(format!("run `hacc undrain {host}` first")));
+        }
+        if errors.is_empty() { Ok(()) } else { Err(errors.into()) }
+    }
+
+    /// Generated secrets are on this machine before a host gets them.
+    fn save_secrets(&self, console: &dyn Console) -> Result<(), Failure> {
+        let Some(inputs) = &self.target.inputs else { return Ok(()) };
+        let mut notes = Vec::new();
+        if inputs.kept.is_changed() {
+            crate::build::gitignore::file(inputs.kept.path(), self.reader.world, &mut notes);
+            notes.push(format!("Generated secrets are in {}: back it up, and never commit it.", inputs.kept.path()));
+        }
+        crate::store::save(&inputs.kept, &inputs.lock)?;
+        notes.iter().for_each(|note| console.say(note));
+        Ok(())
+    }
+
+    /// Gives the hosts files and images, which no member uses yet.
+    fn prepare(&self, executor: &Executor<'_>, plan: &Plan, starting: &BTreeSet<&str>) -> Result<(), Stop> {
+        let builds = self.builds.iter().map(|(number, build)| (*number, &build.files));
+        let generations: Vec<(u32, &Snapshot)> = builds.chain([(plan.run.generation, &self.target.files)]).collect();
+        executor.upload(&generations)?;
+        if !starting.is_empty() {
+            executor.say("getting images and packages");
+            executor.in_new_folders(|machine| preflight::download_script(machine, &plan.new, starting))?;
+        }
+        executor.register(&generations, &self.edited())
+    }
+
+    /// Runs the plan, of which `total` tasks are due. Returns the state afterwards.
+    fn execute(&self, executor: &Executor<'_>, plan: &Plan, options: &Options, mut journal: Journal, total: usize) -> Result<Live, Stop> {
+        let mut numbers = 1..;
+        let mut announce = |task: &Task| executor.say(&format!("[{}/{total}] {}: {}", numbers.next().unwrap_or(0), task.host, task.what));
+        if !plan.is_resumed {
+            journal.runs.push(plan.run.clone());
+        }
+        let current = journal.runs.len() - 1;
+        executor.save(&mut journal)?;
+
+        // No step brings deleted files back, or the user's own ones.
+        let edited = self.edited();
+        executor.switch_all(|host, path| {
+            let path = format!("{host}/{path}");
+            self.present(&path).is_none() && (edited.contains(path.as_str()) || !plan.observer.written.contains(&path))
+        })?;
+        plan.starts.iter().for_each(&mut announce);
+        executor.start(&plan.starts)?;
+        if !plan.left().is_empty() {
+            executor.wait_started(&plan.starts.iter().flat_map(|task| task.waits.clone()).collect())?;
+        }
+        for (n, task) in plan.run.tasks.iter().enumerate().skip(plan.run.done).filter(|(_, task)| self.is_due(task, options)) {
+            announce(task);
+            executor.run(task, Some(&format!("{}-{n}", plan.run.id)), &mut || {
+                let is_first = std::mem::replace(&mut journal.runs[current].begun, n + 1) <= n;
+                journal.runs[current].done = n;
+                if is_first { executor.save(&mut journal) } else { Ok(()) }
+            })?;
+            (journal.runs[current].done, journal.runs[current].begun) = (n + 1, n + 1);
+            executor.save(&mut journal)?;
+            if task.kind == Kind::Manual {
+                return Err(format!("hacc has no command for this step. On {}, {}", task.host, task.what).into());
+            }
+        }
+        executor.switch_all(|_, _| true)?;
+        let Holder { operator, time, .. } = executor.lock.holder.clone();
+        journal.complete(Generation { number: plan.run.generation, time, operator });
+        journal.drained.retain(|host| self.target.files.of(host).next().is_some());
+        executor.save(&mut journal)?;
+        executor.wait_healthy(&self.wanted(plan))?;
+
+        for (id, deletion) in plan.deletions.iter().filter(|(id, _)| options.destroy.contains(id)) {
+            announce(&deletion.task);
+            let once = format!("{}-{}", deletion.generation, crate::digest::hex(&crate::digest::of([id])));
+            executor.run(&deletion.task, Some(&once), &mut || Ok(()))?;
+            journal.undecided.retain(|_, ids| !ids.remove(id) || !ids.is_empty());
+            executor.save(&mut journal)?;
+        }
+        executor.prune(&journal)?;
+        executor.settle(&plan.new.checked)
+    }
+}
+
+/// The ids of the destructive steps that the operator has not declined, by generation.
+fn undecided(plan: &Plan, options: &Options) -> BTreeMap<u32, BTreeSet<String>> {
+    let mut all: BTreeMap<u32, BTreeSet<String>> = BTreeMap::new();
+    for (id, deletion) in plan.deletions.iter().filter(|(id, _)| !options.keep.contains(id)) {
+        all.entry(deletion.generation).or_default().insert(id.clone());
+    }
+    all
+}

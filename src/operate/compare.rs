@@ -1,0 +1,71 @@
+//! Compares a generation with the target, by the bytes that the hosts really have.
+
+use std::collections::BTreeSet;
+
+use super::build::Build;
+use super::state::File;
+use super::{Cluster, Failure};
+use crate::diff::{Side, sides};
+use crate::plan::{Body, Tree, top};
+
+impl Cluster<'_> {
+    /// The generation from which a change starts. Before the first installation, that is the target.
+    pub(super) fn base(&self) -> &Build {
+        self.journal.in_use().next().and_then(|number| self.builds.get(&number)).unwrap_or(&self.target)
+    }
+
+    /// Whether the content of a file of the target is known. Without the values of secrets, some are not.
+    fn is_known(&self, file: &File) -> bool {
+        file.mode & 0o004 != 0 || self.target.inputs.as_ref().is_none_or(|inputs| inputs.values.are_known())
+    }
+
+    /// The files of the base that were edited or deleted on their hosts, by their paths in an output folder.
+    pub(super) fn edited(&self) -> BTreeSet<&str> {
+        let builds: Vec<&Build> = self.journal.in_use().filter_map(|number| self.builds.get(&number)).collect();
+        let is_ours = |path: &str| {
+            let digest = self.present(path).map(|file| &file.digest);
+            builds.iter().chain([&&self.target]).any(|build| build.files.0.get(path).map(|file| &file.digest) == digest)
+        };
+        let paths = self.base().files.0.keys().map(String::as_str).filter(|_| self.journal.installed().is_some());
+        paths.filter(|path| self.hosts.contains_key(top(path)) && !is_ours(path)).collect()
+    }
+
+    /// With packages: the installed files that were edited or deleted, each after its host.
+    pub(super) fn edited_in_etc(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.hosts.iter().flat_map(|(name, host)| host.edited.iter().map(|(_, path)| (name.as_str(), path.as_str())))
+    }
+
+    /// The files of the target that the base or the hosts lack, or have with another content or mode.
+    pub(super) fn outdated(&self) -> BTreeSet<&str> {
+        let files = self.target.files.0.iter().filter(|(path, file)| self.hosts.contains_key(top(path)) && self.is_known(file));
+        let is_applied = |path: &str, file: &File| self.base().files.0.get(path).is_some_and(|had| had.digest == file.digest);
+        files.filter(|(path, file)| self.present(path) != Some(file) || !is_applied(path, file)).map(|(path, _)| path.as_str()).collect()
+    }
+
+    /// The sides from a build to the target. **Their trees hold secrets**, so they are not for reports of files.
+    ///
+    /// Rendering the old topology again would miss edits, the user's old templates, and what another hacc wrote.
+    pub(super) fn compare(&self, build: &Build) -> Result<(Side, Side), Failure> {
+        let (mut old, mut new) = sides(build.side.clone(), self.target.side.clone())?;
+        new.secrets.known = self.known.clone().unwrap_or(new.secrets.known);
+        let edited = self.edited();
+        let body = |file: &File| self.reader.objects.get(file).map(|bytes| Body::from(bytes.to_vec()));
+        let mut after = std::mem::take(&mut new.tree).into_artifacts();
+        let mut before = std::mem::take(&mut old.tree).into_artifacts();
+        for artifact in &mut before {
+            let path = artifact.path().to_string();
+            let wanted = self.target.files.0.get(&path).filter(|file| self.is_known(file)).and_then(body);
+            let partner = after.binary_search_by(|of| of.path().as_str().cmp(&path)).ok();
+            let (Some(had), Some(wanted), Some(partner)) = (build.files.0.get(&path).and_then(body), wanted, partner) else {
+                continue;
+            };
+            // A member may have read an edit, so its repair is a change. With packages, members read other copies.
+            let is_packaged = self.fleet.machines.get(top(&path)).is_some_and(|machine| machine.packages);
+            let is_read = edited.contains(path.as_str()) && !is_packaged && artifact.template != "compose/env";
+            artifact.body = self.present(&path).filter(|_| is_read).and_then(body).unwrap_or(had);
+            after[partner].body = wanted;
+        }
+        (old.tree, new.tree) = (Tree::new(before).unwrap_or_default(), Tree::new(after).unwrap_or_default());
+        Ok((old, new))
+    }
+}

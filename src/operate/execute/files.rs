@@ -1,0 +1,89 @@
+//! Brings files to the hosts, and puts them in place.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+use std::time::Duration;
+
+use super::{COMMAND_SECONDS, Executor, Stop, run};
+use crate::operate::state::{File, Journal, LIMIT, Snapshot, TRANSFER_LIMIT, put};
+use crate::plan::top;
+use crate::remote::{Machine, quoted};
+
+impl Executor<'_> {
+    /// Sends each host the contents of its own files that it lacks.
+    pub fn upload(&self, generations: &[(u32, &Snapshot)]) -> Result<(), Stop> {
+        self.on_all(TRANSFER_LIMIT, |machine| {
+            let mut has: BTreeSet<&String> = self.hosts[&machine.name].objects.iter().collect();
+            let files = generations.iter().flat_map(|(_, files)| files.stored_on(&machine.name));
+            let missing = files.filter(|(_, file)| has.insert(&file.digest));
+            missing.filter_map(|(_, file)| Some(put(&format!("objects/{}", file.digest), self.objects.get(file)?))).collect()
+        })
+    }
+
+    /// Runs a command in a copy of each host's new folder.
+    pub fn in_new_folders(&self, command: impl Fn(&Machine) -> Option<String> + Sync) -> Result<(), Stop> {
+        self.on_all(Duration::from_secs(COMMAND_SECONDS) + LIMIT, |machine| {
+            let Some(command) = command(machine) else { return String::new() };
+            let files: String = self.files.of(&machine.name).map(place).collect();
+            format!("folder=$state/next\nrm -rf \"$folder\"\n{files}{}", run("", &command))
+        })
+    }
+
+    /// Records uploaded generations and the folder, and keeps copies of `edited` files.
+    pub fn register(&self, generations: &[(u32, &Snapshot)], edited: &BTreeSet<&str>) -> Result<(), Stop> {
+        self.on_all(TRANSFER_LIMIT, |Machine { name, folder, .. }| {
+            let mut script = put("folder", folder.as_bytes());
+            script += "(umask 022 && mkdir -p \"$folder\")\nln -sfn \"$state\" \"$folder/.state\"\n";
+            script.extend(generations.iter().map(|(n, files)| put(&format!("generations/{n}"), files.listing(name).as_bytes())));
+            for (_, path) in edited.iter().filter_map(|path| path.split_once('/')).filter(|(host, _)| host == name) {
+                let _ = writeln!(script, "back_up {}", quoted(path));
+            }
+            script
+        })
+    }
+
+    /// A script that gives services their new files, with those that no running container reads.
+    pub(super) fn switch(&self, host: &str, services: &[String]) -> String {
+        let is_packaged = self.fleet.machines.get(host).is_some_and(|machine| machine.packages);
+        let is_due = |path: &str| {
+            let is_new = self.hosts.get(host).is_some_and(|state| state.files.get(host, path).is_none());
+            // Compose refuses a project in which any service lacks its file of variables.
+            let is_shared = !path.contains('/') || top(path) == "images" || is_new && path.ends_with("/environment");
+            !services.is_empty() && (is_packaged || is_shared) || services.iter().any(|name| name == top(path))
+        };
+        self.update(host, is_due, |path| !is_packaged && (top(path) == "images" || services.iter().any(|name| name == top(path))) && is_due(path))
+    }
+
+    /// Puts the files that `is_due` selects in place on all hosts, and deletes those of them that left the topology.
+    pub fn switch_all(&self, is_due: impl Fn(&str, &str) -> bool + Sync) -> Result<(), Stop> {
+        self.on_all(TRANSFER_LIMIT, |Machine { name, .. }| self.update(name, |path| is_due(name, path), |path| is_due(name, path)))
+    }
+
+    fn update(&self, host: &str, replace: impl Fn(&str) -> bool, delete: impl Fn(&str) -> bool) -> String {
+        let Some(present) = self.hosts.get(host).map(|state| &state.files) else { return String::new() };
+        let mut script = String::new();
+        for (path, _) in present.of(host).filter(|(path, _)| delete(path) && self.is_obsolete(host, path)) {
+            let _ = writeln!(script, "rm -f \"$folder\"/{}", quoted(path));
+            // A container that stays may have an empty folder mounted.
+            if self.files.of(&format!("{host}/{}", top(path))).next().is_none() {
+                let _ = writeln!(script, "find \"$folder\"/{} -type d -empty -delete 2>/dev/null || :", quoted(top(path)));
+            }
+        }
+        script.extend(self.files.of(host).filter(|(path, file)| replace(path) && present.get(host, path) != Some(file)).map(place));
+        script
+    }
+
+    fn is_obsolete(&self, host: &str, path: &str) -> bool {
+        self.files.get(host, path).is_none() && self.observer.written.contains(&format!("{host}/{path}"))
+    }
+
+    /// Deletes the generations that the journal no longer needs, and the records of commands.
+    pub fn prune(&self, journal: &Journal) -> Result<(), Stop> {
+        let kept: Vec<String> = journal.kept().map(|number| number.to_string()).collect();
+        self.on_all(LIMIT, |_| format!("prune {}", kept.join(" ")))
+    }
+}
+
+fn place((path, file): (&str, &File)) -> String {
+    format!("place {:o} {} {}\n", file.mode, file.digest, quoted(path))
+}

@@ -1,0 +1,171 @@
+//! `hacc drain`, `undrain`, `stop` and `unlock`. They use the installed generation, and apply no change of the topology.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use super::cluster::unusable;
+use super::execute::{Executor, Stop};
+use super::gates::add_gates;
+use super::live::{self, Scope};
+use super::member::Place;
+use super::observe::{Health, Observer};
+use super::state::Lock;
+use super::task::{Command, Kind, Task};
+use super::{Cluster, Console, Failure, preview, repair, status};
+use crate::diagnostic::Diagnostic;
+use crate::diff::Side;
+use crate::prove::Verdict;
+
+const AGAIN: &str = "remove the cause, and run the command again";
+
+impl Cluster<'_> {
+    /// The installed topology, and the members of all generations in use.
+    fn installed(&mut self, host: Option<&str>) -> Result<(Side, Observer), Failure> {
+        self.connect()?;
+        self.require_hosts()?;
+        let refusal = match host {
+            Some(host) if !self.hosts.contains_key(host) => {
+                let hosts = Vec::from_iter(self.hosts.keys().map(String::as_str)).join(", ");
+                Diagnostic::new("unknown-name", format!("the cluster has no host `{host}`")).help(format!("its hosts are {hosts}"))
+            }
+            _ if self.builds.is_empty() => Diagnostic::new("not-installed", format!("the hosts have no journal of `{}`", self.name()))
+                .help("`hacc apply` installs the cluster, or takes a running one over"),
+            _ => {
+                let sides = self.builds.values().map(|build| Ok(self.compare(build)?.0));
+                let mut sides = sides.collect::<Result<Vec<Side>, Failure>>()?;
+                let observer = Observer::new(&sides);
+                return Ok((sides.remove(0), observer));
+            }
+        };
+        Err(refusal.into())
+    }
+
+    /// Stops the members of a host, and keeps `hacc apply` from starting them.
+    ///
+    /// # Errors
+    /// Without `force`, unless the cluster is known to serve without the host.
+    pub fn drain(&mut self, host: &str, force: bool, console: &dyn Console) -> Result<(), Failure> {
+        let (side, observer) = self.installed(Some(host))?;
+        let live = live::probe(&self.fleet, &side.checked, Scope::All);
+        let answer = status::without(&side.checked, &live, &[host]);
+        if answer.verdict != Verdict::Yes && !force {
+            let refusal = Diagnostic::new("host-needed", format!("the cluster may not serve without {host}")).note(answer.reason);
+            return Err(refusal.help("repair what `hacc status` shows, or accept the outage with --force").into());
+        }
+        let mut tasks = stops(&observer, &observer.ask(&self.fleet, observer.members.keys()));
+        tasks.retain(|task| task.host == host);
+        if !force {
+            let up: BTreeSet<Place> = observer.members.keys().cloned().collect();
+            for task in &mut tasks {
+                let checks = Vec::from_iter(task.changed().filter_map(|place| repair::spare_replica(&place, &up, &observer)));
+                task.commands.splice(0..0, checks);
+            }
+            add_gates(&mut tasks, up, &observer);
+        }
+        console.say(&format!("Does the cluster serve without {host}? {answer}"));
+        let mut journal = self.journal.clone();
+        journal.drained.insert(host.to_owned());
+        self.maintain((&side, &observer), &tasks, console, |executor| {
+            executor.save(&mut journal)?;
+            in_turn(executor, &tasks)?;
+            Ok(format!("{host} is drained; `hacc undrain {host}` brings it back"))
+        })
+    }
+
+    /// Starts the members of a host, and waits until they serve.
+    ///
+    /// # Errors
+    /// If one does not become healthy.
+    pub fn undrain(&mut self, host: &str, console: &dyn Console) -> Result<(), Failure> {
+        let (side, observer) = self.installed(Some(host))?;
+        let mut places: BTreeSet<Place> = observer.members.keys().filter(|place| place.host == host).cloned().collect();
+        let health = observer.ask(&self.fleet, &places);
+        // An unfinished change may have removed it, or not created it yet. `hacc apply` knows.
+        places.retain(|place| health.state(place) != live::State::Absent);
+        let tasks = repair::starts(&places, &[], &health, &observer);
+        let mut journal = self.journal.clone();
+        journal.drained.remove(host);
+        self.maintain((&side, &observer), &tasks, console, |executor| {
+            executor.save(&mut journal)?;
+            in_turn(executor, &tasks)?;
+            executor.wait_healthy(&places)?;
+            let live = executor.settle(&side.checked)?;
+            let is_well = live.problems.is_empty() && live.members.values().all(|of| of.state == live::State::Healthy);
+            Ok(format!("{host} is back{}", if is_well { "" } else { "; `hacc status` shows what is still wrong" }))
+        })
+    }
+
+    /// Stops all members, and keeps their containers and data.
+    ///
+    /// # Errors
+    /// If one does not stop.
+    pub fn stop(&mut self, console: &dyn Console) -> Result<(), Failure> {
+        let (side, observer) = self.installed(None)?;
+        let mut tasks = stops(&observer, &observer.ask(&self.fleet, observer.members.keys()));
+        tasks.retain(|task| self.hosts.contains_key(&task.host));
+        console.say(&format!("All of `{}` is down after these steps.", self.name()));
+        self.maintain((&side, &observer), &tasks, console, |executor| {
+            in_turn(executor, &tasks)?;
+            Ok("stopped; the data stay, and `hacc apply` starts the cluster again".to_owned())
+        })
+    }
+
+    /// Shows tasks, asks, and does the `work` under the lock. That returns the last line.
+    fn maintain(
+        &self,
+        (side, observer): (&Side, &Observer),
+        tasks: &[Task],
+        console: &dyn Console,
+        work: impl FnOnce(&Executor<'_>) -> Result<String, Stop>,
+    ) -> Result<(), Failure> {
+        preview::steps(console, tasks);
+        if !console.is_dry_run() {
+            console.confirm("Continue?", false)?;
+            let executor = Executor::new(self, observer, &side.secrets.known, console)?;
+            console.say(&work(&executor).map_err(|stop| executor.failure(stop, AGAIN))?);
+        }
+        Ok(())
+    }
+
+    /// Frees the lock. If its holder still runs, that stops before its next command.
+    ///
+    /// # Errors
+    /// If a host does not answer; the others are unlocked then.
+    pub fn unlock(&mut self, console: &dyn Console) -> Result<(), Failure> {
+        self.connect()?;
+        let holder = self.holder();
+        console.say(&holder.as_ref().map_or_else(|| "no run holds a lock".to_owned(), |(host, holder)| format!("{host} is locked by {holder}")));
+        let silent = self.silent.iter().filter(|(name, _)| !self.request.lost.contains(name));
+        let mut errors: Vec<Diagnostic> = silent.map(|(name, why)| unusable(name, why).note("it may still be locked")).collect();
+        if holder.is_some() && !console.is_dry_run() {
+            console.confirm("Has that run ended?", false)?;
+            for (name, text) in self.hosts.iter().filter_map(|(name, host)| Some((name, host.lock.as_ref()?))) {
+                match Lock::replace(&self.fleet.machines[name], self.name(), text, "") {
+                    Ok(None) => console.say(&format!("{name} is unlocked")),
+                    Ok(Some(_)) => errors.push(Diagnostic::new("locked", format!("another run has locked {name} meanwhile"))),
+                    Err(why) => errors.push(unusable(name, &why)),
+                }
+            }
+        }
+        if errors.is_empty() { Ok(()) } else { Err(errors.into()) }
+    }
+}
+
+/// Stops every member, one at a time: clients before their servers, data last, and primaries after their replicas.
+fn stops(observer: &Observer, health: &Health) -> Vec<Task> {
+    // One that is stopped may only wait for its restart after a crash.
+    let mut members = Vec::from_iter(observer.members.iter().filter(|(place, _)| health.state(place) != live::State::Absent));
+    members.sort_by_key(|(place, of)| (!of.is_register, of.program.is_store(), of.has_data, Reverse(of.rank), health.turn(place), Reverse(*place)));
+    let stop = |place: &Place, script| {
+        let command = Command { stops: vec![place.service.clone()], ..Command::new(script) };
+        Task::single(place, Kind::Membership, format!("stop {}", place.service), command)
+    };
+    members.into_iter().map(|(place, member)| stop(place, member.runner.stop())).collect()
+}
+
+fn in_turn(executor: &Executor<'_>, tasks: &[Task]) -> Result<(), Stop> {
+    tasks.iter().enumerate().try_for_each(|(n, task)| {
+        executor.say(&format!("[{}/{}] {}: {}", n + 1, tasks.len(), task.host, task.what));
+        executor.run(task, None, &mut || Ok(()))
+    })
+}

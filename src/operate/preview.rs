@@ -1,0 +1,69 @@
+//! What a run shows before it asks.
+
+use std::collections::BTreeSet;
+
+use super::apply::Options;
+use super::live::Live;
+use super::plan::Plan;
+use super::task::Task;
+use super::{Cluster, Console};
+
+/// The most lines of a list, other than that of the steps.
+const SHOWN: usize = 12;
+
+fn section(console: &dyn Console, title: &str, lines: impl IntoIterator<Item = String>, most: usize) {
+    let lines = Vec::from_iter(lines);
+    if !lines.is_empty() {
+        console.say(title);
+    }
+    for line in lines.iter().take(most) {
+        console.say(&format!("  {line}"));
+    }
+    if lines.len() > most {
+        console.say(&format!("  and {} more", lines.len() - most));
+    }
+}
+
+/// Prints tasks with their numbers.
+pub fn steps<'t>(console: &dyn Console, tasks: impl IntoIterator<Item = &'t Task>) {
+    let line = |(n, task): (usize, &Task)| {
+        format!("{}. {}: {}{}", n + 1, task.host, task.what, if task.irreversible { " (irreversible)" } else { "" })
+    };
+    section(console, "STEPS", tasks.into_iter().enumerate().map(line), usize::MAX);
+}
+
+/// Prints what no task repairs, and the destructive steps that wait.
+pub fn rest(console: &dyn Console, plan: &Plan, live: &Live, options: &Options) {
+    let problems = live.problems.iter().map(|problem| plan.new.shown(&problem.message).into_owned());
+    section(console, "PROBLEMS (see `hacc status`)", problems, SHOWN);
+    for (id, deletion) in plan.deletions.iter().filter(|(id, _)| !options.destroy.contains(id) && !options.keep.contains(id)) {
+        console.say(&format!("NOT DONE on {}: {}. It destroys {}.", deletion.task.host, deletion.task.what, deletion.destroys));
+        console.say(&format!("  Pass --destroy {id} to do it, or --keep {id} to keep the data."));
+    }
+}
+
+impl Cluster<'_> {
+    pub(super) fn preview(&self, console: &dyn Console, plan: &Plan, tasks: &[&Task]) {
+        if let Some(run) = self.journal.runs.last().filter(|run| !run.tasks.is_empty()) {
+            let verb = if plan.is_resumed { "continues" } else { "replaces" };
+            console.say(&format!("This run {verb} a change that stopped after {} of {} steps.", run.done, run.tasks.len()));
+        }
+        section(console, "CHANGES", plan.changes.iter().map(|change| console.describe(change)), SHOWN);
+        let edited = self.edited().into_iter().map(str::to_owned).chain(self.edited_in_etc().map(|(host, path)| format!("{host}:{path}")));
+        section(console, "EDITED OR DELETED FILES, which get their built text again", edited, SHOWN);
+        steps(console, tasks.iter().copied());
+        if tasks.is_empty() {
+            console.say(&format!("No member restarts or reloads. Files to write: {}.", self.outdated().len()));
+        }
+        let mut downtime = plan.run.outages.clone();
+        let gates = tasks.iter().flat_map(|task| &task.commands).flat_map(|command| &command.gates);
+        let stopping = gates.flat_map(|gate| &gate.stopping).filter_map(|place| plan.observer.members.get(place));
+        for component in stopping.map(|member| &member.component).collect::<BTreeSet<_>>() {
+            downtime.push(format!("`{component}`: the clients of a node reconnect when it stops"));
+        }
+        if downtime.is_empty() && !plan.left().is_empty() {
+            downtime.push("none".to_owned());
+        }
+        section(console, "DOWNTIME", downtime, usize::MAX);
+    }
+}

@@ -1,0 +1,56 @@
+//! `hacc rollback`: an ordinary change whose target is an earlier generation.
+
+use super::build::used_hosts;
+use super::{Cluster, Console, Failure, Generation, Options};
+use crate::diagnostic::Diagnostic;
+
+impl Cluster<'_> {
+    /// The complete generations that the hosts keep. The last one is installed.
+    ///
+    /// # Errors
+    /// If no host answers.
+    pub fn generations(&mut self) -> Result<&[Generation], Failure> {
+        self.connect()?;
+        if self.hosts.is_empty() {
+            self.require_hosts()?;
+        }
+        Ok(&self.journal.generations)
+    }
+
+    /// Makes the hosts run generation `to`. By default, it undoes an unfinished change, or else the last one.
+    ///
+    /// # Errors
+    /// As for [`Self::apply`], and if the hosts lack the generation.
+    pub fn rollback(&mut self, to: Option<u32>, options: &Options, console: &dyn Console) -> Result<(), Failure> {
+        let kept: Vec<u32> = self.generations()?.iter().rev().map(|generation| generation.number).collect();
+        self.require_hosts()?;
+        let is_changing = self.journal.runs.iter().any(|run| Some(run.generation) != self.journal.installed());
+        let unfinished = self.journal.runs.last().and_then(|run| run.rollback_to);
+        let chosen = to.or(unfinished).or(kept.get(usize::from(!is_changing)).copied());
+        let refuse = |message: String| Failure::from(Diagnostic::new("generation-missing", message).help("`hacc rollback --list` shows the generations. For any other state, apply its topology"));
+        let Some(number) = chosen.filter(|number| kept.contains(number)) else {
+            let which = to.map_or_else(|| "earlier generation".to_owned(), |number| format!("generation {number}"));
+            return Err(refuse(format!("the hosts have no {which} of `{}`", self.name())));
+        };
+        self.load(number)?;
+        self.require_hosts()?;
+        self.known = Some(self.compare(self.base())?.1.secrets.known);
+        self.target = self.builds[&number].clone();
+        self.rollback_to = Some(number);
+        let (_, side) = self.compare(&self.target)?;
+        let files = &self.target.files;
+        let hosts = used_hosts(self.target.system()).into_iter().map(|host| host.name.value.as_str());
+        let secret = side.tree.iter().filter(|file| file.secret).map(|file| file.path().as_str());
+        let damaged = files.0.iter().filter(|(_, file)| self.reader.objects.get(file).is_none()).map(|(path, _)| path.as_str());
+        let absent = hosts.filter(|host| files.of(host).next().is_none()).chain(secret.filter(|path| !files.0.contains_key(*path)));
+        if let Some(missing) = absent.chain(damaged).next() {
+            return Err(refuse(format!("generation {number} is incomplete: the hosts lack `{missing}`")));
+        }
+        self.read_files(None)?;
+        console.say(&format!(
+            "Back to generation {number}, with its passwords. Deleted data do not return, and {} stays as it is.",
+            self.request.path
+        ));
+        self.change(options, console)
+    }
+}

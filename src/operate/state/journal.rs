@@ -1,0 +1,80 @@
+//! The journal: which generation is installed, and how far a change has got.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use crate::operate::task::Task;
+
+/// How many complete generations the hosts keep.
+const KEPT: usize = 10;
+
+/// Every host has a copy. That with the highest `serial` counts.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Journal {
+    /// Grows with every write.
+    pub serial: u64,
+    /// The complete generations. The last one is installed.
+    pub generations: Vec<Generation>,
+    /// The changes that have begun since. Only the last one can be continued.
+    pub runs: Vec<Run>,
+    /// The ids of destructive steps that wait for consent, by the generation that had the data.
+    pub undecided: BTreeMap<u32, BTreeSet<String>>,
+    /// Hosts whose members `hacc drain` has stopped.
+    pub drained: BTreeSet<String>,
+}
+
+/// A set of files that the cluster has run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Generation {
+    /// From 1. Changes that were not completed leave gaps.
+    pub number: u32,
+    /// When it was applied, in UTC.
+    pub time: String,
+    /// Who applied it: `USER@MACHINE`.
+    pub operator: String,
+}
+
+/// A change that has begun.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Run {
+    /// The number of the generation that it installs.
+    pub generation: u32,
+    /// The `serial` of the journal at its start; a part of the ids of its commands.
+    pub id: u64,
+    /// Of a rollback: the generation whose files it installs again.
+    pub rollback_to: Option<u32>,
+    pub tasks: Vec<Task>,
+    /// How many tasks are complete.
+    pub done: usize,
+    /// How many tasks may have changed something: `done`, or one more.
+    pub begun: usize,
+    /// The outages that were announced.
+    pub outages: Vec<String>,
+}
+
+impl Journal {
+    /// The number of the installed generation.
+    pub fn installed(&self) -> Option<u32> {
+        self.generations.last().map(|generation| generation.number)
+    }
+
+    /// The generations of which members can have files, oldest first.
+    pub fn in_use(&self) -> impl Iterator<Item = u32> {
+        self.installed().into_iter().chain(self.runs.iter().map(|run| run.generation))
+    }
+
+    /// All generations that the hosts have to keep.
+    pub fn kept(&self) -> impl Iterator<Item = u32> {
+        self.generations.iter().map(|of| of.number).chain(self.in_use()).chain(self.undecided.keys().copied())
+    }
+
+    /// Records that the cluster runs a generation.
+    pub fn complete(&mut self, generation: Generation) {
+        self.runs.clear();
+        if self.installed() != Some(generation.number) {
+            self.generations.push(generation);
+        }
+        self.generations.drain(..self.generations.len().saturating_sub(KEPT));
+    }
+}

@@ -1,0 +1,19 @@
+//! The manifest of a tree that is not written to this machine.
+
+use super::Facts;
+use super::digest::Digests;
+use super::manifest::{Entry, Manifest};
+use crate::plan::Tree;
+use crate::secrets::FingerprintKey;
+
+/// The text of `manifest.json` after a first build of this tree.
+pub fn manifest_of(tree: &Tree, facts: Facts, key: Option<&FingerprintKey>) -> Vec<u8> {
+    let mut digests = Digests::default();
+    let entries = tree.iter().filter_map(|artifact| Some(Entry::of(artifact, digests.of(artifact, key)?))).collect();
+    let needs_key = tree.iter().any(|artifact| artifact.secret) || !facts.values.is_empty();
+    let key = key.filter(|_| needs_key).map(FingerprintKey::id);
+    let mut text = Vec::new();
+    // Writing to memory does not fail.
+    let _ = Manifest { facts, key, entries, retired: Vec::new() }.write(&mut text);
+    text
+}

@@ -1,0 +1,132 @@
+# shellcheck shell=sh disable=SC2154
+# The state of a cluster on one host; docs/reference/state.md has its format. The caller sets $topology and $folder, and calls one function.
+set -eu
+state=$HOME/hacc/$topology/.state
+
+fail() { printf '%s\n' "$1" >&2; exit 1; }
+
+# read_state HOST docker|packages: prints lines of a word and its value.
+read_state() {
+    for program in base64 flock sha256sum timeout; do
+        command -v "$program" >/dev/null || fail "it has no $program: hacc needs Linux with coreutils and util-linux"
+    done
+    found=
+    if [ "$2" = docker ]; then
+        found=$(timeout 20 docker ps -a --filter "label=com.docker.compose.project=$topology-$1" \
+            --format '{{.Label "com.docker.compose.project.working_dir"}}' 2>/dev/null | head -n 1)
+        [ -n "$found" ] || ! grep -qsx "COMPOSE_PROJECT_NAME=$topology-$1" "$HOME/$1/.env" || found=$HOME/$1
+    elif grep -qs "^$topology " /var/lib/hacc/installed; then
+        found=$HOME/$1
+    fi
+    printf 'home %s\n' "$HOME"
+    [ -z "$found" ] || printf 'found %s\n' "$found"
+    if [ -f "$state/folder" ]; then
+        printf 'folder %s\n' "$(cat "$state/folder")"
+    elif [ "$2" = docker ] && [ -n "$found" ]; then
+        # Another user has another lock and journal.
+        other=$(readlink "$found/.state") || other=$state
+        [ "$other" = "$state" ] && [ -w "$found" ] || echo 'foreign yes'
+    fi
+    cd "$state" 2>/dev/null || return 0
+    [ ! -f format ] || printf 'format %s\n' "$(cat format)"
+    [ ! -L lock ] || printf 'lock %s\n' "$(readlink lock)"
+    [ ! -f journal.json ] || printf 'journal %s\n' "$(tr -d '\n' <journal.json)"
+    for file in generations/*; do
+        [ ! -f "$file" ] || sed "s/^/generation ${file#*/} /" "$file"
+    done
+    for file in objects/*; do
+        [ ! -f "$file" ] || printf 'object %s\n' "${file#*/}"
+    done
+}
+
+# list_files: for the paths on standard input, prints digests, modes and times of change. Then the nodes with edited files in /etc.
+list_files() {
+    paths=$(tr '\n' '\0' | base64)
+    if cd "$folder" 2>/dev/null; then
+        printf %s "$paths" | base64 -d | xargs -0r sha256sum -- 2>/dev/null | sed 's/^/digest /'
+        printf %s "$paths" | base64 -d | xargs -0r stat -L -c 'stat %a %Y %n' -- 2>/dev/null || :
+    fi
+    list=/var/lib/hacc/installed
+    [ -r "$list" ] || return 0
+    awk -v t="$topology" '$1 == t && $3 != "service" { print "/" $4 }' "$list" | xargs -r sha256sum 2>/dev/null | awk -v t="$topology" '
+        FILENAME != ARGV[2] { now[$2] = $1; next }
+        $1 == t && $3 != "service" { node[$4] = $2; if (now["/" $4] == $3) same[$4] }
+        END { for (path in node) if (!(path in same)) print "edited", node[path], "/" path }' - "$list"
+}
+
+# started PROJECT: when each container last started, in seconds since 1970.
+started() {
+    docker ps -aq --filter "label=com.docker.compose.project=$1" |
+        xargs -r docker inspect --format '{{index .Config.Labels "com.docker.compose.service"}} {{.State.StartedAt}}' |
+        while read -r service time; do printf '%s %s\n' "$service" "$(date -d "$time" +%s)"; done
+}
+
+# fetch DIGEST PATH: prints a stored file, or else that of the folder, in one line.
+fetch() {
+    base64 -w 0 "$state/objects/$1" 2>/dev/null || base64 -w 0 "$folder/$2" 2>/dev/null || :
+    echo
+}
+
+# lock OLD NEW: replaces the holder OLD, or none, by NEW, or none. Prints the holder if it is another one.
+lock() {
+    mkdir -p "${state%/*}"
+    (umask 077 && mkdir -p "$state/objects" "$state/generations" "$state/done")
+    cd "$state"
+    exec 9>mutex
+    flock -w 20 9
+    [ -s format ] || echo 1 >format
+    holder=$(readlink lock) || holder=$1
+    [ "$holder" = "$1" ] || { printf '%s\n' "$holder"; return; }
+    rm -f lock
+    [ -z "$2" ] || ln -s "$2" lock
+}
+
+# hold HOLDER: what follows runs only for the holder of the lock.
+hold() { [ "$(readlink "$state/lock")" = "$1" ] || fail 'this run has lost its lock'; }
+
+# put PATH BASE64: writes a file of the state, completely or not at all.
+put() {
+    (umask 077 && printf %s "$2" | base64 -d >"$state/new.$$")
+    sync "$state/new.$$"
+    mv -f "$state/new.$$" "$state/$1"
+}
+
+# place MODE DIGEST PATH: gives a file of the folder this content. Running programs see the old file or the new one.
+place() {
+    file=$folder/$3
+    (umask 022 && mkdir -p "${file%/*}")
+    (umask 077 && cat "$state/objects/$2" >"${file%/*}/.hacc-new")
+    chmod "$1" "${file%/*}/.hacc-new"
+    mv -fT "${file%/*}/.hacc-new" "$file"
+}
+
+# back_up PATH: keeps a copy of an edited file.
+back_up() {
+    file=$state/edited/$1
+    [ ! -f "$folder/$1" ] || { mkdir -p "${file%/*}" && cp -fp "$folder/$1" "$file"; }
+}
+
+# run ID SECONDS COMMAND: runs it in the folder, after any command of a killed run, unless it has succeeded with this ID.
+# It outlasts a cut connection. An empty ID is never recorded.
+run() {
+    trap '' HUP
+    cd "$folder" 2>/dev/null || cd "$state"
+    code=0
+    # shellcheck disable=SC2016
+    timeout "$2" flock -o "$state/busy" sh -c '[ -f "$1" ] || { sh -c "$2" && touch "$1"; }' sh "$state/done/$1" "$3" \
+        >"$state/done/output.$$" 2>&1 || code=$?
+    tail -n 25 "$state/done/output.$$" >&2
+    [ "$code" != 124 ] || echo "it did not end within $2 s" >&2
+    return "$code"
+}
+
+# prune NUMBER…: keeps only these generations.
+prune() {
+    cd "$state"
+    for file in generations/*; do
+        case " $* " in *" ${file#*/} "*) ;; *) rm -f "$file" ;; esac
+    done
+    cat generations/* 2>/dev/null | cut -d ' ' -f 2 >new.used
+    find objects -type f | grep -vFf new.used | xargs -r rm -f
+    rm -rf next new.* done/*
+}
