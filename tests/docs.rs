@@ -23,6 +23,10 @@ use tempfile::TempDir;
 /// Programs that are there wherever the tests run. Lines with others (docker, openssl, rsync …) are for the reader alone.
 const RUN: [&str; 6] = ["hacc", "mkdir", "cp", "cd", "export", "printf"];
 
+/// Of these commands only the options are checked: they would contact the sample hosts, or start containers.
+/// A build stands in for `apply`.
+const REACH_HOSTS: [&str; 7] = ["apply", "status", "rollback", "drain", "undrain", "stop", "unlock"];
+
 const README: &str = include_str!("../README.md");
 
 struct Fence {
@@ -213,6 +217,11 @@ fn script(fence: &Fence) -> String {
             _ => None,
         };
         let Some(command) = command.filter(|line| RUN.contains(&line.split(' ').next().unwrap())) else { continue };
+        if REACH_HOSTS.iter().any(|name| command.starts_with(&format!("hacc {name}"))) {
+            writeln!(script, "{} --help || exit 9", command.split(" #").next().unwrap()).unwrap();
+            script += if command.starts_with("hacc apply") { "hacc build || exit 9\n" } else { "" };
+            continue;
+        }
         if command.contains("--ref") {
             writeln!(script, "{COMMIT}").unwrap();
         }
