@@ -51,7 +51,9 @@ impl Cluster<'_> {
         let edited = self.edited();
         let body = |file: &File| self.reader.objects.get(file).map(|bytes| Body::from(bytes.to_vec()));
         let mut after = std::mem::take(&mut new.tree).into_artifacts();
-        let mut before = std::mem::take(&mut old.tree).into_artifacts();
+        // The user's files are rendered from the copies of one host, which may have lost them.
+        let lost = after.iter().filter(|of| old.tree.get(of.path()).is_none() && build.files.0.contains_key(of.path().as_str()));
+        let mut before: Vec<_> = old.tree.iter().chain(lost).cloned().collect();
         for artifact in &mut before {
             let path = artifact.path().to_string();
             let wanted = self.target.files.0.get(&path).filter(|file| self.is_known(file)).and_then(body);

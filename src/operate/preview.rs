@@ -7,6 +7,9 @@ use super::live::Live;
 use super::plan::Plan;
 use super::task::Task;
 use super::{Cluster, Console};
+use crate::check::Checked;
+use crate::prove::{Observed, Thing, forecast, seconds};
+use crate::system::Component;
 
 /// The most lines of a list, other than that of the steps.
 const SHOWN: usize = 12;
@@ -56,14 +59,27 @@ impl Cluster<'_> {
             console.say(&format!("No member restarts or reloads. Files to write: {}.", self.outdated().len()));
         }
         let mut downtime = plan.run.outages.clone();
-        let gates = tasks.iter().flat_map(|task| &task.commands).flat_map(|command| &command.gates);
-        let stopping = gates.flat_map(|gate| &gate.stopping).filter_map(|place| plan.observer.members.get(place));
-        for component in stopping.map(|member| &member.component).collect::<BTreeSet<_>>() {
-            downtime.push(format!("`{component}`: the clients of a node reconnect when it stops"));
-        }
+        downtime.extend(failovers(plan, tasks));
         if downtime.is_empty() && !plan.left().is_empty() {
             downtime.push("none".to_owned());
         }
         section(console, "DOWNTIME", downtime, usize::MAX);
     }
+}
+
+/// For each component whose nodes stop in turn, how long `hacc prove` lets its clients wait.
+fn failovers(plan: &Plan, tasks: &[&Task]) -> Vec<String> {
+    let Checked { system, derived, findings, .. } = &*plan.old.checked;
+    let rolling = tasks.iter().flat_map(|task| &task.commands);
+    let stopping: BTreeSet<&String> = rolling.flat_map(|of| &of.gates).flat_map(|gate| &gate.stopping).map(|of| &of.service).collect();
+    let line = |component: &Component| {
+        let units = component.units.iter().filter(|unit| stopping.contains(&system.units[**unit].name.value));
+        let sets: Vec<BTreeSet<Thing>> = units.map(|unit| [Thing::Unit(*unit)].into()).collect();
+        sets.first()?;
+        let answers = forecast(system, derived, &findings.defects(), &Observed::default(), &sets);
+        let time = answers.iter().map(|answer| answer.downtime).reduce(|a, b| Some(a?.with(b?)))?;
+        let time = time.map(|of| format!(" (typical {}, worst case {})", seconds(of.typical), seconds(of.worst)));
+        Some(format!("`{}`: the clients of each node reconnect when it stops{}", component.name.value, time.unwrap_or_default()))
+    };
+    system.components.values().filter_map(line).collect()
 }

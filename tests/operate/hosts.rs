@@ -62,7 +62,7 @@ impl Hosts {
     pub fn run(&self, line: &str, expected: i32) -> String {
         let Said { code, out, err } = said(&mut self.command(line));
         assert_eq!(code, Some(expected), "hacc {line}\n{out}{err}");
-        out + &err.split_whitespace().collect::<Vec<_>>().join(" ")
+        out + &err.split_whitespace().filter(|word| *word != "|").collect::<Vec<_>>().join(" ")
     }
 
     #[track_caller]
