@@ -1,5 +1,7 @@
 //! The commands that reach hosts, with mocks of ssh and Docker.
 
+mod apply;
+mod hosts;
 mod preflight;
 mod status;
 mod waiting;

@@ -49,7 +49,8 @@ impl Console for Terminal {
         if ["y", "yes"].contains(&answer.trim().to_lowercase().as_str()) {
             return Ok(());
         }
-        let (what, flag) = if irreversible { ("the irreversible steps need", "--irreversible") } else { ("this needs", "--yes") };
+        let (what, flag) =
+            if irreversible { ("the irreversible steps need", "--irreversible") } else { ("this needs", "--yes") };
         let declined = Diagnostic::new("no-consent", format!("{what} your consent")).note("nothing was changed");
         Err(Failure::Stopped(vec![declined.help(format!("to give it without a question, pass {flag}"))]))
     }

@@ -99,20 +99,36 @@ fn prefix(pattern: &str) -> Result<Regex, String> {
 
 impl Consent {
     fn options(&self) -> Options {
-        Options { destroy: self.destroy.clone(), keep: self.keep.clone(), irreversible: self.irreversible, skip: self.skip.clone() }
+        Options {
+            destroy: self.destroy.clone(),
+            keep: self.keep.clone(),
+            irreversible: self.irreversible,
+            skip: self.skip.clone(),
+        }
     }
 }
 
 impl Operation {
     pub(super) const fn topology(&mut self) -> &mut Topology {
-        let (Self::Apply { common, .. } | Self::Rollback { common, .. } | Self::Drain { common, .. } | Self::Undrain { common, .. } | Self::Stop(common) | Self::Unlock(common)) = self;
+        let (Self::Apply { common, .. }
+        | Self::Rollback { common, .. }
+        | Self::Drain { common, .. }
+        | Self::Undrain { common, .. }
+        | Self::Stop(common)
+        | Self::Unlock(common)) = self;
         &mut common.hosts.topology
     }
 
     pub(super) fn run(&self, world: &dyn World, output: &Output) -> Exit {
         let (Common { hosts, terminal }, secrets) = match self {
-            Self::Apply { common, new_secrets, .. } => (common, SecretOptions { need: Need::All, new_secrets: *new_secrets }),
-            Self::Rollback { common, .. } | Self::Drain { common, .. } | Self::Undrain { common, .. } | Self::Stop(common) | Self::Unlock(common) => (common, AT_HAND),
+            Self::Apply { common, new_secrets, .. } => {
+                (common, SecretOptions { need: Need::All, new_secrets: *new_secrets })
+            }
+            Self::Rollback { common, .. }
+            | Self::Drain { common, .. }
+            | Self::Undrain { common, .. }
+            | Self::Stop(common)
+            | Self::Unlock(common) => (common, AT_HAND),
         };
         let done = hosts.operate(secrets, world, output, |mut cluster| match self {
             Self::Apply { consent, takeover, force, .. } => {
@@ -142,7 +158,9 @@ fn findings(cluster: &Cluster<'_>, force: bool, output: &Output) -> Result<(), F
     }
     if checked.findings.worst() == Some(Level::Error) && !force {
         let refusal = Diagnostic::new("findings", "nothing was applied, because of findings of level error");
-        return Err(Failure::Stopped(vec![refusal.help("fix them, accept them with `allow RULE reason=\"…\"`, or pass --force")]));
+        return Err(Failure::Stopped(vec![
+            refusal.help("fix them, accept them with `allow RULE reason=\"…\"`, or pass --force"),
+        ]));
     }
     Ok(())
 }
@@ -153,7 +171,13 @@ fn list(cluster: &mut Cluster<'_>, terminal: &Terminal) -> Result<(), Failure> {
         terminal.say("the hosts have no generation");
     }
     for (n, of) in generations.iter().rev().enumerate() {
-        terminal.say(&format!("{:>4}  {}  {}{}", of.number, of.time, of.operator, if n == 0 { "  installed" } else { "" }));
+        terminal.say(&format!(
+            "{:>4}  {}  {}{}",
+            of.number,
+            of.time,
+            of.operator,
+            if n == 0 { "  installed" } else { "" }
+        ));
     }
     Ok(())
 }

@@ -91,7 +91,7 @@ impl Side {
             by_hand: Vec::new(),
             renamed_hosts: Vec::new(),
             secrets: Secrecy::default(),
- turns: BTreeMap::new(),
+            turns: BTreeMap::new(),
         }
     }
 }

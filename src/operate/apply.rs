@@ -39,10 +39,15 @@ impl Cluster<'_> {
         let has_other_key = self.base().key.as_ref().zip(self.target.key.as_ref()).is_some_and(|(old, new)| old != new);
         if has_other_key && self.target.inputs.is_some() && !self.request.secrets.new_secrets {
             let file = self.request.path.with_extension("secrets");
-            return Err(Diagnostic::new("other-secrets", format!("the hosts run `{}` with other secrets than those of `{file}`", self.name()))
-                .note("the change would replace all generated passwords; nothing was changed")
-                .help("restore that file, or give a second cluster another name. To replace the secrets, pass --new-secrets")
-                .into());
+            return Err(Diagnostic::new(
+                "other-secrets",
+                format!("the hosts run `{}` with other secrets than those of `{file}`", self.name()),
+            )
+            .note("the change would replace all generated passwords; nothing was changed")
+            .help(
+                "restore that file, or give a second cluster another name. To replace the secrets, pass --new-secrets",
+            )
+            .into());
         }
         self.change(options, console)
     }
@@ -62,7 +67,8 @@ impl Cluster<'_> {
         journal.undecided = undecided(&plan, options);
         let is_installed = journal.installed() == Some(plan.run.generation) && journal.runs.is_empty();
         let is_idle = tasks.is_empty() && is_installed && self.outdated().is_empty();
-        let is_recorded = self.hosts.values().all(|host| host.journal.as_ref() == Some(&journal) && host.lock.is_none());
+        let is_recorded =
+            self.hosts.values().all(|host| host.journal.as_ref() == Some(&journal) && host.lock.is_none());
         let wanted = self.wanted(&plan);
         let is_healthy = Health::of(&plan.live).healthy(&wanted) == wanted.len();
         let starts = tasks.iter().flat_map(|task| &task.commands).flat_map(|command| &command.starts);
@@ -91,10 +97,14 @@ impl Cluster<'_> {
             let executor = Executor::new(self, &plan.observer, &plan.new.secrets.known, console)?;
             self.save_secrets(console)?;
             let prepared = self.prepare(&executor, &plan, &starting);
-            prepared.map_err(|stop| executor.failure(stop, "no member was changed. Remove the cause, and run the command again"))?;
+            prepared.map_err(|stop| {
+                executor.failure(stop, "no member was changed. Remove the cause, and run the command again")
+            })?;
             let help = "remove the cause, on the host or in the topology, and run the command again: it continues. \
                         `hacc rollback` returns to the last complete generation";
-            live = self.execute(&executor, &plan, options, journal, tasks.len()).map_err(|stop| executor.failure(stop, help))?;
+            live = self
+                .execute(&executor, &plan, options, journal, tasks.len())
+                .map_err(|stop| executor.failure(stop, help))?;
         }
         if let Some(inputs) = self.target.inputs.as_ref().filter(|_| !console.is_dry_run()) {
             for warning in crate::build::write_applied(self.request.out, &plan.new.checked, inputs, self.reader.world) {
@@ -103,7 +113,12 @@ impl Cluster<'_> {
         }
         preview::rest(console, &plan, &live, options);
         let runs = format!("the hosts run generation {} of `{}`", plan.run.generation, self.name());
-        if live.problems.iter().any(|of| matches!(of.kind, ProblemKind::Unavailable | ProblemKind::Vip | ProblemKind::Primary)) && !console.is_dry_run() {
+        if live
+            .problems
+            .iter()
+            .any(|of| matches!(of.kind, ProblemKind::Unavailable | ProblemKind::Vip | ProblemKind::Primary))
+            && !console.is_dry_run()
+        {
             let error = Diagnostic::new("unavailable", format!("{runs}, but it does not serve all clients"));
             return Err(Failure::Stopped(vec![error.help("`hacc status` shows the problems")]));
         }
@@ -112,7 +127,8 @@ impl Cluster<'_> {
     }
 
     fn is_due(&self, task: &Task, options: &Options) -> bool {
-        !self.request.lost.contains(&task.host) && !options.skip.iter().any(|skip| skip.is_match(&task.what).unwrap_or(false))
+        !self.request.lost.contains(&task.host)
+            && !options.skip.iter().any(|skip| skip.is_match(&task.what).unwrap_or(false))
     }
 
     /// The members that have to be healthy at the end.
@@ -132,14 +148,25 @@ impl Cluster<'_> {
             }
         }
         for id in options.destroy.iter().filter(|id| options.keep.contains(id)) {
-            errors.push(Diagnostic::new("unknown-step", format!("both --destroy and --keep name `{id}`")).help("leave one out"));
+            errors.push(
+                Diagnostic::new("unknown-step", format!("both --destroy and --keep name `{id}`")).help("leave one out"),
+            );
         }
         let stays = |host: &&String| self.target.files.of(host).next().is_some();
-        for host in self.request.lost.iter().filter(stays).filter(|host| plan.left().iter().any(|task| task.host == **host)) {
-            let refusal = Diagnostic::new("lost-host", format!("{host} is lost, and the topology still has nodes there"));
-            errors.push(refusal.note("they would return with their old files").help("remove them, or move them to another host"));
+        for host in
+            self.request.lost.iter().filter(stays).filter(|host| plan.left().iter().any(|task| task.host == **host))
+        {
+            let refusal =
+                Diagnostic::new("lost-host", format!("{host} is lost, and the topology still has nodes there"));
+            errors.push(
+                refusal
+                    .note("they would return with their old files")
+                    .help("remove them, or move them to another host"),
+            );
         }
-        for host in self.journal.drained.iter().filter(stays).filter(|host| plan.left().iter().any(|task| task.host == **host)) {
+        for host in
+            self.journal.drained.iter().filter(stays).filter(|host| plan.left().iter().any(|task| task.host == **host))
+        {
             let refusal = Diagnostic::new("drained", format!("{host} is drained, and the change has steps there"));
             errors.push(refusal.help(format!("run `hacc undrain {host}` first")));
         }
@@ -172,9 +199,18 @@ impl Cluster<'_> {
     }
 
     /// Runs the plan, of which `total` tasks are due. Returns the state afterwards.
-    fn execute(&self, executor: &Executor<'_>, plan: &Plan, options: &Options, mut journal: Journal, total: usize) -> Result<Live, Stop> {
+    fn execute(
+        &self,
+        executor: &Executor<'_>,
+        plan: &Plan,
+        options: &Options,
+        mut journal: Journal,
+        total: usize,
+    ) -> Result<Live, Stop> {
         let mut numbers = 1..;
-        let mut announce = |task: &Task| executor.say(&format!("[{}/{total}] {}: {}", numbers.next().unwrap_or(0), task.host, task.what));
+        let mut announce = |task: &Task| {
+            executor.say(&format!("[{}/{total}] {}: {}", numbers.next().unwrap_or(0), task.host, task.what))
+        };
         if !plan.is_resumed {
             journal.runs.push(plan.run.clone());
         }
@@ -192,7 +228,9 @@ impl Cluster<'_> {
         if !plan.left().is_empty() {
             executor.wait_started(&plan.starts.iter().flat_map(|task| task.waits.clone()).collect())?;
         }
-        for (n, task) in plan.run.tasks.iter().enumerate().skip(plan.run.done).filter(|(_, task)| self.is_due(task, options)) {
+        for (n, task) in
+            plan.run.tasks.iter().enumerate().skip(plan.run.done).filter(|(_, task)| self.is_due(task, options))
+        {
             announce(task);
             executor.run(task, Some(&format!("{}-{n}", plan.run.id)), &mut || {
                 let is_first = std::mem::replace(&mut journal.runs[current].begun, n + 1) <= n;

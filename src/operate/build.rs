@@ -62,7 +62,10 @@ impl Reader<'_> {
         self.key = inputs.values.key().cloned();
         let mut files = Snapshot::default();
         for artifact in tree.iter().filter(|of| of.keep != Keep::Foreign && of.path().as_str().contains('/')) {
-            files.0.insert(artifact.path().to_string(), self.objects.add(artifact.mode, artifact.body.bytes().into_owned()));
+            files.0.insert(
+                artifact.path().to_string(),
+                self.objects.add(artifact.mode, artifact.body.bytes().into_owned()),
+            );
         }
         for own in own_files(&checked) {
             if let Ok(bytes) = self.world.read(&out.join(&own)) {

@@ -83,7 +83,10 @@ impl<'a> Cluster<'a> {
         let hosts = used_hosts(self.target.system());
         let (mut machines, mut errors) = (Vec::new(), Vec::new());
         for host in &hosts {
-            self.request.access.machine(host, hosts.len() == 1).map_or_else(|no| errors.push(*no), |of| machines.push(of));
+            self.request
+                .access
+                .machine(host, hosts.len() == 1)
+                .map_or_else(|no| errors.push(*no), |of| machines.push(of));
         }
         if !errors.is_empty() {
             return Err(errors.into());
@@ -96,7 +99,9 @@ impl<'a> Cluster<'a> {
 
     fn add_machines(&mut self, machines: Vec<Machine>) {
         let (topology, Request { lost, out, access, .. }) = (self.name().to_owned(), self.request);
-        let read = |of: &Machine| if lost.contains(&of.name) { Err("--lost names it".to_owned()) } else { HostState::read(of, &topology) };
+        let read = |of: &Machine| {
+            if lost.contains(&of.name) { Err("--lost names it".to_owned()) } else { HostState::read(of, &topology) }
+        };
         let states = map_waiting(&machines, read);
         // Compose mounts the folders of `reload` by paths that are relative to the output folder.
         let watches = self.target.system().applications.values().any(|claim| !claim.reloads.is_empty());
@@ -127,7 +132,9 @@ impl<'a> Cluster<'a> {
         let (checked, wanted) = (build.side.checked.clone(), self.target.side.checked.clone());
         let mut machines = Vec::new();
         let renamed = crate::diff::renamed_hosts(&checked.system, &wanted.system);
-        for host in used_hosts(&checked.system).into_iter().filter(|of| !self.fleet.machines.contains_key(&of.name.value)) {
+        for host in
+            used_hosts(&checked.system).into_iter().filter(|of| !self.fleet.machines.contains_key(&of.name.value))
+        {
             let name = &host.name.value;
             if let Some((_, new)) = renamed.iter().find(|(id, _)| checked.system.hosts[*id].name.value == *name) {
                 build.files.rename(name, &new.value);
@@ -150,9 +157,15 @@ impl<'a> Cluster<'a> {
             let files = Snapshot(parts.flat_map(|part| part.0.clone()).collect());
             self.fetch(|host| host.generations.get(&number))?;
             if files.0.get(MANIFEST).and_then(|file| self.reader.objects.get(file)).is_none() {
-                return Err(Diagnostic::new("generation-missing", format!("no host that answers has generation {number}"))
-                    .help(format!("restore ~/hacc/{}/.state there, or delete it on all hosts and take the cluster over", self.name()))
-                    .into());
+                return Err(Diagnostic::new(
+                    "generation-missing",
+                    format!("no host that answers has generation {number}"),
+                )
+                .help(format!(
+                    "restore ~/hacc/{}/.state there, or delete it on all hosts and take the cluster over",
+                    self.name()
+                ))
+                .into());
             }
             let (mut build, known) = (self.reader.stored(number, files)?, self.hosts.len());
             self.add_hosts_of(&mut build);

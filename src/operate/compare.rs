@@ -37,9 +37,14 @@ impl Cluster<'_> {
 
     /// The files of the target that the base or the hosts lack, or have with another content or mode.
     pub(super) fn outdated(&self) -> BTreeSet<&str> {
-        let files = self.target.files.0.iter().filter(|(path, file)| self.hosts.contains_key(top(path)) && self.is_known(file));
-        let is_applied = |path: &str, file: &File| self.base().files.0.get(path).is_some_and(|had| had.digest == file.digest);
-        files.filter(|(path, file)| self.present(path) != Some(file) || !is_applied(path, file)).map(|(path, _)| path.as_str()).collect()
+        let files =
+            self.target.files.0.iter().filter(|(path, file)| self.hosts.contains_key(top(path)) && self.is_known(file));
+        let is_applied =
+            |path: &str, file: &File| self.base().files.0.get(path).is_some_and(|had| had.digest == file.digest);
+        files
+            .filter(|(path, file)| self.present(path) != Some(file) || !is_applied(path, file))
+            .map(|(path, _)| path.as_str())
+            .collect()
     }
 
     /// The sides from a build to the target. **Their trees hold secrets**, so they are not for reports of files.
@@ -52,13 +57,16 @@ impl Cluster<'_> {
         let body = |file: &File| self.reader.objects.get(file).map(|bytes| Body::from(bytes.to_vec()));
         let mut after = std::mem::take(&mut new.tree).into_artifacts();
         // The user's files are rendered from the copies of one host, which may have lost them.
-        let lost = after.iter().filter(|of| old.tree.get(of.path()).is_none() && build.files.0.contains_key(of.path().as_str()));
+        let lost = after
+            .iter()
+            .filter(|of| old.tree.get(of.path()).is_none() && build.files.0.contains_key(of.path().as_str()));
         let mut before: Vec<_> = old.tree.iter().chain(lost).cloned().collect();
         for artifact in &mut before {
             let path = artifact.path().to_string();
             let wanted = self.target.files.0.get(&path).filter(|file| self.is_known(file)).and_then(body);
             let partner = after.binary_search_by(|of| of.path().as_str().cmp(&path)).ok();
-            let (Some(had), Some(wanted), Some(partner)) = (build.files.0.get(&path).and_then(body), wanted, partner) else {
+            let (Some(had), Some(wanted), Some(partner)) = (build.files.0.get(&path).and_then(body), wanted, partner)
+            else {
                 continue;
             };
             // A member may have read an edit, so its repair is a change. With packages, members read other copies.

@@ -13,7 +13,8 @@ use super::task::{Gate, Task};
 pub fn add_gates(tasks: &mut [Task], mut up: BTreeSet<Place>, observer: &Observer) {
     for Task { host, commands, .. } in tasks {
         for command in commands {
-            let places = |names: &[String]| -> BTreeSet<Place> { names.iter().map(|name| Place::new(host, name)).collect() };
+            let places =
+                |names: &[String]| -> BTreeSet<Place> { names.iter().map(|name| Place::new(host, name)).collect() };
             let stops = places(&command.stops);
             command.gates.clear();
             for place in &stops {

@@ -26,10 +26,13 @@ impl Cluster<'_> {
         let refusal = match host {
             Some(host) if !self.hosts.contains_key(host) => {
                 let hosts = Vec::from_iter(self.hosts.keys().map(String::as_str)).join(", ");
-                Diagnostic::new("unknown-name", format!("the cluster has no host `{host}`")).help(format!("its hosts are {hosts}"))
+                Diagnostic::new("unknown-name", format!("the cluster has no host `{host}`"))
+                    .help(format!("its hosts are {hosts}"))
             }
-            _ if self.builds.is_empty() => Diagnostic::new("not-installed", format!("the hosts have no journal of `{}`", self.name()))
-                .help("`hacc apply` installs the cluster, or takes a running one over"),
+            _ if self.builds.is_empty() => {
+                Diagnostic::new("not-installed", format!("the hosts have no journal of `{}`", self.name()))
+                    .help("`hacc apply` installs the cluster, or takes a running one over")
+            }
             _ => {
                 let sides = self.builds.values().map(|build| Ok(self.compare(build)?.0));
                 let mut sides = sides.collect::<Result<Vec<Side>, Failure>>()?;
@@ -49,7 +52,8 @@ impl Cluster<'_> {
         let live = live::probe(&self.fleet, &side.checked, Scope::All);
         let answer = status::without(&side.checked, &live, &[host]);
         if answer.verdict != Verdict::Yes && !force {
-            let refusal = Diagnostic::new("host-needed", format!("the cluster may not serve without {host}")).note(answer.reason);
+            let refusal =
+                Diagnostic::new("host-needed", format!("the cluster may not serve without {host}")).note(answer.reason);
             return Err(refusal.help("repair what `hacc status` shows, or accept the outage with --force").into());
         }
         let mut tasks = stops(&observer, &observer.ask(&self.fleet, observer.members.keys()));
@@ -57,7 +61,8 @@ impl Cluster<'_> {
         if !force {
             let up: BTreeSet<Place> = observer.members.keys().cloned().collect();
             for task in &mut tasks {
-                let checks = Vec::from_iter(task.changed().filter_map(|place| repair::spare_replica(&place, &up, &observer)));
+                let checks =
+                    Vec::from_iter(task.changed().filter_map(|place| repair::spare_replica(&place, &up, &observer)));
                 task.commands.splice(0..0, checks);
             }
             add_gates(&mut tasks, up, &observer);
@@ -134,15 +139,21 @@ impl Cluster<'_> {
     pub fn unlock(&mut self, console: &dyn Console) -> Result<(), Failure> {
         self.connect()?;
         let holder = self.holder();
-        console.say(&holder.as_ref().map_or_else(|| "no run holds a lock".to_owned(), |(host, holder)| format!("{host} is locked by {holder}")));
+        console.say(&holder.as_ref().map_or_else(
+            || "no run holds a lock".to_owned(),
+            |(host, holder)| format!("{host} is locked by {holder}"),
+        ));
         let silent = self.silent.iter().filter(|(name, _)| !self.request.lost.contains(name));
-        let mut errors: Vec<Diagnostic> = silent.map(|(name, why)| unusable(name, why).note("it may still be locked")).collect();
+        let mut errors: Vec<Diagnostic> =
+            silent.map(|(name, why)| unusable(name, why).note("it may still be locked")).collect();
         if holder.is_some() && !console.is_dry_run() {
             console.confirm("Has that run ended?", false)?;
             for (name, text) in self.hosts.iter().filter_map(|(name, host)| Some((name, host.lock.as_ref()?))) {
                 match Lock::replace(&self.fleet.machines[name], self.name(), text, "") {
                     Ok(None) => console.say(&format!("{name} is unlocked")),
-                    Ok(Some(_)) => errors.push(Diagnostic::new("locked", format!("another run has locked {name} meanwhile"))),
+                    Ok(Some(_)) => {
+                        errors.push(Diagnostic::new("locked", format!("another run has locked {name} meanwhile")))
+                    }
                     Err(why) => errors.push(unusable(name, &why)),
                 }
             }
@@ -154,8 +165,11 @@ impl Cluster<'_> {
 /// Stops every member, one at a time: clients before their servers, data last, and primaries after their replicas.
 fn stops(observer: &Observer, health: &Health) -> Vec<Task> {
     // One that is stopped may only wait for its restart after a crash.
-    let mut members = Vec::from_iter(observer.members.iter().filter(|(place, _)| health.state(place) != live::State::Absent));
-    members.sort_by_key(|(place, of)| (!of.is_register, of.program.is_store(), of.has_data, Reverse(of.rank), health.turn(place), Reverse(*place)));
+    let mut members =
+        Vec::from_iter(observer.members.iter().filter(|(place, _)| health.state(place) != live::State::Absent));
+    members.sort_by_key(|(place, of)| {
+        (!of.is_register, of.program.is_store(), of.has_data, Reverse(of.rank), health.turn(place), Reverse(*place))
+    });
     let stop = |place: &Place, script| {
         let command = Command { stops: vec![place.service.clone()], ..Command::new(script) };
         Task::single(place, Kind::Membership, format!("stop {}", place.service), command)

@@ -64,10 +64,12 @@ pub fn members(side: &Side) -> Members {
     let (ranks, startup) = (ranks(system), startup_seconds(system));
     let own: BTreeMap<_, _> = system.applications.values().map(|claim| (claim.application, &claim.own)).collect();
     let with_vips: BTreeSet<_> = system.vips.values().map(|vip| vip.component).collect();
-    let registers: BTreeMap<_, _> = side.services.iter().filter_map(|of| Some((of.registers.as_ref()?, &of.name))).collect();
+    let registers: BTreeMap<_, _> =
+        side.services.iter().filter_map(|of| Some((of.registers.as_ref()?, &of.name))).collect();
     let mut rise = BTreeMap::new();
     for (proxy, check) in system.proxies.values().filter_map(|proxy| Some((proxy, proxy.check.as_ref()?))) {
-        let ms = check.every.known().zip(check.rise.known()).map_or(0, |(every, n)| every.saturating_mul(n.unsigned_abs()));
+        let ms =
+            check.every.known().zip(check.rise.known()).map_or(0, |(every, n)| every.saturating_mul(n.unsigned_abs()));
         for target in &system.forwards[proxy.forward].targets {
             let longest: &mut u64 = rise.entry(system.listens[target.listen].unit).or_default();
             *longest = ms.max(*longest);

@@ -53,7 +53,8 @@ impl Observer {
 
     /// The nodes of a member's component among some places.
     pub fn peers<'p>(&self, place: &Place, among: impl IntoIterator<Item = &'p Place>) -> BTreeSet<Place> {
-        let is_peer = |other: &&Place| self.members.get(place).zip(self.members.get(other)).is_some_and(|(a, b)| a.is_peer(b));
+        let is_peer =
+            |other: &&Place| self.members.get(place).zip(self.members.get(other)).is_some_and(|(a, b)| a.is_peer(b));
         among.into_iter().filter(is_peer).cloned().collect()
     }
 

@@ -70,7 +70,9 @@ impl Cluster<'_> {
         let mut outages = difference.impact.outages.clone();
         for (run, (side, target)) in unfinished.iter().take(unfinished.len() - usize::from(resumed.is_some())) {
             let begun = || run.tasks.iter().take(run.begun);
-            up.extend(begun().flat_map(|task| task.places(|of| &of.starts)).filter(|of| health.state(of) != State::Absent));
+            up.extend(
+                begun().flat_map(|task| task.places(|of| &of.starts)).filter(|of| health.state(of) != State::Absent),
+            );
             let onward = effects(side, target).impact;
             // An upgrade can be given up until a member has started with the new release.
             let has_converted = begun().any(|task| task.irreversible && task.kind != Kind::Upgrade);
@@ -86,17 +88,27 @@ impl Cluster<'_> {
             tasks.extend(self.reinstalls(&difference.impact, &tasks, &(&up & &wanted), &observer));
             tasks.extend(repair::imports(&live, &wanted, &health, &observer));
             tasks.splice(0..0, repair::restarts(&up, &tasks, &health, &observer));
-            let is_down = |place: &Place| up.contains(place) && health.state(place) != State::Healthy && !observer.serves(place, &up, &health);
+            let is_down = |place: &Place| {
+                up.contains(place) && health.state(place) != State::Healthy && !observer.serves(place, &up, &health)
+            };
             defer_waits(&mut tasks, is_down, &observer);
             add_gates(&mut tasks, up.clone(), &observer);
             let same = self.journal.in_use().next().filter(|_| self.base().files == self.target.files);
-            Run { rollback_to: self.rollback_to, id: self.journal.serial, generation: same.unwrap_or_else(|| self.next_number()), tasks, outages, ..Run::default() }
+            Run {
+                rollback_to: self.rollback_to,
+                id: self.journal.serial,
+                generation: same.unwrap_or_else(|| self.next_number()),
+                tasks,
+                outages,
+                ..Run::default()
+            }
         });
 
         let mut up = up_after(run.tasks.iter().take(run.done), up);
         let left = run.tasks.get(run.done..).unwrap_or_default();
         // The task that was interrupted knows what its members need.
-        let busy: BTreeSet<Place> = left.iter().take(run.begun.saturating_sub(run.done)).flat_map(|task| task.places(|of| &of.stops)).collect();
+        let busy: BTreeSet<Place> =
+            left.iter().take(run.begun.saturating_sub(run.done)).flat_map(|task| task.places(|of| &of.stops)).collect();
         up.retain(|place| !busy.contains(place) && !self.journal.drained.contains(&place.host));
         let starts = repair::starts(&up, left, &health, &observer);
         let (changes, deletions, is_resumed) = (difference.model, self.deletions()?, resumed.is_some());
@@ -105,8 +117,10 @@ impl Cluster<'_> {
 
     /// With packages, files reach a node only through `install`: also edited ones, and those that need no step.
     fn reinstalls(&self, impact: &Impact<'_>, tasks: &[Task], up: &BTreeSet<Place>, observer: &Observer) -> Vec<Task> {
-        let edited = self.hosts.iter().flat_map(|(name, host)| host.edited.iter().map(|(node, _)| Place::new(name, node)));
-        let silent = impact.effects.iter().filter(|of| of.class == Class::Nothing).map(|of| Place::new(&of.host, &of.service));
+        let edited =
+            self.hosts.iter().flat_map(|(name, host)| host.edited.iter().map(|(node, _)| Place::new(name, node)));
+        let silent =
+            impact.effects.iter().filter(|of| of.class == Class::Nothing).map(|of| Place::new(&of.host, &of.service));
         let edited: BTreeSet<Place> = edited.chain(silent).collect();
         let places = &(&edited & up) - &tasks.iter().flat_map(Task::changed).collect();
         let is_packaged = |place: &&Place| matches!(observer.members[*place].runner, Runner::Systemd(_));
@@ -122,7 +136,9 @@ impl Cluster<'_> {
             let Some(build) = self.builds.get(&generation).filter(|of| of.files != self.target.files) else { continue };
             let (old, new) = self.compare(build)?;
             for of in effects(&old, &new).impact.destructive {
-                if ids.is_none_or(|ids| ids.contains(&of.id)) && !self.request.lost.iter().any(|host| host == of.step.host) {
+                if ids.is_none_or(|ids| ids.contains(&of.id))
+                    && !self.request.lost.iter().any(|host| host == of.step.host)
+                {
                     all.insert(of.id, Deletion { generation, destroys: of.destroys, task: Task::of(&of.step, &new) });
                 }
             }
@@ -135,7 +151,10 @@ impl Cluster<'_> {
 fn tasks_of(impact: &Impact<'_>, sides: [&Side; 2], observer: &Observer) -> Result<Vec<Task>, Failure> {
     if impact.refused {
         let refusal = Diagnostic::new("no-steps", "no steps lead from what the hosts run to this topology");
-        return Err(refusal.note(impact.outages.join("\n")).help("docs/operating/upgrades.md has the possible ways").into());
+        return Err(refusal
+            .note(impact.outages.join("\n"))
+            .help("docs/operating/upgrades.md has the possible ways")
+            .into());
     }
     let mut tasks: Vec<Task> = impact.steps.iter().map(|step| Task::of(step, sides[1])).collect();
     for effect in &impact.effects {
@@ -145,7 +164,8 @@ fn tasks_of(impact: &Impact<'_>, sides: [&Side; 2], observer: &Observer) -> Resu
             let component = side.checked.system.components.values().find(|of| of.name.value == member.component);
             component.and_then(|component| component.release.version.known())
         });
-        let has_other_image = effect.class == Class::Recreate && effect.because.iter().any(|of| ["image", "Dockerfile"].contains(&&*of.what));
+        let has_other_image = effect.class == Class::Recreate
+            && effect.because.iter().any(|of| ["image", "Dockerfile"].contains(&&*of.what));
         // hacc does not know what the image of a service does to its data. RabbitMQ supports no downgrade at all.
         let is_risky = effect.class == Class::DataLost
             || member.program == Program::Service && has_other_image

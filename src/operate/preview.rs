@@ -39,8 +39,13 @@ pub fn steps<'t>(console: &dyn Console, tasks: impl IntoIterator<Item = &'t Task
 pub fn rest(console: &dyn Console, plan: &Plan, live: &Live, options: &Options) {
     let problems = live.problems.iter().map(|problem| plan.new.shown(&problem.message).into_owned());
     section(console, "PROBLEMS (see `hacc status`)", problems, SHOWN);
-    for (id, deletion) in plan.deletions.iter().filter(|(id, _)| !options.destroy.contains(id) && !options.keep.contains(id)) {
-        console.say(&format!("NOT DONE on {}: {}. It destroys {}.", deletion.task.host, deletion.task.what, deletion.destroys));
+    for (id, deletion) in
+        plan.deletions.iter().filter(|(id, _)| !options.destroy.contains(id) && !options.keep.contains(id))
+    {
+        console.say(&format!(
+            "NOT DONE on {}: {}. It destroys {}.",
+            deletion.task.host, deletion.task.what, deletion.destroys
+        ));
         console.say(&format!("  Pass --destroy {id} to do it, or --keep {id} to keep the data."));
     }
 }
@@ -49,10 +54,18 @@ impl Cluster<'_> {
     pub(super) fn preview(&self, console: &dyn Console, plan: &Plan, tasks: &[&Task]) {
         if let Some(run) = self.journal.runs.last().filter(|run| !run.tasks.is_empty()) {
             let verb = if plan.is_resumed { "continues" } else { "replaces" };
-            console.say(&format!("This run {verb} a change that stopped after {} of {} steps.", run.done, run.tasks.len()));
+            console.say(&format!(
+                "This run {verb} a change that stopped after {} of {} steps.",
+                run.done,
+                run.tasks.len()
+            ));
         }
         section(console, "CHANGES", plan.changes.iter().map(|change| console.describe(change)), SHOWN);
-        let edited = self.edited().into_iter().map(str::to_owned).chain(self.edited_in_etc().map(|(host, path)| format!("{host}:{path}")));
+        let edited = self
+            .edited()
+            .into_iter()
+            .map(str::to_owned)
+            .chain(self.edited_in_etc().map(|(host, path)| format!("{host}:{path}")));
         section(console, "EDITED OR DELETED FILES, which get their built text again", edited, SHOWN);
         steps(console, tasks.iter().copied());
         if tasks.is_empty() {
@@ -71,7 +84,8 @@ impl Cluster<'_> {
 fn failovers(plan: &Plan, tasks: &[&Task]) -> Vec<String> {
     let Checked { system, derived, findings, .. } = &*plan.old.checked;
     let rolling = tasks.iter().flat_map(|task| &task.commands);
-    let stopping: BTreeSet<&String> = rolling.flat_map(|of| &of.gates).flat_map(|gate| &gate.stopping).map(|of| &of.service).collect();
+    let stopping: BTreeSet<&String> =
+        rolling.flat_map(|of| &of.gates).flat_map(|gate| &gate.stopping).map(|of| &of.service).collect();
     let line = |component: &Component| {
         let units = component.units.iter().filter(|unit| stopping.contains(&system.units[**unit].name.value));
         let sets: Vec<BTreeSet<Thing>> = units.map(|unit| [Thing::Unit(*unit)].into()).collect();
@@ -79,7 +93,11 @@ fn failovers(plan: &Plan, tasks: &[&Task]) -> Vec<String> {
         let answers = forecast(system, derived, &findings.defects(), &Observed::default(), &sets);
         let time = answers.iter().map(|answer| answer.downtime).reduce(|a, b| Some(a?.with(b?)))?;
         let time = time.map(|of| format!(" (typical {}, worst case {})", seconds(of.typical), seconds(of.worst)));
-        Some(format!("`{}`: the clients of each node reconnect when it stops{}", component.name.value, time.unwrap_or_default()))
+        Some(format!(
+            "`{}`: the clients of each node reconnect when it stops{}",
+            component.name.value,
+            time.unwrap_or_default()
+        ))
     };
     system.components.values().filter_map(line).collect()
 }

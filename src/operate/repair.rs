@@ -62,9 +62,11 @@ pub fn restarts(up: &BTreeSet<Place>, later: &[Task], health: &Health, observer:
         // A database can be unhealthy for hours while it copies data, and a restart would begin the copy again.
         let member = observer.members.get(place).filter(|of| !(of.has_data && of.program.is_foreign()))?;
         let command = Command::restarting(place, member.runner.restart());
-        let task = Task::single(place, Kind::Restart, format!("restart {}, which is unhealthy", place.service), command);
+        let task =
+            Task::single(place, Kind::Restart, format!("restart {}, which is unhealthy", place.service), command);
         // The change may be what it lacks, so only the end of the run waits for it.
-        (observer.serves(place, up, health) || observer.peers(place, up).len() <= 1).then(|| Task { waits: BTreeSet::new(), ..task })
+        (observer.serves(place, up, health) || observer.peers(place, up).len() <= 1)
+            .then(|| Task { waits: BTreeSet::new(), ..task })
     };
     unhealthy.filter_map(restart).collect()
 }
@@ -73,10 +75,13 @@ pub fn restarts(up: &BTreeSet<Place>, later: &[Task], health: &Health, observer:
 pub fn imports(live: &Live, staying: &BTreeSet<Place>, health: &Health, observer: &Observer) -> Vec<Task> {
     let missing = live.problems.iter().filter(|problem| problem.kind == ProblemKind::MissingDefinition);
     let import = |component: &String| {
-        let mut brokers = observer.members.iter().filter(|(_, of)| of.component == *component && of.program == Program::Rabbitmq);
-        let (place, broker) = brokers.find(|(place, _)| staying.contains(*place) && health.state(place) == State::Healthy)?;
+        let mut brokers =
+            observer.members.iter().filter(|(_, of)| of.component == *component && of.program == Program::Rabbitmq);
+        let (place, broker) =
+            brokers.find(|(place, _)| staying.contains(*place) && health.state(place) == State::Healthy)?;
         let folder = if matches!(broker.runner, Runner::Systemd(_)) { "/etc/rabbitmq" } else { "/etc/hacc" };
-        let command = Command::new(broker.runner.exec(&format!("rabbitmqctl import_definitions {folder}/definitions.json")));
+        let command =
+            Command::new(broker.runner.exec(&format!("rabbitmqctl import_definitions {folder}/definitions.json")));
         Some(Task::single(place, Kind::Complete, format!("import the definitions that `{component}` lacks"), command))
     };
     missing.map(|problem| &problem.component).collect::<BTreeSet<_>>().into_iter().filter_map(import).collect()

@@ -31,7 +31,9 @@ pub fn merge(mut tasks: Vec<Task>, run: &Run, mut onward: Vec<Task>, members: &M
 
     let again: BTreeSet<Place> = onward.iter().flat_map(Task::changed).collect();
     let is_done = |task: &Task| run.tasks.iter().take(run.done).any(|done| is_same(done, task));
-    tasks.retain(|task| task.kind == Kind::Complete || task.changed().any(|place| again.contains(&place)) || !is_done(task));
+    tasks.retain(|task| {
+        task.kind == Kind::Complete || task.changed().any(|place| again.contains(&place)) || !is_done(task)
+    });
     let restarted: BTreeSet<Place> =
         tasks.iter().filter(|task| task.kind == Kind::Restart).flat_map(Task::changed).collect();
     let started: BTreeSet<Place> = tasks.iter().flat_map(|task| task.places(|command| &command.starts)).collect();
@@ -55,5 +57,6 @@ pub fn merge(mut tasks: Vec<Task>, run: &Run, mut onward: Vec<Task>, members: &M
 
 /// Whether two tasks do the same; gates and waits depend on the health at the time.
 fn is_same(a: &Task, b: &Task) -> bool {
-    (&a.host, &a.what) == (&b.host, &b.what) && a.commands.iter().map(|of| &of.script).eq(b.commands.iter().map(|of| &of.script))
+    (&a.host, &a.what) == (&b.host, &b.what)
+        && a.commands.iter().map(|of| &of.script).eq(b.commands.iter().map(|of| &of.script))
 }

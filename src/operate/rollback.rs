@@ -27,7 +27,12 @@ impl Cluster<'_> {
         let is_changing = self.journal.runs.iter().any(|run| Some(run.generation) != self.journal.installed());
         let unfinished = self.journal.runs.last().and_then(|run| run.rollback_to);
         let chosen = to.or(unfinished).or(kept.get(usize::from(!is_changing)).copied());
-        let refuse = |message: String| Failure::from(Diagnostic::new("generation-missing", message).help("`hacc rollback --list` shows the generations. For any other state, apply its topology"));
+        let refuse = |message: String| {
+            Failure::from(
+                Diagnostic::new("generation-missing", message)
+                    .help("`hacc rollback --list` shows the generations. For any other state, apply its topology"),
+            )
+        };
         let Some(number) = chosen.filter(|number| kept.contains(number)) else {
             let which = to.map_or_else(|| "earlier generation".to_owned(), |number| format!("generation {number}"));
             return Err(refuse(format!("the hosts have no {which} of `{}`", self.name())));
@@ -41,8 +46,11 @@ impl Cluster<'_> {
         let files = &self.target.files;
         let hosts = used_hosts(self.target.system()).into_iter().map(|host| host.name.value.as_str());
         let secret = side.tree.iter().filter(|file| file.secret).map(|file| file.path().as_str());
-        let damaged = files.0.iter().filter(|(_, file)| self.reader.objects.get(file).is_none()).map(|(path, _)| path.as_str());
-        let absent = hosts.filter(|host| files.of(host).next().is_none()).chain(secret.filter(|path| !files.0.contains_key(*path)));
+        let damaged =
+            files.0.iter().filter(|(_, file)| self.reader.objects.get(file).is_none()).map(|(path, _)| path.as_str());
+        let absent = hosts
+            .filter(|host| files.of(host).next().is_none())
+            .chain(secret.filter(|path| !files.0.contains_key(*path)));
         if let Some(missing) = absent.chain(damaged).next() {
             return Err(refuse(format!("generation {number} is incomplete: the hosts lack `{missing}`")));
         }

@@ -60,7 +60,8 @@ impl Cluster<'_> {
         self.connect()?;
         let generation = self.journal.installed();
         let mut drift = Vec::new();
-        let mut add = |kind, host: Option<&str>, message| drift.push(Drift { kind, host: host.map(str::to_owned), message });
+        let mut add =
+            |kind, host: Option<&str>, message| drift.push(Drift { kind, host: host.map(str::to_owned), message });
         if let Err(Failure::Refused(errors) | Failure::Stopped(errors)) = self.take_over(&Takeover::default()) {
             errors.into_iter().for_each(|error| add(DriftKind::NotApplied, None, error.message));
         }
@@ -68,7 +69,10 @@ impl Cluster<'_> {
             add(DriftKind::Locked, None, format!("the cluster is locked by {holder}"));
         }
         if let Some(run) = self.journal.runs.last() {
-            let next = run.tasks.get(run.done).map(|task| format!(" at step {} of {}: {}", run.done + 1, run.tasks.len(), task.what));
+            let next = run
+                .tasks
+                .get(run.done)
+                .map(|task| format!(" at step {} of {}: {}", run.done + 1, run.tasks.len(), task.what));
             add(DriftKind::Unfinished, None, format!("a change is unfinished{}", next.unwrap_or_default()));
         }
         let (old, new) = self.compare(self.base())?;
@@ -82,8 +86,14 @@ impl Cluster<'_> {
                 add(DriftKind::NotApplied, Some(host), format!("{path} has another text or mode than the built one"));
             }
         }
-        if self.target.inputs.as_ref().is_some_and(|inputs| !inputs.values.are_known()) && self.journal.installed().is_some() {
-            add(DriftKind::NotApplied, None, "files with secrets were not compared: some secrets have no value here".to_owned());
+        if self.target.inputs.as_ref().is_some_and(|inputs| !inputs.values.are_known())
+            && self.journal.installed().is_some()
+        {
+            add(
+                DriftKind::NotApplied,
+                None,
+                "files with secrets were not compared: some secrets have no value here".to_owned(),
+            );
         }
         let (running, secrets) = (old.checked, new.secrets.known);
         Ok(Survey { fleet: self.fleet, running, generation, drained: self.journal.drained, drift, secrets })

@@ -43,7 +43,8 @@ impl Cluster<'_> {
             self.journal.runs.push(Run { generation, ..Run::default() });
         }
         for folder in known.undecided.iter().filter(|_| is_new) {
-            let (number, ids) = (self.add_folder(folder)?, self.reader.world.read(&folder.join("ids")).unwrap_or_default());
+            let (number, ids) =
+                (self.add_folder(folder)?, self.reader.world.read(&folder.join("ids")).unwrap_or_default());
             self.journal.undecided.insert(number, String::from_utf8_lossy(&ids).lines().map(str::to_owned).collect());
         }
         if self.journal.in_use().next().is_none() && self.hosts.values().any(|host| host.found.is_some()) {
@@ -54,7 +55,8 @@ impl Cluster<'_> {
             // A rollback needs the files with secrets too.
             let present = self.hosts.values().flat_map(|host| &host.files.0).filter(|(_, file)| file.mode & 0o004 == 0);
             if let Some(build) = self.builds.get_mut(&number) {
-                build.files.0 = present.chain(&build.files.0).map(|(path, file)| (path.clone(), file.clone())).collect();
+                build.files.0 =
+                    present.chain(&build.files.0).map(|(path, file)| (path.clone(), file.clone())).collect();
             }
         }
         Ok(())
@@ -64,7 +66,8 @@ impl Cluster<'_> {
     fn add_folder(&mut self, folder: &Utf8Path) -> Result<u32, Failure> {
         let mut build = self.reader.folder(folder)?;
         if build.system().name.value != self.name() {
-            let message = format!("`{folder}` is from the topology `{}`, not `{}`", build.system().name.value, self.name());
+            let message =
+                format!("`{folder}` is from the topology `{}`, not `{}`", build.system().name.value, self.name());
             return Err(Diagnostic::new("other-topology", message)
                 .note("a topology with another name is another cluster, with other volumes")
                 .help("keep the old name, or stop the old cluster and install the new one")
@@ -91,7 +94,9 @@ impl Cluster<'_> {
         self.read_files(built.as_ref())?;
         let differing = |build: &Build| {
             let mut files = build.files.0.iter().filter(|(path, _)| self.hosts.contains_key(top(path)));
-            files.find(|(path, file)| self.present(path).is_none_or(|has| has.digest != file.digest)).map(|(path, _)| path.clone())
+            files
+                .find(|(path, file)| self.present(path).is_none_or(|has| has.digest != file.digest))
+                .map(|(path, _)| path.clone())
         };
         let build = built.filter(|_| differing(&self.target).is_some()).unwrap_or_else(|| self.target.clone());
         let doubt = match differing(&build) {
@@ -101,7 +106,9 @@ impl Cluster<'_> {
         if let Some(doubt) = doubt {
             return Err(Diagnostic::new("unknown-cluster", format!("hacc cannot tell what the hosts run: {doubt}"))
                 .note("they have no journal, so the cluster was started without `hacc apply`; nothing was changed")
-                .help(format!("name the output folder whose steps you completed last, such as `hacc apply --deployed {out}`"))
+                .help(format!(
+                    "name the output folder whose steps you completed last, such as `hacc apply --deployed {out}`"
+                ))
                 .into());
         }
         let number = self.next_number();
@@ -119,10 +126,13 @@ impl Cluster<'_> {
         let (side, _) = self.compare(build)?;
         for (host, reply) in &replies {
             let lines = reply.lines().filter_map(|line| line.split_once(' '));
-            let started: BTreeMap<&str, i64> = lines.filter_map(|(name, time)| Some((name, time.parse().ok()?))).collect();
+            let started: BTreeMap<&str, i64> =
+                lines.filter_map(|(name, time)| Some((name, time.parse().ok()?))).collect();
             for (path, modified) in &self.hosts[host].modified {
                 let whole = format!("{host}/{path}");
-                let Some(file) = side.tree.get(whole.as_str().into()).filter(|of| of.apply > Apply::Nothing) else { continue };
+                let Some(file) = side.tree.get(whole.as_str().into()).filter(|of| of.apply > Apply::Nothing) else {
+                    continue;
+                };
                 let start = if file.template == COMPOSE { started.values().max() } else { started.get(top(path)) };
                 // Docker gives the year 1 for a container that has never started.
                 if start.is_some_and(|start| (0..*modified).contains(start)) {

@@ -174,9 +174,10 @@ fn verified(platform: &Platform<'_>, action: &Action<'_>, script: String) -> Str
             let names = names.iter().map(|name| format!("{old}-{name}")).collect();
             unless_listed(&format!("docker ps{all} --format '{{{{.Names}}}}'"), names)
         }
-        (Platform::Docker { old, .. }, Action::RemoveNetworks(names)) => {
-            unless_listed("docker network ls --format '{{.Name}}'", names.iter().map(|name| format!("{old}-{name}")).collect())
-        }
+        (Platform::Docker { old, .. }, Action::RemoveNetworks(names)) => unless_listed(
+            "docker network ls --format '{{.Name}}'",
+            names.iter().map(|name| format!("{old}-{name}")).collect(),
+        ),
         (_, Action::Exec(member, Request::Forget(broker))) => {
             unless_listed(&platform.exec(*member, "rabbitmqctl cluster_status"), vec![format!("rabbit@{broker}")])
         }

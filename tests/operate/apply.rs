@@ -76,7 +76,10 @@ fn a_failure_shows_the_log_without_secrets_and_only_touched_members_roll_back() 
     let text = hosts.run("apply --yes --timeout 0", 1);
     assert!(text.contains("LOG of db1 on a\n  it has read broken") && text.contains("db1 is unhealthy"), "{text}");
     let token = hosts.shell(r#"sed -n 's/^secret "token" "\(.*\)"/\1/p' topo.secrets"#);
-    assert!(token.len() == 25 && !(text + &hosts.shell("cat logins a/hacc/shop/.state/journal.json")).contains(token.trim()));
+    assert!(
+        token.len() == 25
+            && !(text + &hosts.shell("cat logins a/hacc/shop/.state/journal.json")).contains(token.trim())
+    );
     assert_eq!(hosts.calls(), "up db1");
     hosts.says("rollback --yes", 0, "the hosts run generation 1");
     assert_eq!((hosts.calls(), hosts.loaded()), ("up db1".into(), "one one one".into()));
@@ -128,7 +131,10 @@ fn dead_containers_edited_files_and_an_empty_host_are_repaired() {
     hosts.says("status", 1, "db2/environment was edited");
     hosts.run("apply --yes", 0);
     assert_eq!(hosts.calls(), "up db1, up db2");
-    assert_eq!(hosts.shell("cd b/hacc/shop; grep -rlx mine .; cat b/db2/note"), "./.state/edited/db2/environment\nnote\n");
+    assert_eq!(
+        hosts.shell("cd b/hacc/shop; grep -rlx mine .; cat b/db2/note"),
+        "./.state/edited/db2/environment\nnote\n"
+    );
     hosts.run("status", 0);
 }
 

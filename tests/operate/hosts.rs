@@ -48,7 +48,11 @@ impl Hosts {
 
     fn mocked(&self, mut command: Command) -> Command {
         let path = format!("{}/tests/operate/mocks:{}", env!("CARGO_MANIFEST_DIR"), std::env::var("PATH").unwrap());
-        command.env("PATH", path).env("MOCK", self.0.path("")).env("HOME", self.0.path("a")).env("TMPDIR", self.0.path(""));
+        command
+            .env("PATH", path)
+            .env("MOCK", self.0.path(""))
+            .env("HOME", self.0.path("a"))
+            .env("TMPDIR", self.0.path(""));
         command.env("HACC", env!("CARGO_BIN_EXE_hacc")).current_dir(self.0.path(""));
         command
     }

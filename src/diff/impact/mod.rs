@@ -31,10 +31,10 @@ mod vips;
 mod volumes;
 
 pub use definitions::{Kind, Resource};
+pub(crate) use hosts::startup_seconds;
 pub(super) use packages::data_folder;
 pub(crate) use packages::systemd_units;
 pub(crate) use reach::ranks;
-pub(crate) use hosts::startup_seconds;
 pub use step::{
     Action, Container, HEALTH_LIMIT_SECONDS, Kubectl, Manual, Platform, Precondition, Proxy, Purpose, Request, Step,
     Storage, Wait,

@@ -48,7 +48,8 @@ impl<'a> Packaged<'a> {
         for system in systems {
             let with_vips: BTreeSet<_> = system.vips.values().map(|vip| vip.component).collect();
             for (_, unit) in system.units.iter().filter(|(id, _)| system.is_packaged(*id)) {
-                let units = systemd_units(system.components[unit.component].program, with_vips.contains(&unit.component));
+                let units =
+                    systemd_units(system.components[unit.component].program, with_vips.contains(&unit.component));
                 found.hosts.entry(&system.hosts[unit.host].name.value).or_default().insert(&unit.name.value, units);
             }
         }

@@ -16,7 +16,9 @@ impl Executor<'_> {
             let mut has: BTreeSet<&String> = self.hosts[&machine.name].objects.iter().collect();
             let files = generations.iter().flat_map(|(_, files)| files.stored_on(&machine.name));
             let missing = files.filter(|(_, file)| has.insert(&file.digest));
-            missing.filter_map(|(_, file)| Some(put(&format!("objects/{}", file.digest), self.objects.get(file)?))).collect()
+            missing
+                .filter_map(|(_, file)| Some(put(&format!("objects/{}", file.digest), self.objects.get(file)?)))
+                .collect()
         })
     }
 
@@ -34,7 +36,9 @@ impl Executor<'_> {
         self.on_all(TRANSFER_LIMIT, |Machine { name, folder, .. }| {
             let mut script = put("folder", folder.as_bytes());
             script += "(umask 022 && mkdir -p \"$folder\")\nln -sfn \"$state\" \"$folder/.state\"\n";
-            script.extend(generations.iter().map(|(n, files)| put(&format!("generations/{n}"), files.listing(name).as_bytes())));
+            script.extend(
+                generations.iter().map(|(n, files)| put(&format!("generations/{n}"), files.listing(name).as_bytes())),
+            );
             for (_, path) in edited.iter().filter_map(|path| path.split_once('/')).filter(|(host, _)| host == name) {
                 let _ = writeln!(script, "back_up {}", quoted(path));
             }
@@ -51,12 +55,16 @@ impl Executor<'_> {
             let is_shared = !path.contains('/') || top(path) == "images" || is_new && path.ends_with("/environment");
             !services.is_empty() && (is_packaged || is_shared) || services.iter().any(|name| name == top(path))
         };
-        self.update(host, is_due, |path| !is_packaged && (top(path) == "images" || services.iter().any(|name| name == top(path))) && is_due(path))
+        self.update(host, is_due, |path| {
+            !is_packaged && (top(path) == "images" || services.iter().any(|name| name == top(path))) && is_due(path)
+        })
     }
 
     /// Puts the files that `is_due` selects in place on all hosts, and deletes those of them that left the topology.
     pub fn switch_all(&self, is_due: impl Fn(&str, &str) -> bool + Sync) -> Result<(), Stop> {
-        self.on_all(TRANSFER_LIMIT, |Machine { name, .. }| self.update(name, |path| is_due(name, path), |path| is_due(name, path)))
+        self.on_all(TRANSFER_LIMIT, |Machine { name, .. }| {
+            self.update(name, |path| is_due(name, path), |path| is_due(name, path))
+        })
     }
 
     fn update(&self, host: &str, replace: impl Fn(&str) -> bool, delete: impl Fn(&str) -> bool) -> String {
@@ -66,10 +74,16 @@ impl Executor<'_> {
             let _ = writeln!(script, "rm -f \"$folder\"/{}", quoted(path));
             // A container that stays may have an empty folder mounted.
             if self.files.of(&format!("{host}/{}", top(path))).next().is_none() {
-                let _ = writeln!(script, "find \"$folder\"/{} -type d -empty -delete 2>/dev/null || :", quoted(top(path)));
+                let _ =
+                    writeln!(script, "find \"$folder\"/{} -type d -empty -delete 2>/dev/null || :", quoted(top(path)));
             }
         }
-        script.extend(self.files.of(host).filter(|(path, file)| replace(path) && present.get(host, path) != Some(file)).map(place));
+        script.extend(
+            self.files
+                .of(host)
+                .filter(|(path, file)| replace(path) && present.get(host, path) != Some(file))
+                .map(place),
+        );
         script
     }
 

@@ -63,7 +63,8 @@ impl<'a> Executor<'a> {
         let lock = Lock::take(cluster.name(), stale)?;
         let journals = cluster.ask(|_, _| "cat \"$state/journal.json\" 2>/dev/null || :".to_owned())?;
         if journals.iter().any(|(name, text)| serde_json::from_str(text).ok() != hosts[name].journal) {
-            let refusal = Diagnostic::new("changed-meanwhile", "another run has changed the cluster since hacc read it");
+            let refusal =
+                Diagnostic::new("changed-meanwhile", "another run has changed the cluster since hacc read it");
             return Err(refusal.note("nothing was changed").help("run the command again").into());
         }
         let (objects, files) = (&reader.objects, &target.files);
@@ -116,7 +117,11 @@ impl<'a> Executor<'a> {
             for gate in &first_change.filter(|_| n == 0).unwrap_or(command).gates {
                 self.pass(gate)?;
             }
-            let asked = command.if_healthy.iter().chain(&command.if_running).chain(command.starts.iter().filter(|_| id.is_some()));
+            let asked = command
+                .if_healthy
+                .iter()
+                .chain(&command.if_running)
+                .chain(command.starts.iter().filter(|_| id.is_some()));
             let health = self.observer.ask(self.fleet, &Vec::from_iter(asked.map(place)));
             let is_down = |name: &String| health.is_down(&place(name));
             let is_failing = |name: &String| !matches!(health.state(&place(name)), State::Healthy | State::Unknown);
@@ -148,7 +153,10 @@ impl<'a> Executor<'a> {
             let script = self.observer.topology(place).and_then(|running| switchover_script(running, &place.service));
             let Some((script, machine)) = script.zip(self.fleet.machines.get(&place.host)) else { continue };
             if self.lock.call(machine, &format!("set +eu\n{script}"), LIMIT * 3).is_err() {
-                self.say(&format!("      {} did not hand its role over; another node takes it after the stop", place.service));
+                self.say(&format!(
+                    "      {} did not hand its role over; another node takes it after the stop",
+                    place.service
+                ));
             }
         }
     }
@@ -163,13 +171,22 @@ impl<'a> Executor<'a> {
         const LOGS: usize = 3;
         let stop = self.require_uninterrupted().err().unwrap_or(stop);
         for place in stop.logs.iter().take(LOGS) {
-            let Some((member, machine)) = self.observer.members.get(place).zip(self.fleet.machines.get(&place.host)) else { continue };
-            if let Some(reply) = machine.run(&member.runner.log(), LIMIT).ok().filter(|of| of.code == 0 && !of.stdout.is_empty()) {
+            let Some((member, machine)) = self.observer.members.get(place).zip(self.fleet.machines.get(&place.host))
+            else {
+                continue;
+            };
+            if let Some(reply) =
+                machine.run(&member.runner.log(), LIMIT).ok().filter(|of| of.code == 0 && !of.stdout.is_empty())
+            {
                 self.say(&format!("LOG of {} on {}", place.service, place.host));
-                reply.stdout.lines().for_each(|line| self.say(&format!("  {}", without_secrets(&self.secrets.hide(line)))));
+                reply
+                    .stdout
+                    .lines()
+                    .for_each(|line| self.say(&format!("  {}", without_secrets(&self.secrets.hide(line)))));
             }
         }
-        let error = Diagnostic::new("step-failed", "the run has stopped").note(self.secrets.hide(&stop.cause).into_owned());
+        let error =
+            Diagnostic::new("step-failed", "the run has stopped").note(self.secrets.hide(&stop.cause).into_owned());
         Failure::Stopped(vec![error.help(help)])
     }
 }

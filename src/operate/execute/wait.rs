@@ -24,7 +24,11 @@ const DOWN_PROBES: u32 = 20;
 
 impl Executor<'_> {
     /// Asks until nothing is `missing`. Returns what is still missing at the limit.
-    fn poll(&self, seconds: u64, mut missing: impl FnMut() -> Result<Option<Stop>, Stop>) -> Result<Option<Stop>, Stop> {
+    fn poll(
+        &self,
+        seconds: u64,
+        mut missing: impl FnMut() -> Result<Option<Stop>, Stop>,
+    ) -> Result<Option<Stop>, Stop> {
         let (limit, start) = (self.console.timeout().unwrap_or(seconds), Instant::now());
         let (mut said, mut said_at) = (String::new(), start);
         while let Some(Stop { cause, logs }) = missing()? {
@@ -54,7 +58,8 @@ impl Executor<'_> {
 
     fn wait(&self, places: &BTreeSet<Place>, is_ready: fn(State) -> bool) -> Result<Option<Stop>, Stop> {
         let member = |place: &Place| self.observer.members.get(place);
-        let mut left: BTreeSet<Place> = places.iter().filter(|place| self.hosts.contains_key(&place.host)).cloned().collect();
+        let mut left: BTreeSet<Place> =
+            places.iter().filter(|place| self.hosts.contains_key(&place.host)).cloned().collect();
         let mut down: BTreeMap<Place, u32> = BTreeMap::new();
         self.poll(places.iter().filter_map(member).map(|member| member.start_seconds).max().unwrap_or(0), || {
             let health = self.observer.ask(self.fleet, &left);
@@ -74,7 +79,9 @@ impl Executor<'_> {
 
     /// Waits until members may stop.
     pub(super) fn pass(&self, gate: &Gate) -> Result<(), Stop> {
-        let Some(member) = gate.stopping.first().and_then(|place| self.observer.members.get(place)) else { return Ok(()) };
+        let Some(member) = gate.stopping.first().and_then(|place| self.observer.members.get(place)) else {
+            return Ok(());
+        };
         let rising = self.rising.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let risen = gate.others.iter().filter_map(|place| rising.get(place)).max();
         if let Some(pause) = risen.and_then(|risen| risen.checked_duration_since(Instant::now())) {
@@ -83,7 +90,12 @@ impl Executor<'_> {
         }
         let closed = self.poll(SETTLE_SECONDS, || {
             let health = self.observer.ask(self.fleet, gate.stopping.iter().chain(&gate.others));
-            let cause = format!("`{}` needs {}, because {}", member.component, names(&gate.stopping), health.faults(&gate.others));
+            let cause = format!(
+                "`{}` needs {}, because {}",
+                member.component,
+                names(&gate.stopping),
+                health.faults(&gate.others)
+            );
             let logs = gate.others.iter().filter(|place| health.state(place) != State::Healthy).cloned().collect();
             Ok((!gate.is_open(&health, member.program.is_store())).then_some(Stop { cause, logs }))
         })?;
@@ -96,7 +108,10 @@ impl Executor<'_> {
         let mut live = Live::default();
         self.poll(SETTLE_SECONDS, || {
             live = live::probe(self.fleet, running, Scope::All);
-            let first = live.problems.iter().find(|of| matches!(of.kind, MissingDefinition | Primary | ServerDown | Unavailable | Vip));
+            let first = live
+                .problems
+                .iter()
+                .find(|of| matches!(of.kind, MissingDefinition | Primary | ServerDown | Unavailable | Vip));
             // Some last as long as a host is lost or drained.
             let is_whole = live.members.values().all(|member| !matches!(member.state, State::Unknown | State::Stopped));
             Ok(first.filter(|_| is_whole).map(|problem| problem.message.clone().into()))

@@ -57,7 +57,9 @@ impl Snapshot {
         for host in hosts {
             for entry in ignore::WalkBuilder::new(folder.join(host)).standard_filters(false).build().flatten() {
                 let path = entry.path().strip_prefix(folder).ok().and_then(Utf8Path::from_path);
-                paths.extend(path.filter(|path| entry.path().is_file() && check_path(path).is_ok()).map(ToString::to_string));
+                paths.extend(
+                    path.filter(|path| entry.path().is_file() && check_path(path).is_ok()).map(ToString::to_string),
+                );
             }
         }
         let mut files = BTreeMap::new();
@@ -87,7 +89,9 @@ impl Snapshot {
 
     /// The text of that part, a line for each file.
     pub fn listing(&self, host: &str) -> String {
-        self.stored_on(host).flat_map(|(path, file)| [format!("{:o} {} {path}", file.mode, file.digest), "\n".to_owned()]).collect()
+        self.stored_on(host)
+            .flat_map(|(path, file)| [format!("{:o} {} {path}", file.mode, file.digest), "\n".to_owned()])
+            .collect()
     }
 
     /// Adds a line of a host's listing. `None`: it is damaged, or its path leaves the folder.

@@ -21,7 +21,8 @@ const FORMAT: &str = "1";
 /// Runs a script that uses the functions. Returns its output, or why it failed.
 pub fn call(machine: &Machine, topology: &str, script: &str, limit: Duration) -> Result<String, String> {
     let functions = include_str!("../../../stdlib/operate/state.sh");
-    let reply = machine.run(&format!("topology={}\n{functions}{script}", quoted(topology)), limit).map_err(|why| why.0)?;
+    let reply =
+        machine.run(&format!("topology={}\n{functions}{script}", quoted(topology)), limit).map_err(|why| why.0)?;
     match (reply.code, reply.stderr.trim()) {
         (0, _) => Ok(reply.stdout),
         (code, "") => Err(format!("exit code {code}")),

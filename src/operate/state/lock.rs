@@ -65,7 +65,10 @@ pub struct Lock<'a> {
 
 impl<'a> Lock<'a> {
     /// Locks hosts, each given with the stale lock that it may have. They are sorted, so one of two runs gets all.
-    pub fn take(topology: &'a str, hosts: impl Iterator<Item = (&'a Machine, &'a str)>) -> Result<Self, Vec<Diagnostic>> {
+    pub fn take(
+        topology: &'a str,
+        hosts: impl Iterator<Item = (&'a Machine, &'a str)>,
+    ) -> Result<Self, Vec<Diagnostic>> {
         let holder = Holder::current();
         let text = serde_json::to_string(&holder).unwrap_or_default();
         let mut lock = Self { holder, machines: Vec::new(), topology, text };
@@ -77,8 +80,9 @@ impl<'a> Lock<'a> {
                     continue;
                 }
                 Ok(Some(other)) if other == lock.text => {
-                    Diagnostic::new("host-twice", format!("{host} has the same home folder as another host"))
-                        .help("give each host the `ssh=` of its own machine, and a login whose home folder is not shared")
+                    Diagnostic::new("host-twice", format!("{host} has the same home folder as another host")).help(
+                        "give each host the `ssh=` of its own machine, and a login whose home folder is not shared",
+                    )
                 }
                 Ok(Some(other)) => serde_json::from_str::<Holder>(&other).unwrap_or_default().refusal(host),
                 Err(why) => Diagnostic::new("host-unusable", format!("{host} cannot be locked: {why}")),
