@@ -17,11 +17,12 @@ answer() (
 limited() { timeout -k 1 "$@"; }
 
 # inside CONTAINER SECONDS COMMAND…: the command needs a limit of its own, because it survives the end of `docker exec`.
+# On a busy host, Docker takes seconds to start it.
 inside() {
     target=$1 seconds=$2
     shift 2
     # shellcheck disable=SC2016  # for the shell of the container
-    limited $((seconds + 2)) docker exec -i "$target" sh -c \
+    limited $((seconds + 10)) docker exec -i "$target" sh -c \
         'if command -v timeout >/dev/null; then exec timeout -s KILL "$0" "$@"; fi; exec "$@"' "$seconds" "$@"
 }
 
@@ -43,7 +44,7 @@ container() {
         CMD-SHELL:*) set -- inside "$name" "$seconds" sh -c "$8" ;;
         CMD:/etc/hacc/*) shift 7 && set -- inside "$name" "$seconds" "$@" ;;
         # This image may have no shell.
-        CMD:*) shift 7 && set -- limited $((seconds + 2)) docker exec "$name" "$@" ;;
+        CMD:*) shift 7 && set -- limited $((seconds + 10)) docker exec "$name" "$@" ;;
         *) set -- true ;;
     esac
     answer "$service" health "$@" </dev/null

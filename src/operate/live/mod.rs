@@ -23,7 +23,7 @@ use answers::Answers;
 pub use services::switchover_script;
 
 /// For the script of one host: more than the limits in `probe.sh` add up to.
-const LIMIT: Duration = Duration::from_secs(50);
+const LIMIT: Duration = Duration::from_secs(60);
 
 /// What to ask.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
