@@ -40,7 +40,7 @@ nothing_to_do() { exits 0 '^nothing to do' apply --yes "$@"; }
 reports() {
 	local wanted=$1 code=0
 	shift
-	operator status --format json >"$work/said" || code=$?
+	operator status "$topology" --format json >"$work/said" || code=$?
 	[ "$code" -le 1 ] || { head -n 1 "$work/said"; return 1; }
 	python3 - "$work/said" "$@" <<-'END' && [[ $code =~ ^$wanted$ ]]
 		import json, sys
