@@ -147,7 +147,7 @@ impl<'a> Stop<'_, 'a> {
             return Err(Forecast::new(Verdict::No, reason));
         }
         if let Some(critical) = self.observed.critical.get(&id) {
-            if stopping.iter().any(|unit| critical.contains(unit)) {
+            if critical.iter().any(|unit| self.stops(*unit)) {
                 return Err(Forecast::new(Verdict::No, format!("some data of `{name}` would have too few replicas")));
             }
             // The programs answer only for one member at a time.
@@ -191,7 +191,8 @@ impl<'a> Stop<'_, 'a> {
         }
         self.doubts(&entry.name, touched, &search.causes)?;
         let parts = |(thing, fault): Failed| search.within(thing).into_iter().map(move |part| (part, fault));
-        let runs = |(part, _): &Failed| part.unit().is_none_or(|unit| !down.contains_key(&unit));
+        // A member that fails its check can still have clients.
+        let runs = |(part, _): &Failed| part.unit().is_none_or(|unit| down.get(&unit) != Some(&Fault::Stops));
         let stopping: Vec<Failed> = self.on_path(search).flat_map(parts).filter(runs).collect();
         let is_known = !search.causes.iter().any(|(_, cause)| cause.concerns(Doubt::Downtime));
         Ok(is_known.then(|| search.downtime(&trial, &stopping)))

@@ -171,6 +171,15 @@ fn what_the_programs_report_rules_out_yes() {
 }
 
 #[test]
+fn a_member_that_fails_its_check_can_still_be_needed() {
+    let mut trio = Cluster::healthy(TRIO);
+    trio.member("mq1").state = State::Unhealthy;
+    assert!(trio.may_fail("mq1").downtime.unwrap().worst > 0);
+    trio.problem(ProblemKind::Replicas, &["mq1"], "");
+    assert_eq!(trio.may_fail("m1").verdict, No);
+}
+
+#[test]
 fn the_downtime_follows_the_holder_and_the_primary() {
     let mut redis = Cluster::healthy(REDIS);
     redis.member("lb2").vips.push([172, 30, 8, 100].into());

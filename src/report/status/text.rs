@@ -10,7 +10,7 @@ use crate::report::text::wrap;
 use crate::report::{Style, clean};
 
 /// The most lines for one kind of issue, and for one verdict.
-const LINES: usize = 4;
+const LINES: usize = 5;
 /// The most members in the table, and names in a line.
 const NAMES: usize = 12;
 
@@ -129,8 +129,9 @@ impl Page {
     }
 
     fn list(&mut self, lines: impl ExactSizeIterator<Item = String>) {
-        let more = (lines.len() > LINES).then(|| format!("{} more: see `--format json`", lines.len() - LINES));
-        for line in lines.take(LINES).chain(more) {
+        let shown = if lines.len() > LINES { LINES - 1 } else { LINES };
+        let more = (lines.len() > shown).then(|| format!("{} more: see `--format json`", lines.len() - shown));
+        for line in lines.take(shown).chain(more) {
             self.line(if self.style.unicode { "  • " } else { "  * " }, &line);
         }
     }
