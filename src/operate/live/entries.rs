@@ -89,8 +89,8 @@ pub(super) fn may_block(system: &System, id: Id<ListenClaim>) -> bool {
 
 /// A request in the protocol of a port, which may be that of the servers behind it.
 fn request(system: &System, id: Id<ListenClaim>) -> Option<String> {
-    // An empty ClientHello, to which a server replies with an alert.
-    const TLS: &str = r"\x16\x03\x01\x00\x04\x01\x00\x00\x00";
+    // A ClientHello of one byte, to which a server replies with an alert. Erlang does not reply to an empty one.
+    const TLS: &str = r"\x16\x03\x01\x00\x05\x01\x00\x00\x01\x00";
     for (hop, (listen, proxy)) in path(system, id).enumerate() {
         let Some(proxy) = proxy else {
             let cluster = system.units[listen.unit].component;
