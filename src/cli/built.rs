@@ -63,7 +63,7 @@ fn text(arguments: &Arguments, checked: &Checked, written: &Written) {
         output::result(&summary(arguments, folder, &[], playbook));
     }
     output::result(change);
-    if let Some(file) = waiting_steps(&arguments.out) {
+    if let Some(file) = waiting_steps(&arguments.out).filter(|_| !arguments.check) {
         let gap = if change.is_empty() { "" } else { "\n" };
         output::result(&format!("{gap}{}\n", next::waiting(&file, *had_steps)));
     }
@@ -182,9 +182,6 @@ struct Report<'a, D: Serialize> {
     /// With --ansible: the result for every file of the playbook, relative to its folder.
     #[serde(skip_serializing_if = "Option::is_none")]
     ansible: Option<Vec<File<'a>>>,
-    /// The file with the steps of this build or of earlier ones, if any wait.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    waiting_steps: Option<String>,
 }
 
 #[derive(Serialize)]
@@ -215,7 +212,6 @@ fn json(arguments: &Arguments, built: &Built, items: Vec<Item<'_>>, allowed: usi
         files: outcome.map(files_of).unwrap_or_default(),
         foreign: outcome.map_or(&[], |outcome| &outcome.foreign),
         ansible: written.and_then(|of| of.playbook.as_ref()).map(files_of),
-        waiting_steps: waiting_steps(&arguments.out).map(Utf8PathBuf::into_string),
     };
     let mut text = serde_json::to_string_pretty(&report).unwrap_or_default();
     text.push('\n');

@@ -251,6 +251,7 @@ fn what_was_edited_by_hand_is_kept_and_shown_until_told_otherwise() {
     let text = site.read("topo.kdl");
     site.write("topo.kdl", &text[..text.find("nginx \"edge\"").unwrap()]);
     site.build();
+    fs::remove_file(site.path("out/STEPS.txt")).unwrap();
     site.edit("rise=2", "rise=3");
     site.build();
     assert_eq!(site.read("out/vm/edge/nginx.conf"), "mine\n");

@@ -99,6 +99,7 @@ fn a_folder_that_holds_other_things_keeps_them() {
     let text = site.read("topo.kdl");
     site.write("topo.kdl", &text.replace("    node \"mq2\"", "    // \"mq2\""));
     assert_eq!(site.run(&["build", "topo.kdl", "-o", "out"]).code, Some(0));
+    fs::remove_file(site.path("out/STEPS.txt")).unwrap();
     site.edit("rise=2", "rise=3");
     assert_eq!(site.run(&["build", "topo.kdl", "-o", "out"]).code, Some(0));
     for name in mine {

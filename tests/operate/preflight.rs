@@ -81,6 +81,13 @@ fn all_conflicts_and_risks_are_named_at_once() {
 }
 
 #[test]
+fn a_running_container_with_the_name_of_a_node_is_named_too() {
+    let of = |project| found(None, STARTER, "edge", &format!("== containers\nf2|my-cluster-mq2|running||{project}"));
+    assert!(of("").starts_with("error main: `mq2` cannot start"));
+    assert_eq!(of("p"), "main: hacc cannot recreate `my-cluster-mq2`: it is a container of the Compose project `p`");
+}
+
+#[test]
 fn what_the_cluster_holds_is_no_conflict() {
     let facts = "== containers\nf1|my-cluster-edge|running|0.0.0.0:5672->5672/tcp|my-cluster-main\n\
         == networks\nmy-cluster-front 172.30.20.0/24\n== sockets\ntcp 0.0.0.0:5672";

@@ -148,14 +148,18 @@ impl<'a> HostCheck<'a> {
     }
 
     fn names(&mut self) {
-        let starting = self.starting;
-        for service in services_on(self.new, self.name).filter(|service| starting.contains(&*service.name)) {
+        for service in services_on(self.new, self.name) {
             let same = self.facts.containers.iter().find(|container| container.name == service.container_name);
             let Some(other) = same.filter(|container| !self.projects.contains(container.project)) else { continue };
             let owner = match other.project {
                 "" => "that Compose did not create".to_owned(),
                 project => format!("of the Compose project `{project}`"),
             };
+            // The cluster may have been started with `docker compose -p`.
+            if !other.project.is_empty() && !self.starting.contains(&*service.name) {
+                self.warn(&format!("hacc cannot recreate `{}`: it is a container {owner}", other.name));
+                continue;
+            }
             let message = format!("`{}` cannot start: a container {owner} is named `{}`", service.name, other.name);
             let help = "remove or rename that container, or give the topology another name";
             self.conflict("host-name-taken", self.system.name.span, &message, help);
