@@ -38,9 +38,7 @@ impl<'a> Playbook<'a> {
             let out = request.out;
             let refused =
                 Diagnostic::new("out-unusable", format!("`{folder}` is in `{out}`, the folder of the hosts' files"))
-                    .note(
-                        "each run of the playbook copies that folder, with its own earlier copies; nothing was written",
-                    );
+                    .note("the playbook would take its own files for those of the hosts; nothing was written");
             return Err(vec![refused.help("name a folder beside it with `--ansible`")]);
         }
         let out = from_to(&here, &place, request.out);

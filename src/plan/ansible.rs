@@ -1,4 +1,4 @@
-//! An inventory and a playbook for Ansible: they bring the folder of each host to its machine, and start what is in it.
+//! An inventory, and a playbook that runs `hacc apply` over the connections of Ansible.
 
 use std::collections::BTreeMap;
 
@@ -10,15 +10,11 @@ use crate::system::System;
 use super::{Artifact, Tree, yaml};
 
 /// The files that are the same for every topology.
-const FILES: [(&str, &str); 8] = [
+const FILES: [(&str, &str); 4] = [
     ("README.txt", include_str!("../../stdlib/ansible/README.txt")),
     ("site.yml", include_str!("../../stdlib/ansible/site.yml")),
-    ("tasks/commands.yml", include_str!("../../stdlib/ansible/tasks/commands.yml")),
-    ("tasks/destroy.yml", include_str!("../../stdlib/ansible/tasks/destroy.yml")),
-    ("tasks/healthy.yml", include_str!("../../stdlib/ansible/tasks/healthy.yml")),
-    ("tasks/host.yml", include_str!("../../stdlib/ansible/tasks/host.yml")),
-    ("tasks/step.yml", include_str!("../../stdlib/ansible/tasks/step.yml")),
-    ("tasks/undecided.yml", include_str!("../../stdlib/ansible/tasks/undecided.yml")),
+    ("action_plugins/.gitignore", "__pycache__/\n"),
+    ("action_plugins/hacc_apply.py", include_str!("../../stdlib/ansible/action_plugins/hacc_apply.py")),
 ];
 
 /// Names that mean something else in an inventory.

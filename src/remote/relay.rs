@@ -15,6 +15,9 @@ use serde_json::json;
 use super::{Reply, Shell, Unreachable};
 use crate::world::why;
 
+/// Added to each limit: Ansible logs in, and runs `sudo`, for each script.
+const LOGIN: Duration = Duration::from_secs(30);
+
 /// The shell of a host of the playbook.
 pub struct Relay {
     socket: Utf8PathBuf,
@@ -37,8 +40,7 @@ impl Relay {
     }
 
     fn ask(&self, script: &str, limit: Duration) -> io::Result<String> {
-        // A socket refuses a limit of zero.
-        let limit = Some(limit.max(Duration::from_millis(1)));
+        let limit = Some(limit.saturating_add(LOGIN));
         let mut stream = UnixStream::connect(&self.socket)?;
         stream.set_write_timeout(limit)?;
         stream.set_read_timeout(limit)?;

@@ -71,7 +71,7 @@ fn git_takes_no_file_with_a_secret() {
     for command in ["build --ansible play", "build --target kubernetes", "build -o ."] {
         shown(&site, command, 0);
     }
-    // As the playbook does.
+    // As earlier playbooks do.
     copy(&site.path("out"), &site.path("play/deployed/installed"));
     let files = staged(&site);
     assert_eq!(git(&site, &["grep", "--cached", "-lE", "MadeUp|password_hash|fingerprint-key "]), "topo.kdl\n");

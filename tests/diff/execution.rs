@@ -219,10 +219,3 @@ fn a_host_without_nodes_loses_its_containers_although_it_is_set_to_packages() {
     let step = plan["steps"].as_array().unwrap().iter().find(|step| step["host"] == "m3").unwrap();
     assert_eq!(step["commands"], json!(["docker stop depot-lb3", "docker rm depot-lb3"]));
 }
-
-/// A first installation has no steps from which the playbook could take it.
-#[test]
-fn the_playbook_has_the_same_default_limit() {
-    let tasks = include_str!("../../stdlib/ansible/tasks/healthy.yml");
-    assert!(tasks.contains(&format!("limit_seconds | default({HEALTH_LIMIT_SECONDS})")));
-}
