@@ -27,6 +27,13 @@ errors=$({ output=$({ (eval %s) </dev/null 3>&-; echo ":$?"; } | base64); echo "
 echo "$errors:"
 """
 
+# The help of hacc names options, for which the playbook has variables.
+VARIABLES = {
+    "--(destroy|keep|lost|skip|timeout) (?!and |names )": r"-e hacc_\1=",
+    "(?:(?<=pass )--|hacc )(force|irreversible|unlock)": r"-e hacc_\1=true",
+    "hacc apply --deployed [^`]*`": "-e hacc_installed=true` for the last build",
+}
+
 
 def in_background(function, *arguments):
     threading.Thread(target=contextvars.copy_context().run, args=(function, *arguments), daemon=True).start()
@@ -117,7 +124,9 @@ class ActionModule(ActionBase):
             raise AnsibleActionFail(f"Cannot run {program}: {error.strerror}. Set -e hacc_program=/path/to/hacc.") from None
         try:
             for line in process.stdout:
-                lines.append(re.sub("--(destroy|keep|lost|skip) ", r"-e hacc_\1=", line.rstrip()))
+                for option, variable in VARIABLES.items():
+                    line = re.sub(option, variable, line)
+                lines.append(line.rstrip())
                 Display().display(lines[-1], stderr="json" in constants.DEFAULT_STDOUT_CALLBACK)
             if process.wait():
                 raise AnsibleActionFail(f"hacc {arguments[0]} ended with code {process.returncode}. The lines above say why.")
