@@ -190,7 +190,7 @@ pub fn probe(fleet: &Fleet, running: &Checked, scope: Scope<'_>) -> Live {
             Program::Rabbitmq => rabbitmq::read(system, component, &outputs, &mut live),
             Program::Haproxy | Program::Nginx => proxies::read(running, &outputs, &mut live),
             Program::Consul => consul::read(system, component, &outputs, &mut live),
-            Program::Application | Program::Service => services::read(system, component, &outputs, scope, &mut live),
+            Program::Application | Program::Service => services::read(system, component, &outputs, &mut live),
         }
     }
     proxies::read_vips(system, &answers, scope, &mut live);

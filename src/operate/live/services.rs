@@ -1,19 +1,219 @@
-//! Roles of the members of databases and other services.
+//! Roles and problems of the databases in `stdlib/pieces/`.
+//!
+//! A script of `stdlib/operate/databases/` runs in each container, where the passwords are. It needs no file of the piece,
+//! because containers of earlier releases have none. If `HACC_AS_CLIENT` is `yes`, it also logs in as the application.
+//!
+//! | Line of its output | Meaning |
+//! |---|---|
+//! | `release TEXT`, `role TEXT`, `primary` | the fields of a [`Member`](super::Member) |
+//! | `replica NAME`, `replica ADDRESS` | that member keeps up with this one |
+//! | `cluster TEXT` | what all members must agree on |
+//! | `unhealthy TEXT` | why this member cannot take over |
+//! | `unavailable TEXT` | why clients cannot log in or write |
+//! | `no-failover TEXT` | why no member would replace this one |
 
 use std::collections::BTreeMap;
 
+use super::{Live, ProblemKind, Scope, State};
 use crate::check::Checked;
-use crate::system::{Component, Id, System, Unit};
+use crate::remote::quoted;
+use crate::system::{ApplicationClaim, Component, Id, System, Unit};
 
-use super::{Live, Scope};
-
-/// A script that makes another member the primary.
-pub fn switchover_script(_: &Checked, _: &str) -> Option<String> {
-    None
+/// A service of a piece. Its port and variables identify it, also in a copy of the piece.
+struct Database {
+    port: &'static str,
+    variables: &'static [&'static str],
+    probe: &'static str,
+    /// Whether exactly one member accepts writes, and lists its replicas.
+    has_primary: bool,
+    /// `None`: the program hands its role over when it stops.
+    switchover: Option<&'static str>,
 }
 
-pub(super) fn question(_: &System, _: Id<Unit>, _: Scope<'_>) -> Option<String> {
-    None
+macro_rules! script {
+    ($name:literal) => {
+        include_str!(concat!("../../../stdlib/operate/databases/", $name, ".sh"))
+    };
 }
 
-pub(super) fn read(_: &System, _: &Component, _: &BTreeMap<Id<Unit>, &str>, _: Scope<'_>, _: &mut Live) {}
+impl Database {
+    const fn new(port: &'static str, variables: &'static [&'static str], probe: &'static str) -> Self {
+        Self { port, variables, probe, has_primary: false, switchover: None }
+    }
+
+    const fn with_primary(self, switchover: Option<&'static str>) -> Self {
+        Self { has_primary: true, switchover, ..self }
+    }
+}
+
+static DATABASES: [Database; 6] = [
+    Database::new("api", &["PATRONI_NAME", "DATABASE", "APP_PASSWORD"], script!("patroni")).with_primary(None),
+    // Without `DCS_PASSWORD`, the piece is of an earlier release, and its image has no shell.
+    Database::new("peer", &["ETCD_NAME", "DCS_PASSWORD"], script!("etcd")),
+    Database::new("redis", &["GROUP", "ADDRESS", "SENTINELS", "PASSWORD"], script!("redis"))
+        .with_primary(Some(script!("redis-switchover"))),
+    Database::new("sentinel", &["GROUP", "ADDRESS", "PASSWORD"], script!("sentinel")),
+    Database::new("sst", &["MEMBERS", "CLUSTER", "DATABASE", "APP_PASSWORD"], script!("galera")),
+    Database::new("mongo", &["SET", "MEMBERS", "KEY", "PASSWORD"], script!("mongodb")).with_primary(None),
+];
+
+/// Reads the output of `df -Pk`. The programs notice a full disk only at their next write.
+const FULL_DISK: &str = r#"awk 'NR == 2 && $4 < 1024 { print "unavailable the disk of", $6, "is full" }'"#;
+
+fn database<'a>(system: &'a System, unit: &Unit) -> Option<(&'static Database, &'a ApplicationClaim)> {
+    let claim = system.applications.values().find(|claim| claim.application == unit.component)?;
+    let variables = claim.env.iter().map(|(name, _)| name).chain(claim.own.told.iter().map(|(name, _)| name));
+    let found = DATABASES.iter().find(|database| {
+        unit.listens.iter().any(|listen| system.listens[*listen].name == database.port)
+            && database.variables.iter().all(|needed| variables.clone().any(|name| name.value == *needed))
+    });
+    Some((found?, claim))
+}
+
+/// A script for the host of `member`, to run just before that stops. If it is the primary, another member takes over.
+/// `None`: a stop alone does as well. A stop is also safe after the script has failed.
+pub fn switchover_script(running: &Checked, member: &str) -> Option<String> {
+    let system = &running.system;
+    let unit = system.units.values().find(|unit| unit.name.value == member)?;
+    let script = quoted(&format!("{{\n{}}} </dev/null\n", database(system, unit)?.0.switchover?));
+    let container = quoted(&format!("{}-{member}", system.name.value));
+    Some(format!(
+        "[ \"$(docker inspect -f '{{{{.State.Status}}}}' {container} 2>/dev/null)\" = running ] || exit 0\n\
+         printf %s {script} | docker exec -i {container} sh\n"
+    ))
+}
+
+/// The script for the container of a unit; `None`: it is not one of these databases.
+pub(super) fn question(system: &System, unit: Id<Unit>, scope: Scope<'_>) -> Option<String> {
+    let (database, claim) = database(system, &system.units[unit])?;
+    let mut lines = vec![format!("export HACC_AS_CLIENT={}", if scope == Scope::All { "yes" } else { "" })];
+    lines.extend(claim.own.volumes.iter().map(|(_, at)| format!("df -Pk {} | {FULL_DISK}", quoted(&at.value))));
+    lines.push(database.probe.to_owned());
+    Some(lines.join("\n"))
+}
+
+/// The rest of each line that begins with this word.
+fn values<'a>(answer: &'a str, word: &'a str) -> impl Iterator<Item = &'a str> {
+    let lines = answer.lines().map(|line| line.split_once(' ').unwrap_or((line, "")));
+    lines.filter(move |(first, _)| *first == word).map(|(_, rest)| rest.trim())
+}
+
+fn list(names: &[&str]) -> String {
+    format!("`{}`", names.join("`, `"))
+}
+
+/// Adds the answers of a component's members, whose states are already in `live`.
+pub(super) fn read(system: &System, component: &Component, answers: &BTreeMap<Id<Unit>, &str>, live: &mut Live) {
+    let Some((database, claim)) = component.units.first().and_then(|unit| database(system, &system.units[*unit]))
+    else {
+        return;
+    };
+    let members = component.units.iter().map(|unit| (&system.units[*unit], answers.get(unit).copied()));
+    let mut reading = Reading { system, component: &component.name.value, members: members.collect(), live };
+    reading.roles();
+    for (word, kind) in [("unavailable", ProblemKind::Unavailable), ("no-failover", ProblemKind::Primary)] {
+        for (text, members) in reading.grouped(word) {
+            reading.report(kind, &members, format!("{}: {text}", list(&members)));
+        }
+    }
+    reading.agreement();
+    if database.has_primary {
+        reading.replication(claim.own.needed());
+    }
+}
+
+struct Reading<'a, 'l> {
+    system: &'a System,
+    component: &'a str,
+    /// Each with its answer.
+    members: Vec<(&'a Unit, Option<&'a str>)>,
+    live: &'l mut Live,
+}
+
+impl<'a> Reading<'a, '_> {
+    fn report(&mut self, kind: ProblemKind, members: &[&str], message: String) {
+        self.live.report(kind, self.component, members.iter().map(|name| (*name).to_owned()).collect(), message);
+    }
+
+    /// The members that have printed each value of a word.
+    fn grouped(&self, word: &'a str) -> BTreeMap<&'a str, Vec<&'a str>> {
+        let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for &(unit, answer) in &self.members {
+            for value in values(answer.unwrap_or_default(), word) {
+                groups.entry(value).or_default().push(unit.name.value.as_str());
+            }
+        }
+        groups
+    }
+
+    fn roles(&mut self) {
+        for (unit, answer) in self.members.clone() {
+            let name = &unit.name.value;
+            let Some((member, answer)) = self.live.members.get_mut(name).zip(answer) else { continue };
+            let value = |word| values(answer, word).next().map(str::to_owned);
+            member.release = value("release").or(member.release.take());
+            member.role = value("role");
+            member.is_primary = value("primary").is_some();
+            if let Some(reason) = value("unhealthy") {
+                // Most health checks of the pieces print no reason.
+                member.detail.clone_from(&reason);
+                self.mark_unhealthy(name, reason);
+            } else if member.role.is_none() && member.state == State::Healthy {
+                self.report(ProblemKind::Unknown, &[name], format!("`{name}` does not report its role"));
+            }
+        }
+    }
+
+    fn mark_unhealthy(&mut self, name: &str, reason: String) {
+        let Some(member) = self.live.members.get_mut(name) else { return };
+        if member.state == State::Healthy {
+            (member.state, member.detail) = (State::Unhealthy, reason);
+        }
+    }
+
+    fn agreement(&mut self) {
+        let views = self.grouped("cluster");
+        if views.len() > 1 {
+            let texts: Vec<_> = views.iter().map(|(view, members)| format!("{view} ({})", list(members))).collect();
+            let message = format!("the members of `{}` disagree: {}", self.component, texts.join("; "));
+            self.report(ProblemKind::Partition, &views.into_values().flatten().collect::<Vec<_>>(), message);
+        }
+    }
+
+    fn replication(&mut self, needed: usize) {
+        let component = self.component;
+        let mut members = self.members.iter().filter_map(|(unit, _)| self.live.members.get(&unit.name.value));
+        let is_partial = members.any(|of| of.role.is_none() && matches!(of.state, State::Unknown | State::Healthy));
+        let primaries = self.grouped("primary").remove("").unwrap_or_default();
+        match primaries[..] {
+            [] if is_partial => {
+                self.report(ProblemKind::Unknown, &[], format!("the primary of `{component}` is unknown"))
+            }
+            [] => self.report(ProblemKind::Primary, &[], format!("`{component}` has no primary")),
+            [primary] => self.replicas(primary, needed),
+            _ => {
+                let message = format!("`{component}` has {} primaries: {}", primaries.len(), list(&primaries));
+                self.report(ProblemKind::Primary, &primaries, message);
+            }
+        }
+    }
+
+    /// A replica can pass its health check long after it has lost its primary.
+    fn replicas(&mut self, primary: &str, needed: usize) {
+        let (listed, mut current) = (self.grouped("replica"), Vec::new());
+        for (unit, answer) in self.members.clone() {
+            let name = unit.name.value.as_str();
+            let mut addresses = unit.addresses.iter().filter_map(|claim| self.system.addresses[*claim].ip.known());
+            if name == primary || listed.contains_key(name) || addresses.any(|ip| listed.contains_key(&*ip.to_string()))
+            {
+                current.push(name);
+            } else if answer.is_some() {
+                self.mark_unhealthy(name, format!("it does not keep up with the primary `{primary}`"));
+            }
+        }
+        if current.len() <= needed && current.len() < self.members.len() {
+            let message = format!("the newest data of `{}` is only on {}", self.component, list(&current));
+            self.report(ProblemKind::Replicas, &current, message);
+        }
+    }
+}

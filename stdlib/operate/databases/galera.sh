@@ -1,0 +1,28 @@
+# shellcheck shell=sh
+# Asks MariaDB. src/operate/live/services.rs describes the output.
+sql() { timeout 5 mariadb --skip-ssl -NB "$@" 2>&1; }
+
+# Every server accepts writes. Only the stop of one with clients causes a failover.
+sql -e "SHOW GLOBAL VARIABLES LIKE 'version'; SHOW GLOBAL STATUS LIKE 'wsrep%';
+    SELECT 'clients', COUNT(*) FROM information_schema.processlist WHERE host LIKE '%:%' AND host NOT RLIKE '^(127[.]|localhost)'" |
+    awk -F '\t' '
+    { status[$1] = $2 }
+    END {
+        if (!("wsrep_cluster_status" in status)) exit 1
+        sub(/-.*/, "", status["version"])
+        print "release", status["version"]
+        print "role", tolower(status["wsrep_local_state_comment"])
+        if (status["wsrep_cluster_status"] != "Primary") { print "unhealthy it is not in a primary component"; exit 1 }
+        print "cluster the cluster", status["wsrep_cluster_state_uuid"], "of size", status["wsrep_cluster_size"]
+        if (status["clients"] > 0) print "primary"
+        exit status["wsrep_local_state"] != 4
+    }' && [ -n "$HACC_AS_CLIENT" ] || exit 0
+
+# Like a commit, this read waits for the other servers.
+export MYSQL_PWD="$APP_PASSWORD"
+reply=$(sql -h 127.0.0.1 -u "$DATABASE" -D "$DATABASE" -e 'SET wsrep_sync_wait = 1; SELECT @@read_only' | tail -n 1)
+case $reply in
+0 | OFF) ;;
+'' | ERROR*) echo "unavailable a query of the user $DATABASE fails: ${reply:-no reply within 5 s}" ;;
+*) echo 'unavailable read_only is set' ;;
+esac

@@ -1,0 +1,121 @@
+//! What follows from the answers of databases. `tests/lab/histories --status` runs the scripts with the real programs.
+
+use std::fmt::Write as _;
+use std::time::Duration;
+
+use hacc::check::{Checked, check};
+use hacc::operate::live::{Live, Scope, State, probe, switchover_script};
+use hacc::remote::{Fleet, Machine, Reply, Shell, Unreachable};
+use hacc::source::SourceMap;
+use hacc::system::Lock;
+use hacc::world::Memory;
+
+const REPLICA: Option<&str> = Some("role replica");
+
+fn cluster(piece: &str) -> Checked {
+    let text = format!(
+        r#"topology "shop"
+        host "a" address="192.0.2.1"; host "b" address="192.0.2.2"; host "c" address="192.0.2.3"
+        network "lan" subnet="192.0.2.0/24"
+        use "{piece}" name="db" network="lan" {{ on "a" "b" "c"; }}"#
+    );
+    let world = Memory::new().file("topo.kdl", text.as_str());
+    check(&world, "topo.kdl".into(), &Lock::default(), &mut SourceMap::new()).unwrap()
+}
+
+struct Fixed(Option<String>);
+
+impl Shell for Fixed {
+    fn run(&self, _: &str, _: Duration) -> Result<Reply, Unreachable> {
+        let stdout = self.0.clone().ok_or_else(|| Unreachable("no route".to_owned()))?;
+        Ok(Reply { stdout, ..Reply::default() })
+    }
+}
+
+/// Three members that pass their health checks. `;` separates the lines of an answer; `None`: the host is unreachable.
+fn ask(piece: &str, component: &str, answers: [Option<&str>; 3]) -> Live {
+    let mut fleet = Fleet::default();
+    for ((host, answer), number) in ["a", "b", "c"].into_iter().zip(answers).zip(1..) {
+        let reply = answer.map(|answer| {
+            let mut reply = "- containers=0\n".to_owned();
+            let fixed = ["state running 0 healthy image:1.0", "state=0", "health=0", "program=0"].map(str::to_owned);
+            for line in answer.split(';').map(|line| format!("program {line}")).chain(fixed) {
+                writeln!(reply, "{component}{number} {line}").unwrap();
+            }
+            reply
+        });
+        let shell = Box::new(Fixed(reply));
+        fleet.machines.insert(host.into(), Machine { name: host.into(), packages: false, folder: "/".into(), shell });
+    }
+    probe(&fleet, &cluster(piece), Scope::Component(component))
+}
+
+fn problems(live: &Live) -> Vec<String> {
+    live.problems.iter().map(|of| format!("{:?} [{}] {}", of.kind, of.members.join(" "), of.message)).collect()
+}
+
+#[test]
+fn every_service_of_the_pieces_has_a_role_and_a_release() {
+    let primary = Some("release 8.1;role master;primary;replica db1;replica 192.0.2.3");
+    let servers = ["patroni", "redis", "galera", "mongodb"].map(|piece| (piece, "db"));
+    for (piece, component) in servers.into_iter().chain([("patroni", "db-etcd"), ("redis", "db-sentinel")]) {
+        let live = ask(piece, component, [REPLICA, primary, REPLICA]);
+        let members = live.members.values();
+        let seen: Vec<_> =
+            members.map(|of| (of.state, of.role.as_deref(), of.release.as_deref(), of.is_primary)).collect();
+        let replica = (State::Healthy, Some("replica"), Some("1.0"), false);
+        assert_eq!(
+            seen,
+            [replica, (State::Healthy, Some("master"), Some("8.1"), true), replica],
+            "{piece} {component}"
+        );
+        assert_eq!(live.problems, []);
+    }
+}
+
+#[test]
+fn no_primary_and_two_primaries_are_problems() {
+    let primary = Some("role primary;primary");
+    for piece in ["patroni", "redis", "mongodb"] {
+        assert_eq!(problems(&ask(piece, "db", [REPLICA; 3])), ["Primary [] `db` has no primary"]);
+        let two = ask(piece, "db", [primary, REPLICA, primary]);
+        assert_eq!(problems(&two), ["Primary [db1 db3] `db` has 2 primaries: `db1`, `db3`"]);
+    }
+    assert_eq!(ask("galera", "db", [primary, REPLICA, primary]).problems, []);
+}
+
+#[test]
+fn a_member_without_an_answer_can_be_the_primary() {
+    let unknown = "Unknown [] the primary of `db` is unknown";
+    assert_eq!(problems(&ask("redis", "db", [REPLICA, None, REPLICA])), [unknown]);
+    let garbled = ask("redis", "db", [REPLICA, Some("sh: awk: not found"), REPLICA]);
+    assert_eq!(problems(&garbled), ["Unknown [db2] `db2` does not report its role", unknown]);
+}
+
+#[test]
+fn a_replica_that_the_primary_does_not_list_is_unhealthy() {
+    let live = ask("mongodb", "db", [Some("role primary;primary;replica 192.0.2.3"), REPLICA, REPLICA]);
+    let behind = &live.members["db2"];
+    assert_eq!((behind.state, &*behind.detail), (State::Unhealthy, "it does not keep up with the primary `db1`"));
+    assert_eq!(problems(&live), ["Replicas [db1 db3] the newest data of `db` is only on `db1`, `db3`"]);
+}
+
+#[test]
+fn refusals_and_separate_clusters_name_their_members() {
+    let refusing = Some("role synced;cluster A;unavailable read_only is set");
+    let live = ask("galera", "db", [refusing, Some("role synced;cluster B;unhealthy it is alone"), refusing]);
+    let expected = [
+        "Unavailable [db1 db3] `db1`, `db3`: read_only is set",
+        "Partition [db1 db3 db2] the members of `db` disagree: A (`db1`, `db3`); B (`db2`)",
+    ];
+    assert_eq!(problems(&live), expected);
+    assert_eq!(live.members["db2"].state, State::Unhealthy);
+}
+
+#[test]
+fn only_a_server_of_redis_needs_a_switchover() {
+    let redis = cluster("redis");
+    assert!(switchover_script(&redis, "db2").unwrap().ends_with("| docker exec -i 'shop-db2' sh\n"));
+    assert_eq!(switchover_script(&redis, "db-sentinel2"), None);
+    assert_eq!(switchover_script(&cluster("mongodb"), "db2"), None);
+}
