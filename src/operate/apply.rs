@@ -49,6 +49,9 @@ impl Cluster<'_> {
             )
             .into());
         }
+        if !self.is_target(self.base()) {
+            self.journal.rollback_to = None;
+        }
         self.change(options, console)
     }
 
@@ -87,7 +90,7 @@ impl Cluster<'_> {
                 return Ok(());
             }
             console.confirm("Apply this?", false)?;
-            if !options.irreversible && left().any(|task| task.irreversible) {
+            if !options.irreversible && left().chain(&plan.starts).any(|task| task.irreversible) {
                 console.confirm("A rollback cannot undo the irreversible steps. Run them?", true)?;
             }
         }
@@ -100,8 +103,13 @@ impl Cluster<'_> {
             prepared.map_err(|stop| {
                 executor.failure(stop, "no member was changed. Remove the cause, and run the command again")
             })?;
-            let help = "remove the cause, on the host or in the topology, and run the command again: it continues. \
-                        `hacc rollback` returns to the last complete generation";
+            let help = if journal.installed().is_some_and(|number| number != plan.run.generation)
+                && journal.rollback_to.is_none()
+            {
+                "remove the cause, on the host or in the topology, and apply again. Or undo the change with `hacc rollback`"
+            } else {
+                "remove the cause, and run the command again: it continues"
+            };
             live = self
                 .execute(&executor, &plan, options, journal, tasks.len())
                 .map_err(|stop| executor.failure(stop, help))?;
@@ -113,11 +121,16 @@ impl Cluster<'_> {
         }
         preview::rest(console, &plan, &live, options);
         let runs = format!("the hosts run generation {} of `{}`", plan.run.generation, self.name());
-        if live
-            .problems
-            .iter()
-            .any(|of| matches!(of.kind, ProblemKind::Unavailable | ProblemKind::Vip | ProblemKind::Primary))
-            && !console.is_dry_run()
+        if live.problems.iter().any(|of| {
+            matches!(
+                of.kind,
+                ProblemKind::Unavailable
+                    | ProblemKind::Vip
+                    | ProblemKind::Primary
+                    | ProblemKind::Partition
+                    | ProblemKind::MissingDefinition
+            )
+        }) && !console.is_dry_run()
         {
             let error = Diagnostic::new("unavailable", format!("{runs}, but it does not serve all clients"));
             return Err(Failure::Stopped(vec![error.help("`hacc status` shows the problems")]));
@@ -146,6 +159,12 @@ impl Cluster<'_> {
                 let unknown = Diagnostic::new("unknown-step", format!("no destructive step has the id `{id}`"));
                 errors.push(unknown.help("leave it out; `hacc apply --dry-run` lists the ids"));
             }
+            let mut skipped =
+                plan.left().iter().filter(|task| self.hosts.contains_key(&task.host) && !self.is_due(task, options));
+            if let Some(task) = skipped.find(|task| matches!(task.kind, Kind::Reload | Kind::Restart)) {
+                let refusal = Diagnostic::new("needed-step", format!("--skip cannot leave out `{}`", task.what));
+                errors.push(refusal.note("the member would count as changed, and run with its old files"));
+            }
         }
         for id in options.destroy.iter().filter(|id| options.keep.contains(id)) {
             errors.push(
@@ -164,8 +183,12 @@ impl Cluster<'_> {
                     .help("remove them, or move them to another host"),
             );
         }
-        for host in
-            self.journal.drained.iter().filter(stays).filter(|host| plan.left().iter().any(|task| task.host == **host))
+        for host in self
+            .journal
+            .drained
+            .iter()
+            .filter(|host| self.hosts.contains_key(*host))
+            .filter(|host| plan.left().iter().any(|task| task.host == **host))
         {
             let refusal = Diagnostic::new("drained", format!("{host} is drained, and the change has steps there"));
             errors.push(refusal.help(format!("run `hacc undrain {host}` first")));
@@ -211,9 +234,8 @@ impl Cluster<'_> {
         let mut announce = |task: &Task| {
             executor.say(&format!("[{}/{total}] {}: {}", numbers.next().unwrap_or(0), task.host, task.what))
         };
-        if !plan.is_resumed {
-            journal.runs.push(plan.run.clone());
-        }
+        journal.runs.pop_if(|_| plan.is_resumed);
+        journal.runs.push(plan.run.clone());
         let current = journal.runs.len() - 1;
         executor.save(&mut journal)?;
 
@@ -232,7 +254,7 @@ impl Cluster<'_> {
             plan.run.tasks.iter().enumerate().skip(plan.run.done).filter(|(_, task)| self.is_due(task, options))
         {
             announce(task);
-            executor.run(task, Some(&format!("{}-{n}", plan.run.id)), &mut || {
+            executor.run(task, Some(&plan.run.task_id(n)), &mut || {
                 let is_first = std::mem::replace(&mut journal.runs[current].begun, n + 1) <= n;
                 journal.runs[current].done = n;
                 if is_first { executor.save(&mut journal) } else { Ok(()) }

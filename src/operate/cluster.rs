@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
-use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -15,7 +14,7 @@ use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
 use crate::inputs::SecretOptions;
 use crate::remote::{Fleet, Machine, Unreachable, quoted};
-use crate::secrecy::KnownValues;
+
 use crate::source::SourceMap;
 use crate::store::MANIFEST;
 use crate::threads::map_waiting;
@@ -50,10 +49,6 @@ pub struct Cluster<'a> {
     pub(super) journal: Journal,
     /// The generations that were read.
     pub(super) builds: BTreeMap<u32, Build>,
-    /// In a rollback: the generation that is the target.
-    pub(super) rollback_to: Option<u32>,
-    /// The secrets of the topology, if the target is a generation, which does not know their values.
-    pub(super) known: Option<Arc<KnownValues>>,
 }
 
 impl<'a> Cluster<'a> {
@@ -66,7 +61,7 @@ impl<'a> Cluster<'a> {
         let Request { path, out, secrets, .. } = request;
         let target = if path.is_dir() { reader.folder(path) } else { reader.topology(path, out, secrets) }?;
         let (fleet, hosts, silent, journal, builds) = Default::default();
-        Ok(Self { request, reader, target, fleet, hosts, silent, journal, builds, rollback_to: None, known: None })
+        Ok(Self { request, reader, target, fleet, hosts, silent, journal, builds })
     }
 
     /// The wanted topology, and the texts to which its places refer.
@@ -92,9 +87,27 @@ impl<'a> Cluster<'a> {
             return Err(errors.into());
         }
         self.add_machines(machines);
+        self.require_identities()?;
         let journals = self.hosts.values().filter_map(|host| host.journal.as_ref());
         self.journal = journals.max_by_key(|journal| journal.serial).cloned().unwrap_or_default();
-        self.journal.clone().in_use().try_for_each(|number| self.load(number))
+        self.journal.clone().in_use().try_for_each(|number| self.load(number))?;
+        self.require_identities()
+    }
+
+    /// Refuses an `ssh=` that leads to the machine of another host. The old name of a renamed host is no longer in use.
+    fn require_identities(&self) -> Result<(), Failure> {
+        for (name, host) in &self.hosts {
+            if let Some(other) =
+                host.name.as_ref().filter(|other| *other != name && self.fleet.machines.contains_key(*other))
+            {
+                let refusal =
+                    Diagnostic::new("other-host", format!("the way to {name} leads to the machine of {other}"));
+                return Err(refusal
+                    .help("correct its `ssh=`. To rename a host, keep its address in that change")
+                    .into());
+            }
+        }
+        Ok(())
     }
 
     fn add_machines(&mut self, machines: Vec<Machine>) {
@@ -138,6 +151,9 @@ impl<'a> Cluster<'a> {
             let name = &host.name.value;
             if let Some((_, new)) = renamed.iter().find(|(id, _)| checked.system.hosts[*id].name.value == *name) {
                 build.files.rename(name, &new.value);
+                if self.journal.drained.remove(name) {
+                    self.journal.drained.insert(new.value.clone());
+                }
                 continue;
             }
             // A host can stay in the topology without nodes, with a newer `ssh=`.

@@ -1,17 +1,25 @@
 //! Compares a generation with the target, by the bytes that the hosts really have.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use super::build::Build;
 use super::state::File;
 use super::{Cluster, Failure};
 use crate::diff::{Side, sides};
 use crate::plan::{Body, Tree, top};
+use crate::secrecy::{KnownValues, NOT_SHOWN};
 
 impl Cluster<'_> {
     /// The generation from which a change starts. Before the first installation, that is the target.
     pub(super) fn base(&self) -> &Build {
         self.journal.in_use().next().and_then(|number| self.builds.get(&number)).unwrap_or(&self.target)
+    }
+
+    /// Whether a build has the files of the target, as far as the hosts have kept them.
+    pub(super) fn is_target(&self, build: &Build) -> bool {
+        let kept: BTreeSet<&str> = build.files.0.keys().map(|path| top(path)).collect();
+        self.target.files.0.iter().filter(|(path, _)| kept.contains(top(path))).eq(&build.files.0)
     }
 
     /// Whether the content of a file of the target is known. Without the values of secrets, some are not.
@@ -52,7 +60,18 @@ impl Cluster<'_> {
     /// Rendering the old topology again would miss edits, the user's old templates, and what another hacc wrote.
     pub(super) fn compare(&self, build: &Build) -> Result<(Side, Side), Failure> {
         let (mut old, mut new) = sides(build.side.clone(), self.target.side.clone())?;
-        new.secrets.known = self.known.clone().unwrap_or(new.secrets.known);
+        if self.is_target(build) {
+            // Before the first installation, all generated secrets are new on both sides.
+            new.secrets.changed.clear();
+        }
+        let known = Arc::make_mut(&mut new.secrets.known);
+        for (tree, files) in [(&old.tree, &build.files), (&new.tree, &self.target.files)] {
+            for masked in tree.iter().filter(|artifact| artifact.secret) {
+                let real = files.0.get(masked.path().as_str()).and_then(|file| self.reader.objects.get(file));
+                learn_secrets(&masked.text(), &String::from_utf8_lossy(real.unwrap_or_default()), known);
+            }
+        }
+        old.secrets.known = Arc::clone(&new.secrets.known);
         let edited = self.edited();
         let body = |file: &File| self.reader.objects.get(file).map(|bytes| Body::from(bytes.to_vec()));
         let mut after = std::mem::take(&mut new.tree).into_artifacts();
@@ -77,5 +96,15 @@ impl Cluster<'_> {
         }
         (old.tree, new.tree) = (Tree::new(before).unwrap_or_default(), Tree::new(after).unwrap_or_default());
         Ok((old, new))
+    }
+}
+
+/// Adds the words that only the real text of a file has. Logs can have secrets that the topology no longer knows.
+fn learn_secrets(masked: &str, real: &str, known: &mut KnownValues) {
+    let is_separator = |c: char| c.is_whitespace() || "\"'=:@,".contains(c);
+    let public: BTreeSet<&str> = masked.split(is_separator).collect();
+    let lines = real.lines().filter(|line| !line.trim_start().starts_with(['#', '-']));
+    for word in lines.flat_map(|line| line.split(is_separator)).filter(|word| !public.contains(word)) {
+        known.add(NOT_SHOWN, word);
     }
 }

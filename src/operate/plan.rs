@@ -63,7 +63,7 @@ impl Cluster<'_> {
         }
 
         let difference = effects(&old, &new);
-        let is_target = |run: &&Run| self.builds[&run.generation].files == self.target.files;
+        let is_target = |run: &&Run| self.is_target(&self.builds[&run.generation]);
         let resumed = self.journal.runs.last().filter(is_target).filter(|run| !run.tasks.is_empty());
         let mut up: BTreeSet<Place> = members(&old).into_keys().collect();
         let mut tasks = tasks_of(&difference.impact, [&old, &new], &observer)?;
@@ -84,7 +84,8 @@ impl Cluster<'_> {
 
         let wanted: BTreeSet<Place> = members(&new).into_keys().collect();
         up.retain(|place| wanted.contains(place) || health.state(place) != State::Absent);
-        let run = resumed.cloned().unwrap_or_else(|| {
+        let run = resumed.map(|run| resume::reorder(run.clone(), &up, &health, &observer));
+        let run = run.unwrap_or_else(|| {
             tasks.extend(self.reinstalls(&difference.impact, &tasks, &(&up & &wanted), &observer));
             tasks.extend(repair::imports(&live, &wanted, &health, &observer));
             tasks.splice(0..0, repair::restarts(&up, &tasks, &health, &observer));
@@ -93,9 +94,8 @@ impl Cluster<'_> {
             };
             defer_waits(&mut tasks, is_down, &observer);
             add_gates(&mut tasks, up.clone(), &observer);
-            let same = self.journal.in_use().next().filter(|_| self.base().files == self.target.files);
+            let same = self.journal.in_use().next().filter(|_| self.is_target(self.base()));
             Run {
-                rollback_to: self.rollback_to,
                 id: self.journal.serial,
                 generation: same.unwrap_or_else(|| self.next_number()),
                 tasks,
@@ -110,7 +110,16 @@ impl Cluster<'_> {
         let busy: BTreeSet<Place> =
             left.iter().take(run.begun.saturating_sub(run.done)).flat_map(|task| task.places(|of| &of.stops)).collect();
         up.retain(|place| !busy.contains(place) && !self.journal.drained.contains(&place.host));
-        let starts = repair::starts(&up, left, &health, &observer);
+        let mut starts = repair::starts(&up, left, &health, &observer);
+        for task in starts.iter_mut().filter(|_| self.journal.serial > 0 && self.journal.installed().is_some()) {
+            let is_empty =
+                self.hosts.get(&task.host).is_some_and(|host| host.journal.is_none() && host.found.is_none());
+            if is_empty && task.waits.iter().any(|place| observer.members[place].has_data) {
+                task.what +=
+                    " on a machine that has nothing of this cluster: was it reinstalled, or is its `ssh=` wrong?";
+                task.irreversible = true;
+            }
+        }
         let (changes, deletions, is_resumed) = (difference.model, self.deletions()?, resumed.is_some());
         Ok(Plan { old, new, observer, live, changes, starts, run, is_resumed, deletions })
     }
@@ -133,12 +142,15 @@ impl Cluster<'_> {
         let mut all = BTreeMap::new();
         let waiting = self.journal.undecided.iter().map(|(number, ids)| (*number, Some(ids)));
         for (generation, ids) in waiting.chain(self.journal.in_use().map(|number| (number, None))) {
-            let Some(build) = self.builds.get(&generation).filter(|of| of.files != self.target.files) else { continue };
+            let Some(build) = self.builds.get(&generation).filter(|of| !self.is_target(of)) else { continue };
             let (old, new) = self.compare(build)?;
             for of in effects(&old, &new).impact.destructive {
-                if ids.is_none_or(|ids| ids.contains(&of.id))
-                    && !self.request.lost.iter().any(|host| host == of.step.host)
-                {
+                let is_gone = self
+                    .request
+                    .lost
+                    .iter()
+                    .any(|host| host == of.step.host && self.target.files.of(host).next().is_none());
+                if ids.is_none_or(|ids| ids.contains(&of.id)) && !is_gone {
                     all.insert(of.id, Deletion { generation, destroys: of.destroys, task: Task::of(&of.step, &new) });
                 }
             }

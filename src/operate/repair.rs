@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::live::{Live, ProblemKind, State};
 use super::member::{Place, Runner, names};
 use super::observe::{Health, Observer};
-use super::task::{Command, Kind, SPARE_REPLICA, Task};
+use super::task::{Command, Condition, Kind, SPARE_REPLICA, Task};
 use crate::system::Program;
 
 /// Starts those of `places` that do not run: one task for each host. They run at once, because members wait for each
@@ -47,7 +47,7 @@ pub fn starts(places: &BTreeSet<Place>, later: &[Task], health: &Health, observe
             what: format!("start {}", names(places())),
             services: places().map(|place| place.service.clone()).collect(),
             commands,
-            waits: places().filter(|place| !replaced.contains(*place)).cloned().collect(),
+            waits: places().cloned().collect(),
             ..Task::default()
         });
     }
@@ -61,9 +61,11 @@ pub fn restarts(up: &BTreeSet<Place>, later: &[Task], health: &Health, observer:
     let restart = |place: &Place| {
         // A database can be unhealthy for hours while it copies data, and a restart would begin the copy again.
         let member = observer.members.get(place).filter(|of| !(of.has_data && of.program.is_foreign()))?;
-        let command = Command::restarting(place, member.runner.restart());
+        // One failed check can come from a busy host.
+        let only_if = Some((place.service.clone(), Condition::NotHealthy));
+        let command = Command { only_if, ..Command::restarting(place, member.runner.restart()) };
         let task =
-            Task::single(place, Kind::Restart, format!("restart {}, which is unhealthy", place.service), command);
+            Task::single(place, Kind::Restart, format!("restart {} if it is still unhealthy", place.service), command);
         // The change may be what it lacks, so only the end of the run waits for it.
         (observer.serves(place, up, health) || observer.peers(place, up).len() <= 1)
             .then(|| Task { waits: BTreeSet::new(), ..task })
@@ -101,6 +103,10 @@ pub fn reinstall(place: &Place, up: &BTreeSet<Place>, observer: &Observer) -> Ta
 pub fn spare_replica(place: &Place, up: &BTreeSet<Place>, observer: &Observer) -> Option<Command> {
     let broker = observer.members.get(place).filter(|of| of.program == Program::Rabbitmq)?;
     let wait = Command::new(broker.runner.exec("rabbitmq-upgrade await_online_quorum_plus_one"));
-    let wait = Command { check: Some(SPARE_REPLICA.to_owned()), if_healthy: Some(place.service.clone()), ..wait };
+    let wait = Command {
+        check: Some(SPARE_REPLICA.to_owned()),
+        only_if: Some((place.service.clone(), Condition::Healthy)),
+        ..wait
+    };
     (observer.peers(place, up).len() > 2).then_some(wait)
 }

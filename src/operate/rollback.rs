@@ -24,9 +24,7 @@ impl Cluster<'_> {
     pub fn rollback(&mut self, to: Option<u32>, options: &Options, console: &dyn Console) -> Result<(), Failure> {
         let kept: Vec<u32> = self.generations()?.iter().rev().map(|generation| generation.number).collect();
         self.require_hosts()?;
-        let is_changing = self.journal.runs.iter().any(|run| Some(run.generation) != self.journal.installed());
-        let unfinished = self.journal.runs.last().and_then(|run| run.rollback_to);
-        let chosen = to.or(unfinished).or(kept.get(usize::from(!is_changing)).copied());
+        let chosen = to.or(self.journal.rollback_to).or(kept.get(usize::from(self.journal.runs.is_empty())).copied());
         let refuse = |message: String| {
             Failure::from(
                 Diagnostic::new("generation-missing", message)
@@ -39,9 +37,9 @@ impl Cluster<'_> {
         };
         self.load(number)?;
         self.require_hosts()?;
-        self.known = Some(self.compare(self.base())?.1.secrets.known);
+
         self.target = self.builds[&number].clone();
-        self.rollback_to = Some(number);
+        self.journal.rollback_to = Some(number);
         let (_, side) = self.compare(&self.target)?;
         let files = &self.target.files;
         let hosts = used_hosts(self.target.system()).into_iter().map(|host| host.name.value.as_str());

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
+use super::live::State;
 use super::member::Place;
 use crate::diff::Side;
 use crate::diff::impact::{Action, Container, Platform, Precondition, Proxy, Purpose, Request, Step};
@@ -50,10 +51,8 @@ pub struct Command {
     pub script: String,
     /// What it checks, if it changes nothing.
     pub check: Option<String>,
-    /// It is left out unless this service runs.
-    pub if_running: Option<String>,
-    /// It is left out unless this service is healthy.
-    pub if_healthy: Option<String>,
+    /// It is left out unless this service meets the condition.
+    pub only_if: Option<(String, Condition)>,
     /// Services that get their new files before it.
     pub files: Vec<String>,
     /// Services that it stops, if they run.
@@ -62,6 +61,25 @@ pub struct Command {
     pub starts: Vec<String>,
     /// What has to be healthy before it.
     pub gates: Vec<Gate>,
+}
+
+/// A condition on the state of a service. An unknown state meets all.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Condition {
+    Exists,
+    Healthy,
+    NotHealthy,
+}
+
+impl Condition {
+    pub fn holds(self, state: State) -> bool {
+        match self {
+            Self::Exists => state != State::Absent,
+            Self::Healthy => matches!(state, State::Healthy | State::Unknown),
+            Self::NotHealthy => state != State::Healthy,
+        }
+    }
 }
 
 /// Nodes of one component may stop only while enough others are healthy.
@@ -138,11 +156,12 @@ impl Command {
         let mut command = Self::new(verified(platform, action, script));
         match action {
             Action::Require(Precondition::QuorumWithout(broker) | Precondition::MirrorsWithout(broker)) => {
-                (command.check, command.if_healthy) = (Some(SPARE_REPLICA.to_owned()), Some(name(broker)));
+                command.check = Some(SPARE_REPLICA.to_owned());
+                command.only_if = Some((name(broker), Condition::Healthy));
             }
             Action::Require(Precondition::NoSoleCopies(broker)) => {
                 command.check = Some("no message is only on this broker".to_owned());
-                command.if_running = Some(name(broker));
+                command.only_if = Some((name(broker), Condition::Exists));
             }
             Action::Require(_) => command.check = Some(String::new()),
             Action::Stop(services) | Action::Pause(services) => command.stops = owned(services),
@@ -150,9 +169,9 @@ impl Command {
             Action::Start { services, .. } => {
                 (command.files, command.stops, command.starts) = (owned(services), owned(services), owned(services));
             }
-            Action::DisableRestart(service) => command.if_running = Some((*service).to_owned()),
+            Action::DisableRestart(service) => command.only_if = Some(((*service).to_owned(), Condition::Exists)),
             Action::Exec(member, Request::DropReplicas(_) | Request::DropStreams(_) | Request::Leave) => {
-                (command.if_healthy, command.stops) = (Some(name(member)), vec![name(member)]);
+                (command.only_if, command.stops) = (Some((name(member), Condition::Healthy)), vec![name(member)]);
             }
             // The member only runs these for its cluster, perhaps before its own step.
             Action::Exec(_, Request::Forget(_) | Request::EnableFlags | Request::AddLostReplicas(_)) => {}

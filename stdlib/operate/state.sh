@@ -29,6 +29,7 @@ read_state() {
     fi
     cd "$state" 2>/dev/null || return 0
     [ ! -f format ] || printf 'format %s\n' "$(cat format)"
+    [ ! -f host ] || printf 'host %s\n' "$(cat host)"
     [ ! -L lock ] || printf 'lock %s\n' "$(readlink lock)"
     [ ! -f journal.json ] || printf 'journal %s\n' "$(tr -d '\n' <journal.json)"
     for file in generations/*; do

@@ -8,7 +8,11 @@ const DB3: &str = r#"node "db3" on="c""#;
 #[test]
 fn nothing_is_written_without_consent_and_nothing_twice() {
     let hosts = Hosts::new();
-    hosts.says("apply --dry-run", 0, "3. c: start db3");
+    assert!(
+        hosts
+            .run("apply --dry-run", 0)
+            .starts_with("STEPS\n  1. a: start db1\n  2. b: start db2\n  3. c: start db3\nhacc")
+    );
     hosts.says("apply", 1, "pass --yes");
     assert_eq!(hosts.shell("find a b c topo.* -type f"), "topo.kdl\n");
     hosts.says("apply --yes", 0, "applied: the hosts run generation 1");
@@ -129,7 +133,8 @@ fn dead_containers_edited_files_and_an_empty_host_are_repaired() {
     let hosts = Hosts::installed();
     hosts.shell("rm -r a/*; echo mine >>b/hacc/shop/b/db2/environment; echo note >b/hacc/shop/b/db2/note");
     hosts.says("status", 1, "db2/environment was edited");
-    hosts.run("apply --yes", 0);
+    hosts.says("apply --yes", 1, "was it reinstalled");
+    hosts.run("apply --yes --irreversible", 0);
     assert_eq!(hosts.calls(), "up db1, up db2");
     assert_eq!(
         hosts.shell("cd b/hacc/shop; grep -rlx mine .; cat b/db2/note"),
@@ -164,6 +169,7 @@ fn another_image_for_stored_data_needs_its_own_consent_in_both_directions() {
         assert_eq!(hosts.calls(), ALL);
     }
     assert!(hosts.0.read("c/hacc/shop/c/docker-compose.yml").contains("db:1.0"));
+    hosts.says("rollback", 0, "nothing to do");
     assert!(hosts.run("rollback --list", 0).starts_with("   3  "));
 }
 
@@ -171,6 +177,7 @@ fn another_image_for_stored_data_needs_its_own_consent_in_both_directions() {
 fn a_silent_host_stops_all_changes_until_it_is_declared_lost() {
     let hosts = Hosts::installed();
     hosts.shell("rm -r c");
+    hosts.says("apply --lost c", 0, "nothing to do: the hosts run generation 1");
     hosts.configure("two");
     hosts.says("apply --yes", 2, "No route to host");
     hosts.says("apply --yes --lost c", 2, "the topology still has nodes there");
@@ -229,4 +236,49 @@ fn a_drained_host_stays_down_and_no_second_one_follows() {
     assert_eq!(hosts.calls(), "stop db2, start db2, stop db3, stop db2, stop db1");
     hosts.run("apply --yes", 0);
     assert_eq!(hosts.loaded(), "two two two");
+}
+
+#[test]
+fn a_continued_run_begins_with_the_member_that_blocked_it_and_hides_replaced_secrets() {
+    let hosts = Hosts::installed();
+    let old = hosts.shell(r#"sed -n 's/^secret "token" "\(.*\)"/\1/p' topo.secrets"#);
+    hosts.shell(r#"sed -i 's/^secret "token" .*/secret "token" "Zq3vB7nR1xT9kLm2Wp5sYd8H"/' topo.secrets"#);
+    hosts.says("apply --yes --skip recreate", 2, "--skip cannot leave out");
+    hosts.before("up db1", &format!("echo broken by {} >c/containers/shop-db3/loaded", old.trim()));
+    let text = hosts.run("apply --yes --timeout 0", 1);
+    assert!(text.contains("it has read broken by") && !text.contains(old.trim()), "{text}");
+    hosts.run("apply --yes --timeout 0", 0);
+    assert_eq!(hosts.calls(), "up db1, up db3, up db2");
+}
+
+#[test]
+fn a_host_may_be_renamed_but_not_mistaken_for_another() {
+    let hosts = Hosts::installed();
+    hosts.0.edit(r#"ssh="b""#, r#"ssh="./c""#);
+    hosts.says("apply --yes", 2, "the way to b leads to the machine of c");
+    hosts.shell(r#"sed -i 's/"b"/"x"/; s,"./c","b",' topo.kdl"#);
+    hosts.run("apply --yes", 0);
+    assert_eq!(hosts.calls(), "stop db2, rm db2, up db2");
+    hosts.run("status", 0);
+}
+
+#[test]
+fn a_broker_is_not_removed_unchecked_and_an_upgrade_is_not_rolled_back() {
+    let hosts = Hosts::new();
+    let brokers = r#"network "lan" subnet="192.0.2.0/24"
+rabbitmq "mq" version="4.2.5" cookie="token" { attach "lan"; node "mq1" on="a"; node "mq2" on="b"; node "mq3" on="c"; }"#;
+    hosts.shell(&format!("sed -i '/^service/,$d' topo.kdl; echo '{brokers}' >>topo.kdl"));
+    // The mock has no addresses and no brokers, so the last probe of each run fails.
+    let apply = "apply --yes --irreversible --timeout 0";
+    hosts.says(apply, 1, "the hosts run generation 1");
+    hosts.0.edit("4.2.5", "4.3.6");
+    hosts.says("apply --yes", 1, "pass --irreversible");
+    hosts.says(apply, 1, "the hosts run generation 2");
+    hosts.says("rollback --yes --irreversible", 2, "no steps lead");
+
+    hosts.0.edit(r#" node "mq3" on="c";"#, "");
+    hosts.shell("echo exited >c/containers/shop-mq3/state; rm calls");
+    hosts.before("start mq3", "exit 1");
+    hosts.says(&format!("{apply} --force"), 1, "mq3 does not run, so hacc cannot check");
+    assert!(!hosts.calls().contains("rm mq3"));
 }

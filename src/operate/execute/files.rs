@@ -34,7 +34,7 @@ impl Executor<'_> {
     /// Records uploaded generations and the folder, and keeps copies of `edited` files.
     pub fn register(&self, generations: &[(u32, &Snapshot)], edited: &BTreeSet<&str>) -> Result<(), Stop> {
         self.on_all(TRANSFER_LIMIT, |Machine { name, folder, .. }| {
-            let mut script = put("folder", folder.as_bytes());
+            let mut script = put("folder", folder.as_bytes()) + &put("host", name.as_bytes());
             script += "(umask 022 && mkdir -p \"$folder\")\nln -sfn \"$state\" \"$folder/.state\"\n";
             script.extend(
                 generations.iter().map(|(n, files)| put(&format!("generations/{n}"), files.listing(name).as_bytes())),

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-use super::live::{State, switchover_script};
+use super::live::switchover_script;
 use super::member::Place;
 use super::observe::Observer;
 use super::state::{HostState, Journal, LIMIT, Lock, Objects, Snapshot, TRANSFER_LIMIT, put};
@@ -32,6 +32,8 @@ pub struct Executor<'a> {
     observer: &'a Observer,
     secrets: &'a KnownValues,
     console: &'a dyn Console,
+    /// The id of the task that an earlier run has begun.
+    interrupted: Option<String>,
     /// When the proxies use each member again that has become healthy.
     rising: Mutex<BTreeMap<Place, Instant>>,
 }
@@ -68,7 +70,20 @@ impl<'a> Executor<'a> {
             return Err(refusal.note("nothing was changed").help("run the command again").into());
         }
         let (objects, files) = (&reader.objects, &target.files);
-        Ok(Self { lock, fleet, hosts, objects, files, observer, secrets, console, rising: Mutex::default() })
+        let interrupted =
+            cluster.journal.runs.last().filter(|run| run.begun > run.done).map(|run| run.task_id(run.done));
+        Ok(Self {
+            interrupted,
+            lock,
+            fleet,
+            hosts,
+            objects,
+            files,
+            observer,
+            secrets,
+            console,
+            rising: Mutex::default(),
+        })
     }
 
     /// Prints a line that may quote a host.
@@ -110,6 +125,7 @@ impl<'a> Executor<'a> {
 
     fn commands(&self, task: &Task, id: Option<&str>, begin: &mut dyn FnMut() -> Result<(), Stop>) -> Result<(), Stop> {
         let place = |service: &String| Place::new(&task.host, service);
+        let has_begun = id.is_some() && id == self.interrupted.as_deref();
         let first_change = task.commands.iter().find(|command| command.check.is_none());
         for (n, command) in task.commands.iter().enumerate() {
             self.require_uninterrupted()?;
@@ -117,16 +133,20 @@ impl<'a> Executor<'a> {
             for gate in &first_change.filter(|_| n == 0).unwrap_or(command).gates {
                 self.pass(gate)?;
             }
-            let asked = command
-                .if_healthy
-                .iter()
-                .chain(&command.if_running)
-                .chain(command.starts.iter().filter(|_| id.is_some()));
-            let health = self.observer.ask(self.fleet, &Vec::from_iter(asked.map(place)));
+            let subject = command.only_if.iter().map(|(service, _)| service);
+            let asked = subject.chain(command.starts.iter().filter(|_| has_begun));
+            let health = self.observer.ask(self.fleet, &asked.map(place).collect::<Vec<_>>());
             let is_down = |name: &String| health.is_down(&place(name));
-            let is_failing = |name: &String| !matches!(health.state(&place(name)), State::Healthy | State::Unknown);
-            if command.if_running.iter().any(is_down) || command.if_healthy.iter().any(is_failing) {
-                continue;
+            if let Some((service, condition)) = &command.only_if {
+                if !condition.holds(health.state(&place(service)))
+                    || has_begun && command.check.is_some() && is_down(service)
+                {
+                    continue;
+                }
+                if let Some(check) = command.check.as_ref().filter(|_| is_down(service)) {
+                    let way = format!("start it, or give its data up with `docker rm` or `install --remove {service}`");
+                    return Err(format!("{service} does not run, so hacc cannot check that {check}: {way}").into());
+                }
             }
             match command.check.as_deref() {
                 None => begin()?,

@@ -104,14 +104,14 @@ impl Executor<'_> {
 
     /// Waits until VIPs, proxies and primaries have followed the members. Returns the state then, or at the limit.
     pub fn settle(&self, running: &Checked) -> Result<Live, Stop> {
-        use ProblemKind::{MissingDefinition, Primary, ServerDown, Unavailable, Vip};
+        use ProblemKind::{MissingDefinition, Partition, Primary, ServerDown, Unavailable, Vip};
         let mut live = Live::default();
         self.poll(SETTLE_SECONDS, || {
             live = live::probe(self.fleet, running, Scope::All);
             let first = live
                 .problems
                 .iter()
-                .find(|of| matches!(of.kind, MissingDefinition | Primary | ServerDown | Unavailable | Vip));
+                .find(|of| matches!(of.kind, MissingDefinition | Partition | Primary | ServerDown | Unavailable | Vip));
             // Some last as long as a host is lost or drained.
             let is_whole = live.members.values().all(|member| !matches!(member.state, State::Unknown | State::Stopped));
             Ok(first.filter(|_| is_whole).map(|problem| problem.message.clone().into()))

@@ -38,6 +38,8 @@ pub fn put(path: &str, bytes: &[u8]) -> String {
 /// What one host has.
 #[derive(Debug, Default)]
 pub struct HostState {
+    /// The name of the host that hacc has installed there.
+    pub name: Option<String>,
     /// The home folder of the login.
     pub home: String,
     /// The folder into which hacc has installed.
@@ -72,6 +74,7 @@ impl HostState {
                     return Err(format!("its state has format {value}, and this hacc reads {FORMAT}: upgrade hacc"));
                 }
                 "home" => value.clone_into(&mut state.home),
+                "host" => state.name = Some(value.to_owned()),
                 "folder" => state.folder = Some(value.to_owned()),
                 "found" => state.found = Some(value.to_owned()),
                 "foreign" => state.is_foreign = true,

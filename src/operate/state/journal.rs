@@ -20,6 +20,8 @@ pub struct Journal {
     pub runs: Vec<Run>,
     /// The ids of destructive steps that wait for consent, by the generation that had the data.
     pub undecided: BTreeMap<u32, BTreeSet<String>>,
+    /// If the last change was a rollback: to this generation. A repeated `hacc rollback` does not undo it.
+    pub rollback_to: Option<u32>,
     /// Hosts whose members `hacc drain` has stopped.
     pub drained: BTreeSet<String>,
 }
@@ -42,8 +44,7 @@ pub struct Run {
     pub generation: u32,
     /// The `serial` of the journal at its start; a part of the ids of its commands.
     pub id: u64,
-    /// Of a rollback: the generation whose files it installs again.
-    pub rollback_to: Option<u32>,
+
     pub tasks: Vec<Task>,
     /// How many tasks are complete.
     pub done: usize,
@@ -51,6 +52,13 @@ pub struct Run {
     pub begun: usize,
     /// The outages that were announced.
     pub outages: Vec<String>,
+}
+
+impl Run {
+    /// The name under which the hosts record the commands of its `n`th task.
+    pub fn task_id(&self, n: usize) -> String {
+        format!("{}-{n}", self.id)
+    }
 }
 
 impl Journal {
