@@ -4,5 +4,6 @@ mod apply;
 mod databases;
 mod hosts;
 mod preflight;
+mod probes;
 mod status;
 mod waiting;

@@ -5,9 +5,11 @@ Get = fun proplists:get_value/2,
 Map = fun(Pairs) when is_list(Pairs) -> maps:from_list(Pairs); (Other) -> Other end,
 Title = fun(Kind, Vhost, Name) -> iolist_to_binary([Kind, " `", Name, "`" | [[" in vhost `", Vhost, "`"] || Vhost =/= none]]) end,
 Members = fun() -> try rabbit_nodes:list_members() catch error:undef -> mnesia:system_info(db_nodes) end end,
-%% With Mnesia, only the second list has the queues of a stopped broker.
-Queues = fun() -> lists:ukeysort(2, rabbit_amqqueue:list() ++
-    try rabbit_amqqueue:list_durable() catch error:undef -> ets:tab2list(rabbit_durable_queue) end) end,
+%% With Mnesia, only the second list has the queues of a stopped broker. rabbit_amqqueue:list/0 can wait for a peer.
+Queues = fun() ->
+    lists:ukeysort(2, try rabbit_db_queue:get_all() ++ rabbit_db_queue:get_all_durable()
+                      catch error:undef -> ets:tab2list(rabbit_queue) ++ ets:tab2list(rabbit_durable_queue) end)
+end,
 Type = fun(Q) ->
     maps:get(amqqueue:get_type(Q), #{rabbit_quorum_queue => quorum, rabbit_stream_queue => stream, rabbit_classic_queue => classic}, other)
 end,

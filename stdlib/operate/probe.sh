@@ -17,13 +17,17 @@ answer() (
 limited() { timeout -k 1 "$@"; }
 
 # inside CONTAINER SECONDS COMMAND…: the command needs a limit of its own, because it survives the end of `docker exec`.
-# On a busy host, Docker takes seconds to start it.
+# On a busy host, Docker takes seconds to start it. Exit code 125: it has not done so in time.
 inside() {
     target=$1 seconds=$2
     shift 2
     # shellcheck disable=SC2016  # for the shell of the container
     limited $((seconds + 10)) docker exec -i "$target" sh -c \
         'if command -v timeout >/dev/null; then exec timeout -s KILL "$0" "$@"; fi; exec "$@"' "$seconds" "$@"
+    code=$?
+    [ "$code" -eq 124 ] || return "$code"
+    echo 'Docker did not run the probe in time'
+    return 125
 }
 
 # ask SERVICE COMMAND…: gives the question of a member to a shell.

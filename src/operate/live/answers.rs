@@ -48,7 +48,13 @@ impl Answers {
         }
     }
 
-    /// The same for a probe of a unit.
+    /// Whether a probe ran. 125 is a failure of Docker or `timeout` itself.
+    pub fn ran(&self, host: &str, subject: &str, topic: &str) -> bool {
+        let answer = self.0.get(&[host, subject, topic].map(str::to_owned));
+        answer.and_then(|answer| answer.code).is_some_and(|code| code != 125)
+    }
+
+    /// [`get`](Self::get) for a probe of a unit.
     pub fn of(&self, system: &System, unit: Id<Unit>, topic: &str) -> Result<&str, String> {
         let (host, name) = super::names(system, unit);
         self.get(host, name, topic)

@@ -43,7 +43,7 @@ pub(super) fn read(system: &System, services: &[Service], answers: &Answers, liv
             (_, Ok(line)) => {
                 let words: Vec<_> = line.split_whitespace().collect();
                 member.release = words.get(3).copied().and_then(release);
-                state(&words, answers.get(host, name, "health"))
+                state(&words, answers.get(host, name, "health"), answers.ran(host, name, "health"))
             }
             _ if answers.get(host, HOST, "containers").is_ok_and(lacks_it) => {
                 (State::Absent, "it has no container".to_owned())
@@ -58,12 +58,13 @@ pub(super) fn read(system: &System, services: &[Service], answers: &Answers, liv
 }
 
 /// `words` are the status, the last exit code and Docker's last verdict.
-fn state(words: &[&str], health: Result<&str, String>) -> (State, String) {
+fn state(words: &[&str], health: Result<&str, String>, check_ran: bool) -> (State, String) {
     let (state, detail) = match (words, health) {
         (["running", ..], Ok(_)) => (State::Healthy, ""),
+        (["running", ..], Err(why)) if !check_ran => return (State::Unknown, why),
         (["running", _, "starting", ..], Err(why)) => return (State::Starting, why),
         (["running", ..], Err(why)) => return (State::Unhealthy, why),
-        (["paused", ..], _) => (State::Paused, "its container is paused"),
+        (["paused", ..], _) => (State::Paused, "`docker unpause` resumes it"),
         (["absent", ..], _) => (State::Absent, "it is not installed"),
         (["created", ..], _) => (State::Stopped, "its container has never started"),
         ([_, "oom", ..], _) => (State::Stopped, "it ran out of memory"),
