@@ -95,7 +95,11 @@ package() {
     state=$(answer "$1" state unit_state "$2" "$3")
     printf '%s\n' "$state"
     case $state in *' state running '*) ;; *) return 0 ;; esac
-    ask "$1" limited 15 sh &
+    case $2 in
+        # This probe runs a file that belongs to the broker's user.
+        rabbitmq-server) cd / && ask "$1" limited 15 setpriv --reuid rabbitmq --regid rabbitmq --clear-groups sh ;;
+        *) ask "$1" limited 15 sh ;;
+    esac &
     answer "$1" health unit_health "$3" "${4-}"
     wait
 }
