@@ -5,10 +5,18 @@
 # `verdict` shows only the last line of a command.
 exec 3>&1
 
-# link_compose: gives the user of the run `docker compose`.
-link_compose() {
+# shellcheck source=tests/lab/lib/share.sh
+. "$here/lib/share.sh"
+
+# give_compose: `docker compose` for the user of the run. HACC_LAB_CGROUP follows the services that apply adds and removes.
+give_compose() {
 	as_user mkdir -p "$home/.docker/cli-plugins"
-	as_user ln -sf "$compose" "$home/.docker/cli-plugins/docker-compose"
+	install -m 0755 /dev/stdin "$home/.docker/cli-plugins/docker-compose" <<-END
+		#!/bin/bash
+		$(declare -f own_shares)
+		[ ! -f docker-compose.yml ] || HACC_LAB_CGROUP='${HACC_LAB_CGROUP-}' own_shares ..
+		exec '$compose' "\$@"
+	END
 }
 
 # operator ARGUMENT…: its process ID is in $home/pid. $tracer has words that precede the program.

@@ -14,11 +14,9 @@ started() { everything | xargs docker inspect -f '{{.Name}} {{.State.StartedAt}}
 
 # --local needs a topology with one host. Its address is a sample, which this machine does not have.
 prepare() {
-	sed -i -E '/^(host "(app|web)"|secret "gossip"|allow "consul-)/d; s/^(host "vm") .*/\1/; /^consul /,$d' "$topology"
+	sed -i -E '/^(host "(app|web)"|secret "gossip"|allow )/d; s/^(host "vm") .*/\1 address="127.0.0.1"/; /^consul /,$d' "$topology"
 	build_tree || die "the topology does not build: $(cat "$work/build.log")"
-	# That of HACC_LAB_CGROUP would keep naming removed services.
-	pasted || rm -f "$tree/vm/docker-compose.override.yml"
-	link_compose
+	give_compose
 }
 
 # Of each change: its name, what happens to a service (as diff calls it), whether an outage is told, and the edit.
