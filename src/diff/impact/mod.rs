@@ -12,6 +12,7 @@ mod distributions;
 mod handover;
 mod hosts;
 mod kubernetes;
+mod member_list;
 mod members;
 mod networks;
 mod order;

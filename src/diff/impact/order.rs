@@ -75,6 +75,7 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
         .partition(|service| service.class == Class::Start && service.instead.is_empty());
     let (late, new_ones): (Vec<&Service<'_>>, Vec<&Service<'_>>) =
         new_ones.into_iter().partition(|service| members.comes_last(service));
+    plan.extend(rollout.update_members(&left));
     plan.extend(start(&rollout, &new_ones));
     let (replacing, circles) = order_replacements(&services, replacing);
     for service in replacing {

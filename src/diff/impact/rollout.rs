@@ -87,10 +87,13 @@ impl<'a, 's> Rollout<'a, 's> {
                 // `install --healthy` asks the program. Docker would only repeat what it saw before the reload.
                 let waits =
                     if self.services.packaged.has(host) { self.services.waits(host, &[name]) } else { Vec::new() };
-                return Some(Step {
-                    waits,
-                    ..self.services.step(host, &[name], Purpose::Reload(name), self.reload(service))
-                });
+                let actions = self.reload(service);
+                let purpose = match actions.as_slice() {
+                    [] => return None,
+                    [Action::Exec(_, Request::UpdateMembers)] => Purpose::UpdateMembers(name),
+                    _ => Purpose::Reload(name),
+                };
+                return Some(Step { waits, ..self.services.step(host, &[name], purpose, actions) });
             }
             Class::Restart => Purpose::Restart { service: name, unregistered },
             Class::Recreate => Purpose::Recreate { service: name, unregistered, series: self.newer_series(service) },
@@ -143,7 +146,8 @@ impl<'a, 's> Rollout<'a, 's> {
                 let copy = service.definitions.then_some(Request::CopyDefinitions);
                 // The start script copies the files, and Erlang forgets what it read of the old ones.
                 let renew = [Request::CopyCertificates, Request::ClearCertificateCache];
-                copy.into_iter().chain(renew.into_iter().filter(|_| service.certificates)).collect()
+                let update = (service.member_list && !self.updates_first(service)).then_some(Request::UpdateMembers);
+                copy.into_iter().chain(update).chain(renew.into_iter().filter(|_| service.certificates)).collect()
             }
             _ => vec![Request::Reload(Proxy::Balancer)],
         };

@@ -9,6 +9,7 @@ use crate::system::{Component, ConsulClaim, Id, System, Unit};
 
 use super::addresses::{Readdressed, readdressed};
 use super::hosts::startup_seconds;
+use super::member_list::{UPDATE, lighter_rule};
 use super::networks::{Remade, networks};
 use super::packages::Packaged;
 use super::stack::{Stack, Stacks, stacks};
@@ -17,6 +18,7 @@ use super::{Cause, Class, Side};
 use crate::diff::pairs::pairs;
 
 /// An affected service.
+#[allow(clippy::struct_excessive_bools)] // each is a part that can change alone
 pub(super) struct Service<'a> {
     pub(super) host: &'a str,
     pub(super) name: &'a str,
@@ -35,6 +37,8 @@ pub(super) struct Service<'a> {
     pub(super) definitions: bool,
     /// Whether it gets other certificates or keys.
     pub(super) certificates: bool,
+    /// Whether it gets another [list of brokers](super::member_list).
+    pub(super) member_list: bool,
     /// What it has to share with the other members of its cluster, and what changes.
     pub(super) shared: Option<Shared>,
     /// Services that it replaces, each with its host: they have to be removed before it starts.
@@ -78,7 +82,7 @@ pub(super) struct Services<'a> {
     registers: BTreeMap<&'a str, &'a str>,
     /// The secrets with which Consul servers encrypt, on both sides.
     gossip_keys: [BTreeMap<&'a str, &'a str>; 2],
-    units: [BTreeMap<&'a str, Id<Unit>>; 2],
+    pub(super) units: [BTreeMap<&'a str, Id<Unit>>; 2],
     /// Seconds that the health checks of the topology give each node to become healthy.
     pub(super) startup_seconds: BTreeMap<&'a str, u64>,
     pub(super) sides: [&'a Side; 2],
@@ -171,6 +175,7 @@ impl<'a> Services<'a> {
             build: false,
             definitions: false,
             certificates: false,
+            member_list: false,
             shared: None,
             instead: Vec::new(),
         });
@@ -192,7 +197,9 @@ impl<'a> Services<'a> {
                 continue;
             };
             for key in before.differing(service) {
-                let noted = self.note(host, name, Class::Recreate, Cause::of(key, rule(COMPOSE)));
+                let rule = self.lighter_key((host, name), key, [before, service]).unwrap_or(rule(COMPOSE));
+                let noted = self.note(host, name, rule.apply.into(), Cause::of(key, rule));
+                noted.member_list |= rule == UPDATE;
                 noted.build |= key == "build" && service.recipe.is_some();
             }
         }
@@ -253,6 +260,10 @@ impl<'a> Services<'a> {
             rule = COMMENTS;
         } else if before.zip(after).is_some_and(|(before, after)| only_sources_differ(before, after)) {
             rule = Rule { why: "only the sources of its packages differ", ..COMMENTS };
+        } else if let Some(lighter) = before.zip(after).and_then(|(before, after)| lighter_rule(before, after))
+            && (lighter != UPDATE || self.can_update(host, folder))
+        {
+            rule = lighter;
         }
         let stacks = Rc::clone(&self.stacks);
         let [was, is] = stacks.each_ref().map(|side| side.get(host));
@@ -269,6 +280,7 @@ impl<'a> Services<'a> {
             let service = self.note(host, folder, rule.apply.into(), Cause::of(name, rule));
             service.definitions |= artifact.template == DEFINITIONS;
             service.certificates |= artifact.template == CERTIFICATES;
+            service.member_list |= rule == UPDATE;
             service.shared = service.shared.or(shared);
         }
     }

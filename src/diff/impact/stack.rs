@@ -178,7 +178,7 @@ impl<'a> Footprint<'a> {
     }
 
     /// The lines of a key, without the option `z` of mounts: a container that runs can read its files already.
-    fn lines(&self, key: &str) -> impl Iterator<Item = &'a str> {
+    pub(super) fn lines(&self, key: &str) -> impl Iterator<Item = &'a str> {
         let mounts = key == "volumes";
         let lines = self.part.get(key).into_iter().flatten().copied();
         lines.map(move |line| if mounts { item(line).trim_end_matches(",z") } else { line })

@@ -46,7 +46,7 @@ struct Start {
     peers: String,
     /// The port that shows that the broker which forms a new cluster can be joined.
     boot_port: i64,
-    /// Seconds to wait after that.
+    /// Seconds to wait after that, if the clock of that broker is unknown. 0: its clock does not matter.
     pause: usize,
     /// For templates of users; `None` for the first declared broker.
     wait: Option<Wait>,
@@ -137,6 +137,7 @@ struct Plugins {
 
 #[derive(Serialize)]
 struct Hosts<'a> {
+    packages: bool,
     hosts: &'a [ExtraHost],
 }
 
@@ -246,7 +247,7 @@ impl Planner<'_> {
             ram: ram && rabbitmq_has("ram-nodes", version),
         };
         let hostname = Hostname { hostname: &self.system.units[unit].name.value };
-        let hosts = Hosts { hosts: &cluster.hosts };
+        let hosts = Hosts { packages, hosts: &cluster.hosts };
         let plugins = Plugins { plugins: cluster.plugins.clone() };
         drafts.extend([
             Draft::new(path("rabbitmq.conf"), "rabbitmq/rabbitmq.conf", &conf, &from),
@@ -256,6 +257,7 @@ impl Planner<'_> {
             Draft::new(path("health"), "rabbitmq/health", &health, &from).script(),
             Draft::new(path("health.erl"), "rabbitmq/health.erl", &Empty {}, &from),
             Draft::new(path("join"), "rabbitmq/join", &join, &from).script(),
+            Draft::new(path("update-members"), "rabbitmq/update-members", &hosts, &from).script(),
             Draft::new(path("hosts"), "rabbitmq/hosts", &hosts, &from),
             Draft::new(path("hostname"), "rabbitmq/hostname", &hostname, &from),
         ]);
@@ -289,9 +291,10 @@ impl Planner<'_> {
         service.tmpfs = vec!["/run/hacc:size=1m,mode=0755"];
         service.healthcheck = Some(Healthcheck {
             test: vec!["CMD".into(), "/etc/hacc/health".into()],
-            interval: "10s".into(),
+            // Often, so that a start is noticed soon: `start_interval` needs Docker 25.
+            interval: "2s".into(),
             timeout: "5s".into(),
-            retries: 3,
+            retries: 12,
             start_period: "180s".into(),
         });
         service
@@ -305,11 +308,12 @@ impl Planner<'_> {
         let others = cluster.units.iter().enumerate().filter(|(other, _)| *other != n);
         let peers: Vec<String> =
             others.filter_map(|(_, unit)| Some(cluster.addresses.get(unit)?.to_string())).collect();
+        let moved = cluster.conf.set().any(|setting| setting.key.value.starts_with("distribution.listener."));
         Wait {
             own: cluster.names[n].clone(),
             peers: peers.join(" "),
-            port: match (early, packages) {
-                // systemd opens the port mapper's port before any broker runs.
+            port: match (early, packages || !moved) {
+                // Once it is open, peer discovery finds that broker. systemd opens the port mapper's before any runs.
                 (true, true) => DISTRIBUTION,
                 (true, false) => EPMD,
                 (false, _) => crate::system::MEMBER_PORT,

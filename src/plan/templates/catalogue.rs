@@ -71,6 +71,7 @@ catalogue! {
     "rabbitmq/rabbitmq.conf" Ini,
     "rabbitmq/start" Shell,
     "rabbitmq/tls.pem" Text,
+    "rabbitmq/update-members" Shell,
 }
 
 /// The template with this name.

@@ -115,6 +115,8 @@ pub enum Request<'a> {
     CopyCertificates,
     /// Read certificates and keys again.
     ClearCertificateCache,
+    /// Take the list of brokers and the membership check from the new files.
+    UpdateMembers,
     /// Remove all replicas of quorum queues from a broker.
     DropReplicas(&'a str),
     /// Remove all replicas of streams from a broker.
@@ -211,7 +213,9 @@ impl Action<'_> {
             Self::DisableRestart(_) => safe("disable-restart"),
             Self::Resume(_) | Self::Start { upgrade: false, .. } => safe("start"),
             Self::Start { upgrade: true, .. } => Properties("start", REPEATABLE, Irreversible),
-            Self::Exec(_, Request::Reload(_) | Request::ClearCertificateCache) => safe("reload"),
+            Self::Exec(_, Request::Reload(_) | Request::ClearCertificateCache | Request::UpdateMembers) => {
+                safe("reload")
+            }
             Self::Exec(_, Request::CopyDefinitions | Request::CopyCertificates) => safe("copy-files"),
             Self::Exec(_, Request::DropReplicas(_) | Request::DropStreams(_)) => safe("remove-replicas"),
             Self::Exec(_, Request::AddReplicas(_) | Request::AddLostReplicas(_) | Request::AddStreams(..)) => {

@@ -44,6 +44,8 @@ pub enum Purpose<'a> {
     CheckMachine,
     /// A program reads its files again.
     Reload(&'a str),
+    /// A running broker takes the new list of brokers.
+    UpdateMembers(&'a str),
     /// Nodes run their `before-change`.
     Prepare(Vec<&'a str>),
     /// Nodes run their `after-change`.
@@ -163,6 +165,7 @@ fn describe(purpose: &Purpose<'_>) -> String {
         Purpose::Complete(services) => format!("complete the change in {}", services.join(", ")),
         Purpose::Manual(Manual::RunHook) => "by running the hook there yourself: it contains a password".to_owned(),
         Purpose::Reload(service) => format!("reload {service}"),
+        Purpose::UpdateMembers(broker) => format!("update the list of brokers in {broker}"),
         Purpose::Restart { service, unregistered } => again("restart", service, *unregistered),
         Purpose::Recreate { service, unregistered, series } => {
             let with = series.map(|version| format!(" with {version}{}", caveat(version))).unwrap_or_default();

@@ -70,6 +70,7 @@ impl Platform<'_> {
                 (
                     Self::Packages { .. },
                     Request::Reload(_)
+                    | Request::UpdateMembers
                     | Request::CopyDefinitions
                     | Request::CopyCertificates
                     | Request::ClearCertificateCache,
@@ -208,6 +209,7 @@ fn command_line(request: Request<'_>) -> String {
         Request::CopyDefinitions => "install -o rabbitmq -g rabbitmq -m 0400 /etc/hacc/definitions.json /etc/rabbitmq/",
         Request::CopyCertificates => "/etc/hacc/start files",
         Request::ClearCertificateCache => "rabbitmqctl eval 'ssl:clear_pem_cache().'",
+        Request::UpdateMembers => "/etc/hacc/update-members",
         Request::EnableFlags => "rabbitmqctl enable_feature_flag all",
         Request::Leave => "consul leave",
         Request::Hook(command) => return format!("sh -c {}", quoted(command)),
