@@ -76,9 +76,11 @@ impl Cluster<'_> {
         let body = |file: &File| self.reader.objects.get(file).map(|bytes| Body::from(bytes.to_vec()));
         let mut after = std::mem::take(&mut new.tree).into_artifacts();
         // The user's files are rendered from the copies of one host, which may have lost them.
-        let lost = after
-            .iter()
-            .filter(|of| old.tree.get(of.path()).is_none() && build.files.0.contains_key(of.path().as_str()));
+        let folder = |path: &str| path.split('/').take(2).collect::<Vec<_>>().join("/");
+        let folders: BTreeSet<String> = old.tree.iter().map(|of| folder(of.path().as_str())).collect();
+        let is_unknown = |path: &str| build.files.of(top(path)).next().is_none() && folders.contains(&folder(path));
+        let had = |path: &str| build.files.0.contains_key(path) || is_unknown(path);
+        let lost = after.iter().filter(|of| old.tree.get(of.path()).is_none() && had(of.path().as_str()));
         let mut before: Vec<_> = old.tree.iter().chain(lost).cloned().collect();
         for artifact in &mut before {
             let path = artifact.path().to_string();

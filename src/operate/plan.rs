@@ -85,7 +85,7 @@ impl Cluster<'_> {
         let wanted: BTreeSet<Place> = members(&new).into_keys().collect();
         up.retain(|place| wanted.contains(place) || health.state(place) != State::Absent);
         let run = resumed.map(|run| resume::reorder(run.clone(), &up, &health, &observer));
-        let run = run.unwrap_or_else(|| {
+        let mut run = run.unwrap_or_else(|| {
             tasks.extend(self.reinstalls(&difference.impact, &tasks, &(&up & &wanted), &observer));
             tasks.extend(repair::imports(&live, &wanted, &health, &observer));
             tasks.splice(0..0, repair::restarts(&up, &tasks, &health, &observer));
@@ -111,10 +111,11 @@ impl Cluster<'_> {
             left.iter().take(run.begun.saturating_sub(run.done)).flat_map(|task| task.places(|of| &of.stops)).collect();
         up.retain(|place| !busy.contains(place) && !self.journal.drained.contains(&place.host));
         let mut starts = repair::starts(&up, left, &health, &observer);
-        for task in starts.iter_mut().filter(|_| self.journal.serial > 0 && self.journal.installed().is_some()) {
-            let is_empty =
-                self.hosts.get(&task.host).is_some_and(|host| host.journal.is_none() && host.found.is_none());
-            if is_empty && task.waits.iter().any(|place| observer.members[place].has_data) {
+        let installed = members(&old);
+        for task in starts.iter_mut().chain(run.tasks.iter_mut().skip(run.begun)) {
+            let had_data =
+                task.places(|of| &of.starts).any(|place| installed.get(&place).is_some_and(|of| of.has_data));
+            if had_data && self.is_wiped(&task.host) {
                 task.what +=
                     " on a machine that has nothing of this cluster: was it reinstalled, or is its `ssh=` wrong?";
                 task.irreversible = true;
@@ -122,6 +123,12 @@ impl Cluster<'_> {
         }
         let (changes, deletions, is_resumed) = (difference.model, self.deletions()?, resumed.is_some());
         Ok(Plan { old, new, observer, live, changes, starts, run, is_resumed, deletions })
+    }
+
+    /// Whether a host has neither the journal that the others have, nor services.
+    fn is_wiped(&self, host: &str) -> bool {
+        let is_empty = self.hosts.get(host).is_some_and(|host| host.journal.is_none() && host.found.is_none());
+        is_empty && self.journal.serial > 0 && self.journal.installed().is_some()
     }
 
     /// With packages, files reach a node only through `install`: also edited ones, and those that need no step.

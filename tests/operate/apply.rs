@@ -109,7 +109,7 @@ fn a_member_that_the_majority_needs_keeps_running_with_its_files() {
     hosts.says("apply --yes --timeout 0", 1, "`db` needs db2, because db3 is stopped");
     assert_eq!((hosts.calls(), hosts.files()), ("up db1".into(), "two one one".into()));
     hosts.run("apply --yes", 0);
-    assert_eq!(hosts.calls(), "start db3, up db2, up db3");
+    assert_eq!(hosts.calls(), "start db3, up db3, up db2");
 }
 
 #[test]
