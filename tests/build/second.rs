@@ -209,6 +209,7 @@ fn what_is_removed_is_free_again() {
     assert_eq!(gone.len(), 2, "{gone:?}");
     assert!(gone.iter().all(|line| line.contains("mq2")) && now.is_subset(&before), "{gone:?}");
     // The next one takes the place, and mq3 keeps its own.
+    fs::remove_file(site.path("out/STEPS.txt")).unwrap();
     let then = locked(&site, "    // brokers", "    node \"mq9\" { publish \"amqp\"; }");
     let renamed: BTreeSet<String> = before.iter().map(|line| line.replace("mq2", "mq9")).collect();
     assert_eq!(then, renamed);
@@ -244,6 +245,7 @@ fn a_renamed_node_keeps_what_was_chosen() {
         assert_eq!(locked(&site, from, to), renamed);
         // The word may stay, or go when it did its work.
         let before = crate::common::site::without_retired(tree(&site.path("out")));
+        fs::remove_file(site.path("out/STEPS.txt")).unwrap();
         assert_eq!(locked(&site, &format!(" was=\"{old}\""), ""), renamed);
         assert_eq!(edited(&before, &tree(&site.path("out"))), [""; 0]);
     }
