@@ -92,13 +92,14 @@ impl Health {
         }
     }
 
-    /// Why some of these are not healthy.
+    /// The states of those that are not healthy, and the cause for the first one.
     pub fn faults<'p>(&self, places: impl IntoIterator<Item = &'p Place>) -> String {
-        let fault = |place: &Place| {
-            let detail = self.0.get(place).map(|member| &member.detail).filter(|detail| !detail.is_empty());
+        let fault = |(n, place): (usize, &Place)| {
+            let detail = self.0.get(place).map(|member| &member.detail).filter(|detail| n == 0 && !detail.is_empty());
             let detail = detail.map(|detail| format!(" ({detail})")).unwrap_or_default();
             format!("{} is {}{detail}", place.service, format!("{:?}", self.state(place)).to_lowercase())
         };
-        places.into_iter().filter(|place| self.state(place) != State::Healthy).map(fault).collect::<Vec<_>>().join("; ")
+        let failing = places.into_iter().filter(|place| self.state(place) != State::Healthy);
+        failing.enumerate().map(fault).collect::<Vec<_>>().join(", ")
     }
 }

@@ -76,7 +76,12 @@ impl Cluster<'_> {
         if downtime.is_empty() && !plan.left().is_empty() {
             downtime.push("none".to_owned());
         }
-        section(console, "DOWNTIME", downtime, usize::MAX);
+        section(
+            console,
+            if plan.is_resumed { "DOWNTIME of the whole change" } else { "DOWNTIME" },
+            downtime,
+            usize::MAX,
+        );
     }
 }
 
@@ -92,12 +97,11 @@ fn failovers(plan: &Plan, tasks: &[&Task]) -> Vec<String> {
         sets.first()?;
         let answers = forecast(system, derived, &findings.defects(), &Observed::default(), &sets);
         let time = answers.iter().map(|answer| answer.downtime).reduce(|a, b| Some(a?.with(b?)))?;
-        let time = time.map(|of| format!(" (typical {}, worst case {})", seconds(of.typical), seconds(of.worst)));
-        Some(format!(
-            "`{}`: the clients of each node reconnect when it stops{}",
-            component.name.value,
-            time.unwrap_or_default()
-        ))
+        let time = time.map_or_else(
+            || "until they have reconnected".to_owned(),
+            |of| format!("typical {}, worst case {}", seconds(of.typical), seconds(of.worst)),
+        );
+        Some(format!("`{}`, for the clients of each node that stops: {time}", component.name.value))
     };
     system.components.values().filter_map(line).collect()
 }

@@ -92,7 +92,7 @@ pub struct Gate {
 }
 
 /// What [`Precondition::QuorumWithout`] checks.
-pub const SPARE_REPLICA: &str = "every queue has enough replicas on the other brokers";
+pub const SPARE_REPLICA: &str = "every quorum queue has enough replicas on the other brokers";
 
 impl Task {
     pub fn of(step: &Step<'_>, new: &Side) -> Self {
@@ -155,7 +155,11 @@ impl Command {
         let name = |container: &Container<'_>| container.service().to_owned();
         let mut command = Self::new(verified(platform, action, script));
         match action {
-            Action::Require(Precondition::QuorumWithout(broker) | Precondition::MirrorsWithout(broker)) => {
+            Action::Require(Precondition::MirrorsWithout(broker)) => {
+                command.check = Some("every mirrored queue has a synchronised mirror".to_owned());
+                command.only_if = Some((name(broker), Condition::Healthy));
+            }
+            Action::Require(Precondition::QuorumWithout(broker)) => {
                 command.check = Some(SPARE_REPLICA.to_owned());
                 command.only_if = Some((name(broker), Condition::Healthy));
             }

@@ -12,8 +12,14 @@ use crate::digest::hex;
 use crate::world::why;
 
 /// Without them, a cut connection looks like a slow command. Forwardings of the user's configuration would collide.
-const SSH_OPTIONS: [&str; 5] =
-    ["-T", "-oServerAliveInterval=5", "-oServerAliveCountMax=6", "-oClearAllForwardings=yes", "-oRemoteCommand=none"];
+const SSH_OPTIONS: [&str; 6] = [
+    "-T",
+    "-oConnectTimeout=20",
+    "-oServerAliveInterval=5",
+    "-oServerAliveCountMax=6",
+    "-oClearAllForwardings=yes",
+    "-oRemoteCommand=none",
+];
 
 /// Starts a shell of root.
 const AS_ROOT: &str = r#"[ "$(id -u)" = 0 ] || exec sudo -n -H sh; exec sh"#;
