@@ -27,10 +27,11 @@ pub fn write_applied(out: &Utf8Path, checked: &Checked, inputs: &BuildInputs, wo
     };
     match write() {
         Ok(0) => {}
-        Ok(_) => warnings
-            .push(format!("the hosts lack your edits in `{out}`; `hacc apply {out}` installs that folder as it is")),
+        Ok(_) => warnings.push(format!(
+            "the hosts lack your edits in `{out}`; to install them, name that folder instead of the topology"
+        )),
         Err(errors) => {
-            warnings.extend(errors.iter().map(|error| format!("`{out}` was not updated: {}", error.message)))
+            warnings.extend(errors.iter().map(|error| format!("`{out}` was not updated: {}", error.message)));
         }
     }
     warnings

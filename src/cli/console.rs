@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag::{register, register_conditional_default};
 
+use super::hosts::with_arguments;
 use super::output;
 use crate::diagnostic::Diagnostic;
 use crate::diff::model::Change;
@@ -26,11 +27,14 @@ pub(super) struct Terminal {
     timeout: Option<u64>,
     #[arg(skip)]
     interrupted: Arc<AtomicBool>,
+    /// The arguments that commands in messages need.
+    #[arg(skip)]
+    pub(super) words: String,
 }
 
 impl Console for Terminal {
     fn say(&self, line: &str) {
-        output::result(&format!("{}\n", report::clean_line(line, false)));
+        output::result(&format!("{}\n", report::clean_line(&with_arguments(line, &self.words), false)));
     }
 
     fn describe(&self, change: &Change) -> String {

@@ -39,7 +39,12 @@ pub(super) const AT_HAND: SecretOptions = SecretOptions { need: Need::AtHand, ne
 impl Hosts {
     /// The arguments with which another command reaches the same cluster, each after a blank.
     pub(super) fn words(&self) -> String {
-        let path = self.topology.path.iter().map(|path| path.as_str()).filter(|path| *path != TOPOLOGY);
+        let path = self
+            .topology
+            .path
+            .iter()
+            .map(|path| path.as_str())
+            .filter(|path| *path != TOPOLOGY && self.relay.is_none());
         let is_plain = |word: &str| word.chars().all(|c| c.is_alphanumeric() || "-_./".contains(c));
         let word = |word: &str| [" ".to_owned(), if is_plain(word) { word.to_owned() } else { quoted(word) }];
         path.chain(self.local.then_some("--local")).flat_map(word).collect()
@@ -56,11 +61,14 @@ impl Hosts {
         let access = self.relay.as_deref().map_or(if self.local { Access::Local } else { Access::Ssh }, Access::Relay);
         let request = Request { path: &self.topology.file(), out: &self.out, access, lost: &self.lost, secrets };
         let mut sources = SourceMap::default();
-        let (errors, exit) = match Cluster::new(request, world, &mut sources).and_then(work) {
+        let (mut errors, exit) = match Cluster::new(request, world, &mut sources).and_then(work) {
             Ok(result) => return Ok((result, sources)),
             Err(Failure::Refused(errors)) => (errors, Exit::Failed),
             Err(Failure::Stopped(errors)) => (errors, Exit::Findings),
         };
+        for help in errors.iter_mut().filter_map(|error| error.help.as_mut()) {
+            *help = with_arguments(help, &self.words()).into();
+        }
         output.errors(&sources, &errors);
         Err(exit)
     }
@@ -69,4 +77,13 @@ impl Hosts {
     pub(super) fn survey(&self, world: &dyn World, output: &Output) -> Result<(Survey, SourceMap), Exit> {
         self.operate(AT_HAND, world, output, |cluster| cluster.survey(report::change))
     }
+}
+
+/// Adds [`Hosts::words`] to the commands for hosts that a message quotes, so that they can be pasted.
+pub(super) fn with_arguments(message: &str, words: &str) -> String {
+    let commands = ["hacc apply", "hacc status", "hacc rollback", "hacc undrain", "hacc unlock"];
+    let part = |(n, part): (usize, &str)| {
+        [part, if n % 2 == 1 && commands.iter().any(|command| part.starts_with(command)) { words } else { "" }].concat()
+    };
+    message.split('`').enumerate().map(part).collect::<Vec<_>>().join("`")
 }

@@ -90,7 +90,7 @@ impl Command {
             Self::Build(arguments) => arguments.topology.settle(),
             Self::Graph(arguments) => arguments.topology.settle(),
             Self::Status(arguments) => arguments.hosts.topology.settle(),
-            Self::Operate(operation) => operation.topology().settle(),
+            Self::Operate(operation) => operation.settle(),
             Self::Diff(arguments) if arguments.first.is_none() => {
                 arguments.first = Some(default_topology()?);
                 Ok(())

@@ -2,10 +2,10 @@
 
 use fancy_regex::Regex;
 
+use super::Exit;
 use super::console::Terminal;
 use super::hosts::{AT_HAND, Hosts};
 use super::output::{self, Output};
-use super::{Exit, Topology};
 use crate::diagnostic::Diagnostic;
 use crate::inputs::SecretOptions;
 use crate::lint::Level;
@@ -109,14 +109,16 @@ impl Consent {
 }
 
 impl Operation {
-    pub(super) const fn topology(&mut self) -> &mut Topology {
+    /// Uses the default topology if none is named.
+    pub(super) fn settle(&mut self) -> Result<(), Exit> {
         let (Self::Apply { common, .. }
         | Self::Rollback { common, .. }
         | Self::Drain { common, .. }
         | Self::Undrain { common, .. }
         | Self::Stop(common)
         | Self::Unlock(common)) = self;
-        &mut common.hosts.topology
+        common.terminal.words = common.hosts.words();
+        common.hosts.topology.settle()
     }
 
     pub(super) fn run(&self, world: &dyn World, output: &Output) -> Exit {

@@ -2,9 +2,10 @@ use super::hosts::Hosts;
 use super::output::{self, Output, Results};
 use super::{Exit, Format};
 use crate::diagnostic::Diagnostic;
+use crate::operate::DriftKind;
 use crate::operate::live::{self, Scope, State};
 use crate::operate::status::{Status, without};
-use crate::prove::Verdict;
+use crate::prove::{Forecast, Verdict};
 use crate::report::StatusReport;
 use crate::world::World;
 
@@ -44,7 +45,12 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
         let error = Diagnostic::new("unreachable", "no host reports the state of its members").note(causes.join("\n"));
         return fail(error.help("check that you can log in without a prompt, and use Docker or `sudo` there"));
     }
-    let answer = (!hosts.is_empty()).then(|| without(&survey.running, &live, &hosts));
+    let answer = (!hosts.is_empty()).then(|| match without(&survey.running, &live, &hosts) {
+        answer if answer.verdict == Verdict::Yes && survey.drift.iter().any(|of| of.kind == DriftKind::Locked) => {
+            Forecast::new(Verdict::Unknown, "the cluster is locked, and that run may stop another member".to_owned())
+        }
+        answer => answer,
+    });
     let without = answer.as_ref().map(|answer| (hosts.as_slice(), answer));
     let report = StatusReport { status: &status, without, arguments: &arguments.hosts.words() };
     output::result(&match arguments.format {

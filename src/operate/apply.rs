@@ -95,6 +95,10 @@ impl Cluster<'_> {
             }
         }
 
+        if is_idle && !is_healthy {
+            console.say(&plan.new.shown(&format!("No step repairs this: {}.", Health::of(&plan.live).faults(&wanted))));
+        }
+
         let mut live = plan.live.clone();
         if !(is_idle && is_recorded && is_healthy || console.is_dry_run()) {
             let executor = Executor::new(self, &plan.observer, &plan.new.secrets.known, console)?;
@@ -118,20 +122,13 @@ impl Cluster<'_> {
             for warning in crate::build::write_applied(self.request.out, &plan.new.checked, inputs, self.reader.world) {
                 console.say(&format!("warning: {warning}"));
             }
+        } else if self.request.path.is_dir() && self.journal.rollback_to.is_none() && !console.is_dry_run() {
+            // The file only reminds of steps, so a read-only folder may keep it.
+            let _ = crate::store::clear_steps(self.request.path);
         }
         preview::rest(console, &plan, &live, options);
         let runs = format!("the hosts run generation {} of `{}`", plan.run.generation, self.name());
-        if live.problems.iter().any(|of| {
-            matches!(
-                of.kind,
-                ProblemKind::Unavailable
-                    | ProblemKind::Vip
-                    | ProblemKind::Primary
-                    | ProblemKind::Partition
-                    | ProblemKind::MissingDefinition
-            )
-        }) && !console.is_dry_run()
-        {
+        if live.problems.iter().any(|of| of.kind.affects_clients()) && !console.is_dry_run() {
             let error = Diagnostic::new("unavailable", format!("{runs}, but it does not serve all clients"));
             return Err(Failure::Stopped(vec![error.help("`hacc status` shows the problems")]));
         }
@@ -161,7 +158,9 @@ impl Cluster<'_> {
             }
             let mut skipped =
                 plan.left().iter().filter(|task| self.hosts.contains_key(&task.host) && !self.is_due(task, options));
-            if let Some(task) = skipped.find(|task| matches!(task.kind, Kind::Reload | Kind::Restart)) {
+            if let Some(task) =
+                skipped.find(|task| task.kind == Kind::Reload || task.places(|of| &of.stops).next().is_some())
+            {
                 let refusal = Diagnostic::new("needed-step", format!("--skip cannot leave out `{}`", task.what));
                 errors.push(refusal.note("the member would count as changed, and run with its old files"));
             }
@@ -205,7 +204,9 @@ impl Cluster<'_> {
             notes.push(format!("Generated secrets are in {}: back it up, and never commit it.", inputs.kept.path()));
         }
         crate::store::save(&inputs.kept, &inputs.lock)?;
-        notes.iter().for_each(|note| console.say(note));
+        for note in notes {
+            console.say(&note);
+        }
         Ok(())
     }
 
@@ -232,7 +233,7 @@ impl Cluster<'_> {
     ) -> Result<Live, Stop> {
         let mut numbers = 1..;
         let mut announce = |task: &Task| {
-            executor.say(&format!("[{}/{total}] {}: {}", numbers.next().unwrap_or(0), task.host, task.what))
+            executor.say(&format!("[{}/{total}] {}: {}", numbers.next().unwrap_or(0), task.host, task.what));
         };
         journal.runs.pop_if(|_| plan.is_resumed);
         journal.runs.push(plan.run.clone());

@@ -231,7 +231,7 @@ impl<'a> Cluster<'a> {
     /// Runs a script that changes nothing on each host that answers, unless it is empty.
     pub(super) fn ask(&self, script: impl Fn(&str, &HostState) -> String) -> Result<BTreeMap<String, String>, Failure> {
         let scripts = self.hosts.iter().map(|(name, host)| (&self.fleet.machines[name], script(name, host)));
-        let (scripts, topology) = (Vec::from_iter(scripts.filter(|(_, script)| !script.is_empty())), self.name());
+        let (scripts, topology) = (scripts.filter(|(_, script)| !script.is_empty()).collect::<Vec<_>>(), self.name());
         let replies = map_waiting(&scripts, |(machine, script)| {
             let limit = if script.starts_with("fetch") { TRANSFER_LIMIT } else { LIMIT };
             let reply = call(machine, topology, script, limit);
@@ -269,5 +269,5 @@ impl<'a> Cluster<'a> {
 pub(super) fn unusable(host: &str, why: &str) -> Diagnostic {
     Diagnostic::new("host-unusable", format!("hacc cannot use {host}: {why}"))
         .note("nothing was changed")
-        .help(format!("check that `ssh` logs in there. If the machine is gone, pass `--lost {host}`"))
+        .help(format!("remove that cause. If the machine is down or gone, pass `--lost {host}`"))
 }

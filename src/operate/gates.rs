@@ -55,11 +55,11 @@ pub fn defer_waits(tasks: &mut [Task], is_down: impl Fn(&Place) -> bool, observe
 }
 
 impl Gate {
-    /// Whether the stop takes nothing from the component. In a store, an unhealthy member can still vote.
-    pub fn is_open(&self, health: &Health, is_store: bool) -> bool {
+    /// Whether the stop takes nothing from the component.
+    pub fn is_open(&self, health: &Health, may_vote: bool) -> bool {
         let is_failing = |place: &Place| !matches!(health.state(place), State::Healthy | State::Unknown);
         health.healthy(&self.others) >= self.needed
             || self.stopping.iter().all(|place| health.is_down(place))
-            || self.stopping.iter().all(is_failing) && (!is_store || self.others.iter().all(is_failing))
+            || self.stopping.iter().all(is_failing) && (!may_vote || self.others.iter().all(is_failing))
     }
 }

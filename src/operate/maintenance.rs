@@ -25,8 +25,8 @@ impl Cluster<'_> {
         self.require_hosts()?;
         let refusal = match host {
             Some(host) if !self.hosts.contains_key(host) => {
-                let hosts = Vec::from_iter(self.hosts.keys().map(String::as_str)).join(", ");
-                Diagnostic::new("unknown-name", format!("the cluster has no host `{host}`"))
+                let hosts = self.hosts.keys().map(String::as_str).collect::<Vec<_>>().join(", ");
+                Diagnostic::new("unknown-host", format!("the cluster has no host `{host}`"))
                     .help(format!("its hosts are {hosts}"))
             }
             _ if self.builds.is_empty() => {
@@ -61,8 +61,10 @@ impl Cluster<'_> {
         if !force {
             let up: BTreeSet<Place> = observer.members.keys().cloned().collect();
             for task in &mut tasks {
-                let checks =
-                    Vec::from_iter(task.changed().filter_map(|place| repair::spare_replica(&place, &up, &observer)));
+                let checks = task
+                    .changed()
+                    .filter_map(|place| repair::spare_replica(&place, &up, &observer))
+                    .collect::<Vec<_>>();
                 task.commands.splice(0..0, checks);
             }
             add_gates(&mut tasks, up, &observer);
@@ -71,8 +73,8 @@ impl Cluster<'_> {
         let mut journal = self.journal.clone();
         journal.drained.insert(host.to_owned());
         self.maintain((&side, &observer), &tasks, console, |executor| {
-            executor.save(&mut journal)?;
             in_turn(executor, &tasks)?;
+            executor.save(&mut journal)?;
             Ok(format!("{host} is drained; `hacc undrain {host}` brings it back"))
         })
     }
@@ -152,7 +154,7 @@ impl Cluster<'_> {
                 match Lock::replace(&self.fleet.machines[name], self.name(), text, "") {
                     Ok(None) => console.say(&format!("{name} is unlocked")),
                     Ok(Some(_)) => {
-                        errors.push(Diagnostic::new("locked", format!("another run has locked {name} meanwhile")))
+                        errors.push(Diagnostic::new("locked", format!("another run has locked {name} meanwhile")));
                     }
                     Err(why) => errors.push(unusable(name, &why)),
                 }
@@ -166,7 +168,7 @@ impl Cluster<'_> {
 fn stops(observer: &Observer, health: &Health) -> Vec<Task> {
     // One that is stopped may only wait for its restart after a crash.
     let mut members =
-        Vec::from_iter(observer.members.iter().filter(|(place, _)| health.state(place) != live::State::Absent));
+        observer.members.iter().filter(|(place, _)| health.state(place) != live::State::Absent).collect::<Vec<_>>();
     members.sort_by_key(|(place, of)| {
         (!of.is_register, of.program.is_store(), of.has_data, Reverse(of.rank), health.turn(place), Reverse(*place))
     });

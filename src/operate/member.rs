@@ -106,6 +106,11 @@ impl Member {
         if self.program.is_store() { total / 2 + 1 } else { self.needs }
     }
 
+    /// Whether its component needs several nodes, so that it can count for a majority while it is unhealthy.
+    pub const fn may_vote(&self) -> bool {
+        self.program.is_store() || self.needs > 1
+    }
+
     /// Whether both are nodes of one component.
     pub fn is_peer(&self, other: &Self) -> bool {
         self.component == other.component && !self.is_register && !other.is_register
@@ -144,10 +149,10 @@ impl Runner {
         }
     }
 
-    /// Prints the end of its log.
+    /// Prints the end of its log, without colours.
     pub fn log(&self) -> String {
         match self {
-            Self::Container(name) => format!("docker logs --tail 20 {name} 2>&1"),
+            Self::Container(name) => format!(r"docker logs --tail 20 {name} 2>&1 | sed 's/\x1b\[[0-9;]*m//g'"),
             // Debian's unit sends nothing of RabbitMQ to the journal.
             Self::Systemd(units) if units == "rabbitmq-server" => "tail -q -n 10 /var/log/rabbitmq/*.log".to_owned(),
             Self::Systemd(units) => format!("journalctl --no-pager -q -n 20 -u {}", units.replace(' ', " -u ")),

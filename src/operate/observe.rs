@@ -97,7 +97,7 @@ impl Health {
         let fault = |(n, place): (usize, &Place)| {
             let detail = self.0.get(place).map(|member| &member.detail).filter(|detail| n == 0 && !detail.is_empty());
             let detail = detail.map(|detail| format!(" ({detail})")).unwrap_or_default();
-            format!("{} is {}{detail}", place.service, format!("{:?}", self.state(place)).to_lowercase())
+            format!("{} is {}{detail}", place.service, self.state(place))
         };
         let failing = places.into_iter().filter(|place| self.state(place) != State::Healthy);
         failing.enumerate().map(fault).collect::<Vec<_>>().join(", ")

@@ -57,7 +57,7 @@ impl Cluster<'_> {
         let live = live::probe(&self.fleet, &old.checked, Scope::All);
         let mut health = Health::of(&live);
         let further = observer.members.keys().filter(|place| !unfinished.is_empty() && !health.0.contains_key(*place));
-        health.0.extend(observer.ask(&self.fleet, Vec::from_iter(further)).0);
+        health.0.extend(observer.ask(&self.fleet, further.collect::<Vec<_>>()).0);
         for side in unfinished.iter_mut().map(|(_, (side, _))| side).chain([&mut old]) {
             side.turns = health.0.keys().map(|place| (place.service.clone(), health.turn(place))).collect();
         }
@@ -78,7 +78,8 @@ impl Cluster<'_> {
             let has_converted = begun().any(|task| task.irreversible && task.kind != Kind::Upgrade);
             if run.tasks.is_empty() || run.begun > 0 && (!onward.refused || has_converted) {
                 tasks = resume::merge(tasks, run, tasks_of(&onward, [side, target], &observer)?, &observer.members);
-                outages.extend(Vec::from_iter(onward.outages.into_iter().filter(|outage| !outages.contains(outage))));
+                outages
+                    .extend(onward.outages.into_iter().filter(|outage| !outages.contains(outage)).collect::<Vec<_>>());
             }
         }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::apply::Options;
 use super::live::Live;
 use super::plan::Plan;
-use super::task::Task;
+use super::task::{Kind, Task};
 use super::{Cluster, Console};
 use crate::check::Checked;
 use crate::prove::{Observed, Thing, forecast, seconds};
@@ -59,6 +59,11 @@ impl Cluster<'_> {
                 run.done,
                 run.tasks.len()
             ));
+        }
+        if let Some(task) =
+            plan.run.tasks.iter().take(plan.run.done).next_back().filter(|task| task.kind == Kind::Manual)
+        {
+            console.say(&format!("It assumes that you have done this on {}: {}.", task.host, task.what));
         }
         section(console, "CHANGES", plan.changes.iter().map(|change| console.describe(change)), SHOWN);
         let edited = self

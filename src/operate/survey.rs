@@ -63,7 +63,9 @@ impl Cluster<'_> {
         let mut add =
             |kind, host: Option<&str>, message| drift.push(Drift { kind, host: host.map(str::to_owned), message });
         if let Err(Failure::Refused(errors) | Failure::Stopped(errors)) = self.take_over(&Takeover::default()) {
-            errors.into_iter().for_each(|error| add(DriftKind::NotApplied, None, error.message));
+            for error in errors {
+                add(DriftKind::NotApplied, None, error.message);
+            }
         }
         if let Some((_, holder)) = self.holder() {
             add(DriftKind::Locked, None, format!("the cluster is locked by {holder}"));
@@ -73,14 +75,24 @@ impl Cluster<'_> {
                 .tasks
                 .get(run.done)
                 .map(|task| format!(" at step {} of {}: {}", run.done + 1, run.tasks.len(), task.what));
-            add(DriftKind::Unfinished, None, format!("a change is unfinished{}", next.unwrap_or_default()));
+            add(
+                DriftKind::Unfinished,
+                None,
+                format!(
+                    "a {} is unfinished{}",
+                    self.journal.rollback_to.map_or("change", |_| "rollback"),
+                    next.unwrap_or_default()
+                ),
+            );
         }
         let (old, new) = self.compare(self.base())?;
         let (edited, changes) = (self.edited(), effects(&old, &new).model);
         for (host, path) in edited.iter().filter_map(|path| path.split_once('/')).chain(self.edited_in_etc()) {
             add(DriftKind::EditedFile, Some(host), format!("{path} was edited or deleted"));
         }
-        changes.iter().for_each(|change| add(DriftKind::NotApplied, None, describe(change)));
+        for change in &changes {
+            add(DriftKind::NotApplied, None, describe(change));
+        }
         if changes.is_empty() && self.journal.installed().is_some() {
             for (host, path) in (&self.outdated() - &edited).iter().filter_map(|path| path.split_once('/')) {
                 add(DriftKind::NotApplied, Some(host), format!("{path} has another text or mode than the built one"));

@@ -81,6 +81,7 @@ impl Cluster<'_> {
 
     fn record(&mut self, number: u32) {
         let Holder { operator, time, .. } = Holder::current();
+        self.journal.rollback_to = None;
         self.journal.complete(Generation { number, time, operator });
     }
 

@@ -25,6 +25,8 @@ pub struct Observed {
     pub replicas: BTreeSet<Id<Unit>>,
     /// Components with data that lacks replicas, each with the units that must not stop.
     pub critical: BTreeMap<Id<Component>, BTreeSet<Id<Unit>>>,
+    /// Brokers without which a queue stops, also one that a client declared.
+    pub indispensable: BTreeSet<Id<Unit>>,
     /// Components with a fault that the model does not cover, as the end of a sentence: "is partitioned".
     pub faults: BTreeMap<Id<Component>, &'static str>,
 }
@@ -145,6 +147,12 @@ impl<'a> Stop<'_, 'a> {
         let (stopping, left): (Vec<_>, Vec<_>) = running.partition(|unit| self.stops(*unit));
         if let Some(reason) = outage(left.len()) {
             return Err(Forecast::new(Verdict::No, reason));
+        }
+        if stopping.iter().any(|unit| self.observed.indispensable.contains(unit)) {
+            return Err(Forecast::new(
+                Verdict::No,
+                format!("a queue of `{name}` has no replica to spare, and would stop"),
+            ));
         }
         if let Some(critical) = self.observed.critical.get(&id) {
             if critical.iter().any(|unit| self.stops(*unit)) {

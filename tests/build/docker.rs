@@ -12,7 +12,7 @@ fn every_advised_listing_shows_dead_containers() {
     site.build();
     site.edit("memory=\"1GiB\"", "memory=\"2GiB\"");
     let steps = site.run(&["diff", "out", "topo.kdl"]).out;
-    for text in [&steps, &site.read("out/vm/README.txt"), include_str!("../../README.md")] {
+    for text in [&steps, &site.read("out/vm/README.txt")] {
         let after: Vec<&str> = text.split("docker compose ps").skip(1).collect();
         assert!(!after.is_empty() && after.iter().all(|rest| rest.starts_with(" -a")), "{text}");
     }

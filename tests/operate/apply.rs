@@ -123,7 +123,9 @@ fn a_second_operator_is_refused_and_a_run_stops_when_its_lock_is_freed() {
 
     hosts.shell(r#"ln -s '{"operator":"ops@desk","time":"noon","pid":99999999,"boot":"x"}' b/hacc/shop/.state/lock"#);
     hosts.says("apply --yes", 2, "b is locked by ops@desk (process 99999999) since noon");
+    hosts.says("status --without a", 1, "may stop another member");
     hosts.run("unlock --yes", 0);
+    hosts.run("status --without a", 0);
     hosts.run("apply --yes", 0);
     assert_eq!(hosts.calls(), ALL);
 }
@@ -192,7 +194,7 @@ fn a_cluster_that_was_started_by_hand_is_taken_over_without_a_restart() {
     let by_hand = || {
         let hosts = Hosts::new();
         hosts.run("build", 0);
-        hosts.shell(r#"for x in a1 b2 c3; do (h=${x%?}; HOME=$PWD/$h; cp -a out/$h ~/mine; cd ~/mine; docker compose up db${x#?}); done; rm calls"#);
+        hosts.shell(r"for x in a1 b2 c3; do (h=${x%?}; HOME=$PWD/$h; cp -a out/$h ~/mine; cd ~/mine; docker compose up db${x#?}); done; rm calls");
         hosts
     };
     let hosts = by_hand();

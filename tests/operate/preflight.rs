@@ -31,7 +31,7 @@ impl Shell for Mock {
             ("== time", &now),
         ];
         let rest = good.into_iter().filter(|(name, _)| !self.0.contains(name)).flat_map(<[&str; 2]>::from);
-        Ok(Reply { stdout: Vec::from_iter(rest.chain([&*self.0])).join("\n"), ..Reply::default() })
+        Ok(Reply { stdout: rest.chain([&*self.0]).collect::<Vec<_>>().join("\n"), ..Reply::default() })
     }
 }
 
@@ -57,7 +57,7 @@ fn found(old: Option<&str>, new: &str, starting: &str, facts: &str) -> String {
     let fleet = Fleet { machines: [(machine.name.clone(), machine)].into() };
     let found = check(&fleet, old.map(|_| &before), &after, &starting.split(' ').collect());
     let errors = found.errors.iter().map(|error| format!("error {}", error.message));
-    Vec::from_iter(errors.chain(found.warnings)).join("\n")
+    errors.chain(found.warnings).collect::<Vec<_>>().join("\n")
 }
 
 #[test]

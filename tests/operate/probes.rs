@@ -45,6 +45,7 @@ fn a_healthy_cluster_has_no_problem() {
     let live = replay("3.10.8", "healthy", &[("rabbitmq:3.10.8-management", "rabbitmq:3.10")]);
     assert_eq!(problems(&live), [""; 0]);
     assert_eq!(live.members.values().map(|member| member.state).collect::<Vec<_>>(), [State::Healthy; 6]);
+    assert_eq!(live.indispensable, ["q2".to_owned()].into(), "it has the classic queue");
     assert_eq!(live.members["q1"].release.as_deref(), Some("3.10.8"));
     assert_eq!((live.members["b1"].vips.len(), live.members["b2"].vips.len()), (1, 0));
 }

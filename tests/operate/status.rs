@@ -155,6 +155,14 @@ fn an_instance_counts_only_with_its_register_container() {
 }
 
 #[test]
+fn the_only_copy_of_a_clients_queue_is_healthy_but_must_not_stop() {
+    let mut trio = Cluster::healthy(TRIO);
+    trio.live.indispensable.insert("mq2".to_owned());
+    assert_eq!(["m1", "m2"].map(|name| trio.may_fail(name).verdict), [Yes, No]);
+    assert!(trio.status().is_healthy());
+}
+
+#[test]
 fn what_the_programs_report_rules_out_yes() {
     for (kind, members, expected) in [
         (ProblemKind::Replicas, &["mq1"][..], [No, Yes, Yes, Yes]),

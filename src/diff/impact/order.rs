@@ -140,9 +140,7 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     outages::lost(old, new, emptied, &mut outages);
     let packages = !services.all.is_empty() && services.all.keys().all(|(host, _)| services.packaged.has(host));
     let destructive = rollout.destroy_leftovers(&leftovers).into_iter().chain(rollout.destroy_storage()).collect();
-    if !impossible.is_empty() {
-        outages = impossible;
-    }
+    let outages = if impossible.is_empty() { outages } else { impossible };
     Impact { effects: effects(services), steps: plan, destructive, refused, outages, packages }
 }
 

@@ -11,7 +11,7 @@ use super::live::switchover_script;
 use super::member::Place;
 use super::observe::Observer;
 use super::state::{HostState, Journal, LIMIT, Lock, Objects, Snapshot, TRANSFER_LIMIT, put};
-use super::task::{Command, Task};
+use super::task::{Command, Kind, Task};
 use super::{Cluster, Console, Failure};
 use crate::diagnostic::Diagnostic;
 use crate::remote::{Fleet, Machine, quoted};
@@ -119,6 +119,15 @@ impl<'a> Executor<'a> {
 
     /// Runs a task. With an `id`, no command of it succeeds twice. `begin` is called before it changes anything.
     pub fn run(&self, task: &Task, id: Option<&str>, begin: &mut dyn FnMut() -> Result<(), Stop>) -> Result<(), Stop> {
+        if matches!(task.kind, Kind::Complete | Kind::Upgrade) {
+            // A broker that has just started refuses commands.
+            let places = task.services.iter().map(|service| Place::new(&task.host, service));
+            self.wait_healthy(
+                &places
+                    .filter(|place| self.observer.members.get(place).is_some_and(|of| of.program.is_store()))
+                    .collect(),
+            )?;
+        }
         self.commands(task, id, begin)?;
         self.wait_healthy(&task.waits)
     }

@@ -106,24 +106,23 @@ impl Executor<'_> {
                 health.faults(&gate.others)
             );
             let logs = gate.others.iter().filter(|place| health.state(place) != State::Healthy).cloned().collect();
-            Ok((!gate.is_open(&health, member.program.is_store())).then_some(Stop { cause, logs }))
+            Ok((!gate.is_open(&health, member.may_vote())).then_some(Stop { cause, logs }))
         })?;
         closed.map_or(Ok(()), Err)
     }
 
     /// Waits until VIPs, proxies and primaries have followed the members. Returns the state then, or at the limit.
     pub fn settle(&self, running: &Checked) -> Result<Live, Stop> {
-        use ProblemKind::{MissingDefinition, Partition, Primary, ServerDown, Unavailable, Vip};
         let mut live = Live::default();
         self.poll(SETTLE_SECONDS, || {
             live = live::probe(self.fleet, running, Scope::All);
+            // A server stays down as long as its host is lost or drained.
+            let is_whole = live.members.values().all(|member| !matches!(member.state, State::Unknown | State::Stopped));
             let first = live
                 .problems
                 .iter()
-                .find(|of| matches!(of.kind, MissingDefinition | Partition | Primary | ServerDown | Unavailable | Vip));
-            // Some last as long as a host is lost or drained.
-            let is_whole = live.members.values().all(|member| !matches!(member.state, State::Unknown | State::Stopped));
-            Ok(first.filter(|_| is_whole).map(|problem| problem.message.clone().into()))
+                .find(|of| of.kind.affects_clients() || is_whole && of.kind == ProblemKind::ServerDown);
+            Ok(first.map(|problem| problem.message.clone().into()))
         })?;
         Ok(live)
     }

@@ -11,7 +11,8 @@ mod rabbitmq;
 mod script;
 mod services;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 use std::net::IpAddr;
 use std::time::Duration;
 
@@ -23,7 +24,7 @@ use answers::Answers;
 pub use services::switchover_script;
 
 /// For the script of one host: more than the limits in `probe.sh` add up to.
-const LIMIT: Duration = Duration::from_secs(60);
+const LIMIT: Duration = Duration::from_mins(1);
 
 /// What to ask.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,6 +44,8 @@ pub struct Live {
     pub members: BTreeMap<String, Member>,
     /// What is wrong besides the states of members.
     pub problems: Vec<Problem>,
+    /// Brokers that a queue needs although it has all its replicas, such as a classic queue.
+    pub indispensable: BTreeSet<String>,
 }
 
 /// A container, or the packages of a node.
@@ -126,6 +129,22 @@ pub enum ProblemKind {
     Undeclared,
     /// A probe gave no usable answer.
     Unknown,
+}
+
+impl fmt::Display for State {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        serde::Serialize::serialize(self, f)
+    }
+}
+
+impl ProblemKind {
+    /// Whether it can keep clients from their work.
+    pub const fn affects_clients(self) -> bool {
+        matches!(
+            self,
+            Self::Unavailable | Self::Vip | Self::Primary | Self::Partition | Self::Alarm | Self::MissingDefinition
+        )
+    }
 }
 
 impl Scope<'_> {

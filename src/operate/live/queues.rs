@@ -45,6 +45,9 @@ pub(super) fn read(cluster: &str, views: &BTreeMap<&str, BTreeMap<String, Queue>
         } else {
             online.len() == views.len()
         };
+        if online.len() == needed && needed >= wanted {
+            live.indispensable.extend(online.iter().map(|node| (*node).to_owned()));
+        }
         let group = match online.len() {
             n if n >= wanted || (n > needed && is_explained) => continue,
             n if n > needed => (ProblemKind::Replicas, Vec::new(), count),

@@ -187,7 +187,7 @@ impl<'a> Reading<'a, '_> {
         let primaries = self.grouped("primary").remove("").unwrap_or_default();
         match primaries[..] {
             [] if is_partial => {
-                self.report(ProblemKind::Unknown, &[], format!("the primary of `{component}` is unknown"))
+                self.report(ProblemKind::Unknown, &[], format!("the primary of `{component}` is unknown"));
             }
             [] => self.report(ProblemKind::Primary, &[], format!("`{component}` has no primary")),
             [primary] => self.replicas(primary, needed),

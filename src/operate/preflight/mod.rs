@@ -38,7 +38,7 @@ pub fn check(fleet: &Fleet, old: Option<&Side>, new: &Side, starting: &BTreeSet<
     let replies = fleet.each(|machine| {
         let systems = old.into_iter().chain([new]).map(|side| &side.checked.system);
         let services = systems.flat_map(|of| units_on(of, &machine.name).map(move |unit| systemd_unit(of, unit)));
-        let services = Vec::from_iter(services);
+        let services = services.collect::<Vec<_>>();
         let script = format!("packages={} services={}\n{FACTS}", machine.packages, quoted(&services.join(" ")));
         // A host without nodes needs nothing.
         (!services.is_empty()).then(|| (now(), machine.run(&script, LIMIT), now()))

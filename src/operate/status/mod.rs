@@ -226,7 +226,7 @@ fn problems(survey: &Survey, live: &Live, members: &[MemberStatus]) -> Vec<Issue
                 host: Some(host.clone()),
                 component: Some(component.clone()),
                 members: vec![name.clone()],
-                message: format!("`{name}` on `{host}` is {}{colon}{detail}", format!("{state:?}").to_lowercase()),
+                message: format!("`{name}` on `{host}` is {state}{colon}{detail}"),
             });
         }
     }

@@ -47,6 +47,7 @@ fn observed(system: &System, live: &Live) -> Observed {
             State::Paused | State::Unhealthy => seen.down.extend([(id, Fault::Hangs)]),
             State::Absent | State::Stopped | State::Starting => seen.down.extend([(id, Fault::Stops)]),
         }
+        seen.indispensable.extend(live.indispensable.contains(name).then_some(id));
         let Some(member) = live.members.get(name) else { continue };
         seen.vips.extend(member.vips.iter().map(|ip| (id, *ip)));
         if !member.is_primary && is_healthy(name) && with_primary.contains(member.component.as_str()) {

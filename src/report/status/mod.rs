@@ -52,7 +52,9 @@ impl StatusReport<'_> {
             Kind::Drift(DriftKind::EditedFile) => {
                 format!("to keep the edit, put it into the topology; {apply} to restore the file")
             }
-            Kind::Drift(DriftKind::Unfinished) => format!("{apply} to continue"),
+            Kind::Drift(DriftKind::Unfinished) => {
+                format!("to continue a change, {apply}; to undo it, or to continue a rollback, {}", run("rollback"))
+            }
             Kind::Drift(DriftKind::Locked) => format!("wait for that command; if it has ended, {}", run("unlock")),
         }
     }

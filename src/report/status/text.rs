@@ -70,7 +70,7 @@ impl StatusReport<'_> {
         rows.extend(shown.into_iter().map(|MemberStatus { name, live, .. }| {
             let roles: Vec<_> =
                 live.role.iter().cloned().chain(live.vips.iter().map(|ip| format!("holds {ip}"))).collect();
-            let state = format!("{:?}", live.state).to_lowercase();
+            let state = live.state.to_string();
             [name.clone(), live.host.clone(), state, live.release.clone().unwrap_or_default(), roles.join(", ")]
         }));
         let widths = [0, 1, 2, 3, 4].map(|n| rows.iter().map(|row| row[n].chars().count()).max().unwrap_or_default());
