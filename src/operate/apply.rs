@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use fancy_regex::Regex;
 
 use super::execute::{Executor, Stop};
-use super::live::{Live, ProblemKind, State};
+use super::live::{Live, State};
 use super::member::{Place, members};
 use super::observe::Health;
 use super::plan::Plan;

@@ -204,11 +204,12 @@ fn verified(platform: &Platform<'_>, action: &Action<'_>, script: String) -> Str
         (_, Action::Exec(member, Request::Forget(broker))) => {
             unless_listed(&platform.exec(*member, "rabbitmqctl cluster_status"), vec![format!("rabbit@{broker}")])
         }
+        // A start script from a template of the user may log nothing.
         (Platform::Docker { new, .. }, Action::Exec(member, Request::Reload(Proxy::Balancer))) => format!(
             "since=$(date +%s.%N) && {script} && for _ in $(seq 300); do \
              case $(docker logs --since \"$since\" {new}-{0} 2>&1) in \
              *'not reloaded'*) echo 'it refuses its new files'; exit 1;; *': reloaded'*) exit;; esac; sleep 0.2; done \
-             && echo 'its log does not confirm the reload' && ! grep -q "say 'reloaded'" {0}/start",
+             && echo 'its log does not confirm the reload' && ! grep -q reloaded {0}/start",
             member.service()
         ),
         _ => script,
