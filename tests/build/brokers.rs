@@ -72,10 +72,16 @@ fn the_cookie_is_copied_for_the_broker_alone() {
     }
 }
 
+/// Docker writes the file again at each start.
 #[test]
-fn no_script_writes_names_into_the_container() {
+fn names_are_written_into_the_container_only_by_a_script_that_each_start_runs() {
     for site in sites() {
-        for (path, file) in site.build().iter().filter(|(_, file)| file.text.starts_with("#!")) {
+        let tree = site.build();
+        for (path, file) in tree.iter().filter(|(_, file)| file.text.starts_with("#!")) {
+            if let Some(folder) = path.strip_suffix("/update-members") {
+                assert!(tree[&format!("{folder}/start")].text.contains("\n\"$from/update-members\" names\n"), "{path}");
+                continue;
+            }
             for line in file.text.lines().filter(|line| !line.trim_start().starts_with('#')) {
                 assert!(!line.contains("/etc/hosts") && !line.contains("/etc/hostname"), "{path}: {line}");
             }

@@ -75,6 +75,11 @@ impl Platform<'_> {
                     | Request::CopyCertificates
                     | Request::ClearCertificateCache,
                 ) => format!("./install {}", container.service()),
+                // Debian has no wrapper for `rabbitmq-streams`.
+                (Self::Packages { .. }, Request::AddStreams(..) | Request::DropStreams(_)) => {
+                    let program = "runuser -u rabbitmq -- env -C / /usr/lib/rabbitmq/bin/rabbitmq-streams";
+                    command_line(*request).replacen("rabbitmq-streams", program, 1)
+                }
                 (Self::Packages { .. }, Request::UseGossipKey) => use_gossip_key("/etc/consul.d/hacc.json"),
                 _ => self.exec(*container, &command_line(*request)),
             },
