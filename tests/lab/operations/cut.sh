@@ -7,7 +7,7 @@ cut_and_continue() {
 	local before
 	: >"$work/said"
 	(within 600 grep -qE '^\[[0-9/]+\] m2: .*mq2' "$work/said" >/dev/null && sleep 2 && drop_ssh -I) &
-	verdict 'apply fails, and names the host' exits '[12]' '^error.*m2' apply --yes
+	verdict 'apply fails, and names the host' exits '[12]' 'note: .*m2' apply --yes
 	wait $! || { no 'the connection was cut'; return; }
 	before=$(started)
 	verdict 'status: its members are unknown' reports 1 unreachable mq2=unknown lb2=unknown
