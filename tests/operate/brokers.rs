@@ -112,10 +112,7 @@ fn other_scripts_restart_brokers_only_if_running_ones_would_differ() {
     let no_names = ["\"$from/update-members\" names\n", ""];
     assert_eq!(with_template(start, no_names, &same), "");
     assert_eq!(with_template(start, ["timer:sleep(20)", "timer:sleep(30)"], &same), "");
-    assert_eq!(
-        with_template("compose/docker-compose.yml.j2", ["{{ service.healthcheck.interval }}", "10s"], &same),
-        ""
-    );
+
     assert_eq!(with_template("rabbitmq/health.erl.j2", ["60000;", "50000;"], &same), "reload mq1, reload mq2");
     assert_eq!(with_template(start, ["exec docker-", "X=1 exec docker-"], &same), "start mq1, start mq2");
     assert_eq!(with_template(start, no_names, &(topology(BRIDGE, 3, "") + OWN)), "start mq3, start mq1, start mq2");

@@ -4,7 +4,6 @@
 
 use crate::derive::availability::majority;
 use crate::plan::{Apply, Artifact, Rule};
-use crate::system::Program;
 
 use super::Class;
 use super::rollout::Rollout;
@@ -96,21 +95,8 @@ impl Services<'_> {
             let name = line.split(':').next().unwrap_or_default().trim_matches('"');
             name == key || self.units.iter().any(|side| side.contains_key(name))
         };
-        let is_pace = |line: &str| line.starts_with("interval:") || line.starts_with("retries:");
-        let (rule, is_covered): (Rule, &dyn Fn(&str) -> bool) = match key {
-            "extra_hosts" if self.can_update(at.0, at.1) => (UPDATE, &is_node),
-            // Earlier releases of hacc checked less often.
-            "healthcheck" if sides[1].lines(key).any(|line| line == "interval: \"2s\"") && self.is_broker(at.1) => {
-                (NEXT_START, &is_pace)
-            }
-            _ => return None,
-        };
-        let [old, new] = sides.map(|side| side.lines(key).filter(|line| !is_covered(line)).collect::<Vec<_>>());
-        (old == new).then_some(rule)
-    }
-
-    fn is_broker(&self, name: &str) -> bool {
-        self.units[1].get(name).is_some_and(|unit| self.sides[1].checked.system.program(*unit) == Program::Rabbitmq)
+        let [old, new] = sides.map(|side| side.lines(key).filter(|line| !is_node(line)).collect::<Vec<_>>());
+        (key == "extra_hosts" && old == new && self.can_update(at.0, at.1)).then_some(UPDATE)
     }
 }
 

@@ -291,10 +291,9 @@ impl Planner<'_> {
         service.tmpfs = vec!["/run/hacc:size=1m,mode=0755"];
         service.healthcheck = Some(Healthcheck {
             test: vec!["CMD".into(), "/etc/hacc/health".into()],
-            // Often, so that a start is noticed soon: `start_interval` needs Docker 25.
-            interval: "2s".into(),
+            interval: "10s".into(),
             timeout: "5s".into(),
-            retries: 12,
+            retries: 3,
             start_period: "180s".into(),
         });
         service
