@@ -9,5 +9,6 @@ own_shares() {
 		awk -v above="$HACC_LAB_CGROUP" '
 			/^[a-z]/ { on = $0 == "services:"; if (on) print }
 			on && /^  [^ #]/ { print; printf "    cgroup_parent: \"%s\"\n", above }' "$file" >"${file%.yml}.override.yml"
+		chown --reference="$file" "${file%.yml}.override.yml"
 	done
 }
