@@ -125,11 +125,28 @@ fn nothing_is_split_that_is_one_value() {
     for site in [Site::srm(), Site::quorum(), Site::three_hosts(), Site::wide(), Site::registered(), Site::apart()] {
         for (path, file) in site.build().iter().filter(|(_, file)| file.text.starts_with("#!")) {
             met += 1;
-            let lines: Vec<_> = split(&file.text).into_iter().map(|n| (n, file.text.lines().nth(n - 1))).collect();
+            let lines: Vec<_> = split(&without_here_documents(&file.text))
+                .into_iter()
+                .map(|n| (n, file.text.lines().nth(n - 1)))
+                .collect();
             assert!(lines.is_empty(), "{path}: {lines:?}");
         }
     }
     assert!(met > 100, "{met}");
+}
+
+/// A script with empty lines for the text of `<<WORD`, in which a shell splits nothing.
+fn without_here_documents(script: &str) -> String {
+    let (mut end, mut lines) = (None, Vec::new());
+    for line in script.lines() {
+        lines.push(if end.is_some() { "" } else { line });
+        end = match end {
+            Some(word) => (word != line).then_some(word),
+            None => line.split_once(" <<").map(|(_, word)| word).filter(|word| word.chars().all(char::is_uppercase)),
+        };
+    }
+    assert_eq!(end, None);
+    lines.join("\n") + "\n"
 }
 
 /// The reader's own test.

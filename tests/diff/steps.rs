@@ -124,6 +124,7 @@ impl Docker {
                 let container = self.running(&at(name))?;
                 if command.contains("-HUP")
                     || command.contains("reload")
+                    || command.ends_with("/update-members")
                     || command.ends_with("definitions.json /etc/rabbitmq/")
                 {
                     container.fresh = container.fresh.max(Some(Class::Reload));
@@ -334,7 +335,7 @@ fn members_that_know_each_other_by_their_files() {
     assert_eq!(order("hosts, balancer removed", false), ["m3: remove lb3", "m2: reload lb2", "m1: reload lb1"]);
     assert_eq!(order("hosts, balancer removed", true), ["m2: reload lb2", "m1: reload lb1", "m3: start lb3"]);
     let removed = order("hosts, broker removed", false);
-    assert_eq!(removed[..3], ["m3: remove mq3", "m1: let `mq` forget mq3", "m1: recreate mq1"]);
+    assert_eq!(removed[..3], ["m3: remove mq3", "m1: let `mq` forget mq3", "m1: update the list of brokers in mq1"]);
 }
 
 /// Brokers that start wait for those who ran last, and never reach them with another cookie.

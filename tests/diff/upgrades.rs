@@ -223,7 +223,8 @@ fn no_step_waits_for_a_queue_while_a_broker_is_stopped() {
 #[test]
 fn brokers_are_waited_for_while_there_are_three() {
     let waits = |old: &str, new: &str| -> Vec<String> {
-        let (steps, _) = impact(&brokers("4.2.9", old, ""), &brokers("4.2.9", new, ""));
+        // The other release makes them restart.
+        let (steps, _) = impact(&brokers("4.2.8", old, ""), &brokers("4.2.9", new, ""));
         steps.into_iter().flat_map(|(_, commands)| commands).filter(|command| command.ends_with(WAIT)).collect()
     };
     let wait = |name: &str| format!("docker exec shop-{name} rabbitmq-upgrade {WAIT}");
@@ -295,8 +296,14 @@ fn brokers_with_new_addresses_start_together() {
     );
     let free = [("mq1", 21), ("mq2", 22), ("mq3", 23)];
     assert_eq!(steps(&free), ["stop mq1, mq2, mq3", "start mq1, mq2, mq3"]);
-    assert_eq!(steps(&[("mq1", 12), ("mq2", 11), ("mq3", 13)]), ["stop mq1, mq2", "start mq1, mq2", "recreate mq3"]);
-    assert_eq!(steps(&[("mq1", 21), ("mq2", 12), ("mq3", 13)]), ["recreate mq1", "recreate mq2", "recreate mq3"]);
+    assert_eq!(
+        steps(&[("mq1", 12), ("mq2", 11), ("mq3", 13)]),
+        ["stop mq1, mq2", "start mq1, mq2", "update the list of brokers in mq3"]
+    );
+    assert_eq!(
+        steps(&[("mq1", 21), ("mq2", 12), ("mq3", 13)]),
+        ["recreate mq1", "update the list of brokers in mq2", "update the list of brokers in mq3"]
+    );
 }
 
 /// From 3.13 on a queue without a type is a quorum queue. One that is there stays a classic queue, on one broker.
