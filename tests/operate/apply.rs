@@ -284,3 +284,11 @@ rabbitmq "mq" version="4.2.5" cookie="token" { attach "lan"; node "mq1" on="a"; 
     hosts.says(&format!("{apply} --force"), 1, "mq3 does not run, so hacc cannot check");
     assert!(!hosts.calls().contains("rm mq3"));
 }
+
+#[test]
+fn a_wait_outlasts_slow_probes() {
+    let hosts = Hosts::new();
+    hosts.shell("seq 4 >a/slow");
+    hosts.says("apply --yes", 0, "db1 is unknown");
+    assert_eq!(hosts.0.read("a/slow"), "");
+}

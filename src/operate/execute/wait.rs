@@ -8,6 +8,7 @@ use super::{Executor, Stop};
 use crate::check::Checked;
 use crate::operate::live::{self, Live, ProblemKind, Scope, State};
 use crate::operate::member::{Place, names};
+use crate::operate::state::LIMIT;
 use crate::operate::task::Gate;
 
 /// The pause between two probes.
@@ -18,9 +19,6 @@ const QUIET: Duration = Duration::from_secs(8);
 
 /// Seconds for other members to recover before a stop, and for proxies and VIPs after the last step.
 const SETTLE_SECONDS: u64 = 120;
-
-/// After this many probes in a row without a reply, a host counts as cut off.
-const SILENT_PROBES: u32 = 3;
 
 /// After this many probes without a process, a member will not become healthy.
 const DOWN_PROBES: u32 = 20;
@@ -63,7 +61,7 @@ impl Executor<'_> {
         let member = |place: &Place| self.observer.members.get(place);
         let mut left: BTreeSet<Place> =
             places.iter().filter(|place| self.hosts.contains_key(&place.host)).cloned().collect();
-        let mut silent = 0;
+
         let mut down: BTreeMap<Place, u32> = BTreeMap::new();
         self.poll(places.iter().filter_map(member).map(|member| member.start_seconds).max().unwrap_or(0), || {
             let health = self.observer.ask(self.fleet, &left);
@@ -72,10 +70,9 @@ impl Executor<'_> {
                 let rise = Duration::from_millis(member(&place).map_or(0, |member| member.rise_ms));
                 rising.insert(place, Instant::now() + rise.min(Duration::from_secs(SETTLE_SECONDS)));
             }
-            let unknown: Vec<_> = left.iter().filter(|place| health.state(place) == State::Unknown).collect();
-            silent = if unknown.is_empty() { 0 } else { silent + 1 };
-            if silent >= SILENT_PROBES {
-                return Err(health.faults(unknown).into());
+            // A probe can be too slow on a busy host. Only a host that is cut off ends the wait.
+            if let Some(place) = left.iter().find(|place| health.state(place) == State::Unknown) {
+                self.call(&place.host, ":", LIMIT)?;
             }
             for place in left.iter().filter(|place| health.is_down(place)) {
                 if *down.entry(place.clone()).and_modify(|n| *n += 1).or_insert(1) >= DOWN_PROBES {
