@@ -11,7 +11,7 @@ use crate::operate::member::{Place, names};
 use crate::operate::state::LIMIT;
 use crate::operate::task::Gate;
 
-/// The pause between two probes.
+/// The shortest pause between two probes.
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// The shortest time between two messages of one wait; four times as long if nothing has changed.
@@ -32,6 +32,7 @@ impl Executor<'_> {
     ) -> Result<Option<Stop>, Stop> {
         let (limit, start) = (self.console.timeout().unwrap_or(seconds), Instant::now());
         let (mut said, mut said_at) = (String::new(), start);
+        let mut asked = start;
         while let Some(Stop { cause, logs }) = missing()? {
             self.require_uninterrupted()?;
             let waited = start.elapsed().as_secs();
@@ -42,7 +43,9 @@ impl Executor<'_> {
                 self.say(&format!("      waiting ({waited} of {limit} s): {cause}"));
                 (said, said_at) = (cause, Instant::now());
             }
-            std::thread::sleep(PAUSE);
+            // Slow probes mean a busy host, on which they would delay the start that they wait for.
+            std::thread::sleep((asked.elapsed() * 2).clamp(PAUSE, PAUSE * 5));
+            asked = Instant::now();
         }
         Ok(None)
     }
