@@ -18,6 +18,7 @@ from .compare import compare
 from .history import History
 from .plan import plan
 from .process import Failure, run
+from .status import NOTICE, Status
 from .system import System
 
 
@@ -49,9 +50,11 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--same-password", dest="password", action="store_false", help="leave that change out")
     parser.add_argument("--scenario", nargs="+", metavar="NAME", help="run these on one cluster, instead of random faults")
     parser.add_argument("--prove", type=absolute, metavar="FILE", help="add the effect of each fault to FILE, and compare it with hacc prove")
+    parser.add_argument("--status", action="store_true", help="check hacc status after each fault, and during each recovery")
+    parser.add_argument("--by-hand", action="store_true", help="make changes with the steps of hacc diff, instead of hacc apply")
     parser.add_argument("--plan", action="store_true", help="only print the events of each seed")
     parser.add_argument("--hacc", type=absolute, default=os.environ.get("HACC", str(ROOT / "target/debug/hacc")))
-    parser.add_argument("--upgrade-from", type=absolute, metavar="HACC", help="start with the files of this hacc, then run the steps")
+    parser.add_argument("--upgrade-from", type=absolute, metavar="HACC", help="start with the files of this hacc, then change to the new ones")
     parser.add_argument("--pieces", type=absolute, metavar="FOLDER", help="use these pieces instead of those in the program")
     parser.add_argument("--hold", type=int, default=0, metavar="SECONDS", help="leave a cluster running so long after a failure")
     options = parser.parse_args()
@@ -75,8 +78,12 @@ def perform(history: History, options: argparse.Namespace, group: list[int]) -> 
     hacc = Path(shutil.copy(options.hacc, cluster.folder / "hacc"))
     cluster.hacc = options.upgrade_from or hacc
     history.begin(None if options.upgrade_from else options.pieces)
+    cluster.hacc, cluster.by_hand = hacc, options.by_hand
+    cluster.allow_ssh()
+    if options.status:
+        history.status = Status(history.writer)
+        history.status.expect("a healthy start", lambda report: report["healthy"], NOTICE)
     if options.upgrade_from:
-        cluster.hacc = hacc
         if options.pieces:
             cluster.use_pieces(options.pieces)
         history.change()
@@ -109,6 +116,8 @@ def passes(options: argparse.Namespace, group: list[int]) -> bool:
                 with options.prove.open("a") as file:
                     print(json.dumps(history.observer.record(title)), file=file)
     shutil.rmtree(cluster.folder)
+    if history.status:
+        log(f"hacc status: {history.status.reports} reports, {history.status.named} faults named")
     print(
         f"ok   {title}: {len(history.writer.confirmed)} confirmed, {len(history.excused)} lost within the bound, "
         f"{len(history.revoked)} revoked, {history.interventions} interventions, {time.monotonic() - began:.0f} s"

@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shutil
+import sys
 import tempfile
 from collections.abc import Callable
 from contextlib import ExitStack
@@ -18,13 +19,7 @@ from .process import Failure, require, run, wait_for
 ROOT = Path(__file__).resolve().parents[3]
 # For containers that only hold a network namespace.
 IDLE = ("--init", "--entrypoint", "sleep", "hacc-lab/base:trixie", "infinity")
-# Stands for `docker` in the commands of steps: `docker compose` gets the lab's form of the host's file.
-DOCKER = """docker() {
-    [ "$1" = compose ] || { command docker "$@"; return; }
-    shift
-    DOCKER_BUILDKIT=0 "$HACC_LAB_COMPOSE" --project-directory . -f "../../compose-${PWD##*/}.json" "$@"
-}
-"""
+NETWORK = os.environ.get("HACC_HISTORY_NETWORK", "172.27")
 
 
 class Cluster:
@@ -33,13 +28,14 @@ class Cluster:
     def __init__(self, hacc: Path, cleanup: ExitStack, log: Callable[[str], None]) -> None:
         self.hacc, self.cleanup, self.log = hacc, cleanup, log
         slot = self._reserve_slot()
-        self.name, self.prefix = f"history{slot}", f"172.27.{slot}."
+        self.name, self.prefix = f"history{slot}", f"{NETWORK}.{slot}."
         self.vip = self.prefix + "100"
         self.folder = Path(tempfile.mkdtemp(prefix="hacc-history.", dir="/var/tmp"))
         self.hosts: dict[str, str] = {}  # of each node
         self.addresses: dict[str, str] = {}  # of each node
         self.machines: dict[str, str] = {}  # the address of each host, if there are several
         self.recipes: dict[str, str] = {}  # the Dockerfile of each image that was built
+        self.by_hand = False  # whether a change runs the steps of `hacc diff` instead of `hacc apply`
         self._remove()
         cleanup.callback(self._remove)
 
@@ -67,6 +63,9 @@ class Cluster:
         topology = re.sub(r'^topology "[^"]*"', f'topology "{self.name}"', topology, flags=re.M)
         # The applications of the examples have no images: the harness is the client.
         topology = re.sub(r"^application .*?^}\n", "", topology, flags=re.M | re.S)
+        # Several clusters run on this machine.
+        topology = re.sub(r" \{ publish [^;]*; \}", "", topology)
+        require("publish" not in topology, "the topology publishes a port")
         (self.folder / "topo.kdl").write_text(topology)
         if pieces:
             self.use_pieces(pieces)
@@ -78,11 +77,19 @@ class Cluster:
         for host, address in self.machines.items():
             run("docker", "run", "-d", "--name", self.container(f"host-{host}"), "--network", bridge, "--ip", address, *IDLE)
         for host in sorted(set(self.hosts.values())):
+            (home := self.folder / "home" / host).mkdir(parents=True)
+            if several:
+                (home / "net").symlink_to(self.namespace(f"host-{host}"))
             self.shell(host, "docker compose up --no-start")
         run("docker", "run", "-d", "--name", self.container("client"), "--network", bridge, "--ip", self.prefix + "250", *IDLE)
         self.cleanup.enter_context(network.inside(self.namespace("client")))
         # Whatever address a driver learns, nothing leaves the bridge.
         run("ip", "route", "del", "default", "via", self.prefix + "1")
+
+    def allow_ssh(self) -> None:
+        """Not part of `create`: an older hacc does not know `ssh=`."""
+        if self.machines:
+            self.edit(r'^host ("[^"]*")', r"\g<0> ssh=\1")
 
     def use_pieces(self, folder: Path) -> None:
         """Replaces the pieces of hacc with a copy of those in a folder, `pieces/` beside the topology."""
@@ -90,36 +97,25 @@ class Cluster:
         self.edit(r'^use "(?:pieces/)?(\w+)(?:\.kdl)?"', r'use "pieces/\1.kdl"')
 
     def build(self) -> None:
-        """`hacc build`, the lab's form of each Compose file, and the images."""
+        """`hacc build`, and the images."""
         run(self.hacc, "build", cwd=self.folder)
-        self.hosts, images = {}, {}
-        for path in sorted(self.folder.glob("out/*/docker-compose.yml")):
-            host, compose = path.parent.name, yaml.safe_load(path.read_text())
-            for node, service in compose["services"].items():
-                self.hosts[node] = host
-                self.addresses[node] = self.machines.get(host) or next(iter(service["networks"].values()))["ipv4_address"]
-                self._adapt(host, service)
-                if "build" in service:
-                    images[service["image"]] = path.parent / service["build"]["context"]
-            (self.folder / f"compose-{host}.json").write_text(json.dumps(compose))
         # Compose would build an image once for each of its services, at the same time.
-        for image, context in images.items():
+        for image, context in self._read_nodes().items():
             recipe = (context / "Dockerfile").read_text()
             if self.recipes.get(image) != recipe:
                 run("env", "DOCKER_BUILDKIT=0", "docker", "build", "-q", "-t", image, context)
                 self.recipes[image] = recipe
 
-    def _adapt(self, host: str, service: dict[str, Any]) -> None:
-        # Several clusters run on this machine.
-        service.pop("ports", None)
-        # The harness runs the check when it needs the answer.
-        if "healthcheck" in service:
-            service["healthcheck"]["interval"] = "24h"
-        if parent := os.environ.get("HACC_LAB_CGROUP"):
-            service["cgroup_parent"] = parent
-        if self.machines:
-            service["network_mode"] = "container:" + self.container(f"host-{host}")
-            del service["hostname"]
+    def _read_nodes(self) -> dict[str, Path]:
+        """Reads their hosts and addresses from the output; returns the folder of each image to build."""
+        self.hosts, images = {}, {}
+        for path in sorted(self.folder.glob("out/*/docker-compose.yml")):
+            for node, service in yaml.safe_load(path.read_text())["services"].items():
+                host = self.hosts[node] = path.parent.name
+                self.addresses[node] = self.machines.get(host) or next(iter(service["networks"].values()))["ipv4_address"]
+                if "build" in service:
+                    images[service["image"]] = path.parent / service["build"]["context"]
+        return images
 
     def edit(self, pattern: str, replacement: str, file: str = "topo.kdl", count: int = 0) -> None:
         """Replaces a regular expression, which has to occur, in a file of the topology's folder."""
@@ -137,13 +133,41 @@ class Cluster:
     def diff(self) -> Any:
         return json.loads(run(self.hacc, "diff", "--format", "json", cwd=self.folder, codes=(1,)))
 
-    def change(self) -> dict[str, Any]:
-        """Builds the edited topology and runs the steps of `hacc diff`; returns its JSON."""
+    def change(self, destroy: bool = False) -> dict[str, Any]:
+        """Brings the cluster to the edited topology; returns the JSON of `hacc diff`."""
         diff: dict[str, Any] = self.diff()
         require(diff["steps"], f"hacc diff has no steps: {diff['outages']}")
-        self.build()
-        self.follow(diff["steps"])
+        destructive = diff["destructive_steps"] if destroy else []
+        if self.by_hand:
+            self.build()
+            self.follow(diff["steps"] + destructive)
+        else:
+            self.apply(*(f"--destroy={step['id']}" for step in destructive))
         return diff
+
+    def apply(self, *options: str) -> None:
+        for line in self.operate("apply", "--yes", *options).splitlines():
+            if line.startswith("["):
+                self.log(f"  {line}")
+        self._read_nodes()
+        again = self.operate("apply", "--dry-run")
+        require("nothing to do" in again or "NOT DONE" in again, f"hacc apply has left something to do: {again}")
+
+    def operate(self, *words: str, codes: tuple[int, ...] = (0,)) -> str:
+        """Runs a command of hacc that reaches the hosts."""
+        local = () if self.machines else ("--local",)
+        with network.inside(network.HOST):
+            output = run(self.hacc, *words, *local, cwd=self.folder, codes=codes, env=self._environment(min(self.hosts.values())))
+        with open(self.folder / f"hacc-{words[0]}.log", "a", encoding="utf-8") as file:
+            file.write(output)
+        return output
+
+    def _environment(self, host: str) -> dict[str, str]:
+        """With the `docker` and the `ssh` of `bin/`."""
+        path = os.environ["PATH"]
+        own = {"NAME": self.name, "FOLDER": str(self.folder), "HOST": host, "PATH": path, "PYTHON": sys.executable}
+        shell = {"PATH": f"{Path(__file__).with_name('bin')}:{path}", "HOME": str(self.folder / "home" / host)}
+        return os.environ | shell | {f"HISTORY_{name}": value for name, value in own.items()}
 
     def follow(self, steps: list[Any]) -> None:
         for step in steps:
@@ -155,7 +179,7 @@ class Cluster:
 
     def shell(self, host: str, command: str) -> str:
         """Runs a command as an operator does, in the folder of a host."""
-        return run("sh", "-e", cwd=self.folder / "out" / host, stdin=f"{DOCKER}{{\n{command}\n}} </dev/null")
+        return run("sh", "-e", cwd=self.folder / "out" / host, stdin=f"{{\n{command}\n}} </dev/null", env=self._environment(host))
 
     def container(self, node: str) -> str:
         return f"{self.name}-{node}"

@@ -11,6 +11,7 @@ from . import network
 from .observer import Observer
 from .plan import ROLES, Event
 from .process import require, run, wait_for
+from .status import Status
 from .system import Fault, Login, System
 from .writer import Writer
 
@@ -27,6 +28,7 @@ class History:
         self.nodes = [node for member in system.members for node in member]
         self.writer = Writer(system)
         self.observer = Observer(system, self.writer)
+        self.status: Status | None = None
         self.faults: list[Fault] = []
         self.revoked: list[Login] = []
         self.cuts: list[set[str]] = []  # the addresses on the small side of each partition
@@ -82,6 +84,8 @@ class History:
         yield
         self.faults.append(Fault(action, nodes, began, time.monotonic()))
         self.observer.round.append(self.faults[-1])
+        if self.status and action not in ("heal", "change"):
+            self.status.names(self.faults[-1])
 
     def _bring(self, command: str, status: str, nodes: tuple[str, ...]) -> None:
         """Repeats a command of Docker until the nodes have the status: a container can be between two of its own restarts."""
@@ -157,14 +161,14 @@ class History:
             self.cluster.docker("start", *self.rng.sample(nodes, len(nodes)))
 
     def password(self) -> None:
-        """Changes or revokes a password in the topology, and runs the steps."""
+        """Changes or revokes a password in the topology, and applies that."""
         self.revoked += self.system.revoke("".join(self.rng.choices(string.ascii_letters + string.digits, k=24)))
         self.change()
 
-    def change(self) -> dict[str, Any]:
-        """Runs the steps to the edited topology, and then the checks; returns the JSON of `hacc diff`."""
+    def change(self, destroy: bool = False) -> dict[str, Any]:
+        """Applies the edited topology, and runs the checks; returns the JSON of `hacc diff`."""
         with self.recorded("change", ()):
-            diff = self.cluster.change()
+            diff = self.cluster.change(destroy)
         began = self.faults[-1].began
         self.recover()
         self.log(f"downtime of the change: {self.writer.downtime(began):.1f} s")
@@ -177,7 +181,7 @@ class History:
     def recover(self) -> None:
         """Waits until a healed cluster serves, and checks its data and logins."""
         deadline = time.monotonic() + RECOVERY
-        while not (self.writer.advances(5, 3) and self.cluster.is_healthy()):
+        while not self._serves():
             if time.monotonic() > deadline:
                 require(False, f"no recovery in {RECOVERY} s; unhealthy: {self.cluster.unhealthy()}; {self.writer.last_error}")
             if action := self.system.intervene():
@@ -187,6 +191,14 @@ class History:
         self.check_writes()
         self.observer.recovered(len(self.excused))
         self.check_logins()
+        if self.status:
+            self.status.recovered()
+
+    def _serves(self) -> bool:
+        # A wrong "healthy" is most likely just before the recovery.
+        if self.status:
+            self.status.ask()
+        return self.writer.advances(5, 3) and self.cluster.is_healthy()
 
     def check_writes(self) -> None:
         confirmed = list(self.writer.confirmed)

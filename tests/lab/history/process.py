@@ -17,9 +17,11 @@ def require(condition: object, failure: str) -> None:
         raise Failure(failure)
 
 
-def run(*command: str | Path, cwd: Path | None = None, stdin: str = "", codes: tuple[int, ...] | None = (0,)) -> str:
+def run(
+    *command: str | Path, cwd: Path | None = None, stdin: str = "", codes: tuple[int, ...] | None = (0,), env: dict[str, str] | None = None
+) -> str:
     """The standard output of a command that ends with one of the exit `codes`; None: with any."""
-    done = subprocess.run(command, cwd=cwd, input=stdin, capture_output=True, text=True, errors="replace", timeout=1800)
+    done = subprocess.run(command, cwd=cwd, env=env, input=stdin, capture_output=True, text=True, errors="replace", timeout=1800)
     output = (done.stdout + done.stderr)[-3000:]
     require(codes is None or done.returncode in codes, f"{' '.join(map(str, command))}: exit code {done.returncode}\n{output}")
     return done.stdout

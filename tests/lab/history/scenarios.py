@@ -5,7 +5,8 @@ from collections.abc import Callable
 
 from .cluster import ROOT
 from .history import History
-from .process import require, run
+from .process import require, run, wait_for
+from .status import Status, summary
 from .system import System
 
 PIECES = ROOT / "stdlib/pieces"
@@ -51,6 +52,28 @@ def two_coordinators(_: System, history: History) -> None:
     history.heal(first, second, server)
 
 
+def locked_out(system: System, history: History) -> None:
+    """All containers run, but the server refuses the writer. `hacc status` has to name the cause."""
+    for words, (lock, unlock) in system.lockouts.items():
+        server = history.ranked()[0][0]
+        history.cluster.exec(server, "sh", "-c", lock)
+        wait_for("the writer is locked out", lambda: not history.writer.succeeds(attempts=2), 60)
+        Status(history.writer).expect(words, lambda report: not report["healthy"] and words in summary(report))
+        history.cluster.exec(server, "sh", "-c", unlock)
+        history.recover()
+
+
+def stop_and_apply(_: System, history: History) -> None:
+    """`hacc apply` starts what `hacc stop` has stopped, without an operator and without any loss."""
+    cluster = history.cluster
+    # `hacc stop` needs a journal.
+    cluster.apply()
+    cluster.operate("stop", "--yes")
+    require(not (running := cluster.having("running restarting", *cluster.hosts)), f"hacc stop has left {running}")
+    cluster.apply()
+    require(not (unhealthy := cluster.unhealthy()), f"hacc apply has not waited for {unhealthy}")
+
+
 def roll(history: History) -> None:
     began = time.monotonic()
     for step in history.change()["steps"]:
@@ -68,7 +91,11 @@ def rolling_change(system: System, history: History) -> None:
     for image in run("docker", "images", "--format", "{{.Repository}}", "lab/*:1.0").split():
         run("env", "DOCKER_BUILDKIT=0", "docker", "build", "-t", f"{image}:1.1", "-", stdin=f"FROM {image}:1.0\nENV IMAGE=two")
     cluster.edit(r"(lab/\w+):1\.0", r"\1:1.1")
+    primary = history.ranked()[0][0]
     roll(history)
+    states = cluster.states(*(server for server, *_ in system.members))
+    last = max(states, key=lambda server: states[server]["StartedAt"])
+    require(cluster.by_hand or last == primary, f"{last} was restarted after the primary {primary}")
     for node in history.nodes:
         found = cluster.exec(node, "sh", "-c", 'echo "$LAB $IMAGE $(cat /note/note.txt)"').strip()
         require(found == "one two one", f"{node} lacks a part of the change: {found}")
@@ -100,7 +127,7 @@ def five_servers(system: System, history: History) -> None:
 
 def of(adapter: type[System]) -> dict[str, Callable[[System, History], None]]:
     """All scenarios of a system, by name."""
-    found = [getattr(adapter, name) for name in dir(adapter) if name.startswith("scenario_")] + [failover, single_faults]
+    found = [getattr(adapter, name) for name in dir(adapter) if name.startswith("scenario_")] + [failover, single_faults, locked_out, stop_and_apply]
     if len(adapter.members[0]) > 1:
         found.append(two_coordinators)
     if (PIECES / f"{adapter.name}.kdl").exists():

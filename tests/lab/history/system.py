@@ -45,6 +45,8 @@ class System(ABC):
     secret: str
     # The name in `hacc prove` of the entry that the writer uses.
     entry = "lb/entry"
+    # Shell commands for the server with the writes: one that locks the writer out and one that undoes it, by the words of `hacc status`.
+    lockouts: dict[str, tuple[str, str]] = {}
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster

@@ -38,6 +38,13 @@ class Writer(threading.Thread):
             time.sleep(0.1)
         return len(self.confirmed) >= goal
 
+    def succeeds(self, attempts: int) -> bool:
+        """Whether one of so many attempts is confirmed, beginning with the present one."""
+        confirmed, end = len(self.confirmed), self.tried + attempts
+        while len(self.confirmed) == confirmed and self.tried < end:
+            time.sleep(0.05)
+        return len(self.confirmed) > confirmed
+
     def downtime(self, since: float) -> float:
         """The longest time without a confirmed write, in seconds."""
         times = [since, *(write.confirmed for write in self.confirmed if write.confirmed > since), time.monotonic()]

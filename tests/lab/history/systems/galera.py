@@ -21,6 +21,10 @@ class Galera(System):
     images = ("mariadb", "--release sid haproxy")
     members = (("db1",), ("db2",), ("db3",))
     user, secret = "shop", "db-password"
+    lockouts = {
+        "read_only": ("mariadb -e 'SET GLOBAL read_only = 1'", "mariadb -e 'SET GLOBAL read_only = 0'"),
+        "Access denied": ("""mariadb -e 'ALTER USER shop IDENTIFIED BY "other"; KILL USER shop'""", "/etc/hacc/files/configure apply"),
+    }
     connection: Any = None
 
     @property

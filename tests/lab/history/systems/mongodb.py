@@ -14,6 +14,7 @@ IMAGE = "lab/mongodb:1.0"
 # The user as which members log in, with the key as its password.
 INTERNAL = "__system"
 AUTHENTICATION_FAILED = 18
+COMMANDS = """mongosh --eval 'db.getSiblingDB("local").auth("__system", process.env.KEY); for (const c of [%s]) db.adminCommand(c)'"""
 Client = MongoClient[dict[str, Any]]
 
 
@@ -24,6 +25,10 @@ class MongoDB(System):
     user, secret = "admin", "docs-password"
     # The replica set is no entry. The writer takes the place of this application.
     entry = "api/main"
+    lockouts = {
+        "fsyncLock": (COMMANDS % "{fsync: 1, lock: true}", COMMANDS % "{fsyncUnlock: 1}"),
+        "cannot log in": (COMMANDS % '{dropUser: "admin"}, {createUser: "admin", pwd: "x", roles: ["root"]}', "/etc/hacc/files/after-change"),
+    }
     # The writer's connection.
     client: Client | None = None
 
@@ -164,4 +169,4 @@ class MongoDB(System):
             refusal = str(error)
         require("6 to 1024 characters" in refusal, f"the first step did not refuse the key: {refusal}")
         self.cluster.set_secret("docs-key", key)
-        self.cluster.build()
+        (self.cluster.build if self.cluster.by_hand else self.cluster.apply)()

@@ -18,6 +18,8 @@ SERVERS = ("pg1", "pg2", "pg3")
 ETCD = ("pg-etcd1", "pg-etcd2", "pg-etcd3")
 # The secret of each user: three of PostgreSQL, one of Patroni's API, and one of etcd.
 SECRETS = {"app": "pg-password", "postgres": "pg-superuser", "replicator": "pg-replication", "patroni": "pg-restapi", "root": "pg-etcd-root"}
+ALTER_ROLE = """psql -h /tmp -U postgres -c "ALTER ROLE app {}" \\
+    -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'" """
 
 
 def finish(session: connection, seconds: int = 10) -> None:
@@ -47,6 +49,10 @@ class Patroni(System):
     members = tuple(zip(SERVERS, ETCD))
     user, secret = "app", "pg-password"
     entry = "lb/entry write"
+    lockouts = {
+        "read-only": (ALTER_ROLE.format("SET default_transaction_read_only = on"), ALTER_ROLE.format("RESET ALL")),
+        "cannot log in": (ALTER_ROLE.format("PASSWORD 'other'"), "/etc/hacc/files/apply after"),
+    }
     session: connection | None = None
     # When `intervene` first and last saw that the servers wait for an operator.
     asked = (0.0, 0.0)

@@ -35,6 +35,10 @@ class RabbitMQ(System):
     members = tuple((broker,) for broker in BROKERS)
     user = secret = "app"
     entry = "edge/amqp"
+    lockouts = {
+        "memory": ("rabbitmqctl set_vm_memory_high_watermark 0", "rabbitmqctl set_vm_memory_high_watermark 0.6"),
+        "permission": ("rabbitmqctl clear_permissions app; rabbitmqctl close_all_user_connections app lab", "rabbitmqctl set_permissions app '.*' '.*' '.*'"),
+    }
     version: str
     # Whether the metadata is in Khepri.
     khepri: bool
@@ -218,7 +222,7 @@ class RabbitMQ(System):
         history.change()
         self.verify()
         cluster.edit(r"^.*// revoked\n", "")
-        cluster.follow(history.change()["destructive_steps"])
+        history.change(destroy=True)
         self.verify()
 
     def scenario_only_copy(self, _: History) -> None:

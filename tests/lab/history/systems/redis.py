@@ -18,6 +18,7 @@ CUT_OFF = 12
 RETURNED = 5
 STALE = 15
 
+CLI = "REDISCLI_AUTH=$PASSWORD redis-cli"
 PROMOTE = "/etc/hacc/files/promote"
 
 
@@ -34,6 +35,10 @@ class Redis(System):
     members = tuple((f"cache{number}", f"cache-sentinel{number}") for number in (1, 2, 3))
     user = "default"
     secret = "cache-password"
+    lockouts = {
+        "OOM": (f"{CLI} config set maxmemory 1", f"{CLI} config set maxmemory 600mb"),
+        "NOPERM": (f"{CLI} acl setuser default -@write", f"{CLI} acl setuser default +@all"),
+    }
 
     def __init__(self, cluster: Cluster) -> None:
         super().__init__(cluster)

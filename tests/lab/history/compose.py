@@ -1,0 +1,18 @@
+"""Prints the lab's form of the Compose file on the standard input, for `bin/docker`."""
+import json
+import os
+import sys
+
+import yaml
+
+host, compose = os.environ["HISTORY_HOST"], yaml.safe_load(sys.stdin)
+for service in compose["services"].values():
+    # The harness and hacc run the check when they need the answer.
+    if "healthcheck" in service:
+        service["healthcheck"]["interval"] = "24h"
+    if parent := os.environ.get("HACC_LAB_CGROUP"):
+        service["cgroup_parent"] = parent
+    if service.get("network_mode") == "host":
+        service["network_mode"] = f"container:{os.environ['HISTORY_NAME']}-host-{host}"
+        del service["hostname"]
+json.dump(compose, sys.stdout)
