@@ -41,14 +41,12 @@ def seconds(stamp):
 
 
 def ready(container, line):
-    """When it started, logged the line, and was healthy for Docker."""
+    """When it started, and when it logged the line."""
     for _ in range(600):
         found = re.search(rf"^(\S+) .*{line}", run("docker", "logs", "-t", container), re.M)
         if found:
             state = json.loads(run("docker", "inspect", container))[0]["State"]
-            checks = state["Health"]["Log"] if "Health" in state else [{"ExitCode": 0, "End": found[1]}]
-            if passed := [check["End"] for check in checks if check["ExitCode"] == 0]:
-                return seconds(state["StartedAt"]), seconds(found[1]), seconds(passed[0])
+            return seconds(state["StartedAt"]), seconds(found[1])
         time.sleep(1)
     sys.exit(f"{container} is not ready")
 
@@ -63,8 +61,8 @@ def measure(folder, line):
     try:
         run(*compose, "up", "-d", cwd=folder)
         containers = run(*compose, "ps", "-aq", cwd=folder).split()
-        started, serves, healthy = zip(*(ready(container, line) for container in containers))
-        return max(serves) - min(started), max(healthy) - min(started), sum(map(cpu, containers))
+        started, serves = zip(*(ready(container, line) for container in containers))
+        return max(serves) - min(started), sum(map(cpu, containers))
     finally:
         run(*compose, "down", "-v", "-t", "0", cwd=folder)
 
@@ -83,7 +81,7 @@ def main(hacc, version="4.3.6", rounds="5", subnet="172.31.24.0/24"):
         cases["cluster"] = top / "out/vm", "membership check: ok"
         results = [[measure(*case) for case in cases.values()] for _ in range(int(rounds))]
     for name, rows in zip(cases, zip(*results)):
-        print("{}: all serve {:.1f} s, healthy {:.1f} s, CPU {:.1f} s".format(name, *map(statistics.median, zip(*rows))))
+        print("{}: all serve {:.1f} s, CPU {:.1f} s".format(name, *map(statistics.median, zip(*rows))))
 
 
 if __name__ == "__main__":
