@@ -88,6 +88,8 @@ impl Health {
         match self.0.get(place).filter(|member| member.state == State::Healthy) {
             Some(member) if member.is_primary || !member.vips.is_empty() => Turn::Primary,
             Some(_) => Turn::Ordinary,
+            // It may be the primary.
+            None if self.state(place) == State::Unknown => Turn::Primary,
             None => Turn::Unhealthy,
         }
     }
