@@ -47,7 +47,9 @@ impl Hosts {
             .filter(|path| *path != TOPOLOGY && self.relay.is_none());
         let is_plain = |word: &str| word.chars().all(|c| c.is_alphanumeric() || "-_./".contains(c));
         let word = |word: &str| [" ".to_owned(), if is_plain(word) { word.to_owned() } else { quoted(word) }];
-        path.chain(self.local.then_some("--local")).flat_map(word).collect()
+        let out = ["-o", self.out.as_str()].into_iter().filter(|_| self.out != OUT && self.relay.is_none());
+        let lost = self.lost.iter().flat_map(|host| ["--lost", host]);
+        path.chain(self.local.then_some("--local")).chain(out).chain(lost).flat_map(word).collect()
     }
 
     /// Does some work with the cluster, and prints its errors.

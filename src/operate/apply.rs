@@ -4,12 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fancy_regex::Regex;
 
-use super::execute::{Executor, Stop};
+use super::execute::Executor;
 use super::live::{Live, State};
 use super::member::{Place, members};
 use super::observe::Health;
 use super::plan::Plan;
-use super::state::{Generation, Holder, Journal, Snapshot};
 use super::task::{Kind, Task};
 use super::{Access, Cluster, Console, Failure, Takeover, preflight, preview};
 use crate::diagnostic::Diagnostic;
@@ -136,13 +135,13 @@ impl Cluster<'_> {
         Ok(())
     }
 
-    fn is_due(&self, task: &Task, options: &Options) -> bool {
+    pub(super) fn is_due(&self, task: &Task, options: &Options) -> bool {
         !self.request.lost.contains(&task.host)
             && !options.skip.iter().any(|skip| skip.is_match(&task.what).unwrap_or(false))
     }
 
     /// The members that have to be healthy at the end.
-    fn wanted(&self, plan: &Plan) -> BTreeSet<Place> {
+    pub(super) fn wanted(&self, plan: &Plan) -> BTreeSet<Place> {
         let is_up = |place: &Place| self.hosts.contains_key(&place.host) && !self.journal.drained.contains(&place.host);
         members(&plan.new).into_keys().filter(is_up).collect()
     }
@@ -193,95 +192,6 @@ impl Cluster<'_> {
             errors.push(refusal.help(format!("run `hacc undrain {host}` first")));
         }
         if errors.is_empty() { Ok(()) } else { Err(errors.into()) }
-    }
-
-    /// Generated secrets are on this machine before a host gets them.
-    fn save_secrets(&self, console: &dyn Console) -> Result<(), Failure> {
-        let Some(inputs) = &self.target.inputs else { return Ok(()) };
-        let mut notes = Vec::new();
-        if inputs.kept.is_changed() {
-            crate::build::gitignore::file(inputs.kept.path(), self.reader.world, &mut notes);
-            notes.push(format!("Generated secrets are in {}: back it up, and never commit it.", inputs.kept.path()));
-        }
-        crate::store::save(&inputs.kept, &inputs.lock)?;
-        for note in notes {
-            console.say(&note);
-        }
-        Ok(())
-    }
-
-    /// Gives the hosts files and images, which no member uses yet.
-    fn prepare(&self, executor: &Executor<'_>, plan: &Plan, starting: &BTreeSet<&str>) -> Result<(), Stop> {
-        let builds = self.builds.iter().map(|(number, build)| (*number, &build.files));
-        let generations: Vec<(u32, &Snapshot)> = builds.chain([(plan.run.generation, &self.target.files)]).collect();
-        executor.upload(&generations)?;
-        if !starting.is_empty() {
-            executor.say("getting images and packages");
-            executor.in_new_folders(|machine| preflight::download_script(machine, &plan.new, starting))?;
-        }
-        executor.register(&generations, &self.edited())
-    }
-
-    /// Runs the plan, of which `total` tasks are due. Returns the state afterwards.
-    fn execute(
-        &self,
-        executor: &Executor<'_>,
-        plan: &Plan,
-        options: &Options,
-        mut journal: Journal,
-        total: usize,
-    ) -> Result<Live, Stop> {
-        let mut numbers = 1..;
-        let mut announce = |task: &Task| {
-            executor.say(&format!("[{}/{total}] {}: {}", numbers.next().unwrap_or(0), task.host, task.what));
-        };
-        journal.runs.pop_if(|_| plan.is_resumed);
-        journal.runs.push(plan.run.clone());
-        let current = journal.runs.len() - 1;
-        executor.save(&mut journal)?;
-
-        // No step brings deleted files back, or the user's own ones.
-        let edited = self.edited();
-        executor.switch_all(|host, path| {
-            let path = format!("{host}/{path}");
-            self.present(&path).is_none() && (edited.contains(path.as_str()) || !plan.observer.written.contains(&path))
-        })?;
-        plan.starts.iter().for_each(&mut announce);
-        executor.start(&plan.starts)?;
-        if !plan.left().is_empty() {
-            executor.wait_started(&plan.starts.iter().flat_map(|task| task.waits.clone()).collect())?;
-        }
-        for (n, task) in
-            plan.run.tasks.iter().enumerate().skip(plan.run.done).filter(|(_, task)| self.is_due(task, options))
-        {
-            announce(task);
-            executor.run(task, Some(&plan.run.task_id(n)), &mut || {
-                let is_first = std::mem::replace(&mut journal.runs[current].begun, n + 1) <= n;
-                journal.runs[current].done = n;
-                if is_first { executor.save(&mut journal) } else { Ok(()) }
-            })?;
-            (journal.runs[current].done, journal.runs[current].begun) = (n + 1, n + 1);
-            executor.save(&mut journal)?;
-            if task.kind == Kind::Manual {
-                return Err(format!("hacc has no command for this step. On {}, {}", task.host, task.what).into());
-            }
-        }
-        executor.switch_all(|_, _| true)?;
-        let Holder { operator, time, .. } = executor.lock.holder.clone();
-        journal.complete(Generation { number: plan.run.generation, time, operator });
-        journal.drained.retain(|host| self.target.files.of(host).next().is_some());
-        executor.save(&mut journal)?;
-        executor.wait_healthy(&self.wanted(plan))?;
-
-        for (id, deletion) in plan.deletions.iter().filter(|(id, _)| options.destroy.contains(id)) {
-            announce(&deletion.task);
-            let once = format!("{}-{}", deletion.generation, crate::digest::hex(&crate::digest::of([id])));
-            executor.run(&deletion.task, Some(&once), &mut || Ok(()))?;
-            journal.undecided.retain(|_, ids| !ids.remove(id) || !ids.is_empty());
-            executor.save(&mut journal)?;
-        }
-        executor.prune(&journal)?;
-        executor.settle(&plan.new.checked)
     }
 }
 

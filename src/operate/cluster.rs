@@ -14,7 +14,6 @@ use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
 use crate::inputs::SecretOptions;
 use crate::remote::{Fleet, Machine, Unreachable, quoted};
-
 use crate::source::SourceMap;
 use crate::store::MANIFEST;
 use crate::threads::map_waiting;
@@ -77,6 +76,10 @@ impl<'a> Cluster<'a> {
     pub(super) fn connect(&mut self) -> Result<(), Failure> {
         let hosts = used_hosts(self.target.system());
         let (mut machines, mut errors) = (Vec::new(), Vec::new());
+        if hosts.is_empty() {
+            let refusal = Diagnostic::new("no-nodes", format!("`{}` has no node on any host", self.name()));
+            errors.push(refusal.help("declare a component. To end a cluster, run `hacc stop` with its last topology"));
+        }
         for host in &hosts {
             self.request
                 .access

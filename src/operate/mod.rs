@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!  topology ─► build ─┐                        ┌─► survey ─► status
-//!  hosts ─► state ────┴─► cluster ─► compare ──┴─► plan ─► preflight ─► execute
+//!  hosts ─► state ────┴─► cluster ─► compare ──┴─► plan ─► preflight ─► run ─► execute
 //! ```
 //!
 //! The steps and their order come from [`crate::diff`]. This module adds what only the hosts know.
@@ -24,6 +24,7 @@ mod preview;
 mod repair;
 mod resume;
 mod rollback;
+mod run;
 mod state;
 pub mod status;
 mod survey;

@@ -90,6 +90,7 @@ impl Cluster<'_> {
             tasks.extend(self.reinstalls(&difference.impact, &tasks, &(&up & &wanted), &observer));
             tasks.extend(repair::imports(&live, &wanted, &health, &observer));
             tasks.splice(0..0, repair::restarts(&up, &tasks, &health, &observer));
+            tasks.splice(0..0, repair::replicas(&live, &(&up & &wanted), &observer));
             let is_down = |place: &Place| {
                 up.contains(place) && health.state(place) != State::Healthy && !observer.serves(place, &up, &health)
             };

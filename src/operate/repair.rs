@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use percent_encoding::{NON_ALPHANUMERIC, percent_encode};
+
 use super::live::{Live, ProblemKind, State};
 use super::member::{Place, Runner, names};
 use super::observe::{Health, Observer};
@@ -87,6 +89,31 @@ pub fn imports(live: &Live, staying: &BTreeSet<Place>, health: &Health, observer
         Some(Task::single(place, Kind::Complete, format!("import the definitions that `{component}` lacks"), command))
     };
     missing.map(|problem| &problem.component).collect::<BTreeSet<_>>().into_iter().filter_map(import).collect()
+}
+
+/// Adds members to quorum queues that have too few, on those of the brokers that are `staying`.
+pub fn replicas(live: &Live, staying: &BTreeSet<Place>, observer: &Observer) -> Vec<Task> {
+    /// Queues for one command. Erlang limits a compiled pattern to 64 KiB.
+    const BATCH: usize = 50;
+    // Clients choose these names.
+    let literal = |name: &str| percent_encode(name.as_bytes(), NON_ALPHANUMERIC).to_string().replace('%', r"\x");
+    let grow = |place: &Place| {
+        let (queues, broker) = live.missing_replicas.get(&place.service).zip(observer.members.get(place))?;
+        let command = |queues: &[&(String, String)]| {
+            let names: Vec<String> = queues.iter().map(|(_, name)| literal(name)).collect();
+            Command::new(broker.runner.exec(&format!(
+                "rabbitmq-queues grow rabbit@{} all --vhost-pattern '^{}$' --queue-pattern '^({})$'",
+                place.service,
+                literal(&queues[0].0),
+                names.join("|")
+            )))
+        };
+        let queues: Vec<_> = queues.iter().collect();
+        let commands = queues.chunk_by(|a, b| a.0 == b.0).flat_map(|of| of.chunks(BATCH)).map(command).collect();
+        let what = format!("add replicas on {} to the quorum queues that have too few", place.service);
+        Some(Task { commands, ..Task::single(place, Kind::Complete, what, Command::default()) })
+    };
+    staying.iter().filter_map(grow).collect()
 }
 
 /// With packages, installs the files of a node. `install` decides whether that needs a reload or a restart.

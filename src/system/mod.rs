@@ -70,6 +70,7 @@ pub use reference::{
 };
 pub use registry::{
     ConsulClaim, DeclaredFollow, FollowClaim, KeyClaim, POLL_GIVE_UP, POLL_HOLD, RegisterClaim, key_folder,
+    register_name,
 };
 pub use script::ScriptClaim;
 pub use secret::{Secret, SecretId};

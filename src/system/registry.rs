@@ -45,6 +45,11 @@ pub struct RegisterClaim {
     pub span: Span,
 }
 
+/// The name of the service that registers an instance. Its container and folder get theirs in the same way.
+pub fn register_name(instance: &str) -> String {
+    format!("{instance}-register")
+}
+
 /// Seconds for which Consul holds a request of upsync, instead of 5 minutes by default: a server that dies without
 /// closing its connections (its machine lost power) is noticed only at the end of that time.
 pub const POLL_HOLD: u64 = 20;

@@ -68,7 +68,8 @@ end},
             end,
             {[node(Pid) || Pid <- Pids], Wanted, [Pid || Pid <- Pids, node(Pid) =:= node(), (catch is_process_alive(Pid)) =:= true] =/= []}
     end,
-    [#{queue => #{title => Title("queue", Vhost, Name), majority => Kind =/= classic, nodes => On, wanted => min(Count, Brokers), online => Online}}
+    [#{queue => #{title => Title("queue", Vhost, Name), majority => Kind =/= classic, nodes => On, wanted => min(Count, Brokers), online => Online,
+        quorum => case Kind of quorum -> [Vhost, Name]; _ -> null end}}
      || Q <- Queues(), amqqueue:is_durable(Q), not is_pid(amqqueue:get_exclusive_owner(Q)), Kind <- [Type(Q)], Kind =/= other,
         {resource, Vhost, _, Name} <- [amqqueue:get_name(Q)], {On, Count, Online} <- [Replicas(Kind, Q)]]
 end},

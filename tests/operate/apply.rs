@@ -39,6 +39,8 @@ fn no_host_is_contacted_unless_the_user_names_the_way_to_all() {
     hosts.says("apply --yes", 2, "b has no `ssh=`");
     hosts.0.edit(r#"ssh="c""#, r#"ssh="-oProxyCommand=x""#);
     hosts.says("apply --yes", 2, "`ssh=` of c is not a destination");
+    hosts.shell("sed -i '/^service/,$d' topo.kdl");
+    hosts.says("apply --yes", 2, "`shop` has no node on any host");
     assert!(!hosts.0.path("logins").exists());
 }
 

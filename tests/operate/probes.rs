@@ -66,6 +66,18 @@ fn after_a_kill_the_others_must_not_stop() {
 }
 
 #[test]
+fn a_quorum_queue_with_too_few_members_can_grow_on_a_healthy_broker() {
+    let short = (
+        r#","rabbit@q3"],"online":true,"title":"queue `orders`"#,
+        r#"],"quorum":["/","orders"],"online":true,"title":"queue `orders`"#,
+    );
+    let missing = |edits: &[(&str, &str)]| format!("{:?}", replay("3.10.8", "healthy", edits).missing_replicas);
+    assert_eq!(missing(&[short]), r#"{"q3": {("/", "orders")}}"#);
+    assert_eq!(missing(&[short, ("q3 health=0", "q3 health=1")]), "{}");
+    assert_eq!(missing(&[short, ("q2 health=0", "q2 health=1")]), "{}", "it has no majority");
+}
+
+#[test]
 fn faults_behind_passing_health_checks_are_named() {
     let live = replay("4.3.6", "faults", &[("`/`\",true]", "`/`\",false]")]);
     assert!(live.members.values().all(|member| member.state == State::Healthy));

@@ -1,7 +1,7 @@
 //! The state of each container or package.
 
 use crate::check::Checked;
-use crate::system::{Id, Program, System, Unit};
+use crate::system::{Id, Program, System, Unit, register_name};
 
 use super::answers::{Answers, HOST};
 use super::{Live, Member, ProblemKind, Scope, State, consul, names, proxies, rabbitmq, services};
@@ -27,7 +27,7 @@ pub(super) fn services(running: &Checked, scope: Scope<'_>) -> Vec<Service> {
         };
         Service { name: names(system, unit).1.to_owned(), unit, question }
     });
-    let register = |unit| Service { name: format!("{}-register", names(system, unit).1), unit, question: None };
+    let register = |unit| Service { name: register_name(names(system, unit).1), unit, question: None };
     nodes.chain(system.registers.values().map(|claim| claim.unit).filter(in_scope).map(register)).collect()
 }
 

@@ -46,6 +46,8 @@ pub struct Live {
     pub problems: Vec<Problem>,
     /// Brokers that a queue needs although it has all its replicas, such as a classic queue.
     pub indispensable: BTreeSet<String>,
+    /// Quorum queues with too few members, as vhost and name, by a healthy broker that can take another replica.
+    pub missing_replicas: BTreeMap<String, BTreeSet<(String, String)>>,
 }
 
 /// A container, or the packages of a node.

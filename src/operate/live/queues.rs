@@ -20,6 +20,8 @@ pub(super) struct Queue {
     wanted: usize,
     /// Whether this broker's replica works.
     online: bool,
+    /// The vhost and name of a quorum queue.
+    quorum: Option<(String, String)>,
 }
 
 /// `views` has the queues of each healthy broker, by title. Replicas on `silent` brokers may be online.
@@ -37,6 +39,11 @@ pub(super) fn read(cluster: &str, views: &BTreeMap<&str, BTreeMap<String, Queue>
         let unknown = offline.iter().filter(|node| silent.contains(node)).count();
         let needed = if queue.majority { nodes.len() / 2 + 1 } else { 1 };
         let wanted = queue.wanted.max(nodes.len());
+        if let Some(name) = queue.quorum.as_ref().filter(|_| offline.is_empty()) {
+            for free in views.keys().filter(|node| !nodes.contains(node)).take(wanted - nodes.len()) {
+                live.missing_replicas.entry((*free).to_owned()).or_default().insert(name.clone());
+            }
+        }
         let unknowns = if unknown == 0 { String::new() } else { format!(", {unknown} unknown") };
         let count = format!("{} of {wanted} replicas online{unknowns}", online.len());
         // With a replica to spare, the states of the failed brokers say enough.

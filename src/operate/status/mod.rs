@@ -10,6 +10,7 @@ pub use observed::without;
 use super::live::{Live, Member, ProblemKind, State};
 use super::{DriftKind, Survey};
 use crate::prove::{Forecast, Thing};
+use crate::system::register_name;
 
 /// The most characters that are kept of a text from a host.
 const MAX_TEXT: usize = 400;
@@ -112,7 +113,7 @@ impl Status {
         let nodes = system.units.iter().map(|(id, unit)| (id, unit.name.value.clone()));
         let registers = system.registers.values().map(|claim| claim.unit);
         let services: Vec<_> =
-            nodes.chain(registers.map(|id| (id, observed::register(&system.units[id].name.value)))).collect();
+            nodes.chain(registers.map(|id| (id, register_name(&system.units[id].name.value)))).collect();
         let things = system.hosts.iter().map(|(id, _)| Thing::Host(id));
         let things = things.chain(services.iter().map(|(id, _)| Thing::Unit(*id)));
         let sets: Vec<_> = things.map(|thing| BTreeSet::from([thing])).collect();

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::check::Checked;
 use crate::operate::live::{Live, ProblemKind, State};
 use crate::prove::{Fault, Forecast, Observed, Thing, Verdict, forecast};
-use crate::system::System;
+use crate::system::{System, register_name};
 
 /// Whether these hosts may stop together now. `live` has to be of the whole cluster.
 pub fn without(running: &Checked, live: &Live, hosts: &[&str]) -> Forecast {
@@ -27,11 +27,6 @@ pub(super) fn state(live: &Live, name: &str) -> State {
     member.map_or(State::Unknown, |member| member.state)
 }
 
-/// The name of the service that registers an instance.
-pub(super) fn register(instance: &str) -> String {
-    format!("{instance}-register")
-}
-
 fn observed(system: &System, live: &Live) -> Observed {
     let mut seen = Observed::default();
     let is_healthy = |name: &str| state(live, name) == State::Healthy;
@@ -41,7 +36,7 @@ fn observed(system: &System, live: &Live) -> Observed {
     let units: BTreeMap<&str, _> = system.units.iter().map(|(id, unit)| (unit.name.value.as_str(), id)).collect();
     for (&name, &id) in &units {
         match state(live, name) {
-            State::Healthy if !registered.contains(&id) || is_healthy(&register(name)) => {}
+            State::Healthy if !registered.contains(&id) || is_healthy(&register_name(name)) => {}
             // Without its `register` container, an instance may get no requests.
             State::Healthy | State::Unknown => seen.unknown.extend([id]),
             State::Paused | State::Unhealthy => seen.down.extend([(id, Fault::Hangs)]),

@@ -1,7 +1,7 @@
 use serde::Serialize;
 
 use crate::plan::Planner;
-use crate::system::{Component, Id, Unit};
+use crate::system::{Component, Id, Unit, register_name};
 
 /// The section of a host's README.txt on the instances of an application there.
 #[derive(Serialize)]
@@ -41,8 +41,8 @@ impl Planner<'_> {
         let container = format!("{}-{service}", self.system.name.value);
         let registered = self.registration(unit);
         let register = registered.map(|registered| Registered {
-            service: format!("{service}-register"),
-            container: format!("{container}-register"),
+            service: register_name(&service),
+            container: register_name(&container),
             folder: registered.folder_url(),
             key: registered.key,
         });

@@ -4,7 +4,7 @@ use crate::plan::compose::{Healthcheck, Service, mount};
 use crate::plan::draft::Draft;
 use crate::plan::key_path::escaped;
 use crate::plan::{Planner, milliseconds};
-use crate::system::{ForwardClaim, Id, OPEN_FILES, Unit, key_folder};
+use crate::system::{ForwardClaim, Id, OPEN_FILES, Unit, key_folder, register_name};
 
 /// The variables of register.
 #[derive(Serialize)]
@@ -122,21 +122,21 @@ impl Planner<'_> {
         let image = self.image(self.system.registers[*self.registers_of.get(&unit)?].registry);
         let name = self.system.units[unit].name.value.clone();
         let from = self.from(unit);
-        let folder = format!("{}-register", self.folder(unit));
+        let folder = register_name(&self.folder(unit));
         let path = |file: &str| [&folder, "/", file].concat();
         drafts.push(Draft::new(path("register"), "application/register", &context, &from).script());
         drafts.push(Draft::new(path("deregister"), "application/deregister", &(), &from).script());
         let mut service = self.service(unit, image);
-        service.name = format!("{name}-register");
+        service.name = register_name(&name);
         service.registers = Some(name.clone());
-        service.container_name = format!("{}-register", service.container_name);
+        service.container_name = register_name(&service.container_name);
         service.hostname.clone_from(&service.name);
         for network in &mut service.networks {
             network.address = None;
         }
         service.ports = Vec::new();
         // The second replaces a volume of the image that is not needed here.
-        service.volumes = ["/etc/hacc", "/consul/data"].map(|at| mount(&format!("{name}-register"), at)).to_vec();
+        service.volumes = ["/etc/hacc", "/consul/data"].map(|at| mount(&register_name(&name), at)).to_vec();
         // Where images have a folder already: from the second start on, Docker gives a tmpfs the mode of the folder
         // below it.
         service.tmpfs = vec!["/tmp:size=1m,mode=1777"];

@@ -3,6 +3,7 @@ use rustc_hash::FxHashMap;
 use crate::diagnostic::Diagnostic;
 use crate::schema::shown;
 use crate::source::{Span, Spanned};
+use crate::system::register_name;
 
 use super::super::{Application, Attach, Container, Haproxy, Nginx, Node, Rabbitmq, Tls, Topology};
 
@@ -116,7 +117,7 @@ fn registers(topology: &Topology, nodes: &[&Node], found: &mut Vec<Diagnostic>) 
     let names = nodes.iter().map(|node| &node.name).chain(unsaid);
     let names: FxHashMap<&str, Span> = names.map(|name| (name.value.as_str(), name.span)).collect();
     for instance in registered.into_iter().flat_map(|application| &application.nodes) {
-        let register = format!("{}-register", instance.name.value);
+        let register = register_name(&instance.name.value);
         let what = format!("`{register}` is the container that registers `{}`", instance.name.value);
         if let Some(other) = names.get(register.as_str()) {
             found.push(

@@ -1,4 +1,4 @@
-# status names dead members, an edited file and definitions that differ. apply repairs them, and restarts nothing else.
+# status names dead members, an edited file, definitions that differ and a missing replica. apply repairs them, and restarts nothing else.
 # shellcheck shell=bash disable=SC2154
 
 break_and_repair() {
@@ -19,6 +19,9 @@ break_and_repair() {
 	verdict 'and a missing policy' grep -E '"message".*policy.*short' "$work/said"
 	verdict 'apply restores the policy' applies
 	verdict 'and leaves the user to the operator' inside mq1 rabbitmqctl --quiet delete_user stray
+	inside mq1 rabbitmq-queues delete_member orders rabbit@mq3 >/dev/null
+	verdict 'status names a queue with two members' reports 1 replicas
+	verdict 'apply adds the third' applies
 	verdict 'no other member has restarted' restarted "$before" . lb2 mq3
 }
 
