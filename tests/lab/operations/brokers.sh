@@ -12,7 +12,8 @@ remove_and_add() {
 	local before host
 	before=$(started) host=$(host_of mq3)
 	sed -i 's|node "mq3"|// &|' "$topology"
-	verdict 'apply removes mq3' applies
+	verdict 'the removal needs its own consent' exits 1 'pass --irreversible' apply --yes
+	verdict 'apply removes mq3' applies --irreversible
 	verdict 'its data wait for consent' grep 'NOT DONE' "$work/said"
 	verdict 'and still exist' has_data
 	verdict 'two brokers remain' as_declared

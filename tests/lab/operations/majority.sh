@@ -15,8 +15,8 @@ refused() {
 	before=$(started)
 	isolate m3 -I
 	verdict 'status names the broker' within 90 reports 1 mq3=unhealthy
-	verdict 'the host of mq1 must not fail now' exits 1 . status --without m1
-	verdict 'drain refuses it' exits '[12]' 'mq[13]' drain m1 --yes --timeout 20
+	verdict 'the host of mq1 must not fail now' exits 1 '^  no: ' status --without m1
+	verdict 'drain refuses it' exits 2 'would have 1 of 3 members' drain m1 --yes --timeout 20
 	change_brokers
 	verdict 'apply does not get past it' exits '[12]' mq3 apply --yes --timeout 45
 	verdict 'the other brokers were not stopped' restarted "$before" '^mq[12]'

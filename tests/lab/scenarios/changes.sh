@@ -22,7 +22,7 @@ prepare() {
 # Of each change: its name, what happens to a service (as diff calls it), whether an outage is told, and the edit.
 changes() {
 	cat <<-'END'
-		check|reload|no|s/check every="5s"/check every="4s"/
+		interval|reload|no|s/check every="5s"/check every="4s"/
 		prefer|reload|no|s/prefer="lb3"/prefer="lb2"/
 		vrid|restart|yes|s/^\( *vip "[a-z]*" "[0-9.]*"\)/\1 vrid=77/
 		password|restart|no|s/^secret "vrrp" .*/&\nsecret "vrrp2" generate=8/; s/auth="vrrp"/auth="vrrp2"/
@@ -71,7 +71,7 @@ print(*(step["id"] for step in json.load(sys.stdin)["destructive_steps"]), sep="
 
 applied() {
 	# shellcheck disable=SC2034 # load.sh reads it
-	local current="change-$1" class=$2 told=$3 plan=$work/$1.json begin=$SECONDS
+	local current="change-$1" class=$2 told=$3 plan=$work/$1.json begin=$SECONDS options=()
 	settled 120 && load_begin || return 0
 	before=$(started)
 	compare "$plan" "$4" || return 0
@@ -80,7 +80,8 @@ applied() {
 	! declare -F "before_$1" >/dev/null || "before_$1"
 	kill -USR1 "$load_pid"
 	if pasted; then follow "$plan" "$1"; else
-		verdict "$1: apply" applies -o "$tree"
+		case $1 in removed | renamed) options=(--irreversible) ;; esac
+		verdict "$1: apply" applies -o "$tree" "${options[@]}"
 		read_tree
 	fi
 	sleep 3
