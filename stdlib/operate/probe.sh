@@ -26,7 +26,7 @@ inside() {
         'if command -v timeout >/dev/null; then exec timeout -s KILL "$0" "$@"; fi; exec "$@"' "$seconds" "$@"
     code=$?
     [ "$code" -eq 124 ] || return "$code"
-    echo 'Docker did not run the probe in time'
+    echo 'Docker did not run the probe in time' >&2
     return 125
 }
 
@@ -37,22 +37,42 @@ ask() {
     [ -z "$script" ] || printf '{\n%s\n} </dev/null\n' "$script" | answer "$service" program "$@"
 }
 
+# with_check CONTAINER SECONDS CHECK…: runs the script of standard input, and answers for the health check on descriptor 3.
+# They share one `docker exec`, which takes longer than both. The check gets its standard error and its exit code.
+with_check() {
+    # shellcheck disable=SC2016,SC2317  # for the shell of the container; `answer` calls it
+    both() {
+        inside "$1" $(($2 > 15 ? $2 + 1 : 16)) sh -c '
+            limited() { if command -v timeout >/dev/null; then timeout -s KILL "$@"; else shift; "$@"; fi; }
+            limited "$@" </dev/null >&2 &
+            limited 15 sh 2>&1
+            printf "\nexit %s\n" $?
+            wait $!' "$@" >&4
+    }
+    answer "$service" health both "$@" 4>&1 >&3 |
+        LC_ALL=C awk 'NR > 1 { print last } { last = $0 } END { exit last ~ /^exit [0-9]+$/ ? substr(last, 6) + 0 : 125 }'
+}
+
 # container /NAME STATUS EXIT-CODE HEALTH IMAGE [TIMEOUT-IN-NS KIND-OF-CHECK WORD…]
 container() {
     name=${1#/} service=${1#"/$prefix"} seconds=$(((${6:-0} + 999999999) / 1000000000))
     printf '%s state %s\n%s state=0\n' "$service" "$2 $3 $4 $5" "$service"
     [ "$2" = running ] || return 0
     if [ "$seconds" -eq 0 ] || [ "$seconds" -gt 30 ]; then seconds=30; fi
-    ask "$service" inside "$name" 15 sh &
-    case ${7-}:${8-} in
-        CMD-SHELL:*) set -- inside "$name" "$seconds" sh -c "$8" ;;
-        CMD:/etc/hacc/*) shift 7 && set -- inside "$name" "$seconds" "$@" ;;
-        # This image may have no shell.
-        CMD:*) shift 7 && set -- limited $((seconds + 10)) docker exec "$name" "$@" ;;
+    case ${7-} in
+        CMD-SHELL) set -- sh -c "$8" ;;
+        CMD) shift 7 ;;
         *) set -- true ;;
     esac
+    script=$(question "$service")
+    case ${#script}:${1-} in
+        0:true) ;;
+        0:sh | 0:/etc/hacc/*) set -- inside "$name" "$seconds" "$@" ;;
+        # This image may have no shell.
+        0:*) set -- limited $((seconds + 10)) docker exec "$name" "$@" ;;
+        *) ask "$service" with_check "$name" "$seconds" "$@" 3>&1; return ;;
+    esac
     answer "$service" health "$@" </dev/null
-    wait
 }
 
 # containers PREFIX NAME…: lists all containers, and probes these. Docker writes the calls of `container`.
