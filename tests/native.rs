@@ -1,0 +1,1 @@
+//! Native lines and routes by path.
