@@ -28,6 +28,7 @@ pub mod json;
 pub mod keepalived;
 pub mod machines;
 mod names;
+pub mod native;
 pub mod nginx;
 mod problems;
 pub mod rabbitmq;

@@ -17,7 +17,6 @@ mod deprecated;
 mod effects;
 mod engine;
 pub mod examples;
-mod finding;
 pub mod fix;
 mod guarded;
 mod guesses;
@@ -40,9 +39,9 @@ mod servers;
 mod settings;
 mod widths;
 
+pub use crate::system::{Confidence, Finding, Fix, Level};
 pub use context::Context;
 pub use engine::{Allowed, Outcome, run};
-pub use finding::{Confidence, Finding, Fix, Level};
 pub(crate) use proxies::{connecting, time, unnoticed};
 pub use rule::{Check, FindingBuilder, Rule, Sink};
 

@@ -25,6 +25,7 @@ mod fitting;
 mod headers;
 mod known;
 mod language;
+mod native;
 mod reader;
 mod statements;
 mod stored;

@@ -12,6 +12,7 @@ mod container;
 mod definitions;
 mod expect;
 mod fact;
+mod finding;
 mod gap;
 mod guess;
 mod ignored;
@@ -19,6 +20,7 @@ pub mod line;
 mod lock;
 mod lookup;
 mod membership;
+pub mod native;
 mod nginx;
 mod own;
 mod problem;
@@ -49,6 +51,7 @@ pub use definitions::{
 };
 pub use expect::ExpectClaim;
 pub use fact::{Fact, Origin, Value};
+pub use finding::{Confidence, Finding, Fix, Level};
 pub use gap::{Doubt, Gap, Part};
 pub use guess::{Guess, GuessKind};
 pub use ignored::{AddedClaim, Ignored, IgnoredClaim, KeywordHint};
@@ -81,6 +84,7 @@ pub use unit::{Component, Coverage, Host, Segment, SegmentKind, Unit};
 pub use vrrp::{CheckClaim, GarpClaim, REVERSED, SyncGroup, TrackClaim, Vip, VrrpClaim, VrrpSettings};
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use crate::source::{Span, Spanned};
 use crate::values::TlsFiles;
@@ -107,6 +111,10 @@ pub struct System {
     pub span: Span,
     /// A folder whose templates replace those of hacc.
     pub templates: Option<Spanned<String>>,
+    /// The native texts of each unit that has some: first those of its component, then its own.
+    pub natives: BTreeMap<Id<Unit>, Vec<Arc<native::Native>>>,
+    /// What the rules for files find in them.
+    pub native_findings: Vec<Finding>,
     /// What the files of TLS hold.
     pub certificates: Certificates,
     /// The `allow` nodes and comments.
@@ -251,6 +259,8 @@ impl System {
             coverage: Coverage::Closed,
             span,
             templates: None,
+            natives: BTreeMap::new(),
+            native_findings: Vec::new(),
             certificates: Certificates::default(),
             allows: Vec::new(),
             expects: Vec::new(),

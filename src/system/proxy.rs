@@ -30,6 +30,8 @@ pub struct ProxyClaim {
     pub max_body: Fact<u64>,
     /// The host names that it serves, separated by blanks; absent: any, or not known.
     pub server_name: Fact<String>,
+    /// The prefixes of the paths for which it is, separated by spaces. Absent: all other paths. Only topologies have it.
+    pub path: Fact<String>,
     /// A port of the unit for plain HTTP that leads here.
     pub redirect: Option<Id<ListenClaim>>,
     /// How long it waits.
@@ -43,6 +45,17 @@ pub struct ProxyClaim {
 }
 
 impl ProxyClaim {
+    /// The prefixes of `path`.
+    pub fn paths(&self) -> impl Iterator<Item = &str> {
+        self.path.known().into_iter().flat_map(|paths| paths.split_ascii_whitespace())
+    }
+
+    /// Whether it takes only some host names or paths of its port.
+    #[must_use]
+    pub fn is_routed(&self) -> bool {
+        self.names().chain(self.paths()).next().is_some()
+    }
+
     /// The host names that it serves; none: any.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         self.server_name.known().into_iter().flat_map(|names| names.split_ascii_whitespace())

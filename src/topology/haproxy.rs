@@ -41,6 +41,8 @@ pub struct Listen {
     pub mode: Option<Spanned<Mode>>,
     /// The host names that it serves, separated by blanks; by default any.
     pub server_name: Option<Spanned<String>>,
+    /// Prefixes of paths, separated by spaces.
+    pub path: Option<Spanned<String>>,
     /// Most connections at once.
     pub maxconn: Option<Spanned<i64>>,
     /// Whether connections begin with a line of the PROXY protocol.

@@ -66,6 +66,8 @@ pub struct Http {
     pub tls: Option<Tls>,
     /// The host names, separated by blanks; by default `_` (any).
     pub server_name: Option<Spanned<String>>,
+    /// Prefixes of paths, separated by spaces.
+    pub path: Option<Spanned<String>>,
     /// The largest request body in bytes; by default 64 MiB.
     pub max_body: Option<Spanned<u64>>,
     /// The balancing algorithm.

@@ -109,7 +109,8 @@ fn request(system: &System, id: Id<ListenClaim>) -> Option<String> {
             return Some(TLS.to_owned());
         } else if proxy.mode.known() == Some(&Mode::Http) {
             let host = proxy.names().next().unwrap_or("localhost").replace('*', "www");
-            return Some(format!(r"HEAD / HTTP/1.0\r\nHost: {host}\r\nUser-Agent: hacc\r\n\r\n"));
+            let path = proxy.paths().next().unwrap_or("/");
+            return Some(format!(r"HEAD {path} HTTP/1.0\r\nHost: {host}\r\nUser-Agent: hacc\r\n\r\n"));
         } else if proxy.send_tls.is_some() || proxy.names().next().is_some() {
             return None;
         }

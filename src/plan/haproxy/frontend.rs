@@ -24,6 +24,8 @@ pub(super) struct Frontend {
     maxconn: Option<i64>,
     client_timeout: Option<String>,
     routes: Vec<Route>,
+    /// The `use_backend` lines, in their order.
+    choices: Vec<Choice>,
     /// The listen for all other names.
     default: Option<String>,
 }
@@ -35,6 +37,30 @@ struct Route {
     names: Vec<String>,
     /// The ends of names with `*`, such as `.shop.example`.
     endings: Vec<String>,
+    paths: Vec<String>,
+}
+
+#[derive(Serialize)]
+struct Choice {
+    listen: String,
+    named: bool,
+    path: Option<String>,
+}
+
+/// HAProxy takes the first line that matches: exact names, wildcards, any name; within each, the longest prefix.
+fn choices(routes: &[Route]) -> Vec<Choice> {
+    let mut all = Vec::new();
+    for route in routes {
+        let named = !route.names.is_empty() || !route.endings.is_empty();
+        for path in route.paths.iter().map(Some).chain(route.paths.is_empty().then_some(None)) {
+            let rank = (!named, route.names.is_empty(), std::cmp::Reverse(path.map(String::len)));
+            all.push((rank, Choice { listen: route.listen.clone(), named, path: path.cloned() }));
+        }
+    }
+    if routes.iter().any(|route| !route.paths.is_empty()) {
+        all.sort_by_key(|(rank, _)| *rank);
+    }
+    all.into_iter().map(|(_, choice)| choice).collect()
 }
 
 /// A port for plain HTTP.
@@ -48,7 +74,7 @@ pub(super) struct Redirect {
 
 /// The ports on which listens are distinguished by their host names.
 pub(super) fn shared(planner: &Planner<'_>, proxies: &[&ProxyClaim]) -> BTreeSet<i64> {
-    let named = proxies.iter().filter(|proxy| proxy.names().next().is_some());
+    let named = proxies.iter().filter(|proxy| proxy.is_routed());
     named.filter_map(|proxy| planner.system.listens[proxy.listen].port.known().copied()).collect()
 }
 
@@ -72,11 +98,17 @@ fn frontend(planner: &Planner<'_>, port: i64, proxies: &[&ProxyClaim]) -> Fronte
     let route = |proxy: &&ProxyClaim| {
         let (endings, names): (Vec<&str>, Vec<&str>) = proxy.names().partition(|name| name.starts_with('*'));
         let endings = endings.iter().map(|name| name.trim_start_matches('*').to_owned()).collect();
-        Route { listen: name(proxy), names: names.into_iter().map(str::to_owned).collect(), endings }
+        Route {
+            listen: name(proxy),
+            names: names.into_iter().map(str::to_owned).collect(),
+            endings,
+            paths: proxy.paths().map(str::to_owned).collect(),
+        }
     };
     let own = |of: &Fact<u64>| of.known().copied().filter(|_| of.is_written() && first.span.covers(of.span()));
     let (named, others): (Vec<&ProxyClaim>, Vec<&ProxyClaim>) =
-        proxies.iter().copied().partition(|proxy| proxy.names().next().is_some());
+        proxies.iter().copied().partition(|proxy| proxy.is_routed());
+    let routes: Vec<Route> = named.iter().map(route).collect();
     Frontend {
         name: format!("port:{port}"),
         binds: vec![format!(":{port}")],
@@ -86,7 +118,8 @@ fn frontend(planner: &Planner<'_>, port: i64, proxies: &[&ProxyClaim]) -> Fronte
         accept_proxy: first.accept_proxy.known() == Some(&true),
         maxconn: first.maxconn.known().copied(),
         client_timeout: own(&first.timeouts.client).map(super::super::milliseconds),
-        routes: named.iter().map(route).collect(),
+        choices: choices(&routes),
+        routes,
         default: others.first().map(|proxy| name(proxy)),
     }
 }

@@ -1,4 +1,4 @@
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
@@ -31,6 +31,36 @@ pub(super) struct HttpEntry {
     connect_timeout: String,
     client_timeout: String,
     server_timeout: String,
+    /// Those of all services with its port and names; empty if an earlier service has them.
+    locations: Vec<Location>,
+    /// Whether one of them is `/`.
+    has_root: bool,
+}
+
+#[derive(Serialize)]
+struct Location {
+    path: String,
+    name: String,
+    max_body: u64,
+    connect_timeout: String,
+    client_timeout: String,
+    server_timeout: String,
+}
+
+/// Makes one `server` of the services that differ only in their paths.
+pub(super) fn join(mut https: Vec<HttpEntry>) -> Vec<HttpEntry> {
+    let mut servers = BTreeMap::new();
+    for n in 0..https.len() {
+        let names: BTreeSet<String> = https[n].server_names.iter().map(|name| name.to_ascii_lowercase()).collect();
+        let first = *servers.entry((https[n].port, names)).or_insert(n);
+        let has_root = https[n].has_root;
+        if first != n && !(has_root && https[first].has_root) {
+            let locations = std::mem::take(&mut https[n].locations);
+            https[first].locations.extend(locations);
+            https[first].has_root |= has_root;
+        }
+    }
+    https
 }
 
 /// TLS with clients: paths in the container, and words of nginx.conf.
@@ -92,7 +122,19 @@ impl Planner<'_> {
             None => vec![ANY.to_owned()],
         };
         let time = |fact: &Fact<u64>| milliseconds(fact.known().copied().unwrap_or_default());
+        let location = |path: &str| Location {
+            path: path.to_owned(),
+            name: listen.name.clone(),
+            max_body: proxy.max_body.known().copied().unwrap_or_default(),
+            connect_timeout: time(&proxy.timeouts.connect),
+            client_timeout: time(&proxy.timeouts.client),
+            server_timeout: time(&proxy.timeouts.server),
+        };
+        let locations: Vec<Location> =
+            proxy.paths().chain(proxy.path.known().is_none().then_some("/")).map(location).collect();
         HttpEntry {
+            has_root: locations.iter().any(|location| location.path == "/"),
+            locations,
             upstream: self.upstream(proxy, relays),
             port: listen.port.known().copied().unwrap_or_default(),
             default: server_names.iter().any(|name| name == ANY),

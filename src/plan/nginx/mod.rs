@@ -72,7 +72,7 @@ impl Planner<'_> {
             let (web_services, tcp_services): (Vec<&ProxyClaim>, Vec<&ProxyClaim>) =
                 proxies.into_iter().partition(|proxy| proxy.mode.known() == Some(&Mode::Http));
             let streams = tcp_services.iter().map(|proxy| self.stream(proxy, &relays)).collect();
-            let https = web_services.iter().map(|proxy| self.http(proxy, &relays)).collect();
+            let https = http::join(web_services.iter().map(|proxy| self.http(proxy, &relays)).collect());
             let web = !web_services.is_empty() || !relays.is_empty();
             let mut service = self.service(unit, image.clone());
             let process = self.process_of.get(&unit).map(|id| &self.system.processes[*id]);

@@ -298,6 +298,7 @@ fn listen_claim(
         send_tls: listen.send_tls.as_ref().map(|tls| tls_claim(tls, *VERIFY_SERVERS)),
         max_body: Fact::absent(),
         server_name: written_or_absent(listen.server_name.as_ref()),
+        path: written_or_absent(listen.path.as_ref()),
         redirect: None,
         timeouts: timeouts(&[&listen.timeouts, &haproxy.timeouts], at),
         check,
@@ -373,6 +374,7 @@ fn stream_claim(stream: &Stream, (unit, listen, forward): ForwardingPort, server
         send_tls: None,
         max_body: Fact::absent(),
         server_name: Fact::absent(),
+        path: Fact::absent(),
         redirect: None,
         timeouts: TimeoutClaims {
             connect: or(stream.timeouts.connect.as_ref(), *STREAM_CONNECT),
@@ -403,6 +405,7 @@ fn http_claim(http: &Http, (unit, listen, forward): ForwardingPort, servers: Vec
         send_tls: None,
         max_body: written_or(http.max_body.as_ref(), *MAX_BODY, at),
         server_name: written_or_absent(named),
+        path: written_or_absent(http.path.as_ref()),
         redirect: None,
         timeouts: TimeoutClaims {
             connect: or(http.timeouts.connect.as_ref(), *HTTP_CONNECT),

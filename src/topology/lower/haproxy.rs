@@ -10,6 +10,26 @@ use super::{At, Lowering, tls};
 use crate::values::{CheckKind, CheckPort, Mode};
 
 impl Lowering<'_> {
+    /// Checks `path=` of a port.
+    pub(super) fn paths(&mut self, paths: Option<&Spanned<String>>, is_http: bool) {
+        let Some(paths) = paths else { return };
+        // nginx compares the decoded path, HAProxy the encoded one.
+        let fits = |c: char| c.is_ascii_alphanumeric() || "/-._~:@+,=".contains(c);
+        let is_prefix = |path: &str| path.starts_with('/') && path.chars().all(fits);
+        let (message, help) = if !is_http {
+            ("HAProxy cannot route by path in mode `tcp`", "write mode=\"http\", or remove path=")
+        } else if paths.value.trim().is_empty() || !paths.value.split_ascii_whitespace().all(is_prefix) {
+            (
+                "a prefix begins with `/`, and has only letters, digits and `/-._~:@+,=`",
+                "write path=\"/api/ /v2/\"; patterns need `native`",
+            )
+        } else {
+            return;
+        };
+        self.found
+            .push(Diagnostic::new("invalid-path", message).label(paths.span, "no request would match").help(help));
+    }
+
     pub(super) fn haproxy(&mut self, at: At<'_>) -> Option<Haproxy> {
         let vips = at.list("vip", |at| self.vip(at));
         let nodes = at.list("node", member);
@@ -30,6 +50,7 @@ impl Lowering<'_> {
 
     fn listen(&mut self, at: At<'_>) -> Option<Listen> {
         let listen = listen(at)?;
+        self.paths(listen.path.as_ref(), listen.mode.as_ref().is_some_and(|mode| mode.value == Mode::Http));
         let name = format!("`{}`", listen.name.value);
         for (tls, ends) in [(&listen.tls, true), (&listen.send_tls, false)] {
             if let Some(tls) = tls {
@@ -72,6 +93,7 @@ fn listen(at: At<'_>) -> Option<Listen> {
         balance,
         mode,
         server_name: at.prop("server-name").host_names(),
+        path: at.prop("path").text(),
         maxconn: at.prop("maxconn").integer(),
         accept_proxy: at.prop("accept-proxy").boolean(),
         send_proxy: at.prop("send-proxy").boolean(),

@@ -12,6 +12,7 @@ impl Lowering<'_> {
         let nodes = at.list("node", member);
         let (streams, https) = (at.list("stream", stream), at.list("http", http));
         for http in &https {
+            self.paths(http.path.as_ref(), true);
             let names = http.server_name.as_ref().filter(|names| !names.value.is_empty());
             self.not_blank(names, "`server-name=`", "write a host name, or leave it out");
             if let Some(tls) = &http.tls {
@@ -71,6 +72,7 @@ fn http(at: At<'_>) -> Option<Http> {
         via,
         tls: at.child("tls").map(tls::of_port),
         server_name,
+        path: at.prop("path").text(),
         max_body,
         balance,
         servers,

@@ -187,6 +187,7 @@ impl Builder<'_> {
             send_tls: send_tls(back),
             max_body: Fact::absent(),
             server_name: way.names.clone(),
+            path: Fact::absent(),
             timeouts,
             check,
             servers: Vec::new(),

@@ -92,6 +92,7 @@ impl Builder<'_> {
                 None => Fact::usual(1 << 20),
             },
             server_name: server_name.filter(|_| web).and_then(names).unwrap_or_else(Fact::absent),
+            path: Fact::absent(),
             timeouts: timeouts(&scope, directive, web),
             check: None,
             servers: Vec::new(),

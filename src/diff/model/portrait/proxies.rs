@@ -74,6 +74,7 @@ impl<'a> Painter<'a, '_> {
             FactValue::Text(if *mode == Mode::Http { "http" } else { "tcp" })
         });
         thing.claimed(all, "server-name", &proxy.server_name, text);
+        thing.claimed((self.system, ""), "path", &proxy.path, text);
         self.way(&mut thing, proxy);
         self.tls(&mut thing, proxy);
         // Settings for all listens are reported once, for the balancer.
@@ -165,6 +166,7 @@ impl<'a> Painter<'a, '_> {
                 None => thing.tell("server-name", FactValue::Text("_"), thing.span, Grade::Chosen),
             }
         }
+        thing.claimed((self.system, ""), "path", &proxy.path, text);
         self.way(&mut thing, proxy);
         self.tls(&mut thing, proxy);
         self.nginx_times(&mut thing, proxy);

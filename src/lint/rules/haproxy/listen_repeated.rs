@@ -19,7 +19,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let mut counts = vec![0_usize; system.components.len()];
     let of = |proxy: &ProxyClaim| system.units[proxy.unit].component.index();
     balancing().for_each(|proxy| counts[of(proxy)] += 1);
-    for proxy in balancing().filter(|proxy| counts[of(proxy)] > 1) {
+    for proxy in balancing().filter(|proxy| counts[of(proxy)] > 1 && !system.natives.contains_key(&proxy.unit)) {
         let forward = &system.forwards[proxy.forward];
         let times = &proxy.timeouts;
         let servers =
@@ -32,7 +32,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 forward.elsewhere.iter().map(|server| server.address.value).collect::<Vec<_>>(),
                 (proxy.mode.known(), proxy.balance.known(), proxy.maxconn.known()),
                 (proxy.accept_proxy.known(), proxy.send_proxy.known()),
-                (proxy.tls.is_some(), proxy.send_tls.is_some(), proxy.server_name.known()),
+                (proxy.tls.is_some(), proxy.send_tls.is_some(), proxy.server_name.known(), proxy.path.known()),
                 (times.connect.known(), times.client.known(), times.server.known(), times.idle.known()),
                 proxy.check.as_ref().map(|probe| (probe.kind.known(), probe.path.known())),
                 servers.collect::<Vec<_>>(),

@@ -26,7 +26,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let shares = system.form == Form::Topology;
     let balancers = system.proxies.values().filter(|proxy| !is_web(proxy));
     let named: FxHashMap<Id<ListenClaim>, bool> =
-        balancers.map(|proxy| (proxy.listen, shares && proxy.names().next().is_some())).collect();
+        balancers.map(|proxy| (proxy.listen, shares && proxy.is_routed())).collect();
     // Members declared together listen on the same ports.
     let mut seen = BTreeSet::new();
     // Of other programs, several lines of hand-written files can be one listener: for IPv4 and IPv6, or for each server name.

@@ -1,0 +1,1 @@
+//! Passwords within the texts of `native` nodes.
