@@ -1,1 +1,183 @@
-"""Part of the renderer."""
+"""Evaluation by Ansible's templar, in which whatever depends on an unknown value is unknown too."""
+
+from __future__ import annotations
+
+import functools
+import os
+import re
+from collections.abc import Callable, Iterator, Mapping, MappingView
+from typing import Any
+
+from ansible.plugins.loader import lookup_loader
+from ansible.template import Templar
+from jinja2 import Undefined
+
+from .compat import TAGGED, around, engine, trusted
+from .facts import OPEN, SECRET_NAME, causes_of, conceal, derived, inside, is_fact, is_text, on_top, secrets_in, unknown
+
+# These move the items of a list or mapping without looking at them.
+MOVING = set("""default d mandatory list join first last length count map extract dict2items items dictsort zip product
+    reverse combine to_yaml to_nice_yaml to_json to_nice_json defined undefined none mapping iterable sequence string
+    append extend update keys values get copy namespace dict nested together subelements indexed_items""".split())
+# These would write files, contact servers, or give another value at the deployment.
+NOT_RUN = {"password", "url", "pipe", "lines", "random_choice"}
+LOCAL_LOOKUPS = {"cartesian", "dependent", "filetree", "flattened", "merge_variables", "index_of", "get_path"}
+
+# Unknown attributes in the order of reading; `selectattr` and others read them by themselves.
+touched: list[str] = []
+
+
+def is_variables(value: Any) -> bool:
+    return isinstance(value, Mapping) and "inventory_hostname" in value
+
+
+def absent(owner: Any, name: Any) -> str:
+    """A placeholder if a key that a mapping lacks may exist at the deployment."""
+    if not isinstance(owner, Mapping) or isinstance(name, Undefined):
+        return ""
+    if is_fact(name) and is_variables(owner):
+        return unknown("fact", name)
+    if OPEN not in owner:
+        return ""
+    kind, whole = causes_of(owner[OPEN])[0]
+    if kind == "fact" and not is_variables(owner):
+        return unknown(kind, f"{whole}.{name}".replace("ansible_facts.", "ansible_"))
+    return derived(owner[OPEN])
+
+
+def shape(value: Any) -> str:
+    """The placeholders that hide which items a value has."""
+    return value[OPEN] if isinstance(value, dict) and OPEN in value else on_top(value)
+
+
+def named(name: Any, value: Any) -> Any:
+    if isinstance(name, str) and SECRET_NAME.search(name) and not isinstance(value, Mapping):
+        conceal(value)
+    return value
+
+
+def member(original: Callable, environment: Any, owner: Any, name: Any) -> Any:
+    if words := on_top(owner) + on_top(name):
+        value = derived(words)
+    else:
+        value = original(environment, owner, name)
+        if isinstance(value, Undefined):
+            value = absent(owner, name) or (isinstance(owner, dict) and inside(list(owner))) or value
+    if on_top(value):
+        touched.append(str(value))
+    return named(name, value)
+
+
+around(engine.AnsibleEnvironment, "getattr")(member)
+around(engine.AnsibleEnvironment, "getitem")(member)
+
+
+def apply(name: str, inputs: list, run: Callable[[], Any]) -> Any:
+    """The result of a filter, test or method, unless it depends on an unknown input."""
+    moving = name in MOVING or name in ("selectattr", "rejectattr")
+    inputs = [list(item) if isinstance(item, MappingView) else item for item in inputs]
+    check = on_top if name in ("default", "d", "defined", "undefined", "get") else shape if moving else inside
+    if name not in ("append", "namespace", "dict") and (words := "".join(map(check, inputs))):
+        return derived(words)
+    start = len(touched)
+    value = run()
+    if isinstance(value, Iterator):
+        value = list(value)
+    if name not in MOVING:
+        if touched[start:]:
+            return derived("".join(touched[start:]))
+        if not moving and secrets_in([item for item in inputs if is_text(value) or is_text(item) or isinstance(item, int)]):
+            conceal(value)
+    return value
+
+
+@around(engine.JinjaPluginIntercept, "__getitem__")
+def plugin(original: Callable, plugins: Any, key: str) -> Callable:
+    name = key.rpartition(".")[2]
+    try:
+        function = original(plugins, key)
+    except Exception:
+        return lambda *_, **__: unknown("plugin", key)
+
+    @functools.wraps(function)
+    def guarded(*args: Any, **options: Any) -> Any:
+        if name in ("random", "shuffle", "random_mac") and "seed" not in options:
+            return unknown("plugin", key)
+        # The other arguments of these are results, not inputs.
+        inputs = list(args[:1]) if name in ("default", "d", "ternary") else [*args, *options.values()]
+        return apply(name, inputs, lambda: function(*args, **options))
+
+    return guarded
+
+
+def lookup(variables: Mapping, args: tuple, run: Callable[[], Any]) -> Any:
+    key, *terms = args
+    name = key.rpartition(".")[2]
+    if name == "vars" and (words := "".join(on_top(term) or absent(variables, term) for term in terms if term not in variables)):
+        return derived(words)
+    if name == "env" and not inside(terms) and (unset := [term for term in terms if term not in os.environ]):
+        return unknown("lookup", f"env {unset[0]}")
+    try:
+        path = lookup_loader.find_plugin(key)
+        if path and name not in NOT_RUN and ("ansible_collections" not in path or name in LOCAL_LOOKUPS):
+            value = run() if name in ("template", "vars", "items", "list") else apply(name, terms, run)
+            if not isinstance(value, Undefined) or name == "vars":
+                return named(terms[0], value) if terms else value
+    except Exception:
+        pass  # An earlier task may create what it reads.
+    return unknown("lookup", key)
+
+
+class Scope:
+    """The variables of one task on one host."""
+
+    def __init__(self, loader: Any, variables: dict) -> None:
+        self.loader, self.variables = loader, variables
+        self.templar = Templar(loader=loader, variables=variables)
+
+    def plus(self, variables: dict) -> Scope:
+        return Scope(self.loader, {**self.variables, **variables}) if variables else self
+
+    def value(self, raw: Any) -> Any:
+        return self.templar.template(raw)
+
+    def attempt(self, raw: Any, name: str) -> Any:
+        """A value, or a placeholder if it fails."""
+        try:
+            return self.value(raw)
+        except Exception as error:
+            undefined = re.search(r"'(\w+)' is undefined", str(error))
+            return unknown("variable", undefined[1] if undefined else name)
+
+    def holds(self, conditions: list) -> str | None:
+        """None if a condition is false; otherwise the placeholders that leave it undecided, if any."""
+        doubt = ""
+        for condition in conditions:
+            if isinstance(condition, str) and "{{" in condition:
+                condition = self.attempt(condition, "when")
+            if condition is None or condition == "":
+                continue
+            answer = on_top(condition) or self.attempt(trusted(f"{{% if {condition} %}}y{{% else %}}n{{% endif %}}"), "when")
+            if answer == "n":
+                return None
+            doubt += on_top(answer)
+        return doubt
+
+    def items(self, task: Any, folder: str) -> list | str:
+        """The items of a task's loop, or a placeholder."""
+        items = self.attempt(task.loop, "loop")
+        if task.loop_with and not on_top(items):
+            paths = [path for base in self.variables["ansible_search_path"] for path in (os.path.join(base, folder), base)]
+            terms = {"hacc_terms": settled(items if isinstance(items, list) else [items])}
+            scope = self.plus({**terms, "ansible_search_path": paths} if task.loop_with == "first_found" else terms)
+            items = scope.attempt(trusted(f"{{{{ query('{task.loop_with}', *hacc_terms) }}}}"), "loop")
+        return items if isinstance(items, list) else on_top(items) or unknown("variable", "loop")
+
+
+def settled(value: Any) -> Any:
+    """A result, which must not be evaluated again."""
+    if TAGGED:
+        return value
+    from ansible.utils.unsafe_proxy import wrap_var
+
+    return wrap_var(value)

@@ -1,1 +1,199 @@
-"""Part of the renderer."""
+"""Follows a play task by task for all its hosts, as Ansible's `linear` strategy does."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from ansible.playbook.block import Block
+from ansible.playbook.helpers import load_list_of_blocks
+from ansible.utils.helpers import pct_to_int
+from ansible import context
+
+from .compat import TRUST, error_place, fail, place_of
+from .facts import OPEN, PLACEHOLDER, derived, inside, note_unknown, on_top, unknown
+from .files import read
+from .scope import Scope, settled
+from .tasks import ACTIONS, State, Step, action_of
+
+MOST_NESTED_INCLUDES = 32
+FOLDERS = {"template": "templates", "include_vars": "vars", "include_tasks": "tasks"}
+# By host, the placeholders that decide whether it gets here.
+Hosts = dict[str, str]
+
+
+class Walk:
+    """One play."""
+
+    def __init__(self, state: State, play: Any) -> None:
+        self.state, self.play = state, play
+        self.everyone: list[str] = []
+        self.batch: list[str] = []
+        self.includes: list[str] = []
+        # By host and role (None: the play): "" if it has ended, or the placeholders that decide it.
+        self.ended: dict[tuple, str] = {}
+        self.started: set[tuple] = set()
+
+    def run(self) -> None:
+        state, play = self.state, self.play
+        for prompt in play.vars_prompt or []:
+            play.vars[prompt["name"]] = unknown("variable", prompt["name"])
+        scope = Scope(state.loader, state.manager.get_vars(play=play))
+        pattern = scope.value(play.hosts)
+        note_unknown(inside(pattern), "", place_of(play))
+        self.everyone = rest = [host.name for host in state.inventory.get_hosts(pattern, order=play.order)]
+        sizes = scope.value(play.serial) or [0]
+        sizes = list(sizes) if isinstance(sizes, list) else [sizes]
+        blocks = play.compile() if rest else []
+        while rest:
+            size = sizes.pop(0) if sizes[1:] else sizes[0]
+            size = max(0 if on_top(size) else pct_to_int(size, len(self.everyone)), 0) or len(rest)
+            self.batch, rest = rest[:size], rest[size:]
+            self.blocks(blocks, dict.fromkeys(self.batch, ""))
+            self.blocks(play.compile_roles_handlers() + play.handlers, dict.fromkeys(self.batch, unknown("condition", "notify")))
+
+    def blocks(self, entries: list, hosts: Hosts) -> None:
+        for entry in entries:
+            if isinstance(entry, Block):
+                self.blocks(entry.block, hosts)
+                self.blocks(entry.rescue, dict.fromkeys(hosts, unknown("condition", "rescue")))
+                self.blocks(entry.always, hosts)
+            else:
+                self.task(entry, hosts)
+
+    def task(self, task: Any, hosts: Hosts) -> None:
+        action, role = action_of(task), identity(task._role)
+        word = task.args.get("_raw_params") if action == "meta" else None
+        if word == "role_complete":
+            for key in ((host, role) for host in hosts):
+                if task._role._metadata and task._role._metadata.allow_duplicates:
+                    self.ended.pop(key, None)
+                elif key in self.started:
+                    self.ended[key] = ""
+        ends = {host: [self.ended[key] for key in {(host, None), (host, role)} if key in self.ended] for host in hosts}
+        hosts = {host: doubt + "".join(ends[host]) for host, doubt in hosts.items() if all(ends[host])}
+        matters = action in ACTIONS or action in ("include_tasks", "include_role") or word in ("end_host", "end_play", "end_role")
+        if action in ("shell", "command"):
+            matters = re.search(r"\b(sed|perl|tee)\b|>", str(task.args))
+        once = task.run_once is True or action == "add_host" or word == "end_play"
+        included: dict[tuple, list[Step]] = {}
+        for host in list(hosts)[:1 if once else None] if matters else []:
+            try:
+                for number, step in enumerate(self.steps(task, host, hosts[host])):
+                    if not step.doubt:
+                        self.started.add((host, role))
+                    if word:
+                        for name in hosts if once else [host]:
+                            self.ended[name, role if word == "end_role" else None] = step.doubt
+                    elif action in ACTIONS:
+                        self.assign(step, ACTIONS[action](step) or {}, list(hosts) if once else [host])
+                    else:
+                        for target in self.targets(step):
+                            included.setdefault((number, target, repr(step.item)), []).append(step)
+            except Exception as error:
+                fail(error, place_of(task), host)
+                if action == "include_vars":
+                    self.state.manager.set_host_variable(host, OPEN, unknown("variable", "include_vars"))
+        for (_, target, _), steps in sorted(included.items(), key=lambda pair: pair[0][0]):
+            self.include(target, steps)
+        for name in [task.register] if isinstance(task.register, str) else task.register or []:
+            for host in hosts:
+                self.state.manager.set_nonpersistent_facts(host, {name: unknown("registered", name)})
+
+    def assign(self, step: Step, values: dict, hosts: list[str]) -> None:
+        manager = self.state.manager
+        for host in [step.target] if step.task.delegate_facts else hosts:
+            if action_of(step.task) == "set_fact":
+                manager.set_nonpersistent_facts(host, values)
+            else:
+                for name, value in values.items():
+                    manager.set_host_variable(host, name, value)
+
+    def scope(self, task: Any, name: str) -> Scope:
+        state = self.state
+        host = state.inventory.get_host(name)
+        variables = state.manager.get_vars(play=self.play, host=host, task=task, _hosts=self.batch, _hosts_all=self.everyone)
+        variables["ansible_search_path"] = [*task.get_search_path(), state.loader.get_basedir()]
+        # Ansible adds these when it prepares the connection.
+        variables.setdefault("ansible_host", variables.get("ansible_ssh_host", host.address))
+        variables.setdefault("ansible_ssh_host", variables["ansible_host"])
+        for key in ("ansible_user", "ansible_ssh_user"):
+            variables.setdefault(key, task.remote_user or unknown("variable", key))
+        return Scope(state.loader, variables)
+
+    def steps(self, task: Any, host: str, doubt: str) -> Iterator[Step]:
+        scope = self.scope(task, host)
+        if not task.evaluate_tags(context.CLIARGS["tags"], context.CLIARGS["skip_tags"], scope.variables):
+            return
+        looped = task.loop is not None
+        items = scope.items(task, FOLDERS.get(action_of(task), "files")) if looped else [None]
+        if isinstance(items, str):
+            doubt, items = doubt + ("" if task.loop_with == "first_found" else items), [derived(items)]
+        for number in range(len(items)):
+            if number and action_of(task) == "set_fact":
+                scope = self.scope(task, host)
+            item = loop_variables(scope, task.loop_control, items, number) if looped else {}
+            inner = scope.plus(item)
+            if (undecided := inner.holds(task.when)) is not None:
+                yield Step(self.state, task, host, inner, item, doubt + undecided)
+
+    def targets(self, step: Step) -> list[tuple]:
+        """What an include names: files, or a role with its `…_from` arguments."""
+        place = place_of(step.task)
+        if action_of(step.task) == "include_role":
+            target = (step.text("name", "role"), *((key[:-5], step.text(key)) for key in step.args if key.endswith("_from")))
+            note_unknown(inside(target), step.host, place)
+            return [] if inside(target) else [target]
+        name = step.text("_raw_params", "file")
+        if not on_top(name):
+            return [(step.find("tasks", name),)]
+        note_unknown(name, step.host, place)
+        step.doubt += on_top(name)
+        # A file that is included by its name is not meant.
+        text = read(step.scope, place["path"])[0] if PLACEHOLDER.match(name) and not step.item else ""
+        return [(path,) for path in step.candidates("tasks", name) if path != place["path"] and os.path.basename(path) not in text]
+
+    def include(self, target: tuple, steps: list[Step]) -> None:
+        state, first = self.state, steps[0]
+        # A file that retries by including itself has shown its effect already.
+        if target in self.includes and all(step.doubt for step in steps):
+            return
+        task = first.task.copy(exclude_parent=True)
+        task._parent, task.vars = first.task._parent, {**task.vars, **first.item}
+        self.includes.append(target)
+        try:
+            if len(self.includes) > MOST_NESTED_INCLUDES:
+                raise ValueError(f"includes are nested more than {MOST_NESTED_INCLUDES} deep")
+            if action_of(task) == "include_role":
+                task._role_name, task._from_files = target[0], {key: name for key, name in target[1:] if name}
+                blocks, _ = task.get_block_list(play=self.play, variable_manager=state.manager, loader=state.loader)
+            else:
+                data = state.loader.load_from_file(target[0], **TRUST) or []
+                blocks = load_list_of_blocks(data, self.play, task.build_parent_block(), task._role, variable_manager=state.manager, loader=state.loader)
+            self.blocks(blocks, {step.host: step.doubt for step in steps})
+        except Exception as error:
+            for step in steps:
+                fail(error, error_place(error, first.task), step.host)
+        self.includes.pop()
+
+
+def identity(role: Any) -> str | None:
+    """Ansible runs a role once for each of these."""
+    return role and repr((role._role_path, role._role_params, role.vars, role.when, role.tags, role._from_files, role.from_include))
+
+
+def loop_variables(scope: Scope, control: Any, items: list, number: int) -> dict:
+    name = scope.value(control.loop_var) if control else "item"
+    variables = {name: settled(items[number]), "ansible_loop_var": name}
+    if control and control.index_var:
+        variables[control.index_var] = number
+    if control and control.extended:
+        left = len(items) - number
+        variables["ansible_loop"] = {
+            "index": number + 1, "index0": number, "revindex": left, "revindex0": left - 1,
+            "first": number == 0, "last": left == 1, "length": len(items), "allitems": items,
+            **({"previtem": items[number - 1]} if number else {}), **({"nextitem": items[number + 1]} if left > 1 else {}),
+        }
+    return variables

@@ -1,0 +1,2 @@
+lb:
+  default_ipv4: {interface: eth7}

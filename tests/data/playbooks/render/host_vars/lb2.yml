@@ -1,0 +1,2 @@
+# The mistake that hacc has to find.
+router_id: 52

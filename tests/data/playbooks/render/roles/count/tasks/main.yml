@@ -1,0 +1,1 @@
+- set_fact: runs={{ runs | default(0) | int + 1 }}

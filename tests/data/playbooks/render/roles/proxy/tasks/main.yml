@@ -1,0 +1,1 @@
+- ansible.builtin.template: {src: haproxy.cfg.j2, dest: "{{ root }}/etc/haproxy/haproxy.cfg"}

@@ -1,0 +1,2 @@
+router_id: 1
+interval: 9

@@ -1,0 +1,1 @@
+- template: src={{ program }}.conf.j2 dest={{ root }}/etc/keepalived/{{ program }}.conf

@@ -1,0 +1,2 @@
+interval: 1
+package: rpm

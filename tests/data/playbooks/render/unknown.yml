@@ -1,0 +1,24 @@
+- hosts: lb1
+  roles: [vip, not_installed]
+  tasks:
+    - command: touch {{ playbook_dir }}/ran
+      register: result
+    - not_installed.collection.module: {name: x}
+    - set_fact: priority=1
+      when: result.rc == 0
+    - template: {src: unknown.j2, dest: /unknown}
+    - template: {src: undefined.j2, dest: /undefined}
+    - copy: {content: "{% if %}", dest: /syntax}
+    - copy: {content: text, dest: /perhaps}
+      when: ansible_os_family == 'Debian'
+    - copy: {content: text, dest: /never}
+      when: [result is changed, false]
+    - copy: {content: "{{ item }}", dest: "/parts/{{ item }}"}
+      loop: [b, a]
+    - assemble: {src: /parts, dest: /edited}
+    - lineinfile: {path: /edited, line: more}
+
+- hosts: lb2
+  vars_files: [vault.yml, inline.yml]
+  tasks:
+    - copy: {content: "ü {{ hidden | default('x') | upper }} {{ single }}", dest: /vault}
