@@ -8,7 +8,7 @@ impl Writer<'_> {
     pub(super) fn application(&mut self, id: Id<Component>) -> Node {
         let system = self.system;
         let (mut node, shared) = self.head(id);
-        let claim = system.applications.values().find(|claim| claim.application == id);
+        let claim = self.claim(id);
         node.maybe("start", claim.and_then(|claim| said(&claim.start)).map(String::as_str));
         for unit in &system.components[id].units {
             let mut member = self.member("instance", *unit, &shared);

@@ -28,7 +28,9 @@ pub(super) struct Built<'a> {
 impl<'a> Built<'a> {
     pub(super) fn read(tree: &Tree, topology: &'a System) -> Self {
         // Files of the user are no part of what hacc writes, and may look like another cluster.
-        let own = tree.iter().filter(|file| !matches!(file.template, "docker/files" | "docker/image"));
+        let own = tree.iter().filter(|file| {
+            !matches!(file.template, "docker/files" | "docker/image") && !file.path().as_str().contains(".native/")
+        });
         let world = own.fold(Memory::new(), |world, file| {
             // A start script copies the files of a broker from the mounted folder to their place.
             let text = || file.text().replace("= /etc/rabbitmq/definitions", "= /etc/hacc/definitions");
@@ -45,6 +47,12 @@ impl<'a> Built<'a> {
         let foreign: FxHashSet<&str> = foreign.map(|unit| unit.name.value.as_str()).collect();
         let files = Existing::read_with(&world, &folders, beside, &foreign, &mut SourceMap::new());
         Self { files, topology }
+    }
+
+    /// Each container with each of its networks.
+    pub(super) fn networks(&self) -> Vec<(&str, &str)> {
+        let services = self.files.adopted.folder.projects.iter().flat_map(|project| &project.model.services);
+        services.flat_map(|of| of.networks.iter().map(move |on| (of.name.written(), on.network.written()))).collect()
     }
 
     /// All that they say.
@@ -110,7 +118,9 @@ fn addresses(system: &System) -> FxHashMap<String, String> {
 
 /// The values of the model that the files have, and the built ones have otherwise. What hacc adds is no difference.
 pub(super) fn changes(files: &Existing, built: &Built<'_>, topology: &Checked) -> Result<Vec<Change>, Vec<Diagnostic>> {
-    let side = |files: &Existing| files.described(topology).map(|of| Side::new(String::new(), of.checked));
+    let side = |files: &Existing| {
+        files.in_words(topology, &super::native::Kept::default()).map(|of| Side::new(String::new(), of.checked))
+    };
     let mut changes = model::changes(&side(files)?, &side(&built.files)?);
     // hacc names ports that share a number after their host names; the statements compare where each of these leads.
     let added: FxHashSet<_> = changes.iter().filter(|of| of.sort == Sort::Added).filter_map(port).collect();

@@ -6,9 +6,8 @@ use super::names::valid;
 use super::node::{Node, bytes, duration, number};
 use super::{Writer, said, usual};
 use crate::adopt::machines::program_of_image;
-use crate::system::{
-    ApplicationClaim, Component, Form, Host, Id, Origin, Program, PublishClaim, Segment, SegmentKind, Unit,
-};
+use crate::adopt::statements::Owner;
+use crate::system::{Component, Form, Host, Id, Origin, Program, PublishClaim, Segment, SegmentKind, Unit};
 
 /// What the members of a component have in common.
 pub(super) struct Shared {
@@ -18,6 +17,8 @@ pub(super) struct Shared {
     pub networks: Vec<Id<Segment>>,
     /// Ports that all of them publish in the same way: these are written at the port.
     pub published: FxHashSet<String>,
+    /// Native sections that all of them have.
+    pub sections: Vec<&'static str>,
 }
 
 impl Writer<'_> {
@@ -64,15 +65,14 @@ impl Writer<'_> {
             node.add(Node::named("attach", self.names.segment(*network)));
         }
         let published = self.published_alike(component);
-        (node, Shared { host, networks, published })
+        (node, Shared { host, networks, published, sections: self.shared_sections(id) })
     }
 
     /// The image of a component, if hacc can start the program in it.
     fn image(&mut self, id: Id<Component>) -> Option<String> {
         let component = &self.system.components[id];
         let (name, image) = (&component.name.value, said(&component.release.image));
-        let of = |claim: &&ApplicationClaim| claim.application == id;
-        if self.system.applications.values().find(of).is_some_and(|claim| claim.own.recipe.is_some()) {
+        if self.claim(id).is_some_and(|claim| claim.own.recipe.is_some()) {
             return image.cloned();
         }
         if component.program.is_foreign() {
@@ -174,6 +174,7 @@ impl Writer<'_> {
                 _ => node.add(publish(Some(name), claim)),
             }
         }
+        self.natives(id, &Owner::Member, &|of| !shared.sections.contains(&of), &mut node);
         node
     }
 

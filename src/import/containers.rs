@@ -9,7 +9,7 @@ use super::names::{free, valid};
 use super::replicas::{count, replicate};
 use super::setup::{Paths, Setup, Variable, cpus, variables};
 use crate::adopt::Adopted;
-use crate::adopt::compose::{Service, Text};
+use crate::adopt::compose::{Mount, Service, Text};
 use crate::source::{Span, Spanned};
 use crate::system::{
     ApplicationClaim, Arena, Component, Fact, FilesClaim, HealthClaim, Id, OwnClaim, Secret, SecretId, System, Told,
@@ -34,12 +34,22 @@ struct Group<'c, 'a> {
 
 pub(super) fn carry(adopted: &Adopted, paths: &Paths<'_>, system: &mut System, remarks: &mut Vec<String>) {
     let mut all: Vec<Vec<Container<'_>>> = system.components.values().map(|_| Vec::new()).collect();
+    let source = |mount: &Mount| mount.source.as_ref().map(|source| source.masked().to_owned());
+    let mut users: FxHashMap<(usize, String), u32> = FxHashMap::default();
+    for (p, project) in adopted.folder.projects.iter().enumerate() {
+        for service in &project.model.services {
+            for name in service.volumes.iter().filter_map(source) {
+                *users.entry((p, name)).or_default() += count(service);
+            }
+        }
+    }
     for (member, (unit, of)) in adopted.machines.members.iter().zip(adopted.system.units.iter()) {
         let Some((project, s)) = member.service else { continue };
         let service = &adopted.folder.projects[project].model.services[s];
         let mut env = variables(service, paths);
         let setup = if member.program.is_foreign() {
-            Setup::of(service, paths, &mut env, remarks)
+            let is_shared = |mount: &Mount| source(mount).is_some_and(|name| users[&(project, name)] > 1);
+            Setup::of(service, paths, &mut env, &is_shared, remarks)
         } else {
             // hacc writes the settings of its programs into their files.
             env.retain(|(name, _)| !name.starts_with("RABBITMQ_") && !name.starts_with("CONSUL_"));

@@ -6,8 +6,9 @@ use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashSet;
 
 use super::built::{Built, changes};
+use super::native::{Kept, Rest, keep};
 use super::setup::{Paths, shared_passwords};
-use super::{Imported, containers, fit, left, outside, programs, shaped, shortest, topology};
+use super::{Imported, containers, fit, left, outside, programs, shaped, shortest, weak, written};
 use crate::adopt::folder::{Folder, IGNORED};
 use crate::adopt::machines::{Machines, Member};
 use crate::adopt::{Adopted, claims};
@@ -21,7 +22,7 @@ use crate::plan::Tree;
 use crate::secrecy::without_passwords;
 use crate::source::SourceMap;
 use crate::system::{Program, System};
-use crate::values::Version;
+use crate::values::{SecretSource, Version};
 use crate::world::World;
 
 /// The files of a cluster.
@@ -34,6 +35,9 @@ pub struct Existing {
     /// The claims, with all that a topology can say of the containers.
     pub(super) system: System,
     remarks: Vec<String>,
+    kept: Kept,
+    /// The same files with containers that run as they are, if that leaves out less.
+    as_they_are: Option<Box<Self>>,
 }
 
 /// Where the topology is, for the paths in it.
@@ -76,10 +80,55 @@ pub struct Described {
 impl Existing {
     /// Reads all files below `paths`. Their texts are added to `sources`.
     pub fn read(world: &dyn World, paths: &[Utf8PathBuf], beside: Beside<'_>, sources: &mut SourceMap) -> Self {
-        Self::read_with(world, paths, beside, &FxHashSet::default(), sources)
+        let (mut files, rest) = Self::keeping(world, paths, beside, &FxHashSet::default(), sources);
+        let (members, system) = (&files.adopted.machines.members, shaped(&files.system, None));
+        let (mut foreign, mut remarks) = (FxHashSet::default(), Vec::new());
+        for component in system.components.values().filter(|of| !of.program.is_foreign()) {
+            let own = || component.units.iter().map(|unit| &members[unit.index()]);
+            let cause = component.units.iter().find_map(|unit| rest.members.get(&unit.index()));
+            if let Some(cause) = cause.filter(|_| own().all(|member| member.service.is_some())) {
+                foreign.extend(own().map(|member| member.name.value.as_str()));
+                remarks.push(format!("`{}` keeps its own image and files, because hacc's {} cannot do what {} says: check these files with `hacc lint FOLDER`", component.name.value, component.program.word(), sources.place_of(*cause).map(|place| place.to_string()).unwrap_or_default()));
+            }
+        }
+        if !foreign.is_empty() {
+            let (mut other, less) = Self::keeping(world, paths, beside, &foreign, sources);
+            other.remarks.extend(remarks);
+            files.as_they_are = (less.count < rest.count).then(|| Box::new(other));
+        }
+        files
     }
 
-    /// The same. Members with the names in `foreign` are no programs of hacc, whatever their images are called.
+    /// The files, with native texts for what has no word.
+    fn keeping(
+        world: &dyn World,
+        paths: &[Utf8PathBuf],
+        beside: Beside<'_>,
+        foreign: &FxHashSet<&str>,
+        sources: &mut SourceMap,
+    ) -> (Self, Rest) {
+        let files = Self::read_with(world, paths, beside, foreign, sources);
+        let mut passwords = shared_passwords(sources);
+        for secret in files.system.secrets.values() {
+            if let SecretSource::Literal(text) = &secret.source
+                && super::passwords::is_distinct(&text.value)
+            {
+                passwords.add("", &text.value);
+            }
+        }
+        let (kept, rest) = keep(&files, &Paths { world, beside, passwords });
+        (Self { kept, ..files }, rest)
+    }
+
+    /// The form of the files that `new` has: with containers that run as they are, or with hacc's own.
+    fn like(&self, new: &System) -> &Self {
+        let own = |system: &System| {
+            system.units.values().filter(|of| !system.components[of.component].program.is_foreign()).count()
+        };
+        self.as_they_are.as_deref().filter(|other| own(new) <= own(&other.system)).unwrap_or(self)
+    }
+
+    /// The files alone. Members with the names in `foreign` are no programs of hacc, whatever their images are called.
     pub(super) fn read_with(
         world: &dyn World,
         paths: &[Utf8PathBuf],
@@ -106,7 +155,7 @@ impl Existing {
         containers::carry(&adopted, &paths, &mut system, &mut remarks);
         outside::carry(&adopted, &paths, &mut system);
         remarks.extend(outside::defaults(&adopted));
-        Self { adopted, dropped, system, remarks }
+        Self { adopted, dropped, system, remarks, kept: Kept::default(), as_they_are: None }
     }
 
     /// Whether no program was found that a topology can have.
@@ -118,8 +167,12 @@ impl Existing {
     /// The shortest topology for the files. `releases`: those of programs whose release the files do not tell.
     #[must_use]
     pub fn import(&self, sources: &SourceMap, releases: &BTreeMap<Program, Version>) -> Outcome {
+        if let Some(other) = &self.as_they_are {
+            return other.import(sources, releases);
+        }
         let system = shaped(&self.system, None);
-        let mut imported = shortest(&system, releases);
+        let mut imported = shortest(&system, releases, &self.kept);
+        imported.text = weak::allowed(imported.text, &mut imported.remarks);
         let remarks = imported.remarks.iter().chain(&self.remarks);
         imported.remarks = remarks.map(|remark| without_passwords(remark)).collect();
         let made = fit::made(&imported.text, &imported.secrets);
@@ -143,9 +196,15 @@ impl Existing {
     /// # Errors
     /// If hacc can build no part of it.
     pub fn described(&self, new: &Checked) -> Result<Described, Vec<Diagnostic>> {
+        let (files, none) = (self.like(&new.system), Kept::default());
+        // For a topology without native texts, their statements are listed as left out.
+        files.in_words(new, if new.system.natives.is_empty() { &none } else { &files.kept })
+    }
+
+    pub(super) fn in_words(&self, new: &Checked, kept: &Kept) -> Result<Described, Vec<Diagnostic>> {
         let system = shaped(&self.system, Some(&new.system));
         let releases = new.system.components.values().filter_map(|of| Some((of.program, *of.release.version.known()?)));
-        let Imported { text, mut secrets, .. } = topology(&system, &Derived::of(&system), &releases.collect());
+        let Imported { text, mut secrets, .. } = written(&system, &Derived::of(&system), &releases.collect(), kept);
         fit::fit(text, &mut secrets).made.map(|(checked, tree)| Described { checked, tree })
     }
 
@@ -161,6 +220,7 @@ impl Existing {
     ) -> Vec<LeftOut> {
         let own = (changed || new.is_none()).then_some((&described.checked, &described.tree));
         let built: Vec<Built> = own.into_iter().chain(new).map(|(of, tree)| Built::read(tree, &of.system)).collect();
-        left::left_out(self, &shaped(&self.system, None), sources, built.iter().map(Built::keys))
+        let files = self.like(&described.checked.system);
+        left::left_out(files, &shaped(&files.system, None), sources, built.iter().map(Built::keys))
     }
 }

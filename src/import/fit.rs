@@ -1,6 +1,6 @@
 //! Leaves out what no topology can hold, so that one construct never stops the rest.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camino::Utf8Path;
 
@@ -44,6 +44,7 @@ pub(super) fn fit(mut text: String, secrets: &mut BTreeMap<String, String>) -> F
         let Some(id) = sources.add("topo.kdl", text.as_str()) else { break };
         let (document, _) = syntax::read(sources.get(id));
         let in_clear = in_clear(&document);
+        let nodes: Vec<Node<'_>> = document.all_nodes().collect();
         let errors: Vec<&Diagnostic> = match &made {
             Ok((checked, _)) => {
                 let findings = checked.findings.findings.iter().map(|finding| &finding.diagnostic);
@@ -51,9 +52,9 @@ pub(super) fn fit(mut text: String, secrets: &mut BTreeMap<String, String>) -> F
             }
             Err(errors) => errors.iter().collect(),
         };
-        let (mut places, before): (Vec<Span>, _) = (Vec::new(), secrets.len());
+        let (mut places, before): (BTreeSet<Span>, _) = (BTreeSet::new(), secrets.len());
         for error in in_clear.iter().chain(errors) {
-            if let Some(name) = replaceable(&document, &sources, error) {
+            if let Some(name) = replaceable(&nodes, &sources, error) {
                 remarks.extend(
                     secrets
                         .remove(&name)
@@ -63,17 +64,24 @@ pub(super) fn fit(mut text: String, secrets: &mut BTreeMap<String, String>) -> F
                     continue;
                 }
             }
-            let Some(place) = part(&document, error) else { continue };
-            if places.iter().all(|other| !other.covers(place) && !place.covers(*other)) {
+            let Some(place) = part(&nodes, error) else { continue };
+            if places
+                .range(..place)
+                .next_back()
+                .into_iter()
+                .chain(places.range(place..).next())
+                .all(|other| !other.covers(place) && !place.covers(*other))
+            {
                 let said = sources.text_of(place).and_then(|part| part.lines().next()).unwrap_or_default();
                 // What hacc writes anyway is no loss: how brokers find each other, for example.
                 if error.code != "setting-conflict" {
                     let said = without_secrets(said.trim_end_matches(" {"));
                     remarks.push(format!("`{said}` is left out: {}", error.message));
                 }
-                places.push(place);
+                places.insert(place);
             }
         }
+        let places: Vec<Span> = places.into_iter().collect();
         match without(&text, &places).filter(|_| !places.is_empty() || secrets.len() < before) {
             Some(rest) => text = rest,
             None => return Fitting { text, made, remarks },
@@ -112,7 +120,11 @@ pub(super) fn made(text: &str, secrets: &BTreeMap<String, String>) -> Result<(Ch
         Recipe::Text(_) => None,
     });
     let mounted = own.flat_map(|own| &own.files).map(|files| files.path.value.clone());
-    for file in read_files(&checked.system).into_iter().chain(mounted).chain(recipes) {
+    let files: BTreeSet<String> =
+        read_files(&checked.system).into_iter().chain(mounted).chain(recipes).chain(native_paths(text)).collect();
+    // What has other files in it is a folder.
+    let folders: BTreeSet<&Utf8Path> = files.iter().flat_map(|file| Utf8Path::new(file).ancestors().skip(1)).collect();
+    for file in files.iter().filter(|file| !folders.contains(Utf8Path::new(file))) {
         world = world.file(file.as_str(), STAND_IN);
     }
     for page in checked.system.error_pages() {
@@ -132,6 +144,15 @@ pub(super) fn made(text: &str, secrets: &BTreeMap<String, String>) -> Result<(Ch
     Ok((checked, tree))
 }
 
+/// The files that native keys of Compose may name; further ones do no harm.
+fn native_paths(text: &str) -> impl Iterator<Item = String> {
+    text.lines().filter_map(|line| {
+        let path = line.split('"').nth(1)?.split(':').next()?;
+        let path = path.strip_prefix("./").or_else(|| path.starts_with("../").then_some(path))?;
+        Some(if line.contains("context: ") { format!("{path}/Dockerfile") } else { path.to_owned() })
+    })
+}
+
 /// The variables from which a build reads secrets.
 pub(super) fn variables(system: &System) -> impl Iterator<Item = &str> {
     let sources = system.secrets.values().map(|secret| &secret.source);
@@ -139,10 +160,10 @@ pub(super) fn variables(system: &System) -> impl Iterator<Item = &str> {
 }
 
 /// The secret whose value an error refuses, if another value protects as well: only the members of the cluster and hacc use it.
-fn replaceable(document: &Document, sources: &SourceMap, error: &Diagnostic) -> Option<String> {
+fn replaceable(nodes: &[Node<'_>], sources: &SourceMap, error: &Diagnostic) -> Option<String> {
     let [used, declared] = error.labels.as_slice() else { return None };
-    let is_secret = error.code == "cannot-be-written" && innermost(document, declared.span)?.name() == "secret";
-    let is_own = matches!(innermost(document, used.span)?.name(), "vip" | "member" | "stats" | "rabbitmq" | "node");
+    let is_secret = error.code == "cannot-be-written" && innermost(nodes, declared.span)?.name() == "secret";
+    let is_own = matches!(innermost(nodes, used.span)?.name(), "vip" | "member" | "stats" | "rabbitmq" | "node");
     Some(sources.text_of(used.span)?.rsplit('=').next()?.trim_matches('"').to_owned()).filter(|_| is_secret && is_own)
 }
 
@@ -153,9 +174,9 @@ pub(super) fn checked(text: &str) -> Result<Checked, Vec<Diagnostic>> {
 }
 
 /// The property or node that an error is about.
-fn part(document: &Document, error: &Diagnostic) -> Option<Span> {
+fn part(nodes: &[Node<'_>], error: &Diagnostic) -> Option<Span> {
     let place = error.labels.first()?.span;
-    let node = innermost(document, place)?;
+    let node = innermost(nodes, place)?;
     // Without one of their properties, these would say something else.
     if matches!(node.name(), "env" | "files" | "publish" | "send" | "track" | "volume") {
         return Some(node.span());
@@ -164,6 +185,10 @@ fn part(document: &Document, error: &Diagnostic) -> Option<Span> {
     Some(prop.map_or_else(|| node.span(), syntax::Prop::span))
 }
 
-fn innermost(document: &Document, place: Span) -> Option<Node<'_>> {
-    document.all_nodes().filter(|node| node.span().covers(place)).last().filter(|node| node.name() != "topology")
+/// `nodes`: all of a document, in their order.
+pub(super) fn innermost<'d>(nodes: &[Node<'d>], place: Span) -> Option<Node<'d>> {
+    let before = nodes[..nodes.partition_point(|node| node.span().start <= place.start)].last().copied();
+    std::iter::successors(before, |node| node.parent())
+        .find(|node| node.span().covers(place))
+        .filter(|node| node.name() != "topology")
 }

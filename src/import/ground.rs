@@ -1,12 +1,12 @@
 //! What components stand on: hosts, networks, secrets.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
-use super::names::{free, valid};
+use super::names::valid;
 use super::node::{Node, number};
 use super::vips::UNKNOWN_PASSWORD;
 use super::{Writer, said};
@@ -29,13 +29,14 @@ impl Writer<'_> {
         // Files can be those of a machine whose programs a topology does not have.
         let bridges = self.system.segments.values().filter_map(Segment::host);
         let used: BTreeSet<Id<Host>> = self.system.units.values().map(|unit| unit.host).chain(bridges).collect();
+        let mut placeholders = Placeholders::of(self.system);
         for (id, host) in
             self.system.hosts.iter().filter(|(id, _)| self.system.form == Form::Topology || used.contains(id))
         {
             let name = self.names.host(id).to_owned();
             let mut node = Node::named("host", &name);
             let address = host.address.known().copied().unwrap_or_else(|| {
-                let address = self.placeholder(id);
+                let address = placeholders.next(id);
                 self.remarks.push(format!(
                     "the files do not tell the address of host `{name}`: write it in place of {address}"
                 ));
@@ -58,17 +59,6 @@ impl Writer<'_> {
             }
         }
         nodes
-    }
-
-    /// An address for a host of which none is known: on the network between the hosts that its members use.
-    fn placeholder(&self, host: Id<Host>) -> IpAddr {
-        let system = self.system;
-        let own = system.addresses.values().filter(|claim| system.units[claim.unit].host == host);
-        let mut lans = own.map(|claim| &system.segments[claim.segment]).filter(|of| of.kind == SegmentKind::Lan);
-        let subnet = lans.find_map(|lan| lan.subnet.known());
-        // Else from RFC 5737: no machine has it.
-        let start = subnet.map_or(Ipv4Addr::new(192, 0, 2, 0), ipnet::Ipv4Net::network);
-        Ipv4Addr::from(u32::from(start).saturating_add(u32::try_from(host.index()).unwrap_or(0) + 11)).into()
     }
 
     /// A network, if it has to be declared.
@@ -106,10 +96,8 @@ impl Writer<'_> {
         Some(name)
     }
 
-    fn free_secret(&self, usual: &str) -> String {
-        let mut taken: BTreeSet<String> =
-            self.used.values().chain(&self.made).chain(self.values.keys()).cloned().collect();
-        free(&valid(usual, "secret"), &mut taken)
+    fn free_secret(&mut self, usual: &str) -> String {
+        self.taken.free(&valid(usual, "secret"))
     }
 
     /// The name of a secret that the files do not have: hacc generates it.
@@ -158,6 +146,46 @@ impl Writer<'_> {
             nodes.push(node);
         }
         nodes
+    }
+}
+
+/// Addresses for hosts of which none is known.
+struct Placeholders {
+    /// The start of the network between the hosts that the members of each one use.
+    starts: BTreeMap<Id<Host>, Ipv4Addr>,
+    /// Addresses of hosts, members, VIPs and servers.
+    taken: BTreeSet<IpAddr>,
+    /// How many of these were in the way.
+    skipped: u32,
+}
+
+impl Placeholders {
+    fn of(system: &System) -> Self {
+        let mut starts = BTreeMap::new();
+        for claim in system.addresses.values() {
+            let segment = &system.segments[claim.segment];
+            if let Some(subnet) = segment.subnet.known().filter(|_| segment.kind == SegmentKind::Lan) {
+                starts.entry(system.units[claim.unit].host).or_insert(subnet.network());
+            }
+        }
+        let own =
+            system.hosts.values().map(|host| &host.address).chain(system.addresses.values().map(|claim| &claim.ip));
+        let own = own.chain(system.vrrps.values().flat_map(|claim| &claim.vips)).filter_map(Fact::known).copied();
+        let servers = system.forwards.values().flat_map(|of| &of.elsewhere).map(|of| of.address.value.ip());
+        Self { starts, taken: own.chain(servers).collect(), skipped: 0 }
+    }
+
+    fn next(&mut self, host: Id<Host>) -> IpAddr {
+        // Else from RFC 5737: no machine has it.
+        let start = u32::from(self.starts.get(&host).copied().unwrap_or(Ipv4Addr::new(192, 0, 2, 0)));
+        loop {
+            let address =
+                IpAddr::V4(start.wrapping_add(u32::try_from(host.index()).unwrap_or(0) + 11 + self.skipped).into());
+            if self.taken.insert(address) {
+                return address;
+            }
+            self.skipped += 1;
+        }
     }
 }
 

@@ -68,7 +68,7 @@ fn one_line(text: &str) -> String {
 }
 
 /// KDL allows neither control characters nor those that change the direction of a text.
-fn printable(c: char) -> char {
+pub(super) fn printable(c: char) -> char {
     let is_refused =
         matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}');
     if c.is_control() || is_refused { '?' } else { c }

@@ -8,6 +8,7 @@
 //! programs     what hacc runs in its own way            containers   variables, commands, volumes (setup, passwords, replicas, outside)
 //! joined       components across machines               reach        subnets and addresses that a topology has to name
 //! topology     the text                                 fit          without what cannot be built
+//! native       what has no word                         weak         `allow` for existing passwords
 //! shorten      without what hacc chooses anyway         built, left  the test: which statements the built files lack
 //! ```
 
@@ -26,6 +27,7 @@ mod joined;
 mod left;
 mod links;
 mod names;
+mod native;
 mod node;
 mod outside;
 mod own;
@@ -38,23 +40,26 @@ mod setup;
 mod shorten;
 mod tls;
 mod vips;
+mod weak;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::adopt::statements::Owner;
 use crate::derive::Derived;
 use crate::diff::Side;
 use crate::diff::model::changes;
 use crate::source::Span;
 use crate::system::{
-    AddressClaim, BrokerClaim, Component, ContainerClaim, CookieClaim, Fact, Form, Id, Origin, Program, ProxyClaim,
-    PublishClaim, SecretId, System, Unit,
+    AddressClaim, ApplicationClaim, BrokerClaim, Component, ContainerClaim, CookieClaim, Fact, Form, Id, Origin,
+    ProcessClaim, Program, ProxyClaim, PublishClaim, SecretId, System, Unit,
 };
 
 use crate::values::Version;
 pub use existing::{Beside, Described, Existing, Outcome};
 use names::Names;
+use native::Kept;
 use node::Node;
 
 /// A topology for an existing cluster.
@@ -74,7 +79,7 @@ pub struct Imported {
 /// `releases`: those of programs whose release the files do not tell. For files, [`Existing::import`] says more, and tests the result.
 #[must_use]
 pub fn import(system: &System, releases: &BTreeMap<Program, Version>) -> Imported {
-    shortest(&shaped(system, None), releases)
+    shortest(&shaped(system, None), releases, &Kept::default())
 }
 
 /// The system with the components and networks of a topology. `like`: one that has what the files do not tell.
@@ -98,8 +103,8 @@ fn shaped(system: &System, like: Option<&System>) -> System {
     system
 }
 
-fn shortest(system: &System, releases: &BTreeMap<Program, Version>) -> Imported {
-    let Imported { text, mut secrets, mut remarks, .. } = topology(system, &Derived::of(system), releases);
+fn shortest(system: &System, releases: &BTreeMap<Program, Version>, kept: &Kept) -> Imported {
+    let Imported { text, mut secrets, mut remarks, .. } = written(system, &Derived::of(system), releases, kept);
     let mut counts = BTreeMap::new();
     for unit in system.units.values() {
         *counts.entry(system.components[unit.component].program).or_default() += 1;
@@ -142,7 +147,11 @@ fn read_files(system: &System) -> BTreeSet<String> {
 /// A topology that describes this system, with everything that is written in its files.
 #[must_use]
 pub fn topology(system: &System, derived: &Derived, releases: &BTreeMap<Program, Version>) -> Imported {
-    let mut writer = Writer::new(system, derived, releases);
+    written(system, derived, releases, &Kept::default())
+}
+
+fn written(system: &System, derived: &Derived, releases: &BTreeMap<Program, Version>, kept: &Kept) -> Imported {
+    let mut writer = Writer::new(system, derived, releases, kept);
     let mut parts = vec![writer.heading()];
     let components: Vec<Id<Component>> = system.components.iter().map(|(id, _)| id).collect();
     let components: Vec<Node> = components.into_iter().filter_map(|id| writer.component(id)).collect();
@@ -158,7 +167,12 @@ struct Writer<'a> {
     system: &'a System,
     derived: &'a Derived,
     releases: &'a BTreeMap<Program, Version>,
+    kept: &'a Kept,
     names: Names,
+    /// The names of all secrets so far.
+    taken: names::Taken,
+    applications: FxHashMap<Id<Component>, &'a ApplicationClaim>,
+    processes: FxHashMap<Id<Unit>, &'a ProcessClaim>,
     /// The names of secrets that are used, by secret and purpose.
     used: BTreeMap<(SecretId, String), String>,
     /// Secrets that the files do not have, and a topology needs.
@@ -175,7 +189,7 @@ struct Writer<'a> {
 }
 
 impl<'a> Writer<'a> {
-    fn new(system: &'a System, derived: &'a Derived, releases: &'a BTreeMap<Program, Version>) -> Self {
+    fn new(system: &'a System, derived: &'a Derived, releases: &'a BTreeMap<Program, Version>, kept: &'a Kept) -> Self {
         let mut proxies: FxHashMap<Id<Unit>, Vec<&ProxyClaim>> = FxHashMap::default();
         for claim in system.proxies.values() {
             proxies.entry(claim.unit).or_default().push(claim);
@@ -189,7 +203,11 @@ impl<'a> Writer<'a> {
             system,
             derived,
             releases,
+            kept,
             names: Names::of(system),
+            taken: names::Taken::default(),
+            applications: system.applications.values().map(|claim| (claim.application, claim)).collect(),
+            processes: system.processes.values().map(|claim| (claim.unit, claim)).collect(),
             used: BTreeMap::new(),
             made: Vec::new(),
             values: BTreeMap::new(),
@@ -221,13 +239,15 @@ impl<'a> Writer<'a> {
         #[allow(clippy::match_wildcard_for_single_variants, reason = "a program without own code is a service")]
         let mut node = match self.system.components[id].program {
             Program::Rabbitmq => self.rabbitmq(id),
-            Program::Haproxy => self.haproxy(id),
-            Program::Nginx => self.nginx(id),
+            Program::Haproxy => self.whole_proxy(id).unwrap_or_else(|| self.haproxy(id)),
+            Program::Nginx => self.whole_proxy(id).unwrap_or_else(|| self.nginx(id)),
             Program::Consul => self.consul(id),
             Program::Application => self.application(id),
             _ => self.service(id),
         };
         self.own(id, &mut node);
+        let shared = self.shared_sections(id);
+        self.natives(self.system.components[id].units[0], &Owner::Member, &|of| shared.contains(&of), &mut node);
         Some(node)
     }
 

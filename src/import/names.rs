@@ -23,8 +23,9 @@ pub(super) struct Names {
 impl Names {
     pub(super) fn of(system: &System) -> Self {
         let unique = |names: Vec<&str>, usual: &str, reserved: &[&str]| -> Vec<String> {
-            let mut taken: BTreeSet<String> = reserved.iter().map(|name| (*name).to_owned()).collect();
-            names.into_iter().map(|name| free(&valid(name, usual), &mut taken)).collect()
+            let mut taken =
+                Taken { names: reserved.iter().map(|name| (*name).to_owned()).collect(), ..Taken::default() };
+            names.into_iter().map(|name| taken.free(&valid(name, usual))).collect()
         };
         let mut known_ports = BTreeSet::new();
         let listens = system.listens.values().map(|listen| {
@@ -85,16 +86,35 @@ impl Names {
 fn components(system: &System) -> Vec<String> {
     let mut order: Vec<(usize, &Component)> = system.components.values().enumerate().collect();
     order.sort_by_key(|(_, component)| (component.units.is_empty(), component.program.min(Program::Application)));
-    let (mut names, mut taken) = (vec![String::new(); order.len()], BTreeSet::new());
+    let (mut names, mut taken) = (vec![String::new(); order.len()], Taken::default());
     for (n, component) in order {
-        names[n] = free(&valid(&component.name.value, "service"), &mut taken);
+        names[n] = taken.free(&valid(&component.name.value, "service"));
     }
     names
 }
 
+/// Gives out names like [`free`], in constant time also if many are equal.
+#[derive(Default)]
+pub(super) struct Taken {
+    names: BTreeSet<String>,
+    counts: rustc_hash::FxHashMap<String, usize>,
+}
+
+impl Taken {
+    pub(super) fn free(&mut self, name: &str) -> String {
+        let count = self.counts.entry(name.to_owned()).or_default();
+        *count += 1;
+        free_from(name, (*count).max(2), &mut self.names)
+    }
+}
+
 /// A name that is not taken yet: with a number behind it, if it has to.
 pub(super) fn free(name: &str, taken: &mut BTreeSet<String>) -> String {
-    let numbered = (2..).map(|n| {
+    free_from(name, 2, taken)
+}
+
+fn free_from(name: &str, first: usize, taken: &mut BTreeSet<String>) -> String {
+    let numbered = (first..).map(|n| {
         let ending = format!("-{n}");
         let start = name.get(..LONGEST - ending.len()).unwrap_or(name).trim_end_matches('-');
         format!("{start}{ending}")

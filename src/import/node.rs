@@ -74,12 +74,47 @@ fn quoted(mut entry: KdlEntry) -> KdlEntry {
     entry
 }
 
+/// A raw string, for a node at this depth.
+fn raw(text: &str, depth: usize) -> KdlEntry {
+    let mut entry = quoted(KdlEntry::new(text));
+    let can_be_raw =
+        text.chars().all(|c| matches!(c, '\n' | '\t') || super::left::printable(c) == c) && !text.contains("\"\"\"");
+    if let Some(format) = entry.format_mut().filter(|_| can_be_raw && text.contains(['\n', '"', '\\'])) {
+        let indent = "    ".repeat(depth + 1);
+        let lines: Vec<String> = text
+            .lines()
+            .map(|line| if line.trim().is_empty() { String::new() } else { format!("{indent}{line}") })
+            .collect();
+        format.value_repr = format!("#\"\"\"\n{}\n{indent}\"\"\"#", lines.join("\n"));
+    }
+    entry
+}
+
+/// Writes native texts in lines of their own.
+fn unfold(document: &mut KdlDocument, depth: usize) {
+    for node in document.nodes_mut() {
+        if node.name().value() == "native"
+            && let Some(entry) = node.entries_mut().get_mut(1)
+        {
+            *entry = raw(entry.value().as_string().unwrap_or_default(), depth);
+        }
+        if let Some(children) = node.children_mut() {
+            unfold(children, depth + 1);
+        }
+    }
+}
+
 /// Neighbouring nodes as text, in hacc's layout.
 pub(super) fn text(nodes: Vec<Node>) -> String {
     let mut document = KdlDocument::new();
     document.nodes_mut().extend(nodes.into_iter().map(|node| node.0));
+    unfold(&mut document, 0);
     document.autoformat();
-    let text = document.to_string();
+    laid_out(document.to_string())
+}
+
+/// A text in hacc's layout.
+pub(super) fn laid_out(text: String) -> String {
     let mut sources = SourceMap::new();
     let formatted = sources.add("import.kdl", text.as_str()).and_then(|id| layout(sources.get(id)).ok());
     formatted.unwrap_or(text)

@@ -40,8 +40,8 @@ impl<'a> Writer<'a> {
         node
     }
 
-    fn claim(&self, id: Id<Component>) -> Option<&'a ApplicationClaim> {
-        self.system.applications.values().find(|claim| claim.application == id)
+    pub(super) fn claim(&self, id: Id<Component>) -> Option<&'a ApplicationClaim> {
+        self.applications.get(&id).copied()
     }
 
     /// What the user says about the containers of any component.

@@ -10,6 +10,7 @@ use super::names::{free, valid};
 use super::node::{Node, bytes, duration, number};
 use super::own::error_pages;
 use super::{Writer, said, tls, usual};
+use crate::adopt::statements::Owner;
 use crate::system::{
     Component, Fact, FollowClaim, Form, ForwardClaim, Id, ListenClaim, Program, ProxyClaim, StatsClaim, TimeoutClaims,
     Unit, Value,
@@ -27,7 +28,7 @@ impl<'a> Writer<'a> {
         let system = self.system;
         let (mut node, shared) = self.head(id);
         let units = &system.components[id].units;
-        let process = units.first().and_then(|unit| system.processes.values().find(|claim| claim.unit == *unit));
+        let process = units.first().and_then(|unit| self.processes.get(unit).copied());
         if let Some(process) = process {
             node.maybe("maxconn", said(&process.connections).map(number));
             node.maybe("drain", said(&process.drain).map(duration));
@@ -37,9 +38,14 @@ impl<'a> Writer<'a> {
         for unit in units {
             node.add(self.member("node", *unit, &shared));
         }
+        let mut seen = FxHashSet::default();
         for (proxy, name) in self.ports(units) {
             let of_process = process.map(|process| &process.timeouts);
-            let listen = self.listen(id, (proxy, &name), of_process, &shared);
+            let mut listen = self.listen(id, (proxy, &name), of_process, &shared);
+            if let Some(port) = system.listens[proxy.listen].port.known().filter(|port| seen.insert(**port)) {
+                self.natives(proxy.unit, &Owner::Port(*port, None), &|_| true, &mut listen);
+            }
+            self.native_lines(proxy, &mut listen);
             node.add(listen);
         }
         // In a topology, the page has a port of its own.
@@ -60,7 +66,7 @@ impl<'a> Writer<'a> {
         let system = self.system;
         let (mut node, shared) = self.head(id);
         let units = &system.components[id].units;
-        if let Some(process) = units.first().and_then(|unit| system.processes.values().find(|of| of.unit == *unit)) {
+        if let Some(process) = units.first().and_then(|unit| self.processes.get(unit).copied()) {
             node.maybe("workers", said(&process.workers).map(number));
             node.maybe("connections", said(&process.connections).map(number));
             error_pages(process, &mut node);
@@ -74,10 +80,17 @@ impl<'a> Writer<'a> {
             }
         }
         for (proxy, name) in self.ports(units) {
-            let port = self.listen(id, (proxy, &name), None, &shared);
+            let mut port = self.listen(id, (proxy, &name), None, &shared);
+            self.native_lines(proxy, &mut port);
             node.add(port);
         }
         node
+    }
+
+    fn native_lines(&mut self, proxy: &ProxyClaim, node: &mut Node) {
+        if let Some(port) = self.system.listens[proxy.listen].port.known().copied() {
+            self.natives(proxy.unit, &Owner::port(port, proxy.names()), &|_| true, node);
+        }
     }
 
     /// The ports of a component, with their names: all members have the same, so each is there once. In files, one port can lead to
@@ -90,12 +103,12 @@ impl<'a> Writer<'a> {
         let in_turn = all().filter(|proxy| !is_unclear(proxy)).chain(all().filter(is_unclear));
         let mut found: Vec<(&'a ProxyClaim, String)> = Vec::new();
         let mut taken: BTreeSet<String> = redirects.iter().map(|id| self.names.listen(*id).to_owned()).collect();
+        let (mut ports, mut sites) = (FxHashSet::default(), FxHashSet::default());
         for proxy in in_turn {
             let port = self.names.listen(proxy.listen);
-            let alike = |known: &&(&ProxyClaim, String)| self.names.listen(known.0.listen) == port;
-            let first = !found.iter().any(|known| alike(&known));
+            let first = ports.insert(port);
             let shares = self.system.form == Form::Files && !is_unclear(&proxy);
-            let is_new = first || shares && !found.iter().filter(alike).any(|(known, _)| same_names(known, proxy));
+            let is_new = sites.insert((port, proxy.server_name.known())) && (first || shares);
             if !is_new || redirects.contains(&proxy.listen) {
                 continue;
             }
@@ -271,10 +284,6 @@ impl<'a> Writer<'a> {
         node.maybe("interval", said(&claim.interval).map(duration));
         node.maybe("wait", said(&claim.wait).map(duration));
     }
-}
-
-fn same_names(one: &ProxyClaim, other: &ProxyClaim) -> bool {
-    one.server_name.known() == other.server_name.known()
 }
 
 /// Whether the servers of this port follow the application of the claim.

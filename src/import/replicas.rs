@@ -9,7 +9,7 @@ const MOST: u32 = 64;
 
 /// How many containers a service gets.
 pub(super) fn count(service: &Service) -> u32 {
-    let replicas = service.deploy.as_ref().and_then(|deploy| deploy.replicas.as_ref()?.value);
+    let replicas = service.replicas().and_then(|count| count.value);
     replicas.filter(|count| (1..=MOST).contains(count)).unwrap_or(1)
 }
 

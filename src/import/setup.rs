@@ -10,19 +10,6 @@ use crate::secrecy::{KnownValues, is_secret_itself, names_secret, passwords_in, 
 use crate::source::SourceMap;
 use crate::world::{World, from_to};
 
-/// Folders of images that have nothing but what users mount there. hacc mounts folders, so another one would lose its files.
-const FOR_FILES: [&str; 9] = [
-    "/docker-entrypoint-initdb.d",
-    "/etc/mysql/conf.d",
-    "/etc/nginx/conf.d",
-    "/etc/nginx/templates",
-    "/etc/redis",
-    "/usr/local/apache2/htdocs",
-    "/usr/local/etc/redis",
-    "/usr/share/nginx/html",
-    "/var/www/html",
-];
-
 /// Folders in which programs keep what they write.
 const FOR_DATA: [&str; 6] = ["/bitnami", "/data", "/etcd-data", "/prometheus", "/var/lib", "/var/log"];
 
@@ -68,7 +55,7 @@ impl Paths<'_> {
     }
 
     /// A path as the topology has it. `None`: the topology is in it, and hacc would copy its secrets and its output too.
-    fn of(&self, path: &Utf8Path) -> Option<String> {
+    pub(super) fn of(&self, path: &Utf8Path) -> Option<String> {
         let way = from_to(self.beside.here, self.beside.topology, path);
         way.components().any(|part| part.as_str() != "..").then(|| way.into_string())
     }
@@ -105,7 +92,7 @@ pub(super) fn variables(service: &Service, paths: &Paths<'_>) -> Vec<(String, Va
 }
 
 /// Whether the value of a variable is a secret, or has one: also a login (`NEO4J_AUTH`), and the gossip key in settings of Consul.
-fn holds_secret(name: &str, value: &str) -> bool {
+pub(super) fn holds_secret(name: &str, value: &str) -> bool {
     let is_login = ["_AUTH", "_LOGIN", "_USERPASS"].iter().any(|end| name.ends_with(end)) && value.contains(['/', ':']);
     ((names_secret(name) || is_login || name.ends_with("_SALT") || name.ends_with("_PEPPER"))
         && is_secret_itself(value))
@@ -115,7 +102,7 @@ fn holds_secret(name: &str, value: &str) -> bool {
 }
 
 /// Whether a text has the value of a variable that is named like a secret: `shop/${DB_PASSWORD}`.
-fn takes_secret(text: &Text) -> bool {
+pub(super) fn takes_secret(text: &Text) -> bool {
     text.variables().iter().any(|variable| names_secret(&variable.name))
 }
 
@@ -145,6 +132,7 @@ impl Setup {
         service: &Service,
         paths: &Paths<'_>,
         env: &mut Vec<(String, Variable)>,
+        is_shared: &dyn Fn(&Mount) -> bool,
         remarks: &mut Vec<String>,
     ) -> Self {
         let name = service.name.written();
@@ -159,9 +147,8 @@ impl Setup {
             match hidden_start(&words, service.entrypoint.is_some(), image.unwrap_or_default(), env) {
                 Hidden::Start(line) => setup.start = Some(line),
                 Hidden::Command(words) => setup.command = words,
-                Hidden::Impossible => remarks.push(format!(
-                    "the command of `{name}` has a password, and is left out: write it as start=, with the variable $COMMAND_PASSWORD"
-                )),
+                // It stays a native key.
+                Hidden::Impossible => env.retain(|(name, _)| !name.starts_with("COMMAND_PASSWORD")),
             }
         }
         let check = service
@@ -186,7 +173,9 @@ impl Setup {
             }
         }
         for mount in &service.volumes {
-            setup.mount(name, mount, paths, remarks);
+            if !is_shared(mount) || (mount.read_only && mount.path.is_some()) {
+                setup.mount(name, mount, paths, remarks);
+            }
         }
         setup
     }
@@ -200,7 +189,10 @@ impl Setup {
         let path = mount.path.as_deref();
         let is_file = path.is_some_and(|path| paths.is_file(path)) || at.extension().is_some_and(|end| end != "d");
         let for_data = FOR_DATA.iter().any(|folder| at.starts_with(folder)) || at.ends_with("data");
-        if for_data && !is_file && !mount.read_only {
+        let has_files = path.is_some_and(|path| {
+            mount.source.as_ref().is_some_and(|of| of.masked().starts_with('.')) && paths.has_files(path)
+        });
+        if for_data && !has_files && !is_file && !mount.read_only {
             remarks.push(format!("{target} of `{name}` becomes a volume, which is empty at first"));
             return self.volumes.push(target.to_owned());
         }
@@ -209,16 +201,8 @@ impl Setup {
         let Some((path, written)) = path.filter(|_| is_own).and_then(|path| Some((path, paths.of(path)?))) else {
             return;
         };
-        if paths.is_file(path) {
-            let folder =
-                at.parent().filter(|folder| FOR_FILES.contains(&folder.as_str()) && path.file_name() == at.file_name());
-            self.files.extend(folder.map(|folder| (written, folder.to_string())));
-        } else if paths.has_files(path)
-            && (mount.read_only || at.starts_with("/etc") || FOR_FILES.iter().any(|of| at.starts_with(of)))
-        {
-            if !mount.read_only {
-                remarks.push(format!("{target} of `{name}` becomes a copy, which the container can only read"));
-            }
+        // Single files and folders that the container can change stay native mounts.
+        if mount.read_only && paths.has_files(path) {
             self.files.push((written, target.to_owned()));
         }
     }

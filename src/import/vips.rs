@@ -8,6 +8,7 @@ use kdl::KdlValue;
 use super::names::{free, valid};
 use super::node::{Node, duration, number, plain, text};
 use super::{Writer, said, usual};
+use crate::adopt::statements::Owner;
 use crate::system::{CheckClaim, Component, Fact, Id, TrackClaim, Visitor, VrrpClaim};
 use crate::values::{Setting, Tracked};
 
@@ -104,6 +105,9 @@ impl<'a> Writer<'a> {
                 for peer in peers {
                     member.add(Node::named("peer", &peer.to_string()));
                 }
+            }
+            if let Some(first) = addresses.first() {
+                self.natives(claim.unit, &Owner::Vip(first.to_string()), &|_| true, &mut member);
             }
             if !member.is_only_named() {
                 node.add(member);

@@ -35,6 +35,7 @@ mod tables;
 mod tests;
 mod units;
 mod validate;
+mod value;
 mod variables;
 
 pub use command::Command;
@@ -51,4 +52,5 @@ pub use running::{Deploy, Healthcheck, Limits, Ulimit};
 pub use service::{NO_VARIABLE, Service};
 pub use setting::{Origin, Setting, Text};
 pub(super) use validate::{BY_COMPOSE, conflicts, refusal};
+pub use value::Value;
 pub use variables::{Outcome, PLACEHOLDER, Use};

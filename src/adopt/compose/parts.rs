@@ -70,6 +70,14 @@ pub struct FileMount {
     pub target: Option<Text>,
 }
 
+impl FileMount {
+    /// Its path in the container, where such files are in `folder`.
+    #[must_use]
+    pub fn path(&self, folder: &str) -> Utf8PathBuf {
+        camino::Utf8Path::new(folder).join(self.target.as_ref().unwrap_or(&self.source).masked())
+    }
+}
+
 pub(super) fn build(map: &mut Map<'_>) -> Option<Build> {
     let layers = map.take("build");
     let last = map.reader.last(&layers)?;

@@ -148,7 +148,15 @@ pub fn read(files: &mut dyn Files, request: &Request) -> (Project, Vec<Diagnosti
     project.files.extend(env_files.used);
     project.unread = unread.into_inner();
     validate(&reader, &roots, &parts, is_v1, &mut project);
-    let mut problems = reader.problems.into_inner();
+    // A further pass must not add problems.
+    let mut problems = reader.problems.take();
+    if reader.renew() {
+        for (service, (_, field)) in
+            project.services.iter_mut().zip(parts.iter().filter(|(kind, _)| *kind == "services"))
+        {
+            service.written = super::Value::read(&reader, &field.layers, "", 0);
+        }
+    }
     problems.sort_by_key(|problem| problem.labels.first().map(|label| label.span));
     (project, problems)
 }

@@ -124,6 +124,8 @@ pub struct Service {
     pub is_v1: bool,
     /// Where it is written: its mapping in each file, and its keys and values, which can be those of an anchor.
     pub places: Vec<Span>,
+    /// Its keys as a plain tree, except those that the other fields have in full.
+    pub written: super::Value,
     /// Its part of [`Project::unread`](super::Project::unread).
     pub unread: std::ops::Range<usize>,
 }
@@ -143,6 +145,12 @@ fn is_variable(reader: &Reader, Pair { name, value }: &Pair) -> bool {
 }
 
 impl Service {
+    /// `deploy.replicas`, or `scale`.
+    #[must_use]
+    pub fn replicas(&self) -> Option<&Setting<u32>> {
+        self.deploy.as_ref().and_then(|deploy| deploy.replicas.as_ref()).or(self.scale.as_ref())
+    }
+
     /// Whether it runs when these profiles are active.
     #[must_use]
     pub fn is_enabled(&self, profiles: &[&str]) -> bool {
@@ -188,6 +196,7 @@ impl Service {
             replaced_volumes,
             is_v1: false,
             places: Vec::new(),
+            written: super::Value::Null,
             unread: 0..0,
             tmpfs: map.texts("tmpfs"),
             command: Command::read(&mut map, "command"),

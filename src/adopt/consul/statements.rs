@@ -4,9 +4,9 @@ use super::adapter::CONFIG;
 use crate::adopt::among;
 use crate::adopt::compose::Text;
 use crate::adopt::folder::Tree;
-use crate::adopt::json::Value as Json;
+use crate::adopt::json::{Kind, Value as Json};
 use crate::adopt::machines::Member;
-use crate::adopt::statements::{Concern, Reader, Sheet, StatementPass, canonical};
+use crate::adopt::statements::{Concern, Native, Reader, Sheet, Statement, StatementPass, canonical};
 use crate::source::Span;
 use crate::system::{Id, Program, Unit};
 
@@ -35,7 +35,10 @@ impl StatementPass for Pass {
             let (name, value) = option.split_once('=').unwrap_or((option, next.unwrap_or("true")));
             let name = name.replace('-', "_");
             if !among(OF_HACC, &name) {
-                setting(&name, value, word.span, sheet);
+                // Other options differ from their keys.
+                let is_key = among("disable_keyring_file enable_local_script_checks enable_script_checks ui", &name);
+                setting(&name, value, word.span, sheet)
+                    .kept(is_key.then(|| Native::of_member("consul", word.span, format!("\"{name}\": {value}"))));
             }
         }
         true
@@ -45,16 +48,28 @@ impl StatementPass for Pass {
 fn settings(root: Json<'_>, sheet: &mut Sheet) {
     for entry in root.entries().filter(|entry| !among(OF_HACC, entry.key.value)) {
         let name = entry.key.value;
+        let text = format!("{}: {:#}", serde_json::json!(name), json(entry.value));
         let inside: Vec<_> = entry.value.entries().filter(|_| name == "ports").collect();
         for part in if inside.is_empty() { vec![entry] } else { inside } {
-            setting(part.key.value, &canonical(part.value), part.key.span, sheet);
+            setting(part.key.value, &canonical(part.value), part.key.span, sheet)
+                .kept((name != "ports").then(|| Native::of_member("consul", entry.key.span, text.clone())));
         }
     }
 }
 
 /// A key of a file of Consul, or the option for it.
-fn setting(name: &str, value: &str, at: Span, sheet: &mut Sheet) {
+fn setting<'s>(name: &str, value: &str, at: Span, sheet: &'s mut Sheet) -> &'s mut Statement {
     let protects = ["acl", "encrypt", "tls", "verify_", "ca_file"].iter().any(|start| name.starts_with(start));
     let concern = if protects { Concern::Access } else { Concern::Setting };
-    sheet.add(at, concern, format!("consul {name} {value}")).said(name);
+    sheet.add(at, concern, format!("consul {name} {value}")).said(name)
+}
+
+/// A value of JSON or HCL as JSON.
+fn json(value: Json<'_>) -> serde_json::Value {
+    match value.kind() {
+        Kind::Object => value.entries().map(|entry| (entry.key.value, json(entry.value))).collect(),
+        Kind::List => value.items().map(json).collect(),
+        Kind::String => value.text().into(),
+        _ => value.text().parse().unwrap_or_default(),
+    }
 }

@@ -6,7 +6,7 @@ use crate::adopt::among;
 use crate::adopt::folder::Tree;
 use crate::adopt::keepalived::{Directive, File, Word};
 use crate::adopt::machines::Member;
-use crate::adopt::statements::{Concern, Reader, Sheet, StatementPass};
+use crate::adopt::statements::{Concern, Native, Owner, Reader, Sheet, StatementPass, native::block};
 use crate::source::Span;
 use crate::system::{Id, Unit};
 
@@ -94,7 +94,27 @@ fn say(directive: Directive<'_>, concern: Concern, scope: &str, sheet: &mut Shee
     };
     if !USUAL.contains(&key.as_str()) {
         add(directive, concern, scope, &key, sheet);
+        let (owner, section) = match scope.strip_prefix("vip ") {
+            Some(address) => (Owner::Vip(address.to_owned()), "vrrp_instance"),
+            None => (Owner::Member, if scope == "global" { "global_defs" } else { "keepalived" }),
+        };
+        let text = raw(directive, 0);
+        // Scripts and the names of instances are others in the built container.
+        let is_bound =
+            ["auth_", "include", "misc_path", "notify", "vrrp_sync_group"].iter().any(|of| text.contains(of));
+        if let Some(statement) = sheet.statements.last_mut().filter(|_| !is_bound) {
+            statement.kept([Native { owner, section, at: directive.span(), text }]);
+        }
     }
+}
+
+/// A directive with its block, as it is written.
+fn raw(directive: Directive<'_>, depth: usize) -> String {
+    let head = directive.words().map(Word::raw).collect::<Vec<_>>().join(" ");
+    if directive.block().is_none() || depth > 8 {
+        return head;
+    }
+    block(&head, directive.children().map(|of| raw(of, depth + 1)))
 }
 
 fn add(directive: Directive<'_>, concern: Concern, scope: &str, key: &str, sheet: &mut Sheet) {

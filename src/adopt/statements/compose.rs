@@ -3,7 +3,7 @@
 use camino::Utf8Path;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::running::{connected, running};
+use super::running::{connected, running, unread};
 use super::{Concern, Reader, Sheet};
 use crate::adopt::compose::{Mount, MountKind, Pair, Service, Text};
 use crate::adopt::folder::{Folder, Tree};
@@ -114,6 +114,7 @@ impl<'a> Reader<'a> {
             replaced_volumes: _,
             is_v1: _,
             places: _,
+            written: _,
             unread: _,
             expose: _,
             build: _,
@@ -140,6 +141,7 @@ impl<'a> Reader<'a> {
         let aliases = networks.iter().flat_map(|network| &network.aliases);
         self.mentioned((p, s), [name].into_iter().chain(container_name).chain(hostname).chain(aliases), sheet);
         connected(service, sheet);
+        unread(&self.of.adopted.folder.projects[p].model, service, is_foreign, sheet);
         // Scripts that start a program of hacc give way to its own, and with them their variables.
         let scripts =
             self.trees(member).filter_map(|tree| if let Tree::Shell(script) = tree { Some(script) } else { None });
@@ -162,9 +164,11 @@ impl<'a> Reader<'a> {
         for mount in volumes {
             self.mount(member, p, mount, sheet);
         }
-        for (word, files) in [("configs", configs), ("secrets", secrets)] {
+        for (word, folder, files) in [("configs", "/", configs), ("secrets", "/run/secrets", secrets)] {
             for file in files.iter().filter(|file| is_foreign || !is_read(member, file.source.span)) {
-                plain(&file.source, word, Concern::Container, sheet);
+                sheet
+                    .add(file.source.span, Concern::Container, format!("mount {}", file.path(folder)))
+                    .said(format!("{word}: {}", file.source.written()));
             }
         }
         for text in tmpfs {
@@ -180,6 +184,9 @@ impl<'a> Reader<'a> {
             pair(of, "labels", Concern::Setting, sheet);
         }
         if is_foreign {
+            if let Some(text) = hostname {
+                plain(text, "hostname", Concern::Setting, sheet);
+            }
             if let Some(text) = user {
                 plain(text, "user", Concern::Access, sheet);
             }
@@ -195,10 +202,13 @@ impl<'a> Reader<'a> {
     /// Those names of service `s` in project `p` that other containers use, and that its built container lacks.
     fn mentioned<'n>(&self, (p, s): (usize, usize), names: impl Iterator<Item = &'n Text>, sheet: &mut Sheet) {
         for name in names {
+            let key = format!("name {}", name.masked());
+            sheet.give(key.clone());
             if self.projects[p].mentioned.get(name.masked()).is_some_and(|by| *by != Some(s))
                 && name.masked() != sheet.member
             {
-                let statement = sheet.alone(name.span, Concern::Traffic).said(format!("the name {}", name.written()));
+                let statement =
+                    sheet.add(name.span, Concern::Traffic, key).said(format!("the name {}", name.written()));
                 statement.note("a variable or a command has it, but the container has another one");
             }
         }
@@ -209,6 +219,11 @@ impl<'a> Reader<'a> {
         if let Some(build) = &service.build {
             let at = build.context.as_ref().unwrap_or(&service.name).span;
             sheet.add(at, Concern::Container, key(Part::Build)).said("build");
+            if let Some(file) =
+                build.dockerfile.as_ref().filter(|of| of.masked().trim_start_matches("./") != "Dockerfile")
+            {
+                plain(file, "dockerfile", Concern::Container, sheet);
+            }
             build.args.iter().for_each(|of| pair(of, "args", Concern::Container, sheet));
             build.target.iter().for_each(|text| plain(text, "target", Concern::Container, sheet));
         }
@@ -216,12 +231,13 @@ impl<'a> Reader<'a> {
             let words = command.as_ref().map_or(&[][..], |command| &command.words);
             let Some(first) = words.first() else { continue };
             let line = words.iter().map(Text::masked).collect::<Vec<_>>().join(" ");
+
             let concern = if crate::sensitive::commands::passwords_in(&line).is_empty() {
                 Concern::Container
             } else {
                 Concern::Access
             };
-            sheet.add(first.span, concern, key(Part::Start)).said(word);
+            sheet.add(first.span, concern, format!("{word} {line}")).or(key(Part::Start)).said(word);
         }
         let check = service
             .healthcheck
@@ -246,6 +262,7 @@ impl<'a> Reader<'a> {
     fn mount(&self, member: &Member, p: usize, mount: &Mount, sheet: &mut Sheet) {
         let target = mount.target.masked().trim_end_matches('/');
         let is_foreign = member.program.is_foreign();
+        sheet.give(format!("mount {target}"));
         // hacc keeps the data and the logs of its programs, and copies their certificates.
         let of_hacc = ["/var/lib/rabbitmq", "/var/log", "/consul/data", "/dev/log"]
             .iter()
@@ -264,7 +281,10 @@ impl<'a> Reader<'a> {
             .as_ref()
             .is_some_and(|source| self.projects[p].writers.get(source.masked()).is_some_and(|count| *count > 1))
         {
-            sheet.alone(mount.target.span, Concern::Container).said(said).note("containers do not share a volume");
+            sheet
+                .add(mount.target.span, Concern::Container, format!("shared {target}"))
+                .said(said)
+                .note("containers do not share a volume");
         }
     }
 }

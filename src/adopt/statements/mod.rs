@@ -5,12 +5,16 @@
 //! what hacc does not understand can only be missed by the other side, never be overlooked.
 
 pub(super) mod compose;
+pub(super) mod native;
 mod running;
 pub(super) mod scripts;
+
+use std::rc::Rc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 pub use compose::{Part, key as container_key};
+pub use native::{Native, Owner};
 
 use super::compose::{Pair, Text};
 use super::folder::{File, Folder, Tree};
@@ -59,7 +63,12 @@ pub struct Statement {
     pub said: Option<String>,
     /// What follows if it is lost, where that is not obvious; may be empty.
     pub note: &'static str,
-    pub(super) member: String,
+    /// The name of its member; empty if it has none.
+    pub member: String,
+    /// The lines that keep it in a section of hacc: its own, then those that it needs.
+    pub native: Vec<Rc<[Native]>>,
+    /// Whether it is in the configuration of a proxy.
+    pub is_of_proxy: bool,
     /// Its key, and others that have the same effect.
     pub(super) keys: Vec<String>,
     /// The key of the block or port to which it belongs.
@@ -69,6 +78,17 @@ pub struct Statement {
 }
 
 impl Statement {
+    pub(super) fn kept(&mut self, lines: impl IntoIterator<Item = Native>) -> &mut Self {
+        self.native.push(lines.into_iter().collect());
+        self
+    }
+
+    /// Whether it is a step of a Dockerfile or a start script, which hacc's own replace.
+    #[must_use]
+    pub fn is_of_start(&self) -> bool {
+        [scripts::OWN_START, scripts::OWN_IMAGE].contains(&self.note)
+    }
+
     pub(super) fn or(&mut self, key: String) -> &mut Self {
         self.keys.push(key);
         self
@@ -108,6 +128,12 @@ impl Statement {
 pub struct Keys(FxHashMap<String, FxHashSet<String>>);
 
 impl Keys {
+    /// Whether a member says anything.
+    #[must_use]
+    pub fn has_member(&self, member: &str) -> bool {
+        self.0.contains_key(member)
+    }
+
     /// Adds one.
     pub fn add(&mut self, member: &str, key: String) {
         self.0.entry(member.to_owned()).or_default().insert(key);
@@ -128,6 +154,10 @@ pub struct Sheet {
     pub statements: Vec<Statement>,
     /// What they say.
     pub keys: Keys,
+    /// All sections of each proxy, by its name.
+    pub whole: FxHashMap<String, Vec<Native>>,
+    /// Whether the configuration of a proxy is being read.
+    pub(super) in_proxy: bool,
     /// The name of the member that is being read.
     pub(super) member: String,
 }
@@ -145,6 +175,8 @@ impl Sheet {
             member,
             keys,
             within: None,
+            native: Vec::new(),
+            is_of_proxy: self.in_proxy,
             stands_out: concern == Concern::Access,
         });
         &mut self.statements[last]
@@ -237,9 +269,7 @@ impl Reading<'_> {
                 .collect(),
             replicas: (machines.members.iter().zip(self.names))
                 .filter(|(member, _)| member.program.is_foreign())
-                .filter_map(|(member, name)| {
-                    Some((name.as_str(), member.service_in(folder)?.deploy.as_ref()?.replicas.as_ref()?.value?))
-                })
+                .filter_map(|(member, name)| Some((name.as_str(), member.service_in(folder)?.replicas()?.value?)))
                 .collect(),
             copied: copied(system),
         };
@@ -247,10 +277,14 @@ impl Reading<'_> {
         // Each member has the unit with its number.
         for (member, (unit, _)) in machines.members.iter().zip(system.units.iter()) {
             sheet.member.clone_from(&self.names[unit.index()]);
+            sheet.add(member.span, Concern::Traffic, "runs".to_owned()).said(format!("all of {}", member.name.value));
             reader.service(member, &mut sheet);
             // Other programs get their files as they are.
             if !member.program.is_foreign() {
-                reader.passes.iter().for_each(|pass| pass.member(&reader, member, unit, &mut sheet));
+                for pass in &reader.passes {
+                    pass.member(&reader, member, unit, &mut sheet);
+                    sheet.in_proxy = false;
+                }
                 reader.scripts(member, &mut sheet);
             }
             if member.service.is_none() {

@@ -2,28 +2,29 @@
 
 use super::compose::{HOST_NETWORK, Part, key, pair, plain};
 use super::{Concern, Reader, Sheet, among};
-use crate::adopt::compose::{Limits, PortRange, Service};
+use crate::adopt::compose::{Limits, PortRange, Project, Service};
 
 /// Keys without a place in the model that change nothing for clients.
-const HARMLESS: &str = "attach cache_from cache_to develop init links no_cache pull pull_policy stdin_open tags tty";
+const HARMLESS: &str = "attach cache_from cache_to develop links no_cache pull pull_policy scale tags";
 
 impl Reader<'_> {
     /// What belongs to no service, and the keys that the model has no place for.
     pub(super) fn projects(&self, sheet: &mut Sheet) {
         for project in self.of.adopted.folder.projects.iter().map(|project| &project.model) {
-            for unread in project.unread.iter().filter(|unread| !among(HARMLESS, unread.key.written())) {
-                let word = unread.key.written();
-                let concern = match word {
-                    "read_only" | "security_opt" | "userns_mode" => Concern::Access,
-                    _ => Concern::Container,
-                };
-                sheet.alone(unread.key.span, concern).said(word);
+            let of_services: rustc_hash::FxHashSet<usize> =
+                project.services.iter().flat_map(|of| of.unread.clone()).collect();
+            for (_, unread) in project.unread.iter().enumerate().filter(|(n, _)| !of_services.contains(n)) {
+                sheet.alone(unread.key.span, Concern::Container).said(unread.key.written());
+            }
+            for name in project.services.iter().filter(|of| of.image.is_none() && of.build.is_none()).map(|of| &of.name)
+            {
+                let statement = sheet.alone(name.span, Concern::Container).said(format!("service {}", name.written()));
+                statement.note("it changes a service of a file that is read without this one");
             }
             for network in &project.networks {
                 let name = network.key.written();
                 for (word, concern, flag) in [
                     ("internal", Concern::Access, &network.internal),
-                    ("external", Concern::Traffic, &network.external),
                     ("enable_ipv6", Concern::Traffic, &network.enable_ipv6),
                 ] {
                     if let Some(flag) = flag.as_ref().filter(|flag| flag.value != Some(false)) {
@@ -46,13 +47,50 @@ impl Reader<'_> {
     }
 }
 
+/// Keys of a service that the model has no place for, and its external networks.
+pub(super) fn unread(project: &Project, service: &Service, is_foreign: bool, sheet: &mut Sheet) {
+    for key in project.unread[service.unread.clone()].iter().map(|of| &of.key) {
+        let word = key.written();
+        let value = service.written.text_of(key.span).unwrap_or_default();
+        let gives_names = word == "links" && value.contains(':');
+        if (among(HARMLESS, word) && !gives_names) || (!is_foreign && among("init stdin_open tty", word)) {
+            continue;
+        }
+        let concern =
+            if among("read_only security_opt userns_mode", word) { Concern::Access } else { Concern::Container };
+        for item in value.split('\n') {
+            let item = if among("ipc links volumes_from", word) { as_node(item) } else { item.to_owned() };
+            sheet.add(key.span, concern, format!("{word} {item}")).said(word);
+        }
+    }
+    let is_attached = |key: &str| {
+        service.networks.iter().any(|on| on.network.masked() == key)
+            || (key == "default" && service.networks.is_empty() && service.network_mode.is_none())
+    };
+    for network in &project.networks {
+        if let Some(flag) =
+            network.external.as_ref().filter(|flag| flag.value != Some(false) && is_attached(network.key.written()))
+        {
+            let key = format!("external {}", network.name.as_ref().unwrap_or(&network.key).masked());
+            sheet.add(flag.span, Concern::Traffic, key).said(format!("external of network {}", network.key.written()));
+        }
+    }
+}
+
+/// The name of a service, spelt as that of its node.
+fn as_node(name: &str) -> String {
+    name.to_lowercase().replace(['_', '.'], "-")
+}
+
 /// Addresses and published ports.
 pub(super) fn connected(service: &Service, sheet: &mut Sheet) {
     let Service { network_mode, pid, networks, ports, .. } = service;
     for (word, text) in [("network_mode", network_mode), ("pid", pid)] {
-        text.iter()
-            .filter(|text| text.masked() != "bridge")
-            .for_each(|text| plain(text, word, Concern::Traffic, sheet));
+        if let Some(text) = text.as_ref().filter(|text| text.masked() != "bridge") {
+            sheet
+                .add(text.span, Concern::Traffic, format!("{word} {}", as_node(text.masked())))
+                .said(format!("{word}: {}", text.written()));
+        }
     }
     for network in networks {
         if let Some(ip) = &network.ipv4_address {
@@ -81,7 +119,7 @@ pub(super) fn connected(service: &Service, sheet: &mut Sheet) {
             }
         }
         if port.target.value.is_none() {
-            sheet.alone(port.text.span, Concern::Traffic).said(said);
+            sheet.add(port.text.span, Concern::Traffic, format!("port {}", port.text.masked())).said(said);
         }
     }
 }
@@ -119,11 +157,11 @@ pub(super) fn running(service: &Service, rights: bool, sheet: &mut Sheet) {
             sheet.add(cpus.span, Concern::Setting, format!("cpus {:?}", cpus.value)).said("cpus");
         }
     }
+    if let Some(replicas) = service.replicas().filter(|replicas| replicas.value != Some(1)) {
+        let count = Part::Replicas(replicas.value.unwrap_or(0) as usize);
+        sheet.add(replicas.span, Concern::Traffic, key(count)).said(format!("replicas: {}", replicas.written()));
+    }
     if let Some(deploy) = &service.deploy {
-        if let Some(replicas) = deploy.replicas.as_ref().filter(|replicas| replicas.value != Some(1)) {
-            let count = Part::Replicas(replicas.value.unwrap_or(0) as usize);
-            sheet.add(replicas.span, Concern::Traffic, key(count)).said(format!("replicas: {}", replicas.written()));
-        }
         deploy
             .mode
             .iter()

@@ -9,6 +9,9 @@ use crate::adopt::machines::{Member, program_of_image};
 use crate::adopt::shell::{self, Command, Invocation, Script};
 use crate::source::{SourceMap, Span};
 
+pub(super) const OWN_START: &str = "hacc starts the program by a script of its own";
+pub(super) const OWN_IMAGE: &str = "hacc uses the official image of the program";
+
 /// Whether a command waits, prints, or prepares and starts a program: hacc's start scripts take its place.
 fn is_start_command(name: &str) -> bool {
     const COMMON: &str = ": [ [[ . bash break cat cd chmod chown command continue date docker-entrypoint.sh echo exec exit export false \
@@ -70,10 +73,7 @@ impl<'a> Reader<'a> {
             });
             let is_start = is_start_command(program) || known.contains(&program) || functions.contains(&program);
             if !is_read.unwrap_or(is_start && !writes) {
-                sheet
-                    .alone(place, Concern::Container)
-                    .said(format!("{program} …"))
-                    .note("hacc starts the program by a script of its own");
+                sheet.alone(place, Concern::Container).said(format!("{program} …")).note(OWN_START);
             }
         }
     }
@@ -101,7 +101,7 @@ impl<'a> Reader<'a> {
             Keyword::From => {
                 let image = instruction.words().first().map_or("", |word| word.text.as_str());
                 if program_of_image(image) != Some(member.program) {
-                    sheet.alone(at, Concern::Container).note("hacc uses the official image of the program");
+                    sheet.alone(at, Concern::Container).note(OWN_IMAGE);
                 }
             }
             Keyword::Copy | Keyword::Add => drop(sheet.alone(at, Concern::Container)),
@@ -140,12 +140,7 @@ impl<'a> Reader<'a> {
                 }
             }
             _ if is_start_command(program) || known.contains(&program) || words[0].starts_with('-') => {}
-            _ => drop(
-                sheet
-                    .alone(at, Concern::Container)
-                    .said(format!("{program} …"))
-                    .note("hacc starts the program by a script of its own"),
-            ),
+            _ => drop(sheet.alone(at, Concern::Container).said(format!("{program} …")).note(OWN_START)),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! `haproxy.cfg`: each line, for each port and each way to servers to which it applies.
 
 mod lines;
+mod native;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -11,10 +12,11 @@ use crate::adopt::haproxy::claims::{
 };
 use crate::adopt::haproxy::{File, Line, Section, Word};
 use crate::adopt::machines::Member;
-use crate::adopt::statements::{Concern, Reader, Sheet, StatementPass, compose, host_names};
+use crate::adopt::statements::{Concern, Native, Owner, Reader, Sheet, StatementPass, compose, host_names};
 use crate::source::Span;
 use crate::system::{Id, Unit, Value};
 use lines::{Role, Use, concern, is_for, keys, name, of_global, options, text};
+use native::Keeper;
 
 /// For how many ways the lines of one section are read, as with claims. Further ways are statements of their own.
 const MOST: usize = 32;
@@ -33,6 +35,7 @@ pub(super) struct Pass;
 impl StatementPass for Pass {
     fn member<'a>(&self, reader: &Reader<'a>, member: &'a Member, unit: Id<Unit>, sheet: &mut Sheet) {
         let trees = reader.trees(member).filter_map(Tree::get);
+        sheet.in_proxy = true;
         for files in configurations(member, trees.collect()) {
             if let Some(template) = files.iter().find(|file| is_template(file)) {
                 sheet.alone(template.span(), Concern::Traffic).said("the whole file").note("it is a template");
@@ -45,6 +48,9 @@ impl StatementPass for Pass {
             }
             let used = vec![0; config.proxies.len()];
             let mut whole = Whole { reader, unit, config: &config, lines: effective(&files), used };
+            if let Some(sections) = native::whole(&files, &whole.lines, has_tls) {
+                sheet.whole.insert(sheet.member.clone(), sections);
+            }
             for (n, proxy) in config.proxies.iter().enumerate().filter(|(_, of)| of.section.keyword() != "backend") {
                 let ports = ports(&proxy.binds);
                 let open: FxHashSet<Span> =
@@ -52,7 +58,11 @@ impl StatementPass for Pass {
                 let is_ipv6 = |line: &Line<'_>| line.word(1).is_some_and(|word| word.value().contains("::"));
                 // `bind :::80` beside `bind :80` is the same port.
                 for line in proxy.binds.iter().filter(|line| !open.contains(&line.span())) {
-                    sheet.alone(line.span(), if is_ipv6(line) { Concern::Setting } else { Concern::Traffic });
+                    sheet.add(
+                        line.span(),
+                        if is_ipv6(line) { Concern::Setting } else { Concern::Traffic },
+                        text(*line),
+                    );
                 }
                 for port in &ports {
                     whole.port(n, port, member.service.is_none(), sheet);
@@ -70,7 +80,9 @@ fn other(section: Section<'_>, has_tls: bool, sheet: &mut Sheet) {
         "global" => {
             for line in section.lines() {
                 if let Some(key) = of_global(line, has_tls) {
-                    sheet.add(line.span(), concern(line), format!("global|{key}"));
+                    sheet.add(line.span(), concern(line), format!("global|{key}")).kept(
+                        line.branch().is_none().then(|| Native::of_member("global", line.span(), native::raw(line))),
+                    );
                 }
             }
         }
@@ -78,7 +90,10 @@ fn other(section: Section<'_>, has_tls: bool, sheet: &mut Sheet) {
         "resolvers" if all().contains("127.0.0.11") || all().contains("parse-resolv-conf") => {}
         keyword => {
             let concern = if keyword == "userlist" { Concern::Access } else { Concern::Setting };
-            sheet.add(section.header().span(), concern, format!("{};{}", text(section.header()), all()));
+            let lines: Vec<String> = [section.header()].into_iter().chain(section.lines()).map(native::raw).collect();
+            let statement =
+                sheet.add(section.header().span(), concern, format!("{};{}", text(section.header()), all()));
+            statement.kept([Native::of_member("haproxy", section.span(), lines.join("\n    "))]);
         }
     }
 }
@@ -123,7 +138,14 @@ impl<'a> Whole<'_, 'a> {
             sheet.add(line.span(), Concern::Access, key).note("the topology does not limit the port to this address");
         }
         for option in options(line, addresses_at(line) + 1) {
-            sheet.add(option.at, option.concern, format!("{number}|bind {}", option.key)).within(&open);
+            sheet.add(option.at, option.concern, format!("{number}|bind {}", option.key)).within(&open).kept(
+                (!among("ca-file crt ssl", &option.name)).then(|| Native {
+                    owner: Owner::Port(number, None),
+                    section: "bind",
+                    at: option.at,
+                    text: option.key.trim_end().to_owned(),
+                }),
+            );
         }
         let is_plain = line.flag("ssl").is_none();
         let redirects = is_plain && proxy.section.lines().any(to_https);
@@ -136,6 +158,7 @@ impl<'a> Whole<'_, 'a> {
             .flat_map(|line| line.words())
             .map(|word| word.value().trim_start_matches('!').to_owned())
             .collect();
+        let keeper = Keeper::of(&self.lines[n], Owner::Port(number, None), "frontend");
         for line in self.lines[n].iter().copied().filter(|line| is_for(*line, Role::Clients)) {
             if to_https(line) {
                 if is_plain {
@@ -150,6 +173,7 @@ impl<'a> Whole<'_, 'a> {
             }
             for key in keys(line, usage) {
                 let statement = sheet.add(line.span(), concern(line), format!("{number}|{key}"));
+                statement.native = keeper.lines(line);
                 // hacc writes some options into the section of the servers.
                 if line.keyword() == "option" {
                     statement.or(format!("{number}|some|{key}"));
@@ -204,11 +228,17 @@ impl<'a> Whole<'_, 'a> {
         };
         let usage = Use { checks: lines.iter().any(has_check), ..usage };
         let (mut usual, mut count) = (FxHashMap::default(), 0);
+        let mut addresses = format!("{way}|servers");
+        let owner = Owner::Port(port, way.split_once("|to ").map(|(_, names)| names.to_owned()));
+        let keeper = Keeper::of(lines, owner, "backend");
+        // A `listen` and `defaults` are one section for both sides.
+        let front = Keeper::of(lines, Owner::Port(port, None), "frontend");
         for line in lines.iter().copied() {
             match line.keyword() {
                 "default-server" => usual.extend(options(line, 1).into_iter().map(|of| (of.name.clone(), of))),
                 "server" | "server-template" if line.flag("disabled").is_none() => {
                     let written = line.word(address_at(line)).map(|word| word.value().into_owned()).unwrap_or_default();
+                    addresses.extend([" ", written.as_str()]);
                     let names = self.reader.server(self.unit, port, line.span(), written);
                     count += self.reader.count(&names);
                     sheet.of_server(line.span(), Concern::Traffic, way, &names, "").within(way);
@@ -223,6 +253,10 @@ impl<'a> Whole<'_, 'a> {
                         };
                     }
                 }
+                // Never kept alone: in one section with the frontend, equal names would be one ACL.
+                "acl" if line.section().is_some_and(|of| of.keyword() == "backend") => {
+                    sheet.add(line.span(), Concern::Traffic, format!("{way}|{}", text(line))).within(way);
+                }
                 // A `backend` can have the statistics page of the ports that lead to it.
                 "stats" => {
                     for key in keys(line, usage) {
@@ -233,15 +267,20 @@ impl<'a> Whole<'_, 'a> {
                     for key in keys(line, usage) {
                         sheet.give(format!("{port}|some|{key}"));
                         let statement = sheet.add(line.span(), concern(line), format!("{way}|{key}"));
+                        let is_own = line.section().is_some_and(|of| of.keyword() == "backend");
+                        statement.native =
+                            if is_own || !is_for(line, Role::Clients) { &keeper } else { &front }.lines(line);
                         statement.or(format!("{port}|{key}")).within(way);
                     }
                 }
                 _ => {}
             }
         }
+        sheet.give(addresses.clone());
         // Each of these servers may be there, and others beside them.
         sheet
             .add(at, Concern::Traffic, format!("{way}|{count} servers"))
+            .or(addresses)
             .within(way)
             .note("the topology has other servers");
     }

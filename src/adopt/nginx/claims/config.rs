@@ -137,7 +137,7 @@ impl<'f> Config<'f> {
     }
 
     /// The absolute form of a path in a directive.
-    pub(super) fn path(&self, written: &str) -> Utf8PathBuf {
+    pub(in crate::adopt::nginx) fn path(&self, written: &str) -> Utf8PathBuf {
         clean(&self.home.join(written))
     }
 

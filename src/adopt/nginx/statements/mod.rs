@@ -1,6 +1,9 @@
 //! nginx: each directive, for each port and host name to which it applies.
 
 mod lines;
+mod native;
+
+use std::rc::Rc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -8,7 +11,7 @@ use crate::adopt::among;
 use crate::adopt::machines::Member;
 use crate::adopt::nginx::claims::{Config, is_redirect, is_root, is_sole};
 use crate::adopt::nginx::{Directive, Word};
-use crate::adopt::statements::{Concern, Reader, Sheet, StatementPass, compose, host_names};
+use crate::adopt::statements::{Concern, Native, Reader, Sheet, StatementPass, compose, host_names};
 use crate::system::{Id, Unit};
 use lines::{concern, head, key, of_main, option, text};
 
@@ -30,11 +33,19 @@ pub(super) struct Pass;
 impl StatementPass for Pass {
     fn member<'a>(&self, reader: &Reader<'a>, member: &'a Member, unit: Id<Unit>, sheet: &mut Sheet) {
         let config = Config::of(&reader.of.adopted.folder, member);
+        sheet.in_proxy = true;
+        if member.program == crate::system::Program::Nginx {
+            sheet.whole.insert(sheet.member.clone(), native::whole(&Config::of(&reader.of.adopted.folder, member)));
+        }
         for directive in config.main().unwrap_or_default().iter().filter(|of| !among("http stream", of.name())) {
+            let section = if directive.is("events") { "events" } else { "main" };
             let all = if directive.is("events") { config.children(*directive) } else { vec![*directive] };
             for directive in all.into_iter().filter(|directive| !is_followed(&config, *directive)) {
                 if let Some(key) = of_main(directive) {
-                    sheet.add(head(directive), Concern::Setting, format!("main|{key}"));
+                    sheet.add(head(directive), Concern::Setting, format!("main|{key}")).kept(
+                        native::text(&config, directive, 0)
+                            .map(|text| Native::of_member(section, directive.span(), text)),
+                    );
                 }
             }
         }
@@ -81,7 +92,11 @@ impl<'a> Block<'_, 'a> {
         let (defined, around): (Vec<_>, Vec<_>) = all.iter().copied().filter(is_setting).partition(defines);
         for directive in defined {
             if let Some(key) = key(directive, true) {
-                sheet.add(head(directive), Concern::Setting, format!("defined|{key}"));
+                let section = if self.is_http { "http" } else { "stream" };
+                sheet.add(head(directive), Concern::Setting, format!("defined|{key}")).kept(
+                    native::text(self.config, directive, 0)
+                        .map(|text| Native::of_member(section, directive.span(), text)),
+                );
             }
         }
         let servers: Vec<(Directive<'a>, Vec<Directive<'a>>)> =
@@ -104,7 +119,7 @@ impl<'a> Block<'_, 'a> {
             for line in lines {
                 let at = head(line.unwrap_or(*server));
                 let Some(number) = line.map_or(Some(80), port) else {
-                    sheet.alone(at, Concern::Traffic);
+                    sheet.add(at, Concern::Traffic, line.map(text).unwrap_or_default());
                     continue;
                 };
                 // `listen [::]:80` beside `listen 80` is the same port.
@@ -228,6 +243,8 @@ impl<'a> Block<'_, 'a> {
         depth: usize,
         sheet: &mut Sheet,
     ) {
+        // One directive hides all others of its name in the blocks around it, so these are kept together.
+        let mut alike: FxHashMap<&str, Option<Rc<[Native]>>> = FxHashMap::default();
         for directive in all.iter().copied().filter(|directive| !is_followed(self.config, *directive)) {
             if among("if limit_except location", directive.name()) {
                 self.inner(at, scope, directive, (concern(directive), ""), depth, sheet);
@@ -241,7 +258,17 @@ impl<'a> Block<'_, 'a> {
                     sheet.add(head(directive), Concern::Setting, format!("{scope}|error_page {status}")).within(scope);
                 }
             } else if let Some(key) = key(directive, forwards) {
-                sheet.add(head(directive), concern(directive), format!("{scope}|{key}")).within(scope);
+                let lines = alike.entry(directive.name()).or_insert_with(|| {
+                    all.iter()
+                        .filter(|of| of.is(directive.name()))
+                        .map(|of| native::line(self.config, *of, scope, self.is_http))
+                        .collect()
+                });
+                sheet
+                    .add(head(directive), concern(directive), format!("{scope}|{key}"))
+                    .within(scope)
+                    .native
+                    .extend(lines.clone());
             }
         }
     }
@@ -258,17 +285,21 @@ impl<'a> Block<'_, 'a> {
             let port = address.port_number().unwrap_or(80);
             address.host.map_or_else(|| word.value().into_owned(), |host| format!("{}:{port}", host.value))
         };
-        let mut count = 0;
+        let (mut count, mut addresses) = (0, format!("{scope}|servers"));
         let upstream = address.host.and_then(|host| self.upstreams.get(host.value));
         for line in upstream.map_or(std::slice::from_ref(&directive), Vec::as_slice).iter().copied() {
             if !among("server proxy_pass", line.name()) {
                 if let Some(key) = self::key(line, true).filter(|_| !is_followed(self.config, line)) {
-                    sheet.add(head(line), concern(line), format!("{scope}|upstream {key}")).within(scope);
+                    sheet
+                        .add(head(line), concern(line), format!("{scope}|upstream {key}"))
+                        .within(scope)
+                        .kept(native::line(self.config, line, scope, self.is_http));
                 }
                 continue;
             }
             let Some(word) = line.arg(0).filter(|_| line.flag("down").is_none()) else { continue };
             let names = self.reader.server(self.unit, port, line.span(), written(word));
+            addresses.extend([" ", written(word).as_str()]);
             count += self.reader.count(&names);
             sheet.of_server(head(line), Concern::Traffic, scope, &names, "").within(scope);
             for word in line.args().skip(1) {
@@ -277,7 +308,8 @@ impl<'a> Block<'_, 'a> {
                 }
             }
         }
-        let statement = sheet.add(head(directive), Concern::Traffic, format!("{scope}|{count} servers"));
+        sheet.give(addresses.clone());
+        let statement = sheet.add(head(directive), Concern::Traffic, format!("{scope}|{count} servers")).or(addresses);
         statement.within(scope).note("the topology has other servers");
     }
 }

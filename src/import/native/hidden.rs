@@ -1,0 +1,169 @@
+//! Native texts without their secrets: these move to the secret store, and `${secret:NAME}` takes their places.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use crate::adopt::compose::{Outcome, PLACEHOLDER, Text};
+use crate::import::setup::{holds_secret, takes_secret};
+use crate::secrecy::{KnownValues, names_secret, passwords_in, random_words, secrets_in};
+
+/// Words of the programs that can follow the name of a secret.
+const KEYWORDS: [&str; 14] =
+    ["AUTH", "Basic", "Bearer", "always", "beg", "default", "false", "found", "off", "on", "reg", "str", "sub", "true"];
+
+pub(super) struct Hider<'a> {
+    /// Passwords that the files have elsewhere.
+    pub known: &'a KnownValues,
+    /// The name of each value.
+    pub names: BTreeMap<String, String>,
+}
+
+impl Hider<'_> {
+    fn secret(&mut self, value: &str) -> String {
+        let next = self.names.len() + 1;
+        format!("${{secret:{}}}", self.names.entry(value.to_owned()).or_insert_with(|| format!("native-{next}")))
+    }
+
+    /// The text in parts; `true`: a secret. `more`: further places of secrets.
+    fn parts<'t>(&self, text: &'t str, mut more: Vec<Range<usize>>) -> Vec<(&'t str, bool)> {
+        more.extend(passwords_in(text).into_iter().chain(random_words(text)));
+        more.extend(self.known.found(text).map(|(place, _)| place));
+        more.sort_by_key(|place| (place.start, std::cmp::Reverse(place.end)));
+        let (mut parts, mut done) = (Vec::new(), 0);
+        for place in more {
+            let start = place.start.max(done);
+            if start < place.end {
+                parts.extend([(&text[done..start], false), (&text[start..place.end], true)]);
+                done = place.end;
+            }
+        }
+        parts.push((&text[done..], false));
+        parts
+    }
+
+    /// Lines of HAProxy, nginx, keepalived or Consul.
+    pub fn lines(&mut self, text: &str) -> String {
+        let (mut shown, mut in_keys) = (String::new(), false);
+        for whole in text.split_inclusive('\n') {
+            let line = whole.trim_start();
+            shown.push_str(&whole[..whole.len() - line.len()]);
+            let mut places = suspects(line);
+            let mut words = line.split_whitespace();
+            let first = words.next().unwrap_or_default();
+            in_keys &= !first.starts_with('}');
+            if in_keys {
+                // The keys of a `map`, or the values of an object.
+                places.push(if first.ends_with("\":") { first.len()..line.len() } else { 0..first.len() });
+            }
+            in_keys |= line.starts_with("\"tokens\"") || (first == "map" && words.next().is_some_and(is_secret_name));
+            for (part, is_secret) in self.parts(line, places) {
+                if is_secret {
+                    self.words(part, &mut shown);
+                } else {
+                    shown.push_str(part);
+                }
+            }
+        }
+        shown
+    }
+
+    /// Quotes, escapes and variables keep their meaning only in the text itself.
+    fn words(&mut self, mut rest: &str, shown: &mut String) {
+        while !rest.is_empty() {
+            let end = rest.find(|c: char| c.is_whitespace() || "\"';\\".contains(c)).unwrap_or(rest.len());
+            let (word, after) = rest.split_at(end);
+            let is_variable = ["${", "%["].iter().any(|start| word.contains(start))
+                || word
+                    .strip_prefix('$')
+                    .is_some_and(|name| name.starts_with(char::is_alphabetic) && !name.contains('$'));
+            let is_syntax =
+                KEYWORDS.contains(&word.trim_end_matches(',')) || (word.starts_with('-') && word.len() == 2);
+            if is_variable || is_syntax || !word.contains(char::is_alphanumeric) {
+                shown.push_str(word);
+            } else {
+                shown.push_str(&self.secret(word));
+            }
+            let gap: usize = after.chars().take(1 + usize::from(after.starts_with('\\'))).map(char::len_utf8).sum();
+            shown.push_str(&after[..gap]);
+            rest = &after[gap..];
+        }
+    }
+
+    /// A text of Compose, with the known variables replaced. `name`: its key, or the word before it.
+    pub fn scalar(&mut self, name: &str, text: &Text) -> String {
+        let all = text.masked();
+        let pair = all.split_once('=').filter(|(own, _)| !own.contains(' ') && !holds_secret(name, "x7Kq"));
+        let (name, value) = pair.unwrap_or((name, all));
+        let is_found = !passwords_in(all).is_empty() && !names_secret(name);
+        let is_whole =
+            holds_secret(name, value) || name.contains("auth.users") || (text.known().is_some() && takes_secret(text));
+        let places = Vec::from_iter((is_whole && !is_found).then_some(all.len() - value.len()..all.len()));
+        self.expanded(text, places)
+    }
+
+    /// The same, with secrets at these places.
+    pub fn expanded(&mut self, text: &Text, places: Vec<Range<usize>>) -> String {
+        let mut unset = text.variables().iter().filter(|of| matches!(of.outcome, Outcome::Unset | Outcome::Required));
+        let mut shown = String::new();
+        for (part, is_secret) in self.parts(text.masked(), places) {
+            for (n, piece) in part.split(PLACEHOLDER).enumerate() {
+                if n > 0
+                    && let Some(variable) = unset.next()
+                {
+                    shown.extend([
+                        "${",
+                        &variable.name,
+                        if variable.outcome == Outcome::Required { ":?}" } else { "}" },
+                    ]);
+                }
+                shown.push_str(&if is_secret && !piece.is_empty() {
+                    self.secret(piece)
+                } else {
+                    piece.replace('$', "$$")
+                });
+            }
+        }
+        shown
+    }
+}
+
+fn is_secret_name(word: &str) -> bool {
+    let name = word.trim_matches(|c: char| !c.is_alphanumeric());
+    names_secret(name) || name.to_ascii_lowercase().contains("authorization") || name == "dynamic-cookie-key"
+}
+
+/// The places of a line at which its program expects a secret.
+fn suspects(line: &str) -> Vec<Range<usize>> {
+    let upper = line.to_ascii_uppercase();
+    let mut starts = Vec::new();
+    if line.starts_with("stats auth ") {
+        starts.extend(line.find(':').map(|at| at + 1));
+    } else if line.starts_with("setenv")
+        || line.starts_with("presetenv")
+        || (line.starts_with("tcp-check send") && ["AUTH", "LOGIN", "PASS"].iter().any(|of| upper.contains(of)))
+    {
+        starts.extend(secrets_in(line).into_iter().map(|place| place.start));
+    }
+    let keyword = line.split(' ').next().unwrap_or_default();
+    let has_names = ["backend", "frontend", "listen", "location", "rewrite", "server", "upstream", "use_backend"]
+        .contains(&keyword);
+    let mut end = 0;
+    for (n, word) in line.split_inclusive(' ').enumerate() {
+        end += word.len();
+        // Cookies of HTTP and the `_pass` of nginx only look like names of secrets.
+        let is_other = (n == 0 && !word.starts_with('"') && !word.contains("secret") && !word.contains("-key"))
+            || (n == 1 && keyword == "acl")
+            || (has_names && !word.contains('('))
+            || word.starts_with('/')
+            || word.trim_end() == "cookie";
+        if !is_other && is_secret_name(word) {
+            starts.push(end);
+            break;
+        }
+    }
+    let until = |start: usize| {
+        let ends = [" if ", " unless ", " }", ") {", " groups "].map(|word| line[start - 1..].find(word));
+        start..ends.into_iter().flatten().min().map_or(line.len(), |at| start - 1 + at)
+    };
+    starts.into_iter().filter(|start| *start > 0 && line.is_char_boundary(start - 1)).map(until).collect()
+}

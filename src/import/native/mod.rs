@@ -1,0 +1,143 @@
+//! Keeps what a topology has no word for. Each round builds the topology, and keeps more of what the built files lack:
+//!
+//! 1. single keys of Compose, and single lines in the sections that hacc writes;
+//! 2. all sections of a proxy, if that is not enough.
+//!
+//! What is missing even then makes `existing` run the container as it is.
+
+mod compose;
+mod hidden;
+mod texts;
+mod write;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use rustc_hash::FxHashMap;
+
+use super::built::Built;
+use super::existing::Existing;
+use super::names::Names;
+use super::setup::Paths;
+use super::{Imported, fit, shaped, written};
+use crate::adopt::statements::{Keys, Native, Owner, Reading, Statement};
+use crate::derive::Derived;
+use crate::source::Span;
+use crate::system::{Id, System, Unit};
+
+/// The most rounds. A proxy needs three, and one more for each proxy behind it.
+const ROUNDS: usize = 7;
+
+/// The native texts of a member, by their node and section.
+type Texts = BTreeMap<(Owner, &'static str), String>;
+
+/// What a topology keeps beside its words. Members have their numbers.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Kept {
+    texts: Vec<Texts>,
+    /// Proxies of which all sections are native.
+    whole: BTreeSet<usize>,
+    /// The values of the secrets in the texts, by their names.
+    secrets: BTreeMap<String, String>,
+}
+
+/// What a member has to keep.
+#[derive(Clone, Default, PartialEq)]
+struct Wanted<'a> {
+    /// Places in Compose files.
+    places: BTreeSet<Span>,
+    lines: BTreeSet<&'a Native>,
+    is_whole: bool,
+    /// The networks of its built container.
+    networks: BTreeSet<String>,
+}
+
+/// What the built files lack in the end.
+#[derive(Default)]
+pub(super) struct Rest {
+    /// How many statements.
+    pub count: usize,
+    /// Members that hacc cannot run in its own way without a loss, each with a place that shows it.
+    pub members: BTreeMap<usize, Span>,
+}
+
+pub(super) fn keep(files: &Existing, paths: &Paths<'_>) -> (Kept, Rest) {
+    let (adopted, system) = (&files.adopted, shaped(&files.system, None));
+    let (names, derived) = (Names::of(&system), Derived::of(&system));
+    let sheet = Reading { adopted, names: names.units(), addresses: &FxHashMap::default() }.sheet();
+    let units: Vec<Id<Unit>> = adopted.system.units.iter().map(|(id, _)| id).collect();
+    let numbers: FxHashMap<&str, usize> = units.iter().map(|unit| (names.unit(*unit), unit.index())).collect();
+    let mut wanted = vec![Wanted::default(); units.len()];
+    let (mut kept, mut rest) = (Kept::default(), Rest::default());
+    for _ in 0..ROUNDS {
+        let Imported { text, mut secrets, .. } = written(&system, &derived, &BTreeMap::new(), &kept);
+        let made = fit::fit(text, &mut secrets).made.ok();
+        let built = made.as_ref().map(|(checked, tree)| Built::read(tree, &checked.system));
+        let keys = built.as_ref().map_or_else(Keys::default, Built::keys);
+        let before = wanted.clone();
+        for (name, network) in built.iter().flat_map(Built::networks) {
+            if let Some(n) = numbers.get(name) {
+                wanted[*n].networks.insert(network.to_owned());
+            }
+        }
+        rest = Rest::default();
+        for statement in sheet.statements.iter().filter(|of| of.is_missing(&keys)) {
+            rest.count += 1;
+            let Some(&n) = numbers.get(statement.member.as_str()) else { continue };
+            if !statement.is_of_start() {
+                rest.members.entry(n).or_insert(statement.at);
+            }
+            // The rest of a service that is not built may need no native key.
+            let is_built = keys.has_member(&statement.member);
+            wanted[n].add(statement, &before[n], is_built);
+        }
+        let findings =
+            made.iter().flat_map(|(checked, _)| checked.findings.findings.iter().map(move |of| (checked, of)));
+        for (checked, finding) in findings.filter(|(_, of)| of.diagnostic.code == "release-too-old") {
+            let places = || finding.diagnostic.labels.iter().map(|label| label.span);
+            let old = checked.system.components.values().filter(|of| places().any(|at| of.span.covers(at)));
+            for unit in old.flat_map(|of| &of.units) {
+                let n = numbers.get(checked.system.units[*unit].name.value.as_str());
+                rest.members.extend(n.map(|n| (*n, adopted.machines.members[*n].span)));
+                rest.count += 1;
+            }
+        }
+        level(&system, &mut wanted, &|n| sheet.whole.contains_key(&names.units()[n]));
+        let next = texts::of(files, names.units(), &sheet, &wanted, paths);
+        let is_same = next == kept || (kept.texts.is_empty() && next.texts.iter().all(Texts::is_empty));
+        if is_same && (rest.count == 0 || wanted == before) {
+            break;
+        }
+        kept = next;
+    }
+    (kept, rest)
+}
+
+impl<'a> Wanted<'a> {
+    fn add(&mut self, statement: &'a Statement, before: &Self, is_built: bool) {
+        let lines = statement.native.iter().flat_map(|lines| lines.iter());
+        if statement.is_of_proxy {
+            // It has no line of its own, or that did not help.
+            self.is_whole |= lines.clone().next().is_none_or(|line| before.lines.contains(line));
+        } else if is_built {
+            self.places.insert(statement.at);
+        }
+        self.lines.extend(lines);
+    }
+}
+
+/// The members of a component share their ports: if they differ there, each one keeps its own sections.
+fn level(system: &System, wanted: &mut [Wanted<'_>], has_sections: &dyn Fn(usize) -> bool) {
+    for component in system.components.values().filter(|of| of.program.is_proxy()) {
+        let members: Vec<usize> = component.units.iter().map(|unit| unit.index()).collect();
+        let of_ports = |n: &usize| {
+            let lines = wanted[*n].lines.iter().filter(|line| matches!(line.owner, Owner::Port(..)));
+            lines.map(|line| line.text.clone()).collect::<Vec<_>>()
+        };
+        let differ = members.iter().map(of_ports).collect::<BTreeSet<_>>().len() > 1;
+        let is_whole =
+            (differ || members.iter().any(|n| wanted[*n].is_whole)) && members.iter().all(|n| has_sections(*n));
+        for n in members {
+            wanted[n].is_whole = is_whole;
+        }
+    }
+}

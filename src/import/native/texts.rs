@@ -1,0 +1,135 @@
+//! From what members have to keep to their texts, with the files and host names that these need.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use rustc_hash::{FxHashMap, FxHashSet};
+use serde_json::{Map, Value as Json, json};
+
+use super::compose::{Container, yaml};
+use super::hidden::Hider;
+use super::{Kept, Texts, Wanted};
+use crate::adopt::compose::{Service, Text};
+use crate::adopt::folder::Tree;
+use crate::adopt::statements::{Native, Owner, Sheet};
+use crate::import::existing::Existing;
+use crate::import::replicas::count;
+use crate::import::setup::Paths;
+
+/// `names`: those of the members in the topology.
+pub(super) fn of(files: &Existing, names: &[String], sheet: &Sheet, wanted: &[Wanted<'_>], paths: &Paths<'_>) -> Kept {
+    let (folder, members) = (&files.adopted.folder, &files.adopted.machines.members);
+    let mut hider = Hider { known: &paths.passwords, names: BTreeMap::new() };
+    let mut nodes: Vec<FxHashMap<&str, &str>> = vec![FxHashMap::default(); folder.projects.len()];
+    // Machines with files or code that hacc does not rewrite: these can use any old host name.
+    let mut opaque = FxHashSet::default();
+    for (n, member) in members.iter().enumerate() {
+        let Some(((p, _), service)) = member.service.zip(member.service_in(folder)) else { continue };
+        nodes[p].insert(service.name.written(), &names[n]);
+        let has_files = service.build.is_some()
+            || !service.configs.is_empty()
+            || service.volumes.iter().any(|of| of.path.is_some());
+        if wanted[n].is_whole || (member.program.is_foreign() && has_files) {
+            opaque.insert(member.machine);
+        }
+    }
+    let mut kept = Kept::default();
+    for (n, (member, wanted)) in members.iter().zip(wanted).enumerate() {
+        let whole = sheet.whole.get(&names[n]).filter(|_| wanted.is_whole);
+        kept.whole.extend(whole.map(|_| n));
+        let of_vrrp = |line: &&Native| matches!(line.section, "global_defs" | "keepalived" | "vrrp_instance");
+        let single = wanted.lines.iter().copied().filter(|line| whole.is_none() || of_vrrp(line));
+        let mut texts = joined(whole.into_iter().flatten().chain(single), &mut hider);
+        let named: BTreeSet<String> = texts.values().flat_map(|text| named_files(text)).map(str::to_owned).collect();
+        let mut keys = Map::new();
+        if let Some(((p, _), service)) = member.service.zip(member.service_in(folder)) {
+            let mut places = wanted.places.clone();
+            let is_inlined = |mount: &crate::adopt::compose::Mount| {
+                let mut used = member.files.iter().map(|used| &folder.files[used.file]);
+                used.any(|file| Some(&file.path) == mount.path.as_ref() && !matches!(file.tree, Tree::Shell(_)))
+            };
+            for mount in service.volumes.iter().filter(|mount| !is_inlined(mount)) {
+                let target = mount.target.masked();
+                if named.iter().any(|file| file.starts_with(target) || target.starts_with(file.as_str())) {
+                    places.insert(mount.target.span);
+                }
+            }
+            if wanted.is_whole {
+                // Host names are resolved at the start.
+                places.extend(service.depends_on.iter().map(|on| on.service.span));
+                places.extend(service.extra_hosts.iter().map(|pair| pair.name.span));
+            }
+            let (project, is_foreign) = (&folder.projects[p].model, member.program.is_foreign());
+            keys =
+                Container { project, service, is_foreign, places: &places, nodes: &nodes[p], paths, hider: &mut hider }
+                    .keys();
+            let is_used = |name: &&Text| opaque.contains(&member.machine) || places.contains(&name.span);
+            let aliases = host_names(service).filter(is_used).filter_map(Text::known);
+            let aliases: BTreeSet<&str> = aliases.filter(|name| *name != names[n] || count(service) > 1).collect();
+            for network in wanted.networks.iter().filter(|_| !aliases.is_empty() && service.network_mode.is_none()) {
+                keys.entry("networks").or_insert(Json::Null)[network] = json!({ "aliases": aliases });
+            }
+            let external = project
+                .networks
+                .iter()
+                .filter(|of| of.external.as_ref().is_some_and(|flag| places.contains(&flag.span)));
+            for network in external {
+                let name = network.name.as_ref().unwrap_or(&network.key).masked();
+                let all: BTreeSet<&str> = host_names(service).filter_map(Text::known).collect();
+                keys.entry("networks").or_insert(Json::Null)[name] = json!({ "aliases": all });
+            }
+        } else {
+            keys.insert("volumes".to_owned(), named.iter().map(|file| format!("{file}:{file}:ro")).collect());
+        }
+        texts.insert((Owner::Member, "compose"), yaml(&keys, ""));
+        texts.retain(|_, text| !text.is_empty());
+        kept.texts.push(texts);
+    }
+    kept.secrets = hider.names.into_iter().map(|(value, name)| (name, value)).collect();
+    kept
+}
+
+fn host_names(service: &Service) -> impl Iterator<Item = &Text> {
+    let aliases = service.networks.iter().flat_map(|network| &network.aliases);
+    [&service.name].into_iter().chain(&service.container_name).chain(&service.hostname).chain(aliases)
+}
+
+fn joined<'a>(lines: impl Iterator<Item = &'a Native>, hider: &mut Hider<'_>) -> Texts {
+    let mut texts = Texts::new();
+    for line in lines.filter(|line| !line.text.is_empty()) {
+        let text = texts.entry((line.owner.clone(), line.section)).or_default();
+        text.push_str(match line.section {
+            _ if text.is_empty() => "",
+            "bind" => " ",
+            "consul" => ",\n",
+            "haproxy" => "\n\n",
+            _ => "\n",
+        });
+        text.push_str(&hider.lines(&line.text));
+    }
+    if let Some(text) = texts.get_mut(&(Owner::Member, "consul")) {
+        *text = format!("{{\n  {}\n}}", text.replace('\n', "\n  "));
+    }
+    texts
+}
+
+/// The files and folders that a text reads, except those of the image.
+fn named_files(text: &str) -> Vec<&str> {
+    let words: Vec<&str> =
+        text.split(|c: char| c.is_whitespace() || "\"';(),".contains(c)).filter(|of| !of.is_empty()).collect();
+    let is_file = |before: &str, word: &str| {
+        let reads = ["-f", "alias", "ca-base", "crt", "crt-base", "crt-list", "include", "lua-load", "root"]
+            .contains(&before)
+            || before.ends_with("file")
+            || before.contains("ssl_")
+            || before.starts_with("map")
+            || word.starts_with("/etc/")
+            || word.rsplit('.').next() == Some("http");
+        reads
+            && word.starts_with('/')
+            && word.len() > 1
+            && !word.contains(['$', ':'])
+            && !word.ends_with("mime.types")
+            && !word.ends_with("_params")
+    };
+    words.windows(2).filter(|pair| is_file(pair[0], pair[1])).map(|pair| pair[1]).collect()
+}

@@ -1,0 +1,47 @@
+//! Accepts weak passwords that a cluster has already: its clients would not know new ones.
+
+use std::collections::BTreeSet;
+
+use super::fit::{checked, innermost};
+use super::node::laid_out;
+use crate::lint::Level;
+use crate::source::SourceMap;
+use crate::syntax;
+
+const RULES: [&str; 5] =
+    ["auth-weak", "cookie-guessable", "guest-over-network", "password-guessable", "stats-password-weak"];
+
+const REASON: &str = "imported from the existing cluster: change it after the move";
+
+/// The text with an `allow` in each node whose password would stop a build.
+pub(super) fn allowed(text: String, remarks: &mut Vec<String>) -> String {
+    let mut sources = SourceMap::new();
+    let (Ok(checked), Some(id)) = (checked(&text), sources.add("topo.kdl", text.as_str())) else { return text };
+    let (document, _) = syntax::read(sources.get(id));
+    let nodes: Vec<_> = document.all_nodes().collect();
+    let mut places = BTreeSet::new();
+    for finding in
+        checked.findings.findings.iter().filter(|of| of.level == Level::Error && RULES.contains(&of.diagnostic.code))
+    {
+        let Some(node) = finding.diagnostic.labels.first().and_then(|label| innermost(&nodes, label.span)) else {
+            continue;
+        };
+        let end = (node.span().end - document.base()) as usize;
+        places.insert((end, node.children_span().is_some(), finding.diagnostic.code));
+    }
+    let places: Vec<_> = places.into_iter().collect();
+    let (mut new, mut done) = (String::new(), 0);
+    for rules in places.chunk_by(|one, other| one.0 == other.0) {
+        let (end, has_block, _) = rules[0];
+        new.extend([text[done..end - usize::from(has_block)].trim_end(), if has_block { "\n" } else { " {\n" }]);
+        new.extend(rules.iter().map(|(.., rule)| format!("allow \"{rule}\" reason=\"{REASON}\"\n")));
+        new.push('}');
+        done = end;
+    }
+    for rule in places.iter().map(|of| of.2).collect::<BTreeSet<_>>() {
+        remarks.push(format!(
+            "`allow \"{rule}\"` accepts a weak login of your files: change the login, then remove that line"
+        ));
+    }
+    laid_out(new + &text[done..])
+}
