@@ -88,7 +88,7 @@ impl Existing {
             let cause = component.units.iter().find_map(|unit| rest.members.get(&unit.index()));
             if let Some(cause) = cause.filter(|_| own().all(|member| member.service.is_some())) {
                 foreign.extend(own().map(|member| member.name.value.as_str()));
-                remarks.push(format!("`{}` keeps its own image and files, because hacc's {} cannot do what {} says: check these files with `hacc lint FOLDER`", component.name.value, component.program.word(), sources.place_of(*cause).map(|place| place.to_string()).unwrap_or_default()));
+                remarks.push(format!("`{}` keeps its own image and files, because hacc's {} cannot do what {} says: check these files with `hacc lint FOLDER`", component.name.value, component.program.word(), sources.place_of(*cause).map(|place| format!("{}:{}", place.path, place.line)).unwrap_or_default()));
             }
         }
         if !foreign.is_empty() {
