@@ -21,11 +21,12 @@ use crate::world::World;
 mod beside;
 mod catalogue;
 mod files;
+mod generated;
 mod recovery;
 
 pub use beside::read_beside;
 pub use catalogue::Entry;
-pub use files::{lint_files, lint_mapped};
+pub use files::{lint_as_generated, lint_files, lint_mapped};
 pub use recovery::{Analysis, LintResult, analyse, lint_topology};
 
 /// A topology without errors, with everything that follows from it.

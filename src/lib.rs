@@ -35,6 +35,8 @@ pub mod system;
 
 pub mod adopt;
 
+pub mod ansible;
+
 pub mod topology;
 
 pub mod secrecy;

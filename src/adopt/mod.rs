@@ -20,6 +20,7 @@ pub mod compose;
 pub mod consul;
 pub mod dockerfile;
 pub mod folder;
+pub mod generated;
 mod guesses;
 pub mod haproxy;
 pub mod hcl;

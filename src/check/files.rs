@@ -2,8 +2,9 @@
 
 use camino::Utf8PathBuf;
 
-use super::LintResult;
+use super::{LintResult, generated};
 use crate::adopt::folder::Mapping;
+use crate::adopt::generated::Unknowns;
 use crate::adopt::{self, Adopted};
 use crate::derive::Derived;
 use crate::lint;
@@ -23,10 +24,27 @@ pub fn lint_mapped(
     map: &[Mapping],
     sources: &mut SourceMap,
 ) -> (Adopted, LintResult) {
+    let (adopted, mut result) = lint_as_generated(world, paths, map, sources);
+    if adopted.folder.files.iter().any(|file| file.generated.is_some()) {
+        generated::relocate(&mut result, sources);
+    }
+    (adopted, result)
+}
+
+/// The same with places in generated files instead of their templates: a proof needs to know whose finding it is.
+pub fn lint_as_generated(
+    world: &dyn World,
+    paths: &[Utf8PathBuf],
+    map: &[Mapping],
+    sources: &mut SourceMap,
+) -> (Adopted, LintResult) {
     let adopted = adopt::read(world, paths, map, sources);
     let system = &adopted.system;
     let derived = Derived::of(system);
     let mut findings = lint::run(system, &derived);
+    if adopted.folder.files.iter().any(|file| file.generated.is_some()) {
+        generated::sift(&mut findings, &Unknowns::of(&adopted.folder), sources);
+    }
     lint::fix::settle(sources, &mut findings.findings);
     let mut errors = adopted.folder.errors.clone();
     errors.append(&mut findings.errors);

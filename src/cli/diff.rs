@@ -13,6 +13,7 @@ use crate::source::SourceMap;
 use crate::store::{LockFile, MANIFEST, waiting_steps};
 use crate::world::{Revision, World};
 
+use super::ansible::{self, Playbook};
 use super::exit::leave;
 use super::output::{Output, Results};
 use super::{Exit, complete, next, progress};
@@ -27,7 +28,7 @@ pub(super) struct Arguments {
     #[arg(value_name = "NEW", value_parser = super::file_name(), conflicts_with = "reference", add = complete::topologies())]
     second: Option<Utf8PathBuf>,
     /// Compare the topology with itself at a revision of git
-    #[arg(long = "ref", id = "reference", value_name = "REVISION")]
+    #[arg(long = "ref", id = "reference", value_name = "REVISION", conflicts_with = "playbook")]
     reference: Option<String>,
     /// How to print the result
     #[arg(long, value_enum, default_value_t)]
@@ -41,6 +42,17 @@ pub(super) struct Arguments {
     /// Print nothing; only set the exit code
     #[arg(short, long)]
     quiet: bool,
+    #[command(flatten)]
+    ansible: Playbook,
+}
+
+impl Arguments {
+    /// Makes the files of a playbook the old state, if no folder is named.
+    pub(super) fn take_playbook(&mut self) {
+        if self.ansible.is_given() && self.second.is_none() {
+            self.second = Some(self.ansible.alone());
+        }
+    }
 }
 
 /// How a comparison is printed.
@@ -58,7 +70,16 @@ enum Format {
 pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> Exit {
     progress::show("comparing");
     let mut sources = SourceMap::new();
+    let world: &dyn World = &arguments.ansible.over(world);
     let files = files(arguments, world);
+    let folder = files.as_ref().map(|files| files.folder.clone());
+    let Ok(unknown) = ansible::announce(world, folder.as_slice(), output) else { return Exit::Failed };
+    if files.is_none() && arguments.ansible.is_given() {
+        super::output::say(
+            "hacc: --playbook needs one topology, and a playbook that writes the configuration of a cluster\n",
+        );
+        return Exit::Failed;
+    }
     let read = match &files {
         Some(files) => between_files(files, world, &mut sources),
         None => {
@@ -75,7 +96,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     // Files of other programs are compared by what they mean: each text is another one.
     let difference =
         if files.is_some() { Difference { left_out, ..compare_models(&old, &new) } } else { compare(&old, &new) };
-    let exit = if difference.is_none() { Exit::Fine } else { Exit::Findings };
+    let exit = if difference.is_none() && unknown.is_none() { Exit::Fine } else { Exit::Findings };
     if !arguments.quiet {
         let compared = Compared {
             sources: &sources,

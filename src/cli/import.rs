@@ -5,17 +5,20 @@ use std::io::ErrorKind;
 use camino::{Utf8Path, Utf8PathBuf};
 use clap::ValueHint;
 
+use crate::adopt::folder::Folder;
 use crate::build::gitignore;
 use crate::diagnostic::Diagnostic;
 use crate::diff::model::Change;
 use crate::import::{Beside, Existing, Imported, Outcome};
 use crate::report;
+use crate::secrecy::{KnownValues, NOT_SHOWN, is_tried_first};
 use crate::source::SourceMap;
 use crate::store::{self, LockFile, SecretsFile};
 use crate::system::Program;
 use crate::values::Version;
 use crate::world::{World, why};
 
+use super::ansible::{self, Playbook};
 use super::output::{self, Output};
 use super::{Exit, complete, file_name, progress};
 
@@ -24,13 +27,15 @@ use super::{Exit, complete, file_name, progress};
 pub(super) struct Arguments {
     /// Files and folders of one cluster: Compose files, haproxy.cfg, keepalived.conf … [default: this folder]
     #[arg(value_name = "PATH", value_parser = file_name(), value_hint = ValueHint::AnyPath)]
-    paths: Vec<Utf8PathBuf>,
+    pub(super) paths: Vec<Utf8PathBuf>,
     /// The topology to write; it must not exist. `-` prints it
     #[arg(short, long, default_value = super::TOPOLOGY, value_name = "TOPOLOGY", value_parser = file_name(), add = complete::topologies())]
     out: Utf8PathBuf,
     /// The release of a program that the files do not tell: `rabbitmq=3.10.8`
     #[arg(long, value_name = "PROGRAM=RELEASE", value_parser = release, add = complete::programs(Program::builtin()))]
     release: Vec<(Program, Version)>,
+    #[command(flatten)]
+    pub(super) ansible: Playbook,
 }
 
 /// How many statements that are left out the report has, unless more are access rules. The topology has all.
@@ -52,15 +57,26 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     }
     progress::show("reading the files");
     let mut sources = SourceMap::new();
+    let world: &dyn World = &arguments.ansible.over(world);
     let existing = read(world, &paths, &arguments.out, &mut sources);
+    let Ok(unknown) = ansible::announce(world, &paths, output) else { return Exit::Failed };
     if existing.is_empty() {
+        ansible::hint(world, &Folder::read(world, &paths, &mut SourceMap::new()), "import");
         output::say(
             "hacc: no configuration of RabbitMQ, HAProxy, keepalived, Consul or an nginx that forwards was found\n",
         );
         return Exit::Failed;
     }
     let releases: BTreeMap<Program, Version> = arguments.release.iter().copied().collect();
-    let outcome = existing.import(&sources, &releases);
+    let mut outcome = existing.import(&sources, &releases);
+    if let Some(line) = unknown {
+        outcome.imported.text.insert_str(0, &format!("// {line}\n"));
+        outcome.changes = Err(vec![Diagnostic::new(
+            "unknown-values",
+            "give the unknown values with `--facts`, `--extra-vars` or `--vault-password-file`",
+        )]);
+    }
+    hide_secrets(world, &mut outcome.imported);
     let imported = &outcome.imported;
     if arguments.out == "-" {
         output::result(&imported.text);
@@ -76,6 +92,24 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
             output.errors(&sources, &errors);
             Exit::Failed
         }
+    }
+}
+
+/// Masks the secrets of a playbook that the import did not take for passwords, and so would write into the topology.
+fn hide_secrets(world: &dyn World, imported: &mut Imported) {
+    let mut known = KnownValues::default();
+    for file in world.rendered().into_iter().flat_map(|all| &all.files) {
+        for value in
+            file.secrets.iter().filter_map(|range| file.text.get(range.clone())).filter(|of| !is_tried_first(of))
+        {
+            known.add(NOT_SHOWN, value);
+        }
+    }
+    let text = known.hide(&imported.text).into_owned();
+    imported.remarks = imported.remarks.iter().map(|remark| known.hide(remark).into_owned()).collect();
+    if text != imported.text {
+        imported.remarks.push(format!("replace each `{NOT_SHOWN}`: the playbook has a secret there"));
+        imported.text = text;
     }
 }
 

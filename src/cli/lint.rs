@@ -52,6 +52,7 @@ fn lint(arguments: &Arguments, world: &dyn World, output: &Output) -> Result<Exi
         Some(Ok(piped)) => piped,
         _ => world,
     };
+    let world: &dyn World = &arguments.ansible.over(world);
     let mut sources = SourceMap::new();
     let adopted = files::among(world, &arguments.paths, &arguments.map);
     if arguments.explain_inputs {
@@ -75,6 +76,7 @@ fn lint(arguments: &Arguments, world: &dyn World, output: &Output) -> Result<Exi
     if let Some(first) = adopted.first() {
         let (read, mut found) = lint_mapped(fixer.world(), &adopted, &map, &mut sources);
         found.errors.extend(unwritten);
+        super::ansible::hint(world, &read.folder, "lint");
         files::announce(&arguments.map, &read, &adopted, &sources, &mut found)?;
         judged.push((first.as_str(), found));
     }

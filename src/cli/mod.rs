@@ -1,5 +1,6 @@
 //! The command line.
 
+mod ansible;
 mod bash;
 mod build;
 mod built;
@@ -91,8 +92,19 @@ impl Command {
             Self::Graph(arguments) => arguments.topology.settle(),
             Self::Status(arguments) => arguments.hosts.topology.settle(),
             Self::Operate(operation) => operation.settle(),
-            Self::Diff(arguments) if arguments.first.is_none() => {
-                arguments.first = Some(default_topology()?);
+            Self::Diff(arguments) => {
+                if arguments.first.is_none() {
+                    arguments.first = Some(default_topology()?);
+                }
+                arguments.take_playbook();
+                Ok(())
+            }
+            Self::Lint(lint::Arguments { paths, ansible, .. })
+            | Self::Prove(prove::Arguments { paths, ansible, .. })
+            | Self::Import(import::Arguments { paths, ansible, .. })
+                if ansible.is_given() && paths.iter().all(|path| path.extension() == Some("kdl") || path == "-") =>
+            {
+                paths.push(ansible.alone());
                 Ok(())
             }
             Self::Lint(lint::Arguments { paths, .. }) | Self::Prove(prove::Arguments { paths, .. })

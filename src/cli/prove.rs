@@ -5,7 +5,8 @@ use camino::Utf8PathBuf;
 use clap::{ValueEnum, ValueHint};
 
 use crate::adopt::folder::Mapping;
-use crate::check::{lint_mapped, read_beside};
+use crate::adopt::generated::Unknowns;
+use crate::check::{lint_as_generated, read_beside};
 use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
 use crate::lint::{self, Level, Outcome};
@@ -20,6 +21,7 @@ use crate::system::{Gap, Part, Program, System};
 use crate::topology;
 use crate::world::World;
 
+use super::ansible::{self, Playbook};
 use super::exit::leave;
 use super::lint::files;
 use super::output::{self, Output, Results};
@@ -53,6 +55,8 @@ pub(super) struct Arguments {
     /// Correct what a file is, as with `hacc lint`
     #[arg(long, value_name = "PATH=KIND@NAME", value_parser = Mapping::parse)]
     map: Vec<Mapping>,
+    #[command(flatten)]
+    pub(super) ansible: Playbook,
 }
 
 /// The form of the answer.
@@ -69,7 +73,7 @@ enum Format {
     Svg,
 }
 
-fn duration(text: &str) -> Result<u64, String> {
+pub(super) fn duration(text: &str) -> Result<u64, String> {
     amount(Type::Duration, text).ok_or_else(|| "write a time with its unit, such as 500ms, 40s or 2m".to_owned())
 }
 
@@ -163,7 +167,9 @@ fn subject(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) ->
     let adopted = files::among(world, &arguments.paths, &arguments.map);
     match arguments.paths.as_slice() {
         paths if adopted.len() == paths.len() => {
-            let (read, judged) = lint_mapped(world, &adopted, &arguments.map, sources);
+            let world = &arguments.ansible.over(world);
+            let (read, judged) = lint_as_generated(world, &adopted, &arguments.map, sources);
+            ansible::hint(world, &read.folder, "prove");
             let nothing = files::nothing_read(&arguments.map, &read, &adopted);
             if !nothing.is_empty() {
                 output::say(&nothing);
@@ -172,6 +178,7 @@ fn subject(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) ->
             output::say(&files::summary(&read, sources, "hacc lint --explain-inputs"));
             output::warn(crate::report::unchecked_line(&read.unchecked()).as_slice());
             let mut system = read.for_proof();
+            Unknowns::of(&read.folder).add_gaps(&mut system);
             system.gaps.extend(read.folder.errors.iter().map(|error| {
                 Gap::new(Part::All, error.labels.first().map_or(Span::NONE, |label| label.span), &error.message)
             }));

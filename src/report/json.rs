@@ -41,6 +41,8 @@ struct Unchecked<'a> {
     path: &'a str,
     reason: &'static str,
     program: Option<&'static str>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    unknown: &'a [String],
 }
 
 /// A finding that an `allow` accepts.
@@ -144,6 +146,7 @@ fn lint(report: &Report<'_>) -> String {
         path: one.path.as_str(),
         reason: one.reason.word(),
         program: one.program,
+        unknown: &one.unknown,
     });
     pretty(&Json {
         unchecked: Some(unchecked.collect()),
@@ -185,6 +188,7 @@ pub(super) fn entry<'a>(map: &'a SourceMap, cover: &Cover, item: &Item<'a>) -> E
 
 /// A place, as programs read it.
 pub(super) fn place(map: &SourceMap, span: Span) -> Option<Region<'_>> {
+    let span = map.written(span);
     let (_, source) = map.source_of(span)?;
     let (line, column) = source.line_column(span.start);
     let (end_line, end_column) = source.line_column(span.end);

@@ -66,6 +66,7 @@ impl Snippets {
         let mut files: Vec<(u32, &Source)> = Vec::new();
         let mut placed: Vec<Placed> = Vec::new();
         for (n, label) in labels.iter().enumerate().take(MOST_LABELS) {
+            let label = &Label { span: map.written(label.span), text: label.text.clone() };
             if let Some((id, source)) = map.source_of(label.span) {
                 // The file of the main label comes first.
                 let known = files.iter().position(|(file, _)| *file == id.0);

@@ -57,6 +57,16 @@ pub fn unchecked_line(unchecked: &[Unchecked]) -> Option<String> {
         let more = if paths.len() > LISTED { format!(" and {} more", paths.len() - LISTED) } else { String::new() };
         parts.push(format!("{} ({programs}{}{more})", reason.heading(), first.join(", ")));
     }
+    let unknown: BTreeSet<&String> = unchecked.iter().flat_map(|one| &one.unknown).collect();
+    if !unknown.is_empty() {
+        let first: Vec<String> = unknown.iter().take(4 * LISTED).map(|name| format!("`{name}`")).collect();
+        let more = if unknown.len() > first.len() {
+            format!(" and {} more", unknown.len() - first.len())
+        } else {
+            String::new()
+        };
+        parts.push(format!("unknown values ({}{more})", first.join(", ")));
+    }
     (!parts.is_empty()).then(|| format!("not checked: {}", clean::line(&parts.join("; "), false)))
 }
 

@@ -78,6 +78,17 @@ impl Cover {
             }
             reader.found.push(*span);
         }
+        for source in &adopted {
+            for range in source.generated().into_iter().flat_map(|file| &file.secrets).filter(|range| !range.is_empty())
+            {
+                let span = source.span_of(range);
+                if let Some(text) = map.text_of(span).filter(|text| !is_tried_first(text)) {
+                    reader.values.add_words(text);
+                    reader.values.add(super::NOT_SHOWN, text);
+                }
+                reader.found.push(span);
+            }
+        }
         let mut found = reader.found;
         found.sort();
         let mut spans: Vec<Span> = Vec::with_capacity(found.len());

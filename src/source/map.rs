@@ -1,8 +1,9 @@
+use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use super::Span;
+use super::{Generated, Span};
 
 /// Number of a text in its [`SourceMap`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -34,6 +35,7 @@ pub struct Source {
     past: bool,
     used: Span,
     given: Vec<(Span, Span)>,
+    generated: Option<Arc<Generated>>,
     lines: OnceLock<Vec<u32>>,
     marks: OnceLock<Vec<u32>>,
     wide: OnceLock<Vec<u32>>,
@@ -62,6 +64,7 @@ pub struct Place {
 #[derive(Clone, Debug, Default)]
 pub struct SourceMap {
     sources: Vec<Source>,
+    templates: BTreeMap<Utf8PathBuf, SourceId>,
 }
 
 impl SourceMap {
@@ -96,6 +99,7 @@ impl SourceMap {
             past: false,
             used: Span::NONE,
             given: Vec::new(),
+            generated: None,
             lines: OnceLock::new(),
             marks: OnceLock::new(),
             wide: OnceLock::new(),
@@ -113,6 +117,22 @@ impl SourceMap {
     pub fn set_used(&mut self, id: SourceId, used: Span, given: Vec<(Span, Span)>) {
         let source = &mut self.sources[id.0 as usize];
         (source.used, source.given) = (used, given);
+    }
+
+    /// Notes how this text was generated.
+    pub fn set_generated(&mut self, id: SourceId, generated: Option<Arc<Generated>>) {
+        self.sources[id.0 as usize].generated = generated;
+    }
+
+    /// Notes that generated texts have lines of this one.
+    pub fn set_template(&mut self, id: SourceId) {
+        self.templates.insert(self.get(id).path.clone(), id);
+    }
+
+    /// The [template](Self::set_template) with this path.
+    #[must_use]
+    pub fn template(&self, path: &Utf8Path) -> Option<&Source> {
+        self.templates.get(path).map(|id| self.get(*id))
     }
 
     /// The text with this number.
@@ -155,9 +175,10 @@ impl SourceMap {
         source.text.get((span.start - source.base) as usize..(span.end - source.base) as usize)
     }
 
-    /// Path, line and column of the first byte of `span`.
+    /// Path, line and column of the first byte of `span`, where it is [written](Self::written).
     #[must_use]
     pub fn place_of(&self, span: Span) -> Option<Place> {
+        let span = self.written(span);
         let (_, source) = self.source_of(span)?;
         let (line, column) = source.line_column(span.start);
         Some(Place { path: source.path.clone(), line, column })
@@ -175,6 +196,12 @@ impl Source {
     #[must_use]
     pub const fn kind(&self) -> Kind {
         self.kind
+    }
+
+    /// How it was generated, if people did not write it.
+    #[must_use]
+    pub fn generated(&self) -> Option<&Generated> {
+        self.generated.as_deref()
     }
 
     /// The whole text.

@@ -4,6 +4,7 @@
 //! one diagnostic can point into several files at once.
 
 mod encoding;
+mod generated;
 pub mod limits;
 mod map;
 mod position;
@@ -11,6 +12,7 @@ mod span;
 mod spanned;
 
 pub use encoding::{BYTE_ORDER_MARK, Encoding, FOREIGN_BYTES, NotText};
+pub use generated::{Binding, FileLine, Generated, LineOrigin, Owner, Rendered, UNKNOWN};
 pub use map::{Kind, Place, Source, SourceId, SourceMap};
 pub use position::{Position, Unit, offset_at};
 pub use span::Span;

@@ -26,6 +26,8 @@ use std::process::Command;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
+use crate::source::Rendered;
+
 /// Everything that the phases can read from outside. Tests use one in memory.
 pub trait World: Sync {
     /// The bytes of a file; relative paths start at the working folder.
@@ -108,6 +110,11 @@ pub trait World: Sync {
     /// refuses, but the earlier one accepted, are not errors then.
     fn is_past(&self) -> bool {
         false
+    }
+
+    /// The files of the playbook that the command line names.
+    fn rendered(&self) -> Option<&Rendered> {
+        None
     }
 
     /// What changed since it was read here; empty in worlds that do not remember what was read.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use camino::{Utf8Path, Utf8PathBuf};
 
 use super::{Entry, EntryKind, World, plain};
+use crate::source::Rendered;
 
 /// A world in which some files have another text: what would be, if they were written. These are the texts that an editor
 /// has open, or those that fixes make.
@@ -13,12 +14,19 @@ use super::{Entry, EntryKind, World, plain};
 pub struct Overlay<'w> {
     below: &'w dyn World,
     texts: BTreeMap<Utf8PathBuf, Arc<str>>,
+    rendered: Option<Arc<Rendered>>,
 }
 
 impl<'w> Overlay<'w> {
     /// The world as it is.
     pub fn over(below: &'w dyn World) -> Self {
-        Self { below, texts: BTreeMap::new() }
+        Self { below, texts: BTreeMap::new(), rendered: None }
+    }
+
+    /// The same world with the files of a playbook.
+    #[must_use]
+    pub fn with_rendered(self, rendered: Rendered) -> Self {
+        Self { rendered: Some(Arc::new(rendered)), ..self }
     }
 
     /// Gives a file another text.
@@ -89,6 +97,10 @@ impl World for Overlay<'_> {
 
     fn name(&self, path: &Utf8Path) -> Utf8PathBuf {
         self.below.name(path)
+    }
+
+    fn rendered(&self) -> Option<&Rendered> {
+        self.rendered.as_deref().or_else(|| self.below.rendered())
     }
 
     fn is_past(&self) -> bool {

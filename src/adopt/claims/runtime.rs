@@ -65,7 +65,7 @@ impl<'f> Variable<'f> {
 }
 
 /// The containers of all services, by the numbers of project and service.
-pub(super) fn all(folder: &Folder) -> Vec<Vec<Rc<Runtime<'_>>>> {
+pub(in crate::adopt) fn all(folder: &Folder) -> Vec<Vec<Rc<Runtime<'_>>>> {
     let shared = Rc::new(Shared::of(folder));
     let projects = folder.projects.iter().enumerate().map(|(number, project)| {
         project.model.services.iter().map(|service| Rc::new(Runtime::new(folder, &shared, number, service))).collect()
@@ -176,9 +176,24 @@ impl<'f> Runtime<'f> {
         if let Some((_, value)) = self.environment.get(name) {
             return *value;
         }
-        let mut files = self.service.env_files.iter();
-        let is_read = files.all(|file| file.path.as_deref().is_some_and(|path| self.shared.env_files.contains(path)));
+        let is_read = self.has_read_env_files();
         if is_read && self.all_calls_known() && self.image.is_some() { Variable::Unset } else { Variable::Unknown }
+    }
+
+    /// Whether every file of `env_file` was read.
+    pub fn has_read_env_files(&self) -> bool {
+        let mut files = self.service.env_files.iter();
+        files.all(|file| file.path.as_deref().is_some_and(|path| self.shared.env_files.contains(path)))
+    }
+
+    /// The variables before any command has run, each with the place of its name.
+    pub const fn environment(&self) -> &BTreeMap<&'f str, (Span, Variable<'f>)> {
+        &self.environment
+    }
+
+    /// Whether a command of the start sets this variable.
+    pub fn assigns(&self, name: &str) -> bool {
+        self.start.assigned.contains(name)
     }
 
     /// The variables that the files set, each with the place of its name.
@@ -224,6 +239,11 @@ impl<'f> Runtime<'f> {
     /// Its start scripts, by their numbers in [`Folder::files`].
     pub fn scripts(&self) -> &[usize] {
         &self.start.scripts
+    }
+
+    /// The same for the scripts that `RUN` runs.
+    pub fn build_scripts(&self) -> &[usize] {
+        &self.build.scripts
     }
 
     /// The folder in which it starts.

@@ -4,6 +4,7 @@
 
 mod allows;
 mod excluded;
+mod generated;
 mod hints;
 mod ignored;
 mod inventory;
@@ -36,11 +37,12 @@ use crate::adopt::problems::NO_LINE_FEED;
 use crate::adopt::template::{self, IS_TEMPLATE};
 use crate::diagnostic::Diagnostic;
 use crate::source::limits::TEXT;
-use crate::source::{Encoding, Kind as SourceKind, SourceId, SourceMap, Span};
+use crate::source::{Encoding, Generated, Kind as SourceKind, SourceId, SourceMap, Span};
 use crate::system::Allow;
 use crate::world::World;
 
 pub use excluded::EXCLUDED;
+pub use generated::program_words;
 pub use ignored::IGNORED;
 pub use inventory::{Inventory, OnDisk};
 pub use kind::{FileType, Kind};
@@ -107,6 +109,8 @@ pub struct File {
     pub user: Option<String>,
     /// What it says.
     pub tree: Tree,
+    /// How it was generated, if it is not on the disk.
+    pub generated: Option<Arc<Generated>>,
 }
 
 impl File {
@@ -223,12 +227,25 @@ impl Folder {
         let map = std::mem::take(&mut own.map);
         let mut survey = Survey::of(world, &found, &map, mounted);
         drop(found);
+        if let Some(rendered) = world.rendered() {
+            survey.take_rendered(world, rendered, (&map, &folder.skipped));
+        }
         let before = sources.clone();
         let mut read = folder.parsed(world, &survey, &map, sources);
         if survey.take_mounted(world, &read.projects) {
+            sources.clone_from(&before);
+            read = folder.parsed(world, &survey, &map, sources);
+        }
+        let (written, unclear) = crate::adopt::generated::written(world, &read, sources);
+        if survey.take_generated(world, &written, (&map, &folder.skipped)) {
             *sources = before;
             read = folder.parsed(world, &survey, &map, sources);
         }
+        read.link_templates(world, sources);
+        read.left_out.extend(unclear.iter().filter_map(|file| {
+            let program = unchecked::program_of(FileType::of(&file.dest, &file.text)?)?;
+            Some(Unchecked::new(&file.template, UncheckedReason::Embedded, Some(program)))
+        }));
         read.left_out.append(&mut survey.unchecked);
         read.allows.extend(own.allows(world, (&read.files, &read.skipped), &mut read.errors));
         read
@@ -245,7 +262,7 @@ impl Folder {
             match decision.clone().and_then(|read| size::admit(read.0, &read.2.0, &mut words).map(|()| read)) {
                 Ok((kind, why, text)) => {
                     let user = map::said(map, path, |mapping| mapping.user.clone());
-                    folder.add(path.clone(), (kind, why, user), text, sources);
+                    folder.add(path.clone(), (kind, why, user), text, survey.generated.get(path).cloned(), sources);
                 }
                 Err((why, failed)) => {
                     folder.errors.extend(size::error(path, &why).filter(|_| failed));
@@ -264,6 +281,7 @@ impl Folder {
         path: Utf8PathBuf,
         (kind, why, user): (Kind, &'static str, Option<String>),
         (text, encoding): Text,
+        generated: Option<Arc<Generated>>,
         sources: &mut SourceMap,
     ) {
         let (text, has_only_cr) = marks::with_line_feeds(kind, text);
@@ -272,6 +290,7 @@ impl Folder {
             self.skipped.push(Skipped { path, why, failed: true });
             return;
         };
+        sources.set_generated(source, generated.clone());
         let (tree, problems) = (kind.read)(sources.get(source));
         if problems.iter().any(is_template) || template::has_blocks(kind, sources.get(source).text()) {
             let program = unchecked::program_of(kind);
@@ -285,7 +304,7 @@ impl Folder {
         self.allows.extend(allows::allows(kind, sources.get(source), &mut self.errors));
         self.lines += sources.get(source).text().lines().count();
         let (span, text) = (sources.get(source).span(), sources.get(source).shared_text());
-        self.files.push(File { path, source, text, span, kind, why, user, tree });
+        self.files.push(File { path, source, text, span, kind, why, user, tree, generated });
     }
 }
 

@@ -10,6 +10,7 @@ use std::io::ErrorKind;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
+use super::generated::templates_of;
 use super::{EXCLUDED, File, Mapping, Skipped};
 use crate::diagnostic::Diagnostic;
 use crate::source::{Encoding, SourceMap, Spanned};
@@ -113,10 +114,17 @@ impl Own {
         errors: &mut Vec<Diagnostic>,
     ) -> Vec<Allow> {
         let mut found = Vec::new();
+        let generated = files.iter().filter_map(|file| Some((templates_of(file.generated.as_deref()?), file)));
+        let mut generated: Vec<_> =
+            generated.flat_map(|(paths, file)| paths.into_iter().map(move |path| (path, file))).collect();
+        generated.sort_by_key(|(template, _)| *template);
         for (path, allow) in self.allows {
             let before = found.len();
             let about = files[files.partition_point(|file| file.path < path)..].iter();
             let about = about.take_while(|file| file.path.starts_with(&path));
+            let made = generated[generated.partition_point(|(template, _)| *template < path.as_path())..].iter();
+            let about =
+                about.chain(made.take_while(|(template, _)| template.starts_with(&path)).map(|(_, file)| *file));
             found.extend(about.map(|file| Allow { scope: Scope::File(file.span), ..allow.clone() }));
             let next = skipped.get(skipped.partition_point(|file| file.path < path));
             let is_skipped = next.is_some_and(|file| file.path.starts_with(&path) && file.why != EXCLUDED);

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
+use std::sync::Arc;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
@@ -13,8 +14,8 @@ use super::unchecked::{self, Unchecked, UncheckedReason};
 use super::walk::Found;
 use super::{Kind, LOOK_AT, Mapping, Project, Take, Text, map, mounted, own, text};
 use crate::adopt::{ADAPTERS, among};
-use crate::source::Encoding;
 use crate::source::limits::{ADOPTED_FILES, ADOPTED_TEXT};
+use crate::source::{Encoding, Generated};
 use crate::world::World;
 
 /// What a file is, how hacc knows, and its text; or why it is not read, and whether it may belong to the cluster.
@@ -26,6 +27,7 @@ pub(super) struct Survey {
     pub files: BTreeMap<Utf8PathBuf, Decision>,
     pub unchecked: Vec<Unchecked>,
     pub hints: Hints,
+    pub generated: BTreeMap<Utf8PathBuf, Arc<Generated>>,
 }
 
 fn left(why: &str) -> Decision {

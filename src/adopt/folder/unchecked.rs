@@ -1,6 +1,6 @@
 //! Configuration that is there and that hacc does not check. "No findings" says nothing about it.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use camino::{Utf8Path, Utf8PathBuf};
 
@@ -20,6 +20,8 @@ pub struct Unchecked {
     pub reason: UncheckedReason,
     /// The program that it configures, as its makers write it.
     pub program: Option<&'static str>,
+    /// The facts, variables and commands in it whose values are unknown.
+    pub unknown: Vec<String>,
 }
 
 /// Why configuration was not checked.
@@ -49,7 +51,7 @@ const ENDINGS: &str = "cfg cnf conf config hcl ini properties toml vcl";
 
 impl Unchecked {
     pub(super) fn new(path: &Utf8Path, reason: UncheckedReason, program: Option<&'static str>) -> Self {
-        Self { path: path.to_owned(), reason, program }
+        Self { path: path.to_owned(), reason, program, unknown: Vec::new() }
     }
 }
 
@@ -150,7 +152,14 @@ impl Folder {
         let mut all = self.left_out.clone();
         let failed = self.skipped.iter().filter(|skipped| skipped.failed);
         all.extend(failed.map(|skipped| Unchecked::new(&skipped.path, UncheckedReason::Unreadable, None)));
-        all.extend(self.files.iter().flat_map(embedded));
+        let read = self
+            .files
+            .iter()
+            .filter_map(|file| Some((file.generated.as_ref()?.template.as_path(), program_of(file.kind))));
+        let read: BTreeSet<_> = read.collect();
+        all.extend(
+            self.files.iter().flat_map(embedded).filter(|one| !read.contains(&(one.path.as_path(), one.program))),
+        );
         let places = self.unread().chain(unread.iter().copied());
         let mut partial: Vec<&File> = places.filter_map(|at| self.file_at(at)).collect();
         for project in &self.projects {
@@ -162,7 +171,13 @@ impl Folder {
             all.extend(images.filter_map(|image| unsupported(self.file_at(image.span)?, image.masked())));
         }
         // Most scripts of a repository configure nothing.
-        all.extend(partial.iter().filter_map(|of| Some(Unchecked::new(&of.path, Partial, Some(program_of(of.kind)?)))));
+        all.extend(partial.iter().filter_map(|of| {
+            let path = of.generated.as_ref().map_or(&of.path, |file| &file.template);
+            // One with unknown values is listed with their names.
+            let program =
+                program_of(of.kind).filter(|_| of.generated.as_ref().is_none_or(|file| file.unknown.is_empty()))?;
+            Some(Unchecked::new(path, Partial, Some(program)))
+        }));
         all.sort();
         all.dedup();
         all

@@ -35,7 +35,7 @@ impl Guesses<'_> {
                 let guessed = member.files.iter().filter(|used| used.why == RESEMBLES || member.is_guess);
                 let files = guessed.map(|used| (folder.files[used.file].span, true));
                 self.add(UsedThere, files.chain([(self.block(member.span), false)]));
-            } else {
+            } else if folder.file_at(member.span).is_none_or(|file| file.generated.is_none()) {
                 self.parts(member);
             }
         }

@@ -14,8 +14,9 @@ use camino::Utf8Path;
 use rustc_hash::FxHashSet;
 
 use super::folder::{File, Folder};
-use super::machines::Machines;
-use crate::source::Span;
+use super::generated::Unknowns;
+use super::machines::{Machines, stem};
+use crate::source::{Owner, Span};
 use crate::system::{Guess, GuessKind};
 
 pub(super) use redundant::redundant;
@@ -28,6 +29,7 @@ pub(super) fn of(folder: &Folder, machines: &Machines) -> Vec<Guess> {
     guesses.written_upstreams();
     guesses.unused_files();
     guesses.groups();
+    guesses.generated();
     guesses.all
 }
 
@@ -51,6 +53,21 @@ impl<'f> Guesses<'f> {
         if sides.len() > usize::from(kind.is_grouping()) {
             self.all.push(Guess { kind, places: found });
         }
+    }
+
+    /// Generated files that can be different, incomplete or unrelated.
+    fn generated(&mut self) {
+        let folder = self.folder;
+        let files = || folder.files.iter().filter_map(|file| Some((file.span, file.generated.as_deref()?)));
+        self.add(GuessKind::NothingElse, Unknowns::of(folder).open.into_iter().map(|at| (at, ())));
+        self.add(GuessKind::AsWritten, files().filter(|(_, of)| of.is_edited).map(|(at, _)| (at, ())));
+        self.add(GuessKind::InUse, files().filter(|(_, of)| of.is_conditional).map(|(at, _)| (at, ())));
+        // A script may write the same file that the repository has, or be one of several ways to install.
+        let script = |file: &File| match &file.generated.as_ref()?.owner {
+            Owner::Script(path) => Some(stem(path.as_str())),
+            _ => None,
+        };
+        self.add(GuessKind::Together, folder.files.iter().map(|file| (file.span, script(file))));
     }
 
     /// Configurations that no member has, that illustrate a manual, or that are kept for one release.

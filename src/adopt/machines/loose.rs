@@ -18,12 +18,15 @@ use super::base::{base, is_common, is_include_folder, tree, word};
 use super::place::{Alike, FolderFiles, Loose, members};
 use super::{Machines, copies, stem};
 use crate::adopt::folder::{FileType, Folder, Kind};
+use crate::source::Owner;
 use crate::system::Program;
 
 pub(super) fn add(folder: &Folder, out: &mut Machines) {
     let mut used: FxHashSet<usize> =
         out.members.iter().flat_map(|member| &member.files).map(|used| used.file).collect();
     used.extend(copies::unread(folder, out, &used));
+    let has_owner = |n: &usize| folder.files[*n].generated.as_ref().is_some_and(|file| file.owner != Owner::Folder);
+    used.extend((0..folder.files.len()).filter(has_owner));
     let mut places: BTreeMap<&Utf8Path, FolderFiles<'_>> = BTreeMap::new();
     for (number, file) in folder.files.iter().enumerate().filter(|(number, _)| !used.contains(number)) {
         let Some(program) = file.kind.program else { continue };

@@ -5,6 +5,7 @@
 
 mod base;
 mod copies;
+mod generated;
 mod image;
 mod loose;
 mod names;
@@ -110,6 +111,7 @@ impl Machines {
         projects::add(folder, &paths, &mut machines);
         machines.drop_guesses();
         loose::add(folder, &mut machines);
+        generated::add(folder, &mut machines);
         names::distinguish(folder, &mut machines);
         machines
     }

@@ -165,7 +165,7 @@ fn name(base: &Utf8Path, files: &[Loose<'_>]) -> String {
 }
 
 /// One machine with all these files. keepalived belongs to the proxy that it makes available.
-fn machine(
+pub(super) fn machine(
     name: String,
     why: &str,
     row: usize,

@@ -11,7 +11,7 @@ use crate::adopt::dockerfile::{self, Keyword, Stage};
 use crate::adopt::folder::{FileType, Folder, Kind, Project, Tree};
 use crate::adopt::names::clean;
 use crate::adopt::{ADAPTERS, Adapter};
-use crate::source::Span;
+use crate::source::{Owner, Span};
 use crate::system::Program;
 
 /// What a service runs.
@@ -188,7 +188,25 @@ fn given(
             }
         }
     }
+    // A mount of the project's folder does not bring the files that other containers generate.
+    all.retain(|_, given| folder.files[given.used.file].generated.as_ref().is_none_or(|of| of.owner == Owner::Folder));
+    all.extend(generated(folder, paths, project, service).into_iter().map(|given| (given.target.clone(), given)));
     all.into_values().collect()
+}
+
+/// The files that the commands of a container write.
+fn generated(folder: &Folder, paths: &Paths<'_>, project: &Project, service: &Service) -> Vec<Given> {
+    let owner = Owner::Service(folder.files[project.files[0]].path.clone(), service.name.written().to_owned());
+    let files = paths.below(&owner.root()).into_iter().flat_map(|found| found.files);
+    let given = files.filter_map(|(_, file)| {
+        let made = folder.files[file].generated.as_ref()?;
+        let mount =
+            service.volumes.iter().find(|of| of.path.as_ref().is_some_and(|path| made.template.starts_with(path)));
+        let from = mount.map_or(service.name.span, |mount| mount.target.span);
+        let used = Use { file, at: Some(made.dest.clone()), why: "the container writes it", from };
+        Some(Given { used, target: made.dest.clone() })
+    });
+    given.collect()
 }
 
 /// The path of a mount that is not one from the folder of the project: `/srv/lb`, `~/lb`, `${HOME}/lb`, and those of Windows.

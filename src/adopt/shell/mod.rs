@@ -19,6 +19,7 @@ mod invocation;
 mod options;
 mod packages;
 mod parser;
+mod pieces;
 mod redirects;
 mod resolve;
 mod script;
@@ -36,6 +37,7 @@ pub use options::{
 };
 pub use packages::Package;
 pub use parser::{MAX_DEPTH, read, read_text};
+pub use pieces::Piece;
 pub use resolve::Resolved;
 pub use script::{BlockKind, Script, Separator};
 pub(in crate::adopt) use text::offset;

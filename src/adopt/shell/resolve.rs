@@ -80,6 +80,13 @@ impl<'a> Word<'a> {
         Some(split.map(|value| Resolved { value: Cow::Owned(value.to_owned()), ..resolved.clone() }).collect())
     }
 
+    /// The value that a variable has where this word is.
+    #[must_use]
+    pub fn value_of(self, variable: Variable<'a>) -> Option<Resolved<'a>> {
+        let mut replacing = Replacing { out: Resolved::default(), left: MAX_REPLACED, each: None };
+        replacing.variable(self, variable).then_some(replacing.out)
+    }
+
     fn replace(self, each: Option<(&str, &Resolved<'a>)>) -> Option<Resolved<'a>> {
         let mut replacing = Replacing { out: Resolved::default(), left: MAX_REPLACED, each };
         replacing.word(self).then_some(replacing.out)

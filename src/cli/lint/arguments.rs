@@ -6,6 +6,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
 use crate::adopt::folder::Mapping;
 use crate::adopt::{Unchecked, UncheckedReason};
+use crate::cli::ansible::Playbook;
 use crate::cli::complete;
 use crate::cli::fix::Fixing;
 use crate::lint::Level;
@@ -68,6 +69,8 @@ pub(in crate::cli) struct Arguments {
     /// Exit with 0 in spite of findings; errors still exit with 2
     #[arg(long)]
     pub(super) exit_zero: bool,
+    #[command(flatten)]
+    pub ansible: Playbook,
 }
 
 /// A level that can be chosen.

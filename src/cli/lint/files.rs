@@ -7,6 +7,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::adopt::Adopted;
 use crate::adopt::folder::{FileType, Mapping, Take};
+use crate::adopt::generated::Unknowns;
 use crate::check::LintResult;
 use crate::cli::output;
 use crate::diagnostic::Diagnostic;
@@ -74,7 +75,9 @@ pub(super) fn announce(
     sources: &SourceMap,
     result: &mut LintResult,
 ) -> Result<(), String> {
-    if read.folder.files.is_empty() && !result.unchecked.is_empty() {
+    if read.folder.files.is_empty()
+        && (!result.unchecked.is_empty() || result.errors.iter().any(|of| of.code == "ansible-failed"))
+    {
         output::say(&unread(read));
         let error = Diagnostic::new("nothing-checked", "hacc can check none of the configuration that it found");
         let help = "name the files as the programs get them: render templates, or copy the files from the machines";
@@ -94,7 +97,8 @@ pub(super) fn announce(
 
 /// The lines that hacc does not understand, each with its file.
 fn unread_lines(adopted: &Adopted, sources: &SourceMap) -> BTreeSet<(Utf8PathBuf, u32)> {
-    let places = adopted.folder.unread().filter_map(|at| sources.place_of(at));
+    let unknowns = Unknowns::of(&adopted.folder);
+    let places = adopted.folder.unread().filter(|at| !unknowns.touch(*at)).filter_map(|at| sources.place_of(at));
     places.map(|place| (place.path, place.line)).collect()
 }
 
@@ -151,7 +155,8 @@ pub(super) fn explain(adopted: &Adopted, sources: &SourceMap) -> String {
     }
     let mut text = String::new();
     for (file, users) in folder.files.iter().zip(&users) {
-        let _ = writeln!(text, "{}: {} ({})", shown(&file.path), file.kind.description, file.why);
+        let from = file.generated.as_ref().map(|of| format!(" from {}", shown(&of.template))).unwrap_or_default();
+        let _ = writeln!(text, "{}: {} ({}{from})", shown(&file.path), file.kind.description, file.why);
         match users.as_slice() {
             [] => text.push_str("    no member uses it directly\n"),
             users => {

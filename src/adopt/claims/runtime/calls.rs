@@ -38,6 +38,8 @@ pub struct Call {
     pub span: Span,
     /// The shell that reads it, as in `sh start.sh`. It need not be executable then.
     pub shell: Option<String>,
+    /// The `CODE` of `sh -c CODE`, also with unknown variables of Compose in it.
+    pub code: Option<Spanned<String>>,
     /// Whether it runs only in some cases.
     pub is_conditional: bool,
     /// Whether its caller does not wait for it.

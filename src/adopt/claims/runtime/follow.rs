@@ -155,7 +155,9 @@ impl Follower<'_, '_> {
         match program.as_str() {
             "sh" | "bash" | "ash" | "dash" | "." | "source" if options < args.len() => {
                 let has_code = call.words().take(options).any(|word| !word.starts_with("--") && word.contains('c'));
-                self.wrapper(call);
+                let code =
+                    args[options].value.clone().filter(|_| has_code).map(|code| Spanned::new(code, args[options].span));
+                self.wrapper(Call { code, ..call });
                 if has_code {
                     self.code(&args[options], args.get(options + 2..).unwrap_or_default(), inner);
                 } else {
@@ -201,6 +203,7 @@ impl Follower<'_, '_> {
             in_background: frame.in_background,
             is_last: frame.is_last,
             is_wrapper: false,
+            code: None,
             may_be_prepared: trace.is_open
                 || file.as_deref().is_some_and(|file| trace.may_create(file) || trace.may_change_mode(file)),
             file,

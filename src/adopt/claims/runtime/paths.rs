@@ -1,5 +1,7 @@
 //! The files of a container: mounted, copied into its image, or absent.
 
+use std::collections::BTreeSet;
+
 use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -206,6 +208,21 @@ impl Runtime<'_> {
     /// Whether a mount or a `COPY` has its target at or below this path.
     pub fn has_files_in(&self, folder: &str) -> bool {
         self.layout.folders.contains(Utf8Path::new(folder))
+    }
+
+    /// The paths at and below a folder at which a mount or a `COPY` can put something.
+    pub fn paths_below(&self, folder: &Utf8Path) -> BTreeSet<Utf8PathBuf> {
+        let targets = self.layout.folders.iter().filter(|at| at.starts_with(folder)).cloned();
+        let (mut open, mut all) = (targets.chain([folder.to_owned()]).collect::<Vec<_>>(), BTreeSet::new());
+        while let Some(path) = open.pop() {
+            if all.insert(path.clone())
+                && self.shared.spend(1)
+                && let Presence::Present(found) = self.path_at_start(&path)
+            {
+                open.extend(self.folder.inventory.entries(&found.source).iter().map(|entry| path.join(&entry.name)));
+            }
+        }
+        all
     }
 
     /// Whether an absolute path is a file or a folder of the project.

@@ -1,0 +1,9 @@
+//! [Generated](crate::source::Generated) files: those that scripts write, and what the unknown values in any of them leave open.
+
+mod containers;
+mod draft;
+mod unknown;
+mod writes;
+
+pub(super) use containers::written;
+pub use unknown::Unknowns;

@@ -1,0 +1,49 @@
+//! Lets the installed ansible-core render the files of a playbook, with the program in `stdlib/render/`.
+//!
+//! Lookups and plugins of a repository can run code. So only an option of the command line leads here.
+
+mod process;
+mod reply;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use camino::Utf8PathBuf;
+
+use crate::adopt::folder::program_words;
+use crate::source::Rendered;
+use crate::world::World;
+
+macro_rules! modules {
+    ($($name:literal),*) => { &[$(($name, include_str!(concat!("../../stdlib/render/", $name, ".py")))),*] };
+}
+
+const BOOT: &str = include_str!("../../stdlib/render/boot.py");
+const MODULES: &[(&str, &str)] = modules!("main", "compat", "facts", "scope", "template", "tasks", "files", "walk");
+
+/// What to render. The fields are the options of `ansible-playbook`.
+#[derive(Debug, serde::Serialize)]
+pub struct Request<'a> {
+    /// The playbooks, in order.
+    pub playbooks: &'a [Utf8PathBuf],
+    /// Empty for the inventory of `ansible.cfg`.
+    pub inventories: &'a [Utf8PathBuf],
+    /// `name=value`, JSON or `@FILE`.
+    pub extra_vars: &'a [String],
+    /// Files with the passwords of vaults.
+    pub vault_password_files: &'a [Utf8PathBuf],
+    /// Fact caches, and files with facts.
+    pub facts: &'a [Utf8PathBuf],
+}
+
+/// The files of all hosts, and warnings about tasks that were left out. A failure is among the errors of the result.
+pub fn render(world: &dyn World, request: &Request<'_>, limit: Duration) -> (Rendered, Vec<String>) {
+    let mut input = serde_json::json!(request);
+    input["modules"] = serde_json::json!(MODULES.iter().copied().collect::<BTreeMap<_, _>>());
+    input["wanted"] = program_words().collect();
+    let output = process::python(world, limit)
+        .and_then(|mut python| process::output(python.args(["-B", "-c", BOOT]), input.to_string(), limit));
+    output
+        .and_then(|bytes| reply::read(world, request, &bytes))
+        .unwrap_or_else(|message| (Rendered { errors: vec![(message, None)], ..Rendered::default() }, Vec::new()))
+}

@@ -1,0 +1,154 @@
+//! Findings in generated files: none rests on an unknown value, and each points at the template or script.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::LintResult;
+use crate::adopt::generated::Unknowns;
+use crate::diagnostic::{Diagnostic, Label};
+use crate::lint::{Confidence, Finding, Outcome};
+use crate::secrecy::Cover;
+use crate::source::{Binding, SourceMap, Span, UNKNOWN};
+
+/// How many hosts, values or texts a list names; the rest are counted.
+const LISTED: usize = 6;
+
+fn is_generated(sources: &SourceMap, span: Span) -> bool {
+    sources.source_of(span).is_some_and(|(_, source)| source.generated().is_some())
+}
+
+/// Removes the findings that an unknown value can cause, and the fixes that would edit a generated text.
+pub(super) fn sift(outcome: &mut Outcome, unknowns: &Unknowns, sources: &SourceMap) {
+    let line = |span: Span| sources.place_of(span).map(|place| (place.path, place.line));
+    // One host may need an allow of a template, and another one not.
+    let needed: BTreeSet<_> = outcome.allowed.iter().map(|allowed| line(allowed.reason.span)).collect();
+    let holds = |finding: &Finding| {
+        let Diagnostic { code, message, labels, .. } = &finding.diagnostic;
+        let is_guessed = finding.before_guess.is_some() && finding.confidence == Confidence::Possible;
+        let is_allow = *code == "unused-allow";
+        let is_void = |Label { span, text }: &Label| {
+            unknowns.touch(*span)
+                || text.contains(UNKNOWN)
+                || ((is_guessed || is_allow) && unknowns.is_open(*span))
+                || (is_allow && is_generated(sources, *span) && needed.contains(&line(*span)))
+        };
+        !message.contains(UNKNOWN) && !labels.iter().any(is_void)
+    };
+    outcome.findings.retain(holds);
+    outcome.allowed.retain(|allowed| holds(&allowed.finding));
+    for finding in &mut outcome.findings {
+        let labels = finding.diagnostic.labels.iter().map(|label| label.span);
+        let edits = finding.fix.iter().flat_map(|fix| &fix.edits).map(|(span, _)| *span);
+        if labels.chain(edits).any(|span| is_generated(sources, span)) {
+            finding.fix = None;
+        }
+    }
+}
+
+/// Moves all places to where people wrote them. What several hosts have at one place becomes one finding.
+pub(super) fn relocate(result: &mut LintResult, sources: &SourceMap) {
+    let LintResult { errors, findings: Outcome { findings, allowed, .. }, hidden, .. } = result;
+    let texts = findings.iter().chain(allowed.iter().map(|of| &of.finding)).map(|of| &of.diagnostic).chain(&*errors);
+    let cover = Cover::near(sources, hidden, texts.flat_map(|of| &of.labels).map(|label| label.span).collect());
+    let mover = Mover { sources, cover };
+    mover.all(findings, |finding| &mut finding.diagnostic);
+    mover.all(allowed, |allowed| &mut allowed.finding.diagnostic);
+    mover.all(errors, |error| error);
+    for one in allowed {
+        one.reason.span = sources.written(one.reason.span);
+    }
+    // A password can also be written in the template itself.
+    let literal = hidden.iter().filter(|span| is_generated(sources, **span)).filter_map(|span| {
+        let written = sources.written(*span);
+        sources.text_of(written)?.contains(sources.text_of(*span)?).then_some(written)
+    });
+    let literal: Vec<Span> = literal.collect();
+    hidden.extend(literal);
+}
+
+struct Mover<'s> {
+    sources: &'s SourceMap,
+    cover: Cover,
+}
+
+impl Mover<'_> {
+    fn owner(&self, span: Span) -> Option<&str> {
+        self.sources.source_of(span)?.1.generated()?.owner.name()
+    }
+
+    fn all<T>(&self, items: &mut Vec<T>, text_of: fn(&mut T) -> &mut Diagnostic) {
+        let mut firsts = BTreeMap::new();
+        for mut item in std::mem::take(items) {
+            let text = text_of(&mut item);
+            if let Some(main) = text.labels.first().map(|of| of.span).filter(|at| is_generated(self.sources, *at)) {
+                let owner = self.owner(main);
+                let words = text.message.split(['`', ' ']).filter(|word| Some(*word) != owner);
+                // The note tells a finding that rests on a guess from one that does not.
+                let is_guess = text.note.as_ref().is_some_and(|note| note.contains("hacc assumes"));
+                let key = (text.code, self.sources.written(main), words.collect::<String>(), is_guess);
+                let first = *firsts.entry(key).or_insert(items.len());
+                if let Some(first) = items.get_mut(first) {
+                    text_of(first).labels.append(&mut text.labels);
+                    continue;
+                }
+            }
+            items.push(item);
+        }
+        for text in items.iter_mut().map(text_of) {
+            if text.labels.iter().any(|label| is_generated(self.sources, label.span)) {
+                self.one(text);
+            }
+        }
+    }
+
+    fn one(&self, text: &mut Diagnostic) {
+        let mut places: BTreeMap<Span, (usize, BTreeSet<String>)> = BTreeMap::new();
+        let mut owners: BTreeMap<Option<&str>, BTreeSet<String>> = BTreeMap::new();
+        for (n, Label { span, text }) in std::mem::take(&mut text.labels).into_iter().enumerate() {
+            let (_, texts) = places.entry(self.sources.written(span)).or_insert((n, BTreeSet::new()));
+            texts.extend((!text.is_empty()).then_some(text));
+            owners.entry(self.owner(span)).or_default().extend(self.values(span).unwrap_or_default());
+        }
+        let mut places: Vec<_> = places.into_iter().collect();
+        places.sort_by_key(|(_, (n, _))| *n);
+        text.labels = places.into_iter().map(|(span, (_, texts))| Label { span, text: list(texts, "; ") }).collect();
+        let mut alike: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        for (owner, values) in owners.into_iter().filter(|(owner, values)| owner.is_some() || !values.is_empty()) {
+            alike.entry(list(values, ", ")).or_default().extend(owner.map(|name| format!("`{name}`")));
+        }
+        // The host that differs comes first, so that a long list names it.
+        let mut alike: Vec<_> = alike.into_iter().map(|(values, names)| (names.len(), names, values)).collect();
+        alike.sort();
+        let part = |word: &str, text: &str| if text.is_empty() { String::new() } else { format!(" {word} {text}") };
+        let told = alike.into_iter().map(|(_, names, values)| part("for", &list(names, ", ")) + &part("with", &values));
+        let told = list(told, ";");
+        if !told.is_empty() {
+            let effect = text.note.take().map(|note| format!("{}. ", note.trim_end_matches('.'))).unwrap_or_default();
+            text.note = Some(format!("{effect}Generated{told}").into());
+        }
+        // The report sees only the template, which does not show what is secret in its result.
+        *text = self.cover.diagnostic(text).into_owned();
+    }
+
+    /// The variables in the line of this place, in words.
+    fn values(&self, span: Span) -> Option<Vec<String>> {
+        let (_, source) = self.sources.source_of(span)?;
+        let (at, line) = source.trimmed_line(source.line_index(span.start))?;
+        let is_secret = self.cover.hides_any(at.start, at.end);
+        let told = |Binding { name, value, at }: &Binding| {
+            let value = value.as_ref().filter(|value| !is_secret && line.contains(value.as_str()));
+            let value = value.map(|value| format!(" = `{value}`")).unwrap_or_default();
+            let place = at.as_ref().map(|(path, line)| format!(" ({path}:{line})")).unwrap_or_default();
+            (!value.is_empty() || !place.is_empty()).then(|| format!("`{name}`{value}{place}"))
+        };
+        Some(source.origin(span.start)?.variables.iter().take(LISTED).filter_map(told).collect())
+    }
+}
+
+fn list(items: impl IntoIterator<Item = String>, separator: &str) -> String {
+    let mut items = items.into_iter();
+    let first = items.by_ref().take(LISTED).collect::<Vec<_>>().join(separator);
+    match items.count() {
+        0 => first,
+        more => format!("{first} and {more} more"),
+    }
+}
