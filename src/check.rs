@@ -22,6 +22,7 @@ mod beside;
 mod catalogue;
 mod files;
 mod generated;
+mod native;
 mod recovery;
 
 pub use beside::read_beside;

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use crate::plan::{Artifact, Keep};
-use crate::secrecy::edited;
+use crate::secrecy::{ANOTHER, NOT_SHOWN, edited};
 use crate::store::ManualEdit;
+use crate::system::native::COPIES;
 
 use super::pairs::pairs;
 use super::{ByHand, Side};
@@ -56,7 +57,13 @@ pub enum Planned {
 #[must_use]
 pub fn changes(old: &Side, new: &Side) -> Vec<FileChange> {
     // The texts of a side have names in the place of secrets; the same value may also appear as something else.
-    let text = |artifact: &Artifact| new.secrets.known.hide(&artifact.text()).into();
+    let text = |artifact: &Artifact, instead: &str| -> Arc<str> {
+        if is_copy(artifact.path().as_str()) {
+            format!("{instead}\n").into()
+        } else {
+            new.secrets.known.hide(&artifact.text()).into()
+        }
+    };
     let change = |(before, after): (Option<&Artifact>, Option<&Artifact>)| {
         let planned = match (before, after) {
             (None, _) => Planned::Added,
@@ -71,7 +78,7 @@ pub fn changes(old: &Side, new: &Side) -> Vec<FileChange> {
             path: after.or(before)?.path().to_string(),
             planned,
             secret: before.into_iter().chain(after).any(|artifact| artifact.secret),
-            texts: [before.map(text), after.map(text)],
+            texts: [before.map(|of| text(of, NOT_SHOWN)), after.map(|of| text(of, ANOTHER))],
         })
     };
     pairs(&old.tree, &new.tree).filter_map(change).collect()
@@ -95,7 +102,7 @@ pub fn by_hand(old: &Side, new: &Side, changes: &[FileChange]) -> Vec<HandChange
                 hand: by_hand.hand,
                 planned: changes.binary_search_by(|change| change.path.as_str().cmp(path)).is_ok(),
                 secret: by_hand.secret,
-                texts: (by_hand.hand == ManualEdit::Edited).then(texts),
+                texts: (by_hand.hand == ManualEdit::Edited && !is_copy(path)).then(texts),
             }
         };
         side.by_hand.iter().map(change).collect()
@@ -103,4 +110,9 @@ pub fn by_hand(old: &Side, new: &Side, changes: &[FileChange]) -> Vec<HandChange
     let mut all = of(old);
     all.extend(of(new));
     all
+}
+
+/// Whether a native Compose key names the file. It may hold keys or passwords, in any format.
+fn is_copy(path: &str) -> bool {
+    path.split('/').nth(1) == Some(COPIES)
 }

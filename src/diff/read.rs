@@ -245,7 +245,7 @@ impl UnrenderedSide {
 
     fn complete(self, plan: Planned, mut secrets: Secrecy) -> Result<Side, Vec<Diagnostic>> {
         let Self { name, checked, origin, .. } = self;
-        let Planned { tree, services, objects } = plan;
+        let Planned { tree, services, objects, .. } = plan;
         let is_built = matches!(origin, Origin::Folder(_));
         secrets.withheld = is_built;
         let own_compose = match &origin {

@@ -22,7 +22,7 @@ pub(super) struct Output {
     pub(super) services: Services,
     pub(super) artifacts: Vec<Artifact>,
     /// Values that a target grammar cannot hold.
-    refused: Vec<Diagnostic>,
+    pub(super) refused: Vec<Diagnostic>,
     /// Templates that fail.
     failed: Vec<Diagnostic>,
 }

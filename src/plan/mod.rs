@@ -19,6 +19,7 @@ mod draft;
 mod haproxy;
 mod key_path;
 mod kubernetes;
+mod native;
 mod nginx;
 mod own;
 mod packages;
@@ -96,6 +97,7 @@ pub(crate) struct Planned {
     pub(crate) services: Vec<Service>,
     /// The objects of all manifests for Kubernetes.
     pub(crate) objects: Vec<Object>,
+    pub(crate) origins: native::Origins,
 }
 
 /// As [`plan`], with the services.
@@ -103,10 +105,16 @@ pub(crate) fn planned(input: &Input<'_>) -> Result<Planned, Vec<Diagnostic>> {
     render_all(&Tables::new(input.system, input.derived, input.secrets), input.templates, input.files)
 }
 
+static TEMPLATES: LazyLock<Templates> = LazyLock::new(Templates::standard);
+
+/// The files from hacc's templates, with names in the place of secrets.
+pub(crate) fn preview(system: &System, derived: &Derived, files: &UserFiles) -> Result<Planned, Vec<Diagnostic>> {
+    planned(&Input { system, derived, secrets: &masks(system, &BTreeSet::new()), templates: &TEMPLATES, files })
+}
+
 /// The errors of [`plan`] that follow from the topology alone: with hacc's templates, and the secrets that are written in it.
 #[must_use]
 pub fn validate(system: &System, derived: &Derived) -> Vec<Diagnostic> {
-    static TEMPLATES: LazyLock<Templates> = LazyLock::new(Templates::standard);
     let secrets = masks(system, &BTreeSet::new()).with_literals(system.secrets.values());
     let tables = Tables { is_validation: true, ..Tables::new(system, derived, &secrets) };
     render_all(&tables, &TEMPLATES, &UserFiles::default()).err().unwrap_or_default()
@@ -123,6 +131,10 @@ fn render_all(tables: &Tables<'_>, templates: &Templates, files: &UserFiles) -> 
         hosts[host.index()].1.push(service);
     }
     hosts.retain(|(_, services)| !services.is_empty());
+    let mut merger = Planner::new(tables);
+    merger.check_path_templates(templates);
+    let mut origins = merger.merge_natives(&mut output.artifacts);
+    let done = output.artifacts.len();
     let installed = output.installed(&tables.packaged);
     output.add(batch::render(&hosts, tables, templates, |planner, drafts, _, (host, services)| {
         match installed.get(system.hosts[*host].name.value.as_str()) {
@@ -131,9 +143,12 @@ fn render_all(tables: &Tables<'_>, templates: &Templates, files: &UserFiles) -> 
         }
         drafts.push(planner.readme(*host));
     }));
+    origins.extend(merger.merge_natives(&mut output.artifacts[done..]));
+    output.refused.extend(merger.problems);
+    output.artifacts.extend(own::copies(system, files)?);
     output.artifacts.extend(own::artifacts(system, files)?);
     let services = hosts.into_iter().flat_map(|(_, services)| services).collect();
-    Ok(Planned { tree: output.tree()?, services, objects: Vec::new() })
+    Ok(Planned { tree: output.tree()?, services, objects: Vec::new(), origins })
 }
 
 /// Names in the place of the values of all secrets and TLS files; those in `changed` differ from before.

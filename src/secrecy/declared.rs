@@ -91,7 +91,9 @@ pub fn in_texts(system: &System) -> impl Iterator<Item = &str> {
     let within = texts
         .chain(told.map(|(_, form)| form))
         .flat_map(|text| passwords_in(text).into_iter().map(|range| &text[range]));
-    within.chain(behind).chain(parts).chain(commands)
+    let natives = system.natives.values().flatten().map(|native| native.text.value.as_str());
+    let natives = natives.flat_map(|text| super::native::passwords(text).into_iter().map(move |place| &text[place]));
+    within.chain(behind).chain(parts).chain(commands).chain(natives)
 }
 
 /// What the health check of a proxy sends, with its place in the topology.

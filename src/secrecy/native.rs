@@ -1,1 +1,80 @@
 //! Passwords within the texts of `native` nodes.
+
+use std::ops::Range;
+
+use crate::sensitive::commands::{merged, passwords_in};
+use crate::sensitive::names::names_secret;
+use crate::sensitive::within::secrets_within;
+
+/// Words before a secret that do not name one everywhere.
+const BEFORE: [&str; 10] = [
+    "auth_pass",
+    "insecure-password",
+    "encrypt",
+    "Basic",
+    "Bearer",
+    "AUTH",
+    "initial_management",
+    "master",
+    "agent",
+    "dynamic-cookie-key",
+];
+
+/// Their places. Each is free of quotes and separators, so the text can be read again with other words there.
+pub(super) fn passwords(text: &str) -> Vec<Range<usize>> {
+    let (mut found, mut start) = (Vec::new(), 0);
+    let is_json = text.trim_start().starts_with('{');
+    for line in text.split_inclusive('\n') {
+        let within = merged([passwords_in(line), secrets_within(line)].concat());
+        let (mut before, mut at, mut in_reference) = ("", 0, false);
+        for word in line.split(|c: char| c.is_ascii_whitespace() || "\"';,{}[]\\".contains(c)) {
+            let place = at..at + word.len();
+            at = place.end + 1;
+            let left = &line[..place.start];
+            if std::mem::replace(&mut in_reference, line[place.end..].starts_with("{secret:")) {
+                before = "";
+                continue;
+            }
+            if matches!(word, "" | ":") {
+                continue;
+            }
+            let name = std::mem::replace(&mut before, word).trim_end_matches(':');
+            let is_syntax = is_json || word.starts_with(['|', '>', '!', '&', '#', '-']) || word.ends_with(':');
+            let is_key = line[place.end..].starts_with("\":");
+            if (is_syntax && !left.ends_with(['"', '\'']) && !word.starts_with("--"))
+                || is_key
+                || word.starts_with(['$', '/', '.'])
+            {
+                continue;
+            }
+            let end = place.end - usize::from(word.ends_with('$') && line[place.end..].starts_with('{'));
+            let first = within.partition_point(|of| of.end <= place.start);
+            let mut parts: Vec<Range<usize>> =
+                within[first..].iter().take_while(|of| of.start < end).cloned().collect();
+            if name == "auth" {
+                parts.extend(word.find(':').map(|colon| place.start + colon + 1..end));
+            } else if BEFORE.contains(&name) || (names_secret(name) && !name.contains(['=', '/']) && name != "cookie") {
+                parts.push(place.clone());
+            }
+            if !matches!(word, "true" | "false" | "null" | "on" | "off" | "Basic" | "Bearer") && !left.ends_with('\\') {
+                found.extend(
+                    parts.into_iter().map(|part| start + part.start.max(place.start)..start + part.end.min(end)),
+                );
+            }
+        }
+        start += line.len();
+    }
+    found.retain(|place| !place.is_empty());
+    merged(found)
+}
+
+/// A native text as an output folder stores it.
+#[must_use]
+pub fn without_native_passwords(text: &str) -> String {
+    let (mut out, mut done) = (String::new(), 0);
+    for place in passwords(text) {
+        out.extend([&text[done..place.start], super::WITHHELD]);
+        done = place.end;
+    }
+    out + &text[done..]
+}

@@ -65,6 +65,13 @@ pub fn redacted_commands(documents: &[Document]) -> BTreeMap<Span, String> {
             }
         }
     }
+    for value in nodes().filter(|node| node.is("native")).filter_map(|node| node.arg(1)) {
+        let text = value.as_str().unwrap_or_default();
+        let stored = super::without_native_passwords(text);
+        if stored != text {
+            found.insert(value.span(), stored);
+        }
+    }
     found
 }
 

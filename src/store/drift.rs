@@ -82,7 +82,9 @@ impl OutputDir {
         let is_copy = |entry: &&Entry| {
             let mut parts = entry.path.split('/').skip(1);
             match (parts.next(), parts.next()) {
-                (Some("images"), _) | (_, Some("files" | "mounts")) => !matches!(entry.digest, Digest::Keyed(_)),
+                (Some("images" | crate::system::native::COPIES), _) | (_, Some("files" | "mounts")) => {
+                    !matches!(entry.digest, Digest::Keyed(_))
+                }
                 _ => false,
             }
         };

@@ -1,6 +1,8 @@
 use std::ops::Deref;
+use std::sync::Arc;
 
 use crate::source::{Span, Spanned};
+use crate::system::native::Native;
 
 use super::{Application, Attach, Consul, Container, Haproxy, Nginx, Node, Rabbitmq, Ref};
 
@@ -22,6 +24,8 @@ pub struct Component {
     pub attach: Vec<Attach>,
     /// Its nodes.
     pub nodes: Vec<Node>,
+    /// The native texts anywhere in it.
+    pub natives: Vec<Arc<Native>>,
     /// The whole node.
     pub span: Span,
 }

@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use crate::plan::{Apply, Artifact, Body, COMPOSE, Keep, Rule, only_comments_differ, rule};
 use crate::releases::rabbitmq_has;
+use crate::system::native::{COPIES, Usage};
 use crate::system::{Component, ConsulClaim, Id, System, Unit};
 
 use super::addresses::{Readdressed, readdressed};
@@ -147,18 +148,45 @@ pub(super) fn services<'a>(old: &'a Side, new: &'a Side) -> Services<'a> {
             found.note(host, service, Class::Recreate, Cause::plain("host", "its machine gets another address"));
         }
     }
+    let mut copies = BTreeSet::new();
     for pair in pairs(&old.tree, &new.tree) {
         match pair {
             (Some(a), Some(b)) if a.mode == b.mode && a.body == b.body => {}
             // Files that belong to a program after its start are not written again.
             (Some(a), Some(b)) if a.keep == Keep::Seeded && b.keep == Keep::Seeded => {}
-            (before, after) => found.file(before, after),
+            (before, after) => {
+                found.file(before, after);
+                let copy =
+                    after.or(before).filter(|of| of.keep != Keep::Seeded && of.path().iter().nth(1) == Some(COPIES));
+                copies.extend(copy.into_iter().flat_map(|of| of.path().ancestors()).map(camino::Utf8Path::as_str));
+            }
         }
     }
+    found.copies(&copies);
     found
 }
 
 impl<'a> Services<'a> {
+    /// Notes the services whose native keys name one of these changed files and folders.
+    fn copies(&mut self, changed: &BTreeSet<&str>) {
+        let new: &'a Side = self.sides[1];
+        let system = &new.checked.system;
+        for (unit, natives) in &system.natives {
+            let unit = &system.units[*unit];
+            let host = system.hosts[unit.host].name.value.as_str();
+            let files = natives.iter().flat_map(|native| &native.content.files);
+            for file in files.filter(|file| changed.contains(format!("{host}/{}", file.copy).as_str())) {
+                let rule = rule(match file.usage {
+                    Usage::Build => "docker/image",
+                    Usage::Variables => "application/environment",
+                    Usage::ReadOnly | Usage::Writable => "docker/files",
+                });
+                let cause = Cause::of(file.path.value.clone(), rule);
+                self.note(host, &unit.name.value, rule.apply.into(), cause).build |= file.usage == Usage::Build;
+            }
+        }
+    }
+
     /// Notes a cause. Causes of weaker effects are left out.
     pub(super) fn note(&mut self, host: &'a str, name: &'a str, class: Class, cause: Cause) -> &mut Service<'a> {
         let registers = self.registered.get(name).copied();

@@ -63,7 +63,15 @@ type Part<'a> = BTreeMap<&'a str, Vec<&'a str>>;
 
 /// The stack of each host.
 pub(super) fn stacks(side: &Side) -> Stacks<'_> {
-    let planned = side.services.iter().map(|service| (service.name.as_str(), service));
+    let system = &side.checked.system;
+    // The plan of a service does not have its native keys.
+    let merged = system.natives.iter().filter(|(_, all)| all.iter().any(|native| native.section == "compose"));
+    let merged: BTreeSet<&String> = merged.map(|(unit, _)| &system.units[*unit].name.value).collect();
+    let planned = side
+        .services
+        .iter()
+        .filter(|service| !merged.contains(&service.name))
+        .map(|service| (service.name.as_str(), service));
     let segments = side.checked.system.segments.values();
     let subnets = segments.map(|segment| (segment.name.value.as_str(), segment.subnet.known().copied()));
     let known = if side.own_compose {
@@ -159,7 +167,8 @@ impl<'a> Footprint<'a> {
             on_host_network,
             networks: networks.map(|line| item(line.split(':').next().unwrap_or(line))).collect(),
             holds: ports.chain(image).chain(addresses).collect(),
-            is_checked: part.contains_key("healthcheck"),
+            is_checked: part.contains_key("healthcheck")
+                && !below("healthcheck").any(|line| line == "disable: true" || item(line) == "NONE"),
             recipe: context.or_else(|| first("build")),
             part,
         }

@@ -95,7 +95,7 @@ pub(crate) fn manifests(input: &Input<'_>) -> Result<Planned, Vec<Diagnostic>> {
     };
     let artifacts = files.into_iter().map(artifact).collect::<Result<Vec<_>, _>>().map_err(|error| vec![error])?;
     let tree = Tree::new(artifacts).map_err(|clashes| clashes.iter().map(render::clash).collect::<Vec<_>>())?;
-    Ok(Planned { tree, services: Vec::new(), objects: all })
+    Ok(Planned { tree, services: Vec::new(), objects: all, origins: BTreeMap::new() })
 }
 
 fn space(name: &str) -> Value {

@@ -80,6 +80,14 @@ impl Planner<'_> {
             );
         }
         self.refuse_settings(id);
+        let system = self.tables.system;
+        for native in system.components[id].units.iter().filter_map(|unit| system.natives.get(unit)).flatten() {
+            self.problems.push(
+                refusal("Kubernetes has no Compose file", native.span, "only for hosts with Docker")
+                    .note("the brokers would run without these settings")
+                    .help("remove it, and patch the manifests with Kustomize"),
+            );
+        }
         self.refuse_definitions(id, version);
     }
 

@@ -73,7 +73,8 @@ impl Planner<'_> {
                 proxies.into_iter().partition(|proxy| proxy.mode.known() == Some(&Mode::Http));
             let streams = tcp_services.iter().map(|proxy| self.stream(proxy, &relays)).collect();
             let https = http::join(web_services.iter().map(|proxy| self.http(proxy, &relays)).collect());
-            let web = !web_services.is_empty() || !relays.is_empty();
+            let web = !web_services.is_empty() || !relays.is_empty() || self.has_native(unit, "http");
+            let has_streams = !tcp_services.is_empty() || self.has_native(unit, "stream");
             let mut service = self.service(unit, image.clone());
             let process = self.process_of.get(&unit).map(|id| &self.system.processes[*id]);
             let (nameless, nameless_tls) = http::nameless(self.system, self.home(unit), &web_services);
@@ -87,7 +88,7 @@ impl Planner<'_> {
                 nofile: service.nofile,
                 modules_file: (!seeds.is_empty()).then_some(upsync::MODULES),
                 // The distribution has it in a package of its own.
-                modules: if packages && !tcp_services.is_empty() { vec![STREAM] } else { Vec::new() },
+                modules: if packages && has_streams { vec![STREAM] } else { Vec::new() },
                 error_log: if packages { "/var/log/nginx/error.log" } else { "/dev/stderr" },
                 access_log: if packages { "/var/log/nginx/access.log" } else { "/dev/stdout" },
                 worker_connections: process.and_then(|process| process.connections.known()).copied().unwrap_or(1),
@@ -122,7 +123,9 @@ impl Planner<'_> {
                     drafts.extend(copy("authority", &[Part::Authority]));
                 }
             }
-            if web_services.iter().any(|proxy| proxy.tls.is_some()) {
+            let mut natives = self.system.natives.get(&unit).into_iter().flatten();
+            if web_services.iter().any(|proxy| proxy.tls.is_some()) || natives.any(|of| !of.content.secrets.is_empty())
+            {
                 // Keys belong to the user who built them, and only that user can read them.
                 service.add_capabilities(&["DAC_READ_SEARCH"]);
             }
@@ -133,7 +136,7 @@ impl Planner<'_> {
                 retries: 2,
                 start_period: "10s".into(),
             });
-            if !tcp_services.is_empty() {
+            if has_streams {
                 // The image's own SIGQUIT closes the ports at once, and then waits for connections that last for days.
                 service.stop_signal = Some("SIGTERM");
                 // Docker refuses them with host networking.

@@ -12,6 +12,7 @@ use crate::digest;
 use crate::plan::Artifact;
 use crate::secrets::SecretValue;
 use crate::source::{Span, Spanned};
+use crate::system::native::Usage;
 use crate::system::{FilesClaim, OwnClaim, System};
 use crate::values::{MANIFEST_START, Recipe, is_manifest};
 use crate::world::{World, plain, why};
@@ -27,6 +28,8 @@ const AROUND: &str = "it has the topology with its secrets and its output, so gi
 /// Why an output folder, or a part of one, is not copied.
 const OUTPUT: &str = "hacc wrote it, and it has secrets that not every container may get";
 
+const EMPTY: &str = "the folder is empty";
+
 /// A file: its path below the folder that was named, and its content.
 type Named = (String, Arc<[u8]>);
 
@@ -34,6 +37,8 @@ type Named = (String, Arc<[u8]>);
 #[derive(Clone, Debug, Default)]
 pub struct UserFiles {
     by_path: BTreeMap<String, Vec<Named>>,
+    /// Those of native Compose keys. A single file has an empty name.
+    pub(super) native: BTreeMap<String, Vec<Named>>,
 }
 
 impl UserFiles {
@@ -48,20 +53,28 @@ impl UserFiles {
             if found.by_path.contains_key(&path.value) {
                 continue;
             }
-            let place = base.join(&path.value);
             let files = if let Some(files) = crate::pieces::files(&path.value) {
                 Ok(files.into_iter().map(|(name, text)| (name.to_owned(), text.as_bytes().into())).collect())
-            } else if is_around(&place, base) {
-                Err((place, io::Error::other(AROUND)))
-            } else if is_in_output(&path.value, base, world) {
-                Err((place, io::Error::other(OUTPUT)))
             } else {
-                read(&place, &path.value, &mut left, world)
+                read_beside(base, &path.value, name(&path.value), &mut left, world)
             };
             match files {
                 Ok(files) => drop(found.by_path.insert(path.value.clone(), files)),
                 Err(_) if lenient => {}
                 Err((place, error)) => problems.push(unreadable(&path, &place, &error)),
+            }
+        }
+        for (_, file) in super::copies::named(system) {
+            let path = &file.path;
+            if found.native.contains_key(&path.value) {
+                continue;
+            }
+            let is_absent = |error: &io::Error| error.kind() == io::ErrorKind::NotFound || error.to_string() == EMPTY;
+            match read_beside(base, &path.value, "", &mut left, world) {
+                Ok(files) => drop(found.native.insert(path.value.clone(), files)),
+                // Docker creates a folder for data.
+                Err((_, error)) if lenient || (file.usage == Usage::Writable && is_absent(&error)) => {}
+                Err((place, error)) => problems.push(unreadable(path, &plain(&place), &error)),
             }
         }
         if !lenient {
@@ -101,12 +114,21 @@ impl UserFiles {
 
     /// The files that an output folder has, by the paths below it.
     pub(crate) fn built(system: &System, written: impl Iterator<Item = (String, Vec<u8>)>) -> Self {
-        if system.applications.is_empty() {
+        if system.applications.is_empty() && system.natives.is_empty() {
             return Self::default();
         }
         let mut written: Vec<(String, Arc<[u8]>)> = written.map(|(path, text)| (path, text.into())).collect();
         written.sort_by(|a, b| a.0.cmp(&b.0));
         let mut found = Self::default();
+        for (host, file) in super::copies::named(system) {
+            let copy = format!("{host}/{}", file.copy);
+            let first = written.partition_point(|(path, _)| *path < copy);
+            let alike =
+                written[first..].iter().map_while(|(path, body)| Some((path.strip_prefix(copy.as_str())?, body)));
+            let inside = alike.filter(|(rest, _)| rest.is_empty() || rest.starts_with('/'));
+            let files = inside.map(|(rest, body)| (rest.trim_start_matches('/').to_owned(), Arc::clone(body)));
+            found.native.insert(file.path.value.clone(), files.collect());
+        }
         let mut below = |path: &str, folder: &str| {
             let first = written.partition_point(|(path, _)| path.as_str() < folder);
             let files = written[first..].iter().map_while(|(path, body)| {
@@ -133,13 +155,13 @@ impl UserFiles {
     #[must_use]
     pub fn hash(&self) -> Option<String> {
         let mut hash = Sha256::new();
-        for (path, files) in &self.by_path {
+        for (path, files) in self.by_path.iter().chain(&self.native) {
             digest::add(&mut hash, [path]);
             for (name, body) in files {
                 digest::add(&mut hash, [name.as_bytes(), body]);
             }
         }
-        (!self.by_path.is_empty()).then(|| crate::digest::hex(&hash.finalize()))
+        (!self.by_path.is_empty() || !self.native.is_empty()).then(|| crate::digest::hex(&hash.finalize()))
     }
 }
 
@@ -265,12 +287,20 @@ fn is_in_output(written: &str, base: &Utf8Path, world: &dyn World) -> bool {
 }
 
 /// A file under its name, or everything in a folder; the place with the error if there is one.
-fn read(
-    place: &Utf8Path,
+fn read_beside(
+    base: &Utf8Path,
     written: &str,
+    single_name: &str,
     left: &mut usize,
     world: &dyn World,
 ) -> Result<Vec<Named>, (Utf8PathBuf, io::Error)> {
+    let place = base.join(written);
+    let place = place.as_path();
+    if is_around(place, base) {
+        return Err((place.to_owned(), io::Error::other(AROUND)));
+    } else if is_in_output(written, base, world) {
+        return Err((place.to_owned(), io::Error::other(OUTPUT)));
+    }
     let mut one = |path: &Utf8Path| {
         let bytes = world.read(path)?;
         // Another spelling of the topology's folder, or a link to it.
@@ -287,13 +317,13 @@ fn read(
     };
     let whole = one(place);
     match whole {
-        Ok(body) => return Ok(vec![(name(written).to_owned(), body)]),
+        Ok(body) => return Ok(vec![(single_name.to_owned(), body)]),
         Err(error) if error.kind() != io::ErrorKind::IsADirectory => return Err((place.to_owned(), error)),
         Err(_) => {}
     }
     let files = world.list(place).map_err(|error| (place.to_owned(), error))?;
     if files.is_empty() {
-        return Err((place.to_owned(), io::Error::other("the folder is empty")));
+        return Err((place.to_owned(), io::Error::other(EMPTY)));
     }
     let file = |file: Utf8PathBuf| {
         let path = place.join(&file);

@@ -1,5 +1,6 @@
 //! What the user adds to the containers of any component: variables, files, volumes, limits, an image, an order.
 
+mod copies;
 mod files;
 
 use rustc_hash::FxHashMap;
@@ -9,6 +10,7 @@ use crate::diagnostic::Diagnostic;
 use crate::source::Spanned;
 use crate::system::{Component, Host, Id, OwnClaim, Told, Unit};
 
+pub(super) use copies::copies;
 pub(super) use files::artifacts;
 pub(crate) use files::private_values;
 pub use files::{UserFiles, private_files, private_name};

@@ -12,7 +12,7 @@ use crate::topology::{Listen, Port, Role, VariableValue};
 use super::Builder;
 
 /// Beginnings of the variables that RabbitMQ, Erlang, Consul and the dynamic linker read.
-const SETTINGS: [&str; 4] = ["RABBITMQ_", "ERL_", "CONSUL_", "LD_"];
+pub(super) const SETTINGS: [&str; 4] = ["RABBITMQ_", "ERL_", "CONSUL_", "LD_"];
 
 /// Parts of the names of database options without an effect on a failover: sizes, logs and the dialect of SQL.
 const TUNING: &str = "-size cache threads capacity max-connections max-allowed-packet open-files character-set collation sql-mode \
@@ -121,7 +121,7 @@ fn unknown_option(text: &str) -> Option<&str> {
 }
 
 /// Whether a text names another node, a remote address and port, or a database or broker anywhere.
-fn names_server(name: &str, text: &Spanned<String>, is_node: impl Fn(&str) -> bool) -> bool {
+pub(super) fn names_server(name: &str, text: &Spanned<String>, is_node: impl Fn(&str) -> bool) -> bool {
     let is_remote = |address: SocketAddr| !address.ip().is_unspecified() && !address.ip().is_loopback();
     text.value.parse().is_ok_and(is_remote)
         || references(name, &text.value, None, text.span)

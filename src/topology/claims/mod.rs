@@ -20,6 +20,7 @@ mod gaps;
 mod link_logins;
 mod links;
 mod names;
+mod native;
 mod own;
 mod port_names;
 mod proxies;
@@ -79,6 +80,7 @@ pub fn build(topology: &Topology, lock: &Lock) -> Result<Built, Vec<Diagnostic>>
     builder.links();
     builder.publish_to_readers();
     builder.gaps();
+    builder.natives();
     if builder.problems.is_empty() {
         builder.check_circles();
         builder.check_order();

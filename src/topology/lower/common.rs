@@ -34,6 +34,7 @@ impl Lowering<'_> {
             on: host,
             open_files: at.prop("open-files").integer(),
             container: self.container(at),
+            natives: self.natives(at),
             attach: attach(at),
             nodes,
             span: at.span(),

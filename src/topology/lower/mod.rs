@@ -12,6 +12,7 @@ mod container;
 mod haproxy;
 mod links;
 mod names;
+mod native;
 mod nginx;
 mod packages;
 mod places;

@@ -1,3 +1,7 @@
+use std::collections::BTreeMap;
+
+use crate::digest::{self, hex};
+use crate::secrecy::without_native_passwords;
 use crate::source::Span;
 use crate::system::{Component, Fact, Id, Origin, Program, SegmentKind, Unit};
 
@@ -80,6 +84,16 @@ impl<'a> Painter<'a, '_> {
                 _ => Grade::Written,
             };
             tell(What(ADDRESS, network), FactValue::Ip(*ip), claim.ip.span(), grade);
+        }
+        let mut sections: BTreeMap<&str, (Span, Vec<String>)> = BTreeMap::new();
+        for native in system.natives.get(&id).into_iter().flatten() {
+            let (_, texts) = sections.entry(native.section).or_insert((native.span, Vec::new()));
+            texts.extend([native.part.clone(), native.server.clone(), without_native_passwords(&native.text.value)]);
+        }
+        for (section, (span, texts)) in sections {
+            // The files show the lines.
+            let hash = hex(&digest::of(texts.iter().map(String::as_str)));
+            tell(What("native", section), FactValue::Owned(format!("the text {}", &hash[..8])), span, Grade::Written);
         }
         let own_ports = !component.program.is_proxy();
         for listen in &unit.listens {

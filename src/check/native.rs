@@ -1,0 +1,44 @@
+//! Applies the rules for hand-written files to native texts: renders the files in memory, checks them, and keeps the findings about
+//! native lines, at their places in the topology.
+
+use camino::{Utf8Path, Utf8PathBuf};
+use rustc_hash::FxHashSet;
+
+use crate::adopt;
+use crate::derive::Derived;
+use crate::lint::{self, Finding};
+use crate::plan::{self, UserFiles};
+use crate::source::{SourceMap, Span};
+use crate::system::System;
+use crate::world::{Memory, World};
+
+pub(super) fn findings(system: &System, world: &dyn World, base: &Utf8Path) -> Vec<Finding> {
+    if system.natives.is_empty() {
+        return Vec::new();
+    }
+    let files = UserFiles::read(system, base, true, world).unwrap_or_default();
+    // `plan::validate` reports why it fails.
+    let Ok(planned) = plan::preview(system, &Derived::of(system), &files) else { return Vec::new() };
+    let memory = planned.tree.iter().fold(Memory::new(), |memory, file| memory.file(file.path(), file.body.bytes()));
+    let mut sources = SourceMap::new();
+    let read = adopt::system(&memory, &[Utf8PathBuf::from(".")], &mut sources);
+    let origin = |span: Span| {
+        let place = sources.place_of(span)?;
+        let lines = planned.origins.get(place.path.as_str().trim_start_matches("./"))?;
+        lines.get((place.line as usize).checked_sub(1)?).copied().filter(|at| at.is_some())
+    };
+    let mut seen = FxHashSet::default();
+    let mut found = lint::run(&read, &Derived::of(&read)).findings;
+    found.retain_mut(|finding| {
+        let mut places = FxHashSet::default();
+        let report = &mut finding.diagnostic;
+        report.labels.retain_mut(|label| {
+            label.span = origin(label.span).unwrap_or(Span::NONE);
+            label.span.is_some() && places.insert(label.span)
+        });
+        // Edits are for the rendered text.
+        (finding.fix, report.more) = (None, None);
+        report.labels.first().is_some_and(|label| seen.insert((report.code, label.span)))
+    });
+    found
+}
