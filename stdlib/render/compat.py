@@ -14,6 +14,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.mod_args import ModuleArgsParser
 from ansible.parsing.vault import VaultLib
 from ansible.playbook import block
+from ansible.playbook.base import FieldAttributeBase
 from ansible.playbook.play import Play
 from ansible.playbook.role.definition import RoleDefinition
 
@@ -133,6 +134,14 @@ def parse_task(original: Callable, parser: ModuleArgsParser, skip_action_validat
         return original(parser, skip_action_validation=True)
     except AnsibleError:
         return original(parser, skip_action_validation=skip_action_validation)
+
+
+@around(FieldAttributeBase, "_load_module_defaults")
+def load_defaults(original: Callable, *args: Any) -> Any:
+    try:
+        return original(*args)
+    except AnsibleError:
+        return None
 
 
 @around(block, "load_list_of_tasks")

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import os
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, MappingView
 from typing import Any, Optional
 
 Place = Optional[dict]
@@ -56,7 +56,7 @@ def leaves(value: Any, keys: bool = True) -> Iterator[Any]:
             if keys:
                 yield key
             yield from leaves(value[key], keys)
-    elif isinstance(value, (list, tuple, set)):
+    elif isinstance(value, (list, tuple, set, MappingView)):
         for item in value:
             yield from leaves(item, keys)
     else:
@@ -102,7 +102,7 @@ def describe(error: BaseException) -> str:
         text = found[0] if found[0][0] == "'" else "a value " + found[0]
     else:
         text = re.sub(r"(?s) on \(.*\)(?=: )", "", text)
-        text = re.split(r"\n|\. String: |(?<=was not found) in | Searched in", text)[0]
+        text = re.split(r"\n|\. String: |(?<=was not found) in:? | Searched in", text)[0]
         if not re.match(r"(?i)could not find|the role |'\w+' is not a valid attribute|.*(syntax error|unknown tag|search path)", text):
             text = re.sub(r"""(?<!\w)['"{\[].*""", "…", text)
     for secret in sorted(secrets_in(text), key=len, reverse=True):
@@ -132,7 +132,7 @@ def stored(folder: str, names: Iterable[str], loader: Any) -> Iterator[Mapping]:
 def facts_of(host: Any, path: str, prefix: str, loader: Any) -> dict:
     """The facts that a folder or file has for a host, under their names as variables."""
     if os.path.isdir(path):
-        names = [start + host.name for start in ("", prefix, prefix + "s1_")]
+        names = [start + host.name for start in ("", "s1_", prefix, prefix + "s1_")]
         layers = list(stored(path, names + [host.name + end for end in (".json", ".yml", ".yaml")], loader))
     else:
         data = loader.load_from_file(path, unsafe=True)

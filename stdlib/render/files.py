@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -94,12 +95,12 @@ def rendered(scope: Scope, path: str, dest: str, args: dict) -> File | None:
     settings = {"searchpath": [folder for base in bases for folder in (os.path.join(base, "templates"), base)]}
     if TAGGED:
         overrides["newline_sequence"] = newline
-        render = scope.templar.copy_with_new_env(available_variables=variables, **settings).template
+        render = partial(scope.templar.copy_with_new_env(available_variables=variables, **settings).template, overrides=overrides)
     else:
         settings.update(overrides, environment_class=engine.AnsibleEnvironment, newline_sequence=newline)
-        render = scope.templar.copy_with_new_env(available_variables=variables, **settings).do_template
+        render = partial(scope.templar.copy_with_new_env(available_variables=variables, **settings).do_template, fail_on_undefined=True)
     recording = Recording(path, int(text.startswith("#jinja2:")))
-    file = record(scope, recording, dest, lambda: render(trusted(text), escape_backslashes=False, overrides=overrides))
+    file = record(scope, recording, dest, lambda: render(trusted(text), escape_backslashes=False))
     for line in file.lines if file and not public else []:
         line.line, line.secrets = 1, {line.text.strip()}
     return file

@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 import os
 import re
-from collections.abc import Callable, Iterator, Mapping, MappingView
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from ansible.plugins.loader import lookup_loader
@@ -59,10 +59,10 @@ def named(name: Any, value: Any) -> Any:
 def member(original: Callable, environment: Any, owner: Any, name: Any) -> Any:
     if words := on_top(owner) + on_top(name):
         value = derived(words)
+    elif isinstance(owner, Mapping) and isinstance(name, str) and name not in owner and not hasattr(owner, name):
+        value = absent(owner, name) or (isinstance(owner, dict) and inside(list(owner))) or original(environment, owner, name)
     else:
         value = original(environment, owner, name)
-        if isinstance(value, Undefined):
-            value = absent(owner, name) or (isinstance(owner, dict) and inside(list(owner))) or value
     if on_top(value):
         touched.append(str(value))
     return named(name, value)
@@ -75,7 +75,6 @@ around(engine.AnsibleEnvironment, "getitem")(member)
 def apply(name: str, inputs: list, run: Callable[[], Any]) -> Any:
     """The result of a filter, test or method, unless it depends on an unknown input."""
     moving = name in MOVING or name in ("selectattr", "rejectattr")
-    inputs = [list(item) if isinstance(item, MappingView) else item for item in inputs]
     check = on_top if name in ("default", "d", "defined", "undefined", "get") else shape if moving else inside
     if name not in ("append", "namespace", "dict") and (words := "".join(map(check, inputs))):
         return derived(words)

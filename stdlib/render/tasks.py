@@ -97,6 +97,8 @@ class Step:
             if old and file.doubt:
                 file = old if old.outline() == file.outline() else replace(file, edited=True)
             self.files[dest] = file
+        elif old and self.doubt:
+            self.files[dest] = replace(old, edited=True)
 
     def perhaps(self, values: dict) -> dict:
         """New variables. If the task may not run, those that it changes are unknown."""
@@ -224,7 +226,9 @@ def include_vars(step: Step) -> dict:
     task = step.task.copy(exclude_parent=True)
     task._parent, task.args = step.task._parent, args
     connection = SimpleNamespace(_shell=SimpleNamespace(tmpdir=os.devnull))
-    result = IncludeVars(task, connection, SimpleNamespace(check_mode=False), step.state.loader, step.scope.templar, None).run(task_vars=step.scope.variables)
+    action = IncludeVars(task, connection, SimpleNamespace(check_mode=False), step.state.loader, step.scope.templar, None)
+    action.register_host_variables = lambda *_: None
+    result = action.run(task_vars=step.scope.variables)
     if result.get("failed"):
         raise ValueError(result.get("message"))
     return step.perhaps(result["ansible_facts"])

@@ -303,6 +303,9 @@ def compile_text(original: Callable, *args: Any, **options: Any) -> Any:
     except TemplateSyntaxError as error:
         file.failed = (file.path, error.lineno + file.offset, None)
         raise
+    except Exception as error:
+        # Before 2.19, Ansible answers any other error with the unrendered text.
+        raise TemplateSyntaxError("the template cannot be compiled", 1) from error
     file.started, render = True, template.root_render_func
     template.root_render_func = lambda context: file.follow(render(context))
     return template

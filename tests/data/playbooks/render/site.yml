@@ -8,8 +8,10 @@
     - set_fact: leader={{ inventory_hostname }}
       run_once: true
     - group_by: key=priority_{{ priority }}
+    - include_vars: "{{ item }}"
+      with_first_found: [absent.yml, ports.yml]
     - include_role: {name: proxy}
-      vars: {port: 8080}
+      vars: {web_port: "{{ chosen_port }}"}
     - copy: {content: wrong, dest: "{{ root }}/etc/haproxy/haproxy.cfg"}
       when: preempt | bool
     - copy: {content: wrong, dest: "{{ root }}/etc/haproxy/haproxy.cfg"}
@@ -24,5 +26,6 @@
         content: |
           leader {{ hostvars.lb2.leader }}
           runs {{ runs }}
+    - set_fact: {ansible_domain: "from {{ leader }}", cacheable: true}
     - meta: end_host
     - copy: {content: wrong, dest: "{{ root }}/etc/inline.txt"}

@@ -17,6 +17,7 @@
       loop: [b, a]
     - assemble: {src: /parts, dest: /edited}
     - lineinfile: {path: /edited, line: more}
+    - copy: {content: "{{ ansible_facts.domain }}", dest: /cached}
 
 - hosts: lb2
   vars_files: [vault.yml, inline.yml]

@@ -1,0 +1,1 @@
+chosen_port: 8080
