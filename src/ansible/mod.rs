@@ -22,7 +22,7 @@ const BOOT: &str = include_str!("../../stdlib/render/boot.py");
 const MODULES: &[(&str, &str)] = modules!("main", "compat", "facts", "scope", "template", "tasks", "files", "walk");
 
 /// What to render. The fields are the options of `ansible-playbook`.
-#[derive(Debug, serde::Serialize)]
+#[derive(Debug)]
 pub struct Request<'a> {
     /// The playbooks, in order.
     pub playbooks: &'a [Utf8PathBuf],
@@ -38,9 +38,16 @@ pub struct Request<'a> {
 
 /// The files of all hosts, and warnings about tasks that were left out. A failure is among the errors of the result.
 pub fn render(world: &dyn World, request: &Request<'_>, limit: Duration) -> (Rendered, Vec<String>) {
-    let mut input = serde_json::json!(request);
-    input["modules"] = serde_json::json!(MODULES.iter().copied().collect::<BTreeMap<_, _>>());
-    input["wanted"] = program_words().collect();
+    let texts = |paths: &[Utf8PathBuf]| paths.iter().map(ToString::to_string).collect::<Vec<_>>();
+    let input = serde_json::json!({
+        "modules": MODULES.iter().copied().collect::<BTreeMap<_, _>>(),
+        "playbooks": texts(request.playbooks),
+        "inventories": texts(request.inventories),
+        "extra_vars": request.extra_vars,
+        "vault_password_files": texts(request.vault_password_files),
+        "facts": texts(request.facts),
+        "wanted": program_words().collect::<Vec<_>>(),
+    });
     let output = process::python(world, limit)
         .and_then(|mut python| process::output(python.args(["-B", "-c", BOOT]), input.to_string(), limit));
     output
