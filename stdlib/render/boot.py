@@ -31,8 +31,8 @@ class Embedded:
         exec(compile(source, f"<{module.__name__}>", "exec"), vars(module))
 
 
-# Plugins may print; only the reply goes to stdout.
-with os.fdopen(os.dup(1), "w", encoding="utf-8", errors="replace") as reply:
+# Plugins may print; only the reply goes to stdout. It closes at the exit, after Ansible has removed its temporary folder.
+with os.fdopen(os.dup(1), "w", encoding="utf-8", errors="replace", closefd=False) as reply:
     os.dup2(2, 1)
     sys.meta_path.insert(0, Embedded())
     reply.write(json.dumps(importlib.import_module(PACKAGE + ".main").answer(request), ensure_ascii=False))
