@@ -18,6 +18,7 @@ mod adapter;
 pub mod claims;
 pub mod compose;
 pub mod consul;
+mod database;
 pub mod dockerfile;
 pub mod folder;
 pub mod generated;
@@ -50,8 +51,14 @@ use crate::system::System;
 use crate::world::World;
 
 /// Every program whose files hacc reads. Where two of them fit a file or a container, the first one wins.
-static ADAPTERS: &[&Adapter] =
-    &[&haproxy::ADAPTER, &keepalived::ADAPTER, &nginx::ADAPTER, &rabbitmq::ADAPTER, &consul::ADAPTER];
+static ADAPTERS: &[&Adapter] = &[
+    &haproxy::ADAPTER,
+    &keepalived::ADAPTER,
+    &nginx::ADAPTER,
+    &rabbitmq::ADAPTER,
+    &consul::ADAPTER,
+    &database::ADAPTER,
+];
 
 /// The cluster that all files below `paths` describe together. Their texts are added to `sources`.
 pub fn system(world: &dyn World, paths: &[Utf8PathBuf], sources: &mut SourceMap) -> System {
@@ -77,7 +84,11 @@ impl Adopted {
 
     /// The configuration that was not checked, or only in part; sorted.
     pub fn unchecked(&self) -> Vec<Unchecked> {
-        self.folder.unchecked(&self.system.unread)
+        let mut all = self.folder.unchecked(&self.system.unread);
+        all.extend(database::unchecked(self));
+        all.sort();
+        all.dedup();
+        all
     }
 }
 
@@ -86,6 +97,7 @@ pub fn read(world: &dyn World, paths: &[Utf8PathBuf], map: &[Mapping], sources: 
     let folder = Folder::read_as(world, paths, map, sources);
     let mut machines = Machines::of(&folder);
     machines.assign(&folder);
+    database::place(&folder, &mut machines);
     let mut system = claims::build(&folder, &machines);
     system.guesses.extend(guesses::of(&folder, &machines));
     system.redundant = guesses::redundant(&folder, &machines, &system, sources);

@@ -81,6 +81,12 @@ const TABLE: &[(Effect, Scope, &str)] = &[
         Scope::File,
         "image-shadows-official part-ignored registry-key-form service-defined-twice vip-bound-on-backup",
     ),
+    (
+        Effect::Breaks,
+        Scope::Section,
+        "database-address-unusable database-login-refused database-member-list database-role-unchecked \
+         database-setting-unusable",
+    ),
     // With a warning of these rules, the cluster works.
     (Effect::OnlyErrors, Scope::File, "pattern-invalid priority-out-of-range publish-on-host-network"),
     (Effect::OnlyErrors, Scope::Section, "timeout-below-heartbeat timeout-zero"),

@@ -18,7 +18,10 @@ pub(super) const FROM_ABSENCE: &[&str] = &[
     "brokers-not-joined",
     "configuration-not-mounted",
     "consul-without-leader",
+    "database-address-unusable",
     "database-does-not-start",
+    "database-login-refused",
+    "database-quorum",
     "definitions-not-loaded",
     "disk-limit-low",
     "even-brokers",
@@ -121,10 +124,13 @@ fn lower(finding: &mut Finding, kind: GuessKind) {
         GuessKind::Joined => ("these brokers are one cluster", true),
         GuessKind::OneCluster => ("these files are for one cluster", true),
         GuessKind::UsedThere => ("one machine or service uses these files", true),
+        GuessKind::Unchanged => {
+            ("these members run together, and no entry point or script changes their settings", true)
+        }
         GuessKind::InUse => ("a program loads this file", true),
     };
     let confirm = match kind {
-        GuessKind::Joined => "",
+        GuessKind::Joined | GuessKind::Unchanged => "",
         _ if kind.is_grouping() => "; confirm it with `--map PATH=@MACHINE`",
         _ => "; confirm it with `--map PATH=KIND`",
     };

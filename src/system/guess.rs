@@ -30,6 +30,8 @@ pub enum GuessKind {
     OneCluster,
     /// A service or a machine uses a file, by its name or its folder.
     UsedThere,
+    /// A database runs with the settings that hacc has read, although an entry point or a script can change them.
+    Unchanged,
     /// A file is in use, although no member has it.
     InUse,
 }
@@ -37,6 +39,14 @@ pub enum GuessKind {
 impl GuessKind {
     /// Whether only findings with places on two sides rest on it.
     pub const fn is_grouping(self) -> bool {
-        !matches!(self, Self::AsWritten | Self::NothingElse | Self::AllStarted | Self::CurrentRelease | Self::InUse)
+        !matches!(
+            self,
+            Self::AsWritten
+                | Self::NothingElse
+                | Self::AllStarted
+                | Self::CurrentRelease
+                | Self::Unchanged
+                | Self::InUse
+        )
     }
 }

@@ -9,6 +9,7 @@ mod application;
 mod arena;
 mod claim;
 mod container;
+mod database;
 mod definitions;
 mod expect;
 mod fact;
@@ -45,6 +46,9 @@ pub use claim::{
     PublishClaim, ReleaseClaim, SettingClaim, Target, Transport, VolumeClaim,
 };
 pub use container::{ContainerClaim, OPEN_FILES, SPARE_FILES};
+pub use database::{
+    Admits, DatabaseAddress, DatabaseClaim, DatabaseMember, DatabaseSettings, Engine, database_clusters,
+};
 pub use definitions::{
     ALL_UPSTREAMS, BindingClaim, Definitions, ExchangeClaim, LinkClaim, OWN_APPLY_TO, ParameterClaim, PluginClaim,
     PolicyClaim, QueueClaim, QueuePlace, SHOVEL, UPSTREAM, UserClaim, VHOST_METADATA, VhostClaim,
@@ -205,6 +209,8 @@ pub struct System {
     pub consul_clients: Vec<ConsulClaim>,
     /// What components run, and what the user adds to them.
     pub applications: Arena<ApplicationClaim>,
+    /// Members of databases in hand-written files.
+    pub databases: Vec<DatabaseClaim>,
     /// Registrations of instances.
     pub registers: Arena<RegisterClaim>,
     /// Ports whose servers follow registered instances.
@@ -306,6 +312,7 @@ impl System {
             consuls: Arena::default(),
             consul_clients: Vec::new(),
             applications: Arena::default(),
+            databases: Vec::new(),
             registers: Arena::default(),
             follows: Arena::default(),
             keys: Arena::default(),

@@ -36,6 +36,7 @@ impl Builder<'_> {
             found.extend(named.map(|host| (host, ip.value, ip.span, true)));
         }
         self.at_vips(&found);
+        found.append(&mut self.announced);
         found.extend(self.hosts_by_ports(&machines));
         let taken: FxHashSet<IpAddr> = self
             .system

@@ -68,6 +68,11 @@ pub fn build_for_proof(folder: &Folder, machines: &Machines, guesses: &[Guess]) 
     builder.system
 }
 
+/// The containers of all services, by the numbers of project and service.
+pub(super) fn runtimes(folder: &Folder) -> Vec<Vec<std::rc::Rc<runtime::Runtime<'_>>>> {
+    runtime::all(folder)
+}
+
 fn claims(mut builder: Builder<'_>) -> Builder<'_> {
     let (folder, machines) = (builder.folder, builder.machines);
     let mut passes: Vec<_> = Adapter::sidecars_first().map(|of| (of.claims)(folder, machines)).collect();
@@ -169,6 +174,8 @@ pub(super) struct Builder<'f> {
     pub spaces: FxHashMap<Id<Unit>, Id<Unit>>,
     /// Hosts by their addresses.
     hosts_at: FxHashMap<IpAddr, Vec<Id<Host>>>,
+    /// Addresses that programs give as their own, each with whether it is certainly that of the host.
+    pub announced: Vec<(Id<Host>, IpAddr, Span, bool)>,
     /// Who answers at an address or a name.
     pub names: Names,
     /// Passwords and the like that are written in files: equal ones are one secret.
@@ -214,6 +221,7 @@ impl<'f> Builder<'f> {
             shared: FxHashMap::default(),
             spaces: FxHashMap::default(),
             hosts_at: FxHashMap::default(),
+            announced: Vec::new(),
             names: Names::default(),
             secrets: FxHashMap::default(),
             wanted: Vec::new(),

@@ -69,7 +69,7 @@ impl<'f> Builder<'f> {
     }
 
     /// A port for which the only evidence is that a proxy connects to it.
-    pub(super) fn assume_port(&mut self, unit: Id<Unit>, port: i64, from: Span) -> Id<ListenClaim> {
+    pub(in crate::adopt) fn assume_port(&mut self, unit: Id<Unit>, port: i64, from: Span) -> Id<ListenClaim> {
         let origin = Origin::Inferred { from, certain: false };
         self.listen(ListenClaim {
             unit,

@@ -11,6 +11,10 @@ use crate::source::Spanned;
 use crate::system::{Elsewhere, Fact, ForwardClaim, Id, ProxyClaim, ServerAddressClaim, ServerClaim};
 pub(in crate::adopt) use sections::{Budget, Gaps, is_listed};
 
+/// The cause of a gap that a database closes if hacc understands its failover.
+pub(in crate::adopt) const ROLE_UNKNOWN: &str =
+    "the check asks for a role, and the files do not show how another server gets it";
+
 /// A forward whose servers are known by their addresses only.
 #[derive(Clone)]
 pub(in crate::adopt) struct Wanted {

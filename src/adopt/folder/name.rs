@@ -91,6 +91,7 @@ impl Name {
             "json" => Format::Json,
             "hcl" => Format::Hcl,
             "sh" | "bash" => Format::Shell,
+            "key" if ["keyfile", "mongo", "replica"].iter().any(|word| plain.contains(word)) => Format::Open,
             "txt" | "text" => Format::Notes,
             _ if among(SOURCES, ending) && sources().any(|word| plain.contains(word)) => Format::Source,
             _ if IS_FOREIGN.contains(ending) => Format::Foreign,

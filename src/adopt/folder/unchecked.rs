@@ -50,7 +50,7 @@ const COMPOSE: &str = "Compose";
 const ENDINGS: &str = "cfg cnf conf config hcl ini properties toml vcl";
 
 impl Unchecked {
-    pub(super) fn new(path: &Utf8Path, reason: UncheckedReason, program: Option<&'static str>) -> Self {
+    pub(in crate::adopt) fn new(path: &Utf8Path, reason: UncheckedReason, program: Option<&'static str>) -> Self {
         Self { path: path.to_owned(), reason, program, unknown: Vec::new() }
     }
 }
@@ -58,7 +58,8 @@ impl Unchecked {
 /// The program that reads files of this kind.
 pub(super) fn program_of(kind: Kind) -> Option<&'static str> {
     let adapter = ADAPTERS.iter().find(|of| of.files.contains(&kind));
-    let own = adapter.and_then(|of| signatures::named(of.name)).map(|of| of.program);
+    let own =
+        adapter.and_then(|of| signatures::named(of.name).or_else(|| signatures::named(kind.name))).map(|of| of.program);
     own.or((kind == FileType::COMPOSE).then_some(COMPOSE))
 }
 

@@ -2,6 +2,7 @@
 
 mod application;
 mod consul;
+mod database;
 mod docker;
 mod general;
 mod haproxy;
@@ -19,6 +20,7 @@ use super::Rule;
 const GROUPS: &[&[Rule]] = &[
     application::RULES,
     consul::RULES,
+    database::RULES,
     docker::RULES,
     general::RULES,
     haproxy::RULES,

@@ -1,5 +1,6 @@
 //! What only a proof needs to know about machines and containers, whatever their programs are.
 
+mod databases;
 mod dependencies;
 mod keys;
 mod owners;
@@ -18,7 +19,7 @@ use super::runtime::Runtime;
 use crate::adopt::among;
 use crate::adopt::machines::Member;
 use crate::source::Span;
-use crate::system::{Gap, Guess, Id, Part, Unit};
+use crate::system::{Engine, Gap, Guess, Id, Part, Unit};
 use purpose::Purpose;
 pub(crate) use references::references;
 
@@ -43,9 +44,16 @@ impl Container<'_> {
 
 /// Completes the claims, after the passes of all programs.
 pub(super) fn add(builder: &mut Builder<'_>, guesses: &[Guess]) {
+    let engines: FxHashMap<_, _> = builder.system.databases.iter().map(|(unit, of)| (*unit, of.engine)).collect();
     let containers = builder.machines.members.iter().zip(&builder.units).filter_map(|(member, &unit)| {
         let runtime = builder.runtime(member)?;
-        Some(Container { unit, member, project: member.service?.0, purpose: Purpose::of(member, &runtime), runtime })
+        let purpose = match (Purpose::of(member, &runtime), engines.get(&unit)) {
+            (named, Some(engine)) if !named.is_store() => {
+                Purpose::Store { is_seeded: matches!(engine, Engine::Mongo | Engine::Sentinel) }
+            }
+            (named, _) => named,
+        };
+        Some(Container { unit, member, project: member.service?.0, runtime, purpose })
     });
     let containers: Vec<_> = containers.collect();
     let owners = owners::all(builder, &containers);
@@ -57,7 +65,8 @@ pub(super) fn add(builder: &mut Builder<'_>, guesses: &[Guess]) {
     start::add(builder, &containers);
     dependencies::add(builder, &containers);
     replicas::add(&mut builder.system, &containers);
-    purpose::add_data(&mut builder.system, &containers);
+    let judged = databases::add(&mut builder.system);
+    purpose::add_data(&mut builder.system, &containers, &judged);
     // A container with only keepalived is on a path as the keepalived of its proxy.
     let owned = builder.system.owners.iter_mut().map(|(_, part)| part);
     for part in builder.system.gaps.iter_mut().map(|gap| &mut gap.part).chain(owned) {

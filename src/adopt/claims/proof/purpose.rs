@@ -7,7 +7,7 @@ use crate::adopt::among;
 use crate::adopt::compose::{Mount, MountKind, Text};
 use crate::adopt::machines::{Member, program_of_image, stem};
 use crate::source::Spanned;
-use crate::system::System;
+use crate::system::{Component, Id, System};
 
 // Common image names as of 2026-12-28; not checked against a registry.
 
@@ -85,8 +85,8 @@ impl Purpose {
     }
 }
 
-/// Leaves only the mounts with data as volumes, and adds a gap for stores with several nodes.
-pub(super) fn add_data(system: &mut System, containers: &[Container<'_>]) {
+/// Leaves only the mounts with data as volumes, and adds a gap for stores with several nodes that are not `judged` yet.
+pub(super) fn add_data(system: &mut System, containers: &[Container<'_>], judged: &FxHashSet<Id<Component>>) {
     let mut pooled = FxHashSet::default();
     for forward in system.forwards.values() {
         let units: FxHashSet<_> = forward.targets.iter().map(|target| system.listens[target.listen].unit).collect();
@@ -108,7 +108,10 @@ pub(super) fn add_data(system: &mut System, containers: &[Container<'_>]) {
             // Without a mount, the data is in the container.
             own.push((name.clone(), Spanned::new("/".to_owned(), name.span)));
         }
-        if is_store && (system.components[component].units.len() > 1 || pooled.contains(&container.unit)) {
+        if is_store
+            && !judged.contains(&component)
+            && (system.components[component].units.len() > 1 || pooled.contains(&container.unit))
+        {
             let of = &system.components[component].name;
             system.gaps.push(
                 container.gap(of.span, format!("hacc does not read how `{}` replicates and fails over", of.value)),

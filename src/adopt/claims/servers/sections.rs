@@ -13,12 +13,13 @@ const MAX_GAPS: usize = 4;
 /// Servers and routes of one proxy that are followed, over all its ports.
 const MAX_STEPS: usize = 200_000;
 
-/// Whether a set of `proxy-availability.tsv` has this keyword.
+/// Whether a set of `proxy-availability.tsv` or `database-availability.tsv` has this keyword.
 pub(in crate::adopt) fn is_listed(set: &str, keyword: &str) -> bool {
     type Set = (FxHashSet<&'static str>, Vec<&'static str>);
     static SETS: LazyLock<FxHashMap<&str, Set>> = LazyLock::new(|| {
         let mut sets: FxHashMap<&str, Set> = FxHashMap::default();
         let rows = include_str!("../../../../stdlib/releases/proxy-availability.tsv").lines();
+        let rows = rows.chain(include_str!("../../../../stdlib/releases/database-availability.tsv").lines());
         for (set, words) in rows.filter_map(|row| row.split_once('\t')) {
             let (names, prefixes) = sets.entry(set).or_default();
             names.extend(words.split(' '));

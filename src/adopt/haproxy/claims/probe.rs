@@ -41,7 +41,7 @@ pub(super) fn probe(backend: &Proxy<'_>, whole: bool) -> Option<ProbeClaim> {
         host,
         user,
         password: Fact::absent(),
-        asks: if whole { AskClaim { port, ..asks(backend) } } else { AskClaim::default() },
+        asks: AskClaim { port: checked_port(backend), ..asks(backend) },
     })
 }
 

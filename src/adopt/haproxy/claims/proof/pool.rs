@@ -6,7 +6,7 @@ use rustc_hash::FxHashMap;
 
 use super::rules::Rules;
 use crate::adopt::claims::runtime::{Runtime, Variable};
-use crate::adopt::claims::servers::{Gaps, Server};
+use crate::adopt::claims::servers::{Gaps, ROLE_UNKNOWN, Server};
 use crate::adopt::haproxy::claims::config::{Config, Server as Entry, address_at};
 use crate::adopt::haproxy::claims::forwards::{address, server};
 use crate::adopt::haproxy::claims::options::Opt;
@@ -159,7 +159,7 @@ impl<'c, 'a, 'f> Pools<'c, 'a, 'f> {
             .filter(|_| !kind.is_empty())
             .or(settings.line(Key::Check).filter(|_| is_database && kind == "httpchk").map(Line::span))
         {
-            gaps.add(at, "the check asks for a role, and the files do not show how another server gets it");
+            gaps.add(at, ROLE_UNKNOWN);
             return Avoids::Failing;
         }
         if host.map_or(asked.host.value.as_str(), Word::raw) != server.host.value {

@@ -1,0 +1,127 @@
+use super::{clusters, error_if, upstream};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::system::{DatabaseAddress, DatabaseMember, Engine};
+
+/// A member of a database announces, binds or uses an address at which the members do not reach each other.
+pub const RULE: Rule = Rule {
+    name: "database-address-unusable",
+    level: Level::Error,
+    page: include_str!("../../../../docs/rules/database-address-unusable.md"),
+    check: Check::Files(check),
+};
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    for cluster in clusters(context) {
+        // A cluster on one machine can use loopback everywhere.
+        let is_remote = |of: &&DatabaseMember| {
+            let addresses = if of.engine == Engine::Patroni { &of.announced } else { &of.peers };
+            of.project.is_some() || addresses.iter().any(DatabaseAddress::is_routable)
+        };
+        let is_spread = cluster.len() > 1 && cluster.iter().any(is_remote);
+        for (n, member) in cluster.iter().enumerate() {
+            if is_spread {
+                listening(member, sink);
+                announced(context, member, &cluster[..n], sink);
+            }
+            let is_client = matches!(member.engine, Engine::Redis | Engine::Sentinel | Engine::Patroni);
+            let is_alone =
+                member.project.is_some() && !member.settings.is_open && (is_client || member.peers.len() > 1);
+            let is_wrong = is_alone || is_spread && member.engine == Engine::Sentinel;
+            if let Some(peer) = member.peers.iter().find(|of| is_wrong && of.is_loopback()) {
+                sink.finding(format!("{} looks for another member at a loopback address", member.engine.title()))
+                    .level(Level::Warning)
+                    .label(peer.span, "this is its own container or machine")
+                    .note("the members do not find each other: this address leads elsewhere for each of them")
+                    .help_in_files("write the address that all members and clients can reach")
+                    .emit();
+            }
+            host_names(context, member, sink);
+        }
+    }
+}
+
+fn listening(member: &DatabaseMember, sink: &mut Sink) {
+    let DatabaseMember { settings, engine, name, .. } = member;
+    let lack = |keys: &str| keys.split(' ').all(|key| settings.lacks(key));
+    let bound = member.binds.first().filter(|_| member.binds.iter().all(DatabaseAddress::is_loopback));
+    let protected = settings.on("protected-mode").filter(|_| lack("requirepass aclfile user"));
+    let (at, cause, help) = match (engine, bound, protected) {
+        (_, Some(first), _) => (first.span, "it listens only on loopback", "add its own address, or write `0.0.0.0`"),
+        // Before Redis 7, any `bind` ends the protection.
+        (Engine::Redis, _, Some(at)) if lack("bind") || member.is_at_least(&[7]) => {
+            (at, "protected mode without a password", "set `requirepass` and `masterauth` on all servers")
+        }
+        (Engine::Etcd, ..) if lack("listen-peer-urls") => {
+            (name.span, "by default, it listens only on loopback", "set `listen-peer-urls` to `http://0.0.0.0:2380`")
+        }
+        (Engine::Mongo, ..) if lack("net.bindip net.bindipall") && member.is_at_least(&[3, 6]) => {
+            (name.span, "by default, it listens only on loopback", "add `--bind_ip_all`")
+        }
+        _ => return,
+    };
+    sink.finding(format!("{} refuses connections from the other members", engine.title()))
+        .level(error_if(*engine != Engine::Patroni))
+        .label(at, cause)
+        .note("the others cannot replicate from this member or ask for its vote, so it adds no redundancy")
+        .help_in_files(help)
+        .emit();
+}
+
+fn announced(context: &Context<'_>, member: &DatabaseMember, before: &[&DatabaseMember], sink: &mut Sink) {
+    let title = member.engine.title();
+    for own in &member.announced {
+        let others = before.iter().filter(|of| of.engine == member.engine && of.name != member.name);
+        let twin = others.flat_map(|of| &of.announced).find(|of| (&of.host, of.port) == (&own.host, own.port));
+        let owner = own.member.map(|n| &context.system.databases[n].1.name).filter(|of| **of != member.name);
+        let finding = match owner.map(|of| of.span).or(twin.map(|of| of.span)) {
+            _ if !own.is_routable() => sink
+                .finding(format!("{title} announces `{}` to the other members", own.host))
+                .label(own.span, "for each of them, this is its own address"),
+            Some(other) => sink
+                .finding(format!("`{}` announces the address of another member", member.name.value))
+                .label(own.span, "not its own address")
+                .label(other, "the other member"),
+            None => continue,
+        };
+        finding
+            .level(Level::Warning)
+            .note("the others connect to the wrong server when they replicate from this member or fail over to it")
+            .help_in_files("write the address at which the others reach this member")
+            .emit();
+    }
+}
+
+fn host_names(context: &Context<'_>, member: &DatabaseMember, sink: &mut Sink) {
+    let is_name = |of: &&DatabaseAddress| of.ip().is_none() && of.is_routable();
+    if let Some(bound) = member.binds.iter().find(is_name).filter(|_| member.engine == Engine::Etcd) {
+        sink.finding("etcd cannot listen on a host name")
+            .level(error_if(member.is_at_least(&[3, 2])))
+            .label(bound.span, "no IP address")
+            .note("etcd 3.2 and later exit with \"expected IP in URL for binding\"")
+            .help_in_files("write `0.0.0.0` here, and the name in the advertised URL")
+            .emit();
+    }
+    let Some(primary) = member.peers.iter().find(is_name).filter(|_| member.engine == Engine::Sentinel) else { return };
+    let (settings, key) = (&member.settings, "sentinel.resolve-hostnames");
+    let is_new = member.is_at_least(&[6, 2]);
+    if (settings.lacks(key) || settings.is(key, "no").is_some()) && (is_new || member.release.is_none()) {
+        sink.finding("Sentinel does not resolve the name of its primary")
+            .level(error_if(is_new))
+            .label(primary.span, "a host name")
+            .note("Sentinel 6.2 and later exit with \"Can't resolve instance hostname\"")
+            .help_in_files("write its IP address, or add `sentinel resolve-hostnames yes`")
+            .emit();
+    } else if is_new
+        && member.project.is_some()
+        && upstream(context, member).is_some_and(|of| of.project == member.project)
+    {
+        // It depends on how fast the DNS server of the host answers.
+        sink.finding("Sentinel knows its primary by a name that Docker removes when the container stops")
+            .level(Level::Warning)
+            .confidence(Confidence::Possible)
+            .label(primary.span, "the name of a container")
+            .note("the failover can stall: each failed lookup blocks Sentinel, which then enters TILT mode")
+            .help_in_files("give the servers static addresses, and monitor the address")
+            .emit();
+    }
+}

@@ -1,0 +1,100 @@
+use super::{clusters, error_if, running, upstream};
+use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::source::Span;
+use crate::system::{DatabaseMember, Engine};
+
+/// A database cannot elect another primary after one failure, or elects two.
+pub const RULE: Rule = Rule {
+    name: "database-quorum",
+    level: Level::Warning,
+    page: include_str!("../../../../docs/rules/database-quorum.md"),
+    check: Check::Files(check),
+};
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    for cluster in clusters(context).filter(|all| all.len() > 1) {
+        let first = cluster[0];
+        let has = |key: &str| cluster.iter().any(|of| of.settings.place(key).is_some());
+        match first.engine {
+            Engine::Redis | Engine::Sentinel => sentinels(&cluster, sink),
+            Engine::Patroni => {
+                successors(&cluster, |of| of.settings.on("tags.nofailover"), sink);
+                if first.peers.len() == 1 && upstream(context, first).is_some_and(|of| of.peers.len() == 1) {
+                    voters(Engine::Etcd, 1, first.peers[0].span, sink);
+                }
+            }
+            _ if has("initiate.changed") || has("initiate.votes") => {}
+            engine => {
+                // A list with more members than the files have leaves the size open.
+                let is_whole = cluster.iter().all(|of| of.peers.len() <= cluster.len() && of.copies == Some(1));
+                if let Some(listing) = cluster.iter().find(|of| is_whole && of.peers.len() == cluster.len()) {
+                    voters(engine, cluster.len(), listing.peers[0].span, sink);
+                }
+            }
+        }
+        for options in cluster.iter().filter_map(|of| of.settings.get("wsrep-provider-options")) {
+            let text = options.value.replace(' ', "").to_ascii_lowercase().replace("=yes", "=true");
+            if text.contains("pc.ignore_sb=true") || text.contains("pc.ignore_quorum=true") {
+                sink.finding("Galera accepts writes without a majority")
+                    .label(options.span, "turns the quorum off")
+                    .note("after a partition, both sides accept writes, and their data cannot be merged")
+                    .help_in_files("remove the option, and add a third member or `garbd`")
+                    .emit();
+            }
+        }
+    }
+}
+
+fn voters(engine: Engine, count: usize, at: Span, sink: &mut Sink) {
+    let note = match count {
+        1 => "when it fails, Patroni demotes the primary, unless `failsafe_mode` is on",
+        2 => "when one of them fails, the other has no majority",
+        _ if count.is_multiple_of(2) => "it survives no more failures than with one member less",
+        _ => return,
+    };
+    sink.finding(format!("{} has {count} voting member{}", engine.title(), if count == 1 { "" } else { "s" }))
+        .confidence(if count == 2 { Confidence::Likely } else { Confidence::Possible })
+        .label(at, format!("a majority is {}", count / 2 + 1))
+        .note(note)
+        .help_in_files("run three or five members, on different machines")
+        .emit();
+}
+
+fn sentinels(cluster: &[&DatabaseMember], sink: &mut Sink) {
+    let all = running(cluster, Engine::Sentinel);
+    if !all.is_empty() {
+        successors(&running(cluster, Engine::Redis), |of| of.settings.is("replica-priority", "0"), sink);
+    }
+    let Some(count) = all.iter().map(|of| Some(of.copies? as usize)).sum::<Option<usize>>() else { return };
+    // The Sentinel with the lowest quorum starts the failover.
+    let quorums = all.iter().map(|of| {
+        let quorum = of.settings.get("sentinel.quorum")?;
+        Some((quorum.value.parse::<usize>().ok()?, quorum.span))
+    });
+    let Some((quorum, at)) = quorums.min().flatten() else { return };
+    if quorum < count {
+        return voters(Engine::Sentinel, count, at, sink);
+    }
+    let is_closed = count > 1 && cluster.iter().all(|of| of.project.is_some() && of.project == all[0].project);
+    sink.finding(format!("the quorum is {quorum}, and the number of Sentinels is {count}"))
+        .level(error_if(quorum > count && is_closed))
+        // One service is often started with `--scale`, and one file is copied to all machines.
+        .confidence(if count > 1 { Confidence::Likely } else { Confidence::Possible })
+        .label(at, "so many have to agree")
+        .note(if quorum > count { "no failover ever starts" } else { "no failover starts while one Sentinel is down" })
+        .help_in_files("run three Sentinels with a quorum of 2")
+        .emit();
+}
+
+/// `barred`: the setting that keeps a server from becoming the primary.
+fn successors(servers: &[&DatabaseMember], barred: fn(&DatabaseMember) -> Option<Span>, sink: &mut Sink) {
+    let is_replica = |of: &&&DatabaseMember| of.engine == Engine::Patroni || !of.peers.is_empty();
+    let places: Vec<Span> = servers.iter().filter(is_replica).filter_map(|of| barred(of)).collect();
+    if let Some(at) = places.first().filter(|_| servers.len() > 1 && places.len() + 1 >= servers.len()) {
+        sink.finding("no replica may become the primary")
+            .label(*at, "all replicas have this setting")
+            .note("when the primary fails, no server accepts writes")
+            .help_in_files("remove it from one replica at least")
+            .emit();
+    }
+}

@@ -1,0 +1,119 @@
+use super::upstream;
+use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::source::Span;
+use crate::system::{Consequence, DatabaseMember, DatabaseSettings, Engine};
+
+/// A setting with which a member of a database does not start, or does not replicate.
+pub const RULE: Rule = Rule {
+    name: "database-setting-unusable",
+    level: Level::Error,
+    page: include_str!("../../../../docs/rules/database-setting-unusable.md"),
+    check: Check::Files(check),
+};
+
+/// A mistake in the settings of one member.
+struct Mistake {
+    engine: Engine,
+    find: fn(&DatabaseSettings) -> Option<Span>,
+    message: &'static str,
+    consequence: Consequence,
+}
+
+static MISTAKES: &[Mistake] = &[
+    Mistake {
+        engine: Engine::Sentinel,
+        find: |of| of.place("image.read-only"),
+        message: "the configuration of Sentinel is read-only",
+        consequence: Consequence {
+            is_fatal: true,
+            effect: "Sentinel exits, because it stores its state in this file",
+            help: "mount a writable folder for each Sentinel, or copy the file at the start",
+        },
+    },
+    Mistake {
+        engine: Engine::Sentinel,
+        find: |of| of.place("sentinel.unmonitored"),
+        message: "no `sentinel monitor` has the name in this line",
+        consequence: Consequence {
+            is_fatal: true,
+            effect: "Sentinel exits with \"No such master with specified name\"",
+            help: "write the name from `sentinel monitor`",
+        },
+    },
+    Mistake {
+        engine: Engine::Galera,
+        find: |of| of.is("binlog-format", "mixed statement"),
+        message: "Galera supports only the row format",
+        consequence: Consequence {
+            is_fatal: false,
+            effect: "depending on its release, the server exits or ignores this value",
+            help: "write `binlog_format=ROW`",
+        },
+    },
+    Mistake {
+        engine: Engine::Galera,
+        find: |of| of.is("innodb-autoinc-lock-mode", "0 1"),
+        message: "Galera needs the interleaved lock mode",
+        consequence: Consequence {
+            is_fatal: false,
+            effect: "inserts into tables with `AUTO_INCREMENT` can deadlock",
+            help: "write `innodb_autoinc_lock_mode=2`",
+        },
+    },
+    Mistake {
+        engine: Engine::Galera,
+        find: |of| {
+            of.place("wsrep-cluster-address").and(of.is("wsrep-on", "0 false off").or(of.is("wsrep-provider", "none")))
+        },
+        message: "this member of Galera has replication turned off",
+        consequence: Consequence {
+            is_fatal: false,
+            effect: "it serves clients alone with its own data",
+            help: "write `wsrep_on=ON`, and the path of `libgalera_smm.so` in `wsrep_provider`",
+        },
+    },
+    Mistake {
+        engine: Engine::Patroni,
+        find: short_ttl,
+        message: "`ttl` is less than `loop_wait` plus twice `retry_timeout`",
+        consequence: Consequence {
+            is_fatal: false,
+            effect: "the leader key can expire while the primary runs; current releases shorten the other two times instead",
+            help: "raise `ttl`, or lower the other two",
+        },
+    },
+];
+
+fn short_ttl(settings: &DatabaseSettings) -> Option<Span> {
+    let keys = [("bootstrap.dcs.ttl", 30), ("bootstrap.dcs.loop-wait", 10), ("bootstrap.dcs.retry-timeout", 10)];
+    let [ttl, wait, retry] = keys.map(|(key, default)| settings.number(key, default).map(u64::from));
+    (ttl? < wait? + 2 * retry?).then(|| keys.iter().find_map(|(key, _)| settings.place(key)))?
+}
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    for (_, member) in &context.system.databases {
+        let settings = &member.settings;
+        for mistake in MISTAKES.iter().filter(|of| of.engine == member.engine) {
+            if let Some(at) = (mistake.find)(settings) {
+                sink.finding(mistake.message).label(at, "set here").consequence(&mistake.consequence).emit();
+            }
+        }
+        if let Some(at) = settings.place("image.shadowed").filter(|_| member.is_at_least(&[3, 4])) {
+            sink.finding("etcd gets one setting as a variable and as an option")
+                .label(at, "the command sets this too")
+                .note("etcd exits with \"conflicting environment variable\"")
+                .help_in_files("remove one of them")
+                .emit();
+        }
+        let uses_v2 = member.engine == Engine::Patroni && !settings.values.keys().any(|key| key.starts_with("etcd3."));
+        let lacks_v2 = |of: &&DatabaseMember| uses_v2 && of.is_at_least(&[3, 4]) && of.settings.lacks("enable-v2");
+        if let Some(etcd) = upstream(context, member).filter(lacks_v2) {
+            sink.finding("Patroni uses version 2 of the etcd API, which is turned off")
+                .label(member.peers[0].span, "set for `etcd`, not for `etcd3`")
+                .label(etcd.name.span, "etcd 3.4 or later")
+                .note("Patroni waits for etcd and never starts PostgreSQL")
+                .help_in_files("rename the section to `etcd3`, or the variable to `PATRONI_ETCD3_HOSTS`")
+                .emit();
+        }
+    }
+}
