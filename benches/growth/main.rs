@@ -9,6 +9,7 @@ mod count;
 mod everything;
 mod examples;
 mod folders;
+mod imports;
 mod rules;
 mod shapes;
 mod stack;
@@ -54,7 +55,10 @@ fn shapes(work: &Path, wanted: &dyn Fn(&str) -> bool) -> io::Result<Vec<String>>
     let mut faster = Vec::new();
     let linted = SHAPES.iter().map(|shape| ("lint", shape));
     let proved = PROVED.iter().map(|shape| ("prove", shape));
-    for (command, shape) in linted.chain(proved).filter(|(_, shape): &(&str, &Shape)| wanted(shape.name)) {
+    let imported = imports::IMPORTED.iter().map(|shape| ("import", shape));
+    for (command, shape) in
+        linted.chain(proved).chain(imported).filter(|(_, shape): &(&str, &Shape)| wanted(shape.name))
+    {
         let growth = Growth(of_each_size(work, [1, 2, 4], &|folder, factor| {
             for (name, text) in (shape.files)(shape.n * factor) {
                 let path = folder.join(name);
@@ -62,7 +66,13 @@ fn shapes(work: &Path, wanted: &dyn Fn(&str) -> bool) -> io::Result<Vec<String>>
                 fs::write(path, text)?;
             }
             let input = if folder.join("topo.kdl").exists() { "topo.kdl" } else { "." };
-            callgrind(command, folder, "/dev/null", &[], [input])
+            callgrind(
+                command,
+                folder,
+                "/dev/null",
+                &[],
+                [input].into_iter().chain((command == "import").then_some("--out=-")),
+            )
         })?);
         let line = format!("{:<34} {growth}", shape.name);
         println!("{line}");

@@ -1,6 +1,6 @@
 //! What every component has: its release, its containers, its networks and its members.
 
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::names::valid;
 use super::node::{Node, bytes, duration, number};
@@ -116,24 +116,26 @@ impl Writer<'_> {
         if !component.program.is_proxy() {
             return FxHashSet::default();
         }
-        let of = |unit: &Id<Unit>| -> Vec<(&str, Option<i64>, String)> {
-            let claims = self.publishes.get(unit).into_iter().flatten();
-            claims.map(|claim| (self.names.listen(claim.listen), said(&claim.port).copied(), bind(claim))).collect()
-        };
-        let Some(first) = component.units.first() else { return FxHashSet::default() };
-        let others: Vec<_> = component.units.iter().skip(1).map(of).collect();
-        let stats = |name: &str| component.program == Program::Haproxy && name == "stats";
-        let mut shared = FxHashSet::default();
-        for name in of(first).iter().map(|(name, ..)| *name).filter(|name| !stats(name)) {
-            let these = |all: &[(&str, Option<i64>, String)]| -> Vec<(Option<i64>, String)> {
-                all.iter().filter(|(other, ..)| *other == name).map(|(_, port, bind)| (*port, bind.clone())).collect()
-            };
-            let own = these(&of(first));
-            if others.iter().all(|other| these(other) == own) {
-                shared.insert(name.to_owned());
+        let of = |unit: &Id<Unit>| {
+            let mut ports: FxHashMap<&str, Vec<(Option<i64>, String)>> = FxHashMap::default();
+            for claim in self.publishes.get(unit).into_iter().flatten() {
+                ports
+                    .entry(self.names.listen(claim.listen))
+                    .or_default()
+                    .push((said(&claim.port).copied(), bind(claim)));
             }
-        }
-        shared
+            ports
+        };
+        let all: Vec<_> = component.units.iter().map(of).collect();
+        let alike = all
+            .first()
+            .into_iter()
+            .flatten()
+            .filter(|(name, own)| all.iter().all(|other| other.get(*name) == Some(*own)));
+        alike
+            .map(|(name, _)| (*name).to_owned())
+            .filter(|name| component.program != Program::Haproxy || name != "stats")
+            .collect()
     }
 
     /// A member: its name, address, host, and the ports that only it publishes.

@@ -7,8 +7,8 @@ impl Writer<'_> {
         let system = self.system;
         let (mut node, shared) = self.head(id);
         let units = &system.components[id].units;
-        let claim = |unit| system.consuls.values().find(|claim| claim.unit == unit);
-        let claims: Vec<Option<&ConsulClaim>> = units.iter().map(|unit| claim(*unit)).collect();
+
+        let claims: Vec<Option<&ConsulClaim>> = units.iter().map(|unit| self.consuls.get(unit).copied()).collect();
         let keys: Vec<Option<String>> =
             claims.iter().map(|claim| claim.and_then(|claim| self.secret(&claim.gossip, "gossip"))).collect();
         // What one server does not have cannot be taken from it again.

@@ -10,7 +10,7 @@ use crate::values::{BindingTarget, PolicyValue};
 
 impl Writer<'_> {
     pub(super) fn definitions(&mut self, id: Id<Component>, node: &mut Node) {
-        let Some(held) = self.system.definitions().remove(&id) else { return };
+        let Some(held) = self.definitions.remove(&id) else { return };
         for user in once(held.users.iter().filter(|user| user.vhost.is_none()).copied(), |user| &user.name.value) {
             let user = self.user(user, &held);
             node.add(user);

@@ -172,6 +172,7 @@ impl Existing {
         }
         let system = shaped(&self.system, None);
         let mut imported = shortest(&system, releases, &self.kept);
+        imported.remarks.extend(super::apart::remarks(&self.adopted, &system));
         imported.text = weak::allowed(imported.text, &mut imported.remarks);
         let remarks = imported.remarks.iter().chain(&self.remarks);
         imported.remarks = remarks.map(|remark| without_passwords(remark)).collect();

@@ -12,6 +12,7 @@
 //! shorten      without what hacc chooses anyway         built, left  the test: which statements the built files lack
 //! ```
 
+mod apart;
 mod application;
 mod brokers;
 mod built;
@@ -52,8 +53,8 @@ use crate::diff::Side;
 use crate::diff::model::changes;
 use crate::source::Span;
 use crate::system::{
-    AddressClaim, ApplicationClaim, BrokerClaim, Component, ContainerClaim, CookieClaim, Fact, Form, Id, Origin,
-    ProcessClaim, Program, ProxyClaim, PublishClaim, SecretId, System, Unit,
+    AddressClaim, ApplicationClaim, BrokerClaim, Component, ConsulClaim, ContainerClaim, CookieClaim, Definitions,
+    Fact, Form, Id, Origin, ProcessClaim, Program, ProxyClaim, PublishClaim, SecretId, System, Unit,
 };
 
 use crate::values::Version;
@@ -172,6 +173,10 @@ struct Writer<'a> {
     /// The names of all secrets so far.
     taken: names::Taken,
     applications: FxHashMap<Id<Component>, &'a ApplicationClaim>,
+    consuls: FxHashMap<Id<Unit>, &'a ConsulClaim>,
+    definitions: BTreeMap<Id<Component>, Definitions<'a>>,
+    /// The numbers of the VRRP groups of each component.
+    groups: FxHashMap<Id<Component>, BTreeSet<usize>>,
     processes: FxHashMap<Id<Unit>, &'a ProcessClaim>,
     /// The names of secrets that are used, by secret and purpose.
     used: BTreeMap<(SecretId, String), String>,
@@ -198,6 +203,12 @@ impl<'a> Writer<'a> {
         for claim in system.publishes.values() {
             publishes.entry(claim.unit).or_default().push(claim);
         }
+        let mut groups: FxHashMap<Id<Component>, BTreeSet<usize>> = FxHashMap::default();
+        for (n, group) in derived.vrrp_groups.iter().enumerate() {
+            for claim in &group.members {
+                groups.entry(system.units[system.vrrps[*claim].unit].component).or_default().insert(n);
+            }
+        }
         let linked = system.parameters.values().filter(|claim| claim.link.is_some());
         Self {
             system,
@@ -207,6 +218,9 @@ impl<'a> Writer<'a> {
             names: Names::of(system),
             taken: names::Taken::default(),
             applications: system.applications.values().map(|claim| (claim.application, claim)).collect(),
+            consuls: system.consuls.values().map(|claim| (claim.unit, claim)).collect(),
+            definitions: system.definitions().into_iter().collect(),
+            groups,
             processes: system.processes.values().map(|claim| (claim.unit, claim)).collect(),
             used: BTreeMap::new(),
             made: Vec::new(),

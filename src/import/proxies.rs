@@ -89,7 +89,12 @@ impl<'a> Writer<'a> {
 
     fn native_lines(&mut self, proxy: &ProxyClaim, node: &mut Node) {
         if let Some(port) = self.system.listens[proxy.listen].port.known().copied() {
-            self.natives(proxy.unit, &Owner::port(port, proxy.names()), &|_| true, node);
+            self.natives(
+                proxy.unit,
+                &Owner::port(port, proxy.names(), proxy.paths().next().unwrap_or_default()),
+                &|_| true,
+                node,
+            );
         }
     }
 
@@ -100,7 +105,9 @@ impl<'a> Writer<'a> {
         let redirects: FxHashSet<Id<ListenClaim>> = all().filter_map(|proxy| proxy.redirect).collect();
         // A service that HAProxy chooses by something else than the host name is there only if the port has no other one.
         let is_unclear = |proxy: &&'a ProxyClaim| matches!(proxy.server_name.value, Value::Unresolved(_));
-        let in_turn = all().filter(|proxy| !is_unclear(proxy)).chain(all().filter(is_unclear));
+        let mut in_turn: Vec<&'a ProxyClaim> = all().collect();
+        in_turn
+            .sort_by_key(|proxy| (is_unclear(proxy), self.system.form == Form::Files && proxy.path.known().is_some()));
         let mut found: Vec<(&'a ProxyClaim, String)> = Vec::new();
         let mut taken: BTreeSet<String> = redirects.iter().map(|id| self.names.listen(*id).to_owned()).collect();
         let (mut ports, mut sites) = (FxHashSet::default(), FxHashSet::default());
@@ -108,11 +115,16 @@ impl<'a> Writer<'a> {
             let port = self.names.listen(proxy.listen);
             let first = ports.insert(port);
             let shares = self.system.form == Form::Files && !is_unclear(&proxy);
-            let is_new = sites.insert((port, proxy.server_name.known())) && (first || shares);
+            let is_new = sites.insert((port, proxy.server_name.known(), proxy.path.known())) && (first || shares);
             if !is_new || redirects.contains(&proxy.listen) {
                 continue;
             }
-            let own = proxy.names().next().filter(|_| !first).map_or_else(|| port.to_owned(), |name| valid(name, port));
+            let own = proxy
+                .paths()
+                .chain(proxy.names())
+                .next()
+                .filter(|_| !first)
+                .map_or_else(|| port.to_owned(), |name| valid(name, port));
             found.push((proxy, free(&own, &mut taken)));
         }
         found
@@ -160,6 +172,7 @@ impl<'a> Writer<'a> {
             node.maybe("send-proxy", said(&proxy.send_proxy).copied());
         }
         node.maybe("server-name", said(&proxy.server_name).map(String::as_str));
+        node.maybe("path", said(&proxy.path).map(String::as_str));
         node.maybe("max-body", said(&proxy.max_body).map(bytes));
         if let Some(follow) = system.follows.values().find(|claim| follows(claim, proxy)) {
             self.followed(follow, &mut node);

@@ -35,7 +35,7 @@ impl<'a> Writer<'a> {
         // `via="nodes"` means the nodes themselves.
         let mut taken = std::iter::once("nodes".to_owned()).collect();
         let mut vips = Vec::new();
-        for group in &self.derived.vrrp_groups {
+        for group in self.groups.get(&id).into_iter().flatten().map(|n| &self.derived.vrrp_groups[*n]) {
             let members = group.members.iter().map(|id| &system.vrrps[*id]);
             let mut rest: Vec<&VrrpClaim> = members.filter(|claim| system.units[claim.unit].component == id).collect();
             // Two declarations with one address are one group.

@@ -70,7 +70,7 @@ pub struct Statement {
     /// Whether it is in the configuration of a proxy.
     pub is_of_proxy: bool,
     /// Its key, and others that have the same effect.
-    pub(super) keys: Vec<String>,
+    pub keys: Vec<String>,
     /// The key of the block or port to which it belongs.
     within: Option<String>,
     /// Whether it is listed even if that is missing too.

@@ -7,16 +7,16 @@ use crate::source::Span;
 pub enum Owner {
     /// The member itself.
     Member,
-    /// What forwards the requests for this port and these host names; `None`: the first one of the port.
+    /// What forwards the requests for this port, and these host names with their path; `None`: the first one of the port.
     Port(i64, Option<String>),
     /// The VIP with this address.
     Vip(String),
 }
 
 impl Owner {
-    /// That of a port with these host names.
-    pub fn port<'n>(port: i64, names: impl Iterator<Item = &'n str>) -> Self {
-        Self::Port(port, Some(super::host_names(names)))
+    /// That of a port with these host names and this prefix of paths.
+    pub fn port<'n>(port: i64, names: impl Iterator<Item = &'n str>, path: &str) -> Self {
+        Self::Port(port, Some(super::host_names(names) + path))
     }
 }
 

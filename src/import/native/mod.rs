@@ -19,7 +19,7 @@ use super::existing::Existing;
 use super::names::Names;
 use super::setup::Paths;
 use super::{Imported, fit, shaped, written};
-use crate::adopt::statements::{Keys, Native, Owner, Reading, Statement};
+use crate::adopt::statements::{Concern, Keys, Native, Owner, Reading, Statement};
 use crate::derive::Derived;
 use crate::source::Span;
 use crate::system::{Id, System, Unit};
@@ -67,6 +67,12 @@ pub(super) fn keep(files: &Existing, paths: &Paths<'_>) -> (Kept, Rest) {
     let units: Vec<Id<Unit>> = adopted.system.units.iter().map(|(id, _)| id).collect();
     let numbers: FxHashMap<&str, usize> = units.iter().map(|unit| (names.unit(*unit), unit.index())).collect();
     let mut wanted = vec![Wanted::default(); units.len()];
+    let mut routes = vec![BTreeSet::new(); units.len()];
+    for statement in sheet.statements.iter().filter(|of| of.is_of_proxy && of.concern <= Concern::Traffic) {
+        if let Some(n) = numbers.get(statement.member.as_str()) {
+            routes[*n].extend(statement.keys.first());
+        }
+    }
     let (mut kept, mut rest) = (Kept::default(), Rest::default());
     for _ in 0..ROUNDS {
         let Imported { text, mut secrets, .. } = written(&system, &derived, &BTreeMap::new(), &kept);
@@ -101,7 +107,7 @@ pub(super) fn keep(files: &Existing, paths: &Paths<'_>) -> (Kept, Rest) {
                 rest.count += 1;
             }
         }
-        level(&system, &mut wanted, &|n| sheet.whole.contains_key(&names.units()[n]));
+        level(&system, &routes, &mut wanted, &|n| sheet.whole.contains_key(&names.units()[n]));
         let next = texts::of(files, names.units(), &sheet, &wanted, paths);
         let is_same = next == kept || (kept.texts.is_empty() && next.texts.iter().all(Texts::is_empty));
         if is_same && (rest.count == 0 || wanted == before) {
@@ -126,12 +132,17 @@ impl<'a> Wanted<'a> {
 }
 
 /// The members of a component share their ports: if they differ there, each one keeps its own sections.
-fn level(system: &System, wanted: &mut [Wanted<'_>], has_sections: &dyn Fn(usize) -> bool) {
+fn level(
+    system: &System,
+    routes: &[BTreeSet<&String>],
+    wanted: &mut [Wanted<'_>],
+    has_sections: &dyn Fn(usize) -> bool,
+) {
     for component in system.components.values().filter(|of| of.program.is_proxy()) {
         let members: Vec<usize> = component.units.iter().map(|unit| unit.index()).collect();
         let of_ports = |n: &usize| {
             let lines = wanted[*n].lines.iter().filter(|line| matches!(line.owner, Owner::Port(..)));
-            lines.map(|line| line.text.clone()).collect::<Vec<_>>()
+            (lines.map(|line| line.text.clone()).collect::<Vec<_>>(), &routes[*n])
         };
         let differ = members.iter().map(of_ports).collect::<BTreeSet<_>>().len() > 1;
         let is_whole =

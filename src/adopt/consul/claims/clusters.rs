@@ -40,7 +40,16 @@ impl<'f> Builder<'f> {
             let stands_alone = group.len() > 1
                 || server.agent.expects().is_none_or(|servers| servers.value == 1)
                 || !server.agent.list("retry_join_wan", "retry-join-wan").is_empty();
-            if *datacenters.entry(cluster).or_insert_with(|| datacenter.clone()) != datacenter && stands_alone {
+            // A topology would join them.
+            let is_second = self.whole
+                && datacenters.contains_key(&cluster)
+                && server
+                    .agent
+                    .expects()
+                    .is_some_and(|of| usize::try_from(of.value).is_ok_and(|count| count <= group.len()));
+            if (*datacenters.entry(cluster).or_insert_with(|| datacenter.clone()) != datacenter || is_second)
+                && stands_alone
+            {
                 cluster = self.split_component(cluster, group);
             }
             clusters.extend(group.iter().map(|node| (node.unit, (cluster, node.agent.is_closed))));

@@ -33,6 +33,8 @@ pub(super) struct Way<'c, 'a> {
     pub at: Span,
     /// The host names for which it does.
     pub names: Fact<String>,
+    /// The prefixes of paths for it; only for an import.
+    pub path: Fact<String>,
 }
 
 impl Builder<'_> {
@@ -187,7 +189,7 @@ impl Builder<'_> {
             send_tls: send_tls(back),
             max_body: Fact::absent(),
             server_name: way.names.clone(),
-            path: Fact::absent(),
+            path: way.path.clone(),
             timeouts,
             check,
             servers: Vec::new(),
@@ -227,11 +229,12 @@ fn ways<'c, 'a>(config: &'c Config<'a>, n: usize, left: &mut [usize], whole: boo
         return ways;
     }
     if !proxy.servers.is_empty() || !proxy.complete {
-        ways.push(Way { servers: proxy, at: own, names: Fact::absent() });
+        ways.push(Way { servers: proxy, at: own, names: Fact::absent(), path: Fact::absent() });
     }
     let last = proxy.settings.word(Key::Backend, 1);
     let mut seen = FxHashSet::default();
     let tests = web::tests(proxy);
+    let paths = whole.then(|| web::paths(proxy)).flatten().unwrap_or_default();
     for (line, word) in proxy.uses.iter().copied().chain(last) {
         let Some(to) = config.backends.get(word.value().as_ref()).copied() else { continue };
         let servers = &config.proxies[to];
@@ -240,7 +243,11 @@ fn ways<'c, 'a>(config: &'c Config<'a>, n: usize, left: &mut [usize], whole: boo
             left[to] -= 1;
             // A line of `defaults` leads there from every section.
             let inherited = last.is_some_and(|(_, last)| last.span() == word.span()) && !is_own(proxy, word);
-            ways.push(Way { servers, at: if inherited { own } else { word.span() }, names: web::names(&tests, line) });
+            let (names, path) = match paths.get(&line.span()) {
+                Some(paths) => (Fact::absent(), Fact::written(paths.join(" "), line.span())),
+                None => (web::names(&tests, line), Fact::absent()),
+            };
+            ways.push(Way { servers, at: if inherited { own } else { word.span() }, names, path });
         }
     }
     ways

@@ -40,7 +40,7 @@ pub(super) use options::has_value;
 pub(super) use release::Releases;
 pub(super) use values::milliseconds;
 use values::read;
-pub(super) use web::{is_stock_page, names, tests, to_https};
+pub(super) use web::{is_stock_page, names, paths, tests, to_https};
 
 use crate::adopt::claims::closed::{Closed, Destination, Ports};
 use crate::adopt::claims::{Builder, ClaimPass};

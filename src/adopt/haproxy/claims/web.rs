@@ -5,7 +5,7 @@ use rustc_hash::FxHashMap;
 use super::config::{Config, Proxy};
 use crate::adopt::claims::web::add_page;
 use crate::adopt::haproxy::{Line, Word};
-use crate::source::Spanned;
+use crate::source::{Span, Spanned};
 use crate::system::{Fact, Origin, Value};
 use crate::values::ErrorPage;
 
@@ -111,6 +111,35 @@ pub(in crate::adopt::haproxy) fn names(tests: &Tests, line: Line<'_>) -> Fact<St
         (_, Some(first)) => Fact { value: Value::unresolved("if"), origin: Origin::Written(first.span()) },
         _ => Fact::absent(),
     }
+}
+
+/// The prefixes of each `use_backend`, if `path=` chooses alike: all test only prefixes, and none hides a longer one.
+pub(in crate::adopt::haproxy) fn paths(proxy: &Proxy<'_>) -> Option<FxHashMap<Span, Vec<String>>> {
+    let usual = proxy.section.last_of(&["default_backend"])?.word(1)?.value();
+    proxy.uses.iter().find(|(_, to)| to.value() != usual)?;
+    let values = |line: Line<'_>| line.words().map(|word| word.value().into_owned()).collect::<Vec<_>>();
+    let mut acls: FxHashMap<String, Vec<String>> = FxHashMap::default();
+    for words in proxy.section.lines_of(&["acl"]).map(values) {
+        acls.entry(words.get(1)?.clone()).or_default().extend(words.into_iter().skip(2));
+    }
+    let (mut found, mut seen) = (FxHashMap::default(), rustc_hash::FxHashSet::<String>::default());
+    for (line, _) in &proxy.uses {
+        let words = values(*line);
+        let (fetch, prefixes) = match words.get(2..)? {
+            [word, name] if word == "if" => acls.get(name)?.split_first()?,
+            [word, _, test @ .., _] if word == "if" => test.split_first()?,
+            _ => return None,
+        };
+        let is_free = |path: &String| {
+            path.starts_with('/') && path.is_ascii() && (1..=path.len()).all(|end| !seen.contains(&path[..end]))
+        };
+        if fetch != "path_beg" || prefixes.is_empty() || !prefixes.iter().all(is_free) {
+            return None;
+        }
+        seen.extend(prefixes.iter().cloned());
+        found.insert(line.span(), prefixes.to_vec());
+    }
+    Some(found)
 }
 
 /// The host names that a test admits: `hdr(host) -i shop.example`. `None`: it tests something else.

@@ -8,7 +8,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::adopt::among;
 use crate::adopt::folder::Tree;
 use crate::adopt::haproxy::claims::{
-    Config, Port, Proxy, address_at, addresses_at, configurations, is_template, names, ports, tests, to_https,
+    Config, Port, Proxy, address_at, addresses_at, configurations, is_template, names, paths, ports, tests, to_https,
 };
 use crate::adopt::haproxy::{File, Line, Section, Word};
 use crate::adopt::machines::Member;
@@ -154,10 +154,13 @@ impl<'a> Whole<'_, 'a> {
         let usage =
             Use { http: mode(n) || ways.iter().any(|(to, ..)| mode(*to)), forwards: !ways.is_empty(), checks: false };
         let hosts = tests(proxy);
-        let named: FxHashSet<String> = (self.lines[n].iter().filter(|line| line.keyword() != "acl"))
-            .flat_map(|line| line.words())
-            .map(|word| word.value().trim_start_matches('!').to_owned())
-            .collect();
+        let by_path = paths(proxy).is_some();
+        let named: FxHashSet<String> = (self.lines[n]
+            .iter()
+            .filter(|line| line.keyword() != "acl" && !(by_path && line.keyword() == "use_backend")))
+        .flat_map(|line| line.words())
+        .map(|word| word.value().trim_start_matches('!').to_owned())
+        .collect();
         let keeper = Keeper::of(&self.lines[n], Owner::Port(number, None), "frontend");
         for line in self.lines[n].iter().copied().filter(|line| is_for(*line, Role::Clients)) {
             if to_https(line) {
@@ -198,11 +201,21 @@ impl<'a> Whole<'_, 'a> {
         let mut ways: Vec<(Option<usize>, String, Span, &'static str)> = Vec::new();
         // Conditions that all lead to the usual servers choose nothing.
         if proxy.uses.iter().any(|(line, _)| usual.is_none() || to(line) != usual) {
+            let paths = paths(proxy).unwrap_or_default();
             for (line, _) in &proxy.uses {
+                if let Some(paths) = paths.get(&line.span()) {
+                    ways.extend(paths.iter().map(|path| (to(line), path.clone(), line.span(), "")));
+                    continue;
+                }
                 ways.push(match names(&hosts, *line).value {
                     Value::Known(names) => (to(line), host_names(names.split(' ')), line.span(), ""),
                     Value::Absent => (to(line), String::new(), line.span(), ""),
-                    _ => (to(line), text(*line), line.span(), "a topology chooses servers by port and host name alone"),
+                    _ => (
+                        to(line),
+                        text(*line),
+                        line.span(),
+                        "a topology chooses servers by port, host name and path alone",
+                    ),
                 });
             }
         }

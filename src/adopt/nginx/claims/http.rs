@@ -11,7 +11,7 @@ use super::upstream::{servers, upstreams};
 use crate::adopt::claims::Builder;
 use crate::adopt::claims::web::Redirect;
 use crate::adopt::nginx::Directive;
-use crate::system::{Id, Unit};
+use crate::system::{Fact, Id, Unit};
 use crate::values::Mode;
 
 /// Blocks that can forward requests.
@@ -57,7 +57,7 @@ impl<'f> Builder<'f> {
             }
             passes.sort_by_key(|(directive, _)| directive.span());
             if self.whole {
-                // A topology has one group of servers for all paths: that of `/`, else the first one.
+                // The servers of `/`, else the first ones, get all paths that have no `path=`.
                 passes.retain(|(directive, _)| directive.is("proxy_pass"));
                 let of_root = passes.iter().find(|(directive, _)| directive.parent().is_some_and(is_root));
                 let Some((directive, scope)) = of_root.or(passes.first()).copied() else { continue };
@@ -65,6 +65,18 @@ impl<'f> Builder<'f> {
                 let server_name = name.filter(|_| !sole);
                 for port in listens {
                     self.pass(&Pass { unit, port, directive, scope, mode: Mode::Http, server_name }, &upstreams);
+                    for (other, scope) in passes.iter().copied().filter(|_| of_root.is_some()) {
+                        let Some(path) = prefix(other, directive) else { continue };
+                        let before = self.system.proxies.len();
+                        self.pass(
+                            &Pass { unit, port, directive: other, scope, mode: Mode::Http, server_name },
+                            &upstreams,
+                        );
+                        let last = self.system.proxies.iter().next_back().map(|(id, _)| id);
+                        if let Some(id) = last.filter(|id| id.index() >= before) {
+                            self.system.proxies[id].path = path;
+                        }
+                    }
                 }
                 continue;
             }
@@ -95,6 +107,13 @@ impl<'f> Builder<'f> {
             }
         }
     }
+}
+
+/// The prefix of the `location` of a `proxy_pass`, if that leads to other servers than `root` does.
+fn prefix(pass: Directive<'_>, root: Directive<'_>) -> Option<Fact<String>> {
+    let word = pass.parent().filter(|of| of.is("location") && !is_root(*of))?.arg(0)?;
+    let is_other = pass.arg(0)?.value() != root.arg(0)?.value();
+    (is_other && word.value().starts_with('/')).then(|| Fact::written(word.value().into_owned(), word.span()))
 }
 
 /// Whether a directive is the `location` for all paths that no other one has.

@@ -194,7 +194,12 @@ impl<'a> Block<'_, 'a> {
                 [address.scheme, address.host, address.port].map(|part| part.map(|part| part.value))
             };
             let keeps_path = pass.and_then(|pass| pass.address().path).is_none_or(|path| path.value == "/");
-            if keeps_path && to.zip(pass).is_some_and(|(to, pass)| target(to) == target(pass) && same_path(to)) {
+            let own: FxHashSet<String> = inside.iter().copied().map(text).collect();
+            let has_all = root.iter().all(|of| of.is("proxy_pass") || own.contains(&text(*of)));
+            if has_all
+                && keeps_path
+                && to.zip(pass).is_some_and(|(to, pass)| target(to) == target(pass) && same_path(to))
+            {
                 // It leads where all other paths do, so the same settings for all paths have the same effect.
                 let rest: Vec<Directive<'a>> = inside.into_iter().filter(|of| !of.is("proxy_pass")).collect();
                 let first = sheet.statements.len();
@@ -208,9 +213,15 @@ impl<'a> Block<'_, 'a> {
                 sheet.give(inner);
                 continue;
             }
+            if pass.and(to).is_some() {
+                let key = format!("{scope}|{}", text(*location));
+                sheet.add(head(*location), Concern::Traffic, key.clone()).within(scope);
+                self.directives(at, &key, &inherit(&around, &inside), true, 1, sheet);
+                continue;
+            }
             let (concern, note) = match (pass, to) {
                 (None, Some(_)) => (Concern::Access, "a topology forwards all paths, to one group of servers"),
-                _ => (Concern::Traffic, "a topology has no rules by path"),
+                _ => (Concern::Traffic, ""),
             };
             self.inner(at, scope, *location, (concern, note), 0, sheet);
         }

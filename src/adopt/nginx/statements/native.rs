@@ -40,8 +40,10 @@ pub(super) fn text<'a>(config: &Config<'a>, directive: Directive<'a>, depth: usi
 
 /// A directive for the blocks that hacc writes for `scope`; `None`: it needs the locations of its own configuration.
 pub(super) fn line<'a>(config: &Config<'a>, directive: Directive<'a>, scope: &str, is_http: bool) -> Option<Native> {
-    let (port, names) = scope.split_once('|').filter(|(_, names)| !names.contains('|'))?;
-    let owner = Owner::Port(port.parse().ok()?, Some(names.to_owned()));
+    let (scope, path) = scope.split_once("|location ").unwrap_or((scope, ""));
+    let (port, names) = scope.split_once('|')?;
+    let path = if directive.parent()?.is("server") { "" } else { path };
+    let owner = Owner::Port(port.parse().ok()?, Some(format!("{names}{path}")));
     // The order of an included file is not that of its places.
     let (owner, section) = match directive.parent()?.name() {
         "http" => (Owner::Member, "http"),

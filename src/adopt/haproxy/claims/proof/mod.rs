@@ -85,7 +85,7 @@ impl Builder<'_> {
                             .for_each(|rule| gaps.add(rule, ENDS));
                     }
                     if !back.servers.is_empty() {
-                        let way = Way { servers: &config.proxies[to], at, names: Fact::absent() };
+                        let way = Way { servers: &config.proxies[to], at, names: Fact::absent(), path: Fact::absent() };
                         let (forward, proxy) = self.haproxy_forward(unit, (port, listen), front, &way);
                         if let Some(at) = back.pins.or(back.hashes).or(back.fills_first) {
                             self.system.proxies[proxy].balance = Fact::written("source".to_owned(), at);

@@ -1,0 +1,51 @@
+//! Remarks on what a topology puts together although the files may keep it apart, and the reverse.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::names::Names;
+use crate::adopt::Adopted;
+use crate::system::{Program, System};
+
+/// `system`: with the components of the topology.
+pub(super) fn remarks(adopted: &Adopted, system: &System) -> Vec<String> {
+    let (folder, members, names) = (&adopted.folder, &adopted.machines.members, Names::of(system));
+    let mut remarks = Vec::new();
+    let mut forms: BTreeMap<_, Vec<&str>> = BTreeMap::new();
+    for project in &folder.projects {
+        forms
+            .entry(&project.folder)
+            .or_default()
+            .extend(project.files.first().map(|file| folder.files[*file].path.as_str()));
+    }
+    for files in forms.values().filter(|files| files.len() > 1) {
+        remarks
+            .push(format!("the topology runs all of {}: if these are alternatives, import only one", files.join(", ")));
+    }
+    for (id, component) in system.components.iter().filter(|(_, of)| !of.program.is_foreign()) {
+        let rows: BTreeSet<usize> =
+            component.units.iter().map(|unit| system.hosts[system.units[*unit].host].row).collect();
+        // Servers of Consul can be a component by their names alone.
+        if rows.len() > 1 || (component.program == Program::Consul && component.units.len() > 1) {
+            let nodes: Vec<&str> = component.units.iter().map(|unit| names.unit(*unit)).collect();
+            remarks.push(format!(
+                "`{}` makes one cluster of {}: if they are separate ones, import each alone",
+                names.component(id),
+                nodes.join(", ")
+            ));
+        }
+    }
+    let mut writers: BTreeMap<_, u32> = BTreeMap::new();
+    for service in members.iter().filter(|of| of.program.is_foreign()).filter_map(|of| of.service_in(folder)) {
+        let own = service
+            .volumes
+            .iter()
+            .filter(|of| !of.read_only && of.source.as_ref().is_some_and(|of| of.masked().starts_with('.')));
+        for path in own.filter_map(|mount| mount.path.as_ref()).filter(|path| path.extension().is_none()) {
+            *writers.entry(path).or_default() += super::replicas::count(service);
+        }
+    }
+    for (path, _) in writers.iter().filter(|(_, count)| **count > 1) {
+        remarks.push(format!("each container gets its own copy of `{path}`: if they exchange files there, mount a volume or an absolute path"));
+    }
+    remarks
+}
