@@ -18,7 +18,7 @@ from ansible.playbook.base import FieldAttributeBase
 from ansible.playbook.play import Play
 from ansible.playbook.role.definition import RoleDefinition
 
-from .facts import OPEN, PLACEHOLDER, Place, conceal, describe, note, on_top, unknown
+from .facts import OPEN, PLACEHOLDER, Place, conceal, describe, note, notes, on_top, unknown
 
 # 2.19 has a new template engine, and tags values with their origin and trust.
 TAGGED = hasattr(ansible.template, "trust_as_template")
@@ -58,7 +58,10 @@ def place_of(value: Any) -> Place:
 
 
 def fail(error: BaseException, place: Place, host: str | None = None, dest: str | None = None) -> None:
-    note("failures", host, message=describe(error), place=place, dest=dest and PLACEHOLDER.sub("*", dest))
+    """With `dest`, the failure is certain, and hacc reports an error. After a part was left out, none is."""
+    if any(not entry["dest"] for entry in notes["failures"].values()):
+        dest = None
+    note("failures", host, message=describe(error), place=place, dest=PLACEHOLDER.sub("*", dest) if dest else None)
 
 
 def error_place(error: BaseException, otherwise: Any = None) -> Place:

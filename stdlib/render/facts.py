@@ -103,6 +103,7 @@ def describe(error: BaseException) -> str:
     else:
         text = re.sub(r"(?s) on \(.*\)(?=: )", "", text)
         text = re.split(r"\n|\. String: |(?<=was not found) in:? | Searched in", text)[0]
+        text = re.sub(r"'(NoneType|str|int|float|bool|list|dict|_?Ansible\w+|[<>=]+)'", r"`\1`", text)
         if not re.match(r"(?i)could not find|the role |'\w+' is not a valid attribute|.*(syntax error|unknown tag|search path)", text):
             text = re.sub(r"""(?<!\w)['"{\[].*""", "…", text)
     for secret in sorted(secrets_in(text), key=len, reverse=True):

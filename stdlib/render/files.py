@@ -83,7 +83,7 @@ def inline(scope: Scope, raw: Any, task: Place, dest: str) -> File | None:
     return file
 
 
-def rendered(scope: Scope, path: str, dest: str, args: dict) -> File | None:
+def rendered(scope: Scope, path: str, dest: str, args: dict, certain: bool) -> File | None:
     """What the `template` action does before it writes its temporary file."""
     text, public = read(scope, path)
     overrides = {name: str(scope.value(args[name])) for name in DELIMITERS if name in args}
@@ -100,7 +100,7 @@ def rendered(scope: Scope, path: str, dest: str, args: dict) -> File | None:
         settings.update(overrides, environment_class=engine.AnsibleEnvironment, newline_sequence=newline)
         render = partial(scope.templar.copy_with_new_env(available_variables=variables, **settings).do_template, fail_on_undefined=True)
     recording = Recording(path, int(text.startswith("#jinja2:")))
-    file = record(scope, recording, dest, lambda: render(trusted(text), escape_backslashes=False))
+    file = record(scope, recording, dest if certain else "", lambda: render(trusted(text), escape_backslashes=False))
     for line in file.lines if file and not public else []:
         line.line, line.secrets = 1, {line.text.strip()}
     return file

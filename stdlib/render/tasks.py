@@ -117,7 +117,7 @@ def write(step: Step) -> None:
     if not step.state.wants(dest, name, role) and not name.endswith("/"):
         return
     if not name and "content" in step.args:
-        step.store(dest, files.inline(step.scope, step.args["content"], place, dest))
+        step.store(dest, files.inline(step.scope, step.args["content"], place, "" if step.doubt else dest))
         return
     is_folder = dest.endswith("/") or os.path.normpath(dest) + "/" in step.state.links.get(step.target, {})
     is_folder = is_folder or bool(re.fullmatch(r"/etc/[^/.]+|/tmp|.*\.d", dest) and "." in os.path.basename(name).removesuffix(".j2"))
@@ -133,12 +133,15 @@ def write(step: Step) -> None:
         try:
             source = step.find(folder, name)
         except Exception as error:
-            if step.state.wants(dest, name):
-                fail(error, place, step.host, dest)
+            # What `copy` lacks is usually made by an earlier task, or kept out of git.
+            if template and not os.path.isabs(name):
+                fail(error, place, step.host, None if step.doubt else dest)
+            elif step.state.wants(dest) and not name.endswith((".pem", ".crt", ".key")):
+                note("unknown", step.host, kind="file", name=os.path.basename(name.rstrip("/")), place=place)
             step.store(full, None)
             return
         if template:
-            step.store(full, files.rendered(step.scope, source, full, step.args))
+            step.store(full, files.rendered(step.scope, source, full, step.args, not step.doubt))
         elif os.path.isfile(source):
             step.store(full, files.copied(step.scope, source))
         for path in sorted(os.path.join(base, file) for base, _, names in os.walk(source) for file in names):

@@ -73,6 +73,10 @@ class Hooks:
             raise Undecided
         return value
 
+    def rows(self, value: Any) -> list:
+        """The items of a loop that unpacks them."""
+        return [self.need(row) for row in value]
+
     def attempt(self, run: Callable) -> Any:
         try:
             return run()
@@ -224,6 +228,8 @@ class Rewriter(NodeTransformer):
                     setattr(part, field, hook("need", getattr(part, field)))
         if branches:
             node.elif_ = branches
+        if isinstance(node, nodes.For) and isinstance(node.target, nodes.Tuple):
+            node.iter = hook("rows", node.iter)
         # An undecidable `break` makes the rest of its loop undecidable.
         if isinstance(node, nodes.If) and node.find((nodes.Break, nodes.Continue)) and not node.find(nodes.For):
             return [node]
