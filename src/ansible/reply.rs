@@ -1,6 +1,6 @@
 //! Turns the JSON of `stdlib/render/` into generated files.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::net::IpAddr;
 use std::ops::Range;
@@ -162,9 +162,16 @@ fn addresses(world: &dyn World, inventory: Utf8PathBuf, hosts: &[Host]) -> Gener
     for (line, number) in text.lines().zip(1..) {
         numbers.entry(line.split_whitespace().next().unwrap_or_default().trim_end_matches(':')).or_insert(number);
     }
+    // Ansible may reach a host through NAT or a management network: an address counts if the files use its /24.
+    let words = hosts
+        .iter()
+        .flat_map(|host| &host.files)
+        .flat_map(|file| file.text.split(|c: char| !c.is_ascii_digit() && c != '.'));
+    let networks: BTreeSet<&str> = words.filter_map(|word| Some(word.rsplit_once('.')?.0)).collect();
+    let is_used = |address: &&String| address.rsplit_once('.').is_none_or(|(network, _)| networks.contains(network));
     let mut owners: BTreeMap<IpAddr, Vec<&str>> = BTreeMap::new();
     for host in hosts {
-        for address in host.addresses.iter().filter_map(|address| address.parse().ok()) {
+        for address in host.addresses.iter().filter(is_used).filter_map(|address| address.parse().ok()) {
             owners.entry(address).or_default().push(&host.name);
         }
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::LintResult;
 use crate::adopt::generated::Unknowns;
 use crate::diagnostic::{Diagnostic, Label};
-use crate::lint::{Confidence, Finding, Outcome};
+use crate::lint::{Confidence, Finding, Level, Outcome};
 use crate::secrecy::Cover;
 use crate::source::{Binding, SourceMap, Span, UNKNOWN};
 
@@ -24,10 +24,12 @@ pub(super) fn sift(outcome: &mut Outcome, unknowns: &Unknowns, sources: &SourceM
     let holds = |finding: &Finding| {
         let Diagnostic { code, message, labels, .. } = &finding.diagnostic;
         let is_guessed = finding.before_guess.is_some() && finding.confidence == Confidence::Possible;
+        let level = finding.before_guess.map_or(finding.level, |(level, _)| level);
         let is_allow = *code == "unused-allow";
         let is_void = |Label { span, text }: &Label| {
             unknowns.touch(*span)
                 || text.contains(UNKNOWN)
+                || (level < Level::Error && unknowns.is_incomplete(*span))
                 || ((is_guessed || is_allow) && unknowns.is_open(*span))
                 || (is_allow && is_generated(sources, *span) && needed.contains(&line(*span)))
         };

@@ -12,7 +12,7 @@ use crate::diff::model::Change;
 use crate::import::{Beside, Existing, Imported, Outcome};
 use crate::report;
 use crate::secrecy::{KnownValues, NOT_SHOWN, is_tried_first};
-use crate::source::SourceMap;
+use crate::source::{SourceMap, UNKNOWN};
 use crate::store::{self, LockFile, SecretsFile};
 use crate::system::Program;
 use crate::values::Version;
@@ -75,6 +75,12 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
             "unknown-values",
             "give the unknown values with `--facts`, `--extra-vars` or `--vault-password-file`",
         )]);
+    }
+    if outcome.imported.text.contains(UNKNOWN) {
+        outcome
+            .imported
+            .remarks
+            .push(format!("replace each word that begins with `{UNKNOWN}`: hacc does not know that value"));
     }
     hide_secrets(world, &mut outcome.imported);
     let imported = &outcome.imported;

@@ -18,7 +18,7 @@ use crate::adopt::compose::{Pair, Service, Text};
 use crate::adopt::dockerfile::{Instruction, Keyword};
 use crate::adopt::folder::{Folder, Project};
 use crate::adopt::machines::Member;
-use crate::source::{Span, Spanned};
+use crate::source::{Owner, Span, Spanned};
 
 pub use calls::Call;
 pub use image::Image;
@@ -123,6 +123,11 @@ impl<'f> Runtime<'f> {
     /// The same image, if the table describes its content.
     fn described(&self) -> Option<&Image> {
         self.image().filter(|image| !image.facts.command.is_empty())
+    }
+
+    /// Its service as the owner of generated files.
+    pub fn owner(&self) -> Owner {
+        Owner::Service(self.folder.files[self.project.files[0]].path.clone(), self.service.name.written().to_owned())
     }
 
     /// Whether a Dockerfile adds to the image.

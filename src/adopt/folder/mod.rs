@@ -32,6 +32,7 @@ use std::sync::Arc;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
+use crate::adopt::generated::{writes_files, written};
 use crate::adopt::json::REPEATED;
 use crate::adopt::problems::NO_LINE_FEED;
 use crate::adopt::template::{self, IS_TEMPLATE};
@@ -192,7 +193,7 @@ impl Folder {
             let (mut folder, mut texts) = (Self::default(), sources.clone());
             let (found, ignored) = walk::files(world, paths, (map, &used), &mut folder.skipped);
             let mounted = mounted::kinds(world, &found);
-            let mut folder = folder.with(world, found, (map, &mounted), &mut texts);
+            let mut folder = folder.with(world, paths, found, (map, &mounted), &mut texts);
             if !ignored.is_empty() {
                 texts.iter().skip(sources.iter().count()).for_each(|(_, source)| used.add(source.text()));
             }
@@ -217,6 +218,7 @@ impl Folder {
     fn with(
         self,
         world: &dyn World,
+        paths: &[Utf8PathBuf],
         found: Vec<Found>,
         (map, mounted): (&[Mapping], &mounted::ByMount),
         sources: &mut SourceMap,
@@ -236,7 +238,13 @@ impl Folder {
             sources.clone_from(&before);
             read = folder.parsed(world, &survey, &map, sources);
         }
-        let (written, unclear) = crate::adopt::generated::written(world, &read, sources);
+        let (written, unclear) = if read.files.iter().any(writes_files) {
+            // Containers find their scripts and templates through it.
+            read.inventory = Inventory::read(world, paths, &read.projects);
+            written(world, &read, sources)
+        } else {
+            (Vec::new(), Vec::new())
+        };
         if survey.take_generated(world, &written, (&map, &folder.skipped)) {
             *sources = before;
             read = folder.parsed(world, &survey, &map, sources);

@@ -22,20 +22,19 @@ const BUDGET: usize = 32 << 20;
 
 const NGINX_TEMPLATES: &str = "/etc/nginx/templates";
 
+/// Whether a file has commands that can write a configuration.
+pub(in crate::adopt) fn writes_files(file: &File) -> bool {
+    matches!(file.tree, Tree::Shell(_) | Tree::Dockerfile(_) | Tree::Compose)
+        && file.generated.is_none()
+        && (may_write(&file.text) || file.text.contains(NGINX_TEMPLATES) || file.text.contains("NGINX_ENVSUBST"))
+}
+
 /// The files that the scripts of a folder write, and those of which hacc cannot tell the final text.
 pub(in crate::adopt) fn written(
     world: &dyn World,
     folder: &Folder,
     sources: &SourceMap,
 ) -> (Vec<Arc<Generated>>, Vec<Generated>) {
-    let writes = |file: &File| {
-        matches!(file.tree, Tree::Shell(_) | Tree::Dockerfile(_) | Tree::Compose)
-            && file.generated.is_none()
-            && (may_write(&file.text) || file.text.contains(NGINX_TEMPLATES) || file.text.contains("NGINX_ENVSUBST"))
-    };
-    if !folder.files.iter().any(writes) {
-        return (Vec::new(), Vec::new());
-    }
     let (budget, runtimes) = (Cell::new(BUDGET), runtime::all(folder));
     let new = |owner| Writer {
         world,
@@ -48,9 +47,7 @@ pub(in crate::adopt) fn written(
     };
     let (mut all, mut in_containers) = (Vec::new(), BTreeSet::new());
     for runtime in runtimes.iter().flatten() {
-        let project = folder.files[runtime.project.files[0]].path.clone();
-        let owner = Owner::Service(project, runtime.service.name.written().to_owned());
-        let mut writer = Writer { runtime: Some(runtime.as_ref()), ..new(owner) };
+        let mut writer = Writer { runtime: Some(runtime.as_ref()), ..new(runtime.owner()) };
         writer.takes_defaults = runtime.service.build.as_ref().is_some_and(|build| build.args.is_empty());
         writer.build(&runtime.instructions);
         writer.takes_defaults = false;
@@ -66,7 +63,7 @@ pub(in crate::adopt) fn written(
         let recipe = runtime.instructions.first().and_then(|first| folder.file_at(first.span));
         in_containers.extend(scripts.chain(recipe).map(|file| file.source));
     }
-    for file in folder.files.iter().filter(|file| writes(file) && !in_containers.contains(&file.source)) {
+    for file in folder.files.iter().filter(|file| writes_files(file) && !in_containers.contains(&file.source)) {
         let mut writer = new(Owner::Script(file.path.clone()));
         writer.file(file);
         for mut written in writer.files.into_values() {

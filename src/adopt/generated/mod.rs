@@ -5,5 +5,5 @@ mod draft;
 mod unknown;
 mod writes;
 
-pub(super) use containers::written;
+pub(super) use containers::{writes_files, written};
 pub use unknown::Unknowns;

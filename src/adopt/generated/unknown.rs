@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::adopt::among;
-use crate::adopt::folder::{File, Folder};
+use crate::adopt::folder::{File, Folder, first_word};
 use crate::source::{Generated, Span};
 use crate::system::{Doubt, Gap, Part, System};
 
@@ -12,6 +12,9 @@ const COSMETIC: &str = "description label log-tag lvs_id node notification_email
 
 /// Keywords whose value can be any word: the rest of the file means the same.
 const OPAQUE: &str = "auth_pass default_pass dev insecure-password interface masterauth password requirepass";
+
+/// Blocks on which distant lines depend.
+const SHARED: &str = "defaults global global_defs track_script vrrp_script";
 
 /// How far before a value its keyword is searched, in bytes.
 const NEAR: usize = 256;
@@ -23,6 +26,8 @@ pub struct Unknowns {
     places: Vec<Span>,
     /// The files in which a missing setting, server or peer is no finding; sorted.
     pub open: Vec<Span>,
+    /// The starts of files that lack lines, or have an unknown value in a shared block.
+    incomplete: BTreeSet<u32>,
     /// For a proof, each with the start of its file.
     gaps: Vec<(u32, Gap)>,
 }
@@ -68,7 +73,7 @@ impl Unknowns {
         let (mut holes, mut is_open) = (made.unknown.iter().peekable(), false);
         // The first lines of the blocks around this line, with their depths: rules report a default there.
         let mut heads: Vec<(usize, Span)> = Vec::new();
-        let (mut start, mut braces) = (0, 0_usize);
+        let (mut start, mut braces, mut block) = (0, 0_usize, "");
         for line in file.text.split('\n') {
             let (end, content) = (start + line.len(), line.trim_start());
             let is_comment = file.kind.comments.iter().any(|mark| content.starts_with(mark));
@@ -89,6 +94,12 @@ impl Unknowns {
                 }
                 gap(place, cause, Doubt::Verdict);
                 is_open = true;
+                let lacks_lines = range.is_empty() || keyword.is_empty();
+                self.incomplete.extend((lacks_lines || among(SHARED, block)).then_some(file.span.start));
+                // All later sections inherit the mode.
+                self.places.extend(
+                    (block == "defaults" && (lacks_lines || keyword == "mode")).then(|| span(start, usize::MAX)),
+                );
                 // Lines that are left out are before this one.
                 let is_before = range.is_empty() && at == 0;
                 self.places.extend((!is_before).then(|| span(start, end)));
@@ -98,6 +109,9 @@ impl Unknowns {
             }
             if !content.is_empty() && !is_comment {
                 if !content.starts_with('{') {
+                    if depth == 0 || content.contains('{') {
+                        block = first_word(content);
+                    }
                     heads.truncate(heads.partition_point(|(outer, _)| *outer < depth));
                     heads.push((depth, span(start, end)));
                 }
@@ -116,7 +130,16 @@ impl Unknowns {
 
     /// Whether this place is in an [open](Self::open) file.
     pub fn is_open(&self, span: Span) -> bool {
-        self.open.get(self.open.partition_point(|file| file.end < span.start)).is_some_and(|file| file.covers(span))
+        self.open_file(span).is_some()
+    }
+
+    /// Whether this place is in a file of which so much is unknown that only errors hold.
+    pub fn is_incomplete(&self, span: Span) -> bool {
+        self.open_file(span).is_some_and(|file| self.incomplete.contains(&file.start))
+    }
+
+    fn open_file(&self, span: Span) -> Option<&Span> {
+        self.open.get(self.open.partition_point(|file| file.end < span.start)).filter(|file| file.covers(span))
     }
 
     /// Adds the gaps of a proof, in place of those that only say that a placeholder is invalid.

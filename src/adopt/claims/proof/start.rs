@@ -128,8 +128,7 @@ fn configuration(container: &Container<'_>, has_files: bool) -> Option<Gap> {
     // The official nginx serves files without any configuration.
     let is_stock =
         member.program == Program::Nginx && !runtime.has_files_in("/etc/nginx") && service.volumes_from.is_empty();
-    let lacks_files =
-        member.program.is_proxy() && !has_files && !is_stock || runtime.has_files_in("/etc/nginx/templates");
+    let lacks_files = member.program.is_proxy() && !has_files && !is_stock || runtime.has_unread_templates();
     let at = unread.map(|(_, from)| from).or(lacks_files.then_some(member.span))?;
     Some(container.gap(at, format!("hacc has not read all of the configuration of `{}`", container.name())))
 }

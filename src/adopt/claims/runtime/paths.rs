@@ -175,6 +175,9 @@ impl Runtime<'_> {
     pub fn path(&self, path: &str) -> Presence {
         let known = absolute(self.working_folder().as_deref(), path)
             .filter(|_| !is_glob(path) && !path.contains(['$', PLACEHOLDER]));
+        if let Some(found) = known.as_deref().and_then(|path| self.generated(path)) {
+            return Presence::Present(found);
+        }
         match known.map(|path| (self.path_at_start(&path), path)) {
             Some((Presence::Absent, path)) if self.all_calls_known() && !self.start.may_create(&path) => {
                 Presence::Absent
@@ -185,6 +188,24 @@ impl Runtime<'_> {
             }
             _ => Presence::Unknown,
         }
+    }
+
+    /// The file that a command of the container writes at this absolute path.
+    fn generated(&self, path: &Utf8Path) -> Option<Provided> {
+        let number = *self.shared.files.get(self.owner().root().join(path.strip_prefix("/").ok()?).as_path())?;
+        let source = self.folder.files[number].generated.as_ref()?.template.clone();
+        Some(Provided { source, file: Some(number), is_folder: false, executable: None, from: self.service.name.span })
+    }
+
+    /// Whether the nginx image can render a template that hacc has not read.
+    pub fn has_unread_templates(&self) -> bool {
+        const FOLDER: &str = "/etc/nginx/templates";
+        let paths = self.paths_below(FOLDER.into());
+        let mut names =
+            paths.iter().filter_map(|at| at.strip_prefix(FOLDER).ok()?.as_str().strip_suffix(".template")).peekable();
+        self.has_files_in(FOLDER)
+            && (names.peek().is_none()
+                || names.any(|name| self.generated(&Utf8Path::new("/etc/nginx/conf.d").join(name)).is_none()))
     }
 
     /// What is at an absolute path before any command of the container has run.
