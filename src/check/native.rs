@@ -7,7 +7,8 @@ use rustc_hash::FxHashSet;
 use crate::adopt;
 use crate::derive::Derived;
 use crate::lint::{self, Finding};
-use crate::plan::{self, UserFiles};
+use crate::plan::{self, Artifact, UserFiles};
+use crate::secrecy::WITHHELD;
 use crate::source::{SourceMap, Span};
 use crate::system::System;
 use crate::world::{Memory, World};
@@ -19,7 +20,7 @@ pub(super) fn findings(system: &System, world: &dyn World, base: &Utf8Path) -> V
     let files = UserFiles::read(system, base, true, world).unwrap_or_default();
     // `plan::validate` reports why it fails.
     let Ok(planned) = plan::preview(system, &Derived::of(system), &files) else { return Vec::new() };
-    let memory = planned.tree.iter().fold(Memory::new(), |memory, file| memory.file(file.path(), file.body.bytes()));
+    let memory = planned.tree.iter().fold(Memory::new(), |memory, file| memory.file(file.path(), body(file)));
     let mut sources = SourceMap::new();
     let read = adopt::system(&memory, &[Utf8PathBuf::from(".")], &mut sources);
     let origin = |span: Span| {
@@ -32,6 +33,11 @@ pub(super) fn findings(system: &System, world: &dyn World, base: &Utf8Path) -> V
     found.retain_mut(|finding| {
         let mut places = FxHashSet::default();
         let report = &mut finding.diagnostic;
+        // The files have names in the place of secrets: rules can compare them, but not judge them.
+        let text = report.labels.first().and_then(|label| sources.text_of(label.span)).unwrap_or_default();
+        if text.contains(WITHHELD) || (text.contains("secret:") && !report.code.ends_with("-mismatch")) {
+            return false;
+        }
         report.labels.retain_mut(|label| {
             label.span = origin(label.span).unwrap_or(Span::NONE);
             label.span.is_some() && places.insert(label.span)
@@ -41,4 +47,17 @@ pub(super) fn findings(system: &System, world: &dyn World, base: &Utf8Path) -> V
         report.labels.first().is_some_and(|label| seen.insert((report.code, label.span)))
     });
     found
+}
+
+/// hacc's start scripts run copies of the files. The readers would not know that these are the whole configuration.
+fn body(file: &Artifact) -> Vec<u8> {
+    let script = match file.template {
+        "haproxy/start" if file.text().contains("keepalived.conf") => {
+            "keepalived -f /etc/hacc/keepalived.conf\nexec haproxy -f /etc/hacc/haproxy.cfg"
+        }
+        "haproxy/start" => "exec haproxy -f /etc/hacc/haproxy.cfg",
+        "consul/start" => "exec consul agent -config-dir=/consul/config -config-file=/etc/hacc/consul.json",
+        _ => return file.body.bytes().into_owned(),
+    };
+    format!("#!/bin/sh\n{script}\n").into_bytes()
 }

@@ -35,6 +35,12 @@ pub(super) fn findings<'a>(old: &'a Side, new: &'a Side) -> Findings<'a> {
     findings.gone.retain(|Finding { diagnostic, .. }| {
         diagnostic.code != "queue-not-replicated" || !diagnostic.labels.iter().any(|label| kept.contains(&label.span))
     });
+    // A stored topology is checked without the files that it mounts, and without its passwords.
+    for (side, list) in [(new, &mut findings.new), (old, &mut findings.gone)] {
+        let native = side.checked.system.native_findings.iter().filter(|_| side.is_built);
+        let messages: FxHashSet<&str> = native.map(|finding| finding.diagnostic.message.as_str()).collect();
+        list.retain(|finding| !messages.contains(finding.diagnostic.message.as_str()));
+    }
     if old.secrets.withheld != new.secrets.withheld {
         // A finding about a value that only one side has is not new.
         for (side, list) in [(new, &mut findings.new), (old, &mut findings.gone)] {

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::build::Build;
+use super::seeded::Seeded;
 use super::state::File;
 use super::{Cluster, Failure};
 use crate::diff::{Side, sides};
@@ -35,7 +36,10 @@ impl Cluster<'_> {
             builds.iter().chain([&&self.target]).any(|build| build.files.0.get(path).map(|file| &file.digest) == digest)
         };
         let paths = self.base().files.0.keys().map(String::as_str).filter(|_| self.journal.installed().is_some());
-        paths.filter(|path| self.hosts.contains_key(top(path)) && !is_ours(path)).collect()
+        let seeded = Seeded::of([self.base().system()]);
+        paths
+            .filter(|path| self.hosts.contains_key(top(path)) && seeded.around(path).is_none() && !is_ours(path))
+            .collect()
     }
 
     /// With packages: the installed files that were edited or deleted, each after its host.
@@ -49,7 +53,9 @@ impl Cluster<'_> {
             self.target.files.0.iter().filter(|(path, file)| self.hosts.contains_key(top(path)) && self.is_known(file));
         let is_applied =
             |path: &str, file: &File| self.base().files.0.get(path).is_some_and(|had| had.digest == file.digest);
+        let seeded = Seeded::of([self.target.system()]);
         files
+            .filter(|(path, _)| seeded.around(path).is_none())
             .filter(|(path, file)| self.present(path) != Some(file) || !is_applied(path, file))
             .map(|(path, _)| path.as_str())
             .collect()

@@ -25,6 +25,7 @@ mod repair;
 mod resume;
 mod rollback;
 mod run;
+mod seeded;
 mod state;
 pub mod status;
 mod survey;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::live::{self, Live, Scope, State};
 use super::member::{Members, Place, members};
+use super::seeded::Seeded;
 use crate::check::Checked;
 use crate::diff::{Side, Turn};
 use crate::plan::Keep;
@@ -18,6 +19,7 @@ pub struct Observer {
     pub members: Members,
     /// The paths of the files that hacc writes for them. It deletes no others.
     pub written: BTreeSet<String>,
+    pub(super) seeded: Seeded,
 }
 
 /// The answers of some members.
@@ -31,7 +33,8 @@ impl Observer {
         let written = files.map(|file| file.path().to_string()).collect();
         let topologies: Vec<_> = sides.into_iter().map(|side| (Arc::clone(&side.checked), members(side))).collect();
         let members = topologies.iter().rev().flat_map(|(_, members)| members.clone()).collect();
-        Self { topologies, members, written }
+        let seeded = Seeded::of(topologies.iter().map(|(checked, _)| &checked.system));
+        Self { topologies, members, written, seeded }
     }
 
     /// The first topology that has a member.

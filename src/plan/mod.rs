@@ -147,7 +147,8 @@ fn render_all(tables: &Tables<'_>, templates: &Templates, files: &UserFiles) -> 
     output.refused.extend(merger.problems);
     output.artifacts.extend(own::copies(system, files)?);
     output.artifacts.extend(own::artifacts(system, files)?);
-    let services = hosts.into_iter().flat_map(|(_, services)| services).collect();
+    let mut services: Vec<Service> = hosts.into_iter().flat_map(|(_, services)| services).collect();
+    native::update_images(system, &mut services);
     Ok(Planned { tree: output.tree()?, services, objects: Vec::new(), origins })
 }
 

@@ -20,12 +20,23 @@ const BEFORE: [&str; 10] = [
     "dynamic-cookie-key",
 ];
 
+/// Keywords that only look like the name of a secret.
+fn is_directive(name: &str) -> bool {
+    name == "cookie"
+        || ["proxy_", "fastcgi_", "grpc_", "uwsgi_", "scgi_", "memcached_", "auth_", "ssl_"]
+            .iter()
+            .any(|start| name.starts_with(start) && !name.ends_with("token") && !name.ends_with("password"))
+}
+
 /// Their places. Each is free of quotes and separators, so the text can be read again with other words there.
 pub(super) fn passwords(text: &str) -> Vec<Range<usize>> {
     let (mut found, mut start) = (Vec::new(), 0);
     let is_json = text.trim_start().starts_with('{');
     for line in text.split_inclusive('\n') {
-        let within = merged([passwords_in(line), secrets_within(line)].concat());
+        // The name of such a directive would make a password of its argument.
+        let first = line.split_whitespace().next().filter(|word| is_directive(word)).unwrap_or_default();
+        let bare = line.replacen(first, &"x".repeat(first.len()), 1);
+        let within = merged([passwords_in(&bare), secrets_within(&bare)].concat());
         let (mut before, mut at, mut in_reference) = ("", 0, false);
         for word in line.split(|c: char| c.is_ascii_whitespace() || "\"';,{}[]\\".contains(c)) {
             let place = at..at + word.len();
@@ -53,7 +64,9 @@ pub(super) fn passwords(text: &str) -> Vec<Range<usize>> {
                 within[first..].iter().take_while(|of| of.start < end).cloned().collect();
             if name == "auth" {
                 parts.extend(word.find(':').map(|colon| place.start + colon + 1..end));
-            } else if BEFORE.contains(&name) || (names_secret(name) && !name.contains(['=', '/']) && name != "cookie") {
+            } else if BEFORE.contains(&name)
+                || (names_secret(name) && !name.contains(['=', '/']) && !is_directive(name))
+            {
                 parts.push(place.clone());
             }
             if !matches!(word, "true" | "false" | "null" | "on" | "off" | "Basic" | "Bearer") && !left.ends_with('\\') {

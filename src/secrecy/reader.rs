@@ -224,8 +224,16 @@ impl<'t> Reader<'t> {
         for range in secrets_in_commands(text) {
             self.hide(source, range.start, range.end, false);
         }
-        for token in tokens.iter().filter(|token| token.kind == Kind::Quoted) {
-            for range in secrets_within(&text[token.start..token.end]) {
+        for (n, token) in tokens.iter().enumerate().filter(|(_, token)| token.kind == Kind::Quoted) {
+            let raw = &text[token.start..token.end];
+            let is_native = tokens[n.saturating_sub(2)..n].iter().any(|of| &text[of.start..of.end] == "native");
+            let found = if is_native {
+                // Escapes keep their length.
+                super::native::passwords(&raw.replace("\\n", " \n").replace("\\\"", " \"").replacen('"', " ", 1))
+            } else {
+                secrets_within(raw)
+            };
+            for range in found {
                 self.hide(source, token.start + range.start, token.start + range.end, false);
             }
         }
@@ -315,7 +323,7 @@ impl<'t> Reader<'t> {
             }
             Type::Enum if shape.word == "secret" => slot.values.iter().any(|choice| choice.text == said),
             Type::Regex => true,
-            Type::Text => !may_have_login(said),
+            Type::Text => shape.word == "native" || !may_have_login(said),
             _ => !(may_have_login(said) || is_mixed(said)) || self.is_known(said),
         }
     }

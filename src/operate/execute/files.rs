@@ -1,6 +1,6 @@
 //! Brings files to the hosts, and puts them in place.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::time::Duration;
 
@@ -8,6 +8,7 @@ use super::{COMMAND_SECONDS, Executor, Stop, run};
 use crate::operate::state::{File, Journal, LIMIT, Snapshot, TRANSFER_LIMIT, put};
 use crate::plan::top;
 use crate::remote::{Machine, quoted};
+use crate::system::native::COPIES;
 
 impl Executor<'_> {
     /// Sends each host the contents of its own files that it lacks.
@@ -52,11 +53,15 @@ impl Executor<'_> {
         let is_due = |path: &str| {
             let is_new = self.hosts.get(host).is_some_and(|state| state.files.get(host, path).is_none());
             // Compose refuses a project in which any service lacks its file of variables.
-            let is_shared = !path.contains('/') || top(path) == "images" || is_new && path.ends_with("/environment");
+            let is_shared = !path.contains('/')
+                || matches!(top(path), "images" | COPIES)
+                || is_new && path.ends_with("/environment");
             !services.is_empty() && (is_packaged || is_shared) || services.iter().any(|name| name == top(path))
         };
         self.update(host, is_due, |path| {
-            !is_packaged && (top(path) == "images" || services.iter().any(|name| name == top(path))) && is_due(path)
+            !is_packaged
+                && (matches!(top(path), "images" | COPIES) || services.iter().any(|name| name == top(path)))
+                && is_due(path)
         })
     }
 
@@ -73,22 +78,36 @@ impl Executor<'_> {
         for (path, _) in present.of(host).filter(|(path, _)| delete(path) && self.is_obsolete(host, path)) {
             let _ = writeln!(script, "rm -f \"$folder\"/{}", quoted(path));
             // A container that stays may have an empty folder mounted.
-            if self.files.of(&format!("{host}/{}", top(path))).next().is_none() {
+            if self.files.of(&format!("{host}/{}", top(path))).next().is_none() && top(path) != COPIES {
                 let _ =
                     writeln!(script, "find \"$folder\"/{} -type d -empty -delete 2>/dev/null || :", quoted(top(path)));
             }
         }
-        script.extend(
-            self.files
-                .of(host)
-                .filter(|(path, file)| replace(path) && present.get(host, path) != Some(file))
-                .map(place),
-        );
+        let mut seeds: BTreeMap<&str, String> = BTreeMap::new();
+        for (path, file) in
+            self.files.of(host).filter(|(path, file)| replace(path) && present.get(host, path) != Some(file))
+        {
+            match self.observer.seeded.around(&format!("{host}/{path}")) {
+                Some(seeded) => seeds
+                    .entry(seeded)
+                    .or_default()
+                    .push_str(&place((format!("{seeded}.hacc-new{}", &path[seeded.len()..]).as_str(), file))),
+                None => script.push_str(&place((path, file))),
+            }
+        }
+        for (seeded, files) in seeds {
+            // The folder appears with all its files, or not at all.
+            let at = format!("\"$folder\"/{}", quoted(seeded));
+            let _ = writeln!(script, "if [ ! -e {at} ]; then\n{files}mv -T {at}.hacc-new {at}\nfi");
+        }
         script
     }
 
     fn is_obsolete(&self, host: &str, path: &str) -> bool {
-        self.files.get(host, path).is_none() && self.observer.written.contains(&format!("{host}/{path}"))
+        let whole = format!("{host}/{path}");
+        self.files.get(host, path).is_none()
+            && self.observer.written.contains(&whole)
+            && self.observer.seeded.around(&whole).is_none()
     }
 
     /// Deletes the generations that the journal no longer needs, and the records of commands.

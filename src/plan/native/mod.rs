@@ -18,7 +18,7 @@ use crate::system::native::{Content, Format, Native, Statement};
 use crate::system::{Id, Program, System, Unit};
 
 use super::templates::Templates;
-use super::{Artifact, COMPOSE, Planner};
+use super::{Artifact, COMPOSE, Planner, Service};
 
 /// For each merged file, the place in the topology of each line; none for hacc's own lines.
 pub(crate) type Origins = BTreeMap<String, Vec<Span>>;
@@ -142,6 +142,25 @@ impl<'a> Planner<'a> {
             let routed =
                 system.proxies.values().filter(|of| of.path.is_written() && system.program(of.unit) == program);
             self.problems.extend(routed.map(|proxy| dropped(system, name, proxy.path.span())));
+        }
+    }
+}
+
+/// Takes over native `image` and `build` keys: `hacc apply` builds images before its first step.
+pub(super) fn update_images(system: &System, services: &mut [Service]) {
+    let natives: FxHashMap<&str, _> =
+        system.natives.iter().map(|(unit, all)| (system.units[*unit].name.value.as_str(), all)).collect();
+    for service in services {
+        let Some(all) = natives.get(service.name.as_str()).copied() else { continue };
+        for entry in
+            all.iter().filter(|native| native.format == Format::Compose).flat_map(|native| &native.content.entries)
+        {
+            let context = entry.get("context").map(|context| context.text().to_owned());
+            match entry.key.as_str() {
+                "image" => entry.text().clone_into(&mut service.image),
+                "build" if context.is_some() || entry.children().is_empty() => service.build = context,
+                _ => {}
+            }
         }
     }
 }

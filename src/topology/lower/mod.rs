@@ -151,6 +151,8 @@ mod tests {
             })
             // Read when files are included.
             .filter(|(path, _)| !matches!(path.split('/').next(), Some("include" | "use" | "piece")))
+            // One function reads them in all places.
+            .filter(|(path, _)| !path.ends_with("/native"))
             .collect();
         assert_eq!(described.difference(&read).collect::<Vec<_>>(), Vec::<&(String, String)>::new());
     }

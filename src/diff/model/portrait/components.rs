@@ -93,7 +93,7 @@ impl<'a> Painter<'a, '_> {
         for (section, (span, texts)) in sections {
             // The files show the lines.
             let hash = hex(&digest::of(texts.iter().map(String::as_str)));
-            tell(What("native", section), FactValue::Owned(format!("the text {}", &hash[..8])), span, Grade::Written);
+            tell(What("native", section), FactValue::Owned(format!("(text {})", &hash[..8])), span, Grade::Written);
         }
         let own_ports = !component.program.is_proxy();
         for listen in &unit.listens {

@@ -33,10 +33,18 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     // vip-on-bridge reports VIPs that no client can reach.
     let vips: FxHashSet<Id<Component>> =
         system.vrrps.values().map(|claim| system.units[claim.unit].component).collect();
+    let is_open = |proxy: &ProxyClaim| {
+        let (id, port) = (system.units[proxy.unit].component, system.listens[proxy.listen].name.as_str());
+        let mut keys = system.natives.get(&proxy.unit).into_iter().flatten().flat_map(|of| &of.content.entries);
+        clients.reach(id, port) || clients.is_local(id, port) || keys.any(|entry| entry.key == "ports")
+    };
+    // With one host name or path, all others of the port are open.
+    let open: FxHashSet<_> =
+        proxies(context).filter(|proxy| is_open(proxy)).map(|of| system.listens[of.listen].socket()).collect();
     let mut ports: BTreeMap<Id<Component>, Vec<(&ProxyClaim, &str)>> = BTreeMap::new();
     for proxy in proxies(context) {
         let (id, port) = (system.units[proxy.unit].component, system.listens[proxy.listen].name.as_str());
-        if !(clients.reach(id, port) || clients.is_local(id, port) || vips.contains(&id)) {
+        if !(open.contains(&system.listens[proxy.listen].socket()) || vips.contains(&id)) {
             ports.entry(id).or_default().push((proxy, port));
         }
     }
