@@ -6,6 +6,7 @@ use crate::system::System;
 use crate::system::native::Usage;
 
 /// Their paths in an output folder.
+#[derive(Default)]
 pub struct Seeded(BTreeSet<String>);
 
 impl Seeded {
