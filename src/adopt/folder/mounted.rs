@@ -27,7 +27,7 @@ fn at(world: &dyn World, found: &[Found], name: &str) -> BTreeSet<Utf8PathBuf> {
     };
     let files = found.iter().filter(|found| mentions(&found.path));
     let files = files.map(|found| Found { path: found.path.clone(), in_folder: found.in_folder }).collect();
-    let folder = Folder::default().with(world, files, (&[], &ByMount::new()), &mut SourceMap::new());
+    let folder = Folder::default().with(world, &[], files, (&[], &ByMount::new()), &mut SourceMap::new());
     let mut paths = BTreeSet::new();
     for project in folder.projects.iter().map(|project| &project.model) {
         let mut keys = BTreeSet::new();
