@@ -16,14 +16,14 @@ from .compat import TAGGED, around, engine, trusted
 from .facts import OPEN, SECRET_NAME, causes_of, conceal, derived, inside, is_fact, is_text, on_top, secrets_in, unknown
 
 # These move the items of a list or mapping without looking at them.
-MOVING = set("""default d mandatory list join first last length count map extract dict2items items dictsort zip product
+MOVING = set("""default d mandatory list join first last length map extract dict2items items zip product
     reverse combine to_yaml to_nice_yaml to_json to_nice_json defined undefined none mapping iterable sequence string
-    append extend update keys values get copy namespace dict nested together subelements indexed_items""".split())
+    append extend update keys values get copy namespace nested together subelements indexed_items""".split())
 # These would write files, contact servers, or give another value at the deployment.
 NOT_RUN = {"password", "url", "pipe", "lines", "random_choice"}
 LOCAL_LOOKUPS = {"cartesian", "dependent", "filetree", "flattened", "merge_variables", "index_of", "get_path"}
 
-# Unknown attributes in the order of reading; `selectattr` and others read them by themselves.
+# Unknown attributes and test results so far; `selectattr` and others get them by themselves.
 touched: list[str] = []
 
 
@@ -38,7 +38,7 @@ def absent(owner: Any, name: Any) -> str:
     if is_fact(name) and is_variables(owner):
         return unknown("fact", name)
     if OPEN not in owner:
-        return ""
+        return shape(owner) if not is_variables(owner) else ""
     kind, whole = causes_of(owner[OPEN])[0]
     if kind == "fact" and not is_variables(owner):
         return unknown(kind, f"{whole}.{name}".replace("ansible_facts.", "ansible_"))
@@ -47,7 +47,9 @@ def absent(owner: Any, name: Any) -> str:
 
 def shape(value: Any) -> str:
     """The placeholders that hide which items a value has."""
-    return value[OPEN] if isinstance(value, dict) and OPEN in value else on_top(value)
+    if isinstance(value, dict):
+        return value[OPEN] if OPEN in value else inside(list(value))
+    return on_top(value)
 
 
 def named(name: Any, value: Any) -> Any:
@@ -60,7 +62,7 @@ def member(original: Callable, environment: Any, owner: Any, name: Any) -> Any:
     if words := on_top(owner) + on_top(name):
         value = derived(words)
     elif isinstance(owner, Mapping) and isinstance(name, str) and name not in owner and not hasattr(owner, name):
-        value = absent(owner, name) or (isinstance(owner, dict) and inside(list(owner))) or original(environment, owner, name)
+        value = absent(owner, name) or original(environment, owner, name)
     else:
         value = original(environment, owner, name)
     if on_top(value):
@@ -76,7 +78,7 @@ def apply(name: str, inputs: list, run: Callable[[], Any]) -> Any:
     """The result of a filter, test or method, unless it depends on an unknown input."""
     moving = name in MOVING or name in ("selectattr", "rejectattr")
     check = on_top if name in ("default", "d", "defined", "undefined", "get") else shape if moving else inside
-    if name not in ("append", "namespace", "dict") and (words := "".join(map(check, inputs))):
+    if name not in ("append", "namespace") and (words := "".join(map(check, inputs))):
         return derived(words)
     start = len(touched)
     value = run()
@@ -104,7 +106,10 @@ def plugin(original: Callable, plugins: Any, key: str) -> Callable:
             return unknown("plugin", key)
         # The other arguments of these are results, not inputs.
         inputs = list(args[:1]) if name in ("default", "d", "ternary") else [*args, *options.values()]
-        return apply(name, inputs, lambda: function(*args, **options))
+        value = apply(name, inputs, lambda: function(*args, **options))
+        if on_top(value):
+            touched.append(str(value))
+        return value
 
     return guarded
 
@@ -119,7 +124,7 @@ def lookup(variables: Mapping, args: tuple, run: Callable[[], Any]) -> Any:
     try:
         path = lookup_loader.find_plugin(key)
         if path and name not in NOT_RUN and ("ansible_collections" not in path or name in LOCAL_LOOKUPS):
-            value = run() if name in ("template", "vars", "items", "list") else apply(name, terms, run)
+            value = run() if name in ("template", "vars", "items", "list") else apply("items" if name == "dict" else name, terms, run)
             if not isinstance(value, Undefined) or name == "vars":
                 return named(terms[0], value) if terms else value
     except Exception:

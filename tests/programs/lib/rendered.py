@@ -1,6 +1,8 @@
 """Checks of the renderer's reply, in a copy of tests/data/playbooks/render. usage: rendered.py CHECK PYTHON"""
 
 import json
+import os
+import random
 import re
 import subprocess
 import sys
@@ -70,4 +72,32 @@ def unlocked() -> None:
     same(files["lb1/cached"]["text"], "from lb1")
 
 
-{"known": known, "unknown": unknown, "unlocked": unlocked}[sys.argv[1]]()
+def fuzz() -> None:
+    """lb1 lacks a fact. Its known text must fit the hosts that have different values for it."""
+    forms = """@ ~ @; @ + @; @ or @; @ and @; @ | upper; @[1:]; @ | length | string; @ | default(@, true); @ if @ else @;
+        @ if @ == @ else 'n'; (@ in @) | string; (@ in [@, @]) | string; [@, @] | unique | join; [@, @] | sort | first;
+        [@, @] | select | join; [@, @] | map('upper') | last; {@: 1, @: 2} | length | string; {'a': @}.get(@, 'n');
+        {@: 'y'}.get('a', 'n'); {@: 'y'} | combine({'a': 'n'}) | length | string; @.replace('a', @); '%s' % @; @ | to_json;
+        [@, @].count('a') | string; [{'k': @}] | selectattr('k', 'eq', @) | list | length | string; @ | ternary(@, @);
+        [{'k': [@]}] | selectattr('k', 'contains', 'a') | list | length | string; [@] | map('list') | first | join('-');
+        {'x': @, 'y': @} | dictsort(by='value') | first | first; dict([[@, 1], ['a', 2]]) | length | string""".split(";")
+    choose = random.Random(os.environ.get("HACC_SEED", "1")).choice
+
+    def expression(depth: int) -> str:
+        if not depth:
+            return choose(["ansible_x", "ansible_facts.x", "'a'", "'m'", "''"])
+        return "(" + re.sub("@", lambda _: expression(choose(range(depth))), choose(forms).strip()) + ")"
+
+    cases = [expression(3) for _ in range(200)]
+    Path("fuzz.j2").write_text("".join(f"<{{{{ {case} }}}}>\n" for case in cases))
+    Path("fuzz.yml").write_text("- {hosts: all, tasks: [template: {src: fuzz.j2, dest: /fuzz}]}")
+    Path("x.yml").write_text("{lb2: {x: a}, web1: {x: zz}, web2: {x: ''}}")
+    _, files = ask("fuzz.yml", facts=["x.yml"])
+    lines = masked(files["lb1/fuzz"], "unknown").splitlines()
+    assert 20 < sum("?" in line for line in lines) < 180
+    for host in ("lb2", "web1", "web2"):
+        rows = zip(cases, lines, files[host + "/fuzz"]["text"].splitlines(), strict=True)
+        same([row for row in rows if not re.fullmatch(re.escape(row[1]).replace("\\?", ".*"), row[2])], [])
+
+
+{"fuzz": fuzz, "known": known, "unknown": unknown, "unlocked": unlocked}[sys.argv[1]]()
