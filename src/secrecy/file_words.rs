@@ -47,7 +47,7 @@ const OPEN: [&str; 24] = [
 ];
 
 /// Words of the formats that can be on the line of a secret.
-const STRUCTURE: [&str; 22] = [
+const STRUCTURE: [&str; 25] = [
     "ah",
     "arg",
     "auth",
@@ -63,9 +63,12 @@ const STRUCTURE: [&str; 22] = [
     "http-request",
     "insecure-password",
     "literal",
+    "masterauth",
     "name",
     "password_hash",
+    "requirepass",
     "secrets",
+    "sentinel",
     "set",
     "stats",
     "tokens",

@@ -6,10 +6,10 @@ use crate::adopt::{Adapter, among};
 use crate::system::Engine;
 
 pub(in crate::adopt) static ADAPTER: Adapter = Adapter {
-    name: "database cluster",
+    name: "database-cluster",
     files: &[REDIS, SENTINEL, PATRONI, ETCD, GALERA, MONGO, KEY, SCRIPT],
     detect,
-    file_prefixes: "etcd galera mongod patroni redis sentinel",
+    file_prefixes: "etcd galera mariadb mongod my.cnf mysql patroni redis sentinel",
     source_words: "init.js init- initiate mongo replica replset rs.js setup.js",
     guess_from_files: false,
     claims: |_, _| Box::new(claims::Pass::default()),

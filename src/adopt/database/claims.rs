@@ -66,7 +66,7 @@ impl<'f> ClaimPass<'f> for Pass {
             let Some(found) = found else { continue };
             let all = member::all(&found, member, member.service_in(folder)).into_iter();
             self.nodes.extend(all.map(|claim| Node { number, claim, is_assumed: found.is_assumed }));
-            self.secrets.extend(found.layer.secrets);
+            self.secrets.extend(found.layer.secrets.iter().map(|of| of.span));
         }
         clusters::join(folder, builder.machines, &mut self.nodes);
         let mut firsts = FxHashMap::default();
@@ -84,7 +84,8 @@ impl<'f> ClaimPass<'f> for Pass {
 
     fn finish(&mut self, builder: &mut Builder<'f>) {
         for file in &builder.folder.files {
-            self.secrets.extend(file.tree.get::<Layer>().into_iter().flat_map(|layer| &layer.secrets));
+            self.secrets
+                .extend(file.tree.get::<Layer>().into_iter().flat_map(|layer| &layer.secrets).map(|of| of.span));
             self.secrets.extend((file.kind == KEY).then_some(file.span));
         }
         builder.system.secret_places.append(&mut self.secrets);

@@ -1,14 +1,9 @@
 //! The database of a container: its files, then its variables, then its command.
 
-use std::collections::BTreeMap;
-
-use camino::Utf8Path;
-
-use super::adapter::{KEY, OF_REDIS};
-use super::settings::{Layer, UNKNOWN, words};
-use super::{MAX_MEMBERS, variables};
+use super::settings::{Layer, UNKNOWN};
+use super::variables;
 use crate::adopt::among;
-use crate::adopt::claims::runtime::{Call, Presence, Runtime};
+use crate::adopt::claims::runtime::{Call, Runtime};
 use crate::adopt::compose::Text;
 use crate::adopt::dockerfile::Keyword;
 use crate::adopt::folder::Folder;
@@ -43,7 +38,7 @@ fn started(word: &str) -> Option<Engine> {
     PROGRAMS.iter().find(|row| among(row.1, word.rsplit('/').next().unwrap_or(word))).map(|row| row.0)
 }
 
-fn arguments(call: &Call) -> Vec<Spanned<&str>> {
+pub(super) fn arguments(call: &Call) -> Vec<Spanned<&str>> {
     call.args.iter().map(|word| Spanned::new(word.value.as_deref().unwrap_or(UNKNOWN), word.span)).collect()
 }
 
@@ -62,7 +57,7 @@ fn command<'r>(runtime: &'r Runtime<'_>, image: &str) -> Option<(Engine, Vec<Spa
         let own = if has_only_options && call.args.len() == written.len() { written } else { arguments(call) };
         return Some((engine, if calls.next().is_none() { own } else { vec![Spanned::new(UNKNOWN, call.span)] }, true));
     }
-    let is_patroni = runtime.variables().any(|(name, ..)| name == "PATRONI_NAME");
+    let is_patroni = runtime.variables().any(|(name, ..)| among("PATRONI_CONFIGURATION PATRONI_NAME", name));
     let of_image = PROGRAMS.iter().find(|row| among(row.2, image)).map(|row| row.0);
     // Jobs and clients use the image of the server.
     let is_server = written.is_empty() || has_only_options || written[0].value.starts_with("/opt/bitnami/scripts/");
@@ -107,8 +102,12 @@ pub(super) fn read(folder: &Folder, member: &Member, runtime: &Runtime<'_>) -> O
     };
     found.add_files(folder, member, runtime, path.as_deref(), is_named);
     let layer = &mut found.layer;
-    // With a file, etcd ignores its variables and options.
-    if engine != Engine::Etcd || path.is_none() {
+    let inline = service.environment.iter().find(|of| of.name.masked() == "PATRONI_CONFIGURATION");
+    let inline = inline.and_then(|of| of.value.as_ref()).filter(|_| engine == Engine::Patroni && path.is_none());
+    // With that variable, Patroni ignores all others. With a file, etcd ignores its variables and options.
+    if let Some(inline) = inline.and_then(|of| Layer::inline(engine, Spanned::new(of.masked(), of.span))) {
+        *layer = inline;
+    } else if engine != Engine::Etcd || path.is_none() {
         layer.overlay(&variables);
         let code = runtime.scripts().iter().map(|file| &*folder.files[*file].text);
         let code =
@@ -124,6 +123,7 @@ pub(super) fn read(folder: &Folder, member: &Member, runtime: &Runtime<'_>) -> O
         }
     }
     layer.secrets.extend(options.secrets.drain(..).chain(variables.secrets.drain(..)));
+    layer.narrow(folder);
     let has_entrypoint = service.entrypoint.is_some() || runtime.last(Keyword::Entrypoint).is_some();
     layer.settings.is_open |= !(is_stock || is_named && (has_entrypoint || runtime.image().is_some()))
         || !is_plain(runtime)
@@ -153,115 +153,4 @@ fn is_plain(runtime: &Runtime<'_>) -> bool {
     runtime.is_closed
         && runtime.calls().iter().all(is_harmless)
         && (runtime.service.env_files.is_empty() || runtime.project.model.files.iter().all(|file| file.found))
-}
-
-/// The file of the folder at a path of the container, also after a `cp`.
-fn file_at(runtime: &Runtime<'_>, path: &str) -> Option<usize> {
-    let copies = runtime.calls().iter().filter(|call| among("cp install", &call.program));
-    let source = copies.map(arguments).find_map(|words| match words[..] {
-        [.., from, to] if to.value == path => Some(from.value),
-        _ => None,
-    });
-    if let Presence::Present(found) = runtime.path(source.unwrap_or(path)) { found.file } else { None }
-}
-
-/// The configurations that are mounted or copied into a container, by their paths there; `None`: not read.
-fn provided(folder: &Folder, runtime: &Runtime<'_>) -> BTreeMap<String, Option<usize>> {
-    let service = runtime.service;
-    let targets = service.volumes.iter().map(|of| &of.target).chain(service.configs.iter().flat_map(|of| &of.target));
-    let mut paths: Vec<String> = targets.map(|target| target.masked().to_owned()).collect();
-    for copied in runtime.instructions.iter().filter_map(|one| one.copied()) {
-        let target = Utf8Path::new(&copied.target.text);
-        let names = copied.sources.iter().filter_map(|source| Utf8Path::new(&source.text).file_name());
-        paths.extend(
-            names.filter(|_| matches!(target.extension(), None | Some("d"))).map(|of| target.join(of).to_string()),
-        );
-        paths.push(target.to_string());
-    }
-    let mut found = BTreeMap::new();
-    for path in paths.into_iter().take(MAX_MEMBERS) {
-        match runtime.path(&path) {
-            Presence::Present(at) if at.is_folder => {
-                let inside = folder.inventory.entries(&at.source).iter().take(MAX_MEMBERS);
-                let inside = inside.map(|entry| format!("{path}/{}", entry.name));
-                found.extend(inside.map(|path| (path.clone(), file_at(runtime, &path))));
-            }
-            _ => found.extend([(path.clone(), file_at(runtime, &path))]),
-        }
-    }
-    found.retain(|path, _| [".cnf", "conf", "mounted-etc", ".yaml", ".yml"].iter().any(|part| path.contains(part)));
-    found
-}
-
-impl Configured {
-    /// `path`: the file that the command names.
-    fn add_files(
-        &mut self,
-        folder: &Folder,
-        member: &Member,
-        runtime: &Runtime<'_>,
-        path: Option<&str>,
-        is_named: bool,
-    ) {
-        let engine = self.layer.engine;
-        let layer_of = |file: usize| folder.files[file].tree.get::<Layer>().filter(|of| of.engine == engine);
-        let mut files = match path {
-            Some(path) => BTreeMap::from([(path.to_owned(), file_at(runtime, path))]),
-            None if engine == Engine::Galera || !is_named => provided(folder, runtime),
-            None => BTreeMap::new(),
-        };
-        let mut mapped = member.files.iter().map(|used| used.file);
-        if let Some(file) = mapped.find(|file| folder.files[*file].user.is_some() && layer_of(*file).is_some()) {
-            files = BTreeMap::from([(path.unwrap_or_default().to_owned(), Some(file))]);
-        }
-        for (at, file) in &files {
-            let name = at.rsplit('/').next().unwrap_or_default();
-            let mut calls = runtime.calls().iter().chain(runtime.build_calls());
-            let is_edited = calls.any(|call| {
-                among("perl sed yq", &call.program)
-                    && call.words().last().is_some_and(|of| of.is_empty() || of.ends_with(name))
-            });
-            let is_loaded = if engine == Engine::Galera { at.starts_with("/etc/my") } else { path.is_some() };
-            let own = file.and_then(layer_of).filter(|_| !is_edited && (is_loaded || files.len() == 1));
-            let is_built = || runtime.build_calls().iter().any(|call| among("cat echo printf tee", &call.program));
-            self.layer.settings.is_open |=
-                own.is_none() || !is_loaded || runtime.may_create(Utf8Path::new(at)) && is_built();
-            if let Some(own) = own {
-                self.layer.overlay(own);
-                self.files.extend(*file);
-            }
-        }
-        let Some(path) = path.filter(|_| matches!(engine, Engine::Redis | Engine::Sentinel)) else { return };
-        // `echo "sentinel monitor …" >> sentinel.conf`
-        for call in runtime.calls().iter().filter(|call| call.program == "echo" && !call.is_conditional) {
-            let line: Vec<_> = arguments(call).into_iter().flat_map(words).collect();
-            if line
-                .first()
-                .is_some_and(|first| among(OF_REDIS, first.value) || among("bind port sentinel", first.value))
-            {
-                self.layer.directive(&line);
-            }
-        }
-        let mounts = runtime.service.volumes.iter().filter(|of| Utf8Path::new(path).starts_with(of.target.masked()));
-        if let Some(mount) = mounts.max_by_key(|of| of.target.masked().len()).filter(|of| of.read_only) {
-            self.layer.set("image.read-only", Spanned::new("yes", mount.target.span));
-        }
-    }
-
-    fn add_mongo(&mut self, folder: &Folder, runtime: &Runtime<'_>, vendor: &str) {
-        let settings = &mut self.layer.settings;
-        let key = settings.get("security.keyfile").and_then(|path| Some((file_at(runtime, path.value)?, path.span)));
-        if let Some((file, at)) = key.filter(|(file, _)| folder.files[*file].kind == KEY) {
-            settings.values.insert("key".to_owned(), Spanned::new(Some(key_of(&folder.files[file].text)), at));
-            self.files.push(file);
-        }
-        if vendor == "official" && settings.place("net.bindip").is_none() {
-            self.layer.set("net.bindipall", Spanned::new("true", runtime.service.name.span));
-        }
-    }
-}
-
-/// MongoDB ignores white space in a key, which has at most 1,024 characters.
-pub(super) fn key_of(text: &str) -> String {
-    text.chars().filter(char::is_ascii_graphic).take(1_024).collect()
 }

@@ -11,7 +11,7 @@ use super::settings::Layer;
 use crate::adopt::folder::{File, FileType, Folder};
 use crate::adopt::machines::{Machine, Machines, Member, Use, base};
 use crate::adopt::{Adopted, Unchecked, UncheckedReason, among, claims};
-use crate::source::{Span, Spanned};
+use crate::source::{Owner, Span, Spanned};
 use crate::system::{Engine, Program};
 
 /// Folders and words in file names that name no machine.
@@ -24,9 +24,20 @@ fn engine(file: &File) -> Option<Engine> {
 
 /// The folder of the machine that has a file.
 pub(super) fn home(file: &File) -> &Utf8Path {
+    if let Some(root) = file.generated.as_ref().filter(|of| of.owner != Owner::Folder).map(|of| of.owner.root()) {
+        return file.path.ancestors().find(|above| *above == root).unwrap_or(file.parent());
+    }
     let above = file.parent().ancestors().find(|path| path.ends_with("etc")).map(base);
     let is_own = |path: &&Utf8Path| base(path) == *path && !among(PLAIN, path.file_name().unwrap_or_default());
     above.or_else(|| file.parent().ancestors().find(is_own)).unwrap_or(file.parent())
+}
+
+/// The machine that the user or an inventory names for a file.
+fn user(file: &File) -> Option<&str> {
+    match file.generated.as_ref().map(|of| &of.owner) {
+        Some(Owner::Host(name)) => Some(name),
+        _ => file.user.as_deref(),
+    }
 }
 
 /// Completes the members, after those of all other programs are known.
@@ -50,13 +61,17 @@ pub(in crate::adopt) fn place(folder: &Folder, machines: &mut Machines) {
     let services = folder.projects.iter().flat_map(|project| &project.model.services);
     let mounted: FxHashSet<_> = services.flat_map(|of| &of.volumes).filter_map(|of| of.path.as_deref()).collect();
     let images: FxHashSet<_> = folder.files.iter().filter(|of| of.kind == FileType::DOCKERFILE).map(home).collect();
+    let around: FxHashSet<_> =
+        contained.iter().flat_map(|&(at, engine)| at.ancestors().map(move |above| (above, engine))).collect();
     let mut loose: BTreeMap<_, Vec<usize>> = BTreeMap::new();
     for (number, file) in folder.files.iter().enumerate().filter(|(number, _)| !used.contains(number)) {
         let Some(engine) = engine(file) else { continue };
         let is_for_container = images.contains(home(file))
+            || around.contains(&(home(file), engine))
+            || file.generated.as_ref().is_some_and(|of| matches!(of.owner, Owner::Service(..)))
             || file.path.ancestors().any(|above| mounted.contains(above) || contained.contains(&(above, engine)));
-        if file.user.is_some() || !is_for_container {
-            loose.entry((home(file), file.user.as_deref(), engine)).or_default().push(number);
+        if user(file).is_some() || !is_for_container {
+            loose.entry((home(file), user(file), engine)).or_default().push(number);
         }
     }
     add(folder, &loose, machines);
@@ -69,7 +84,7 @@ fn add(folder: &Folder, loose: &Loose<'_>, out: &mut Machines) {
     let (mut known, mut rows) = (FxHashMap::default(), FxHashMap::default());
     for (number, machine) in out.machines.iter().enumerate() {
         let Some(file) = folder.file_at(machine.name.span) else { continue };
-        known.insert((file.user.is_none().then(|| home(file)), machine.name.value.clone()), number);
+        known.insert((user(file).is_none().then(|| home(file)), machine.name.value.clone()), number);
     }
     let keys = folder.files.iter().enumerate().filter(|(_, file)| file.kind == KEY);
     let keys: FxHashMap<_, _> = keys.map(|(number, file)| ((home(file), file.path.file_name()), number)).collect();
@@ -127,7 +142,7 @@ pub(super) fn read(folder: &Folder, member: &Member) -> Option<Configured> {
         layer.overlay(own);
     }
     if let Some((file, at)) = files().find(|file| file.kind == KEY).zip(layer.settings.place("security.keyfile")) {
-        layer.settings.values.insert("key".to_owned(), Spanned::new(Some(container::key_of(&file.text)), at));
+        layer.settings.values.insert("key".to_owned(), Spanned::new(Some(super::files::key_of(&file.text)), at));
     }
     Some(Configured { layer, files: Vec::new(), release: None, is_assumed: member.is_guess })
 }

@@ -12,6 +12,7 @@ mod adapter;
 mod claims;
 mod clusters;
 mod container;
+mod files;
 mod initiate;
 mod machines;
 mod member;

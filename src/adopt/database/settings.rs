@@ -2,11 +2,11 @@
 
 use crate::adopt::among;
 use crate::adopt::compose::PLACEHOLDER;
-use crate::adopt::folder::Tree;
+use crate::adopt::folder::{Folder, Tree};
 use crate::adopt::template::has_placeholder;
 use crate::adopt::yaml::{self, Budget, Kind, Node};
 use crate::diagnostic::Diagnostic;
-use crate::source::{BYTE_ORDER_MARK, Source, Span, Spanned};
+use crate::source::{BYTE_ORDER_MARK, Source, SourceMap, Span, Spanned};
 use crate::system::{DatabaseSettings, Engine};
 
 /// The most settings of one member.
@@ -38,8 +38,8 @@ const PER_PRIMARY: &str = "auth-pass auth-user down-after-milliseconds failover-
 pub(super) struct Layer {
     pub engine: Engine,
     pub settings: DatabaseSettings,
-    /// The places of passwords, also of those that a later line replaces.
-    pub secrets: Vec<Span>,
+    /// Passwords, also those that a later line replaces.
+    pub secrets: Vec<Spanned<String>>,
 }
 
 pub(super) fn read(engine: Engine, source: &Source) -> (Tree, Vec<Diagnostic>) {
@@ -69,6 +69,7 @@ pub(super) fn read(engine: Engine, source: &Source) -> (Tree, Vec<Diagnostic>) {
             }
         }
     }
+    layer.settings.is_open |= source.generated().is_some_and(|of| of.is_partial || of.is_edited);
     (Tree::custom(layer), Vec::new())
 }
 
@@ -112,7 +113,7 @@ fn is_unknown(key: &str, value: &str) -> bool {
     value.len() > MAX_BYTES
         || value.contains(['$', '`', '\\', PLACEHOLDER])
         || has_placeholder(value)
-        || value.contains("hacc_unknown_")
+        || value.contains(crate::source::UNKNOWN)
         || !is_secret(key) && (value.contains('%') || value.split([' ', ':', '/', ',', '=']).any(is_mark))
 }
 
@@ -132,13 +133,53 @@ impl Layer {
             Engine::Mongo => MONGO_OPTIONS.iter().find(|of| of.0 == key).map_or(key.as_str(), |of| of.1).to_owned(),
             _ => key,
         };
-        self.secrets.extend(Some(value.span).filter(|at| is_secret(&key) && !at.is_empty()));
+        self.secrets.extend((is_secret(&key) && !value.value.is_empty()).then(|| value.map(str::to_owned)));
         if self.settings.values.len() >= MAX_KEYS || is_unknown("", &key) || key == "include" {
             self.settings.is_open = true;
             return;
         }
         let text = (!is_unknown(&key, value.value)).then(|| value.value.to_owned());
         self.settings.values.insert(key + name, Spanned::new(text, value.span));
+    }
+
+    /// The settings in the value of a variable, all with its place.
+    pub fn inline(engine: Engine, text: Spanned<&str>) -> Option<Self> {
+        let mut sources = SourceMap::new();
+        let id = sources.add("variable", text.value)?;
+        let mut layer = read(engine, sources.get(id)).0.get::<Self>()?.clone();
+        for at in layer
+            .settings
+            .values
+            .values_mut()
+            .map(|of| &mut of.span)
+            .chain(layer.secrets.iter_mut().map(|of| &mut of.span))
+        {
+            *at = text.span;
+        }
+        Some(layer)
+    }
+
+    /// Finds the values that have only the place of a whole command or variable.
+    pub fn narrow(&mut self, folder: &Folder) {
+        let written = |at: Span| {
+            let file = folder.file_at(at)?;
+            let text = file.text.get((at.start - file.span.start) as usize..(at.end - file.span.start) as usize)?;
+            (text.len() <= MAX_BYTES && text.contains(' ')).then_some(Spanned::new(text, at))
+        };
+        for (key, found) in &mut self.settings.values {
+            let Some((all, value)) = written(found.span).zip(found.value.as_deref()) else { continue };
+            let word = key.rsplit(['.', '-', ' ']).next().unwrap_or_default();
+            let own = all.value.split_once(word).and_then(|(_, rest)| rest.matches(value).next());
+            found.span = own.map_or(found.span, |own| part(all, own).span);
+        }
+        for secret in std::mem::take(&mut self.secrets) {
+            match written(secret.span).filter(|all| secret.value == UNKNOWN || all.value.contains(&secret.value)) {
+                Some(all) => {
+                    self.secrets.extend(all.value.matches(&secret.value).map(|of| part(all, of).map(str::to_owned)))
+                }
+                None => self.secrets.push(secret),
+            }
+        }
     }
 
     /// Puts the settings of another source on top.
@@ -209,7 +250,9 @@ impl Layer {
                 _ => value.split('#').next().unwrap_or_default().trim_end(),
             };
             self.settings.is_open |= key.starts_with('!');
-            self.secrets.extend(is_secret(&key.replace('_', "-")).then_some(line.span).filter(|_| code.contains('#')));
+            // The comment may be meant as a part of the password.
+            let comment = code.split_once('#').filter(|_| is_secret(&key.replace('_', "-")));
+            self.secrets.extend(comment.map(|(_, rest)| part(line, rest).map(str::to_owned)));
             if is_for_server { &mut *self } else { &mut other }.set(key, part(line, value));
         }
         self.secrets.append(&mut other.secrets);

@@ -70,12 +70,12 @@ impl Survey {
             _ => FileType::of(&file.dest, &file.text).filter(|kind| match file.owner {
                 Owner::Host(_) if *kind == FileType::SHELL => true,
                 Owner::Folder if *kind == FileType::HOSTS => true,
-                _ => kind.program.is_some(),
+                _ => kind.is_configuration(),
             }),
         };
         let new = files.iter().filter(|file| !self.files.contains_key(&file.path()));
         let new: Vec<_> = new.filter_map(|file| Some((file, kind_of(file)?))).collect();
-        if new.iter().all(|(_, kind)| kind.program.is_none()) {
+        if new.iter().all(|(_, kind)| !kind.is_configuration()) {
             return false;
         }
         let mut templates = BTreeSet::new();

@@ -136,6 +136,11 @@ impl FileType {
         }
     }
 
+    /// Whether it configures a program, also one whose members stay applications.
+    pub fn is_configuration(&self) -> bool {
+        self.program.is_some() || crate::adopt::database::ADAPTER.files.iter().any(|kind| kind.name == self.name)
+    }
+
     /// Whether it configures a proxy, or the sidecar of one.
     pub fn is_for_proxy(&self) -> bool {
         self.program.is_some_and(Program::is_proxy)

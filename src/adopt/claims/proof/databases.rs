@@ -23,8 +23,8 @@ pub(super) fn add(system: &mut System) -> FxHashSet<Id<Component>> {
     }
     let assumed = system.guesses.iter().filter(|of| of.kind == GuessKind::Unchanged).flat_map(|of| &of.places);
     let assumed: FxHashSet<Span> = assumed.map(|(at, _)| *at).collect();
-    let mut own: FxHashMap<_, _> = system.applications.iter().map(|(id, of)| (of.application, id)).collect();
-    let mut judged = FxHashSet::default();
+    let declared: FxHashSet<_> = system.applications.values().map(|of| of.application).collect();
+    let (mut judged, mut models) = (FxHashSet::default(), FxHashMap::default());
     for group in groups.values() {
         let (unit, first) = group[0];
         let (component, at) = (system.units[*unit].component, first.name.span);
@@ -50,7 +50,10 @@ pub(super) fn add(system: &mut System) -> FxHashSet<Id<Component>> {
         if first.engine == Engine::Mongo && !first.is_at_least(&[5]) {
             system.gaps.push(Gap::new(part, at, "before MongoDB 5.0, one member confirms a write").about(Doubt::Data));
         }
-        let id = *own.entry(component).or_insert_with(|| {
+        let model = (Some(Spanned::new(i64::from(needs), at)), Some(Spanned::new(failover, at)));
+        if models.insert(component, model).is_some() {
+            system.gaps.push(Gap::new(part, at, "these Sentinels monitor several primaries").about(Doubt::Verdict));
+        } else if !declared.contains(&component) {
             system.applications.push(ApplicationClaim {
                 application: component,
                 start: Fact::absent(),
@@ -58,11 +61,14 @@ pub(super) fn add(system: &mut System) -> FxHashSet<Id<Component>> {
                 init: None,
                 reloads: Vec::new(),
                 weights: Vec::new(),
-                own: OwnClaim::default(),
-            })
-        });
+                own: OwnClaim { volumes: vec![(first.name.clone(), first.name.clone())], ..OwnClaim::default() },
+            });
+        }
+    }
+    let modelled = system.applications.iter().filter_map(|(id, of)| Some((id, *models.get(&of.application)?)));
+    for (id, model) in modelled.collect::<Vec<_>>() {
         let own = &mut system.applications[id].own;
-        (own.needs, own.failover) = (Some(Spanned::new(needs.into(), at)), Some(Spanned::new(failover, at)));
+        (own.needs, own.failover) = model;
     }
     clients(system, &claims);
     system.databases = claims;
@@ -87,7 +93,8 @@ fn doubt(
         "initial-cluster-state" => settings.is(key, "new").is_none(),
         "wsrep-on" => settings.on(key).is_none(),
         "security.keyfile" => settings.get("key").is_none(),
-        "bootstrap.initdb" => false,
+        "bootstrap.initdb" | "image.password" | "postgresql.basebackup" => false,
+        _ if key.contains("parameters.archive-") || key.contains("parameters.log-") => false,
         _ => {
             !is_listed(title, key)
                 || settings.get(key).is_none()
