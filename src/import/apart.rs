@@ -1,4 +1,4 @@
-//! Remarks on what a topology puts together although the files may keep it apart, and the reverse.
+//! Remarks on what a topology puts together although the files may keep it apart.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,7 +8,7 @@ use crate::system::{Program, System};
 
 /// `system`: with the components of the topology.
 pub(super) fn remarks(adopted: &Adopted, system: &System) -> Vec<String> {
-    let (folder, members, names) = (&adopted.folder, &adopted.machines.members, Names::of(system));
+    let (folder, names) = (&adopted.folder, Names::of(system));
     let mut remarks = Vec::new();
     let mut forms: BTreeMap<_, Vec<&str>> = BTreeMap::new();
     for project in &folder.projects {
@@ -34,18 +34,6 @@ pub(super) fn remarks(adopted: &Adopted, system: &System) -> Vec<String> {
             ));
         }
     }
-    let mut writers: BTreeMap<_, u32> = BTreeMap::new();
-    for service in members.iter().filter(|of| of.program.is_foreign()).filter_map(|of| of.service_in(folder)) {
-        let own = service
-            .volumes
-            .iter()
-            .filter(|of| !of.read_only && of.source.as_ref().is_some_and(|of| of.masked().starts_with('.')));
-        for path in own.filter_map(|mount| mount.path.as_ref()).filter(|path| path.extension().is_none()) {
-            *writers.entry(path).or_default() += super::replicas::count(service);
-        }
-    }
-    for (path, _) in writers.iter().filter(|(_, count)| **count > 1) {
-        remarks.push(format!("each container gets its own copy of `{path}`: if they exchange files there, mount a volume or an absolute path"));
-    }
+
     remarks
 }
