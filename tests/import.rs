@@ -1,6 +1,7 @@
 //! The way back: from the claims of a topology to a topology with the same claims.
 
 mod habits;
+mod kept;
 mod lost;
 mod passwords;
 
@@ -151,7 +152,7 @@ fn brokers_of_several_machines_share_a_network() {
     assert!(imported.text.contains("network \"lan\" subnet=\"10.20.0.0/24\""), "{}", imported.text);
     assert!(imported.remarks.iter().any(|remark| remark.contains("subnet of network `lan`")), "{:?}", imported.remarks);
     // The files leave the user `guest` as it is.
-    assert_eq!(*refused, ["guest-over-network", "password-guessable"]);
+    assert!(refused.is_empty() && imported.text.contains("allow \"password-guessable\" reason="), "{refused:?}");
     assert!(outcome.is_same(), "{outcome:?}");
 }
 
@@ -256,6 +257,9 @@ fn folders_as_people_have_them() {
 fn a_rule_is_missed_until_the_built_files_have_it() {
     const RULE: &str = "http-request deny if is_admin !office";
     let (dir, _) = imported("haproxy-rules");
+    let words = "topology \"cluster\"\nhost \"old\" address=\"192.0.2.11\"\nhaproxy \"lb\" version=\"3.0.11\" {\n node \"lb\"\n \
+                 listen \"www\" port=80 to=\"10.0.0.1:80\" mode=\"http\"\n}\n";
+    std::fs::write(dir.path().join("topo.kdl"), words).unwrap();
     let diff = |format: &str| hacc(dir.path(), &["diff", "old", "topo.kdl", "--format", format]).1;
     let json: serde_json::Value = serde_json::from_str(&diff("json")).unwrap();
     let rule = serde_json::json!({
@@ -274,9 +278,9 @@ fn a_rule_is_missed_until_the_built_files_have_it() {
     assert!(!compared.contains(RULE) && compared.contains("http-request auth"), "{compared}");
 }
 
-/// A directive that hacc has never heard of is listed, wherever it is.
+/// A directive that hacc has never heard of is kept, wherever it is.
 #[test]
-fn what_is_not_known_is_left_out() {
+fn what_is_not_known_is_kept() {
     let haproxy = "global\n@0\ndefaults\n    mode http\n@1\nfrontend a\n    bind :80\n@2\n    default_backend b\n\
                    backend b\n@3\n    server c 10.0.0.1:80\n";
     let nginx = "@0\nevents {}\nhttp {\n@1\nserver {\nlisten 80;\n@2\nlocation / {\n@3\nproxy_pass http://10.0.0.1:80;\n}\n}\n}\n";
@@ -286,9 +290,9 @@ fn what_is_not_known_is_left_out() {
         for place in 0..=4 {
             let text = (0..4)
                 .fold(text.to_owned(), |text, n| text.replace(&format!("@{n}"), if n == place { line } else { "" }));
-            let left = outcome(&Memory::new().file(path, text), "old").left_out;
-            let texts: Vec<&str> = left.iter().map(|statement| statement.text.as_str()).collect();
-            assert_eq!(texts, if place < 4 { &["novel thing"][..] } else { &[] }, "{path}, place {place}");
+            let Outcome { imported, left_out, .. } = outcome(&Memory::new().file(path, text), "old");
+            assert!(left_out.is_empty(), "{path}, place {place}: {left_out:?}");
+            assert_eq!(imported.text.matches("novel thing").count(), usize::from(place < 4), "{}", imported.text);
         }
     }
 }

@@ -88,7 +88,15 @@ impl Existing {
             let cause = component.units.iter().find_map(|unit| rest.members.get(&unit.index()));
             if let Some(cause) = cause.filter(|_| own().all(|member| member.service.is_some())) {
                 foreign.extend(own().map(|member| member.name.value.as_str()));
-                remarks.push(format!("`{}` keeps its own image and files, because hacc's {} cannot do what {} says: check these files with `hacc lint FOLDER`", component.name.value, component.program.word(), sources.place_of(*cause).map(|place| format!("{}:{}", place.path, place.line)).unwrap_or_default()));
+                let place =
+                    sources.place_of(*cause).map(|place| format!("{}:{}", place.path, place.line)).unwrap_or_default();
+                let (name, word) = (&component.name.value, component.program.word());
+                remarks.push(format!("`{name}` keeps its own image and files, because a `{word}` cannot express {place}: check them with `hacc lint FOLDER`"));
+                if !component.program.is_proxy() {
+                    remarks.push(format!(
+                        "hacc does not join the nodes of `{name}`: if you did that by hand, do it again"
+                    ));
+                }
             }
         }
         if !foreign.is_empty() {
@@ -174,13 +182,13 @@ impl Existing {
         let mut imported = shortest(&system, releases, &self.kept);
         imported.remarks.extend(super::apart::remarks(&self.adopted, &system));
         imported.text = weak::allowed(imported.text, &mut imported.remarks);
-        let remarks = imported.remarks.iter().chain(&self.remarks);
+        let remarks = imported.remarks.iter().chain(&self.remarks).chain(&self.kept.remarks);
         imported.remarks = remarks.map(|remark| without_passwords(remark)).collect();
         let made = fit::made(&imported.text, &imported.secrets);
         let built = made.as_ref().ok().map(|(checked, tree)| Built::read(tree, &checked.system));
         let left_out = left::left_out(self, &system, sources, built.iter().map(Built::keys));
         imported.text.insert_str(0, &left::comment(&left_out));
-        let findings = made.iter().flat_map(|(checked, _)| &checked.findings.findings);
+        let findings = made.iter().flat_map(|(checked, _)| checked.findings.likely());
         let mut refused: Vec<&str> =
             findings.filter(|of| of.level == Level::Error).map(|of| of.diagnostic.code).collect();
         refused.sort_unstable();

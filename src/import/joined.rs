@@ -7,7 +7,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::derive::Derived;
 use crate::source::Span;
-use crate::system::{AddressClaim, Component, Fact, Id, ListenClaim, Program, Segment, SegmentKind, System, Unit};
+use crate::system::{
+    AddressClaim, Component, Fact, Form, Id, ListenClaim, Program, Segment, SegmentKind, System, Unit,
+};
 
 use super::names::Names;
 
@@ -17,6 +19,9 @@ const USUAL_PREFIX: u8 = 24;
 /// The system with one component for all balancers that share a VIP, and with a subnet for the network between the machines.
 pub(super) fn joined(system: &System, derived: &Derived) -> System {
     let mut system = system.clone();
+    if system.form == Form::Files {
+        split(&mut system, derived);
+    }
     let mut into: FxHashMap<Id<Component>, Id<Component>> = FxHashMap::default();
     for group in &derived.vrrp_groups {
         let units: Vec<_> = group.members.iter().map(|id| system.vrrps[*id].unit).collect();
@@ -64,6 +69,30 @@ pub(super) fn joined(system: &System, derived: &Derived) -> System {
         }
     }
     system
+}
+
+/// All nodes of a component have all its VIPs. So balancers with other VIPs are another one, however similar their names are.
+fn split(system: &mut System, derived: &Derived) {
+    let mut groups: FxHashMap<Id<Unit>, usize> = FxHashMap::default();
+    for (n, group) in derived.vrrp_groups.iter().enumerate() {
+        for claim in &group.members {
+            groups.entry(system.vrrps[*claim].unit).or_insert(n);
+        }
+    }
+    for id in
+        system.components.iter().filter(|(_, of)| of.program == Program::Haproxy).map(|(id, _)| id).collect::<Vec<_>>()
+    {
+        let units = std::mem::take(&mut system.components[id].units);
+        let (empty, mut parts) = (system.components[id].clone(), FxHashMap::default());
+        for unit in units {
+            let is_first = parts.is_empty();
+            let part = *parts
+                .entry(groups.get(&unit))
+                .or_insert_with(|| if is_first { id } else { system.components.push(empty.clone()) });
+            system.units[unit].component = part;
+            system.components[part].units.push(unit);
+        }
+    }
 }
 
 /// Makes services of the programs that get no connections from a proxy: `application` is for those with many equal instances. For a

@@ -25,7 +25,7 @@ pub(super) fn sort_out(folder: &Folder, machines: &mut Machines, foreign: &FxHas
                 continue;
             }
             member.program = Program::Application;
-            member.files.clear();
+            member.files.retain(|used| matches!(folder.files[used.file].tree, Tree::Shell(_)));
         }
         machines.members.push(member);
     }

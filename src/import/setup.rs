@@ -64,6 +64,10 @@ impl Paths<'_> {
         self.world.entries(folder, 1).is_ok_and(|entries| !entries.is_empty())
     }
 
+    pub(super) fn exists(&self, path: &Utf8Path) -> bool {
+        self.is_file(path) || self.has_files(path)
+    }
+
     fn is_file(&self, path: &Utf8Path) -> bool {
         self.world.start(path, 1).is_ok()
     }

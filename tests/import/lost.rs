@@ -5,14 +5,14 @@ use hacc::world::Memory;
 
 use super::outcome;
 
-const DEFAULTS: &str = "defaults\n mode http\n timeout connect 3s\n timeout client 1m\n timeout server 1m\n";
-const SERVERS: &str = " server a 10.0.0.1:80 check\n server b 10.0.0.2:80 check\n";
+pub(super) const DEFAULTS: &str = "defaults\n mode http\n timeout connect 3s\n timeout client 1m\n timeout server 1m\n";
+pub(super) const SERVERS: &str = " server a 10.0.0.1:80 check\n server b 10.0.0.2:80 check\n";
 
-fn of(files: &[(&str, &str)]) -> Outcome {
+pub(super) fn of(files: &[(&str, &str)]) -> Outcome {
     outcome(&files.iter().fold(Memory::new(), |world, (path, text)| world.file(format!("c/{path}"), *text)), "c")
 }
 
-fn left(outcome: &Outcome) -> Vec<&str> {
+pub(super) fn left(outcome: &Outcome) -> Vec<&str> {
     outcome.left_out.iter().map(|of| of.text.as_str()).collect()
 }
 
@@ -23,19 +23,17 @@ fn an_address_after_the_name_of_a_section_is_a_port() {
 }
 
 #[test]
-fn statistics_in_a_backend_are_listed() {
+fn statistics_in_a_backend_are_kept() {
     let stats = "frontend f\n bind :80\n default_backend b\nbackend b\n stats enable\n stats auth ops:Hunter2pw\n";
     let outcome = of(&[("lb/haproxy.cfg", &format!("{DEFAULTS}{stats}{SERVERS}"))]);
-    assert_eq!(left(&outcome).len(), 2, "{outcome:?}");
-    assert_eq!(outcome.left_out[0].concern, "access");
-    assert!(!format!("{outcome:?}").contains("Hunter2pw"));
+    assert!(outcome.is_same() && outcome.imported.text.contains("stats auth ops:${secret:"), "{outcome:?}");
 }
 
 #[test]
-fn a_missing_server_stands_for_its_options() {
+fn a_server_keeps_its_host_name() {
     let outcome =
         of(&[("lb/haproxy.cfg", &format!("{DEFAULTS}listen web\n bind :80\n server a api:80 check rise 3\n"))]);
-    assert_eq!(left(&outcome), ["server a api:80 check rise 3"]);
+    assert!(outcome.is_same() && outcome.imported.text.contains("server a api:80 check rise 3"), "{outcome:?}");
 }
 
 #[test]
@@ -113,7 +111,7 @@ fn passwords_from_different_variables_and_defaults_are_named() {
     };
     let join = "docker compose exec mq2 rabbitmqctl join_cluster rabbit@mq1\n";
     let outcome = of(&[("compose.yml", &format!("services:\n{}{}", broker(1), broker(2))), ("join.sh", join)]);
-    assert_eq!(left(&outcome), ["environment: RABBITMQ_DEFAULT_PASS"; 2]);
+    assert!(outcome.is_same() && outcome.imported.text.contains("env=\"PW2\""), "{outcome:?}");
     let remarks = outcome.imported.remarks.join("\n");
     assert!(remarks.contains("`COOKIE` has a default") && !remarks.contains("oC3v"), "{remarks}");
 }

@@ -15,8 +15,7 @@ fn no_password_stays_in_clear() {
     let (shown, store) = ([said, read("topo.kdl"), compared.concat()].concat(), read("topo.secrets"));
     for n in 1..=9 {
         assert!(!shown.contains(&format!("pw{n}-")), "password {n} is in\n{shown}");
-        // A topology has no arguments for a build.
-        assert_eq!(store.contains(&format!("pw{n}-")), n != 7, "password {n}");
+        assert!(store.contains(&format!("pw{n}-")), "password {n}");
     }
     let (code, built) = hacc(dir.path(), &["build"]);
     assert_eq!(code, Some(0), "{built}");
@@ -24,12 +23,16 @@ fn no_password_stays_in_clear() {
 
 /// The values of headers with keys are not repeated.
 #[test]
-fn a_statement_that_is_left_out_shows_no_key() {
+fn a_native_line_shows_no_key() {
     let text = "events {}\nhttp { server { listen 80; location / {\nproxy_set_header Authorization \"Bearer tulip\";\n\
                 proxy_set_header X-Api-Key rose;\nproxy_pass http://10.0.0.1:80; } } }\n";
-    let left = outcome(&Memory::new().file("old/nginx.conf", text), "old").left_out;
-    let texts: Vec<&str> = left.iter().map(|statement| statement.text.as_str()).collect();
-    assert_eq!(texts, ["proxy_set_header Authorization (not shown)", "proxy_set_header X-Api-Key (not shown)"]);
+    let imported = outcome(&Memory::new().file("old/nginx.conf", text), "old").imported;
+    assert_eq!(imported.secrets.values().collect::<Vec<_>>(), ["tulip", "rose"]);
+    assert!(
+        imported.text.contains("\"Bearer ${secret:native-1}\"") && !imported.text.contains("rose"),
+        "{}",
+        imported.text
+    );
 }
 
 #[test]

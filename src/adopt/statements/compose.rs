@@ -42,10 +42,16 @@ pub(super) struct Project<'a> {
     mentioned: FxHashMap<&'a str, Option<usize>>,
     /// How many services mount each volume.
     writers: FxHashMap<&'a str, usize>,
+    /// Its files that exist.
+    found: FxHashSet<&'a Utf8Path>,
 }
 
 pub(super) fn projects<'a>(folder: &'a Folder, machines: &Machines) -> Vec<Project<'a>> {
-    let empty = |_| Project { mentioned: FxHashMap::default(), writers: FxHashMap::default() };
+    let empty = |of: &'a crate::adopt::folder::Project| Project {
+        mentioned: FxHashMap::default(),
+        writers: FxHashMap::default(),
+        found: of.model.files.iter().filter(|used| used.found).map(|used| used.path.as_path()).collect(),
+    };
     let mut all: Vec<Project<'a>> = folder.projects.iter().map(empty).collect();
     for member in &machines.members {
         let Some((p, s)) = member.service else { continue };
@@ -153,13 +159,13 @@ impl<'a> Reader<'a> {
                 self::variable(variable, sheet);
             }
         }
-        let files = &self.of.adopted.folder.projects[p].model.files;
-        for file in env_files
-            .iter()
-            .filter(|file| !files.iter().any(|used| used.found && Some(&used.path) == file.path.as_ref()))
-        {
-            let statement = sheet.alone(file.written.span, Concern::Container).note("the file is not there");
-            statement.said(format!("env_file: {}", file.written.written()));
+
+        for file in env_files {
+            let key = format!("env_file {}", Utf8Path::new(file.written.masked()).file_name().unwrap_or_default());
+            if file.required && file.path.as_deref().is_none_or(|path| !self.projects[p].found.contains(path)) {
+                let statement = sheet.add(file.written.span, Concern::Container, key).note("the file is not there");
+                statement.said(format!("env_file: {}", file.written.written()));
+            }
         }
         for mount in volumes {
             self.mount(member, p, mount, sheet);

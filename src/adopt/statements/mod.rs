@@ -293,7 +293,15 @@ impl Reading<'_> {
         }
         sheet.member.clear();
         reader.projects(&mut sheet);
+        let first = sheet.statements.len();
         reader.passes.iter().for_each(|pass| pass.finish(folder, &mut sheet));
+        // Other programs run their scripts as before.
+        let given = machines.members.iter().filter(|of| of.program.is_foreign()).flat_map(|of| &of.files);
+        let given: FxHashSet<Span> = given.map(|used| folder.files[used.file].span).collect();
+        let rest = sheet.statements.split_off(first);
+        sheet
+            .statements
+            .extend(rest.into_iter().filter(|of| folder.file_at(of.at).is_none_or(|file| !given.contains(&file.span))));
         for at in folder.unread() {
             if folder.file_at(at).is_none_or(|file| !matches!(file.tree, Tree::Shell(_) | Tree::Dockerfile(_))) {
                 sheet.alone(at, Concern::Setting).said("this line").note("hacc cannot read it: see `hacc lint`");

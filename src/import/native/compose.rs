@@ -31,6 +31,7 @@ pub(super) struct Container<'a, 'h> {
     pub nodes: &'a FxHashMap<&'a str, &'a str>,
     pub paths: &'a Paths<'a>,
     pub hider: &'a mut Hider<'h>,
+    pub remarks: &'a mut BTreeSet<String>,
 }
 
 impl Container<'_, '_> {
@@ -79,6 +80,8 @@ impl Container<'_, '_> {
                 keys.entry("depends_on").or_insert(Json::Null)[*node] = json!({ "condition": condition });
             }
         }
+        let absent = service.env_files.iter().filter(|file| places.contains(&file.written.span));
+        keys.insert("env_file".to_owned(), absent.filter_map(|file| self.path(file.path.as_deref()?)).collect());
         keys.insert("volumes".to_owned(), self.mounts().into());
         keys
     }
@@ -107,10 +110,17 @@ impl Container<'_, '_> {
             _ => self.hider.expanded(written, Vec::new()),
         };
         let target = self.hider.expanded(&mount.target, Vec::new());
-        Some(format!("{source}:{target}{}", if mount.read_only { ":ro" } else { "" }))
+        // Docker creates a missing folder; hacc lets it do so only for a mount that can write.
+        let is_created = source.starts_with('.')
+            && mount.path.as_ref().is_some_and(|path| path.extension().is_none() && !self.paths.exists(path));
+        Some(format!("{source}:{target}{}", if mount.read_only && !is_created { ":ro" } else { "" }))
     }
 
-    fn path(&self, path: &Utf8Path) -> Option<String> {
+    fn path(&mut self, path: &Utf8Path) -> Option<String> {
+        if !self.paths.exists(path) {
+            self.remarks
+                .insert(format!("`{path}` is not there: if the machine has it, copy it from there and import again"));
+        }
         self.paths.of(path).map(|path| if path.starts_with("../") { path } else { format!("./{path}") })
     }
 
@@ -158,7 +168,7 @@ pub(super) fn yaml(keys: &Map<String, Json>, indent: &str) -> String {
             key.starts_with(char::is_alphabetic) && key.chars().all(|c| c.is_ascii_alphanumeric() || "_-.".contains(c));
         let key = if is_plain { key.clone() } else { json!(key).to_string() };
         Some(match value {
-            Json::Array(items) if items.is_empty() && key == "volumes" => return None,
+            Json::Array(items) if items.is_empty() && matches!(key.as_str(), "env_file" | "volumes") => return None,
             Json::Object(inner) if !inner.is_empty() => {
                 format!("{indent}{key}:\n{}", yaml(inner, &format!("{indent}  ")))
             }

@@ -21,7 +21,7 @@ use super::setup::Paths;
 use super::{Imported, fit, shaped, written};
 use crate::adopt::statements::{Concern, Keys, Native, Owner, Reading, Statement};
 use crate::derive::Derived;
-use crate::source::Span;
+use crate::source::{Span, UNKNOWN};
 use crate::system::{Id, System, Unit};
 
 /// The most rounds. A proxy needs three, and one more for each proxy behind it.
@@ -38,6 +38,7 @@ pub(super) struct Kept {
     whole: BTreeSet<usize>,
     /// The values of the secrets in the texts, by their names.
     secrets: BTreeMap<String, String>,
+    pub remarks: BTreeSet<String>,
 }
 
 /// What a member has to keep.
@@ -46,6 +47,8 @@ struct Wanted<'a> {
     /// Places in Compose files.
     places: BTreeSet<Span>,
     lines: BTreeSet<&'a Native>,
+    /// The lists that these are from: many statements share one.
+    seen: BTreeSet<*const Native>,
     is_whole: bool,
     /// The networks of its built container.
     networks: BTreeSet<String>,
@@ -67,6 +70,11 @@ pub(super) fn keep(files: &Existing, paths: &Paths<'_>) -> (Kept, Rest) {
     let units: Vec<Id<Unit>> = adopted.system.units.iter().map(|(id, _)| id).collect();
     let numbers: FxHashMap<&str, usize> = units.iter().map(|unit| (names.unit(*unit), unit.index())).collect();
     let mut wanted = vec![Wanted::default(); units.len()];
+    // Words would make `hacc build` look for files at the paths that they have inside of the container.
+    let with_tls = system.proxies.values().filter(|of| of.tls.is_some() || of.send_tls.is_some()).map(|of| of.unit);
+    for unit in with_tls.chain(system.processes.values().filter(|of| !of.error_pages.is_empty()).map(|of| of.unit)) {
+        wanted[unit.index()].is_whole = adopted.machines.members[unit.index()].service.is_some();
+    }
     let mut routes = vec![BTreeSet::new(); units.len()];
     for statement in sheet.statements.iter().filter(|of| of.is_of_proxy && of.concern <= Concern::Traffic) {
         if let Some(n) = numbers.get(statement.member.as_str()) {
@@ -107,7 +115,9 @@ pub(super) fn keep(files: &Existing, paths: &Paths<'_>) -> (Kept, Rest) {
                 rest.count += 1;
             }
         }
-        level(&system, &routes, &mut wanted, &|n| sheet.whole.contains_key(&names.units()[n]));
+        level(&system, &routes, &mut wanted, &|n| {
+            sheet.whole.get(&names.units()[n]).is_some_and(|all| all.iter().all(|of| !of.text.contains(UNKNOWN)))
+        });
         let next = texts::of(files, names.units(), &sheet, &wanted, paths);
         let is_same = next == kept || (kept.texts.is_empty() && next.texts.iter().all(Texts::is_empty));
         if is_same && (rest.count == 0 || wanted == before) {
@@ -115,19 +125,31 @@ pub(super) fn keep(files: &Existing, paths: &Paths<'_>) -> (Kept, Rest) {
         }
         kept = next;
     }
+    let with_tls: BTreeSet<usize> =
+        system.brokers.values().filter(|of| of.tls.is_some()).map(|of| of.unit.index()).collect();
+    for (n, member) in adopted.machines.members.iter().enumerate().filter(|(_, of)| !of.program.is_foreign()) {
+        if with_tls.contains(&n)
+            || member.files.iter().any(|used| adopted.folder.files[used.file].text.contains(UNKNOWN))
+        {
+            rest.members.entry(n).or_insert(member.span);
+            rest.count += 1;
+        }
+    }
     (kept, rest)
 }
 
 impl<'a> Wanted<'a> {
     fn add(&mut self, statement: &'a Statement, before: &Self, is_built: bool) {
-        let lines = statement.native.iter().flat_map(|lines| lines.iter());
         if statement.is_of_proxy {
             // It has no line of its own, or that did not help.
-            self.is_whole |= lines.clone().next().is_none_or(|line| before.lines.contains(line));
+            self.is_whole |=
+                statement.native.first().and_then(|lines| lines.first()).is_none_or(|line| before.lines.contains(line));
         } else if is_built {
             self.places.insert(statement.at);
         }
-        self.lines.extend(lines);
+        for lines in statement.native.iter().filter(|lines| self.seen.insert(lines.as_ptr())) {
+            self.lines.extend(lines.iter());
+        }
     }
 }
 

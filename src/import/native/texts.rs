@@ -7,7 +7,7 @@ use serde_json::{Map, Value as Json, json};
 
 use super::compose::{Container, yaml};
 use super::hidden::Hider;
-use super::{Kept, Texts, Wanted};
+use super::{Kept, Texts, UNKNOWN, Wanted};
 use crate::adopt::compose::{Service, Text};
 use crate::adopt::folder::Tree;
 use crate::adopt::statements::{Native, Owner, Sheet};
@@ -59,9 +59,17 @@ pub(super) fn of(files: &Existing, names: &[String], sheet: &Sheet, wanted: &[Wa
                 places.extend(service.extra_hosts.iter().map(|pair| pair.name.span));
             }
             let (project, is_foreign) = (&folder.projects[p].model, member.program.is_foreign());
-            keys =
-                Container { project, service, is_foreign, places: &places, nodes: &nodes[p], paths, hider: &mut hider }
-                    .keys();
+            keys = Container {
+                project,
+                service,
+                is_foreign,
+                places: &places,
+                nodes: &nodes[p],
+                paths,
+                hider: &mut hider,
+                remarks: &mut kept.remarks,
+            }
+            .keys();
             let is_used = |name: &&Text| opaque.contains(&member.machine) || places.contains(&name.span);
             let aliases = host_names(service).filter(is_used).filter_map(Text::known);
             let aliases: BTreeSet<&str> = aliases.filter(|name| *name != names[n] || count(service) > 1).collect();
@@ -95,7 +103,7 @@ fn host_names(service: &Service) -> impl Iterator<Item = &Text> {
 
 fn joined<'a>(lines: impl Iterator<Item = &'a Native>, hider: &mut Hider<'_>) -> Texts {
     let mut texts = Texts::new();
-    for line in lines.filter(|line| !line.text.is_empty()) {
+    for line in lines.filter(|line| !line.text.is_empty() && !line.text.contains(UNKNOWN)) {
         let text = texts.entry((line.owner.clone(), line.section)).or_default();
         text.push_str(match line.section {
             _ if text.is_empty() => "",

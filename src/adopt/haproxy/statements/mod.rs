@@ -48,7 +48,7 @@ impl StatementPass for Pass {
             }
             let used = vec![0; config.proxies.len()];
             let mut whole = Whole { reader, unit, config: &config, lines: effective(&files), used };
-            if let Some(sections) = native::whole(&files, &whole.lines, has_tls) {
+            if let Some(sections) = native::whole(&files, has_tls) {
                 sheet.whole.insert(sheet.member.clone(), sections);
             }
             for (n, proxy) in config.proxies.iter().enumerate().filter(|(_, of)| of.section.keyword() != "backend") {

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use super::lines::{Role, Use, is_for, keys, of_global};
+use super::lines::{Use, keys, of_global};
 use crate::adopt::among;
 use crate::adopt::haproxy::{File, Line, Word};
 use crate::adopt::statements::{Native, Owner};
@@ -45,45 +45,37 @@ impl Keeper {
     }
 }
 
-/// All sections. `effective`: the lines of each proxy, with those of its `defaults`.
-pub(super) fn whole(files: &[&File], effective: &[Vec<Line<'_>>], has_tls: bool) -> Option<Vec<Native>> {
+/// All sections. They get a `defaults` of their own, so that hacc's does not apply.
+pub(super) fn whole(files: &[&File], has_tls: bool) -> Option<Vec<Native>> {
     if files.iter().any(|file| file.branches().len() > 0) {
         return None;
     }
-    let sections = || files.iter().flat_map(|file| file.sections());
-    let proxies = || sections().filter(|of| among("defaults listen frontend backend", of.keyword()));
-    let has_one_defaults = proxies().skip(1).all(|of| of.keyword() != "defaults");
+
     // The image has neither the pages of Debian nor a local syslog.
     let counts = |line: &Line<'_>| {
         !among("errorfile log", line.keyword())
             || !keys(*line, Use { http: true, forwards: true, checks: true }).is_empty()
     };
-    let (mut found, mut effective) = (Vec::new(), effective.iter());
-    for section in sections() {
-        let keyword = section.keyword();
-        let mut lines: Vec<Line<'_>> = section.lines().collect();
-        if among("listen frontend backend", keyword) && !has_one_defaults {
-            lines.clone_from(effective.next()?);
-            lines.retain(|line| {
-                let [clients, servers] = [Role::Clients, Role::Servers].map(|role| is_for(*line, role));
-                section.span().covers(line.span())
-                    || (keyword != "backend" && (clients || line.keyword() == "default_backend"))
-                    || (keyword != "frontend" && (servers || line.keyword() == "default-server"))
-            });
+    let (mut found, mut has_defaults) = (Vec::new(), false);
+    for (n, section) in files.iter().flat_map(|file| file.sections()).enumerate() {
+        let (keyword, at) = (section.keyword(), section.span());
+        if keyword == "global" {
+            let lines = section.lines().filter(|line| of_global(*line, has_tls).is_some());
+            found.extend(lines.map(|line| Native::of_member("global", at, raw(line))));
+            continue;
         }
-        lines.retain(|line| if keyword == "global" { of_global(*line, has_tls).is_some() } else { counts(line) });
-        let lines = lines.into_iter().map(raw).collect::<Vec<_>>();
-        let (name, text) = match keyword {
-            "global" => ("global", lines.join("\n")),
-            "defaults" if has_one_defaults => ("defaults", lines.join("\n")),
-            "defaults" => continue,
-            _ => {
-                let header: Vec<&str> =
-                    section.header().words().map(Word::raw).take_while(|word| *word != "from").collect();
-                ("haproxy", format!("{}\n    {}", header.join(" "), lines.join("\n    ")))
+        let mut lines = vec![raw(section.header())];
+        if keyword == "defaults" {
+            if section.name().is_none() {
+                lines[0] = lines[0].replacen(keyword, &format!("defaults imported-{n}"), 1);
             }
-        };
-        found.push(Native::of_member(name, section.span(), text));
+            lines.push("log global".to_owned());
+            has_defaults = true;
+        } else if among("backend frontend listen", keyword) && !std::mem::replace(&mut has_defaults, true) {
+            found.push(Native::of_member("haproxy", at, "defaults imported\n    log global".to_owned()));
+        }
+        lines.extend(section.lines().filter(counts).map(raw));
+        found.push(Native::of_member("haproxy", at, lines.join("\n    ")));
     }
     Some(found)
 }

@@ -69,6 +69,7 @@ pub(super) fn key(directive: Directive<'_>, forwards: bool) -> Option<String> {
         }
         // hacc copies the files.
         "ssl_certificate" | "ssl_certificate_key" | "ssl_client_certificate" => name.to_owned(),
+        _ if among(super::native::WITH_PATH, name) => format!("{name} {}", first.trim_start_matches("/etc/nginx/")),
         "ip_hash" => "by address".to_owned(),
         "hash" if among("$binary_remote_addr $remote_addr", first) => "by address".to_owned(),
         "client_max_body_size" => format!("{name} {:?}", size(first)),

@@ -10,7 +10,7 @@ use crate::adopt::statements::{Native, Owner};
 use crate::source::Span;
 
 /// Directives whose path begins in the folder of `nginx.conf`, which is another one in the built container.
-const WITH_PATH: &str = "auth_basic_user_file include proxy_ssl_certificate proxy_ssl_certificate_key proxy_ssl_trusted_certificate \
+pub(super) const WITH_PATH: &str = "auth_basic_user_file include proxy_ssl_certificate proxy_ssl_certificate_key proxy_ssl_trusted_certificate \
     ssl_certificate ssl_certificate_key ssl_client_certificate ssl_crl ssl_dhparam ssl_password_file ssl_trusted_certificate";
 
 /// Debian's file `proxy_params`, which the official image lacks.
