@@ -65,6 +65,7 @@ struct Hole {
 
 #[derive(Deserialize)]
 struct Unknown {
+    kind: String,
     name: String,
     place: Option<Place>,
 }
@@ -145,7 +146,11 @@ pub(super) fn read(world: &dyn World, request: &Request<'_>, bytes: &[u8]) -> Re
             warnings.push(format!("{path}:{line}: tasks are left out: {message}"));
         }
     }
-    all.unread.extend(reply.unknown.into_iter().map(|one| (file_of(one.place.as_ref()), Some(one.name))));
+    all.unread.extend(
+        reply.unknown.into_iter().map(|one| {
+            (file_of(one.place.as_ref()), (!matches!(one.kind.as_str(), "edit" | "file")).then_some(one.name))
+        }),
+    );
     let inventory = request.inventories.first().map_or_else(|| playbook.clone(), |path| here.path(path.as_str()));
     all.files.push(Arc::new(addresses(world, inventory, &reply.hosts)));
     for Host { name, files, .. } in reply.hosts {

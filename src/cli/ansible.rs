@@ -96,8 +96,15 @@ pub(super) fn announce(world: &dyn World, paths: &[Utf8PathBuf], output: &Output
     Ok(line)
 }
 
-/// Prints the command that reads the templates of a folder, if it has a playbook.
+/// Prints the command that reads the templates of a folder, if it has a playbook; or that the given one writes nothing.
 pub(super) fn hint(world: &dyn World, folder: &Folder, command: &str) {
+    if world.rendered().is_some_and(|all| all.errors.is_empty())
+        && folder.files.iter().all(|file| file.generated.is_none())
+    {
+        output::say(
+            "hacc: the playbook writes no configuration that hacc reads: check its `hosts:` and the inventory\n",
+        );
+    }
     let reasons = [UncheckedReason::Template, UncheckedReason::Embedded];
     if world.rendered().is_some() || !folder.left_out.iter().any(|one| reasons.contains(&one.reason)) {
         return;

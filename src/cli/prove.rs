@@ -182,6 +182,16 @@ fn subject(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) ->
             system.gaps.extend(read.folder.errors.iter().map(|error| {
                 Gap::new(Part::All, error.labels.first().map_or(Span::NONE, |label| label.span), &error.message)
             }));
+            let tasks = world
+                .rendered()
+                .into_iter()
+                .flat_map(|all| &all.unread)
+                .filter(|(path, _)| sources.template(path).is_none());
+            system
+                .gaps
+                .extend(tasks.map(|(path, _)| {
+                    Gap::new(Part::All, Span::NONE, format!("hacc could not follow all of `{path}`"))
+                }));
             leave(read);
             let derived = Derived::of(&system);
             Ok(Subject {

@@ -100,6 +100,11 @@ fn a_finding_names_the_template_the_hosts_and_the_definitions() {
 }
 
 #[test]
+fn hosts_with_one_template_and_vrid_need_one_vip() {
+    assert_eq!(errors(&site(TEMPLATE, &[("vip", "10.77.3.4")])), [format!("vrid-duplicate {PATH}:11")]);
+}
+
+#[test]
 fn a_mistake_of_all_hosts_is_one_finding() {
     let site = site(&TEMPLATE.replace("advert_int", "advert_itn"), &[]);
     let said = run(&site, "lint --format json --select keyword-unknown");

@@ -91,6 +91,8 @@ fn scripts_of_machines_are_compared_if_their_names_match() {
     };
     let beside = |name: &str, id: &str| errors(&[("lb1.sh", &script("51")), (name, &script(id))]);
     assert_eq!(beside("lb2.sh", "52"), ["vrid-mismatch lb2.sh:5"]);
+    let appended = Folder::new(&[("lb1.sh", &script("51")), ("lb2.sh", &script("52").replace("tee", "tee -a"))]);
+    has(&appended.lint(&[]).out, "warning[vrid-mismatch]");
     assert!(beside("lb2.sh", "${ID:-52}").is_empty() && beside("other.sh", "52").is_empty());
 }
 

@@ -40,6 +40,15 @@ impl Survey {
                 *decision = Err(("the playbook does not write it; name it to check it too".to_owned(), false));
             }
         }
+        let others = rendered
+            .files
+            .iter()
+            .filter(|file| FileType::of(&file.dest, &file.text).is_none() && file.unknown.is_empty());
+        let others: BTreeSet<_> = others
+            .filter(|file| super::signatures::in_text(&file.text).is_empty())
+            .map(|file| &file.template)
+            .collect();
+        self.unchecked.retain(|one| one.reason != UncheckedReason::Template || !others.contains(&one.path));
         // Ansible has read the tasks and variables. Those with modules such as `rabbitmq_policy` stay unchecked.
         let programs = self.generated.keys().filter_map(|path| program_of(self.files.get(path)?.as_ref().ok()?.0));
         let programs: BTreeSet<_> = programs.filter(|program| *program != "RabbitMQ").collect();

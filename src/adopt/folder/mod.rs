@@ -302,7 +302,8 @@ impl Folder {
         let (tree, problems) = (kind.read)(sources.get(source));
         if problems.iter().any(is_template) || template::has_blocks(kind, sources.get(source).text()) {
             let program = unchecked::program_of(kind);
-            self.left_out.extend(program.map(|_| Unchecked::new(&path, UncheckedReason::Template, program)));
+            let written = generated.as_ref().map_or(&path, |file| &file.template);
+            self.left_out.extend(program.map(|_| Unchecked::new(written, UncheckedReason::Template, program)));
             self.skipped.push(Skipped { path, why: TEMPLATE.to_owned(), failed: false });
             return;
         }

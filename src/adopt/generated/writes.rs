@@ -151,21 +151,24 @@ impl Writer<'_> {
         let block = block.map(|of| of.span).or(command.is_conditional().then(|| command.span()));
         let at = self.line(command.span());
         let mut written = match self.files.remove(&dest) {
-            // What it is appended to is unknown.
-            None if appends => return,
+            // In a container, the file that is mounted or copied there stays in use.
+            None if appends && self.runtime.is_some() => return,
             None if stream.document.is_none() && stream.filter.is_none() => return,
             Some(written) if appends => written,
             earlier => {
                 let template = at.clone().unwrap_or_default().0;
                 let file =
                     Generated { owner: self.owner.clone(), dest: dest.clone(), template, ..Generated::default() };
+                // What it is appended to is unknown.
+                let unknown = Vec::from_iter(appends.then(|| (0..0, "the text before >>".to_owned())));
+                let file = Generated { unknown, is_conditional: appends, ..file };
                 Written { file, block, is_ambiguous: earlier.is_some() && block.is_some() }
             }
         };
         let (file, is_certain) = (&mut written.file, block.is_none() || block == written.block);
         let before = file.text.len();
         if !is_certain || !self.spend(1) || self.print(stream, exported, file).is_none() {
-            file.push_value(">>", Value::Unknown, at.as_ref());
+            file.push_value("the text of >>", Value::Unknown, at.as_ref());
             file.push("\n", at.as_ref());
             written.is_ambiguous |= !appends;
         }

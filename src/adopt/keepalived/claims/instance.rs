@@ -40,7 +40,9 @@ impl<'f> Builder<'f> {
                 self.system.sync_groups[group].members.push(claim);
                 self.system.vrrps[claim].synced = Some(group);
             }
-            pass.speakers.push(Speaker { claim, folder, network });
+            let file = self.folder.file_at(self.system.vrrps[claim].span);
+            let template = file.and_then(|file| Some(file.generated.as_ref()?.template.as_path()));
+            pass.speakers.push(Speaker { claim, folder, network, template });
         }
     }
 

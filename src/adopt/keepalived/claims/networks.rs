@@ -27,6 +27,8 @@ pub(in crate::adopt::keepalived) struct Speaker<'f> {
     pub folder: &'f Utf8Path,
     /// The network to which its source or its addresses belong.
     pub network: Option<IpNet>,
+    /// The template of its file, if that is generated.
+    pub template: Option<&'f Utf8Path>,
 }
 
 /// What all members of a VIP have in common: the folder that contains their files, their network, and the tag of its VLAN.

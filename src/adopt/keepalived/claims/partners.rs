@@ -54,6 +54,8 @@ fn are_partners(system: &System, one: &Speaker<'_>, other: &Speaker<'_>) -> bool
         stem(&system.hosts[host].name.value) == stem(&system.hosts[other_host].name.value)
             && here.priority.known() != there.priority.known()
     };
-    let is_near = (one.network.is_some() && one.network == other.network) || is_one_step(&vip, &other_vip);
+    let is_near = (one.network.is_some() && one.network == other.network)
+        || (one.template.is_some() && one.template == other.template)
+        || is_one_step(&vip, &other_vip);
     sends(here, there) || sends(there, here) || (is_near && is_pair())
 }
