@@ -55,6 +55,7 @@ fn native_settings_replace_those_of_hacc() {
         ("edge/nginx.conf", "proxy_pass http://files/;", "proxy_pass http://files;"),
         ("c1/consul.json", "\"enable_truncate\": true,\n    \"only_passing\": true", "true}"),
         ("docker-compose.yml", "source: \"./native.d/conf/web.conf\"", "reset"),
+        ("docker-compose.yml", "    labels:\n      team: shop\n\nvolumes:", "external"),
         ("docker-compose.yml", "name: \"native_uploads\"", "secret"),
     ] {
         let text = &tree[&format!("vm/{file}")].text;

@@ -9,7 +9,7 @@ pub struct Native {
     pub format: Format,
     /// The section, as it is written.
     pub section: &'static str,
-    /// The name of the port or VIP in which it is written, or empty.
+    /// The name of the port, VIP or network in which it is written, or empty.
     pub part: String,
     /// The name of the `server` in which it is written, or empty.
     pub server: String,

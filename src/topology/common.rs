@@ -1,8 +1,10 @@
 use std::net::IpAddr;
+use std::sync::Arc;
 
 use ipnet::Ipv4Net;
 
 use crate::source::{Span, Spanned};
+use crate::system::native::Native;
 use crate::values::Distribution;
 
 /// A reference as it was written: a name, or `component/port`.
@@ -28,6 +30,8 @@ pub struct Host {
 pub struct Network {
     /// Its name.
     pub name: Spanned<String>,
+    /// Native keys of Compose.
+    pub natives: Vec<Arc<Native>>,
     /// The host whose Docker creates it; `None`: it is the LAN of the hosts.
     pub on: Option<Ref>,
     /// The subnet.

@@ -29,7 +29,7 @@ impl Reader<'_> {
             if line.keyword().contains(['"', '\'', '\\']) {
                 // HAProxy would decode it, perhaps to the name of a section.
                 self.refuse(at, "this keyword has quotes or escapes", "write it plainly");
-            } else if is_header && is_whole && among("global defaults", line.keyword()) {
+            } else if is_header && is_whole && (line.keyword() == "global" || statement.words == ["defaults"]) {
                 self.refuse(at, "hacc writes this section itself", OWN_SECTION);
             } else if is_header && !is_whole && !sections.is_empty() {
                 self.refuse(at, "this line begins another section", "write whole sections in native \"haproxy\"");

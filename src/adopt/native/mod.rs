@@ -31,7 +31,7 @@ struct Reader<'a> {
     problems: Vec<Diagnostic>,
 }
 
-/// Reads a native text. The section `options` is the end of a `server` or `bind` line.
+/// Reads a native text. The section `options` is the end of a `server` or `bind` line; `network` is one of Compose.
 ///
 /// # Errors
 /// Wrong syntax, and statements that do not belong into the section.
@@ -61,7 +61,15 @@ pub fn read(format: Format, section: &str, text: &str, locate: Locate<'_>) -> Re
     if is_options && !matches!(&content.statements[..], [line] if line.block.is_none()) {
         reader.refuse(locate(0..text.len()), "options are the end of one line", "write only options, in one line");
     }
-    if format == Format::Compose {
+    if section == "network" {
+        for entry in content.entries.iter().filter(|entry| super::among("name external ipam <<", &entry.key)) {
+            reader.refuse(
+                entry.at,
+                "hacc names the network and assigns its addresses",
+                "write subnet=, gateway= and pool=",
+            );
+        }
+    } else if format == Format::Compose {
         content.files = reader.service(&mut content.entries);
     }
     if reader.problems.is_empty() { Ok(content) } else { Err(reader.problems) }

@@ -33,6 +33,11 @@ pub(super) fn compose(file: &mut Vec<Entry>, pending: &mut Pending<'_>, topology
         volumes.extend(sources.filter(|of| of.starts_with(|c: char| c.is_ascii_alphanumeric())).map(str::to_owned));
         networks.extend(service.get("networks").into_iter().flat_map(Entry::children).map(|of| of.key.clone()));
     }
+    for network in file.iter_mut().filter(|entry| entry.key == "networks").flat_map(Entry::children_mut) {
+        let Data::Map(keys) = &mut network.value else { continue };
+        let texts = pending.0.remove(&["network", network.key.as_str(), ""].map(str::to_owned)).unwrap_or_default();
+        merge(keys, texts.into_iter().flat_map(|(_, content)| content.entries).collect(), Format::Compose);
+    }
     networks.remove("default");
     declare(file, "networks", networks, |_| Entry::new("external", Data::Plain("true".to_owned()), Span::NONE));
     declare(file, "volumes", volumes, |name| Entry::new("name", Data::Text(format!("{topology}_{name}")), Span::NONE));

@@ -122,8 +122,12 @@ impl<'a> Planner<'a> {
         let (system, mut pending) = (self.tables.system, Pending::default());
         for unit in units {
             for native in system.natives[unit].iter().filter(|native| native.format == format) {
-                let part = if format == Format::Compose { &system.units[*unit].name.value } else { &native.part };
-                let address = [native.section.to_owned(), part.clone(), native.server.clone()];
+                let (section, part) = match format {
+                    Format::Compose if native.part.is_empty() => ("compose", &system.units[*unit].name.value),
+                    Format::Compose => ("network", &native.part),
+                    _ => (native.section, &native.part),
+                };
+                let address = [section.to_owned(), part.clone(), native.server.clone()];
                 pending.0.entry(address).or_default().push((&**native, self.with_secrets(native)));
             }
         }

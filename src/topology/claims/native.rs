@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::adopt::native::doubts;
 use crate::diagnostic::Diagnostic;
@@ -27,6 +27,7 @@ const MAX_GAPS: usize = 4;
 impl Builder<'_> {
     pub(super) fn natives(&mut self) {
         let topology = self.topology;
+        self.network_natives();
         if topology.components().all(|of| of.natives.is_empty()) {
             return;
         }
@@ -38,9 +39,6 @@ impl Builder<'_> {
             let Some(id) = self.components.get(&declared.name.value) else { continue };
             let has_vip = self.haproxies.get(declared.name.value.as_str()).is_some_and(|of| !of.vips.is_empty());
             for native in &declared.natives {
-                for secret in &native.content.secrets {
-                    self.secret_fact(secret);
-                }
                 let mut units: Vec<Id<Unit>> = match &native.node {
                     Some(name) => self.nodes.get(name).into_iter().collect(),
                     None => self.system.components[id].units.clone(),
@@ -58,11 +56,41 @@ impl Builder<'_> {
                     let problem = Diagnostic::new("no-effect", "keepalived does not run on balancers without a `vip`");
                     self.problems.push(problem.label(native.span, "for keepalived").help("add a `vip`, or remove it"));
                 }
-                for unit in units {
-                    self.native_gaps(unit, native, &hosts);
-                    self.system.natives.entry(unit).or_default().push(Arc::clone(native));
-                }
+                self.assign_native(native, &units, &hosts);
             }
+        }
+    }
+
+    /// The texts of a network belong to each container on it.
+    fn network_natives(&mut self) {
+        let topology = self.topology;
+        let declared = topology.networks.iter().filter(|network| !network.natives.is_empty());
+        let ids = declared.clone().filter_map(|network| self.networks.get(&network.name.value));
+        let mut attached: FxHashMap<_, Vec<Id<Unit>>> = ids.map(|id| (id, Vec::new())).collect();
+        for claim in self.system.addresses.values() {
+            attached.entry(claim.segment).and_modify(|units| units.push(claim.unit));
+        }
+        for network in declared {
+            let id = self.networks.get(&network.name.value).filter(|_| network.on.is_some());
+            let units = id.and_then(|id| attached.remove(&id)).unwrap_or_default();
+            for native in &network.natives {
+                if units.is_empty() {
+                    let problem = Diagnostic::new("no-effect", "Docker does not create this network");
+                    self.problems
+                        .push(problem.label(native.span, "only for a bridge with containers").help("remove it"));
+                }
+                self.assign_native(native, &units, &FxHashSet::default());
+            }
+        }
+    }
+
+    fn assign_native(&mut self, native: &Arc<Native>, units: &[Id<Unit>], hosts: &FxHashSet<String>) {
+        for secret in &native.content.secrets {
+            self.secret_fact(secret);
+        }
+        for unit in units {
+            self.native_gaps(*unit, native, hosts);
+            self.system.natives.entry(*unit).or_default().push(Arc::clone(native));
         }
     }
 

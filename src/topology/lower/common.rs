@@ -136,7 +136,15 @@ impl Lowering<'_> {
         if on.is_written() && host.is_none() {
             return None;
         }
-        Some(Network { name: name?, on: host, subnet: at.prop("subnet").cidr()?, gateway, pool, span: at.span() })
+        Some(Network {
+            name: name?,
+            on: host,
+            subnet: at.prop("subnet").cidr()?,
+            gateway,
+            pool,
+            natives: self.natives(at),
+            span: at.span(),
+        })
     }
 
     pub(super) fn secret(&mut self, at: At<'_>) -> Option<Secret> {

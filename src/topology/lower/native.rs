@@ -39,10 +39,11 @@ struct Around<'a> {
 }
 
 impl Lowering<'_> {
-    /// All native texts in a component: first those for all its members.
+    /// All native texts in a network or component: first those for all its members.
     pub(super) fn natives(&mut self, at: At<'_>) -> Vec<Arc<Native>> {
         let mut all = Vec::new();
-        self.natives_in(at, Around { program: at.node.name(), ..Around::default() }, &mut all);
+        let part = at.node.arg(0).and_then(Value::as_str).filter(|_| at.node.is("network")).unwrap_or_default();
+        self.natives_in(at, Around { program: at.node.name(), part, ..Around::default() }, &mut all);
         all.sort_by_key(|native| native.node.is_some());
         all
     }
@@ -86,7 +87,12 @@ impl Lowering<'_> {
             let at = |local: usize| span.start.saturating_add(offset(local.saturating_sub(start))).min(span.end);
             if is_exact { Span::new(at(range.start), at(range.end.max(range.start))) } else { span }
         };
-        let content = read(format, if around.word == "server" { "options" } else { section }, &text.value, &locate);
+        let kind = match (around.program, around.word) {
+            ("network", _) => "network",
+            (_, "server") => "options",
+            _ => section,
+        };
+        let content = read(format, kind, &text.value, &locate);
         let content = content.map_err(|problems| self.found.extend(problems)).ok()?;
         let (part, server, node) = (around.part.to_owned(), around.server.to_owned(), around.node.map(str::to_owned));
         Some(Native { format, section, part, server, node, text, content, span: name.span })
