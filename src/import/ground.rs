@@ -74,6 +74,11 @@ impl Writer<'_> {
         // Without `ip_range`, Docker assigns all addresses; hacc keeps a part of them free.
         let pool = said(&segment.pool).filter(|pool| Some(*pool) != segment.subnet.known());
         node.maybe("pool", pool.map(ToString::to_string));
+        if let Some(text) = self.kept.networks.get(&segment.name.span) {
+            let mut native = Node::named("native", "compose");
+            native.arg(text.as_str());
+            node.add(native);
+        }
         Some(node)
     }
 

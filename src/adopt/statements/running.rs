@@ -21,21 +21,6 @@ impl Reader<'_> {
                 let statement = sheet.alone(name.span, Concern::Container).said(format!("service {}", name.written()));
                 statement.note("it changes a service of a file that is read without this one");
             }
-            for network in &project.networks {
-                let name = network.key.written();
-                for (word, concern, flag) in [
-                    ("internal", Concern::Access, &network.internal),
-                    ("enable_ipv6", Concern::Traffic, &network.enable_ipv6),
-                ] {
-                    if let Some(flag) = flag.as_ref().filter(|flag| flag.value != Some(false)) {
-                        sheet.alone(flag.span, concern).said(format!("{word} of network {name}"));
-                    }
-                }
-                let driver = network.driver.iter().filter(|driver| driver.masked() != "bridge");
-                for text in driver.chain(network.driver_opts.iter().map(|option| &option.name)) {
-                    sheet.alone(text.span, Concern::Traffic).said(format!("{} of network {name}", text.written()));
-                }
-            }
             for volume in &project.volumes {
                 let driver = volume.driver.iter().filter(|driver| driver.masked() != "local").map(|driver| driver.span);
                 let external = volume.external.iter().filter(|flag| flag.value != Some(false)).map(|flag| flag.span);
@@ -47,7 +32,7 @@ impl Reader<'_> {
     }
 }
 
-/// Keys of a service that the model has no place for, and its external networks.
+/// Keys of a service that the model has no place for, and those of its networks.
 pub(super) fn unread(project: &Project, service: &Service, is_foreign: bool, sheet: &mut Sheet) {
     for key in project.unread[service.unread.clone()].iter().map(|of| &of.key) {
         let word = key.written();
@@ -67,12 +52,36 @@ pub(super) fn unread(project: &Project, service: &Service, is_foreign: bool, she
         service.networks.iter().any(|on| on.network.masked() == key)
             || (key == "default" && service.networks.is_empty() && service.network_mode.is_none())
     };
-    for network in &project.networks {
-        if let Some(flag) =
-            network.external.as_ref().filter(|flag| flag.value != Some(false) && is_attached(network.key.written()))
-        {
-            let key = format!("external {}", network.name.as_ref().unwrap_or(&network.key).masked());
-            sheet.add(flag.span, Concern::Traffic, key).said(format!("external of network {}", network.key.written()));
+    let mut counts: rustc_hash::FxHashMap<String, usize> = rustc_hash::FxHashMap::default();
+    for network in project.networks.iter().filter(|network| is_attached(network.key.written())) {
+        let mut add = |at, concern, word: &str, value: &str| {
+            // Networks get other names, so only their number counts.
+            let key = format!("network {word} {value}");
+            let count = counts.entry(key.clone()).or_default();
+            *count += 1;
+            sheet
+                .add(at, concern, format!("{key} {count}"))
+                .said(format!("{word} of network {}", network.key.written()));
+        };
+        for (word, concern, flag, value) in [
+            ("internal", Concern::Access, &network.internal, ""),
+            ("external", Concern::Traffic, &network.external, network.name.as_ref().unwrap_or(&network.key).masked()),
+            ("enable_ipv6", Concern::Traffic, &network.enable_ipv6, ""),
+        ] {
+            if let Some(flag) = flag.as_ref().filter(|flag| flag.value != Some(false)) {
+                add(flag.span, concern, word, value);
+            }
+        }
+        if let Some(driver) = network.driver.as_ref().filter(|driver| driver.masked() != "bridge") {
+            add(driver.span, Concern::Traffic, driver.written(), "");
+        }
+        for option in &network.driver_opts {
+            add(
+                option.name.span,
+                Concern::Traffic,
+                option.name.written(),
+                option.value.as_ref().map_or("", |of| of.masked()),
+            );
         }
     }
 }

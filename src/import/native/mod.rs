@@ -39,6 +39,8 @@ pub(super) struct Kept {
     /// The values of the secrets in the texts, by their names.
     secrets: BTreeMap<String, String>,
     pub remarks: BTreeSet<String>,
+    /// The keys of networks, by the places of their names.
+    pub networks: BTreeMap<Span, String>,
 }
 
 /// What a member has to keep.
@@ -119,7 +121,8 @@ pub(super) fn keep(files: &Existing, paths: &Paths<'_>) -> (Kept, Rest) {
             sheet.whole.get(&names.units()[n]).is_some_and(|all| all.iter().all(|of| !of.text.contains(UNKNOWN)))
         });
         let next = texts::of(files, names.units(), &sheet, &wanted, paths);
-        let is_same = next == kept || (kept.texts.is_empty() && next.texts.iter().all(Texts::is_empty));
+        let is_same = next == kept
+            || (kept.texts.is_empty() && next.networks.is_empty() && next.texts.iter().all(Texts::is_empty));
         if is_same && (rest.count == 0 || wanted == before) {
             break;
         }

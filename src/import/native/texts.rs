@@ -92,6 +92,18 @@ pub(super) fn of(files: &Existing, names: &[String], sheet: &Sheet, wanted: &[Wa
         texts.retain(|_, text| !text.is_empty());
         kept.texts.push(texts);
     }
+    for network in folder.projects.iter().flat_map(|project| &project.model.networks) {
+        let mut keys = Map::new();
+        for (word, flag) in [("internal", &network.internal), ("enable_ipv6", &network.enable_ipv6)] {
+            keys.extend(flag.as_ref().filter(|flag| flag.value == Some(true)).map(|_| (word.to_owned(), json!(true))));
+        }
+        for option in &network.driver_opts {
+            let name = option.name.masked();
+            keys.entry("driver_opts").or_insert(Json::Null)[name] =
+                option.value.as_ref().map(|text| hider.scalar(name, text)).into();
+        }
+        kept.networks.extend((!keys.is_empty()).then(|| (network.key.span, yaml(&keys, ""))));
+    }
     kept.secrets = hider.names.into_iter().map(|(value, name)| (name, value)).collect();
     kept
 }
