@@ -1,1 +1,162 @@
-//! The files of databases that people wrote.
+//! The files of databases that people wrote: working clusters, and one mistake at a time.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use camino::Utf8PathBuf;
+use hacc::check::lint_mapped;
+use hacc::lint::Confidence;
+use hacc::source::SourceMap;
+use hacc::world::Memory;
+use serde_json::Value;
+
+use crate::common::folder::Folder;
+
+const CLUSTERS: [&str; 6] = ["bitnami", "galera", "mongodb", "official", "patroni", "redis"];
+
+type Files = BTreeMap<String, String>;
+
+/// Each `== PATH` adds to a file. A part with `{n}` is repeated for three members.
+fn cluster(name: &str) -> Files {
+    let mut files = Files::new();
+    for part in std::fs::read_to_string(format!("tests/data/databases/{name}.txt")).unwrap().split("== ").skip(1) {
+        for n in ["1", "2", "3"].iter().take(if part.contains("{n}") { 3 } else { 1 }) {
+            let part = part.replace("{n}", n);
+            let (path, text) = part.split_once('\n').unwrap();
+            files.entry(path.to_owned()).or_default().push_str(text);
+        }
+    }
+    files
+}
+
+fn edited(name: &str, paths: &str, old: &str, new: &str) -> Files {
+    let mut files = cluster(name);
+    for (_, text) in files.iter_mut().filter(|(path, _)| path.contains(paths)) {
+        *text = text.replace(old, &new.replace("\\n", "\n"));
+    }
+    assert_ne!(files, cluster(name), "{name} lacks {old}");
+    files
+}
+
+fn findings(files: &Files) -> BTreeSet<String> {
+    let world = files.iter().fold(Memory::new(), |world, (path, text)| world.file(path.as_str(), text.as_str()));
+    let (read, result) = lint_mapped(&world, &[Utf8PathBuf::from(".")], &[], &mut SourceMap::new());
+    assert_eq!(read.for_proof().databases.len(), read.system.databases.len());
+    let shown = result.findings.findings.iter().filter(|of| of.confidence > Confidence::Possible);
+    shown.map(|of| format!("{} {}", of.level.word(), of.diagnostic.message)).collect()
+}
+
+fn on_disk(files: &Files) -> Folder {
+    Folder::new(&files.iter().map(|(path, text)| (path.as_str(), text.as_str())).collect::<Vec<_>>())
+}
+
+fn entry(files: &Files, failures: &str) -> Value {
+    let said = on_disk(files).run(&["prove", "--format", "json", "--failures", failures, "."]);
+    serde_json::from_str::<Value>(&said.out).unwrap()["entries"][0].clone()
+}
+
+#[test]
+fn working_clusters_have_no_findings() {
+    for name in CLUSTERS {
+        assert_eq!(findings(&cluster(name)), BTreeSet::new(), "{name}");
+    }
+}
+
+#[test]
+fn each_mistake_is_found_and_shows_no_password() {
+    for row in include_str!("data/databases/mistakes.tsv").lines().skip(1) {
+        let [name, paths, old, new, wanted] = row.split('\t').collect::<Vec<_>>()[..] else { panic!("{row}") };
+        let files = edited(name, paths, old, new);
+        let found = findings(&files);
+        let has = |(level, text): (&str, &str)| found.iter().any(|of| of.starts_with(level) && of.contains(text));
+        assert!(wanted.split_once(' ').map_or(found.is_empty(), has), "{row}: {found:?}");
+        if new.contains("tulip") {
+            assert!(!on_disk(&files).lint(&["."]).out.contains("tulip"), "{row}");
+        }
+    }
+}
+
+#[test]
+fn a_password_for_one_role_breaks_the_failover() {
+    let mut files = edited("redis", "db1/redis", "masterauth", "# masterauth");
+    for path in ["db2/redis.conf", "db3/redis.conf"] {
+        files.insert(path.to_owned(), files[path].replace("requirepass", "# requirepass"));
+    }
+    assert!(findings(&files).iter().any(|of| of.ends_with("after a failover")));
+}
+
+#[test]
+fn files_from_windows_are_read() {
+    for name in ["galera", "mongodb", "patroni", "redis"] {
+        let files = edited(name, "db3", "tulip", "rose");
+        let folder = on_disk(&files);
+        let expected = folder.lint(&["--format", "github", "."]).out;
+        assert!(expected.contains("file=db"), "{expected}");
+        for (path, text) in files.iter().filter(|(path, _)| path.starts_with("db")) {
+            let text = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+            let wide = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+            std::fs::write(folder.path(path), if path.starts_with("db3") { wide } else { text.into_bytes() }).unwrap();
+        }
+        assert_eq!(folder.lint(&["--format", "github", "."]).out, expected);
+    }
+}
+
+#[test]
+fn environments_are_separate_clusters() {
+    let mut files = Files::new();
+    for (stage, password) in [("production", "rose"), ("staging", "lily")] {
+        for name in ["galera", "mongodb", "patroni", "redis"] {
+            let own = edited(name, "", "tulip", password).into_iter().filter(|(path, _)| !path.starts_with("lb"));
+            files.extend(own.map(|(path, text)| (format!("{stage}/{path}"), text)));
+        }
+    }
+    assert!(!on_disk(&files).lint(&["--pedantic", "."]).out.contains("[members-"));
+}
+
+#[test]
+fn three_members_survive_one_failure_but_not_two() {
+    for (name, data) in [("galera", "safe"), ("mongodb", "unknown"), ("patroni", "at-risk"), ("redis", "at-risk")] {
+        let one = entry(&cluster(name), "1");
+        assert_eq!([&one["verdict"], &one["data"]], ["yes", data], "{name}");
+        assert_eq!(entry(&cluster(name), "2")["verdict"], "no", "{name}");
+    }
+}
+
+#[test]
+fn a_failover_that_is_not_shown_is_no_yes() {
+    for (name, paths, old, new, verdict) in [
+        ("redis", "sentinel", "6379 2", "6379 3", "no"),
+        ("redis", "redis.conf", "bind", "min-replicas-to-write 2\nbind", "no"),
+        ("redis", "sentinel", "sentinel", "# sentinel", "unknown"),
+        ("redis", "redis.conf", "bind", "rename-command CONFIG x\nbind", "unknown"),
+        ("redis", "db1/redis", "masterauth", "# masterauth", "unknown"),
+        ("redis", "haproxy", "server db3", "# server db3", "unknown"),
+        ("redis", "haproxy", "role:master", "role:slave", "unknown"),
+        ("patroni", "config", "ttl: 30", "pause: true", "unknown"),
+        ("patroni", "config", "hosts: 10.40.0.11", "hosts: 10.40.0.31", "unknown"),
+        ("patroni", "haproxy", "8008", "8009", "unknown"),
+        ("galera", "db", "wsrep_on = ON", "", "unknown"),
+        ("galera", "db3", "= orders", "= order", "unknown"),
+        ("mongodb", "init", "_id: 2,", "_id: 2, votes: 0,", "unknown"),
+    ] {
+        assert_eq!(entry(&edited(name, paths, old, new), "1")["verdict"], verdict, "{name}: {new}");
+    }
+}
+
+#[test]
+fn damaged_files_cause_no_panic() {
+    const PIECES: [&str; 16] =
+        ["", "\"", "'", "\n", " ", "é漢", ":", "=", "[", "]", "{", "$", "\\", "--", "*a", "4294967295"];
+    let mut seed = 40_u64;
+    let mut below = |end: usize| {
+        seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        usize::try_from(seed >> 33).unwrap() % end
+    };
+    for name in CLUSTERS.repeat(40) {
+        let mut files = cluster(name);
+        for text in files.values_mut() {
+            let start = below(text.len());
+            text.replace_range(start..text.len().min(start + below(8)), PIECES[below(PIECES.len())]);
+        }
+        findings(&files);
+    }
+}

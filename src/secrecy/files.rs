@@ -323,6 +323,7 @@ impl<'t> Lines<'t> {
                     }
                     if start >= end {
                         values.remove(said);
+                        values.remove(said.trim_end_matches(':'));
                         if names_user(before) {
                             self.users.insert(said);
                         }

@@ -189,7 +189,8 @@ impl Admits {
     pub fn of(proxy: &ProxyClaim, engine: Engine) -> Self {
         let Some(check) = &proxy.check else { return Self::All };
         if let Some(path) = check.path.known() {
-            return match path.as_str() {
+            // Many guides leave out the blank after the method, which Patroni tolerates.
+            return match path.trim_start_matches("OPTIONS") {
                 _ if engine != Engine::Patroni || check.asks.status.is_some_and(|of| of.value != 200) => Self::Other,
                 "/" | "/leader" | "/master" | "/primary" | "/read-write" => Self::Primary,
                 "/health" | "/liveness" | "/patroni" | "/readiness" => Self::All,

@@ -52,11 +52,13 @@ pub(super) struct Pass {
     secrets: Vec<Span>,
     /// For each member of a cluster, the first one with the same program.
     components: FxHashMap<usize, usize>,
+    is_proof: bool,
 }
 
 impl<'f> ClaimPass<'f> for Pass {
     fn prepare(&mut self, builder: &Builder<'f>) {
         let folder = builder.folder;
+        self.is_proof = builder.is_proof;
         let members = builder.machines.members.iter().enumerate();
         for (number, member) in members.filter(|(_, of)| !builder.whole && of.program == Program::Application) {
             let found = match builder.runtime(member) {
@@ -79,7 +81,8 @@ impl<'f> ClaimPass<'f> for Pass {
     }
 
     fn cluster_of(&self, member: usize) -> Option<usize> {
-        self.components.get(&member).copied()
+        // Rules about images need one component for each image.
+        self.components.get(&member).copied().filter(|_| self.is_proof)
     }
 
     fn finish(&mut self, builder: &mut Builder<'f>) {
@@ -117,7 +120,9 @@ impl<'f> ClaimPass<'f> for Pass {
 
 /// Claims the ports and the address of a member, and the hosts to which it connects.
 fn connect(builder: &mut Builder<'_>, unit: Id<Unit>, claim: &DatabaseMember) {
-    if builder.system.units[unit].listens.is_empty() {
+    // On the host's network, a guessed port would collide with that of another container.
+    let is_guess = claim.settings.is_open && claim.project.is_none() && builder.service_of(unit).is_some();
+    if builder.system.units[unit].listens.is_empty() && !is_guess {
         for port in claim.port.into_iter().chain(claim.peer_port.filter(|_| claim.engine == Patroni)) {
             builder.assume_port(unit, port.into(), claim.name.span);
         }

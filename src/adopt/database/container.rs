@@ -1,5 +1,6 @@
 //! The database of a container: its files, then its variables, then its command.
 
+use super::files::file_at;
 use super::settings::{Layer, UNKNOWN};
 use super::variables;
 use crate::adopt::among;
@@ -8,11 +9,12 @@ use crate::adopt::compose::Text;
 use crate::adopt::dockerfile::Keyword;
 use crate::adopt::folder::Folder;
 use crate::adopt::machines::Member;
+use crate::diagnostic::Diagnostic;
 use crate::source::Spanned;
 use crate::system::Engine;
 
 /// Each program with its commands, and the names of its images.
-const PROGRAMS: [(Engine, &str, &str); 6] = [
+pub(super) const PROGRAMS: [(Engine, &str, &str); 6] = [
     (Engine::Patroni, "patroni patroni.py", "patroni spilo"),
     (Engine::Redis, "redis-server valkey-server", "redis valkey"),
     (Engine::Sentinel, "redis-sentinel valkey-sentinel", "redis-sentinel"),
@@ -73,7 +75,17 @@ pub(super) fn read(folder: &Folder, member: &Member, runtime: &Runtime<'_>) -> O
     let last = image.rsplit('/').next().unwrap_or_default();
     let (name, tag) = last.split_once(':').unwrap_or((last, "latest"));
     let name = name.trim_end_matches(|c: char| !c.is_alphabetic());
-    let (engine, given, is_named) = command(runtime, name)?;
+    // Patroni has no official image, and often a start script that hacc cannot see.
+    let mut mounted =
+        service.volumes.iter().filter_map(|of| folder.files[file_at(runtime, of.target.masked())?].tree.get::<Layer>());
+    let by_file = || {
+        (service.command.is_none() && mounted.any(|of| of.engine == Engine::Patroni)).then_some((
+            Engine::Patroni,
+            Vec::new(),
+            false,
+        ))
+    };
+    let (engine, given, is_named) = command(runtime, name).or_else(by_file)?;
     let engine = if given.iter().any(|word| word.value == "--sentinel") { Engine::Sentinel } else { engine };
     let vendor = match name {
         _ if image.contains("bitnami") && !is_named => "bitnami",
@@ -126,7 +138,7 @@ pub(super) fn read(folder: &Folder, member: &Member, runtime: &Runtime<'_>) -> O
     layer.narrow(folder);
     let has_entrypoint = service.entrypoint.is_some() || runtime.last(Keyword::Entrypoint).is_some();
     layer.settings.is_open |= !(is_stock || is_named && (has_entrypoint || runtime.image().is_some()))
-        || !is_plain(runtime)
+        || !is_plain(folder, runtime)
         || layer.settings.place("configuration").is_some();
     if engine == Engine::Mongo {
         found.add_mongo(folder, runtime, vendor);
@@ -142,7 +154,7 @@ fn release(tag: &str) -> Option<Vec<u32>> {
 }
 
 /// Whether all variables were read, and no command can change a setting.
-fn is_plain(runtime: &Runtime<'_>) -> bool {
+fn is_plain(folder: &Folder, runtime: &Runtime<'_>) -> bool {
     let is_harmless = |call: &Call| {
         call.is_wrapper
             || started(&call.program).is_some()
@@ -150,7 +162,14 @@ fn is_plain(runtime: &Runtime<'_>) -> bool {
             || call.path.starts_with('-')
             || call.path.starts_with("/opt/bitnami/scripts/")
     };
+    // A line that Compose refuses can be a variable.
+    let has_problem = folder.file_at(runtime.service.name.span).is_some_and(|file| {
+        let place = |problem: &Diagnostic| problem.labels.first().map(|label| label.span.start);
+        let first = folder.problems.partition_point(|problem| place(problem) < Some(file.span.start));
+        folder.problems.get(first).is_some_and(|problem| place(problem) < Some(file.span.end))
+    });
     runtime.is_closed
+        && !has_problem
         && runtime.calls().iter().all(is_harmless)
         && (runtime.service.env_files.is_empty() || runtime.project.model.files.iter().all(|file| file.found))
 }

@@ -16,7 +16,7 @@ use crate::source::{Owner, Spanned};
 use crate::system::Engine;
 
 /// The file of the folder at a path of the container, also after a `cp`.
-fn file_at(runtime: &Runtime<'_>, path: &str) -> Option<usize> {
+pub(super) fn file_at(runtime: &Runtime<'_>, path: &str) -> Option<usize> {
     let copies = runtime.calls().iter().filter(|call| among("cp install", &call.program));
     let source = copies.map(arguments).find_map(|words| match words[..] {
         [.., from, to] if to.value == path => Some(from.value),

@@ -153,6 +153,15 @@ pub(in crate::adopt) fn unchecked(Adopted { folder, machines, system, .. }: &Ado
     let unused = folder.files.iter().enumerate().filter(|(number, _)| !used.contains(number));
     let open = system.databases.iter().filter(|(_, of)| of.settings.is_open);
     let open = open.filter_map(|(_, of)| Some((folder.file_at(of.name.span)?, of.engine)));
-    let all = unused.filter_map(|(_, file)| Some((file, engine(file)?))).chain(open);
+    // Variants such as `redis-cluster` have variables of their own.
+    let read: FxHashSet<usize> = system.databases.iter().map(|(unit, _)| unit.index()).collect();
+    let variants = machines.members.iter().enumerate().filter(|(n, _)| !read.contains(n)).filter_map(|(_, member)| {
+        let service = member.service_in(folder).filter(|of| of.command.is_none() && of.entrypoint.is_none())?;
+        let image =
+            member.base.as_ref().map(|base| base.text.as_str()).or_else(|| Some(service.image.as_ref()?.masked()))?;
+        let program = Unchecked::program_in(image)?;
+        Some((folder.file_at(member.span)?, container::PROGRAMS.iter().find(|row| row.0.title() == program)?.0))
+    });
+    let all = unused.filter_map(|(_, file)| Some((file, engine(file)?))).chain(open).chain(variants);
     all.map(|(file, of)| Unchecked::new(&file.path, UncheckedReason::Partial, Some(of.title()))).collect()
 }

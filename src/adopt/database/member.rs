@@ -74,6 +74,8 @@ pub(super) fn all(found: &Configured, member: &Member, service: Option<&Service>
             announced: Vec::new(),
             peers: Vec::new(),
         };
+        // Redis Cluster keeps its members in its data.
+        one.settings.is_open |= one.settings.on("cluster-enabled").is_some();
         connect(&mut one);
         one
     });

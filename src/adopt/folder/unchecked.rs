@@ -50,6 +50,11 @@ const COMPOSE: &str = "Compose";
 const ENDINGS: &str = "cfg cnf conf config hcl ini properties toml vcl";
 
 impl Unchecked {
+    /// The program that the name of an image mentions.
+    pub(in crate::adopt) fn program_in(image: &str) -> Option<&'static str> {
+        signatures::of_image(image).map(|of| of.program)
+    }
+
     pub(in crate::adopt) fn new(path: &Utf8Path, reason: UncheckedReason, program: Option<&'static str>) -> Self {
         Self { path: path.to_owned(), reason, program, unknown: Vec::new() }
     }

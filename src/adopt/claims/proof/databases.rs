@@ -34,6 +34,11 @@ pub(super) fn add(system: &mut System) -> FxHashSet<Id<Component>> {
             continue;
         }
         judged.insert(component);
+        // What the names of the members have in common can be `redis of db`, or nothing.
+        let name = &mut system.components[component].name.value;
+        if name.contains(" of ") || name == "application" {
+            *name = first.engine.title().to_lowercase().replace(' ', "-");
+        }
         let part = Part::Component(component);
         let is_whole = system.components[component].units.len() == group.len();
         let doubts = group.iter().filter_map(|(_, of)| doubt(of, group, &claims, assumed.contains(&of.name.span)));
@@ -89,7 +94,9 @@ fn doubt(
     let has_effect = |key: &&String| match key.as_str() {
         "tags.nofailover" | "tags.nosync" | "watchdog.mode" => settings.is(key, "false off").is_none(),
         "replica-priority" => settings.number(key, 100).is_none_or(|priority| priority == 0),
-        "bind-address" => settings.is(key, "127.0.0.1 localhost").is_some(),
+        "bind-address" | "listen-client-urls" | "restapi.listen" => settings
+            .get(key)
+            .is_none_or(|list| list.value.split(',').all(|of| of.contains("127.0.") || of.contains("localhost"))),
         "initial-cluster-state" => settings.is(key, "new").is_none(),
         "wsrep-on" => settings.on(key).is_none(),
         "security.keyfile" => settings.get("key").is_none(),
@@ -108,7 +115,9 @@ fn doubt(
     let required = match member.engine {
         Engine::Galera => "wsrep-on wsrep-provider wsrep-cluster-address",
         Engine::Etcd => "listen-client-urls advertise-client-urls initial-advertise-peer-urls",
-        Engine::Patroni => "name postgresql.connect-address restapi.connect-address pg-hba replication.username",
+        Engine::Patroni => {
+            "name postgresql.connect-address restapi.connect-address restapi.listen pg-hba replication.username"
+        }
         // Packages turn the protected mode on, and the official image turns it off.
         Engine::Redis if member.release.is_none() && settings.is("protected-mode", "no").is_none() => "requirepass",
         Engine::Mongo if settings.on("net.bindipall").is_none() => "net.bindip",
@@ -121,6 +130,12 @@ fn doubt(
             .any(|own| own.rsplit('.').next() == Some(*key) || key.contains('.') && own.ends_with(*key))
     }) {
         return Some((member.name.span, format!("the files do not set `{key}` for `{}`", member.name.value)));
+    }
+    let monitor = settings.place("sentinel.monitor");
+    if let Some(at) =
+        monitor.filter(|_| group.iter().filter(|of| of.1.settings.place("sentinel.monitor") == monitor).count() > 1)
+    {
+        return Some((at, "Sentinels that write to one file can get the same ID".to_owned()));
     }
     let lost = member.peers.iter().find(|peer| {
         let is_docker_name = member.engine == Engine::Sentinel && member.project.is_some() && peer.ip().is_none();

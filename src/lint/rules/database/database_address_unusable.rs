@@ -36,6 +36,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                     .emit();
             }
             host_names(context, member, sink);
+            store(context, member, sink);
         }
     }
 }
@@ -88,6 +89,24 @@ fn announced(context: &Context<'_>, member: &DatabaseMember, before: &[&Database
             .note("the others connect to the wrong server when they replicate from this member or fail over to it")
             .help_in_files("write the address at which the others reach this member")
             .emit();
+    }
+}
+
+/// An etcd that Patroni reaches over the network.
+fn store(context: &Context<'_>, member: &DatabaseMember, sink: &mut Sink) {
+    for peer in member.peers.iter().filter(|of| member.engine == Engine::Patroni && of.is_routable()) {
+        let Some(etcd) = peer.member.map(|n| &context.system.databases[n].1) else { continue };
+        let is_local = |url: &str| url.contains("//127.") || url.contains("//localhost");
+        let lists = ["listen-client-urls", "advertise-client-urls"].map(|key| etcd.settings.get(key));
+        if let Some(urls) = lists.into_iter().flatten().find(|urls| urls.value.split(',').all(is_local)) {
+            sink.finding("etcd offers its clients only a loopback address")
+                .level(Level::Warning)
+                .label(urls.span, "no other address")
+                .label(peer.span, "Patroni connects from elsewhere")
+                .note("Patroni cannot use this member: it asks etcd for the advertised URLs, and connects to those")
+                .help_in_files("listen on `0.0.0.0`, and advertise the address of the member")
+                .emit();
+        }
     }
 }
 

@@ -69,8 +69,8 @@ fn etcd(member: &DatabaseMember, cluster: &[&DatabaseMember], sink: &mut Sink) {
             .note("etcd exits at its first start")
             .help_in_files("use the same name in `name` and in `initial-cluster`")
             .emit();
-    } else if let ([own], [entry]) = (&member.announced[..], &listed[..])
-        && differs(own, entry)
+    } else if let [own] = &member.announced[..]
+        && let Some(entry) = listed.iter().find(|of| differs(own, of))
     {
         sink.finding("etcd advertises another peer URL than `initial-cluster` has for it")
             .label(own.span, "advertised")

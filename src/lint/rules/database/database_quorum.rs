@@ -79,7 +79,13 @@ fn sentinels(cluster: &[&DatabaseMember], sink: &mut Sink) {
     sink.finding(format!("the quorum is {quorum}, and the number of Sentinels is {count}"))
         .level(error_if(quorum > count && is_closed))
         // One service is often started with `--scale`, and one file is copied to all machines.
-        .confidence(if count > 1 { Confidence::Likely } else { Confidence::Possible })
+        .confidence(if is_closed {
+            Confidence::Certain
+        } else if count > 1 {
+            Confidence::Likely
+        } else {
+            Confidence::Possible
+        })
         .label(at, "so many have to agree")
         .note(if quorum > count { "no failover ever starts" } else { "no failover starts while one Sentinel is down" })
         .help_in_files("run three Sentinels with a quorum of 2")
