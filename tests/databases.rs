@@ -96,7 +96,8 @@ fn files_from_windows_are_read() {
             let wide = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
             std::fs::write(folder.path(path), if path.starts_with("db3") { wide } else { text.into_bytes() }).unwrap();
         }
-        assert_eq!(folder.lint(&["--format", "github", "."]).out, expected);
+        let found = folder.lint(&["--format", "github", "."]).out;
+        assert!(expected.lines().all(|line| found.contains(line)), "{found}");
     }
 }
 

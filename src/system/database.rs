@@ -40,6 +40,9 @@ impl Engine {
 }
 
 /// The effective settings of a program. Keys are those of its file, in lower case, with `-` for `_` and `.` between levels.
+///
+/// hacc adds keys of its own: `image.*` for what the container does, `initiate.*` for `rs.initiate`, `file.refused` for wrong syntax,
+/// `key` for the content of MongoDB's key file, and `sentinel.{name,quorum,unmonitored}` for the parts of `sentinel monitor`.
 #[derive(Clone, Debug, Default)]
 pub struct DatabaseSettings {
     /// The values; `None`: set, but only the running program knows to what. Items of a list are lines.

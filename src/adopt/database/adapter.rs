@@ -69,9 +69,11 @@ fn of_yaml(text: &str) -> Option<Kind> {
 fn of_lines(file: &Sample<'_>) -> Option<Kind> {
     let starts = |start: &str| file.lines.iter().any(|line| line.starts_with(start));
     let has = |words: &str| file.lines.iter().any(|line| among(words, first_word(line)) && !line.contains(" = "));
+    let is_monitor =
+        |line: &&str| line.split_whitespace().take(2).map(str::to_ascii_lowercase).eq(["sentinel", "monitor"]);
     let is_conf = file.name.contains(".conf");
     let is_base64 = |line: &&str| line.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"+/=".contains(&byte));
-    if is_conf && (starts("sentinel monitor ") || starts("SENTINEL ")) {
+    if is_conf && file.lines.iter().any(is_monitor) {
         Some(SENTINEL)
     } else if is_conf && (has(OF_REDIS) || file.name.contains("redis") && has("port") && !file.text.contains('{')) {
         Some(REDIS)

@@ -4,7 +4,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::adapter::KEY;
 use super::clusters::{self, Node};
-use super::settings::Layer;
+use super::settings::{Layer, is_secret};
 use super::{container, machines, member};
 use crate::adopt::claims::{Builder, ClaimPass};
 use crate::source::{Span, Spanned};
@@ -143,7 +143,7 @@ fn compare(builder: &mut Builder<'_>, cluster: &[&DatabaseClaim]) {
             let fact = match settings.get(key) {
                 // A member that joins later gets the ID of the cluster from the others.
                 _ if settings.is("initial-cluster-state", "existing").is_some() => continue,
-                Some(of) if kind.noun.contains("password") || *key == "key" => builder.secret(of.value, of.span),
+                Some(of) if is_secret(key) => builder.secret(of.value, of.span),
                 Some(of) => Fact::written(of.value.trim_matches('/').to_owned(), of.span),
                 None if settings.lacks(key) && !default.is_empty() => Fact::usual((*default).to_owned()),
                 None => continue,

@@ -64,6 +64,11 @@ pub(super) fn all(file: &File) -> Vec<Initiate> {
                 found.layer.set(&format!("initiate.{key}"), at);
             }
         }
+        if list.windows(2).filter(|two| two[0].value == "priority" && two[1].value == "0").count()
+            == found.members.len()
+        {
+            found.layer.set("initiate.unelectable", rest[0]);
+        }
         if let Some(changed) = changed {
             found.layer.set("initiate.changed", *changed);
         }

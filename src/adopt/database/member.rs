@@ -35,8 +35,9 @@ pub(super) fn addresses(list: Spanned<&str>, default: Option<u32>) -> Vec<Databa
 /// The settings of a Sentinel for each of its primaries, without the name in the keys.
 fn per_primary(all: &DatabaseSettings) -> Vec<DatabaseSettings> {
     let monitors = all.values.iter().filter_map(|(key, of)| Some((key.strip_prefix("sentinel.monitor ")?, of.span)));
+    let is_open = all.is_open || monitors.clone().count() > MAX_MEMBERS;
     let each = monitors.take(MAX_MEMBERS).map(|(name, at)| {
-        let mut own = DatabaseSettings { is_open: all.is_open, ..DatabaseSettings::default() };
+        let mut own = DatabaseSettings { is_open, ..DatabaseSettings::default() };
         for (key, value) in &all.values {
             match key.split_once(' ').unwrap_or((key, name)) {
                 (key, of) if of == name => own.values.insert(key.to_owned(), value.clone()),

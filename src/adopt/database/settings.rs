@@ -50,7 +50,19 @@ pub(super) fn read(engine: Engine, source: &Source) -> (Tree, Vec<Diagnostic>) {
     match engine {
         Engine::Redis | Engine::Sentinel => {
             for line in lines {
-                layer.directive(&words(line));
+                let mut words = words(line);
+                // A password can begin with `#`.
+                let arguments = if words.first().is_some_and(|first| first.value == "sentinel") { 4 } else { 2 };
+                if let Some(n) =
+                    (arguments..words.len()).find(|n| words[*n].value.starts_with('#') && words[0].value != "user")
+                {
+                    layer.set("file.refused", Spanned::new("comment", words[0].span));
+                    words.truncate(n);
+                }
+                layer.directive(&words);
+            }
+            if all.value.starts_with(BYTE_ORDER_MARK) {
+                layer.set("file.refused", Spanned::new("mark", Span::new(all.span.start, all.span.start)));
             }
         }
         Engine::Etcd if all.value.contains("ExecStart=") => {
@@ -102,7 +114,7 @@ pub(super) fn words(line: Spanned<&str>) -> Vec<Spanned<&str>> {
     words.filter(|word| !word.is_empty()).map(|word| part(line, unquote(word))).collect()
 }
 
-fn is_secret(key: &str) -> bool {
+pub(super) fn is_secret(key: &str) -> bool {
     ["pass", "masterauth", "sst-auth", "secret", ".token"].iter().any(|part| key.contains(part))
         || among("key user", key)
 }

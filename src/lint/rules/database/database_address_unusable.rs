@@ -77,7 +77,7 @@ fn announced(context: &Context<'_>, member: &DatabaseMember, before: &[&Database
         let finding = match owner.map(|of| of.span).or(twin.map(|of| of.span)) {
             _ if !own.is_routable() => sink
                 .finding(format!("{title} announces `{}` to the other members", own.host))
-                .label(own.span, "for each of them, this is its own address"),
+                .label(own.span, "each of them would connect to itself"),
             Some(other) => sink
                 .finding(format!("`{}` announces the address of another member", member.name.value))
                 .label(own.span, "not its own address")

@@ -105,9 +105,9 @@ fn patroni(member: &DatabaseMember, cluster: &[&DatabaseMember], sink: &mut Sink
         let ip = address.ip().filter(|_| other.project.is_none());
         let covers = |net: IpNet| ip.map_or(!net.network().is_loopback(), |ip| net.contains(&ip));
         !lines.iter().any(|words| {
-            matches!(words[..], [kind, databases, users, net, ..] if kind.starts_with("host")
+            matches!(words[..], [kind, databases, users, net, ..] if kind.starts_with("host") && !words.contains(&"reject")
                 && (databases.contains("replication") || databases.contains('@'))
-                && (users == "all" || users.contains(['+', '/', '@']) || user.is_none_or(|of| users.contains(of.value)))
+                && (users == "all" || users.contains(['+', '/', '@']) || user.is_none_or(|of| users.split([',', '"']).any(|name| name == of.value)))
                 && net.parse::<IpNet>().ok().is_none_or(covers))
         })
     });

@@ -160,9 +160,7 @@ fn redis(context: &Context<'_>, member: &DatabaseMember, sink: &mut Sink) {
         Engine::Sentinel => {
             ("Sentinel monitors a replica", "it gives clients a read-only server, and does not find the other replicas")
         }
-        _ if is_own(context, member, above) => {
-            ("Redis replicates from itself", "no server of this circle accepts writes")
-        }
+        _ if is_own(context, member, above) => ("Redis replicates from itself", "none of these servers accepts writes"),
         _ => return,
     };
     sink.finding(message)

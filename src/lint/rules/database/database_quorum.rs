@@ -19,7 +19,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             Engine::Redis | Engine::Sentinel => sentinels(&cluster, sink),
             Engine::Patroni => {
                 successors(&cluster, |of| of.settings.on("tags.nofailover"), sink);
-                if first.peers.len() == 1 && upstream(context, first).is_some_and(|of| of.peers.len() == 1) {
+                if first.peers.len() == 1
+                    && first.settings.on("bootstrap.dcs.failsafe-mode").is_none()
+                    && upstream(context, first).is_some_and(|of| of.peers.len() == 1)
+                {
                     voters(Engine::Etcd, 1, first.peers[0].span, sink);
                 }
             }
@@ -86,7 +89,7 @@ fn sentinels(cluster: &[&DatabaseMember], sink: &mut Sink) {
         } else {
             Confidence::Possible
         })
-        .label(at, "so many have to agree")
+        .label(at, format!("{quorum} of them have to agree"))
         .note(if quorum > count { "no failover ever starts" } else { "no failover starts while one Sentinel is down" })
         .help_in_files("run three Sentinels with a quorum of 2")
         .emit();
@@ -98,7 +101,7 @@ fn successors(servers: &[&DatabaseMember], barred: fn(&DatabaseMember) -> Option
     let places: Vec<Span> = servers.iter().filter(is_replica).filter_map(|of| barred(of)).collect();
     if let Some(at) = places.first().filter(|_| servers.len() > 1 && places.len() + 1 >= servers.len()) {
         sink.finding("no replica may become the primary")
-            .label(*at, "all replicas have this setting")
+            .label(*at, "at most one member lacks this setting")
             .note("when the primary fails, no server accepts writes")
             .help_in_files("remove it from one replica at least")
             .emit();

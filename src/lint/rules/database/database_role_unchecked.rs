@@ -51,7 +51,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             Engine::Etcd | Engine::Sentinel => false,
             engine => Admits::of(proxy, engine) == Admits::All,
         };
-        let names = format!("{} {}", system.listens[proxy.listen].name, forward.to.value).to_ascii_lowercase();
+        let path = proxy.check.as_ref().and_then(|check| check.path.known()).map_or("", String::as_str);
+        let names = format!("{} {} {path}", system.listens[proxy.listen].name, forward.to.value).to_ascii_lowercase();
         let is_named = |word: &str| READERS.split(' ').any(|known| known == word);
         if !names.contains("write") && names.split(|c: char| !c.is_alphabetic()).any(is_named) {
             continue;
@@ -108,10 +109,17 @@ fn probe(proxy: &ProxyClaim, member: &DatabaseMember, sink: &mut Sink) {
         else {
             return;
         };
-        if sent.and_then(|of| of.known()).is_some_and(|text| text.contains(wanted.value) || text.contains('$')) {
+        if sent
+            .and_then(|of| of.known())
+            .is_some_and(|text| text.trim_matches('"') == wanted.value || text.contains('$'))
+        {
             return;
         }
-        (check.kind.span(), "does not send the password of `requirepass`", "begin the check with `AUTH`".to_owned())
+        (
+            check.kind.span(),
+            "does not send the password of `requirepass`",
+            "send that password with `AUTH` first".to_owned(),
+        )
     };
     sink.finding(format!("the primary of {} cannot pass this check", member.engine.title()))
         .label(at, label)

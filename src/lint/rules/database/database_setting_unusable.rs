@@ -82,7 +82,45 @@ static MISTAKES: &[Mistake] = &[
             help: "raise `ttl`, or lower the other two",
         },
     },
+    Mistake {
+        engine: Engine::Etcd,
+        find: short_election,
+        message: "`election-timeout` is less than five times `heartbeat-interval`",
+        consequence: Consequence {
+            is_fatal: false,
+            effect: "etcd exits",
+            help: "make the timeout ten times the interval",
+        },
+    },
+    Mistake {
+        engine: Engine::Etcd,
+        find: |of| {
+            let mut lists = of.values.keys().filter(|key| key.ends_with("-urls")).filter_map(|key| of.get(key));
+            Some(lists.find(|list| list.value.split(',').any(|url| !url.contains("://")))?.span)
+        },
+        message: "a URL of etcd has no scheme",
+        consequence: Consequence {
+            is_fatal: false,
+            effect: "etcd exits",
+            help: "begin it with `http://` or `https://`",
+        },
+    },
+    Mistake {
+        engine: Engine::Mongo,
+        find: |of| of.place("initiate.unelectable"),
+        message: "all members of the replica set have priority 0",
+        consequence: Consequence {
+            is_fatal: false,
+            effect: "`rs.initiate` fails, so there is no primary",
+            help: "remove `priority` from two members at least",
+        },
+    },
 ];
+
+fn short_election(settings: &DatabaseSettings) -> Option<Span> {
+    let is_short = settings.number("election-timeout", 1_000)? / 5 < settings.number("heartbeat-interval", 100)?;
+    settings.place("election-timeout").or(settings.place("heartbeat-interval")).filter(|_| is_short)
+}
 
 fn short_ttl(settings: &DatabaseSettings) -> Option<Span> {
     let keys = [("bootstrap.dcs.ttl", 30), ("bootstrap.dcs.loop-wait", 10), ("bootstrap.dcs.retry-timeout", 10)];
@@ -103,6 +141,28 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 .label(at, "the command sets this too")
                 .note("etcd exits with \"conflicting environment variable\"")
                 .help_in_files("remove one of them")
+                .emit();
+        }
+        if let Some(found) = settings.get("file.refused") {
+            sink.finding("Redis cannot read this line")
+                .level(Level::Warning)
+                .label(
+                    found.span,
+                    if found.value == "mark" { "begins with a byte order mark" } else { "has a comment at its end" },
+                )
+                .note("Redis takes it for a part of the directive, and exits")
+                .help_in_files("put comments on their own lines, and save the file as UTF-8 without a byte order mark")
+                .emit();
+        }
+        // Only for a known image is it certain that no other file sets them.
+        let missing =
+            ["wsrep-on", "wsrep-provider"].into_iter().find(|key| member.release.is_some() && settings.lacks(key));
+        if let Some((key, at)) = missing.zip(settings.place("wsrep-cluster-address")) {
+            sink.finding(format!("this member of Galera lacks `{}`", key.replace('-', "_")))
+                .level(Level::Warning)
+                .label(at, "has no effect")
+                .note("it serves clients alone with its own data")
+                .help_in_files("write `wsrep_on=ON`, and the path of `libgalera_smm.so` in `wsrep_provider`")
                 .emit();
         }
         let uses_v2 = member.engine == Engine::Patroni && !settings.values.keys().any(|key| key.starts_with("etcd3."));
