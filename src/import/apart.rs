@@ -21,11 +21,20 @@ pub(super) fn remarks(adopted: &Adopted, system: &System) -> Vec<String> {
         remarks
             .push(format!("the topology runs all of {}: if these are alternatives, import only one", files.join(", ")));
     }
+    let joins = |n: usize| {
+        let member = &adopted.machines.members[n];
+        let mut words = member.service_in(folder).into_iter().flat_map(|of| &of.command).flat_map(|of| &of.words);
+        words.any(|word| word.masked().contains("join"))
+            || member.files.iter().any(|used| folder.files[used.file].text.contains("_join"))
+    };
     for (id, component) in system.components.iter().filter(|(_, of)| !of.program.is_foreign()) {
         let rows: BTreeSet<usize> =
             component.units.iter().map(|unit| system.hosts[system.units[*unit].host].row).collect();
         // Servers of Consul can be a component by their names alone.
-        if rows.len() > 1 || (component.program == Program::Consul && component.units.len() > 1) {
+        if rows.len() > 1
+            || (component.program == Program::Consul
+                && component.units.iter().filter(|unit| !joins(unit.index())).count() > 1)
+        {
             let nodes: Vec<&str> = component.units.iter().map(|unit| names.unit(*unit)).collect();
             remarks.push(format!(
                 "`{}` makes one cluster of {}: if they are separate ones, import each alone",

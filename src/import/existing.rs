@@ -91,7 +91,7 @@ impl Existing {
                 let place =
                     sources.place_of(*cause).map(|place| format!("{}:{}", place.path, place.line)).unwrap_or_default();
                 let (name, word) = (&component.name.value, component.program.word());
-                remarks.push(format!("`{name}` keeps its own image and files, because a `{word}` cannot express {place}: check them with `hacc lint FOLDER`"));
+                remarks.push(format!("`{name}` keeps its own image and files, because a `{word}` would lose {place}: check them with `hacc lint FOLDER`"));
                 if !component.program.is_proxy() {
                     remarks.push(format!(
                         "hacc does not join the nodes of `{name}`: if you did that by hand, do it again"

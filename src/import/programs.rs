@@ -88,6 +88,11 @@ fn defaults(folder: &Folder, system: &mut System) {
     for id in system.proxies.iter().filter(|(_, proxy)| proxy.servers.len() > 1).map(|(id, _)| id).collect::<Vec<_>>() {
         written(&mut system.proxies[id].balance, "roundrobin".to_owned());
     }
+    for id in
+        system.proxies.iter().filter(|(_, of)| of.max_body.known().is_some()).map(|(id, _)| id).collect::<Vec<_>>()
+    {
+        written(&mut system.proxies[id].max_body, 1 << 20);
+    }
     let settings = system.settings.values().filter(|claim| claim.key.value == "default_queue_type");
     let chosen: FxHashSet<_> = settings.map(|claim| claim.cluster).collect();
     let files =

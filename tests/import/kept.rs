@@ -119,3 +119,16 @@ fn random_rules_are_kept() {
         assert!(!topology.contains("Hunter2pw"), "{topology}");
     }
 }
+
+#[test]
+fn nginx_keeps_its_defaults_and_removes_a_prefix_as_before() {
+    for (end, parts) in
+        [("", &["max-body=\"1MiB\"", "Host 10.0.0.1;", "path=\"/api/\""][..]), ("/", &["http://10.0.0.2/;"])]
+    {
+        let text = format!(
+            "events {{}}\nhttp {{ server {{ listen 80; location / {{ proxy_pass http://10.0.0.1; }}\n\
+             location /api/ {{ proxy_pass http://10.0.0.2{end}; }} }} }}\n"
+        );
+        whole(&[("nginx.conf", &text)], parts);
+    }
+}

@@ -26,6 +26,8 @@ pub struct Mount {
     pub read_only: bool,
     /// Whether it is only a part of a volume.
     pub has_subpath: bool,
+    /// The options of the short form other than `ro` and `rw`, such as `z`.
+    pub options: Vec<String>,
 }
 
 /// What is mounted.
@@ -94,7 +96,9 @@ fn short(map: &Map<'_>, item: Layer) -> Option<Mount> {
         Some(source) => Some(if is_path(source.masked()) { MountKind::Bind } else { MountKind::Volume }),
     };
     let path = path(map, item, kind, source.as_ref());
-    Some(Mount { kind, source, path, target, read_only, has_subpath: false })
+    let options = part(2)
+        .map(|all| all.masked().split(',').filter(|of| !matches!(*of, "ro" | "rw")).map(str::to_owned).collect());
+    Some(Mount { kind, source, path, target, read_only, options: options.unwrap_or_default(), has_subpath: false })
 }
 
 fn long(map: &Map<'_>, item: Layer) -> Option<Mount> {
@@ -114,7 +118,7 @@ fn long(map: &Map<'_>, item: Layer) -> Option<Mount> {
     }
     let path = path(&map, item, kind, source.as_ref());
     map.finish();
-    Some(Mount { kind, source, path, target: target?, read_only, has_subpath })
+    Some(Mount { kind, source, path, target: target?, options: Vec::new(), read_only, has_subpath })
 }
 
 fn is_path(source: &str) -> bool {

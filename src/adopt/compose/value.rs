@@ -1,5 +1,7 @@
 //! Values as plain trees, merged from all files: `hacc import` keeps those that a topology has no word for.
 
+use std::collections::BTreeSet;
+
 use super::layers::{Layer, Reader};
 use super::setting::Text;
 use crate::adopt::among;
@@ -26,14 +28,17 @@ pub enum Value {
 }
 
 impl Value {
-    /// Whether a key or a scalar in it is written at this place.
+    /// Whether a key or a scalar in it is written at one of these places.
     #[must_use]
-    pub fn has(&self, place: Span) -> bool {
+    pub fn has(&self, places: &BTreeSet<Span>) -> bool {
         match self {
             Self::Null => false,
-            Self::Scalar(text, _) => text.span.covers(place),
-            Self::List(items) => items.iter().any(|item| item.has(place)),
-            Self::Map(entries) => entries.iter().any(|(key, value)| key.span == place || value.has(place)),
+            Self::Scalar(text, _) => places
+                .range(Span::new(text.span.start, text.span.start)..)
+                .next()
+                .is_some_and(|at| text.span.covers(*at)),
+            Self::List(items) => items.iter().any(|item| item.has(places)),
+            Self::Map(entries) => entries.iter().any(|(key, value)| places.contains(&key.span) || value.has(places)),
         }
     }
 

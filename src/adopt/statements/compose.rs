@@ -290,7 +290,7 @@ impl<'a> Reader<'a> {
             sheet
                 .add(mount.target.span, Concern::Container, format!("shared {target}"))
                 .said(said)
-                .note("containers do not share a volume");
+                .note("the built containers do not share it");
         }
     }
 }

@@ -40,7 +40,7 @@ impl Container<'_, '_> {
         let entries = if let Value::Map(entries) = &service.written { entries.as_slice() } else { &[] };
         for (key, value) in entries {
             let name = key.written();
-            let has = |value: &Value| places.iter().any(|place| value.has(*place));
+            let has = |value: &Value| value.has(places);
             let is_wanted =
                 places.contains(&key.span) || has(value) || (name == "build" && places.contains(&service.name.span));
             if !is_wanted || NEVER.contains(&name) || (!self.is_foreign && OF_HACC.contains(&name)) {
@@ -113,7 +113,11 @@ impl Container<'_, '_> {
         // Docker creates a missing folder; hacc lets it do so only for a mount that can write.
         let is_created = source.starts_with('.')
             && mount.path.as_ref().is_some_and(|path| path.extension().is_none() && !self.paths.exists(path));
-        Some(format!("{source}:{target}{}", if mount.read_only && !is_created { ":ro" } else { "" }))
+        let options = (mount.read_only && !is_created)
+            .then_some("ro")
+            .into_iter()
+            .chain(mount.options.iter().map(String::as_str));
+        Some(format!("{source}:{target}:{}", options.collect::<Vec<_>>().join(",")).trim_end_matches(':').to_owned())
     }
 
     fn path(&mut self, path: &Utf8Path) -> Option<String> {

@@ -53,7 +53,11 @@ impl Hider<'_> {
             in_keys &= !first.starts_with('}');
             if in_keys {
                 // The keys of a `map`, or the values of an object.
-                places.push(if first.ends_with("\":") { first.len()..line.len() } else { 0..first.len() });
+                places.push(if first.ends_with("\":") {
+                    first.len()..line.len()
+                } else {
+                    0..line.rfind(' ').unwrap_or(0)
+                });
             }
             in_keys |= line.starts_with("\"tokens\"") || (first == "map" && words.next().is_some_and(is_secret_name));
             for (part, is_secret) in self.parts(line, places) {
@@ -92,7 +96,7 @@ impl Hider<'_> {
     /// A text of Compose, with the known variables replaced. `name`: its key, or the word before it.
     pub fn scalar(&mut self, name: &str, text: &Text) -> String {
         let all = text.masked();
-        let pair = all.split_once('=').filter(|(own, _)| !own.contains(' ') && !holds_secret(name, "x7Kq"));
+        let pair = all.split_once('=').filter(|(own, _)| !own.contains(' ') && !names_secret(name));
         let (name, value) = pair.unwrap_or((name, all));
         let is_found = !passwords_in(all).is_empty() && !names_secret(name);
         let is_whole =
@@ -136,6 +140,7 @@ fn is_secret_name(word: &str) -> bool {
 fn suspects(line: &str) -> Vec<Range<usize>> {
     let upper = line.to_ascii_uppercase();
     let mut starts = Vec::new();
+    starts.extend(["SECURE_LINK_MD5 ", "HEADER COOKIE "].iter().filter_map(|of| Some(upper.find(of)? + of.len())));
     if line.starts_with("stats auth ") {
         starts.extend(line.find(':').map(|at| at + 1));
     } else if line.starts_with("setenv")

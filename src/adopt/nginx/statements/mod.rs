@@ -220,7 +220,7 @@ impl<'a> Block<'_, 'a> {
                 continue;
             }
             let (concern, note) = match (pass, to) {
-                (None, Some(_)) => (Concern::Access, "a topology forwards all paths, to one group of servers"),
+                (None, Some(_)) => (Concern::Access, "the topology forwards the other paths too"),
                 _ => (Concern::Traffic, ""),
             };
             self.inner(at, scope, *location, (concern, note), 0, sheet);
@@ -261,6 +261,7 @@ impl<'a> Block<'_, 'a> {
                 self.inner(at, scope, directive, (concern(directive), ""), depth, sheet);
             } else if directive.is("proxy_pass") {
                 self.pass(at.0, scope, directive, sheet);
+                native::default_host(self.config, directive, all, scope, sheet);
             } else if directive.is("error_page")
                 && directive.args().last().is_some_and(|page| page.value().starts_with('/'))
             {
@@ -289,7 +290,9 @@ impl<'a> Block<'_, 'a> {
         let Some(word) = directive.arg(0) else { return };
         let address = word.address();
         let [scheme, path] = [address.scheme, address.path].map(|part| part.map_or("", |part| part.value));
-        let key = format!("{scope}|pass {scheme} {}", path.trim_start_matches('/'));
+        // In other locations, even `/` replaces the prefix.
+        let path = if directive.parent().is_some_and(is_root) { path.trim_start_matches('/') } else { path };
+        let key = format!("{scope}|pass {scheme} {path}");
         sheet.add(head(directive), Concern::Traffic, key).within(scope);
         let written = |word: Word<'_>| {
             let address = word.address();

@@ -6,7 +6,7 @@ use crate::adopt::among;
 use crate::adopt::nginx::claims::Config;
 use crate::adopt::nginx::{Directive, Word};
 use crate::adopt::statements::native::block;
-use crate::adopt::statements::{Native, Owner};
+use crate::adopt::statements::{Concern, Native, Owner, Sheet};
 use crate::source::Span;
 
 /// Directives whose path begins in the folder of `nginx.conf`, which is another one in the built container.
@@ -55,6 +55,31 @@ pub(super) fn line<'a>(config: &Config<'a>, directive: Directive<'a>, scope: &st
     };
     let text = text(config, directive, 0).filter(|_| !among("try_files include error_page", directive.name()))?;
     Some(Native { owner, section, at: directive.span(), text })
+}
+
+/// Without a header `Host` among `all`, nginx sends the name in `proxy_pass`. hacc would send that of the client.
+pub(super) fn default_host<'a>(
+    config: &Config<'a>,
+    pass: Directive<'a>,
+    all: &[Directive<'a>],
+    scope: &str,
+    sheet: &mut Sheet,
+) {
+    let first = |of: &Directive<'a>| of.arg(0).map(|word| word.value().to_ascii_lowercase()).unwrap_or_default();
+    let headers = || all.iter().filter(|of| of.is("proxy_set_header"));
+    let is_set = headers().any(|of| first(of) == "host") || all.iter().any(|of| first(of).ends_with("proxy_params"));
+    let url = first(&pass);
+    let Some(host) = url.split('/').nth(2).filter(|_| !is_set) else { return };
+    let host = host.strip_suffix(":80").unwrap_or(host);
+    let statement = sheet.add(pass.span(), Concern::Traffic, format!("{scope}|proxy_set_header host {host}"));
+    statement.within(scope).note("the servers get another header `Host`");
+    if let Some(own) = line(config, pass, scope, true) {
+        let mut lines = vec![Native { text: format!("proxy_set_header Host {host};"), ..own.clone() }];
+        lines.extend(
+            headers().filter_map(|of| Some(Native { at: of.span(), text: text(config, *of, 0)?, ..own.clone() })),
+        );
+        statement.kept(lines);
+    }
 }
 
 /// All directives.
