@@ -18,17 +18,19 @@ from ansible.playbook.base import FieldAttributeBase
 from ansible.playbook.play import Play
 from ansible.playbook.role.definition import RoleDefinition
 
-from .facts import OPEN, PLACEHOLDER, Place, conceal, describe, note, notes, on_top, unknown
+from .facts import MORE_KEYS, PLACEHOLDER, Place, conceal, describe, note, notes, placeholders, unknown
 
 # 2.19 has a new template engine, and tags values with their origin and trust.
-TAGGED = hasattr(ansible.template, "trust_as_template")
-if TAGGED:
+SINCE_2_19 = hasattr(ansible.template, "trust_as_template")
+if SINCE_2_19:
     from ansible._internal._datatag._tags import Origin
     from ansible._internal._templating import _jinja_bits as engine
 else:
+    from ansible.parsing.yaml.objects import AnsibleUnicode
+
     engine = ansible.template
 trusted = getattr(ansible.template, "trust_as_template", str)
-TRUST = {"trusted_as_template": True} if TAGGED else {}
+TRUST = {"trusted_as_template": True} if SINCE_2_19 else {}
 
 # By variable and owner (a host, a group, or "" for any): values and their places.
 definitions: dict[tuple[str, str], dict[str, list[Place]]] = {}
@@ -49,12 +51,21 @@ def around(owner: Any, name: str) -> Callable:
 def place_of(value: Any) -> Place:
     """Where Ansible read a value or a task."""
     value = getattr(value, "_ds", value)
-    if TAGGED:
+    if SINCE_2_19:
         origin = value if isinstance(value, Origin) else Origin.get_tag(value)
         path, line = (origin.path, origin.line_num) if origin else (None, None)
     else:
         path, line, _ = getattr(value, "ansible_pos", (None, None, None))
     return {"path": os.path.abspath(path), "line": line} if path and line and os.path.isfile(path) else None
+
+
+def placed(text: str, task: Any) -> str:
+    """The text with the place of a task, for errors about it."""
+    if SINCE_2_19:
+        return Origin.get_tag(task._ds).tag(text)
+    text = AnsibleUnicode(text)
+    text.ansible_pos = task._ds.ansible_pos
+    return text
 
 
 def fail(error: BaseException, place: Place, host: str | None = None, dest: str | None = None) -> None:
@@ -118,8 +129,8 @@ def decrypt(original: Callable, *args: Any, **options: Any) -> bytes:
 def load_file(original: Callable, loader: DataLoader, file_name: str, *args: Any, **options: Any) -> Any:
     data = original(loader, file_name, *args, **options)
     path = loader.path_dwim(file_name)
-    if on_top(data):
-        return {OPEN: unknown("vault", os.path.relpath(path))}
+    if placeholders(data):
+        return {MORE_KEYS: unknown("vault", os.path.relpath(path))}
     if path not in indexed:
         indexed.add(path)
         owner = re.search(r"(?:host|group)_vars/([^/]+?)(?:/|\.ya?ml$|$)", path)
@@ -168,7 +179,7 @@ def find_role(original: Callable, role: RoleDefinition, name: str) -> tuple[str,
     try:
         return original(role, name)
     except AnsibleError as error:
-        fail(error, error_place(error, name))
+        fail(ValueError(f"the role `{name}` was not found: install it with `ansible-galaxy`, or set `roles_path`"), error_place(error, name))
         return name, os.path.join(os.devnull, "missing")
 
 

@@ -14,7 +14,7 @@ from typing import Any, Optional
 Place = Optional[dict]
 PLACEHOLDER = re.compile(r"hacc_unknown_\d{7}")
 # A mapping with this key may have more keys than it shows. The value is a placeholder.
-OPEN = "hacc_open"
+MORE_KEYS = "hacc_open"
 SECRET_NAME = re.compile(r"(?i)(pass(word|wd|phrase)?|pwd|secret|token|cookie|credential|encrypt|_key|_auth)s?$|^vault_")
 NO_FACT = re.compile(r"ansible_((host|port|user|password|connection|managed|limit|python_interpreter)$|ssh_(?!host_key)|become|loop|parent_)")
 
@@ -63,14 +63,14 @@ def leaves(value: Any, keys: bool = True) -> Iterator[Any]:
         yield value
 
 
-def on_top(value: Any) -> str:
+def placeholders(value: Any) -> str:
     """The placeholders of a string."""
     return "".join(PLACEHOLDER.findall(str(value))) if is_text(value) else ""
 
 
-def inside(value: Any) -> str:
+def nested_placeholders(value: Any) -> str:
     """The placeholders at any depth."""
-    return "".join(map(on_top, leaves(value)))
+    return "".join(map(placeholders, leaves(value)))
 
 
 def conceal(value: Any) -> None:
@@ -102,9 +102,9 @@ def describe(error: BaseException) -> str:
         text = found[0] if found[0][0] == "'" else "a value " + found[0]
     else:
         text = re.sub(r"(?s) on \(.*\)(?=: )", "", text)
-        text = re.split(r"\n|\. String: |(?<=was not found) in:? | Searched in", text)[0]
+        text = re.split(r"\n|\. String: | Searched in", text)[0]
         text = re.sub(r"'(NoneType|str|int|float|bool|list|dict|_?Ansible\w+|[<>=]+)'", r"`\1`", text)
-        if not re.match(r"(?i)could not find|the role |'\w+' is not a valid attribute|.*(syntax error|unknown tag|search path)", text):
+        if not re.match(r"(?i)could not find|'\w+' is not a valid attribute|.*(syntax error|unknown tag|search path)", text):
             text = re.sub(r"""(?<!\w)['"{\[].*""", "…", text)
     for secret in sorted(secrets_in(text), key=len, reverse=True):
         text = text.replace(secret, "…")
@@ -115,7 +115,7 @@ def partial(value: Any, name: str) -> Any:
     """Hand-written facts give only some keys of each mapping."""
     if not isinstance(value, Mapping):
         return value
-    return {**{key: partial(item, f"{name}.{key}") for key, item in value.items()}, OPEN: unknown("fact", name)}
+    return {**{key: partial(item, f"{name}.{key}") for key, item in value.items()}, MORE_KEYS: unknown("fact", name)}
 
 
 def untagged(value: dict) -> Any:

@@ -11,8 +11,8 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.template import generate_ansible_template_vars
 
-from .compat import TAGGED, definition, engine, fail, place_of, trusted
-from .facts import PLACEHOLDER, Place, causes_of, derived, is_text, note_unknown, on_top, secrets_in
+from .compat import SINCE_2_19, definition, engine, fail, place_of, trusted
+from .facts import PLACEHOLDER, Place, causes_of, derived, is_text, note_unknown, placeholders, secrets_in
 from .scope import Scope, named
 from .template import MOST_CHARACTERS, Recording, gaps, hooks
 
@@ -36,7 +36,7 @@ class File:
     variables: dict = field(default_factory=dict)
     task: Place = None
     # The placeholders that decide whether it is written.
-    doubt: str = ""
+    depends_on: str = ""
     edited: bool = False
 
     def outline(self) -> list[str]:
@@ -93,7 +93,7 @@ def rendered(scope: Scope, path: str, dest: str, args: dict, certain: bool) -> F
     bases = [*scope.variables["ansible_search_path"], os.path.dirname(path)]
     variables = {**generate_ansible_template_vars(scope.value(args["src"]), path, dest), **scope.variables}
     settings = {"searchpath": [folder for base in bases for folder in (os.path.join(base, "templates"), base)]}
-    if TAGGED:
+    if SINCE_2_19:
         overrides["newline_sequence"] = newline
         render = partial(scope.templar.copy_with_new_env(available_variables=variables, **settings).template, overrides=overrides)
     else:
@@ -145,7 +145,7 @@ def explain(scope: Scope, names: tuple, known: dict) -> list[str]:
             found += [other for other in inner if other in scope.variables and other not in UNLISTED and other not in found]
         if name not in known:
             value = None if isinstance(raw, (dict, list)) else named(name, scope.attempt(raw, name))
-            shown = isinstance(value, (str, int, float)) and not on_top(value) and re.fullmatch(".{0,80}", str(value))
+            shown = isinstance(value, (str, int, float)) and not placeholders(value) and re.fullmatch(".{0,80}", str(value))
             owners = [scope.variables["inventory_hostname"], *scope.variables.get("group_names", []), "all"]
             known[name] = {"value": str(value) if shown else None, "place": definition(name, raw, owners)}
     return found
@@ -154,7 +154,7 @@ def explain(scope: Scope, names: tuple, known: dict) -> list[str]:
 def entry(file: File, dest: str, host: str) -> dict:
     """The file as the reply has it. Ranges count bytes."""
     text, lines, unknown, secret, complete = bytearray(), [], [], [], not file.edited
-    note_unknown(file.doubt + dest, host, file.task)
+    note_unknown(file.depends_on + dest, host, file.task)
 
     def hole(start: int, end: int, words: str) -> None:
         unknown.append({"start": len(text) + start, "end": len(text) + end, "causes": [name for _, name in causes_of(words)]})
@@ -179,6 +179,6 @@ def entry(file: File, dest: str, host: str) -> dict:
         lines.append({**place, "variables": list(dict.fromkeys(line.names))})
     variables = {name: {**about, "value": None} if secrets_in(about["value"]) else about for name, about in file.variables.items()}
     return {
-        "dest": dest, "source": file.source, "task": file.task, "text": text.decode(), "lines": lines, "variables": variables,
-        "certain": not file.doubt, "complete": complete, "edited": file.edited, "unknown": unknown, "secret": secret,
+        "dest": dest, "source": file.source, "text": text.decode(), "lines": lines, "variables": variables,
+        "certain": not file.depends_on, "complete": complete, "edited": file.edited, "unknown": unknown, "secret": secret,
     }

@@ -8,10 +8,9 @@ from __future__ import annotations
 import gc
 import ipaddress
 import os
-import time
 from typing import Any
 
-from .facts import OPEN, describe, facts_of, inside, leaves, notes, secrets_in, unknown
+from .facts import MORE_KEYS, describe, facts_of, nested_placeholders, leaves, notes, secrets_in, unknown
 
 SETTINGS = {
     "ANSIBLE_LOG_PATH": os.devnull,
@@ -25,16 +24,13 @@ def answer(request: dict) -> dict:
     os.environ.update(SETTINGS)
     # Nearly all that Ansible loads lives until the end.
     gc.set_threshold(50_000)
-    reply: dict = {"ansible": "", "fatal": None, "hosts": []}
-    start = loaded = time.monotonic()
+    reply: dict = {"fatal": None, "hosts": []}
     try:
         from ansible.release import __version__
 
-        reply["ansible"] = __version__
         if [int(part) for part in __version__.split(".")[:2]] < [2, 14]:
             raise ValueError(f"ansible-core {__version__} is too old: install 2.14 or later")
         state = load(request)
-        loaded = time.monotonic()
         for path in request["playbooks"]:
             follow(state, os.path.abspath(path))
         names = dict.fromkeys([*state.inventory.hosts, *(name for name in ("localhost", "127.0.0.1") if state.files.get(name))])
@@ -44,7 +40,7 @@ def answer(request: dict) -> dict:
     for section, entries in notes.items():
         reply[section] = [{**entry, "hosts": sorted(entry["hosts"])} for entry in entries.values()]
     gc.freeze()
-    return {**reply, "seconds": {"load": loaded - start, "walk": time.monotonic() - loaded}}
+    return reply
 
 
 def load(request: dict) -> Any:
@@ -69,7 +65,7 @@ def load(request: dict) -> Any:
         plugins.add_all_plugin_dirs(folder)
     AnsibleCollectionConfig.playbook_paths = folders
 
-    from .compat import fail, index_ini
+    from .compat import index_ini
     from .tasks import State
 
     loader = DataLoader()
@@ -85,19 +81,19 @@ def load(request: dict) -> Any:
     # The real cache must not get placeholders.
     constants.CACHE_PLUGIN = "memory"
     inventory = InventoryManager(loader, context.CLIARGS["inventory"])
-    cli.get_host_list(inventory, request.get("limit"))
     manager = VariableManager(loader, inventory, cli.version_info(gitinfo=False))
     HostVars(inventory, manager, loader)
     for path in {host.vars.get("inventory_file") or "" for host in inventory.hosts.values()}:
         if os.path.isfile(path):
             index_ini(path)
     for host in [*inventory.hosts.values(), inventory.get_host("localhost")]:
-        facts = {"ansible_" + OPEN: unknown("fact", "ansible_facts"), "ansible_local": {OPEN: unknown("fact", "ansible_local")}}
+        facts = {"ansible_" + MORE_KEYS: unknown("fact", "ansible_facts"), "ansible_local": {MORE_KEYS: unknown("fact", "ansible_local")}}
         for path in sources:
             try:
                 facts.update(facts_of(host, path, constants.CACHE_PLUGIN_PREFIX or "", loader))
             except Exception as error:
-                fail(ValueError(f"cannot read the facts in {os.path.relpath(path)}: {describe(error)}"), None)
+                cause = describe(error) if os.path.exists(path) else "it does not exist"
+                raise ValueError(f"cannot read the facts in `{os.path.relpath(path)}`: {cause}") from error
         manager.set_host_facts(host.name, facts)
     return State(loader, inventory, manager, request.get("wanted"))
 
@@ -136,7 +132,7 @@ def host_entry(state: Any, name: str) -> dict:
     facts = scope.variables.get("ansible_facts", {})
 
     def texts(*values: Any) -> list[str]:
-        return list(dict.fromkeys(str(value) for value in leaves(values) if value and not inside(value) and not secrets_in(value)))
+        return list(dict.fromkeys(str(value) for value in leaves(values) if value and not nested_placeholders(value) and not secrets_in(value)))
 
     given = texts([scope.attempt(scope.variables.get(key), key) for key in ("ansible_host", "ansible_ssh_host")])
     default = [facts[key].get("address") for key in ("default_ipv4", "default_ipv6") if isinstance(facts.get(key), dict)]
@@ -145,8 +141,4 @@ def host_entry(state: Any, name: str) -> dict:
     for link, target in state.links.get(name, {}).items():
         if target in files:
             files[link] = files.pop(target)
-    return {
-        "name": name, "address": next(iter(addresses), None), "addresses": addresses, "groups": list(scope.variables.get("group_names", [])),
-        "names": texts(facts.get("hostname"), facts.get("fqdn"), facts.get("nodename")),
-        "files": [entry(file, dest, name) for dest, file in sorted(files.items())],
-    }
+    return {"name": name, "addresses": addresses, "files": [entry(file, dest, name) for dest, file in sorted(files.items())]}

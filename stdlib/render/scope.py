@@ -12,8 +12,8 @@ from ansible.plugins.loader import lookup_loader
 from ansible.template import Templar
 from jinja2 import Undefined
 
-from .compat import TAGGED, around, engine, trusted
-from .facts import OPEN, SECRET_NAME, causes_of, conceal, derived, inside, is_fact, is_text, on_top, secrets_in, unknown
+from .compat import SINCE_2_19, around, engine, trusted
+from .facts import MORE_KEYS, SECRET_NAME, causes_of, conceal, derived, nested_placeholders, is_fact, is_text, placeholders, secrets_in, unknown
 
 # These move the items of a list or mapping without looking at them.
 MOVING = set("""default d mandatory list join first last length map extract dict2items items zip product
@@ -37,19 +37,19 @@ def absent(owner: Any, name: Any) -> str:
         return ""
     if is_fact(name) and is_variables(owner):
         return unknown("fact", name)
-    if OPEN not in owner:
+    if MORE_KEYS not in owner:
         return shape(owner) if not is_variables(owner) else ""
-    kind, whole = causes_of(owner[OPEN])[0]
+    kind, whole = causes_of(owner[MORE_KEYS])[0]
     if kind == "fact" and not is_variables(owner):
         return unknown(kind, f"{whole}.{name}".replace("ansible_facts.", "ansible_"))
-    return derived(owner[OPEN])
+    return derived(owner[MORE_KEYS])
 
 
 def shape(value: Any) -> str:
     """The placeholders that hide which items a value has."""
     if isinstance(value, dict):
-        return value[OPEN] if OPEN in value else inside(list(value))
-    return on_top(value)
+        return value[MORE_KEYS] if MORE_KEYS in value else nested_placeholders(list(value))
+    return placeholders(value)
 
 
 def named(name: Any, value: Any) -> Any:
@@ -59,13 +59,13 @@ def named(name: Any, value: Any) -> Any:
 
 
 def member(original: Callable, environment: Any, owner: Any, name: Any) -> Any:
-    if words := on_top(owner) + on_top(name):
+    if words := placeholders(owner) + placeholders(name):
         value = derived(words)
     elif isinstance(owner, Mapping) and isinstance(name, str) and name not in owner and not hasattr(owner, name):
         value = absent(owner, name) or original(environment, owner, name)
     else:
         value = original(environment, owner, name)
-    if on_top(value):
+    if placeholders(value):
         touched.append(str(value))
     return named(name, value)
 
@@ -77,7 +77,7 @@ around(engine.AnsibleEnvironment, "getitem")(member)
 def apply(name: str, inputs: list, run: Callable[[], Any]) -> Any:
     """The result of a filter, test or method, unless it depends on an unknown input."""
     moving = name in MOVING or name in ("selectattr", "rejectattr")
-    check = on_top if name in ("default", "d", "defined", "undefined", "get") else shape if moving else inside
+    check = placeholders if name in ("default", "d", "defined", "undefined", "get") else shape if moving else nested_placeholders
     if name not in ("append", "namespace") and (words := "".join(map(check, inputs))):
         return derived(words)
     start = len(touched)
@@ -107,7 +107,7 @@ def plugin(original: Callable, plugins: Any, key: str) -> Callable:
         # The other arguments of these are results, not inputs.
         inputs = list(args[:1]) if name in ("default", "d", "ternary") else [*args, *options.values()]
         value = apply(name, inputs, lambda: function(*args, **options))
-        if on_top(value):
+        if placeholders(value):
             touched.append(str(value))
         return value
 
@@ -117,9 +117,9 @@ def plugin(original: Callable, plugins: Any, key: str) -> Callable:
 def lookup(variables: Mapping, args: tuple, run: Callable[[], Any]) -> Any:
     key, *terms = args
     name = key.rpartition(".")[2]
-    if name == "vars" and (words := "".join(on_top(term) or absent(variables, term) for term in terms if term not in variables)):
+    if name == "vars" and (words := "".join(placeholders(term) or absent(variables, term) for term in terms if term not in variables)):
         return derived(words)
-    if name == "env" and not inside(terms) and (unset := [term for term in terms if term not in os.environ]):
+    if name == "env" and not nested_placeholders(terms) and (unset := [term for term in terms if term not in os.environ]):
         return unknown("lookup", f"env {unset[0]}")
     try:
         path = lookup_loader.find_plugin(key)
@@ -155,32 +155,32 @@ class Scope:
 
     def holds(self, conditions: list) -> str | None:
         """None if a condition is false; otherwise the placeholders that leave it undecided, if any."""
-        doubt = ""
+        depends_on = ""
         for condition in conditions:
             if isinstance(condition, str) and "{{" in condition:
                 condition = self.attempt(condition, "when")
             if condition is None or condition == "":
                 continue
-            answer = on_top(condition) or self.attempt(trusted(f"{{% if {condition} %}}y{{% else %}}n{{% endif %}}"), "when")
+            answer = placeholders(condition) or self.attempt(trusted(f"{{% if {condition} %}}y{{% else %}}n{{% endif %}}"), "when")
             if answer == "n":
                 return None
-            doubt += on_top(answer)
-        return doubt
+            depends_on += placeholders(answer)
+        return depends_on
 
     def items(self, task: Any, folder: str) -> list | str:
         """The items of a task's loop, or a placeholder."""
         items = self.attempt(task.loop, "loop")
-        if task.loop_with and not on_top(items):
+        if task.loop_with and not placeholders(items):
             paths = [path for base in self.variables["ansible_search_path"] for path in (os.path.join(base, folder), base)]
             terms = {"hacc_terms": settled(items if isinstance(items, list) else [items])}
             scope = self.plus({**terms, "ansible_search_path": paths} if task.loop_with == "first_found" else terms)
             items = scope.attempt(trusted(f"{{{{ query('{task.loop_with}', *hacc_terms) }}}}"), "loop")
-        return items if isinstance(items, list) else on_top(items) or unknown("variable", "loop")
+        return items if isinstance(items, list) else placeholders(items) or unknown("variable", "loop")
 
 
 def settled(value: Any) -> Any:
     """A result, which must not be evaluated again."""
-    if TAGGED:
+    if SINCE_2_19:
         return value
     from ansible.utils.unsafe_proxy import wrap_var
 

@@ -14,8 +14,8 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action.include_vars import ActionModule as IncludeVars
 
 from . import files
-from .compat import TAGGED, TRUST, define, fail, place_of
-from .facts import OPEN, PLACEHOLDER, derived, inside, note, note_unknown, on_top
+from .compat import SINCE_2_19, TRUST, define, fail, place_of
+from .facts import MORE_KEYS, PLACEHOLDER, derived, nested_placeholders, note, note_unknown, placeholders
 from .scope import Scope, named, settled
 
 
@@ -30,6 +30,7 @@ class State:
     # By host and path.
     files: dict[str, dict[str, files.File]] = field(default_factory=dict)
     links: dict[str, dict[str, str]] = field(default_factory=dict)
+    folders: set[tuple[str, str]] = field(default_factory=set)
 
     def wants(self, *paths: str) -> bool:
         return self.words is None or any(word in path.lower() for path in paths for word in self.words)
@@ -45,7 +46,7 @@ class Step:
     scope: Scope
     item: dict
     # The placeholders that decide whether it runs.
-    doubt: str
+    depends_on: str
 
     @property
     def args(self) -> dict:
@@ -93,17 +94,17 @@ class Step:
             return
         old = self.files.pop(dest, None)
         if file:
-            file = replace(file, task=place_of(self.task), doubt=self.doubt + file.doubt)
-            if old and file.doubt:
+            file = replace(file, task=place_of(self.task), depends_on=self.depends_on + file.depends_on)
+            if old and file.depends_on:
                 file = old if old.outline() == file.outline() else replace(file, edited=True)
             self.files[dest] = file
-        elif old and self.doubt:
+        elif old and self.depends_on:
             self.files[dest] = replace(old, edited=True)
 
-    def perhaps(self, values: dict) -> dict:
+    def conditional(self, values: dict) -> dict:
         """New variables. If the task may not run, those that it changes are unknown."""
         old = self.scope.variables
-        return {name: derived(self.doubt) if self.doubt and old.get(name, self) != value else value for name, value in values.items()}
+        return {name: derived(self.depends_on) if self.depends_on and old.get(name, self) != value else value for name, value in values.items()}
 
 
 def action_of(task: Any) -> str:
@@ -117,17 +118,17 @@ def write(step: Step) -> None:
     if not step.state.wants(dest, name, role) and not name.endswith("/"):
         return
     if not name and "content" in step.args:
-        step.store(dest, files.inline(step.scope, step.args["content"], place, "" if step.doubt else dest))
+        step.store(dest, files.inline(step.scope, step.args["content"], place, "" if step.depends_on else dest))
         return
-    is_folder = dest.endswith("/") or os.path.normpath(dest) + "/" in step.state.links.get(step.target, {})
+    is_folder = dest.endswith("/") or (step.target, os.path.normpath(dest)) in step.state.folders
     is_folder = is_folder or bool(re.fullmatch(r"/etc/[^/.]+|/tmp|.*\.d", dest) and "." in os.path.basename(name).removesuffix(".j2"))
     full = os.path.join(dest, os.path.basename(name)) if is_folder else dest
-    if on_top(name):
+    if placeholders(name):
         note_unknown(name, step.host, place)
         step.store(full, None)
     elif boolean(step.text("remote_src"), strict=False):
-        # A copy within one folder is a backup, unless it replaces a file.
-        if os.path.dirname(full) != os.path.dirname(name) or not full.startswith(name):
+        is_backup = full.startswith(name) or (name.startswith("/etc/") and not full.startswith("/etc/"))
+        if not is_backup:
             step.store(full, step.files.get(name))
     else:
         try:
@@ -135,13 +136,13 @@ def write(step: Step) -> None:
         except Exception as error:
             # What `copy` lacks is usually made by an earlier task, or kept out of git.
             if template and not os.path.isabs(name):
-                fail(error, place, step.host, None if step.doubt else dest)
+                fail(error, place, step.host, None if step.depends_on else dest)
             elif step.state.wants(dest) and not name.endswith((".pem", ".crt", ".key")):
                 note("unknown", step.host, kind="file", name=os.path.basename(name.rstrip("/")), place=place)
             step.store(full, None)
             return
         if template:
-            step.store(full, files.rendered(step.scope, source, full, step.args, not step.doubt))
+            step.store(full, files.rendered(step.scope, source, full, step.args, not step.depends_on))
         elif os.path.isfile(source):
             step.store(full, files.copied(step.scope, source))
         for path in sorted(os.path.join(base, file) for base, _, names in os.walk(source) for file in names):
@@ -158,8 +159,8 @@ def assemble(step: Step) -> None:
         return edit(step)
     lines = [replace(line, text=line.text.removesuffix("\n") + "\n") for part in parts for line in part.lines]
     variables = {name: about for part in parts for name, about in part.variables.items()}
-    doubt = "".join(part.doubt for part in parts) + inside(paths)
-    return step.store(step.text("dest"), files.File(parts[0].source, lines, variables, doubt=doubt, edited=any(part.edited for part in parts)))
+    depends_on = "".join(part.depends_on for part in parts) + nested_placeholders(paths)
+    return step.store(step.text("dest"), files.File(parts[0].source, lines, variables, depends_on=depends_on, edited=any(part.edited for part in parts)))
 
 
 def edited(step: Step, path: str) -> None:
@@ -181,7 +182,9 @@ def edit(step: Step) -> None:
 def command(step: Step) -> None:
     text = step.text("_raw_params", "cmd", "argv")
     for path in step.files:
-        if re.search(rf"(\b(sed|perl)\b.*-\w*i.*|\btee\b.*|>\s*\S*){re.escape(os.path.basename(path))}(?![\w.])", text):
+        # The whole path, or a relative one with the same file name.
+        target = rf"(?<![\w./-])({re.escape(path)}|([\w.][\w./-]*/)?{re.escape(os.path.basename(path))})(?![\w.])"
+        if re.search(rf"""(\b(sed|perl)\b.*-\w*i.*|\btee\b.*|>[\s'"$]*){target}""", text):
             edited(step, path)
 
 
@@ -189,14 +192,14 @@ def file_state(step: Step) -> None:
     state, path = step.text("state"), os.path.normpath(step.text("path", "dest", "name"))
     links = step.state.links.setdefault(step.target, {})
     if state == "directory":
-        links[path + "/"] = ""
+        step.state.folders.add((step.target, path))
     elif state == "link":
         links[path] = os.path.normpath(os.path.join(os.path.dirname(path), step.text("src")))
     elif state == "absent":
         links.pop(path, None)
         for dest in [dest for dest in step.files if (dest + "/").startswith(path + "/")]:
-            step.files[dest].doubt += step.doubt
-            if not step.doubt:
+            step.files[dest].depends_on += step.depends_on
+            if not step.depends_on:
                 del step.files[dest]
 
 
@@ -205,26 +208,26 @@ def set_fact(step: Step) -> dict:
     for key, raw in step.args.items():
         name = str(step.scope.value(key))
         value = named(name, step.scope.attempt(raw, name))
-        if not TAGGED and not constants.DEFAULT_JINJA2_NATIVE and isinstance(value, str) and value.lower() in ("true", "false", "yes", "no"):
+        if not SINCE_2_19 and not constants.DEFAULT_JINJA2_NATIVE and isinstance(value, str) and value.lower() in ("true", "false", "yes", "no"):
             value = boolean(value)
-        if on_top(name) or (name.endswith("_params") and name[0] == "_"):
-            values[OPEN] = derived(name + on_top(value))
+        if placeholders(name) or (name.endswith("_params") and name[0] == "_"):
+            values[MORE_KEYS] = derived(name + placeholders(value))
         elif name != "cacheable":
             values[name] = settled(value)
             define(name, value, step.host, place_of(key) or place_of(step.task))
-    return step.perhaps(values)
+    return step.conditional(values)
 
 
 def include_vars(step: Step) -> dict:
     args = {name: step.scope.attempt(raw, name) for name, raw in step.args.items()}
-    if words := inside(args):
+    if words := nested_placeholders(args):
         paths = step.candidates("vars", step.text("file", "_raw_params") or words)
         choices = [data for path in paths if isinstance(data := step.state.loader.load_from_file(path, **TRUST), dict)]
-        values = {} if choices else {OPEN: derived(words)}
+        values = {} if choices else {MORE_KEYS: derived(words)}
         for choice in choices:
             for name, value in choice.items():
                 values[name] = value if all(other.get(name, step) == value for other in choices) else derived(words)
-        return step.perhaps({args["name"]: values} if args.get("name") else values)
+        return step.conditional({args["name"]: values} if args.get("name") else values)
     # This action only reads files on the controller. The stand-in cannot connect.
     task = step.task.copy(exclude_parent=True)
     task._parent, task.args = step.task._parent, args
@@ -234,14 +237,14 @@ def include_vars(step: Step) -> dict:
     result = action.run(task_vars=step.scope.variables)
     if result.get("failed"):
         raise ValueError(result.get("message"))
-    return step.perhaps(result["ansible_facts"])
+    return step.conditional(result["ansible_facts"])
 
 
 def add_to_groups(step: Step) -> None:
     inventory, adds = step.state.inventory, action_of(step.task) == "add_host"
     name = step.text("name", "host", "hostname") if adds else step.host
     groups = step.text("groups", "group", "groupname") if adds else step.text("key").replace(" ", "-")
-    if words := on_top(name + groups) + step.doubt:
+    if words := placeholders(name + groups) + step.depends_on:
         note_unknown(words, step.host, place_of(step.task))
         return
     inventory.add_host(name, "all")

@@ -14,7 +14,7 @@ from jinja2.runtime import Macro
 from jinja2.visitor import NodeTransformer
 
 from .compat import around
-from .facts import conceal, derived, inside, is_text, on_top, secrets_in, unknown
+from .facts import conceal, derived, nested_placeholders, is_text, placeholders, secrets_in, unknown
 from .scope import absent, apply, lookup, named, shape
 
 MUTATING = {"append", "extend", "insert", "update", "pop", "remove", "setdefault", "add", "clear", "sort", "reverse", "__setitem__"}
@@ -43,9 +43,9 @@ class Recording:
                 self.failed = self.failed or self.at
             else:
                 self.pieces.append((self.at, piece))
-            size += 16 + (len(piece) if isinstance(piece, str) else 0)
+            size += max(len(piece), 1) if isinstance(piece, str) else 1
             if size > MOST_CHARACTERS:
-                raise ValueError("the rendered file is too large")
+                raise ValueError("the rendered file is larger than 4 MiB")
             yield piece
 
 
@@ -55,7 +55,7 @@ class Hooks:
     Undecided = Undecided
     recording: Recording | None = None
     # Lists and namespaces that a block left out may have changed, by id.
-    spoiled: dict[int, tuple[Any, str]] = {}
+    tainted: dict[int, tuple[Any, str]] = {}
     reason = ""
 
     def at(self, *place: Any) -> None:
@@ -65,10 +65,10 @@ class Hooks:
     def name(self, context: Any, name: str, value: Any) -> Any:
         if isinstance(value, Undefined) and name not in context.parent:
             return absent(context.parent, name) or value
-        return self.spoiled[id(value)][1] if id(value) in self.spoiled else named(name, value)
+        return self.tainted[id(value)][1] if id(value) in self.tainted else named(name, value)
 
     def need(self, value: Any, deep: bool = False) -> Any:
-        if words := inside(value) if deep else shape(value):
+        if words := nested_placeholders(value) if deep else shape(value):
             self.reason = words
             raise Undecided
         return value
@@ -84,7 +84,7 @@ class Hooks:
             return derived(self.reason)
 
     def logic(self, decisive: bool, left: Any, right: Callable) -> Any:
-        if not on_top(left):
+        if not placeholders(left):
             return left if bool(left) is decisive else right()
         try:
             return decisive if right() is decisive else derived(str(left))
@@ -92,15 +92,15 @@ class Hooks:
             return derived(str(left))
 
     def contains(self, wanted: bool, item: Any, whole: Any) -> Any:
-        if words := inside(item) + on_top(whole):
+        if words := nested_placeholders(item) + placeholders(whole):
             return derived(words)
         if item in whole:
             return wanted
-        words = absent(whole, item) + inside(list(whole) if isinstance(whole, dict) else whole)
+        words = absent(whole, item) + nested_placeholders(list(whole) if isinstance(whole, dict) else whole)
         return derived(words) if words else not wanted
 
     def cut(self, whole: Any, *limits: Any) -> Any:
-        if words := on_top(whole) + inside(limits):
+        if words := placeholders(whole) + nested_placeholders(limits):
             return derived(words)
         if is_text(whole) and secrets_in(whole):
             conceal(whole[slice(*limits)])
@@ -109,7 +109,7 @@ class Hooks:
     def gap(self, *changed: Any) -> str:
         word = derived(self.reason)
         gaps.add(word)
-        self.spoiled.update({id(item): (item, word) for item in changed if not is_text(item)})
+        self.tainted.update({id(item): (item, word) for item in changed if not is_text(item)})
         return word
 
     def call(self, context: Any, name: str, function: Any, /, *args: Any, **options: Any) -> Any:
@@ -118,7 +118,7 @@ class Hooks:
                 return context.environment.call(context, function, *args, **options)
             return context.call(function, *args, **options)
 
-        if on_top(function):
+        if placeholders(function):
             return derived(function)
         if isinstance(function, (Macro, Undefined)):
             return run()
@@ -127,11 +127,11 @@ class Hooks:
         if name == "now":
             return unknown("plugin", "now")
         owner = getattr(function, "__self__", None)
-        if name == "get" and isinstance(owner, Mapping) and not on_top(args[0]):
+        if name == "get" and isinstance(owner, Mapping) and not placeholders(args[0]):
             return (args[0] not in owner and absent(owner, args[0])) or named(args[0], run())
         value = apply(name, [owner, *args, *(item for key, item in options.items() if not key.startswith("_"))], run)
-        if name in MUTATING and on_top(value):
-            self.spoiled[id(owner)] = (owner, value)
+        if name in MUTATING and placeholders(value):
+            self.tainted[id(owner)] = (owner, value)
         return value
 
 

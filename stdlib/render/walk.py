@@ -12,14 +12,15 @@ from ansible.playbook.helpers import load_list_of_blocks
 from ansible.utils.helpers import pct_to_int
 from ansible import context
 
-from .compat import TRUST, error_place, fail, place_of
-from .facts import OPEN, PLACEHOLDER, derived, inside, note_unknown, on_top, unknown
+from .compat import TRUST, error_place, fail, place_of, placed
+from .facts import MORE_KEYS, PLACEHOLDER, derived, nested_placeholders, note_unknown, placeholders, unknown
 from .files import read
 from .scope import Scope, settled
 from .tasks import ACTIONS, State, Step, action_of
 
 MOST_NESTED_INCLUDES = 32
 FOLDERS = {"template": "templates", "include_vars": "vars", "include_tasks": "tasks"}
+RESCUE = unknown("condition", "rescue")
 # By host, the placeholders that decide whether it gets here.
 Hosts = dict[str, str]
 
@@ -42,14 +43,14 @@ class Walk:
             play.vars[prompt["name"]] = unknown("variable", prompt["name"])
         scope = Scope(state.loader, state.manager.get_vars(play=play))
         pattern = scope.value(play.hosts)
-        note_unknown(inside(pattern), "", place_of(play))
+        note_unknown(nested_placeholders(pattern), "", place_of(play))
         self.everyone = rest = [host.name for host in state.inventory.get_hosts(pattern, order=play.order)]
         sizes = scope.value(play.serial) or [0]
         sizes = list(sizes) if isinstance(sizes, list) else [sizes]
         blocks = play.compile() if rest else []
         while rest:
             size = sizes.pop(0) if sizes[1:] else sizes[0]
-            size = max(0 if on_top(size) else pct_to_int(size, len(self.everyone)), 0) or len(rest)
+            size = max(0 if placeholders(size) else pct_to_int(size, len(self.everyone)), 0) or len(rest)
             self.batch, rest = rest[:size], rest[size:]
             self.blocks(blocks, dict.fromkeys(self.batch, ""))
             self.blocks(play.compile_roles_handlers() + play.handlers, dict.fromkeys(self.batch, unknown("condition", "notify")))
@@ -58,7 +59,7 @@ class Walk:
         for entry in entries:
             if isinstance(entry, Block):
                 self.blocks(entry.block, hosts)
-                self.blocks(entry.rescue, dict.fromkeys(hosts, unknown("condition", "rescue")))
+                self.blocks(entry.rescue, dict.fromkeys(hosts, RESCUE))
                 self.blocks(entry.always, hosts)
             else:
                 self.task(entry, hosts)
@@ -73,20 +74,23 @@ class Walk:
                 elif key in self.started:
                     self.ended[key] = ""
         ends = {host: [self.ended[key] for key in {(host, None), (host, role)} if key in self.ended] for host in hosts}
-        hosts = {host: doubt + "".join(ends[host]) for host, doubt in hosts.items() if all(ends[host])}
+        hosts = {host: depends_on + "".join(ends[host]) for host, depends_on in hosts.items() if all(ends[host])}
         matters = action in ACTIONS or action in ("include_tasks", "include_role") or word in ("end_host", "end_play", "end_role")
         if action in ("shell", "command"):
             matters = re.search(r"\b(sed|perl|tee)\b|>", str(task.args))
+        # The files to check are those of a deployment that succeeds.
+        if action in ACTIONS and action not in ("set_fact", "include_vars") and any(RESCUE in depends_on for depends_on in hosts.values()):
+            matters = False
         once = task.run_once is True or action == "add_host" or word == "end_play"
         included: dict[tuple, list[Step]] = {}
         for host in list(hosts)[:1 if once else None] if matters else []:
             try:
                 for number, step in enumerate(self.steps(task, host, hosts[host])):
-                    if not step.doubt:
+                    if not step.depends_on:
                         self.started.add((host, role))
                     if word:
                         for name in hosts if once else [host]:
-                            self.ended[name, role if word == "end_role" else None] = step.doubt
+                            self.ended[name, role if word == "end_role" else None] = step.depends_on
                     elif action in ACTIONS:
                         self.assign(step, ACTIONS[action](step) or {}, list(hosts) if once else [host])
                     else:
@@ -95,7 +99,7 @@ class Walk:
             except Exception as error:
                 fail(error, place_of(task), host)
                 if action == "include_vars":
-                    self.state.manager.set_host_variable(host, OPEN, unknown("variable", "include_vars"))
+                    self.state.manager.set_host_variable(host, MORE_KEYS, unknown("variable", "include_vars"))
         for (_, target, _), steps in sorted(included.items(), key=lambda pair: pair[0][0]):
             self.include(target, steps)
         for name in [task.register] if isinstance(task.register, str) else task.register or []:
@@ -123,34 +127,34 @@ class Walk:
             variables.setdefault(key, task.remote_user or unknown("variable", key))
         return Scope(state.loader, variables)
 
-    def steps(self, task: Any, host: str, doubt: str) -> Iterator[Step]:
+    def steps(self, task: Any, host: str, depends_on: str) -> Iterator[Step]:
         scope = self.scope(task, host)
         if not task.evaluate_tags(context.CLIARGS["tags"], context.CLIARGS["skip_tags"], scope.variables):
             return
         looped = task.loop is not None
         items = scope.items(task, FOLDERS.get(action_of(task), "files")) if looped else [None]
         if isinstance(items, str):
-            doubt, items = doubt + ("" if task.loop_with == "first_found" else items), [derived(items)]
+            depends_on, items = depends_on + ("" if task.loop_with == "first_found" else items), [derived(items)]
         for number in range(len(items)):
             if number and action_of(task) == "set_fact":
                 scope = self.scope(task, host)
             item = loop_variables(scope, task.loop_control, items, number) if looped else {}
             inner = scope.plus(item)
             if (undecided := inner.holds(task.when)) is not None:
-                yield Step(self.state, task, host, inner, item, doubt + undecided)
+                yield Step(self.state, task, host, inner, item, depends_on + undecided)
 
     def targets(self, step: Step) -> list[tuple]:
         """What an include names: files, or a role with its `…_from` arguments."""
         place = place_of(step.task)
         if action_of(step.task) == "include_role":
             target = (step.text("name", "role"), *((key[:-5], step.text(key)) for key in step.args if key.endswith("_from")))
-            note_unknown(inside(target), step.host, place)
-            return [] if inside(target) else [target]
+            note_unknown(nested_placeholders(target), step.host, place)
+            return [] if nested_placeholders(target) else [target]
         name = step.text("_raw_params", "file")
-        if not on_top(name):
+        if not placeholders(name):
             return [(step.find("tasks", name),)]
         note_unknown(name, step.host, place)
-        step.doubt += on_top(name)
+        step.depends_on += placeholders(name)
         # A file that is included by its name is not meant.
         text = read(step.scope, place["path"])[0] if PLACEHOLDER.match(name) and not step.item else ""
         return [(path,) for path in step.candidates("tasks", name) if path != place["path"] and os.path.basename(path) not in text]
@@ -158,7 +162,7 @@ class Walk:
     def include(self, target: tuple, steps: list[Step]) -> None:
         state, first = self.state, steps[0]
         # A file that retries by including itself has shown its effect already.
-        if target in self.includes and all(step.doubt for step in steps):
+        if target in self.includes and all(step.depends_on for step in steps):
             return
         task = first.task.copy(exclude_parent=True)
         task._parent, task.vars = first.task._parent, {**task.vars, **first.item}
@@ -167,12 +171,12 @@ class Walk:
             if len(self.includes) > MOST_NESTED_INCLUDES:
                 raise ValueError(f"includes are nested more than {MOST_NESTED_INCLUDES} deep")
             if action_of(task) == "include_role":
-                task._role_name, task._from_files = target[0], {key: name for key, name in target[1:] if name}
+                task._role_name, task._from_files = placed(target[0], first.task), {key: name for key, name in target[1:] if name}
                 blocks, _ = task.get_block_list(play=self.play, variable_manager=state.manager, loader=state.loader)
             else:
                 data = state.loader.load_from_file(target[0], **TRUST) or []
                 blocks = load_list_of_blocks(data, self.play, task.build_parent_block(), task._role, variable_manager=state.manager, loader=state.loader)
-            self.blocks(blocks, {step.host: step.doubt for step in steps})
+            self.blocks(blocks, {step.host: step.depends_on for step in steps})
         except Exception as error:
             for step in steps:
                 fail(error, error_place(error, first.task), step.host)

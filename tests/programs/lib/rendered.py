@@ -55,12 +55,13 @@ def known() -> None:
 
 def unknown() -> None:
     reply, files = ask("unknown.yml", facts=["facts.yml"])
-    same([short(failure["place"]) for failure in reply["failures"]], ["unknown.yml:2", "undefined.j2:2", "unknown.yml:11"])
+    same([short(failure["place"]) for failure in reply["failures"]], ["unknown.yml:2", "undefined.j2:2", "unknown.yml:11", "unknown.yml:26"])
     pairs = [line.split(" = ") for line in masked(files["lb1/unknown"], "unknown").splitlines()]
     same([(number, pair) for number, pair in enumerate(pairs, 2) if pair[0] != pair[1]], [])
     same(len(pairs), len(re.findall(r"(?m)^[^{\n]+ = ", Path("templates/unknown.j2").read_text())))
     same([files["lb1/unknown"]["complete"], files["lb1/perhaps"]["certain"], "lb1/never" in files], [False] * 3)
     same([files["lb1/edited"][key] for key in ("text", "edited")], ["a\nb\n", True])
+    same([files["lb2/etc/kept"]["edited"], files["lb2/etc/changed"]["edited"], "lb2/backup/kept" in files], [False, True, False])
     same(masked(files["lb2/vault"], "unknown"), "ü ? ?")
     same({entry["kind"] for entry in reply["unknown"]}, {"fact", "registered", "vault", "lookup", "plugin", "edit"})
 

@@ -23,3 +23,12 @@
   vars_files: [vault.yml, inline.yml]
   tasks:
     - copy: {content: "ü {{ hidden | default('x') | upper }} {{ single }}", dest: /vault}
+    - include_role: {name: not_installed_either}
+    - block:
+        - copy: {content: new, dest: "/etc/{{ item }}"}
+          loop: [kept, changed]
+        - copy: {src: /etc/kept, dest: /backup/kept, remote_src: true}
+        - shell: cat /etc/kept > /backup/kept
+        - shell: sed -i s/a/b/ /etc/changed
+      rescue:
+        - copy: {content: old, dest: /etc/kept}
