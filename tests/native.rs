@@ -147,6 +147,13 @@ fn a_proof_follows_paths_and_doubts_native_lines() {
 }
 
 #[test]
+fn other_paths_are_not_found() {
+    let tree = Site::of(&SMALL.replace("to=\"web/http\"", "to=\"web/http\" path=\"/web/\"")).build();
+    let text = &tree["vm/lb1/haproxy.cfg"].text;
+    assert!(text.contains("default_backend port:80:404\n") && text.contains("deny_status 404\n"), "{text}");
+}
+
+#[test]
 fn nothing_is_dropped_silently() {
     for text in [
         SMALL.replace("port=80 mode=\"http\" to=\"api/http\" path=\"/api/\"", "port=81 to=\"api/http\""),

@@ -37,7 +37,7 @@ fn haproxy(section: &str, line: &Statement) -> bool {
         // A backend counts through the line that uses it, and the caller knows whether it replaces one.
         ("haproxy", _) => is_listed("section", keyword) || keyword == "backend",
         ("server" | "bind", _) => line.words.iter().skip(1).step_by(2).all(|option| among(OPTIONS, option)),
-        (_, "acl") => !second.starts_with("is-") && !second.starts_with("at-"),
+        (_, "acl") => !second.starts_with("is-"),
         (_, "stick-table") => false,
         (_, "option" | "filter") => is_listed(keyword, second),
         (_, "no") => is_listed("option", line.word(2)),

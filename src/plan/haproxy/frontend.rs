@@ -26,6 +26,8 @@ pub(super) struct Frontend {
     routes: Vec<Route>,
     /// The `use_backend` lines, in their order.
     choices: Vec<Choice>,
+    /// The backend for other paths, if no listen takes them. One `deny` could not name all routes: a line has at most 64 words.
+    not_found: Option<String>,
     /// The listen for all other names.
     default: Option<String>,
 }
@@ -118,6 +120,8 @@ fn frontend(planner: &Planner<'_>, port: i64, proxies: &[&ProxyClaim]) -> Fronte
         accept_proxy: first.accept_proxy.known() == Some(&true),
         maxconn: first.maxconn.known().copied(),
         client_timeout: own(&first.timeouts.client).map(super::super::milliseconds),
+        not_found: (others.is_empty() && routes.iter().any(|route| !route.paths.is_empty()))
+            .then(|| format!("port:{port}:404")),
         choices: choices(&routes),
         routes,
         default: others.first().map(|proxy| name(proxy)),
