@@ -98,8 +98,10 @@ fn mistakes_are_reported_in_the_line_of_the_topology() {
 fn a_secret_stays_one_word() {
     let site = site();
     site.edit("generate=24", "file=\"password\"");
+    site.chmod("conf/web.conf", 0o640);
     site.write("password", "Zq81 #$k\"p0Lm47xx");
     let tree = site.build();
+    assert_eq!(tree["vm/native.d/conf/web.conf"].mode, 0o600);
     assert!(tree["vm/lb1/haproxy.cfg"].text.contains("insecure-password 'Zq81 #$k\"p0Lm47xx'\n"));
     assert!(tree["vm/docker-compose.yml"].text.contains(r#""TOKEN": "Zq81 #$$k\"p0Lm47xx""#));
 }

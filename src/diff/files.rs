@@ -71,7 +71,7 @@ pub fn changes(old: &Side, new: &Side) -> Vec<FileChange> {
             // Files that belong to a program after its start are not written again.
             (Some(a), Some(b)) if a.keep == Keep::Seeded && b.keep == Keep::Seeded => return None,
             (Some(a), Some(b)) if a.body != b.body => Planned::Changed,
-            (Some(a), Some(b)) if a.mode != b.mode => Planned::Mode,
+            (Some(a), Some(b)) if a.mode != b.mode && !is_copy(a.path().as_str()) => Planned::Mode,
             _ => return None,
         };
         Some(FileChange {
@@ -112,7 +112,8 @@ pub fn by_hand(old: &Side, new: &Side, changes: &[FileChange]) -> Vec<HandChange
     all
 }
 
-/// Whether a native Compose key names the file. It may hold keys or passwords, in any format.
+/// Whether a native Compose key names the file. It may hold keys or passwords, in any format. Its mode is that of its source,
+/// which a revision or a stored topology does not tell.
 fn is_copy(path: &str) -> bool {
     path.split('/').nth(1) == Some(COPIES)
 }

@@ -40,7 +40,7 @@ pub fn read(format: Format, section: &str, text: &str, locate: Locate<'_>) -> Re
         return Err(vec![refusal(locate(0..1), "this text has more than 1 MiB", "put it into a file, and mount that")]);
     }
     if let Some((at, found)) = text.match_indices(|c: char| c.is_control() && !matches!(c, '\n' | '\t')).next() {
-        let help = "write a raw string, #\"…\"#, in which `\\r` stays as it is";
+        let help = "remove it; for an escape that the program reads, write a raw string: #\"…\"#";
         return Err(vec![refusal(locate(at..at + found.len()), "this text has a control character", help)]);
     }
     let (text, secrets) = mark_secrets(text, locate)?;

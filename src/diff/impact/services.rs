@@ -151,7 +151,7 @@ pub(super) fn services<'a>(old: &'a Side, new: &'a Side) -> Services<'a> {
     let mut copies = BTreeSet::new();
     for pair in pairs(&old.tree, &new.tree) {
         match pair {
-            (Some(a), Some(b)) if a.mode == b.mode && a.body == b.body => {}
+            (Some(a), Some(b)) if (a.mode == b.mode || a.path().iter().nth(1) == Some(COPIES)) && a.body == b.body => {}
             // Files that belong to a program after its start are not written again.
             (Some(a), Some(b)) if a.keep == Keep::Seeded && b.keep == Keep::Seeded => {}
             (before, after) => {

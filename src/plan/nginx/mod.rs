@@ -124,7 +124,8 @@ impl Planner<'_> {
                 }
             }
             let mut natives = self.system.natives.get(&unit).into_iter().flatten();
-            if web_services.iter().any(|proxy| proxy.tls.is_some()) || natives.any(|of| !of.content.secrets.is_empty())
+            if web_services.iter().any(|proxy| proxy.tls.is_some())
+                || natives.any(|of| !of.content.secrets.is_empty() || !of.content.files.is_empty())
             {
                 // Keys belong to the user who built them, and only that user can read them.
                 service.add_capabilities(&["DAC_READ_SEARCH"]);

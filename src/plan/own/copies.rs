@@ -37,6 +37,9 @@ pub(in crate::plan) fn copies(system: &System, files: &UserFiles) -> Result<Vec<
             } else if body.starts_with(b"#!") || body.starts_with(b"\x7fELF") {
                 artifact.mode = 0o755;
             }
+            if files.private.contains(&[file.path.value.clone(), name.clone()]) {
+                artifact.mode &= 0o700;
+            }
             // A writable folder may hold a database, which a later build must not overwrite.
             if (file.usage == Usage::Writable && !name.is_empty())
                 || made.get(&path).is_some_and(|of| of.keep == Keep::Seeded)

@@ -1,6 +1,6 @@
 //! Files of the user that containers get, and folders from which images are built.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 
@@ -28,7 +28,11 @@ const AROUND: &str = "it has the topology with its secrets and its output, so gi
 /// Why an output folder, or a part of one, is not copied.
 const OUTPUT: &str = "hacc wrote it, and it has secrets that not every container may get";
 
-const EMPTY: &str = "the folder is empty";
+/// The error for an empty folder.
+const EMPTY: io::ErrorKind = io::ErrorKind::UnexpectedEof;
+
+/// Extensions that no folder for data has.
+const OF_FILES: &str = "cfg cnf conf crt hcl html ini json key pem sh sql toml xml yaml yml";
 
 /// A file: its path below the folder that was named, and its content.
 type Named = (String, Arc<[u8]>);
@@ -39,6 +43,8 @@ pub struct UserFiles {
     by_path: BTreeMap<String, Vec<Named>>,
     /// Those of native Compose keys. A single file has an empty name.
     pub(super) native: BTreeMap<String, Vec<Named>>,
+    /// The paths and names of those that other users cannot read.
+    pub(super) private: BTreeSet<[String; 2]>,
 }
 
 impl UserFiles {
@@ -69,9 +75,19 @@ impl UserFiles {
             if found.native.contains_key(&path.value) {
                 continue;
             }
-            let is_absent = |error: &io::Error| error.kind() == io::ErrorKind::NotFound || error.to_string() == EMPTY;
+            let is_file =
+                Utf8Path::new(&path.value).extension().is_some_and(|end| OF_FILES.split(' ').any(|of| of == end));
+            let is_absent = |error: &io::Error| !is_file && matches!(error.kind(), io::ErrorKind::NotFound | EMPTY);
             match read_beside(base, &path.value, "", &mut left, world) {
-                Ok(files) => drop(found.native.insert(path.value.clone(), files)),
+                Ok(files) => {
+                    for (name, _) in &files {
+                        let place = base.join(format!("{}/{name}", path.value).trim_end_matches('/'));
+                        if world.mode(&place).is_ok_and(|mode| mode & 0o004 == 0) {
+                            found.private.insert([path.value.clone(), name.clone()]);
+                        }
+                    }
+                    found.native.insert(path.value.clone(), files);
+                }
                 // Docker creates a folder for data.
                 Err((_, error)) if lenient || (file.usage == Usage::Writable && is_absent(&error)) => {}
                 Err((place, error)) => problems.push(unreadable(path, &plain(&place), &error)),
@@ -155,6 +171,7 @@ impl UserFiles {
     #[must_use]
     pub fn hash(&self) -> Option<String> {
         let mut hash = Sha256::new();
+        digest::add(&mut hash, self.private.iter().flatten());
         for (path, files) in self.by_path.iter().chain(&self.native) {
             digest::add(&mut hash, [path]);
             for (name, body) in files {
@@ -236,7 +253,7 @@ pub(in crate::plan) fn artifacts(system: &System, files: &UserFiles) -> Result<V
                 }
             }
         }
-        let hosts: std::collections::BTreeSet<&str> =
+        let hosts: BTreeSet<&str> =
             component.units.iter().map(|unit| system.hosts[system.units[*unit].host].name.value.as_str()).collect();
         for host in hosts {
             if let Some(of) = &claim.own.recipe {
@@ -323,7 +340,7 @@ fn read_beside(
     }
     let files = world.list(place).map_err(|error| (place.to_owned(), error))?;
     if files.is_empty() {
-        return Err((place.to_owned(), io::Error::other(EMPTY)));
+        return Err((place.to_owned(), io::Error::new(EMPTY, "the folder is empty")));
     }
     let file = |file: Utf8PathBuf| {
         let path = place.join(&file);

@@ -74,9 +74,12 @@ impl Lowering<'_> {
         let Some(&(format, section)) = legal.iter().find(|(_, section)| *section == name.value) else {
             let names: Vec<String> = legal.iter().map(|(_, name)| format!("\"{name}\"")).collect();
             self.found.push(
-                Diagnostic::new("native-section", "there is no such section here")
-                    .label(name.span, "hacc would not know where to write the text")
-                    .help(format!("write {}, or move it into the node that has this section", names.join(", "))),
+                Diagnostic::new(
+                    "native-section",
+                    format!("`{}` has no such section", at.node.parent().map_or("", crate::syntax::Node::name)),
+                )
+                .label(name.span, "hacc would not know where to write the text")
+                .help(format!("write {}, or move it into the node that has this section", names.join(", "))),
             );
             return None;
         };

@@ -1,4 +1,4 @@
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::proxies::{component, program, proxies};
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
@@ -19,7 +19,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let mut counts = vec![0_usize; system.components.len()];
     let of = |proxy: &ProxyClaim| system.units[proxy.unit].component.index();
     balancing().for_each(|proxy| counts[of(proxy)] += 1);
-    for proxy in balancing().filter(|proxy| counts[of(proxy)] > 1 && !system.natives.contains_key(&proxy.unit)) {
+    let native: FxHashSet<_> =
+        system.natives.iter().flat_map(|(unit, all)| all.iter().map(move |of| (*unit, &of.part))).collect();
+    for proxy in balancing()
+        .filter(|proxy| counts[of(proxy)] > 1 && !native.contains(&(proxy.unit, &system.listens[proxy.listen].name)))
+    {
         let forward = &system.forwards[proxy.forward];
         let times = &proxy.timeouts;
         let servers =
