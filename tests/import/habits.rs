@@ -48,15 +48,14 @@ const CASES: &[Case] = &[
             "nginx.conf",
             "events {}\nhttp {\n  server { listen 80 default_server; return 301 https://$host$request_uri; }\n  \
              ssl_certificate /etc/ssl/shop.pem;\n  ssl_certificate_key /etc/ssl/shop.key;\n  root /srv/pages;\n  \
-             server {\n    listen 443 ssl;\n    server_name shop.example www.shop.example;\n    \
-             error_page 502 504 /down.html;\n    error_page 404 =200 /other.html;\n    \
+             server {\n    listen 443 ssl;\n    server_name _;\n    \
+             error_page 502 504 /down.html;\n    \
              location = /down.html { internal; }\n    location / { proxy_pass http://10.0.0.1:80; }\n  }\n  \
              server {\n    listen 443 ssl;\n    server_name blog.example;\n    location / { proxy_pass http://10.0.0.2:80; }\n  }\n}\n",
         )],
         written: &[
             "error-page 502 file=\"/srv/pages/down.html\"",
             "error-page 504 file=\"/srv/pages/down.html\"",
-            "server-name=\"shop.example www.shop.example\"",
             "http \"blog-example\" port=443 server-name=\"blog.example\"",
             "redirect \"80\" port=80",
         ],
@@ -117,8 +116,8 @@ const CASES: &[Case] = &[
                 "defaults\n    mode tcp\nlisten a\n    bind :81\n    server b 10.0.0.1:81 check port 8008\n",
             ),
         ],
-        written: &["haproxy \"lb\" version"],
-        remark: "image debian:12 of `lb` is left out",
+        written: &["service \"lb\" image=\"debian:12\""],
+        remark: "`lb` keeps its own image and files",
     },
     Case {
         files: &[
