@@ -48,7 +48,10 @@ pub fn render(world: &dyn World, request: &Request<'_>, limit: Duration) -> (Ren
         "facts": texts(request.facts),
         "wanted": program_words().collect::<Vec<_>>(),
     });
-    let output = process::python(world, limit)
+    let mut named = request.facts.iter().chain(request.vault_password_files);
+    let absent = named.find(|path| world.real(path).is_err());
+    let output = absent
+        .map_or_else(|| process::python(world, limit), |path| Err(format!("there is no `{path}`: check the path")))
         .and_then(|mut python| process::output(python.args(["-B", "-c", BOOT]), input.to_string(), limit));
     output
         .and_then(|bytes| reply::read(world, request, &bytes))

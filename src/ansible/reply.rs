@@ -130,6 +130,8 @@ pub(super) fn read(world: &dyn World, request: &Request<'_>, bytes: &[u8]) -> Re
     let here = Here(world.real(Utf8Path::new(".")).unwrap_or_default());
     let playbook = request.playbooks.first().map(|path| here.path(path.as_str())).unwrap_or_default();
     let file_of = |place: Option<&Place>| here.line(place).map_or_else(|| playbook.clone(), |(path, _)| path);
+    let prefix =
+        |place: Option<&Place>| here.line(place).map(|(path, line)| format!("{path}:{line}: ")).unwrap_or_default();
     let (mut all, mut warnings) = (Rendered::default(), Vec::new());
     if let Some(Failure { message, place, .. }) = &reply.fatal {
         all.errors.push((format!("Ansible cannot load the playbook: {message}"), here.line(place.as_ref())));
@@ -143,18 +145,27 @@ pub(super) fn read(world: &dyn World, request: &Request<'_>, bytes: &[u8]) -> Re
             all.errors
                 .push((format!("Ansible cannot render `{dest}` for {hosts}{more}: {message}"), Some((path, line))));
         } else {
-            warnings.push(format!("{path}:{line}: tasks are left out: {message}"));
+            warnings.push(format!("{}left out: {message}", prefix(place.as_ref())));
         }
     }
-    all.unread.extend(
-        reply.unknown.into_iter().map(|one| {
-            (file_of(one.place.as_ref()), (!matches!(one.kind.as_str(), "edit" | "file")).then_some(one.name))
-        }),
-    );
+    for Unknown { kind, name, place } in reply.unknown {
+        let at = prefix(place.as_ref());
+        let warning = match kind.as_str() {
+            "edit" => Some(format!("{at}this task may edit `{name}`: findings in such a file need --pedantic")),
+            "file" => Some(format!("{at}the source `{name}` is missing")),
+            _ => None,
+        };
+        all.unread.push((file_of(place.as_ref()), warning.is_none().then_some(name)));
+        warnings.extend(warning);
+    }
+    let failed: BTreeSet<&String> = reply.failures.iter().flat_map(|one| &one.hosts).collect();
+    let fails_all = reply.failures.iter().any(|one| one.hosts.is_empty());
     let inventory = request.inventories.first().map_or_else(|| playbook.clone(), |path| here.path(path.as_str()));
     all.files.push(Arc::new(addresses(world, inventory, &reply.hosts)));
     for Host { name, files, .. } in reply.hosts {
-        all.files.extend(files.into_iter().map(|file| Arc::new(here.file(&name, file, !reply.failures.is_empty()))));
+        all.files.extend(
+            files.into_iter().map(|file| Arc::new(here.file(&name, file, fails_all || failed.contains(&name)))),
+        );
     }
     Ok((all, warnings))
 }

@@ -21,6 +21,8 @@ pub(super) fn sift(outcome: &mut Outcome, unknowns: &Unknowns, sources: &SourceM
     let line = |span: Span| sources.place_of(span).map(|place| (place.path, place.line));
     // One host may need an allow of a template, and another one not.
     let needed: BTreeSet<_> = outcome.allowed.iter().map(|allowed| line(allowed.reason.span)).collect();
+    let is_edited =
+        |span: Span| sources.source_of(span).and_then(|(_, of)| of.generated()).is_some_and(|of| of.is_edited);
     let holds = |finding: &Finding| {
         let Diagnostic { code, message, labels, .. } = &finding.diagnostic;
         let is_guessed = finding.before_guess.is_some() && finding.confidence == Confidence::Possible;
@@ -29,8 +31,8 @@ pub(super) fn sift(outcome: &mut Outcome, unknowns: &Unknowns, sources: &SourceM
         let is_void = |Label { span, text }: &Label| {
             unknowns.touch(*span)
                 || text.contains(UNKNOWN)
-                || (level < Level::Error && unknowns.is_incomplete(*span))
-                || ((is_guessed || is_allow) && unknowns.is_open(*span))
+                || ((level < Level::Error || *code == "host-port-duplicate") && unknowns.is_incomplete(*span))
+                || ((is_guessed && !is_edited(*span) || is_allow) && unknowns.is_open(*span))
                 || (is_allow && is_generated(sources, *span) && needed.contains(&line(*span)))
         };
         !message.contains(UNKNOWN) && !labels.iter().any(is_void)

@@ -98,7 +98,7 @@ pub(super) fn announce(world: &dyn World, paths: &[Utf8PathBuf], output: &Output
 
 /// Prints the command that reads the templates of a folder, if it has a playbook; or that the given one writes nothing.
 pub(super) fn hint(world: &dyn World, folder: &Folder, command: &str) {
-    if world.rendered().is_some_and(|all| all.errors.is_empty())
+    if world.rendered().is_some_and(|all| all.errors.is_empty() && all.unread.is_empty())
         && folder.files.iter().all(|file| file.generated.is_none())
     {
         output::say(
@@ -123,14 +123,20 @@ pub(super) fn hint(world: &dyn World, folder: &Folder, command: &str) {
     let Some(playbook) = yaml.take(CANDIDATES).find(|path| has_plays(path)) else { return };
     let is_inventory = |path: &Utf8Path| path.file_stem() == Some("hosts") || path.as_str().contains("inventor");
     let inventory = paths.iter().find(|path| is_inventory(path) && !has_plays(path));
+    // Ansible reads only the `ansible.cfg` of the working folder.
+    let home = playbook.ancestors().skip(1).find(|above| world.start(&above.join("ansible.cfg"), 0).is_ok());
+    let home = home.filter(|home| !home.as_str().is_empty());
+    let playbook = &playbook.strip_prefix(home.unwrap_or(Utf8Path::new(""))).unwrap_or(playbook);
+    let inventory = inventory.and_then(|path| path.strip_prefix(home.unwrap_or(Utf8Path::new(""))).ok());
     // People paste this line into a shell.
     let word = |path: Option<&&Utf8Path>| {
         let is_plain = |text: &String| text.chars().all(|c| c.is_alphanumeric() || "/._-".contains(c));
         path.map(ToString::to_string).filter(is_plain).unwrap_or_else(|| "FILE".to_owned())
     };
+    let cd = home.map(|home| format!("cd {} && ", word(Some(&home)))).unwrap_or_default();
     output::say(&format!(
-        "hacc: to read what Ansible writes, if you trust this repository's plugins and lookups, run\n  hacc {command} --playbook {} --inventory {}\n",
+        "hacc: to read what Ansible writes, if you trust this repository's plugins and lookups, run\n  {cd}hacc {command} --playbook {} --inventory {}\n",
         word(Some(playbook)),
-        word(inventory)
+        word(inventory.as_ref())
     ));
 }

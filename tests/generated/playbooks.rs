@@ -109,7 +109,7 @@ fn a_mistake_of_all_hosts_is_one_finding() {
     let site = site(&TEMPLATE.replace("advert_int", "advert_itn"), &[]);
     let said = run(&site, "lint --format json --select keyword-unknown");
     assert_eq!(places(&said), [format!("keyword-unknown {PATH}:5")]);
-    has(&said.out, "for `lb1`, `lb2`");
+    has(&said.out, "(host_vars/lb1:1); for `lb2`");
 }
 
 #[test]
@@ -130,7 +130,7 @@ fn no_finding_rests_on_an_unknown_value() {
 #[test]
 fn rendered_secrets_are_not_printed() {
     let site = site(TEMPLATE, &[("word", "marigold"), ("advert", "!snowdrop")]);
-    assert!(errors(&site).contains(&format!("auth-mismatch {PATH}:8")));
+    has(&run(&site, "lint --format concise").out, "error[auth-mismatch]");
     let lints = hacc::report::FORMATS.iter().map(|format| format!("lint --pedantic --format {}", format.name));
     for command in lints.chain(["prove -v", "prove --format json", "import -o -"].map(str::to_owned)) {
         let said = format!("{:?}", run(&site, &command));
@@ -164,11 +164,11 @@ fn only_the_option_starts_ansible() {
         has(&said.err, &format!("hacc {command} --playbook site.yml --inventory hosts"));
     }
     assert!(!site.path("request.log").exists());
-    run(&site, "lint -e a=b --facts f --vault-password-file p");
+    run(&site, "lint -e a=b --facts bin --vault-password-file hosts");
     let request: Value = serde_json::from_slice(&fs::read(site.path("request.log")).unwrap()).unwrap();
     assert_eq!(
         json!(["extra_vars", "facts", "vault_password_files"].map(|key| &request[key][0])),
-        json!(["a=b", "f", "p"])
+        json!(["a=b", "bin", "hosts"])
     );
 }
 

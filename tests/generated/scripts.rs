@@ -32,6 +32,8 @@ fn start_scripts_get_the_variables_of_their_service() {
         ("sh -c 'cat >FILE' <<E\nTEXTE", Some("start.sh:6")),
         ("envsubst >FILE <<'E'\nTEXTE", Some("start.sh:6")),
         ("POOL=${POOL:-app}\ncat >FILE <<E\nTEXTE", Some("start.sh:7")),
+        ("cat >FILE <<E\nTEXT server b $(address):80\nE", Some("start.sh:6")),
+        ("cat >FILE <<E\nTEXTbackend $(name)\nE", None),
         ("envsubst </in/lb.tpl >FILE", Some("lb.tpl:5")),
         ("cat /in/lb.tpl | envsubst '$POOL' >/tmp/x\nmv /tmp/x FILE", Some("lb.tpl:5")),
         ("envsubst '$OTHER' </in/lb.tpl >FILE", None),

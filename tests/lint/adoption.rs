@@ -120,13 +120,13 @@ fn excluded_paths_are_not_checked() {
 
 #[test]
 fn what_was_not_checked_is_named_last_and_fails_on_request() {
-    let sentinel = ("cache/sentinel.conf", "port 26379\nsentinel monitor main 10.0.0.5 6379 2\n");
-    let folder = Folder::new(&[("lb/haproxy.cfg", PROXY), TEMPLATE, sentinel]);
+    let pooler = ("db/pgbouncer.ini", "pool_mode = session\n");
+    let folder = Folder::new(&[("lb/haproxy.cfg", PROXY), TEMPLATE, pooler]);
     for format in ["text", "concise", "github"] {
         let said = folder.lint(&[".", "--format", format]);
         let last = said.out.lines().last().unwrap();
         assert!(
-            said.code == Some(0) && ["not checked: ", TEMPLATE.0, sentinel.0].iter().all(|part| last.contains(part)),
+            said.code == Some(0) && ["not checked: ", TEMPLATE.0, pooler.0].iter().all(|part| last.contains(part)),
             "{said:?}"
         );
     }

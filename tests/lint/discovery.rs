@@ -136,7 +136,7 @@ fn an_excluded_file_is_unknown() {
 
 #[test]
 fn what_is_not_checked_is_named() {
-    let (template, script) = (vrrp(51).replace("51", "{{ id }}"), format!("cat > x <<'END'\n{}END\n", vrrp(51)));
+    let (template, script) = (vrrp(51).replace("51", "{{ id }}"), format!("ssh lb1 tee x <<'END'\n{}END\n", vrrp(51)));
     for (path, text, expected) in [
         ("roles/vip/templates/keepalived.conf.j2", template.as_str(), "Template keepalived"),
         ("vip.conf", &template, "Template keepalived"),
@@ -147,7 +147,7 @@ fn what_is_not_checked_is_named() {
         ("lb1/setup.sh", &script, "Embedded keepalived"),
         ("lb.yaml", "kind: ConfigMap\ndata:\n  lb: |\n    frontend web\n      bind :80\n", "Embedded HAProxy"),
         ("group_vars/lb.yml", "haproxy_backends: []\n", "Embedded HAProxy"),
-        ("db1/my.cnf", "[mysqld]\nwsrep_on=ON\n", "Unsupported Galera"),
+        ("db1/my.cnf", "[mysqld]\nwsrep_on=ON\n", ""),
         ("pgbouncer.ini", "pool_mode = session\n", "Unsupported PgBouncer"),
         (
             "compose.yaml",

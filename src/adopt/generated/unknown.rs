@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::adopt::among;
 use crate::adopt::folder::{File, Folder, first_word};
-use crate::source::{Generated, Span};
+use crate::source::{Generated, Owner, Span};
 use crate::system::{Doubt, Gap, Part, System};
 
 /// Keywords whose value has no effect on availability.
@@ -16,6 +16,9 @@ const OPAQUE: &str = "auth_pass default_pass dev insecure-password interface mas
 /// Blocks on which distant lines depend.
 const SHARED: &str = "defaults global global_defs track_script vrrp_script";
 
+/// Blocks that only list addresses.
+const LISTS: &str = "notification_email unicast_peer upstream virtual_ipaddress";
+
 /// How far before a value its keyword is searched, in bytes.
 const NEAR: usize = 256;
 
@@ -25,7 +28,9 @@ pub struct Unknowns {
     /// The values, and the lines that depend on them; sorted, without overlaps.
     places: Vec<Span>,
     /// The files in which a missing setting, server or peer is no finding; sorted.
-    pub open: Vec<Span>,
+    open: Vec<Span>,
+    /// The same without references to sections, in files whose sections are all known.
+    pub assumed: Vec<Span>,
     /// The starts of files that lack lines, or have an unknown value in a shared block.
     incomplete: BTreeSet<u32>,
     /// For a proof, each with the start of its file.
@@ -45,6 +50,20 @@ impl Unknowns {
             }
         }
         all.open = generated().filter(|(file, _)| kinds.contains(file.kind)).map(|(file, _)| file.span).collect();
+        for (file, made) in generated().filter(|(file, _)| kinds.contains(file.kind)) {
+            let lacks_sections =
+                all.incomplete.contains(&file.span.start) || (made.is_partial && matches!(made.owner, Owner::Host(_)));
+            let (mut from, mut at) = (file.span.start, file.span.start);
+            for line in file.text.split_inclusive('\n').filter(|_| !lacks_sections) {
+                let end = at + u32::try_from(line.len()).unwrap_or(0);
+                if among("default_backend use_backend", first_word(line.trim_start())) {
+                    all.assumed.push(Span::new(from, at));
+                    from = end;
+                }
+                at = end;
+            }
+            all.assumed.push(Span::new(from, file.span.end));
+        }
         all.places.sort_unstable();
         all.places.dedup_by(|next, last| {
             let overlaps = next.start <= last.end;
@@ -94,8 +113,13 @@ impl Unknowns {
                 }
                 gap(place, cause, Doubt::Verdict);
                 is_open = true;
-                let lacks_lines = range.is_empty() || keyword.is_empty();
-                self.incomplete.extend((lacks_lines || among(SHARED, block)).then_some(file.span.start));
+                let lacks_lines = (range.is_empty() || keyword.is_empty()) && !among(LISTS, block);
+                self.incomplete.extend(
+                    (lacks_lines
+                        || among(SHARED, block)
+                        || among("backend listen", first_word(content)) && !has_braces)
+                        .then_some(file.span.start),
+                );
                 // All later sections inherit the mode.
                 self.places.extend(
                     (block == "defaults" && (lacks_lines || keyword == "mode")).then(|| span(start, usize::MAX)),
@@ -115,6 +139,7 @@ impl Unknowns {
                     heads.truncate(heads.partition_point(|(outer, _)| *outer < depth));
                     heads.push((depth, span(start, end)));
                 }
+                block = if has_braces && content.starts_with('}') { "" } else { block };
                 braces = (braces + line.matches('{').count()).saturating_sub(line.matches('}').count());
             }
             start = end + 1;
@@ -128,7 +153,7 @@ impl Unknowns {
         next.is_some_and(|place| place.start <= span.end)
     }
 
-    /// Whether this place is in an [open](Self::open) file.
+    /// Whether this place is in an open file.
     pub fn is_open(&self, span: Span) -> bool {
         self.open_file(span).is_some()
     }

@@ -119,7 +119,9 @@ impl Writer<'_> {
                     None => stream = Stream::default(),
                 },
             }
-            for (dest, appends) in targets.into_iter().filter(|(dest, _)| !dest.starts_with("/dev")) {
+            for (dest, appends) in
+                targets.into_iter().filter(|(dest, _)| !dest.starts_with("/dev") || dest.starts_with("/dev/shm"))
+            {
                 self.write(command, (dest, appends), &stream, &exported);
             }
         }
@@ -192,7 +194,8 @@ impl Writer<'_> {
                 Value::Unknown
                     if is_own && self.runtime.is_some_and(|of| of.variable(name) == runtime::Variable::Unset) =>
                 {
-                    Value::Known(String::new(), None)
+                    // It becomes empty. The pass of nginx reports that, and needs the name.
+                    Value::Kept
                 }
                 value => value,
             }

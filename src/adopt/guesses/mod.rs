@@ -59,7 +59,7 @@ impl<'f> Guesses<'f> {
     fn generated(&mut self) {
         let folder = self.folder;
         let files = || folder.files.iter().filter_map(|file| Some((file.span, file.generated.as_deref()?)));
-        self.add(GuessKind::NothingElse, Unknowns::of(folder).open.into_iter().map(|at| (at, ())));
+        self.add(GuessKind::NothingElse, Unknowns::of(folder).assumed.into_iter().map(|at| (at, ())));
         self.add(GuessKind::AsWritten, files().filter(|(_, of)| of.is_edited).map(|(at, _)| (at, ())));
         self.add(GuessKind::InUse, files().filter(|(_, of)| of.is_conditional).map(|(at, _)| (at, ())));
         // A script may write the same file that the repository has, or be one of several ways to install.

@@ -154,8 +154,9 @@ impl<'a> Word<'a> {
         let repeats = around()
             .take_while(|(block, _)| last.is_none_or(|last| last.scope != *block))
             .any(|(_, block)| matches!(block.kind, BlockKind::Loop | BlockKind::Function | BlockKind::Condition));
+        // The value in `A=${A:-1}` is read before its own assignment.
         if let Some(next) = all.get(before)
-            && (repeats || next.name.0 < self.item.start)
+            && (repeats || next.name.1 + 1 < self.item.start)
         {
             return Definition::Unknown;
         }

@@ -81,7 +81,16 @@ impl Checks<'_, '_> {
         let Some(call) = self.setup.unrestricted_envsubst() else { return };
         let is_template =
             |path: &Utf8Path| [".template", ".tmpl", ".tpl"].iter().any(|part| path.as_str().contains(part));
-        let lines = self.config.directives().filter(|line| self.config.path_of(line.file).is_some_and(is_template));
+        let folder = self.setup.folder();
+        // Generated from a file of its own, not from a script.
+        let is_filled = |at: crate::source::Span| {
+            let made = folder.file_at(at).and_then(|file| file.generated.as_ref());
+            made.is_some_and(|made| folder.files.binary_search_by(|file| file.path.cmp(&made.template)).is_err())
+        };
+        let lines = self
+            .config
+            .directives()
+            .filter(|line| is_filled(line.file.span()) || self.config.path_of(line.file).is_some_and(is_template));
         let mut names = lines.flat_map(Directive::args).flat_map(Word::variables);
         if let Some(name) = names.find(|name| has_name("http", name.value) && self.setup.lacks_variable(name.value)) {
             found.refuse_if(
