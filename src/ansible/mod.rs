@@ -49,7 +49,7 @@ pub fn render(world: &dyn World, request: &Request<'_>, limit: Duration) -> (Ren
         "wanted": program_words().collect::<Vec<_>>(),
     });
     let mut named = request.facts.iter().chain(request.vault_password_files);
-    let absent = named.find(|path| world.real(path).is_err());
+    let absent = named.find(|path| world.mode(path).is_err());
     let output = absent
         .map_or_else(|| process::python(world, limit), |path| Err(format!("there is no `{path}`: check the path")))
         .and_then(|mut python| process::output(python.args(["-B", "-c", BOOT]), input.to_string(), limit));

@@ -82,7 +82,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
             .remarks
             .push(format!("replace each word that begins with `{UNKNOWN}`: hacc does not know that value"));
     }
-    hide_secrets(world, &mut outcome.imported);
+    hide_secrets(world, &mut outcome);
     let imported = &outcome.imported;
     if arguments.out == "-" {
         output::result(&imported.text);
@@ -102,7 +102,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
 }
 
 /// Masks the secrets of a playbook that the import did not take for passwords, and so would write into the topology.
-fn hide_secrets(world: &dyn World, imported: &mut Imported) {
+fn hide_secrets(world: &dyn World, Outcome { imported, changes, .. }: &mut Outcome) {
     let mut known = KnownValues::default();
     for file in world.rendered().into_iter().flat_map(|all| &all.files) {
         for value in
@@ -116,6 +116,7 @@ fn hide_secrets(world: &dyn World, imported: &mut Imported) {
     if text != imported.text {
         imported.remarks.push(format!("replace each `{NOT_SHOWN}`: the playbook has a secret there"));
         imported.text = text;
+        *changes = Err(vec![Diagnostic::new("unknown-values", "the topology lacks secret values")]);
     }
 }
 

@@ -234,6 +234,8 @@ impl<'t> Lines<'t> {
             match meaning(text, word.clone()) {
                 Meaning::Name => continue,
                 Meaning::Elsewhere => {}
+                // The name of a variable of Jinja.
+                Meaning::Value if text[..word.start].ends_with("{{ ") && text[word.end..].starts_with(' ') => {}
                 Meaning::Value => {
                     // `stats auth USER:PASSWORD`
                     let is_login = n > 0 && &text[words[n - 1].clone()] == "auth";

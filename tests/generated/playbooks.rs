@@ -45,8 +45,8 @@ fn file(host: &str, (path, dest): (&str, &str), template: &str, own: &[(&str, &s
                 let start = text.len();
                 text += &value.trim_start_matches('!').replace('?', &format!("hacc_unknown_{}", &host[2..]));
                 let range = json!({"start": start, "end": text.len(), "causes": [name]});
-                unknown.extend((*value == "?").then(|| range.clone()));
-                secret.extend(value.starts_with('!').then_some(range));
+                unknown.extend((*value == "?").then_some(range));
+                secret.extend(value.starts_with('!').then(|| json!({"start": start, "end": text.len()})));
                 let shown = (!value.starts_with(['?', '!'])).then_some(value);
                 variables[name] = json!({"value": shown, "place": {"path": format!("host_vars/{host}"), "line": 1}});
                 names.push(name);
@@ -130,7 +130,8 @@ fn no_finding_rests_on_an_unknown_value() {
 #[test]
 fn rendered_secrets_are_not_printed() {
     let site = site(TEMPLATE, &[("word", "marigold"), ("advert", "!snowdrop")]);
-    has(&run(&site, "lint --format concise").out, "error[auth-mismatch]");
+    assert!(errors(&site).contains(&format!("auth-mismatch {PATH}:8")));
+    has(&run(&site, "lint --format json").out, "`word` (host_vars/lb2:1)");
     let lints = hacc::report::FORMATS.iter().map(|format| format!("lint --pedantic --format {}", format.name));
     for command in lints.chain(["prove -v", "prove --format json", "import -o -"].map(str::to_owned)) {
         let said = format!("{:?}", run(&site, &command));

@@ -140,7 +140,7 @@ fn what_was_not_checked_is_named_last_and_fails_on_request() {
         (&["--fail-on-unchecked", "."][..], 1),
         (&["--fail-on-unchecked=ignored,template", "."], 1),
         (&["--fail-on-unchecked=ignored", "."], 0),
-        (&["--fail-on-unchecked", "--exclude", "roles", "--exclude", "cache"], 0),
+        (&["--fail-on-unchecked", "--exclude", "roles", "--exclude", "db"], 0),
     ] {
         assert_eq!(folder.lint(arguments).code, Some(code), "{arguments:?}");
     }
