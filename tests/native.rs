@@ -129,7 +129,7 @@ fn only_the_containers_of_a_change_get_steps() {
     small.build();
     small.edit("node \"w1\"", "node \"w1\" { native \"compose\" \"init: true\"; }");
     let said = run(&small, "diff out topo.kdl");
-    assert!(said.contains("recreate w1") && !said.contains("w2") && !said.contains("lb1"), "{said}");
+    assert!(said.contains("1. on vm: recreate w1") && !said.contains("2. on"), "{said}");
 
     let site = site();
     site.build();

@@ -89,7 +89,7 @@ impl Reader<'_> {
             let mut statement = self.statement(line.span(), line.words().map(nginx::Word::raw));
             match line.block() {
                 Some(code) if line.name().ends_with("_by_lua_block") => {
-                    statement.words.push(["{", code.text, "}"].concat())
+                    statement.words.push(["{", code.text, "}"].concat());
                 }
                 block => statement.block = block.map(|_| self.nginx_block(line.children())),
             }
