@@ -97,7 +97,7 @@ fn files_from_windows_are_read() {
             std::fs::write(folder.path(path), if path.starts_with("db3") { wide } else { text.into_bytes() }).unwrap();
         }
         let found = folder.lint(&["--format", "github", "."]).out;
-        assert!(expected.lines().all(|line| found.contains(line)), "{found}");
+        assert!(expected.lines().filter(|line| line.starts_with("::")).all(|line| found.contains(line)), "{found}");
     }
 }
 

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::system::{Host, Id, ListenClaim, PublishClaim, System, Unit};
 
@@ -33,7 +33,9 @@ pub(super) fn space(
             uses.push(((publish.host, *port), used));
         }
     }
-    for (listen, claim) in system.listens.iter() {
+    // The ports of databases are claimed without their addresses, and a proxy often has the same port on a VIP.
+    let databases: FxHashSet<_> = system.databases.iter().map(|(unit, _)| *unit).collect();
+    for (listen, claim) in system.listens.iter().filter(|(_, of)| !databases.contains(&of.unit)) {
         let unit = &system.units[claim.unit];
         let (Some(port), Some(binds)) = (claim.port.known(), binds.get(&listen)) else { continue };
         for bind in binds {

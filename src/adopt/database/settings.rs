@@ -187,7 +187,7 @@ impl Layer {
         for secret in std::mem::take(&mut self.secrets) {
             match written(secret.span).filter(|all| secret.value == UNKNOWN || all.value.contains(&secret.value)) {
                 Some(all) => {
-                    self.secrets.extend(all.value.matches(&secret.value).map(|of| part(all, of).map(str::to_owned)))
+                    self.secrets.extend(all.value.matches(&secret.value).map(|of| part(all, of).map(str::to_owned)));
                 }
                 None => self.secrets.push(secret),
             }
