@@ -9,7 +9,6 @@ use crate::adopt::compose::Text;
 use crate::adopt::dockerfile::Keyword;
 use crate::adopt::folder::Folder;
 use crate::adopt::machines::Member;
-use crate::diagnostic::Diagnostic;
 use crate::source::Spanned;
 use crate::system::Engine;
 
@@ -138,7 +137,7 @@ pub(super) fn read(folder: &Folder, member: &Member, runtime: &Runtime<'_>) -> O
     layer.narrow(folder);
     let has_entrypoint = service.entrypoint.is_some() || runtime.last(Keyword::Entrypoint).is_some();
     layer.settings.is_open |= !(is_stock || is_named && (has_entrypoint || runtime.image().is_some()))
-        || !is_plain(folder, runtime)
+        || !is_plain(runtime)
         || layer.settings.place("configuration").is_some();
     if engine == Engine::Mongo {
         found.add_mongo(folder, runtime, vendor);
@@ -154,7 +153,7 @@ fn release(tag: &str) -> Option<Vec<u32>> {
 }
 
 /// Whether all variables were read, and no command can change a setting.
-fn is_plain(folder: &Folder, runtime: &Runtime<'_>) -> bool {
+fn is_plain(runtime: &Runtime<'_>) -> bool {
     let is_harmless = |call: &Call| {
         call.is_wrapper
             || started(&call.program).is_some()
@@ -163,11 +162,7 @@ fn is_plain(folder: &Folder, runtime: &Runtime<'_>) -> bool {
             || call.path.starts_with("/opt/bitnami/scripts/")
     };
     // A line that Compose refuses can be a variable.
-    let has_problem = folder.file_at(runtime.service.name.span).is_some_and(|file| {
-        let place = |problem: &Diagnostic| problem.labels.first().map(|label| label.span.start);
-        let first = folder.problems.partition_point(|problem| place(problem) < Some(file.span.start));
-        folder.problems.get(first).is_some_and(|problem| place(problem) < Some(file.span.end))
-    });
+    let has_problem = runtime.project.model.problems.iter().any(|problem| problem.refused);
     runtime.is_closed
         && !has_problem
         && runtime.calls().iter().all(is_harmless)
