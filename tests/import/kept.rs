@@ -101,7 +101,7 @@ fn random_rules_are_kept() {
     const LINES: [(&str, &str); 6] = [
         ("http-request set-header X-Api-Key Hunter2pw if", "X-Api-Key"),
         ("http-request deny unless { hdr(authorization) -m str \"Bearer Hunter2pw\" }", "Bearer"),
-        ("http-request set-header X-Name \"é \\\" #\" if", "é \\\" #"),
+        ("http-request set-header Name \"é \\\" #\" if", "é \\\" #"),
         ("http-request deny if { nbsrv(web) eq 1 }", "nbsrv"),
         ("http-request deny if { path_reg \\.bak$ }", "\\.bak$"),
         ("http-request redirect location https://ops:Hunter2pw@a.example/ if", "@a.example"),

@@ -136,6 +136,14 @@ fn is_secret_name(word: &str) -> bool {
     names_secret(name) || name.to_ascii_lowercase().contains("authorization") || name == "dynamic-cookie-key"
 }
 
+/// Whether a line sets or tests a private header of requests: its value can be a key, whatever its name is.
+fn is_own_header(keyword: &str, word: &str) -> bool {
+    let word = word.to_ascii_lowercase().replace('_', "-");
+    ["acl", "http-request", "if", "proxy_set_header", "use_backend"].contains(&keyword)
+        && (word.starts_with("x-") || word.contains("(x-") || word.contains("$http-x-"))
+        && !word.contains("x-forwarded")
+}
+
 /// The places of a line at which its program expects a secret.
 fn suspects(line: &str) -> Vec<Range<usize>> {
     let upper = line.to_ascii_uppercase();
@@ -161,7 +169,7 @@ fn suspects(line: &str) -> Vec<Range<usize>> {
             || (has_names && !word.contains('('))
             || word.starts_with('/')
             || word.trim_end() == "cookie";
-        if !is_other && is_secret_name(word) {
+        if !is_other && (is_secret_name(word) || is_own_header(keyword, word)) {
             starts.push(end);
             break;
         }
