@@ -55,6 +55,9 @@ const ALONE: &[(&str, &[&str])] = &[
     ("haproxy.listen.send-tls.key", &["tls-file-missing"]),
     // A policy selects what is federated.
     ("rabbitmq.vhost.upstream", &["upstream-unused"]),
+    // A proof does not follow these lines.
+    ("haproxy.listen.native", &["expectation-unmet"]),
+    ("haproxy.listen.server.native", &["expectation-unmet"]),
     // The component has a VIP.
     ("haproxy.listen.publish", &["vip-bypassed"]),
     // The other members need peers as well.
