@@ -97,8 +97,7 @@ fn lint(arguments: &Arguments, world: &dyn World, output: &Output) -> Result<Exi
         output::say(&format!("hacc: `{path}` was read as a topology; `--map {path}=KIND` reads it as another file\n"));
     }
     let failed = judged.iter().any(|(_, judged)| !judged.errors.is_empty());
-    let worst = items.iter().map(|item| item.level).max();
-    let stands = worst.is_some_and(|worst| worst >= Level::from(arguments.fail_on))
+    let stands = items.iter().any(|item| item.level >= Level::from(arguments.fail_on))
         || fixer.showed()
         || unchecked.iter().any(|one| arguments.fails_on(one));
 

@@ -120,7 +120,7 @@ impl Writer<'_> {
                 for (name, (keyword, value)) in used {
                     match value.filter(|value| value.is_known) {
                         Some(value) => {
-                            script.give(name, &value.text, value.span, value.assumed || *keyword == Keyword::Arg)
+                            script.give(name, &value.text, value.span, value.assumed || *keyword == Keyword::Arg);
                         }
                         None => script.give(name, &PLACEHOLDER.to_string(), Span::NONE, false),
                     }

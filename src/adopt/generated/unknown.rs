@@ -116,6 +116,7 @@ impl Unknowns {
                 let lacks_lines = (range.is_empty() || keyword.is_empty()) && !among(LISTS, block);
                 self.incomplete.extend(
                     (lacks_lines
+                        || keyword == "acl"
                         || among(SHARED, block)
                         || among("backend listen", first_word(content)) && !has_braces)
                         .then_some(file.span.start),

@@ -99,7 +99,7 @@ impl Writer<'_> {
                 ("cat", []) => {}
                 ("cat", [file]) => stream = Stream { file: Some(*file), ..Stream::default() },
                 ("envsubst", [] | [_]) if stream.filter.is_none() => {
-                    stream.filter = Some((command, args.first().copied()))
+                    stream.filter = Some((command, args.first().copied()));
                 }
                 ("tee", _) => {
                     let appends = args.iter().any(|word| word.is("-a") || word.is("--append"));
