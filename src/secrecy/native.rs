@@ -2,9 +2,12 @@
 
 use std::ops::Range;
 
+use crate::adopt::native::read;
 use crate::sensitive::commands::{merged, passwords_in};
 use crate::sensitive::names::names_secret;
 use crate::sensitive::within::secrets_within;
+use crate::source::Span;
+use crate::system::native::Format;
 
 /// Words before a secret that do not name one everywhere.
 const BEFORE: [&str; 10] = [
@@ -84,10 +87,33 @@ pub(super) fn passwords(text: &str) -> Vec<Range<usize>> {
 /// A native text as an output folder stores it.
 #[must_use]
 pub fn without_native_passwords(text: &str) -> String {
-    let (mut out, mut done) = (String::new(), 0);
-    for place in passwords(text) {
-        out.extend([&text[done..place.start], super::WITHHELD]);
-        done = place.end;
+    let places = passwords(text);
+    if places.is_empty() {
+        return text.to_owned();
     }
-    out + &text[done..]
+    let without = |keeps_comments: bool| {
+        let (mut out, mut done) = (String::new(), 0);
+        for place in &places {
+            let sign = if keeps_comments && text[place.clone()].contains('#') { "#" } else { "" };
+            out.extend([&text[done..place.start], super::WITHHELD, sign]);
+            done = place.end;
+        }
+        out + &text[done..]
+    };
+    // What looks like a password may be syntax, and a stored topology has to be readable again.
+    let is_read =
+        |text: &str, (format, section): (Format, &str)| read(format, section, text, &|_| Span::new(0, 0)).is_ok();
+    let sections = [
+        (Format::Compose, "compose"),
+        (Format::Consul, "consul"),
+        (Format::Haproxy, "haproxy"),
+        (Format::Haproxy, "backend"),
+        (Format::Keepalived, "keepalived"),
+        (Format::Nginx, "http"),
+    ];
+    let is_usable = |stored: &String| sections.iter().all(|of| !is_read(text, *of) || is_read(stored, *of));
+    [without(false), without(true), format!("# {}", super::WITHHELD)]
+        .into_iter()
+        .find(is_usable)
+        .unwrap_or_else(|| without(false))
 }
