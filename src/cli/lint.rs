@@ -92,10 +92,7 @@ fn lint(arguments: &Arguments, world: &dyn World, output: &Output) -> Result<Exi
     if arguments.no_allowed {
         allowed.clear();
     }
-    for (path, _) in judged.iter().filter(|(path, judged)| may_be_other(path, judged)) {
-        let path = path.escape_debug();
-        output::say(&format!("hacc: `{path}` was read as a topology; `--map {path}=KIND` reads it as another file\n"));
-    }
+    suggest_mappings(&judged);
     let failed = judged.iter().any(|(_, judged)| !judged.errors.is_empty());
     let stands = items.iter().any(|item| item.level >= Level::from(arguments.fail_on))
         || fixer.showed()
@@ -247,4 +244,11 @@ fn judge_all<'p>(inputs: Vec<Input<'p>>, world: &dyn World, sources: &mut Source
         (input.name, judged)
     };
     inputs.into_iter().map(one).collect()
+}
+
+fn suggest_mappings(judged: &[(&str, LintResult)]) {
+    for (path, _) in judged.iter().filter(|(path, judged)| may_be_other(path, judged)) {
+        let path = path.escape_debug();
+        output::say(&format!("hacc: `{path}` was read as a topology; `--map {path}=KIND` reads it as another file\n"));
+    }
 }
