@@ -68,7 +68,9 @@ fn users_with_hashes_do_not_get_the_password_of_the_first_user() {
     let world = Memory::new().file("c/compose.yml", compose).file("c/definitions.json", users);
     let world = world.file("c/rabbitmq.conf", "load_definitions = /etc/rabbitmq/definitions.json\n");
     let text = outcome(&world, "c").imported.text;
-    assert!(text.contains("user \"reader\"") && !text.contains("MQ_PASSWORD"), "{text}");
+    // No word takes a hash, so only the old file keeps the password of `reader`.
+    assert!(text.contains("./c/definitions.json:/etc/rabbitmq/definitions.json"), "{text}");
+    assert!(!text.contains("user \"reader\""), "{text}");
 }
 
 #[test]
