@@ -164,7 +164,9 @@ fn a_last_line_without_an_end_counts() {
 fn adapters_are_found_by_their_names() {
     let names: std::collections::BTreeSet<&str> = FileType::all().map(|kind| kind.name).collect();
     assert_eq!(names.len(), FileType::all().count(), "two types of files have one name");
-    for adapter in crate::adopt::ADAPTERS.iter().filter(|of| !of.is_sidecar()) {
+    // Members of databases are applications.
+    let databases = crate::adopt::database::ADAPTER.name;
+    for adapter in crate::adopt::ADAPTERS.iter().filter(|of| !of.is_sidecar() && of.name != databases) {
         assert_eq!(adapter.program().unwrap().word(), adapter.name);
     }
 }

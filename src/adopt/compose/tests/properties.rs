@@ -84,9 +84,10 @@ fn written() -> impl Strategy<Value = Written> {
     ]
 }
 
-/// The text of a command is only in its short form, and the forms have other places.
+/// The text of a command is only in its short form, and the forms have other places and trees.
 fn plain(mut service: Service) -> Service {
     service.places.clear();
+    service.written = crate::adopt::compose::Value::Null;
     if let Some(command) = &mut service.command {
         command.text = None;
     }
