@@ -3,9 +3,13 @@
 mod apply;
 mod backups;
 mod brokers;
+mod data;
 mod databases;
 mod hosts;
+mod observed;
+mod owners;
 mod preflight;
 mod probes;
+mod restores;
 mod status;
 mod waiting;

@@ -1,6 +1,7 @@
 //! The command line.
 
 mod ansible;
+mod backup;
 mod bash;
 mod build;
 mod built;

@@ -1,9 +1,9 @@
 //! The commands that change a running cluster.
 
-use camino::Utf8PathBuf;
 use fancy_regex::Regex;
 
 use super::Exit;
+use super::backup::{Backup, Data, Restore};
 use super::console::Terminal;
 use super::hosts::{AT_HAND, Hosts};
 use super::output::{self, Output};
@@ -64,7 +64,7 @@ pub(super) enum Operation {
     /// Stop the whole cluster in a safe order, and keep its data
     Stop(Common),
     /// Save the databases, Consul and the definitions of RabbitMQ (no messages) while they run
-    Backup(Data),
+    Backup(Backup),
     /// Load a backup into the running cluster
     Restore(Restore),
     /// Free the lock that a killed run has left on the hosts
@@ -80,31 +80,13 @@ pub(super) struct Common {
 }
 
 #[derive(Debug, clap::Args)]
-pub(super) struct Data {
-    /// The folder of the backup
-    #[arg(value_name = "BACKUP", value_parser = super::file_name(), add = super::complete::folders())]
-    folder: Utf8PathBuf,
-    #[command(flatten)]
-    common: Common,
-    /// Only these components
-    #[arg(long, value_name = "COMPONENT", value_delimiter = ',')]
-    only: Vec<String>,
-}
-
-#[derive(Debug, clap::Args)]
-pub(super) struct Restore {
-    #[command(flatten)]
-    data: Data,
-    /// Replace the data that these components have
-    #[arg(long, value_name = "COMPONENT", value_delimiter = ',')]
-    overwrite: Vec<String>,
-}
-
-#[derive(Debug, clap::Args)]
 pub(super) struct Consent {
     /// Run the steps that a rollback cannot undo, such as an upgrade
     #[arg(long)]
     irreversible: bool,
+    /// Take the last copy of these components' data out of service
+    #[arg(long, value_name = "COMPONENT", value_delimiter = ',')]
+    abandon: Vec<String>,
     /// Run these steps that destroy data
     #[arg(long, value_name = "ID", value_delimiter = ',')]
     destroy: Vec<String>,
@@ -126,6 +108,7 @@ fn prefix(pattern: &str) -> Result<Regex, String> {
 impl Consent {
     fn options(&self) -> Options {
         Options {
+            abandon: self.abandon.clone(),
             destroy: self.destroy.clone(),
             keep: self.keep.clone(),
             irreversible: self.irreversible,
@@ -142,7 +125,7 @@ impl Operation {
         | Self::Drain { common, .. }
         | Self::Undrain { common, .. }
         | Self::Stop(common)
-        | Self::Backup(Data { common, .. })
+        | Self::Backup(Backup { data: Data { common, .. }, .. })
         | Self::Restore(Restore { data: Data { common, .. }, .. })
         | Self::Unlock(common)) = self;
         common.terminal.words = common.hosts.words();
@@ -158,7 +141,7 @@ impl Operation {
             | Self::Drain { common, .. }
             | Self::Undrain { common, .. }
             | Self::Stop(common)
-            | Self::Backup(Data { common, .. })
+            | Self::Backup(Backup { data: Data { common, .. }, .. })
             | Self::Restore(Restore { data: Data { common, .. }, .. })
             | Self::Unlock(common) => (common, AT_HAND),
         };
@@ -175,10 +158,8 @@ impl Operation {
             Self::Drain { host, force, .. } => cluster.drain(host, *force, terminal),
             Self::Undrain { host, .. } => cluster.undrain(host, terminal),
             Self::Stop(_) => cluster.stop(terminal),
-            Self::Backup(data) => cluster.backup(&data.folder, &data.only, terminal),
-            Self::Restore(Restore { data, overwrite }) => {
-                cluster.restore(&data.folder, &data.only, overwrite, terminal)
-            }
+            Self::Backup(backup) => backup.run(&mut cluster, terminal),
+            Self::Restore(restore) => restore.run(&mut cluster, terminal),
             Self::Unlock(_) => cluster.unlock(terminal),
         });
         done.err().unwrap_or(Exit::Fine)

@@ -16,6 +16,8 @@ use crate::diagnostic::Diagnostic;
 /// What the operator has decided in advance.
 #[derive(Debug, Default)]
 pub struct Options {
+    /// The components whose last copy of data may go out of service.
+    pub abandon: Vec<String>,
     /// The ids of destructive steps to run.
     pub destroy: Vec<String>,
     /// The ids of destructive steps to forget.
@@ -89,7 +91,7 @@ impl Cluster<'_> {
                 preview::rest(console, &plan, &Live::default(), options);
                 return Ok(());
             }
-            console.confirm("Apply this?", false)?;
+            plan.require_consent(options, console)?;
             if !options.irreversible && left().chain(&plan.starts).any(|task| task.irreversible) {
                 console.confirm("A rollback cannot undo the irreversible steps. Run them?", true)?;
             }

@@ -8,7 +8,7 @@ use super::member::{Place, Runner, members};
 use super::observe::{Health, Observer};
 use super::state::Run;
 use super::task::{Kind, Task};
-use super::{Cluster, Failure, repair, resume};
+use super::{Cluster, Console, Failure, Options, repair, resume};
 use crate::diagnostic::Diagnostic;
 use crate::diff::impact::{Class, Impact};
 use crate::diff::model::Change;
@@ -41,6 +41,11 @@ pub struct Deletion {
 }
 
 impl Plan {
+    /// Asks the operator, after the preview.
+    pub fn require_consent(&self, _options: &Options, console: &dyn Console) -> Result<(), Failure> {
+        console.confirm("Apply this?", false)
+    }
+
     /// The tasks of the run that are not done.
     pub fn left(&self) -> &[Task] {
         self.run.tasks.get(self.run.done..).unwrap_or_default()

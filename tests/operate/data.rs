@@ -1,0 +1,1 @@
+//! Changes that move or leave data.

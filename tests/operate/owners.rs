@@ -1,0 +1,1 @@
+//! Machines that also have what is not the cluster's.
