@@ -30,6 +30,12 @@ pub(super) enum Operation {
         /// Create generated secrets again that are missing, and replace those of the hosts
         #[arg(long)]
         new_secrets: bool,
+        /// Undo the changes of these generations on purpose
+        #[arg(long, value_name = "GENERATION", value_delimiter = ',')]
+        revert: Vec<u32>,
+        /// Stop asking whether these lost hosts have returned
+        #[arg(long, value_name = "HOST", value_delimiter = ',')]
+        forget: Vec<String>,
     },
     /// Change the cluster back to an earlier generation
     Rollback {
@@ -93,6 +99,9 @@ pub(super) struct Consent {
     /// Forget these steps that destroy data, and keep the data
     #[arg(long, value_name = "ID", value_delimiter = ',')]
     keep: Vec<String>,
+    /// Use a service, volume, VIP or cluster of this name that belongs to something else
+    #[arg(long)]
+    take_over: bool,
     /// Leave out the steps whose description begins with this
     #[arg(long, value_name = "REGEX", value_parser = prefix)]
     skip: Option<Regex>,
@@ -113,6 +122,8 @@ impl Consent {
             keep: self.keep.clone(),
             irreversible: self.irreversible,
             skip: self.skip.clone(),
+            take_over: self.take_over,
+            ..Options::default()
         }
     }
 }
@@ -146,12 +157,13 @@ impl Operation {
             | Self::Unlock(common) => (common, AT_HAND),
         };
         let done = hosts.operate(secrets, world, output, |mut cluster| match self {
-            Self::Apply { consent, takeover, force, .. } => {
+            Self::Apply { consent, takeover, force, revert, forget, .. } => {
                 // An output folder has passed its build.
                 if !hosts.topology.file().is_dir() {
                     findings(&cluster, *force, output)?;
                 }
-                cluster.apply(takeover, &consent.options(), terminal)
+                let options = Options { revert: revert.clone(), forget: forget.clone(), ..consent.options() };
+                cluster.apply(takeover, &options, terminal)
             }
             Self::Rollback { list: true, .. } => list(&mut cluster, terminal),
             Self::Rollback { consent, to, .. } => cluster.rollback(*to, &consent.options(), terminal),

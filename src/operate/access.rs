@@ -2,6 +2,7 @@
 
 use camino::Utf8Path;
 
+use super::lost::LostHost;
 use crate::diagnostic::Diagnostic;
 use crate::remote::{Machine, Relay, Session, Shell};
 use crate::system::Host;
@@ -43,6 +44,16 @@ impl Access<'_> {
             }
         };
         Ok(Machine { name, packages, folder: String::new(), shell })
+    }
+
+    /// A host that has left the topology, by the way that it had.
+    pub(super) fn lost(self, name: &str, host: &LostHost) -> Option<Machine> {
+        let shell: Box<dyn Shell> = match self {
+            Self::Relay(socket) => Box::new(Relay::new(socket, name, host.address, host.packages)),
+            Self::Ssh => Box::new(Session::ssh(host.ssh.as_deref().filter(|ssh| is_destination(ssh))?, host.packages)),
+            Self::Local => return None,
+        };
+        Some(Machine { name: name.to_owned(), packages: host.packages, folder: String::new(), shell })
     }
 }
 

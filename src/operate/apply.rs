@@ -6,9 +6,12 @@ use fancy_regex::Regex;
 
 use super::execute::Executor;
 use super::live::{Live, State};
+use super::lost::Returned;
 use super::member::{Place, members};
 use super::observe::Health;
+use super::ownership::{Foreign, Resource};
 use super::plan::Plan;
+use super::state::Journal;
 use super::task::{Kind, Task};
 use super::{Access, Cluster, Console, Failure, Takeover, preflight, preview};
 use crate::diagnostic::Diagnostic;
@@ -24,6 +27,12 @@ pub struct Options {
     pub keep: Vec<String>,
     /// Consent to the steps that no rollback undoes.
     pub irreversible: bool,
+    /// Consent to use what is not the cluster's.
+    pub take_over: bool,
+    /// The generations whose changes are undone on purpose.
+    pub revert: Vec<u32>,
+    /// Lost hosts that are not contacted again.
+    pub forget: Vec<String>,
     /// Steps whose description matches are left out.
     pub skip: Option<Regex>,
 }
@@ -34,22 +43,22 @@ impl Cluster<'_> {
     /// # Errors
     /// If the change is refused or declined, or a step fails.
     pub fn apply(&mut self, takeover: &Takeover, options: &Options, console: &dyn Console) -> Result<(), Failure> {
-        self.connect()?;
+        self.read_state()?;
+        match self.require_own_cluster() {
+            Err(Failure::Refused(errors)) if options.take_over => {
+                for error in errors {
+                    console.say(&format!("TAKEN OVER: {}", error.message));
+                }
+                (self.journal.identity, self.journal.history) = Default::default();
+            }
+            owned => owned.and_then(|()| self.read_history())?,
+        }
         self.require_hosts()?;
         self.take_over(takeover)?;
-        let has_other_key = self.base().key.as_ref().zip(self.target.key.as_ref()).is_some_and(|(old, new)| old != new);
-        if let Some(inputs) = self.target.inputs.as_ref().filter(|_| has_other_key && !self.request.secrets.new_secrets)
-        {
-            let file = inputs.kept.path();
-            return Err(Diagnostic::new(
-                "other-secrets",
-                format!("the hosts run `{}` with other secrets than those of `{file}`", self.name()),
-            )
-            .note("the change would replace all generated passwords; nothing was changed")
-            .help(
-                "restore that file, or give a second cluster another name. To replace the secrets, pass --new-secrets",
-            )
-            .into());
+        self.require_same_secrets()?;
+        let lacking = self.lacking(&options.revert);
+        if !lacking.is_empty() {
+            return Err(lacking.into());
         }
         if !self.is_target(self.base()) {
             self.journal.rollback_to = None;
@@ -62,16 +71,21 @@ impl Cluster<'_> {
         self.require_hosts()?;
         // A host that has only old data left need not answer.
         self.journal.undecided.clone().into_keys().try_for_each(|number| self.load(number))?;
-        let plan = self.plan()?;
+        let taken = self.taken(|_| options.take_over)?;
+        for host in &options.forget {
+            self.journal.lost.remove(host);
+        }
+        let (plan, mut returned) = (self.plan()?, self.returned());
         let consented = plan.deletions.iter().filter(|(id, _)| options.destroy.contains(id)).map(|(_, of)| &of.task);
         let left = || plan.left().iter().filter(|task| self.is_due(task, options));
         let tasks: Vec<&Task> = plan.starts.iter().chain(left()).chain(consented).collect();
         self.check(&plan, options)?;
 
-        let mut journal = self.journal.clone();
-        journal.undecided = undecided(&plan, options);
+        let journal = self.next_journal(&plan, options, &taken, &returned)?;
+        let identity = journal.identity.clone();
+        returned.retain(|host| !host.remains.is_empty());
         let is_installed = journal.installed() == Some(plan.run.generation) && journal.runs.is_empty();
-        let is_idle = tasks.is_empty() && is_installed && self.outdated().is_empty();
+        let is_idle = tasks.is_empty() && returned.is_empty() && is_installed && self.outdated().is_empty();
         let is_recorded =
             self.hosts.values().all(|host| host.journal.as_ref() == Some(&journal) && host.lock.is_none());
         let wanted = self.wanted(&plan);
@@ -79,14 +93,19 @@ impl Cluster<'_> {
         let starts = tasks.iter().flat_map(|task| &task.commands).flat_map(|command| &command.starts);
         let starting: BTreeSet<&str> = starts.map(String::as_str).collect();
         if !is_idle || plan.live.members.values().any(|member| member.state == State::Unknown) {
-            let checks = preflight::check(&self.fleet, journal.installed().map(|_| &plan.old), &plan.new, &starting);
+            let mut checks =
+                preflight::check(&self.fleet, journal.installed().map(|_| &plan.old), &plan.new, &starting);
             checks.warnings.iter().for_each(|warning| console.say(&format!("warning: {warning}")));
+            for taken in checks.errors.extract_if(.., |error| options.take_over && error.code == "vip-in-use") {
+                console.say(&format!("TAKEN OVER: {}", taken.message));
+            }
             if !checks.errors.is_empty() {
                 return Err(checks.errors.into());
             }
         }
         if !is_idle {
             self.preview(console, &plan, &tasks);
+            self.preview_hosts(&journal, &taken, &returned, console);
             if console.is_dry_run() {
                 preview::rest(console, &plan, &Live::default(), options);
                 return Ok(());
@@ -104,7 +123,11 @@ impl Cluster<'_> {
         let mut live = plan.live.clone();
         if !(is_idle && is_recorded && is_healthy || console.is_dry_run()) {
             let executor = Executor::new(self, &plan.observer, &plan.new.secrets.known, console)?;
+            // The operator may have taken long to answer.
+            self.taken(|now| taken.iter().any(|shown| shown.key() == now.key()))?;
             self.save_secrets(console)?;
+            identity.iter().for_each(|identity| self.save_identity(identity, console));
+            returned.iter().try_for_each(|host| self.retire(host, console))?;
             let prepared = self.prepare(&executor, &plan, &starting);
             prepared.map_err(|stop| {
                 executor.failure(stop, "no member was changed. Remove the cause, and run the command again")
@@ -119,6 +142,8 @@ impl Cluster<'_> {
             live = self
                 .execute(&executor, &plan, options, journal, tasks.len())
                 .map_err(|stop| executor.failure(stop, help))?;
+        } else if let Some(identity) = identity.filter(|_| !console.is_dry_run()) {
+            self.save_identity(&identity, console);
         }
         if let Some(inputs) = self.target.inputs.as_ref().filter(|_| !console.is_dry_run()) {
             for warning in crate::build::write_applied(self.request.out, &plan.new.checked, inputs, self.reader.world) {
@@ -136,6 +161,51 @@ impl Cluster<'_> {
         }
         console.say(&format!("{}: {runs}", if is_idle { "nothing to do" } else { "applied" }));
         Ok(())
+    }
+
+    /// What the change takes from others, or the refusal of what lacks consent.
+    fn taken(&self, has_consent: impl Fn(&Foreign) -> bool) -> Result<BTreeSet<Foreign>, Failure> {
+        let foreign = self.foreign(true)?;
+        let refused = foreign.iter().filter(|of| of.takeover().is_none() || !has_consent(of));
+        let errors: Vec<Diagnostic> = refused.map(Foreign::refusal).collect();
+        if errors.is_empty() { Ok(foreign) } else { Err(errors.into()) }
+    }
+
+    /// The journal with which the run begins.
+    fn next_journal(
+        &self,
+        plan: &Plan,
+        options: &Options,
+        taken: &BTreeSet<Foreign>,
+        returned: &[Returned],
+    ) -> Result<Journal, Failure> {
+        let mut journal = Journal {
+            identity: Some(self.identity()?),
+            history: self.history_to(plan.run.generation),
+            lost: self.lost_hosts(),
+            undecided: undecided(plan, options),
+            ..self.journal.clone()
+        };
+        journal.adopted.extend(taken.iter().filter(|of| of.resource == Resource::Volume).map(Foreign::key));
+        journal
+            .lost
+            .retain(|name, _| !options.forget.contains(name) && returned.iter().all(|of| of.machine.name != *name));
+        Ok(journal)
+    }
+
+    /// Shows what happens outside the members of the topology.
+    fn preview_hosts(&self, next: &Journal, taken: &BTreeSet<Foreign>, returned: &[Returned], console: &dyn Console) {
+        for of in taken {
+            console.say(&format!("TAKEN OVER: {}: {of}; {}", of.host, of.takeover().unwrap_or_default()));
+        }
+        for host in returned {
+            console.say(&format!("{}. They stop first, and their data stay.", host.message()));
+        }
+        for host in next.lost.keys().filter(|host| !self.journal.lost.contains_key(*host)) {
+            console.say(&format!(
+                "warning: {host} keeps its old members and secrets. If it returns, apply without --lost: that stops them"
+            ));
+        }
     }
 
     pub(super) fn is_due(&self, task: &Task, options: &Options) -> bool {

@@ -72,8 +72,13 @@ impl<'a> Cluster<'a> {
         &self.target.system().name.value
     }
 
-    /// Reads the journal and the generations in use.
+    /// Reads the journal and the generations in use, and refuses those of another project.
     pub(super) fn connect(&mut self) -> Result<(), Failure> {
+        self.read_state()?;
+        self.require_own_cluster()
+    }
+
+    pub(super) fn read_state(&mut self) -> Result<(), Failure> {
         let hosts = used_hosts(self.target.system());
         let (mut machines, mut errors) = (Vec::new(), Vec::new());
         if hosts.is_empty() {
@@ -90,15 +95,16 @@ impl<'a> Cluster<'a> {
             return Err(errors.into());
         }
         self.add_machines(machines);
-        self.require_identities()?;
+        self.require_host_names()?;
         let journals = self.hosts.values().filter_map(|host| host.journal.as_ref());
         self.journal = journals.max_by_key(|journal| journal.serial).cloned().unwrap_or_default();
+        self.require_one_cluster()?;
         self.journal.clone().in_use().try_for_each(|number| self.load(number))?;
-        self.require_identities()
+        self.require_host_names()
     }
 
     /// Refuses an `ssh=` that leads to the machine of another host. The old name of a renamed host is no longer in use.
-    fn require_identities(&self) -> Result<(), Failure> {
+    fn require_host_names(&self) -> Result<(), Failure> {
         for (name, host) in &self.hosts {
             if let Some(other) =
                 host.name.as_ref().filter(|other| *other != name && self.fleet.machines.contains_key(*other))
@@ -129,7 +135,7 @@ impl<'a> Cluster<'a> {
                     let known = state.folder.clone().or_else(|| state.found.clone());
                     machine.folder = known.unwrap_or_else(|| match (access, &out) {
                         (Access::Local, Some(out)) => out.join(&name).into_string(),
-                        (Access::Relay(_), _) => format!("{}/{name}", state.home),
+                        (Access::Relay(_), _) if !state.is_home_taken => format!("{}/{name}", state.home),
                         _ => format!("{}/hacc/{topology}/{name}", state.home),
                     });
                     self.hosts.insert(name.clone(), state);
@@ -172,9 +178,7 @@ impl<'a> Cluster<'a> {
     /// Reads a generation from the hosts.
     pub(super) fn load(&mut self, number: u32) -> Result<(), Failure> {
         while !self.builds.contains_key(&number) {
-            let parts = self.hosts.values().filter_map(|host| host.generations.get(&number));
-            let files = Snapshot(parts.flat_map(|part| part.0.clone()).collect());
-            self.fetch(|host| host.generations.get(&number))?;
+            let files = self.stored_files(number)?;
             if files.0.get(MANIFEST).and_then(|file| self.reader.objects.get(file)).is_none() {
                 return Err(Diagnostic::new(
                     "generation-missing",
@@ -188,12 +192,20 @@ impl<'a> Cluster<'a> {
             }
             let (mut build, known) = (self.reader.stored(number, files)?, self.hosts.len());
             self.add_hosts_of(&mut build);
+            self.require_one_cluster()?;
             // Further hosts have further parts of it.
             if self.hosts.len() == known {
                 self.builds.insert(number, build);
             }
         }
         Ok(())
+    }
+
+    /// The files of a generation on the hosts that are connected, with their contents.
+    pub(super) fn stored_files(&mut self, number: u32) -> Result<Snapshot, Failure> {
+        self.fetch(|host| host.generations.get(&number))?;
+        let parts = self.hosts.values().filter_map(|host| host.generations.get(&number));
+        Ok(Snapshot(parts.flat_map(|part| part.0.clone()).collect()))
     }
 
     /// Gets those contents of some files of each host that are not here yet.

@@ -28,6 +28,7 @@ impl Cluster<'_> {
     /// As [`installed`](Self::installed), for a cluster that is connected.
     pub(super) fn in_use(&self, host: Option<&str>) -> Result<(Side, Observer), Failure> {
         self.require_hosts()?;
+        self.require_own_members()?;
         let refusal = match host {
             Some(host) if !self.hosts.contains_key(host) => {
                 let hosts = self.hosts.keys().map(String::as_str).collect::<Vec<_>>().join(", ");

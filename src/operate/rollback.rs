@@ -35,6 +35,7 @@ impl Cluster<'_> {
             let which = to.map_or_else(|| "earlier generation".to_owned(), |number| format!("generation {number}"));
             return Err(refuse(format!("the hosts have no {which} of `{}`", self.name())));
         };
+        self.read_history()?;
         self.load(number)?;
         self.require_hosts()?;
 

@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use super::ownership::Resource;
 use super::{Cluster, Failure, Takeover};
 use crate::check::Checked;
 use crate::diff::effects;
 use crate::diff::model::Change;
-use crate::remote::Fleet;
+use crate::remote::{Fleet, Unreachable};
 use crate::secrecy::KnownValues;
 
 /// A cluster before its programs are asked.
@@ -49,6 +50,12 @@ pub enum DriftKind {
     Unfinished,
     /// An operator holds the lock.
     Locked,
+    /// A unit or container of a member belongs to something else.
+    NotOwned,
+    /// A host that was given up with `--lost` has its old members.
+    ReturnedHost,
+    /// The hosts have a change that the topology lacks.
+    StaleCheckout,
 }
 
 impl Cluster<'_> {
@@ -58,6 +65,7 @@ impl Cluster<'_> {
     /// If there is no way to a host, or the state of the hosts cannot be read.
     pub fn survey(mut self, describe: fn(&Change) -> String) -> Result<Survey, Failure> {
         self.connect()?;
+        self.read_history()?;
         let generation = self.journal.installed();
         let mut drift = Vec::new();
         let mut add =
@@ -67,6 +75,24 @@ impl Cluster<'_> {
                 add(DriftKind::NotApplied, None, error.message);
             }
         }
+        // A host whose Docker does not answer is reported by its probe.
+        for foreign in self.foreign(self.builds.is_empty()).unwrap_or_default() {
+            add(DriftKind::NotOwned, Some(&foreign.host), foreign.to_string());
+            // A probe would run in that container.
+            if let Some(machine) =
+                self.fleet.machines.get_mut(&foreign.host).filter(|_| foreign.resource == Resource::Container)
+            {
+                machine.shell = Box::new(Unreachable(foreign.to_string()));
+            }
+        }
+        for host in self.returned().iter().filter(|host| !host.remains.is_empty()) {
+            add(DriftKind::ReturnedHost, None, host.message());
+        }
+        let lacking = self.lacking(&[]);
+        for error in &lacking {
+            add(DriftKind::StaleCheckout, None, error.message.clone());
+        }
+        let differs = if lacking.is_empty() { DriftKind::NotApplied } else { DriftKind::StaleCheckout };
         if let Some((_, holder)) = self.holder() {
             add(DriftKind::Locked, None, format!("the cluster is locked by {holder}"));
         }
@@ -91,11 +117,11 @@ impl Cluster<'_> {
             add(DriftKind::EditedFile, Some(host), format!("{path} was edited or deleted"));
         }
         for change in &changes {
-            add(DriftKind::NotApplied, None, describe(change));
+            add(differs, None, describe(change));
         }
         if changes.is_empty() && self.journal.installed().is_some() {
             for (host, path) in (&self.outdated() - &edited).iter().filter_map(|path| path.split_once('/')) {
-                add(DriftKind::NotApplied, Some(host), format!("{path} has another text or mode than the built one"));
+                add(differs, Some(host), format!("{path} has another text or mode than the built one"));
             }
         }
         if self.target.inputs.as_ref().is_some_and(|inputs| !inputs.values.are_known())

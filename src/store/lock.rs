@@ -29,6 +29,8 @@ const RESTORE: &str = "restore the lock from version control, or correct the lin
 pub struct LockFile {
     /// Its content; change it, then [save](super::save) it.
     pub lock: Lock,
+    /// The ids of running clusters, by their names. No built file depends on them.
+    pub clusters: BTreeMap<String, String>,
     before: Lock,
     file: SidecarFile,
 }
@@ -40,8 +42,8 @@ impl LockFile {
     /// If the file is not a lock of this version; all problems with their places.
     pub fn read(world: &dyn World, sources: &mut SourceMap, topology: &Utf8Path) -> Result<Self, Vec<Diagnostic>> {
         let file = SidecarFile::read(world, topology, "lock").map_err(|diagnostic| vec![*diagnostic])?;
-        let lock = match &file.text {
-            None => Lock::default(),
+        let (lock, clusters) = match &file.text {
+            None => Default::default(),
             Some(text) => {
                 let Some(id) = sources.add_as(Kind::Lock, world.name(&file.path), text.as_str()) else {
                     return Err(vec![file.error("too-large", "is too large: all texts of a run have at most 4 GiB")]);
@@ -76,7 +78,7 @@ impl LockFile {
                 parse(document.nodes()).map_err(|found| found.into_iter().map(with_way_out).collect::<Vec<_>>())?
             }
         };
-        Ok(Self { before: lock.clone(), lock, file })
+        Ok(Self { before: lock.clone(), lock, clusters, file })
     }
 
     /// Where the file is.
@@ -84,7 +86,7 @@ impl LockFile {
         &self.file.path
     }
 
-    /// Its complete text.
+    /// Its text, as far as a build depends on it.
     pub fn text(&self) -> String {
         render(&self.lock)
     }
@@ -95,7 +97,24 @@ impl LockFile {
     }
 
     pub(super) fn save(&self) -> Result<(), Box<Diagnostic>> {
-        if self.is_changed() { self.file.write(&render(&self.lock), 0o644) } else { Ok(()) }
+        if self.is_changed() { self.write() } else { Ok(()) }
+    }
+
+    /// Writes the file with the id of a cluster.
+    ///
+    /// # Errors
+    /// As for [`save`](super::save).
+    pub fn save_cluster(mut self, name: &str, id: &str) -> Result<(), Box<Diagnostic>> {
+        self.clusters.insert(name.to_owned(), id.to_owned());
+        self.write()
+    }
+
+    fn write(&self) -> Result<(), Box<Diagnostic>> {
+        let mut text = self.text();
+        for (name, id) in &self.clusters {
+            let _ = writeln!(text, "cluster {} {}", quoted(name), quoted(id));
+        }
+        self.file.write(&text, 0o644)
     }
 }
 
@@ -120,8 +139,8 @@ fn render(lock: &Lock) -> String {
     out
 }
 
-fn parse<'a>(nodes: impl Iterator<Item = Node<'a>>) -> Result<Lock, Vec<Diagnostic>> {
-    let mut lock = Lock::default();
+fn parse<'a>(nodes: impl Iterator<Item = Node<'a>>) -> Result<(Lock, BTreeMap<String, String>), Vec<Diagnostic>> {
+    let (mut lock, mut clusters) = (Lock::default(), BTreeMap::new());
     let mut found = Vec::new();
     let mut seen: BTreeMap<(&str, &str), Span> = BTreeMap::new();
     for (index, node) in nodes.enumerate() {
@@ -139,6 +158,10 @@ fn parse<'a>(nodes: impl Iterator<Item = Node<'a>>) -> Result<Lock, Vec<Diagnost
             }
         };
         let (key, span): (&str, Span) = match entry {
+            Line::Cluster(key, id) => {
+                clusters.insert(key.0.to_owned(), id.to_owned());
+                key
+            }
             Line::Subnet(key, subnet) => {
                 lock.subnets.insert(key.0.to_owned(), subnet);
                 key
@@ -165,10 +188,11 @@ fn parse<'a>(nodes: impl Iterator<Item = Node<'a>>) -> Result<Lock, Vec<Diagnost
             found.push(Diagnostic::new("lock", message).label(span, "again here").label(first, "first here"));
         }
     }
-    if found.is_empty() { Ok(lock) } else { Err(found) }
+    if found.is_empty() { Ok((lock, clusters)) } else { Err(found) }
 }
 
 enum Line<'a> {
+    Cluster((&'a str, Span), &'a str),
     Subnet((&'a str, Span), Ipv4Net),
     Address((&'a str, Span), Ipv4Addr),
     Vrid((&'a str, Span), i64),
@@ -204,7 +228,7 @@ fn entry(node: Node<'_>) -> Result<Line<'_>, Box<Diagnostic>> {
         Box::new(Diagnostic::new("lock", format!("`{}` needs {what} here", node.name())).label(value.span(), ""))
     };
     let count = if node.name() == "secret" { 1 } else { 2 };
-    if !["subnet", "address", "vrid", "port", "secret"].contains(&node.name()) {
+    if !["cluster", "subnet", "address", "vrid", "port", "secret"].contains(&node.name()) {
         let message = format!("a lock cannot have an entry `{}`", node.name().escape_debug());
         return Err(Box::new(Diagnostic::new("lock", message).label(node.name_span(), "")));
     }
@@ -216,6 +240,7 @@ fn entry(node: Node<'_>) -> Result<Line<'_>, Box<Diagnostic>> {
         number.ok_or_else(|| wrong(args[1], "a whole number"))
     };
     Ok(match node.name() {
+        "cluster" => Line::Cluster(key, args[1].as_str().ok_or_else(|| wrong(args[1], "an id in quotes"))?),
         "subnet" => {
             let subnet = args[1].as_str().and_then(|text| text.parse().ok());
             Line::Subnet(key, subnet.ok_or_else(|| wrong(args[1], "an IPv4 network in quotes"))?)

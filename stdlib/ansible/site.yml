@@ -25,6 +25,9 @@
       hacc_apply:
         program: "{{ hacc_program | default('hacc') }}"
         out: "{{ (playbook_dir, hacc_out) | path_join }}"
+        abandon: "{{ hacc_abandon | default('') }}"
+        revert: "{{ hacc_revert | default('') }}"
+        forget: "{{ hacc_forget | default('') }}"
         destroy: "{{ hacc_destroy | default('') }}"
         keep: "{{ hacc_keep | default('') }}"
         lost: "{{ hacc_lost | default('') }}"
@@ -32,5 +35,6 @@
         timeout: "{{ hacc_timeout | default('') }}"
         irreversible: "{{ hacc_irreversible | default(true) | bool }}"
         installed: "{{ hacc_installed | default(false) | bool }}"
+        take_over: "{{ hacc_take_over | default(false) | bool }}"
         force: "{{ hacc_force | default(false) | bool }}"
         unlock: "{{ hacc_unlock | default(false) | bool }}"

@@ -28,6 +28,7 @@ elif said=$(docker ps -a --no-trunc --format '{{.ID}}|{{.Names}}|{{.State}}|{{.P
     # shellcheck disable=SC2046  # ids
     docker network inspect --format '{{.Name}}{{range .IPAM.Config}} {{.Subnet}}{{end}}' $(docker network ls -q)
     data=$(docker info --format '{{.DockerRootDir}}')/volumes
+    case $data in /var/snap/*) echo '== snap' ;; esac
 else
     printf '== no docker\n%s\n' "$said"
     data=$folder

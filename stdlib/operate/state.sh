@@ -18,6 +18,11 @@ read_state() {
     elif grep -qs "^$topology " /var/lib/hacc/installed; then
         found=$HOME/$1
     fi
+    if ! grep -qsxE "COMPOSE_PROJECT_NAME=$topology-$1|topology='?$topology'?" "$HOME/$1/.env" "$HOME/$1/install"; then
+        for file in .env .state README.txt docker-compose.yml compose.yml compose.yaml install; do
+            [ ! -e "$HOME/$1/$file" ] || { echo 'taken yes' && { [ "$2" = docker ] || found=${found:+${state%/*}/$1}; }; }
+        done
+    fi
     printf 'home %s\n' "$HOME"
     [ -z "$found" ] || printf 'found %s\n' "$found"
     if [ -f "$state/folder" ]; then
@@ -53,6 +58,25 @@ list_files() {
         FILENAME != ARGV[2] { now[$2] = $1; next }
         $1 == t && $3 != "service" { node[$4] = $2; if (now["/" $4] == $3) same[$4] }
         END { for (path in node) if (!(path in same)) print "edited", node[path], "/" path }' - "$list"
+}
+
+# docker_objects KIND…: kind, name, Compose project and key of each container, and of each object of these kinds.
+docker_objects() {
+    label='{{.Label "com.docker.compose'
+    # Without Docker, no command changes one, and the checks before a change say why.
+    timeout 20 docker container ls -a --format "container|{{.Names}}|$label.project\"}}|$label.service\"}}" 2>/dev/null ||
+        { [ $? != 124 ] && return; fail 'Docker does not answer within 20 s'; }
+    for kind; do
+        docker "$kind" ls --format "$kind|{{.Name}}|$label.project\"}}|$label.$kind\"}}"
+    done
+}
+
+# remains HOST true|false: the units (true) or containers of this cluster that run there, or may start.
+remains() {
+    [ "$2" = true ] || exec docker ps -a --filter "label=com.docker.compose.project=$topology-$1" --format '{{.Names}}'
+    awk -v t="$topology" '$1 == t && $3 == "service" { print $4 }' /var/lib/hacc/installed | while read -r unit; do
+        if systemctl --quiet is-active "$unit" || systemctl --quiet is-enabled "$unit"; then echo "$unit"; fi
+    done
 }
 
 # started PROJECT: when each container last started, in seconds since 1970.
@@ -111,6 +135,8 @@ back_up() {
 # It outlasts a cut connection. An empty ID is never recorded.
 run() {
     trap '' HUP
+    # hacc has checked the owners before its first step. An option would not do: older generations have an `install` without it.
+    export HACC_TAKE_OVER=yes
     cd "$folder" 2>/dev/null || cd "$state"
     code=0
     # shellcheck disable=SC2016

@@ -15,6 +15,7 @@ const COMMANDS: &[(&str, &str)] = &[
         "dpkg-query",
         "case \"$*\" in *Version*haproxy*) echo 2.6.12-1 ;; *Version*) echo 3.10.8-1 ;; *) printf installed ;; esac",
     ),
+    ("ss", "cat \"$ROOT/sockets\""),
     ("haproxy", ":"),
     ("keepalived", ":"),
     ("journalctl", ":"),
@@ -35,6 +36,7 @@ done
 case $verb in
     is-active) [ -e "active$services" ] || { echo inactive; exit 3; }; case $* in --quiet*) ;; *) echo active ;; esac ;;
     is-enabled) [ -e "enabled$services" ] ;;
+    stop) rm -f "active$services" ;;
     enable | disable | start | restart)
         for service in $services; do
             [ ! -e "broken $service" ] || [ "$verb" = disable ] || exit 1
@@ -113,6 +115,7 @@ impl Machine {
         self.site.write("out/m1/install-here", &script);
         let mut command = Command::new("/bin/sh");
         command.arg(self.site.path("out/m1/install-here")).args(arguments).env("ROOT", self.path(""));
+        command.env("HOME", self.path("home"));
         let said = said(&mut command);
         fs::remove_file(self.site.path("out/m1/install-here")).unwrap();
         said
@@ -178,7 +181,7 @@ fn files_that_install_did_not_write_stay() {
     fs::write(machine.path(HAPROXY), &own.text).unwrap();
     fs::set_permissions(machine.path(HAPROXY), fs::Permissions::from_mode(own.mode)).unwrap();
     fs::write(machine.path("owners/haproxy.cfg"), "root:root").unwrap();
-    let first = machine.run(&[]);
+    let first = machine.run(&["--take-over"]);
     assert!(!good(&first).iter().any(|line| line.contains("haproxy.cfg")), "{first:?}");
     good(&machine.run(&["--remove", "lb1"]));
     assert!(machine.has(HAPROXY) && !machine.has(DROP_IN));
@@ -240,7 +243,7 @@ fn a_file_that_install_did_not_write_is_saved_once() {
     let machine = Machine::new();
     fs::create_dir_all(machine.path("etc/haproxy")).unwrap();
     fs::write(machine.path(HAPROXY), "mine\n").unwrap();
-    good(&machine.install(&[]));
+    good(&machine.install(&["--take-over"]));
     machine.site.edit("port=5600", "port=5601");
     good(&machine.install(&[]));
     assert_eq!(machine.site.read(&format!("root/var/lib/hacc/before/{HAPROXY}")), "mine\n");
@@ -288,4 +291,42 @@ fn install_shows_why_a_broker_does_not_start() {
         assert!(said.code == Some(1) && said.err.contains("BOOT FAILED"), "{said:?}");
     }
     assert!(machine.site.read("out/m1/README.txt").contains(log));
+}
+
+#[test]
+fn services_of_others_are_refused_until_they_are_taken_over() {
+    for (path, text, owner) in [
+        ("state/active rabbitmq-server", "", "rabbitmq-server runs, and hacc did not install it"),
+        ("state/active keepalived", "", "keepalived runs"),
+        ("sockets", "LISTEN 0 9 *:8081 *:* cgroup:/system.slice/haproxy.service\n", "haproxy runs with the ports 8081"),
+        ("var/lib/rabbitmq/mnesia/rabbit@m1/schema.DAT", "", "rabbitmq-server has data in"),
+        (HAPROXY, "listen billing\n", "haproxy is configured in"),
+        ("var/lib/hacc/installed", "live lb1 service haproxy\n", "haproxy belongs to the topology `live`"),
+    ] {
+        let machine = Machine::new();
+        machine.site.write("root/state/active haproxy", "");
+        good(&machine.install(&["--check"]));
+        fs::create_dir_all(machine.path(path).parent().unwrap()).unwrap();
+        fs::write(machine.path(path), text).unwrap();
+        let refused = machine.run(&[]);
+        assert!(refused.code == Some(1) && refused.err.contains(owner) && refused.out.is_empty(), "{refused:?}");
+        assert_eq!(good(&machine.run(&["--remove", "lb1", "mq1"])), ["nothing to change"]);
+        assert!(machine.has(path) && !machine.has(DROP_IN));
+        good(&machine.run(&["--take-over"]));
+        assert_eq!(good(&machine.run(&[])), ["nothing to change"]);
+    }
+}
+
+#[test]
+fn the_data_of_a_removed_broker_stay_those_of_its_topology() {
+    let machine = Machine::new();
+    good(&machine.install(&[]));
+    fs::create_dir_all(machine.path("var/lib/rabbitmq/mnesia/rabbit@mq1")).unwrap();
+    good(&machine.run(&["--remove", "mq1", "lb1"]));
+    machine.site.edit("\"mq1\"", "\"mq9\"");
+    good(&machine.install(&["--check"]));
+    machine.site.edit("\"mq9\"", "\"mq1\"");
+    machine.site.write("root/var/lib/hacc/last/rabbitmq-server", "live\n");
+    let refused = machine.install(&[]);
+    assert!(refused.err.contains("has data of the topology `live`"), "{refused:?}");
 }

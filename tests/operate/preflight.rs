@@ -68,6 +68,15 @@ fn an_empty_host_passes_and_bridges_need_no_address() {
 }
 
 #[test]
+fn the_snap_of_docker_is_refused_until_the_option_is_gone() {
+    let topology = |line| {
+        format!("topology \"a\"\nhost \"vm\" address=\"192.0.2.1\"\nservice \"db\" image=\"db:1.0\" {{ {line} }}")
+    };
+    assert!(found(None, &topology(""), "db", "== snap").starts_with("error vm: Docker is the snap"));
+    assert_eq!(found(None, &topology("native \"compose\" \"security_opt: !reset []\""), "db", "== snap"), "");
+}
+
+#[test]
 fn all_conflicts_and_risks_are_named_at_once() {
     let facts = "== no compose\n== containers\nf1|web|running|0.0.0.0:8100-8101->80-81/tcp, :::9->9/tcp|shop\n\
         f2|my-cluster-mq2|exited||\n== networks\nhost\nshop_default 172.30.20.128/25\n\

@@ -129,6 +129,18 @@ impl<'a> HostCheck<'a> {
             let help = "install the plugin of Compose v2 or later; `docker-compose` 1.x is not enough";
             self.error("host-without-compose", place, "Docker has no command `docker compose`", help);
         }
+        let compose = self.new.tree.get(format!("{}/docker-compose.yml", self.name).as_str().into());
+        // Its AppArmor profile forbids the change of profile that a start needs (Launchpad 1908448).
+        if facts.has("snap") && compose.is_some_and(|file| file.text().contains("no-new-privileges")) {
+            let message = "Docker is the snap, which starts no container with `no-new-privileges`";
+            let help =
+                "install Docker from packages, or give each component `native \"compose\" \"security_opt: !reset []\"`";
+            if facts.containers.iter().any(|of| of.runs && self.projects.contains(of.project)) {
+                self.warn(message);
+            } else {
+                self.conflict("host-docker-snap", place, message, help);
+            }
+        }
         if facts.has("no systemd") {
             let help = "use a machine with systemd, or leave `runs=\"packages\"` out to use Docker";
             self.error("host-without-systemd", place, "no service can start: systemd does not run", help);

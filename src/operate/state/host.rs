@@ -48,6 +48,8 @@ pub struct HostState {
     pub found: Option<String>,
     /// Whether that folder is missing, or belongs to another login.
     pub is_foreign: bool,
+    /// Whether `~/HOST` has the files of something else.
+    pub is_home_taken: bool,
     /// The text of the lock.
     pub lock: Option<String>,
     pub journal: Option<Journal>,
@@ -78,6 +80,7 @@ impl HostState {
                 "folder" => state.folder = Some(value.to_owned()),
                 "found" => state.found = Some(value.to_owned()),
                 "foreign" => state.is_foreign = true,
+                "taken" => state.is_home_taken = true,
                 "lock" => state.lock = Some(value.to_owned()),
                 "journal" => state.journal = Some(serde_json::from_str(value).map_err(|_| damaged("journal.json"))?),
                 "generation" => {

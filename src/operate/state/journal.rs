@@ -4,16 +4,30 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
+use crate::operate::lost::LostHost;
+use crate::operate::ownership::{Applied, Identity};
 use crate::operate::task::Task;
 
 /// How many complete generations the hosts keep.
-const KEPT: usize = 10;
+pub const KEPT: usize = 10;
 
 /// Every host has a copy. That with the highest `serial` counts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Journal {
     /// Grows with every write.
     pub serial: u64,
+    /// `None`: an earlier release wrote the journal.
+    #[serde(default)]
+    pub identity: Option<Identity>,
+    /// The changes, oldest first.
+    #[serde(default)]
+    pub history: Vec<Applied>,
+    /// The volumes that `--take-over` has made the cluster's. Docker cannot change their labels.
+    #[serde(default)]
+    pub adopted: BTreeSet<String>,
+    /// Hosts that have left the topology with `--lost`, until one answers.
+    #[serde(default)]
+    pub lost: BTreeMap<String, LostHost>,
     /// The complete generations. The last one is installed.
     pub generations: Vec<Generation>,
     /// The changes that have begun since. Only the last one can be continued.

@@ -29,8 +29,9 @@ echo "$errors:"
 
 # The help of hacc names options, for which the playbook has variables.
 VARIABLES = {
-    "--(destroy|keep|lost|skip|timeout) (?!and |names )": r"-e hacc_\1=",
+    "--(abandon|destroy|forget|keep|lost|revert|skip|timeout) (?!and |names )": r"-e hacc_\1=",
     "(?:(?<=pass )--|hacc )(force|irreversible|unlock)": r"-e hacc_\1=true",
+    "(?:hacc apply )?--take-over": "-e hacc_take_over=true",
     "hacc apply --deployed [^`]*`": "-e hacc_installed=true` for the last build",
 }
 
@@ -77,8 +78,8 @@ class ActionModule(ActionBase):
         self.variables, self.idle, self.connecting = task_vars, {}, threading.Lock()
         given, check = self._task.args, self._task.check_mode
         self.folder = Path(task_vars["playbook_dir"])
-        options = [f"--{name}={given[name]}" for name in ("destroy", "keep", "lost", "timeout") if given[name]]
-        options += [f"--{name}" for name in ("irreversible", "force") if given[name]]
+        options = [f"--{name}={given[name]}" for name in ("abandon", "destroy", "forget", "keep", "lost", "revert", "timeout") if given.get(name)]
+        options += [f"--{name.replace('_', '-')}" for name in ("irreversible", "force", "take_over") if given.get(name)]
         options += [f"--skip=^(?:{given['skip']})"] if given["skip"] else []
         options += ["--dry-run" if check else "--yes"]
 

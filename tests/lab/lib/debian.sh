@@ -49,7 +49,7 @@ above=${HACC_LAB_CGROUP:+--cgroup-parent=$HACC_LAB_CGROUP}
 # start_machines IMAGE SUBNET. Docker's own addresses are out of the way of the machines'.
 start_machines() {
 	local name address options
-	docker network create --subnet "$2" --ip-range "${2%.*}.240/28" "$lab" >/dev/null
+	docker network create ${network_options:+"$network_options"} --subnet "$2" --ip-range "${2%.*}.240/28" "$lab" >/dev/null
 	while read -r name address; do
 		options=$(options_of "$name") || return
 		# shellcheck disable=SC2086 # options are words
