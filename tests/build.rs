@@ -8,6 +8,7 @@ mod commands;
 mod constructions;
 mod consul;
 mod docker;
+mod edges;
 mod elsewhere;
 mod fix;
 mod fmt;

@@ -62,7 +62,7 @@ pub(super) fn after_first_build(
         _ => "give each host ssh=\"USER@HOST\", then start the cluster",
     };
     let _ = writeln!(text, "  {how}: {}", apply(topology, out, local));
-    let up = |host: &Host| if host.packages.is_some() { "./install" } else { "docker compose up -d --build" };
+    let up = |host: &Host| if host.packages.is_some() { "./install" } else { "the commands under START in README.txt" };
     match &hosts[..] {
         [] => return String::new(),
         [only] => {

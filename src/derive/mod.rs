@@ -13,6 +13,7 @@ pub mod monitoring;
 mod names;
 mod ports;
 mod reach;
+mod wide_ports;
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -53,7 +54,7 @@ impl Derived {
     #[must_use]
     pub fn of(system: &System) -> Self {
         let published = reach::published(system);
-        let binds = binds::binds(system);
+        let binds = wide_ports::widened(system, binds::binds(system));
         Self {
             vrrp_groups: groups::vrrp(system),
             cookie_groups: groups::cookies(system),

@@ -27,6 +27,7 @@ impl<'a> Writer<'a> {
     pub(super) fn haproxy(&mut self, id: Id<Component>) -> Node {
         let system = self.system;
         let (mut node, shared) = self.head(id);
+        node.maybe("listen-on", self.listens_wider(id).then_some("all"));
         let units = &system.components[id].units;
         let process = units.first().and_then(|unit| self.processes.get(unit).copied());
         if let Some(process) = process {
@@ -65,6 +66,7 @@ impl<'a> Writer<'a> {
     pub(super) fn nginx(&mut self, id: Id<Component>) -> Node {
         let system = self.system;
         let (mut node, shared) = self.head(id);
+        node.maybe("listen-on", self.listens_wider(id).then_some("all"));
         let units = &system.components[id].units;
         if let Some(process) = units.first().and_then(|unit| self.processes.get(unit).copied()) {
             node.maybe("workers", said(&process.workers).map(number));
@@ -85,6 +87,21 @@ impl<'a> Writer<'a> {
             node.add(port);
         }
         node
+    }
+
+    /// Whether the files open a port for clients on more addresses of a host than a topology does by default.
+    fn listens_wider(&self, id: Id<Component>) -> bool {
+        let system = self.system;
+        let vips = self.vips_of(id);
+        let units = system.components[id].units.iter().filter(|unit| system.units[**unit].on_host_network);
+        system.form == Form::Files
+            && units.filter_map(|unit| self.proxies.get(unit)).flatten().any(|proxy| {
+                !system.listens[proxy.listen].bind.is_some_and(|ip| {
+                    ip.value == crate::values::LOOPBACK
+                        || vips.iter().any(|vip| vip.addresses.contains(&ip.value))
+                        || self.addresses(proxy.unit).any(|own| own.ip.known() == Some(&ip.value))
+                })
+            })
     }
 
     fn native_lines(&mut self, proxy: &ProxyClaim, node: &mut Node) {

@@ -4,6 +4,8 @@ use std::sync::LazyLock;
 
 use rustc_hash::FxHashMap;
 
+use super::{Artifact, narrowed_ports};
+
 /// What makes the running program use a new version of a file; later ones include the earlier ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Apply {
@@ -45,6 +47,28 @@ static TABLE: LazyLock<FxHashMap<&str, Rule>> = LazyLock::new(|| {
 #[must_use]
 pub fn rule(template: &str) -> Rule {
     TABLE.get(template).copied().unwrap_or(UNKNOWN)
+}
+
+/// What this change of a file needs, where that is not the [`rule`] of its template.
+#[must_use]
+pub fn rule_of_change(before: &Artifact, after: &Artifact) -> Option<Rule> {
+    let only_for_start = match after.template {
+        "consul/start" => "\"$from/may-start\"",
+        "consul/consul.json" => "\"server_rejoin_age_max\":",
+        "nginx/nginx.conf" => {
+            let why = "a reload of nginx fails if a port changes between every address and single ones";
+            let rebinds = !narrowed_ports(before, after).is_empty() || !narrowed_ports(after, before).is_empty();
+            return rebinds.then_some(Rule { apply: Apply::Restart, why, source: "" });
+        }
+        _ => return None,
+    };
+    let counts = |line: &&str| !line.trim_start().starts_with(only_for_start);
+    let is_same = before.text().lines().filter(counts).eq(after.text().lines().filter(counts));
+    is_same.then_some(Rule {
+        apply: Apply::Nothing,
+        why: "the difference concerns only a start of the server",
+        source: "",
+    })
 }
 
 impl Apply {

@@ -26,6 +26,7 @@ mod own;
 mod packages;
 mod rabbitmq;
 mod render;
+mod sockets;
 mod tables;
 mod tls;
 mod tree;
@@ -33,18 +34,19 @@ mod web;
 mod yaml;
 
 pub use ansible::ansible;
-pub use apply::{Apply, Rule, rule};
+pub use apply::{Apply, Rule, rule, rule_of_change};
 pub(crate) use artifact::check as check_path;
 pub use artifact::{Artifact, Keep, PathError};
 pub use body::Body;
 pub(crate) use comments::only_comments_differ;
-pub(crate) use compose::{COMPOSE, Service};
+pub(crate) use compose::{COMPOSE, Service, builders};
 pub use kubernetes::kubernetes;
 pub(crate) use kubernetes::{Object, manifests};
 pub(crate) use own::private_values;
 pub use own::{UserFiles, private_files, private_name};
 pub use rabbitmq::salts;
 pub(crate) use rabbitmq::{OwnFile, hashes, limits};
+pub use sockets::narrowed_ports;
 pub(crate) use tree::top;
 pub use tree::{Clash, Tree};
 
@@ -132,6 +134,7 @@ fn render_all(tables: &Tables<'_>, templates: &Templates, files: &UserFiles) -> 
         hosts[host.index()].1.push(service);
     }
     hosts.retain(|(_, services)| !services.is_empty());
+    native::mark_built(system, hosts.iter_mut().map(|(_, services)| services));
     let mut merger = Planner::new(tables);
     merger.check_path_templates(templates);
     merger.check_metrics_templates(templates);
@@ -143,7 +146,7 @@ fn render_all(tables: &Tables<'_>, templates: &Templates, files: &UserFiles) -> 
             Some(files) => drafts.extend(planner.packages(*host, services, files)),
             None => drafts.extend(planner.compose(*host, services)),
         }
-        drafts.push(planner.readme(*host));
+        drafts.push(planner.readme(*host, services));
     }));
     origins.extend(merger.merge_natives(&mut output.artifacts[done..]));
     output.refused.extend(merger.problems);
@@ -301,6 +304,8 @@ impl<'a> Planner<'a> {
         Service {
             image,
             build: None,
+            is_built: false,
+            builds: None,
             container_name: format!("{}-{name}", self.system.name.value),
             hostname: name.clone(),
             user: None,

@@ -127,6 +127,10 @@ settings! {
         strict: bool = "strict",
         /// The program that keepalived runs at changes of state.
         notify: String = "notify",
+        /// Whether hacc's balancer leaves the addresses to a better one; absent: it does. Only in topologies.
+        yields: bool = "yield",
+        /// The port on which hacc's balancers ask each other; absent: it follows from the VRID.
+        peer_port: i64 = "peer-port",
     }
 }
 

@@ -128,7 +128,7 @@ fn a_first_build_says_what_is_next() {
     let next = first.split_once("NEXT\n").unwrap_or_else(|| panic!("{first}")).1;
     assert!(next.contains("new/vm/ to vm (192.168.169.110)\n"), "{next}");
     assert!(
-        next.contains("docker compose up -d --build\n") && next.contains("passwords are in topo.secrets"),
+        next.contains("the commands under START in README.txt\n") && next.contains("passwords are in topo.secrets"),
         "{next}"
     );
     assert!(!site.run(&["build", "topo.kdl", "-o", "new"]).out.contains("NEXT"), "nothing is new");

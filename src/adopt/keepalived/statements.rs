@@ -23,6 +23,13 @@ pub fn only_finds_haproxy(command: &str) -> bool {
     command == "/usr/local/sbin/hacc-check" || matches!(process_of(command), Some("haproxy" | "haproxy.service"))
 }
 
+/// Whether a directive defines or tracks the script by which hacc's balancers yield. It fails only while another balancer can
+/// serve more, so files are judged without it, like their topology.
+pub(super) fn is_yield_script(directive: Directive<'_>) -> bool {
+    let name = if directive.is("vrrp_script") { directive.arg(0).map_or("", Word::raw) } else { directive.name() };
+    name.starts_with("hacc_yield_")
+}
+
 /// The process or service of which a command only finds out whether it runs.
 #[must_use]
 pub fn process_of(command: &str) -> Option<&str> {
@@ -153,7 +160,7 @@ fn instance(block: Directive<'_>, defined: &FxHashMap<String, Directive<'_>>, sh
             }
             "authentication" => line.children().for_each(|line| say(line, Concern::Access, &scope, sheet)),
             "track_script" | "track_process" => {
-                for entry in line.children() {
+                for entry in line.children().filter(|entry| !is_yield_script(*entry)) {
                     let name = entry.words().next().map(Word::value).unwrap_or_default();
                     // keepalived ignores a name that nothing defines.
                     if let Some(definition) = defined.get(&*name) {

@@ -74,6 +74,15 @@ pub(super) fn mount(folder: &str, at: &str) -> String {
     format!("./{folder}:{at}:ro,z")
 }
 
+/// One service for each image, if several services build the same one. Compose would build it once for each, in parallel,
+/// and that can fail with `already exists`.
+pub(crate) fn builders<'s>(services: impl IntoIterator<Item = &'s Service>) -> Vec<&'s str> {
+    let mut seen = BTreeSet::new();
+    let (first, again): (Vec<_>, Vec<_>) =
+        services.into_iter().filter(|of| of.builds.is_some()).partition(|of| seen.insert(of.builds.clone()));
+    first.into_iter().filter(|_| !again.is_empty()).map(|of| of.name.as_str()).collect()
+}
+
 impl Planner<'_> {
     /// The compose file and the project's name of one host.
     pub(super) fn compose(&self, host: Id<Host>, services: &[Service]) -> Vec<Draft> {

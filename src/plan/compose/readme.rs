@@ -1,11 +1,11 @@
 mod databases;
+mod ports;
 
 use std::collections::BTreeSet;
-use std::net::IpAddr;
 
 use serde::Serialize;
 
-use crate::system::{Host, Id, ListenClaim, Program, Transport, Unit};
+use crate::system::{Host, Id, Program, Unit};
 
 use crate::releases::rabbitmq_has;
 use crate::values::Follow;
@@ -14,8 +14,10 @@ use super::super::Planner;
 use super::super::application::Deployed;
 use super::super::draft::Draft;
 use super::super::rabbitmq::OwnFile;
+use super::Service;
 use super::outside::Outside;
 use databases::Database;
+use ports::Open;
 
 /// The variables of a host's README.txt.
 #[derive(Serialize)]
@@ -23,6 +25,9 @@ struct Readme {
     topology: String,
     host: String,
     gate_port: i64,
+    /// One service for each image, with blanks between them; empty if no two services build the same.
+    builders: String,
+    own_templates: bool,
     brokers: Vec<Broker>,
     /// Files of the user that have to be in the folders of brokers.
     own_files: Vec<OwnFiles>,
@@ -48,18 +53,6 @@ struct Application {
     #[serde(flatten)]
     deployed: Deployed,
     database: Option<Database>,
-}
-
-/// A port with host networking that is not only local.
-#[derive(Serialize)]
-struct Open {
-    service: String,
-    name: String,
-    /// `tcp`, or `tcp and udp`.
-    protocol: &'static str,
-    port: i64,
-    /// Where others connect to: address and port.
-    at: String,
 }
 
 /// A node on another host.
@@ -158,12 +151,14 @@ struct ByHand {
 }
 
 impl Planner<'_> {
-    pub(in crate::plan) fn readme(&self, host: Id<Host>) -> Draft {
+    pub(in crate::plan) fn readme(&self, host: Id<Host>, services: &[Service]) -> Draft {
         let name = &self.system.hosts[host].name;
         let mut readme = Readme {
             topology: self.system.name.value.clone(),
             host: name.value.clone(),
             gate_port: crate::system::MEMBER_PORT,
+            builders: super::builders(services).join(" "),
+            own_templates: self.system.templates.is_some(),
             brokers: Vec::new(),
             own_files: Vec::new(),
             balancers: Vec::new(),
@@ -274,50 +269,6 @@ impl Planner<'_> {
             }
         }
         (vips, ways)
-    }
-
-    /// The ports with host networking that listen for other machines, by number.
-    fn open(&self, host: Id<Host>) -> Vec<Open> {
-        let units =
-            self.units_on[host.index()].values().flatten().filter(|unit| self.system.units[**unit].on_host_network);
-        let listens = units.flat_map(|unit| &self.system.units[*unit].listens);
-        let binds = |id| self.derived.binds.get(id).is_some_and(|binds| binds.iter().any(|ip| !ip.is_loopback()));
-        let claims = listens.filter(|id| binds(id)).map(|id| &self.system.listens[*id]);
-        self.by_port(host, claims.filter_map(|claim| Some((claim, *claim.port.known()?, None))))
-    }
-
-    /// The ports of the host that Docker publishes for other machines, by number.
-    fn published(&self, host: Id<Host>) -> Vec<Open> {
-        let units = self.units_on[host.index()].values().flatten();
-        let units = units.filter(|unit| !self.system.units[**unit].on_host_network);
-        let claims = units.filter_map(|unit| self.publishes_of.get(unit)).flatten();
-        let claims = claims.map(|id| &self.system.publishes[*id]);
-        let claims = claims.filter(|claim| claim.bind.known().is_some_and(|bind| !bind.is_loopback()));
-        let claims = claims.filter_map(|claim| Some((claim, *claim.port.known()?)));
-        self.by_port(host, claims.map(|(of, port)| (&self.system.listens[of.listen], port, of.bind.known())))
-    }
-
-    /// Ports of the host, each with the program that listens, and its address if it is only one.
-    fn by_port<'c>(
-        &self,
-        host: Id<Host>,
-        ports: impl Iterator<Item = (&'c ListenClaim, i64, Option<&'c IpAddr>)>,
-    ) -> Vec<Open> {
-        let address = self.system.hosts[host].address.known();
-        let at = |port: i64, bind: Option<&IpAddr>| match bind.filter(|ip| !ip.is_unspecified()).or(address) {
-            Some(ip) => format!("{ip}:{port}"),
-            None => port.to_string(),
-        };
-        let open = |(listen, port, bind): (&ListenClaim, i64, Option<&IpAddr>)| Open {
-            at: at(port, bind),
-            service: self.system.units[listen.unit].name.value.clone(),
-            name: listen.name.clone(),
-            protocol: if listen.transport == Transport::TcpAndUdp { "tcp and udp" } else { "tcp" },
-            port,
-        };
-        let mut open: Vec<Open> = ports.map(open).collect();
-        open.sort_by_key(|open| open.port);
-        open
     }
 
     fn bridges(&self, host: Id<Host>) -> String {

@@ -10,6 +10,11 @@ pub(crate) struct Service {
     pub name: String,
     pub image: String,
     pub build: Option<String>,
+    /// Whether a service of its host builds its image. In a registry, that name may belong to anyone.
+    pub is_built: bool,
+    /// The image that it builds itself, after its native keys.
+    #[serde(skip)]
+    pub builds: Option<String>,
     pub container_name: String,
     pub hostname: String,
     pub user: Option<&'static str>,

@@ -14,7 +14,7 @@ use crate::system::{Fact, Id, Unit};
 use crate::values::{LOOPBACK, SecretSource, Version};
 
 /// The variables of consul.json.
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 pub(super) struct Conf {
     pub(super) node_name: String,
     datacenter: String,
@@ -27,6 +27,8 @@ pub(super) struct Conf {
     pub(super) ports: Ports,
     /// Whether the release supports `ports.grpc_tls`, and would open it by default.
     grpc_tls: bool,
+    /// Whether the release refuses to start after 7 days without `server_rejoin_age_max`.
+    rejoin_age: bool,
     /// The others.
     retry_join: Vec<String>,
     encrypt: Option<String>,
@@ -35,13 +37,20 @@ pub(super) struct Conf {
 }
 
 /// Consul's own names for its ports.
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 pub(super) struct Ports {
     pub(super) http: i64,
     dns: i64,
     server: i64,
     serf_lan: i64,
     serf_wan: i64,
+}
+
+impl Conf {
+    /// For a file that is not private.
+    pub(super) fn without_key(&self) -> Self {
+        Self { encrypt: None, ..self.clone() }
+    }
 }
 
 impl Planner<'_> {
@@ -66,7 +75,10 @@ impl Planner<'_> {
             bootstrap_expect: *claim.bootstrap_expect.known()?,
             data_dir: if self.system.is_packaged(unit) { "/var/lib/consul" } else { "/consul/data" },
             bind: bind.to_string(),
-            client: client.map(|ip| ip.to_string()).collect::<Vec<_>>().join(" "),
+            client: match self.binds_of(unit, "http") {
+                [any] if any.is_unspecified() => any.to_string(),
+                _ => client.map(|ip| ip.to_string()).collect::<Vec<_>>().join(" "),
+            },
             ports: Ports {
                 http: port("http")?,
                 dns: port("dns")?,
@@ -75,6 +87,7 @@ impl Planner<'_> {
                 serf_wan: port("serf-wan")?,
             },
             grpc_tls: consul_has("grpc-tls", version),
+            rejoin_age: consul_has("server-rejoin-age-max", version),
             retry_join: self
                 .listed(servers)
                 .iter()

@@ -22,8 +22,11 @@ struct Health<'a> {
     majority: usize,
 }
 
+/// The variables of the start script.
 #[derive(Serialize)]
-struct Empty {}
+struct Start {
+    across_hosts: bool,
+}
 
 impl Planner<'_> {
     pub(super) fn consul(&mut self, component: Id<Component>, drafts: &mut Vec<Draft>, services: &mut Services) {
@@ -41,9 +44,13 @@ impl Planner<'_> {
             let folder = self.folder(unit);
             let path = |file: &str| [&folder, "/", file].concat();
             let json = Draft::new(path("consul.json"), "consul/consul.json", &conf, &from);
+            let across_hosts = self.system.units[unit].on_host_network;
+            if across_hosts {
+                drafts.push(Draft::new(path("may-start"), "consul/may-start", &conf.without_key(), &from).script());
+            }
             drafts.extend([
                 if has_key { json.secret() } else { json },
-                Draft::new(path("start"), "consul/start", &Empty {}, &from).script(),
+                Draft::new(path("start"), "consul/start", &Start { across_hosts }, &from).script(),
                 Draft::new(path("health"), "consul/health", &health, &from).script(),
             ]);
             self.consul_service(unit, image.clone(), services);

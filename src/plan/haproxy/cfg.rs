@@ -1,4 +1,4 @@
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use base64::Engine as _;
@@ -12,9 +12,11 @@ use crate::values::{CheckKind, CheckPort, Mode, STANDBY, TlsVersion, Verify, Ver
 
 use super::super::grammar::Grammar;
 use super::super::monitoring::HaproxyMetrics;
+use super::super::sockets::Socket;
 use super::super::web::ErrorFile;
 use super::super::{Planner, Server as PlannedServer, milliseconds};
 use super::frontend::{self, Frontend, Redirect};
+use super::peers::Peering;
 
 /// Milliseconds that a check may take where the topology says nothing.
 static CHECK: LazyLock<u64> = LazyLock::new(|| default("haproxy/listen/check", "timeout").unwrap_or_default());
@@ -37,8 +39,13 @@ pub(super) struct Cfg {
     /// Ports for plain HTTP that lead to a port with TLS.
     redirects: Vec<Redirect>,
     resolvers: bool,
+    /// Where the old process hands over the active server of a standby.
+    reload_socket: Option<String>,
     stats: Option<StatsEntry>,
     metrics: Option<HaproxyMetrics>,
+    /// By the entries of `binds`.
+    sockets: BTreeMap<String, Socket>,
+    peerings: Vec<Peering>,
 }
 
 /// Timeouts of every section without its own: idle ones are far above any heartbeat.
@@ -175,7 +182,11 @@ impl Planner<'_> {
         let time = |fact: fn(&TimeoutClaims) -> &Fact<u64>| {
             milliseconds(times.and_then(|times| fact(times).known().copied()).unwrap_or_default())
         };
+        let has_standby = proxies.iter().any(|proxy| proxy.balance.known().is_some_and(|balance| balance == STANDBY));
+        let (topology, node) = (&self.system.name.value, &self.system.units[unit].name.value);
         Cfg {
+            // The worker cannot open /run/hacc. An abstract name has at most 107 bytes.
+            reload_socket: has_standby.then(|| format!("abns@hacc-{topology:.38}-{node:.63}")),
             // This needs conditional blocks, which came with 2.4.
             keep_state: version.at_least(2, 4, 0),
             maxconn: process.and_then(|process| process.connections.known()).copied().unwrap_or(1),
@@ -201,6 +212,8 @@ impl Planner<'_> {
             resolvers: false,
             stats: self.stats_of.get(&unit).copied().map(|stats| self.stats(stats)),
             metrics: self.haproxy_metrics(unit),
+            sockets: self.haproxy_sockets(unit),
+            peerings: self.peerings(unit),
         }
     }
 

@@ -55,6 +55,8 @@ struct Instance {
     unicast_peers: Vec<String>,
     auth: Option<Auth>,
     virtual_addresses: Vec<VirtualAddress>,
+    /// The address that the balancers [ask each other](super::peers) about.
+    yields: Option<String>,
     track_scripts: Vec<Tracked>,
     track_interfaces: Vec<Tracked>,
     track_processes: Vec<Tracked>,
@@ -83,8 +85,18 @@ struct Writer<'p, 'a> {
 impl<'f> Visitor<'f> for Writer<'_, '_> {
     fn setting<T: Setting>(&mut self, word: &'static str, _: &'static str, fact: &'f Fact<T>) {
         /// Settings that the file has in another form.
-        const OTHERWISE: [&str; 8] =
-            ["advert", "auth", "auth-type", "instance", "prefix", "router-id", "source", "unicast"];
+        const OTHERWISE: [&str; 10] = [
+            "advert",
+            "auth",
+            "auth-type",
+            "instance",
+            "peer-port",
+            "prefix",
+            "router-id",
+            "source",
+            "unicast",
+            "yield",
+        ];
         if OTHERWISE.contains(&word) {
             return;
         }
@@ -267,6 +279,7 @@ impl Planner<'_> {
             unicast_src_ip: source.filter(|_| unicast),
             unicast_peers: self.listed(&claim.peers).iter().filter_map(Fact::known).map(ToString::to_string).collect(),
             virtual_addresses: vips,
+            yields: self.peering(claim).map(|peering| peering.vip.to_string()),
             track_scripts,
             track_interfaces,
             track_processes,

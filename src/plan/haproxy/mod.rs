@@ -3,6 +3,7 @@
 mod cfg;
 mod frontend;
 mod keepalived;
+mod peers;
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -44,8 +45,12 @@ struct Fallback {
     own_address: String,
 }
 
+/// The variables of the check script.
 #[derive(Serialize)]
-struct Empty {}
+struct Check {
+    peerings: Vec<peers::Peering>,
+    across_hosts: bool,
+}
 
 /// The network of a VRRP instance, for one member.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -76,7 +81,8 @@ impl Planner<'_> {
             drafts.push(Draft::new(path("start"), "haproxy/start", &start, &from).script());
             drafts
                 .push(Draft::new(path("haproxy.cfg"), "haproxy/haproxy.cfg", &cfg, &from).secret_if(cfg.has_secret()));
-            drafts.push(Draft::new(path("check"), "haproxy/check", &Empty {}, &from).script());
+            let check = Check { peerings: self.peerings(unit), across_hosts: self.system.units[unit].on_host_network };
+            drafts.push(Draft::new(path("check"), "haproxy/check", &check, &from).script());
             for proxy in self.proxies_of(unit) {
                 let listen = &self.system.listens[proxy.listen].name;
                 for (prefix, tls) in [("", &proxy.tls), ("send-", &proxy.send_tls)] {

@@ -150,22 +150,44 @@ impl<'a> Planner<'a> {
     }
 }
 
+/// The units with native blocks, by name.
+fn by_service(system: &System) -> FxHashMap<&str, Id<Unit>> {
+    system.natives.keys().map(|unit| (system.units[*unit].name.value.as_str(), *unit)).collect()
+}
+
+/// `image` and `build` of a service, after the native keys of its unit.
+fn image_of(system: &System, unit: Option<&Id<Unit>>, service: &Service) -> (String, Option<String>) {
+    let (mut image, mut build) = (service.image.clone(), service.build.clone());
+    let all = unit.and_then(|unit| system.natives.get(unit)).into_iter().flatten();
+    for entry in all.filter(|native| native.format == Format::Compose).flat_map(|native| &native.content.entries) {
+        let context = entry.get("context").map(|context| context.text().to_owned());
+        match entry.key.as_str() {
+            "image" => entry.text().clone_into(&mut image),
+            "build" if context.is_some() || entry.children().is_empty() => build = context,
+            _ => {}
+        }
+    }
+    (image, build)
+}
+
+/// Notes which images the services of each host build.
+pub(super) fn mark_built<'s>(system: &System, hosts: impl Iterator<Item = &'s mut Vec<Service>>) {
+    let units = by_service(system);
+    for services in hosts {
+        let images: Vec<_> = services.iter().map(|of| image_of(system, units.get(of.name.as_str()), of)).collect();
+        let built: FxHashSet<_> = images.iter().filter(|(_, build)| build.is_some()).map(|(image, _)| image).collect();
+        for (service, (image, build)) in services.iter_mut().zip(&images) {
+            service.is_built = built.contains(image);
+            service.builds = build.as_ref().map(|_| image.clone());
+        }
+    }
+}
+
 /// Takes over native `image` and `build` keys: `hacc apply` builds images before its first step.
 pub(super) fn update_images(system: &System, services: &mut [Service]) {
-    let natives: FxHashMap<&str, _> =
-        system.natives.iter().map(|(unit, all)| (system.units[*unit].name.value.as_str(), all)).collect();
+    let units = by_service(system);
     for service in services {
-        let Some(all) = natives.get(service.name.as_str()).copied() else { continue };
-        for entry in
-            all.iter().filter(|native| native.format == Format::Compose).flat_map(|native| &native.content.entries)
-        {
-            let context = entry.get("context").map(|context| context.text().to_owned());
-            match entry.key.as_str() {
-                "image" => entry.text().clone_into(&mut service.image),
-                "build" if context.is_some() || entry.children().is_empty() => service.build = context,
-                _ => {}
-            }
-        }
+        (service.image, service.build) = image_of(system, units.get(service.name.as_str()), service);
     }
 }
 

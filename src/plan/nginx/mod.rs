@@ -7,6 +7,8 @@ mod stream;
 mod upstream;
 mod upsync;
 
+use std::collections::BTreeMap;
+
 use serde::Serialize;
 
 use crate::system::{Component, Id, ProxyClaim};
@@ -55,6 +57,8 @@ struct Conf {
     error_files: Vec<ErrorFile>,
     /// Where it answers Prometheus.
     metrics_binds: Vec<String>,
+    /// The first word of each `listen`, by port.
+    sockets: BTreeMap<i64, Vec<String>>,
 }
 
 #[derive(Serialize)]
@@ -103,6 +107,7 @@ impl Planner<'_> {
                 error_files: self.error_files(unit, "html"),
                 https,
                 metrics_binds,
+                sockets: self.sockets(unit, ""),
             };
             let ports = self.system.units[unit].listens.iter().map(|listen| &self.system.listens[*listen]);
             let mut ports: Vec<i64> = ports.filter_map(|listen| listen.port.known().copied()).collect();

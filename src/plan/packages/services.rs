@@ -41,6 +41,12 @@ struct BrokerEnvironment {
     inter_node_tls: bool,
 }
 
+/// The variables of the drop-in for `epmd.socket`.
+#[derive(Serialize)]
+struct Epmd {
+    addresses: Vec<String>,
+}
+
 /// For templates without variables.
 #[derive(Serialize)]
 struct Empty {}
@@ -70,7 +76,15 @@ impl Planner<'_> {
                     let file = format!("{name}/usr/local/lib/hacc/leave-vips");
                     drafts.push(Draft::new(file, "packages/leave-vips", &vips, &from).script());
                 }
+                if program == Program::Consul {
+                    let conf = format!("{name}/etc/systemd/system/{service}.service.d/hacc-start.conf");
+                    drafts.push(Draft::new(conf, "packages/may-start.conf", &Empty {}, &from));
+                }
                 if program == Program::Rabbitmq {
+                    let epmd =
+                        Epmd { addresses: self.binds_of(unit, "epmd").iter().map(ToString::to_string).collect() };
+                    let conf = format!("{name}/etc/systemd/system/epmd.socket.d/hacc.conf");
+                    drafts.push(Draft::new(conf, "packages/epmd.conf", &epmd, &from));
                     drafts.push(self.broker_environment(name, unit, &from));
                     let script = format!("{name}/usr/local/lib/hacc/restore-hosts");
                     drafts.push(Draft::new(script, "packages/restore-hosts", &Empty {}, &from).script());

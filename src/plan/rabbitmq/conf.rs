@@ -118,6 +118,7 @@ impl Planner<'_> {
         // A quorum queue that lost a replica for good gets a new one only if this is configured.
         let reconciles = has("quorum-membership-reconciliation") && size > 2;
         let by_tls: Vec<SettingClaim> = declared.by_tls().flat_map(|line| self.placed(unit, line)).collect();
+        let of_plugins = self.plugin_listeners(unit).into_iter().map(|(key, value)| Line { key, value });
         let extra = declared.set().chain(&by_tls).map(|setting| {
             let value = self.setting(setting);
             Line {
@@ -126,7 +127,7 @@ impl Planner<'_> {
             }
         });
         Conf {
-            extra: extra.collect(),
+            extra: extra.chain(of_plugins).collect(),
             cluster_name: &declared.component.name.value,
             cluster_name_key: has("cluster-name-key") && writes("cluster_name"),
             nodes: if own.below("cluster_formation.classic_config.nodes") { &[] } else { names },

@@ -153,8 +153,11 @@ struct Health {
     state: &'static str,
 }
 
+/// The variables of the membership check.
 #[derive(Serialize)]
-struct Empty {}
+struct Check {
+    across_hosts: bool,
+}
 
 /// Data that all brokers of a cluster share.
 struct Cluster<'a> {
@@ -255,7 +258,12 @@ impl Planner<'_> {
             Draft::new(path("definitions.json"), "rabbitmq/definitions.json", &cluster.definitions, &from).secret(),
             Draft::new(path("start"), "rabbitmq/start", &start, &from).script(),
             Draft::new(path("health"), "rabbitmq/health", &health, &from).script(),
-            Draft::new(path("health.erl"), "rabbitmq/health.erl", &Empty {}, &from),
+            Draft::new(
+                path("health.erl"),
+                "rabbitmq/health.erl",
+                &Check { across_hosts: start.distribution.is_some() },
+                &from,
+            ),
             Draft::new(path("join"), "rabbitmq/join", &join, &from).script(),
             Draft::new(path("update-members"), "rabbitmq/update-members", &hosts, &from).script(),
             Draft::new(path("hosts"), "rabbitmq/hosts", &hosts, &from),

@@ -108,8 +108,11 @@ const RABBITMQ: ProgramInfo = ProgramInfo {
         "management" | "management-tls" | "prometheus" => Bind::Loopback,
         // Of several networks, Erlang's distribution is on the one that all brokers share.
         "dist" | "health" => Bind::Lan,
-        "amqp" | "amqps" | "mqtts" | "stomps" | "stream-tls" | "epmd" => Bind::LanAndLoopback,
-        // The default for other ports of plugins and lines of rabbitmq.conf.
+        "amqp" | "amqps" | "mqtt" | "mqtts" | "stomp" | "stomps" | "stream" | "stream-tls" | "epmd" => {
+            Bind::LanAndLoopback
+        }
+        "web-mqtt" | "web-mqtt-tls" | "web-stomp" | "web-stomp-tls" => Bind::FirstLan,
+        // The default for lines of rabbitmq.conf.
         _ => Bind::Any,
     },
     package: Package {
@@ -135,7 +138,7 @@ const HAPROXY: ProgramInfo = ProgramInfo {
         "stats" if is_used => Bind::LanAndLoopback,
         "stats" => Bind::Loopback,
         METRICS_PORT => Bind::FirstLan,
-        _ => Bind::Any,
+        _ => Bind::LanAndLoopback,
     },
     package: Package {
         service: "haproxy",
@@ -159,7 +162,7 @@ const NGINX: ProgramInfo = ProgramInfo {
     image: ("nginx", ""),
     oldest: Some((Version::new(1, 9, 0), "the stream module", REFUSES)),
     is_client_port: |port| port != METRICS_PORT,
-    bind: |port, _| if port == METRICS_PORT { Bind::FirstLan } else { Bind::Any },
+    bind: |port, _| if port == METRICS_PORT { Bind::FirstLan } else { Bind::LanAndLoopback },
     package: Package {
         service: "nginx",
         sets_stop_timeout: false,

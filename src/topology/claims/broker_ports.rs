@@ -61,7 +61,8 @@ pub(super) fn further(declared: &Rabbitmq) -> Vec<BrokerPort<'_>> {
             if own.is_empty() && !declared.lines().any(closed) {
                 let port = Fact::chosen(service.port, plugin.span);
                 let (name, protocol) = (service.name, service.protocol);
-                ports.push(BrokerPort { name, key: None, port, protocol, tls: false, bind: None, six: false });
+                let bind = bound(declared, &name.replace('-', "_"));
+                ports.push(BrokerPort { name, key: None, port, protocol, tls: false, bind, six: false });
             }
             name_first(&mut own, service.name);
         } else {

@@ -86,7 +86,7 @@ impl<'a> Config<'a> {
                         named.insert(name.value().into_owned(), last);
                     }
                 }
-                "listen" | "frontend" | "backend" => {
+                "listen" | "frontend" | "backend" if !Self::is_for_peers(section) => {
                     config.complete &= section.header().branch().is_none();
                     if let Some(name) = section.name().filter(|_| section.keyword() != "frontend") {
                         config.backends.insert(name.value().into_owned(), config.proxies.len());
@@ -97,6 +97,11 @@ impl<'a> Config<'a> {
             }
         }
         config
+    }
+
+    /// Whether hacc's balancers ask each other at this section. It has no clients, and belongs to the VIP.
+    pub fn is_for_peers(section: Section<'_>) -> bool {
+        section.keyword() == "frontend" && section.name().is_some_and(|name| name.raw().starts_with("hacc:vip:"))
     }
 
     pub fn sections(&self) -> impl Iterator<Item = Section<'a>> {

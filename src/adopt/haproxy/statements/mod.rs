@@ -64,8 +64,12 @@ impl StatementPass for Pass {
                         text(*line),
                     );
                 }
+                let mut addresses: FxHashMap<_, usize> = FxHashMap::default();
                 for port in &ports {
-                    whole.port(n, port, member.service.is_none(), sheet);
+                    *addresses.entry(port.number.known()).or_default() += 1;
+                }
+                for port in &ports {
+                    whole.port(n, (port, addresses[&port.number.known()]), member.service.is_none(), sheet);
                 }
             }
         }
@@ -115,7 +119,9 @@ fn effective<'a>(files: &[&'a File]) -> Vec<Vec<Line<'a>>> {
                 last = with(&from.unwrap_or_default(), section);
                 named.extend(section.name().map(|name| (name.value().into_owned(), last.clone())));
             }
-            "listen" | "frontend" | "backend" => found.push(with(from.as_ref().unwrap_or(&last), section)),
+            "listen" | "frontend" | "backend" if !Config::is_for_peers(section) => {
+                found.push(with(from.as_ref().unwrap_or(&last), section))
+            }
             _ => {}
         }
     }
@@ -124,7 +130,7 @@ fn effective<'a>(files: &[&'a File]) -> Vec<Vec<Line<'a>>> {
 
 impl<'a> Whole<'_, 'a> {
     /// What applies to the clients of one port of a section.
-    fn port(&mut self, n: usize, port: &Port<'a>, on_machine: bool, sheet: &mut Sheet) {
+    fn port(&mut self, n: usize, (port, addresses): (&Port<'a>, usize), on_machine: bool, sheet: &mut Sheet) {
         let Some(number) = port.number.known().copied() else { return };
         let proxy = &self.config.proxies[n];
         let (line, open) = (port.line, format!("{number}|open"));
@@ -134,7 +140,8 @@ impl<'a> Whole<'_, 'a> {
             sheet.add(line.span(), Concern::Traffic, compose::HOST_NETWORK.to_owned()).within(&open).note(note);
         }
         if let Some(address) = port.address {
-            let key = format!("{number}|address {}", address.value);
+            // With more addresses than these, the port is wider.
+            let key = format!("{number}|address {} of {addresses}", address.value);
             sheet.add(line.span(), Concern::Access, key).note("the topology does not limit the port to this address");
         }
         for option in options(line, addresses_at(line) + 1) {

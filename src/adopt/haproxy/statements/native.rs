@@ -57,7 +57,9 @@ pub(super) fn whole(files: &[&File], has_tls: bool) -> Option<Vec<Native>> {
             || !keys(*line, Use { http: true, forwards: true, checks: true }).is_empty()
     };
     let (mut found, mut has_defaults) = (Vec::new(), false);
-    for (n, section) in files.iter().flat_map(|file| file.sections()).enumerate() {
+    for (n, section) in
+        files.iter().flat_map(|file| file.sections()).filter(|of| !super::Config::is_for_peers(*of)).enumerate()
+    {
         let (keyword, at) = (section.keyword(), section.span());
         if keyword == "global" {
             let lines = section.lines().filter(|line| of_global(*line, has_tls).is_some());

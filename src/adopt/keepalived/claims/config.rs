@@ -8,6 +8,7 @@ use rustc_hash::FxHashMap;
 
 use super::includes::{Includes, is_include};
 use super::keywords;
+use crate::adopt::keepalived::statements::is_yield_script;
 use crate::adopt::keepalived::{Directive, Directives, File, Word};
 
 use crate::source::Span;
@@ -91,7 +92,7 @@ impl<'c> Config<'c> {
     }
 
     fn add(&self, directives: Directives<'c>, file: usize, depth: usize, block: &mut Block<'c>) {
-        for directive in directives {
+        for directive in directives.filter(|directive| !is_yield_script(*directive)) {
             let Some(left) = self.left.get().checked_sub(1) else {
                 block.is_complete = false;
                 return;

@@ -95,6 +95,8 @@ impl<'f> Builder<'f> {
                 Some(unicast) => Fact::written(true, unicast.words().next().map_or(Span::NONE, Word::span)),
                 None => block.unwritten(Some(false)),
             },
+            yields: Fact::absent(),
+            peer_port: Fact::absent(),
             unicast_ttl: number("unicast_ttl", None),
             source: match block.word(&["unicast_src_ip", "mcast_src_ip"]) {
                 Some(word) => config.fact(word, |text| text.parse().ok()),

@@ -92,6 +92,7 @@ pub(super) fn read<'a>(config: &Config<'a>, global: &mut Gaps) -> Vec<Rules<'a>>
                 last = Rules { servers: Vec::new(), ..from.unwrap_or(&none).with(section) };
                 named.extend(section.name().map(|name| (name.value(), last.clone())));
             }
+            "frontend" if Config::is_for_peers(section) => {}
             "listen" | "frontend" | "backend" => {
                 // It may form a loop, which stops HAProxy.
                 for line in section.lines_of(&["default_backend"]).filter(|_| section.keyword() == "backend") {

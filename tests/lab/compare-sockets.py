@@ -1,0 +1,29 @@
+"""Compares the sockets of a machine with the ports that its README.txt lists. Loopback does not count.
+
+usage: ss -Hlntu | compare-sockets.py README.txt [PORT…]      the PORTs need not be open, such as those for a transfer
+Port 22 is the machine's own. Prints each difference, and ends with 1 if there is one."""
+import re
+import sys
+
+readme, *optional = sys.argv[1:]
+real = set()
+for line in sys.stdin:
+    protocol, _, _, _, local, *_ = line.split()
+    address, _, port = local.rpartition(":")
+    address = address.partition("%")[0].strip("[]").removeprefix("::ffff:")
+    if not address.startswith("127.") and address != "::1" and port != "22":
+        real.add((protocol, "*" if address in ("0.0.0.0", "::") else address, port))
+
+listed = set()
+with open(readme, encoding="utf-8") as file:
+    for protocols, port, on in re.findall(r"^    (tcp and udp|tcp) (?:[\d.]+:)?(\d+)  .*  on (.*)$", file.read(), re.M):
+        if "chooses" in on:
+            real = {socket for socket in real if socket[2] != port}
+        else:
+            addresses = ["*"] if on == "every address" else on.split()
+            listed |= {(protocol, address, port) for protocol in protocols.split(" and ") for address in addresses}
+
+differences = ["not listed: %s %s:%s" % socket for socket in sorted(real - listed)]
+differences += ["not open: %s %s:%s" % socket for socket in sorted(listed - real) if socket[2] not in optional]
+print("; ".join(differences) or f"{len(real)} sockets")
+sys.exit(bool(differences))
