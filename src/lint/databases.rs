@@ -16,7 +16,7 @@ pub(super) struct Database<'a> {
     pub(super) component: &'a Component,
     pub(super) program: &'static str,
     pub(super) series: &'static Series,
-    /// The release, if the tag has three numbers.
+    /// The release, if the tag names one. 17.12 of `postgres` is 17.0.12, as in `stdlib/releases/`.
     pub(super) version: Option<Version>,
     /// Its image, or the one that its image is built from.
     pub(super) image: String,
@@ -45,6 +45,7 @@ fn database<'a>(component: &'a Component, text: &str, at: Span) -> Option<Databa
     let numbers = Image { tag: image.tag.map(|tag| tag.trim_start_matches('v')), ..image }.numbers();
     let version = match numbers[..] {
         [major, minor, patch] => Some(Version::new(major, minor, patch)),
+        [major, patch] if program == "postgres" && major >= 10 => Some(Version::new(major, 0, patch)),
         _ => None,
     };
     Some(Database { component, program, series: series_of(program, &numbers)?, version, image: text.to_owned(), at })

@@ -26,10 +26,12 @@ fn verdict(report: &str) -> (bool, bool) {
 fn a_database_is_checked_wherever_its_image_is_written() {
     for (image, expected) in [
         ("mariadb:11.8.7", (false, true)),
-        ("mariadb:11.8.8", (false, false)),
+        ("mariadb:11.8.8", (false, true)),
+        ("mariadb:11.8.9", (false, false)),
         ("mariadb:10.5", (true, false)),
         ("docker.io/library/mongo:8.0.16-noble", (false, true)),
-        ("mongo:8.0.17", (false, false)),
+        ("mongo:8.0.29", (false, true)),
+        ("mongo:8.0.32", (false, false)),
         ("mongo:4.2.25", (true, true)),
         ("redis:8.2.1", (false, true)),
         ("redis:8.2.2", (false, false)),
@@ -38,8 +40,11 @@ fn a_database_is_checked_wherever_its_image_is_written() {
         ("redis", (false, false)),
         ("postgres:9.6.24", (true, false)),
         ("postgres:13.4-alpine", (true, false)),
-        ("postgres:17.11", (false, false)),
-        ("quay.io/coreos/etcd:v3.4.16", (true, false)),
+        ("postgres:17.11", (false, true)),
+        ("postgres:17.12", (false, false)),
+        ("postgres:17", (false, false)),
+        ("quay.io/coreos/etcd:v3.4.16", (true, true)),
+        ("quay.io/coreos/etcd:v3.6.9", (false, false)),
         ("shop/redis-admin:5.0.1", (false, false)),
     ] {
         let service = |source: String| topology(&format!(r#"service "s" {source} {{ node "s1"; }}"#));

@@ -8,8 +8,8 @@ services:
   s7: {image: alpine:3.21.3, volumes: ["./bin:/app:ro"], command: sh -c "httpd &"}
   s8: {image: nginx:1.28.0, command: sh -c "sleep 1; nginx"}
   s9: {image: rabbitmq:4.1.2, hostname: mq, command: sh -c "rabbitmq-server -detached; rabbitmqctl status"}
-  s10: {image: postgres:17.11, hostname: db}
-  s11: {image: postgres:17.11, environment: [POSTGRES_PASSWORD], volumes: ["db:/var/lib/postgresql/data"]}
-  s12: {image: postgres:17.11, environment: [POSTGRES_PASSWORD], volumes: ["db:/var/lib/postgresql/data/"]}
-  s13: {image: postgres:17.11, environment: [POSTGRES_PASSWORD], volumes: ["/srv/db:/var/lib/postgres/data"]}
+  s10: {image: postgres:17.12, hostname: db}
+  s11: {image: postgres:17.12, environment: [POSTGRES_PASSWORD], volumes: ["db:/var/lib/postgresql/data"]}
+  s12: {image: postgres:17.12, environment: [POSTGRES_PASSWORD], volumes: ["db:/var/lib/postgresql/data/"]}
+  s13: {image: postgres:17.12, environment: [POSTGRES_PASSWORD], volumes: ["/srv/db:/var/lib/postgres/data"]}
 volumes: {db: {}}

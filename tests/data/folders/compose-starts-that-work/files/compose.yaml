@@ -6,6 +6,6 @@ services:
   s5: {image: alpine:3.21.3, volumes: ["./bin:/app:ro"], command: sh -c "httpd & wait"}
   s6: {image: acme/shop:1.4.2, command: /app/own.sh}
   s7: {image: rabbitmq:4.1.2, hostname: mq, command: sh -c "rabbitmq-server -detached; tail -f /dev/null"}
-  s8: {image: postgres:17.11, command: psql --version}
-  s9: {image: postgres:17.11, environment: {POSTGRES_HOST_AUTH_METHOD: trust}}
-  s10: {image: postgres:17.11, env_file: /etc/db.env}
+  s8: {image: postgres:17.12, command: psql --version}
+  s9: {image: postgres:17.12, environment: {POSTGRES_HOST_AUTH_METHOD: trust}}
+  s10: {image: postgres:17.12, env_file: /etc/db.env}
