@@ -13,30 +13,37 @@ pub const RULE: Rule = Rule {
 /// Too few even for a test: each connection and each queue needs one (rabbitmq.com/docs/production-checklist, "Open
 /// File Handle Limit").
 const LEAST: i64 = 4_096;
+/// What that checklist asks for in production.
+const RECOMMENDED: i64 = 50_000;
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     for claim in containers(context).filter(|claim| program(system, claim.unit) == Program::Rabbitmq) {
         // Less than 1 is `limit-out-of-range`.
-        let is = claim.open_files.known().filter(|is| (1..LEAST).contains(*is) && claim.open_files.is_written());
+        let is = claim.open_files.known().filter(|is| (1..RECOMMENDED).contains(*is));
         let Some(is) = is else { continue };
         let name = &component(system, claim.unit).name.value;
         let at = claim.open_files.span();
+        // Docker starts no container above its own limit, so a broker that works gets no automatic fix.
+        let fix = || {
+            (*is < LEAST).then(|| Fix {
+                title: "write 65536".to_owned(),
+                safe: true,
+                edits: vec![(at, "65536".to_owned())],
+            })
+        };
         sink.finding(format!("the brokers of `{name}` can open only {is} files each"))
-            .confidence(Confidence::Likely)
+            .level(if *is < LEAST { Level::Warning } else { Level::Advice })
+            .confidence(if *is < LEAST { Confidence::Likely } else { Confidence::Possible })
             .label(at, "connections, queues and segments of messages together")
             .note(
                 "each connection is an open file. When one broker fails, its clients connect to the others. These \
                  refuse new connections and become slow, because they close one file to open the next",
             )
-            .help("leave it out (16384 by default), or write 65536 for thousands of clients")
-            .fix(Some(Fix { title: "write 65536".to_owned(), safe: true, edits: vec![(at, "65536".to_owned())] }))
+            .help("write open-files=65536, if the limit of the Docker daemon allows it: RabbitMQ asks for 50000")
+            .fix(fix())
             .help_in_files("write 65536: enough for thousands of clients")
-            .fix_in_files(Some(Fix {
-                title: "write 65536".to_owned(),
-                safe: true,
-                edits: vec![(at, "65536".to_owned())],
-            }))
+            .fix_in_files(fix())
             .emit();
     }
 }
