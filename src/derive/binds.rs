@@ -2,7 +2,7 @@ use std::net::IpAddr;
 
 use rustc_hash::FxHashMap;
 
-use crate::system::{Bind, Form, Id, ListenClaim, Program, SegmentKind, System, Unit};
+use crate::system::{Bind, ContainerClaim, Form, Id, ListenClaim, PortBinds, Program, System, Unit};
 use crate::values::{ANY_ADDRESS, LOOPBACK};
 
 /// The addresses of its host on which each port of a unit with host networking listens. On a bridge, a port listens on
@@ -16,18 +16,25 @@ pub(super) fn binds(system: &System) -> FxHashMap<Id<ListenClaim>, Vec<IpAddr>> 
     for listen in system.monitoring.iter().flat_map(|claim| &claim.listens) {
         asked[listen.index()] = true;
     }
+    let containers = system.containers.values().filter(|claim| system.units[claim.unit].on_host_network);
+    let containers: FxHashMap<_, _> = containers.map(|claim| (claim.unit, claim)).collect();
+    let mut declared = declared(system, &containers);
     let mut binds = FxHashMap::default();
     for (id, claim) in system.listens.iter() {
         let unit = &system.units[claim.unit];
         if unit.on_host_network {
-            let lan = lan_addresses(system, claim.unit);
+            let lan = system.lan_addresses(claim.unit);
             let program = system.components[unit.component].program;
             // A line of the user that opens a port for TLS also sets the address, or means all addresses.
             let name = if claim.tls && claim.port.is_written() { "" } else { &claim.name };
+            let is_wide = containers.get(&claim.unit).is_some_and(|of| of.listens_on_all.known() == Some(&true))
+                && (program.info().is_client_port)(&claim.name);
             let chosen = || match system.form {
-                Form::Topology => addresses(program, name, lan, asked[id.index()]),
+                Form::Topology if !is_wide => {
+                    declared.remove(&id).unwrap_or_else(|| addresses(program, name, lan, asked[id.index()]))
+                }
                 // The default of every program here.
-                Form::Files => vec![ANY_ADDRESS],
+                _ => vec![ANY_ADDRESS],
             };
             binds.insert(id, claim.bind.map_or_else(chosen, |ip| vec![ip.value]));
         }
@@ -35,13 +42,26 @@ pub(super) fn binds(system: &System) -> FxHashMap<Id<ListenClaim>, Vec<IpAddr>> 
     binds
 }
 
-/// The addresses of a unit on the LAN between the hosts, in the order of its attachments.
-fn lan_addresses(system: &System, unit: Id<Unit>) -> Vec<IpAddr> {
-    let claims = system.units[unit].addresses.iter().map(|claim| &system.addresses[*claim]);
-    let lan = claims.filter(|claim| system.segments[claim.segment].kind == SegmentKind::Lan);
-    let mut addresses: Vec<IpAddr> = lan.filter_map(|claim| claim.ip.known().copied()).collect();
-    addresses.dedup();
-    addresses
+/// The addresses of the ports of applications and services, which hacc does not configure.
+fn declared(
+    system: &System,
+    containers: &FxHashMap<Id<Unit>, &ContainerClaim>,
+) -> FxHashMap<Id<ListenClaim>, Vec<IpAddr>> {
+    let mut binds = FxHashMap::default();
+    for claim in system.applications.values().filter(|of| system.components[of.application].program.is_foreign()) {
+        let default = if claim.own.listen_variable().is_some() { PortBinds::Listen } else { PortBinds::All };
+        for container in system.components[claim.application].units.iter().filter_map(|unit| containers.get(unit)) {
+            for id in &system.units[container.unit].listens {
+                let addresses = match claim.own.binds.get(&system.listens[*id].name).map_or(default, |of| of.value) {
+                    PortBinds::Listen => system.listen_addresses(container),
+                    PortBinds::Address => system.lan_addresses(container.unit).into_iter().take(1).collect(),
+                    PortBinds::All => continue,
+                };
+                binds.insert(*id, addresses);
+            }
+        }
+    }
+    binds
 }
 
 /// Where the port `name` of `program` listens; `asked`: another component connects there.

@@ -89,7 +89,7 @@ const TABLE: &[(Effect, Scope, &str)] = &[
     ),
     // With a warning of these rules, the cluster works.
     (Effect::OnlyErrors, Scope::File, "pattern-invalid priority-out-of-range publish-on-host-network"),
-    (Effect::OnlyErrors, Scope::Section, "timeout-below-heartbeat timeout-zero"),
+    (Effect::OnlyErrors, Scope::Section, "piece-setting-unusable timeout-below-heartbeat timeout-zero"),
     (Effect::LosesData, Scope::Section, "broker-without-hostname link-ends-differ link-queue-not-replicated"),
 ];
 

@@ -10,6 +10,8 @@ pub struct ContainerClaim {
     pub unit: Id<Unit>,
     /// Files and connections that it may have open.
     pub open_files: Fact<i64>,
+    /// Whether its ports for clients listen on every address of the host, and not only on its networks.
+    pub listens_on_all: Fact<bool>,
     /// Its memory limit in bytes; absent: none.
     pub memory: Fact<u64>,
     /// When Docker restarts it.
@@ -24,7 +26,8 @@ pub struct ContainerClaim {
     pub span: Span,
 }
 
-/// Files that a container may have open by default: as many as every Docker allows (`open-files=` can set more).
+/// Files that a container may have open by default. Docker does not start one that asks for more than the
+/// daemon's own limit, which a build cannot know.
 pub const OPEN_FILES: i64 = 16_384;
 
 /// Files of HAProxy besides those of connections: for itself and its checks. It does not start with fewer than `2 *

@@ -67,7 +67,7 @@ pub use lookup::{LookupClaim, Named};
 pub use membership::{HostsClaim, JoinClaim, Leads, LoadClaim, LoginClaim, Peer, PeersClaim};
 pub use monitoring::{METRICS_PORT, MonitoringClaim, Scraper, Unmonitored};
 pub use nginx::{NginxBuild, NginxClaim};
-pub use own::{Failover, FilesClaim, HealthClaim, Hooks, OwnClaim, RoleClaim, Told};
+pub use own::{Failover, FilesClaim, HealthClaim, Hooks, OwnClaim, PortBinds, RoleClaim, Told};
 pub use problem::{Happens, ProblemClaim};
 pub use program::{Bind, Package, Program, ProgramInfo, Role};
 pub use proxy::{

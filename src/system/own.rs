@@ -1,7 +1,10 @@
-use crate::source::Spanned;
-use crate::values::Recipe;
+use std::collections::BTreeMap;
+use std::net::IpAddr;
 
-use super::{Component, Id};
+use crate::source::{Span, Spanned};
+use crate::values::{ANY_ADDRESS, LOOPBACK, Recipe};
+
+use super::{Component, ContainerClaim, Id, SegmentKind, System, Unit};
 
 /// What the containers of a component have besides what their program needs: files, volumes, limits, and how Docker
 /// starts and checks them.
@@ -33,13 +36,60 @@ pub struct OwnClaim {
     pub hooks: Hooks,
     /// Ports at which not every member may get connections.
     pub roles: Vec<RoleClaim>,
+    /// The written `binds=` of ports, by their names.
+    pub binds: BTreeMap<String, Spanned<PortBinds>>,
 }
 
 impl OwnClaim {
+    /// The place of the variable that tells the program where to listen.
+    #[must_use]
+    pub fn listen_variable(&self) -> Option<Span> {
+        let has_word = |told: &Told| matches!(told, Told::Own(text) if text.contains(Told::LISTEN));
+        self.told.iter().find(|(_, told)| has_word(&told.value)).map(|(_, told)| told.span)
+    }
+
     /// The number of [`needs`](Self::needs), written or not.
     #[must_use]
     pub fn needed(&self) -> usize {
         self.needs.and_then(|needs| usize::try_from(needs.value).ok()).unwrap_or(1)
+    }
+}
+
+/// The addresses on which a program of the user opens a port, with host networking.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PortBinds {
+    /// Those of [`System::listen_addresses`].
+    Listen,
+    /// The unit's first address.
+    Address,
+    /// Every address of the host.
+    All,
+}
+
+impl PortBinds {
+    /// Each with its word in a topology.
+    pub const WORDS: [(&'static str, Self); 3] =
+        [("listen", Self::Listen), ("address", Self::Address), ("all", Self::All)];
+}
+
+impl System {
+    /// The addresses of a unit on the LAN between the hosts, in the order of its attachments.
+    #[must_use]
+    pub fn lan_addresses(&self, unit: Id<Unit>) -> Vec<IpAddr> {
+        let claims = self.units[unit].addresses.iter().map(|claim| &self.addresses[*claim]);
+        let lan = claims.filter(|claim| self.segments[claim.segment].kind == SegmentKind::Lan);
+        let mut addresses: Vec<IpAddr> = lan.filter_map(|claim| claim.ip.known().copied()).collect();
+        addresses.dedup();
+        addresses
+    }
+
+    /// The addresses for [`Told::LISTEN`]. On a bridge, a container has no others than those of its networks.
+    #[must_use]
+    pub fn listen_addresses(&self, container: &ContainerClaim) -> Vec<IpAddr> {
+        if !self.units[container.unit].on_host_network || container.listens_on_all.known() == Some(&true) {
+            return vec![ANY_ADDRESS];
+        }
+        self.lan_addresses(container.unit).into_iter().filter(|ip| *ip != LOOPBACK).chain([LOOPBACK]).collect()
     }
 }
 
@@ -86,8 +136,13 @@ pub enum Told {
         /// How each address is written.
         form: String,
     },
-    /// A text with `{name}`, `{address}` and `{number}` of the container itself.
+    /// A text with `{name}`, `{address}`, `{number}` and `{listen}` of the container itself.
     Own(String),
+}
+
+impl Told {
+    /// Stands for each address on which the program has to listen.
+    pub const LISTEN: &'static str = "{listen}";
 }
 
 /// Docker's check of a container.

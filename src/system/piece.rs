@@ -1,5 +1,7 @@
 //! Recognises the services of the database pieces.
 
+use crate::source::Span;
+
 use super::{ApplicationClaim, Engine, System};
 
 /// The port and the variables that identify each service, also in a copy of its piece.
@@ -23,5 +25,13 @@ impl Engine {
                 && needed.iter().all(|needed| variables.clone().any(|name| name.value == *needed))
         });
         found.map(|(engine, ..)| *engine)
+    }
+}
+
+impl ApplicationClaim {
+    /// The text of a variable, and its place.
+    pub(crate) fn variable(&self, name: &str) -> Option<(&str, Span)> {
+        let (_, value) = self.env.iter().find(|(known, _)| known.value == name)?;
+        Some((value.known()?.as_str(), value.span()))
     }
 }

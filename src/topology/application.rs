@@ -1,5 +1,5 @@
 use crate::source::{Span, Spanned};
-use crate::system::{Failover, Hooks, Program};
+use crate::system::{Failover, Hooks, PortBinds, Program};
 
 use super::{Component, Ref, Reload, Role};
 
@@ -64,6 +64,10 @@ pub struct Port {
     pub udp: Option<Spanned<bool>>,
     /// Whether only one node may get connections.
     pub single: Option<Spanned<bool>>,
+    /// How many connections a balancer opens to one node.
+    pub connections: Option<Spanned<i64>>,
+    /// Where the program opens it.
+    pub binds: Option<Spanned<PortBinds>>,
     /// How balancers find the nodes that may get connections.
     pub role: Option<Role>,
 }

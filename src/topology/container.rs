@@ -11,6 +11,8 @@ pub struct Container {
     pub restart: Option<Spanned<Restart>>,
     /// Milliseconds that a container gets to stop before Docker kills it.
     pub stop_grace: Option<Spanned<u64>>,
+    /// Whether its ports for clients listen on every address of the host.
+    pub listens_on_all: Option<Spanned<bool>>,
     /// Its log.
     pub log: Option<Log>,
     /// Its memory limit in bytes.

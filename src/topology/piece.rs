@@ -144,7 +144,12 @@ impl<'d> Piece<'d> {
                     Some(Filled::Nothing) => {
                         edits.push((node.span().start, node.span().start, "/-".to_owned(), Span::NONE));
                     }
-                    Some(Filled::Text(text, from)) => edits.push((value.span().start, value.span().end, text, from)),
+                    Some(Filled::Text(text, from)) => {
+                        // A variable takes only text.
+                        let is_bare = node.name() == "env" && !text.contains('"');
+                        let text = if is_bare { quoted(text.trim_start_matches('#')) } else { text };
+                        edits.push((value.span().start, value.span().end, text, from));
+                    }
                     None => {}
                 }
             }
@@ -215,6 +220,8 @@ impl Given {
     fn of(value: Value<'_>) -> Self {
         let text = match value.as_str() {
             Some(text) => quoted(text),
+            // Other programs do not read `1_000`.
+            None if value::integer(value).is_ok() => value.raw().replace('_', ""),
             None => value.raw().to_owned(),
         };
         Self { text, from: value.span() }

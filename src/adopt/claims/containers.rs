@@ -142,6 +142,7 @@ fn container(unit: Id<Unit>, program: Program, service: &Service) -> ContainerCl
         unit,
         // The engine's own limit depends on how Docker was started.
         open_files: files.map_or_else(Fact::absent, |files| fact(files, Some)),
+        listens_on_all: Fact::absent(),
         // 0 is no limit.
         memory: match memory {
             Some(Setting { value: Some(0), .. }) | None => Fact::absent(),

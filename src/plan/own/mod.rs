@@ -150,10 +150,19 @@ impl Planner<'_> {
     fn told(&self, unit: Id<Unit>, number: usize, told: &Spanned<Told>) -> String {
         let form = match &told.value {
             Told::Own(form) => {
-                return form
+                let text = form
                     .replace("{name}", &self.system.units[unit].name.value)
                     .replace("{address}", &self.own_address(unit).unwrap_or_default())
                     .replace("{number}", &(number + 1).to_string());
+                let Some(id) = self.container_of.get(&unit).filter(|_| text.contains(Told::LISTEN)) else {
+                    return text;
+                };
+                let addresses = self.system.listen_addresses(&self.system.containers[*id]);
+                return addresses
+                    .iter()
+                    .map(|ip| text.replace(Told::LISTEN, &ip.to_string()))
+                    .collect::<Vec<_>>()
+                    .join(",");
             }
             Told::To { form, .. } => form,
         };

@@ -26,6 +26,7 @@ impl Builder<'_> {
             self.system.containers.push(ContainerClaim {
                 unit,
                 open_files: open_files.clone(),
+                listens_on_all: written_or(said.listens_on_all.as_ref(), false, at),
                 memory: match &said.memory {
                     Some(memory) => Fact::written(memory.value, memory.span),
                     None => Fact::absent(),

@@ -136,6 +136,7 @@ impl<'a> Builder<'a> {
             failover: application.and_then(|of| of.failover),
             shm_size: application.and_then(|of| of.shm_size),
             hooks: application.map(|of| of.hooks.clone()).unwrap_or_default(),
+            binds: ports.iter().filter_map(|port| Some((port.name.value.clone(), port.binds?))).collect(),
             roles: roles
                 .map(|port| RoleClaim {
                     port: port.name.clone(),

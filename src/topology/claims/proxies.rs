@@ -55,13 +55,20 @@ impl<'a> Builder<'a> {
                         || role.is_some_and(|role| role.user.is_some())
                         || asks.steps.iter().any(|step| matches!(step, StepClaim::Expect(..)));
                     let avoids = if awaits_answer { Avoids::Failing } else { Avoids::Dead };
-                    let servers = builder.server_claims(&way, &listen.servers, avoids);
+                    let mut servers = builder.server_claims(&way, &listen.servers, avoids);
+                    if let Some(most) = port.and_then(|port| port.connections) {
+                        let nodes = servers.iter_mut().take(builder.system.forwards[forward].targets.len());
+                        for server in nodes.filter(|server| !server.maxconn.is_written()) {
+                            server.maxconn = Fact::chosen(most.value, most.span);
+                        }
+                    }
                     let check = Some(ProbeClaim { password, asks, ..probe(listen, kind, role) });
                     let mut claim = listen_claim(haproxy, listen, (unit, id, forward), check, servers);
                     let single = port.and_then(|port| port.single.as_ref()).filter(|single| single.value);
                     if let Some(single) = single.filter(|_| listen.balance.is_none()) {
                         claim.balance = Fact::chosen(STANDBY.to_owned(), single.span);
                     }
+                    limit_standby(&mut claim);
                     claim.redirect = builder.redirect_of(unit, listen.tls.as_ref());
                     builder.system.proxies.push(claim);
                 }
@@ -269,6 +276,18 @@ impl<'a> Builder<'a> {
                 .help("leave balance= out"),
             );
         }
+    }
+}
+
+/// A standby listen accepts no more than any server admits. HAProxy would send the rest to the next server, or from
+/// its queue to one that it is marking as down.
+fn limit_standby(claim: &mut ProxyClaim) {
+    let limits = claim.servers.iter().filter_map(|server| Some((*server.maxconn.known()?, server.maxconn.span())));
+    if let Some((most, at)) = limits.filter(|(most, _)| *most > 0).min()
+        && claim.balance.known().is_some_and(|balance| balance == STANDBY)
+        && claim.maxconn.known().is_none_or(|own| *own > most)
+    {
+        claim.maxconn = Fact::chosen(most, at);
     }
 }
 

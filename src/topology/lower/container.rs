@@ -2,7 +2,7 @@ use crate::diagnostic::Diagnostic;
 use crate::schema::value::{Scalar, Service};
 use crate::schema::{RefKind, shown};
 use crate::source::{Span, Spanned};
-use crate::system::Needed;
+use crate::system::{Needed, Told};
 
 use super::super::{Container, Files, Log, Variable, VariableValue, Volume};
 use super::at::Field;
@@ -27,6 +27,7 @@ impl Lowering<'_> {
         let container = Container {
             restart: at.prop("restart").choice(&restarts.map(|restart| (restart.word(), restart))),
             stop_grace: at.prop("stop-grace").duration(),
+            listens_on_all: at.prop("listen-on").choice(&[("networks", false), ("all", true)]),
             log: at.child("log").map(log),
             memory: at.prop("memory").size(),
             cpus: self.cpus(at),
@@ -102,7 +103,7 @@ impl Lowering<'_> {
             );
         }
         let (own, form, via) = (own.text(), at.prop("as").text(), via(at));
-        self.facts("own", own.as_ref(), &["{name}", "{address}", "{number}"]);
+        self.facts("own", own.as_ref(), &["{name}", "{address}", "{number}", Told::LISTEN]);
         self.facts("as", form.as_ref(), &["{name}", "{address}", "{port}"]);
         let is_port = to.service().is_some_and(|to| matches!(to.value, Service::Port(_)));
         for key in ["as", "via"].into_iter().filter(|key| !is_port && at.prop(key).is_written()) {

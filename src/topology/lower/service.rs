@@ -1,6 +1,6 @@
 use crate::diagnostic::Diagnostic;
 use crate::source::Spanned;
-use crate::system::{Failover, Hooks, Program};
+use crate::system::{Failover, Hooks, PortBinds, Program};
 
 use super::super::{Application, Health, Node, Port};
 use super::at::Field;
@@ -12,7 +12,10 @@ impl Lowering<'_> {
     pub(super) fn service(&mut self, at: At<'_>) -> Option<Application> {
         let nodes: Vec<Node> = at.list("node", member);
         let started = self.started(at);
-        let ports = at.children("port").filter_map(port).collect();
+        let ports: Vec<Port> = at.children("port").filter_map(port).collect();
+        for port in &ports {
+            self.within("service/port", "connections", port.connections);
+        }
         let needs = at.prop("needs").integer();
         self.within("service", "needs", needs);
         self.not_blank(started.start.as_ref(), "`start=`", "write the command, or leave start= out");
@@ -125,5 +128,7 @@ fn health(at: At<'_>) -> Option<Health> {
 fn port(at: At<'_>) -> Option<Port> {
     let (udp, single) = (at.prop("udp").boolean(), at.prop("single").boolean());
     let role = at.child("role").map(role);
-    Some(Port { name: at.arg("name").name()?, port: at.arg("port").port()?, udp, single, role })
+    let connections = at.prop("connections").integer();
+    let binds = at.prop("binds").choice(&PortBinds::WORDS);
+    Some(Port { name: at.arg("name").name()?, port: at.arg("port").port()?, udp, single, connections, binds, role })
 }

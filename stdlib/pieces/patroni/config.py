@@ -1,4 +1,5 @@
 """Patroni's configuration. The passwords are in its file, because a reload cannot change variables."""
+import json
 import os
 import shutil
 import tempfile
@@ -9,23 +10,44 @@ import yaml
 
 FILE = "/tmp/patroni.yml"
 PID_FILE = Path("/run/patroni.pid")
+# Exists once the cluster has listed this container, or has had no list.
+WAS_MEMBER = Path("/run/was-member")
 
 
 def etcd_hosts() -> list[str]:
     return os.environ["PATRONI_ETCD3_HOSTS"].split(",")
 
 
+def template() -> Any:
+    return yaml.safe_load(Path(__file__).with_name("patroni.yml").read_text())
+
+
 def dynamic() -> Any:
-    """The settings of the topology that Patroni keeps in etcd."""
-    return yaml.safe_load(os.environ.get("DYNAMIC_CONFIGURATION", "{}"))
+    """The settings that Patroni keeps in etcd. It ignores the key `hacc`, which records them and the servers."""
+    settings = template()["bootstrap"]["dcs"] | yaml.safe_load(os.environ.get("DYNAMIC_CONFIGURATION", "{}"))
+    if connections := os.environ.get("CONNECTIONS"):
+        # The further ones are for Patroni, checks and backups. Patroni ignores less than 25.
+        settings.setdefault("postgresql", {}).setdefault("parameters", {})["max_connections"] = max(int(connections) + 10, 25)
+    return settings | {"hacc": {"sent": json.dumps(settings), "servers": os.environ.get("SERVERS", "")}}
+
+
+def with_removals(new: dict[str, Any], old: dict[str, Any]) -> dict[str, Any]:
+    """A patch that sets `new`, and removes the values that only `old` has."""
+    patch = dict(new)
+    for key, value in old.items():
+        if isinstance(value, dict) and isinstance(new.get(key, {}), dict):
+            patch[key] = with_removals(new.get(key, {}), value)
+        else:
+            patch.setdefault(key, None)
+    return patch
 
 
 def write(secrets: dict[str, str], etcd_user: str) -> None:
     def login(user: str, variable: str) -> dict[str, str]:
         return {"username": user, "password": secrets[variable]}
 
-    config = yaml.safe_load(Path(__file__).with_name("patroni.yml").read_text())
-    config["bootstrap"]["dcs"].update(dynamic())
+    config = template()
+    config["bootstrap"]["dcs"] = dynamic()
     config["etcd3"] = login(etcd_user, "DCS_PASSWORD")
     config["restapi"] = {"authentication": login("patroni", "API_PASSWORD")}
     config["postgresql"]["bin_dir"] = str(max(Path("/usr/lib/postgresql").glob("*/bin/postgres")).parent)

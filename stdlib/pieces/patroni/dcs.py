@@ -40,8 +40,10 @@ class Etcd:
         answer = self.call("auth/authenticate", "is not enabled", "authentication failed", name=user, password=password)
         return "" if "is not enabled" in answer.get("message", "") else answer.get("token")
 
-    def has(self, key: str) -> bool:
-        return bool(self.call("kv/range", key=base64.b64encode(key.encode()).decode()).get("kvs"))
+    def get(self, key: str) -> bytes:
+        """Empty if the key does not exist."""
+        found = self.call("kv/range", key=base64.b64encode(key.encode()).decode()).get("kvs", [{}])
+        return base64.b64decode(found[0].get("value", ""))
 
     def user_with(self, password: str) -> str:
         """The user of Patroni that can log in with a password; empty if there is none."""

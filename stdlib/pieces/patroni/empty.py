@@ -24,6 +24,6 @@ class Handler(BaseHTTPRequestHandler):
         """Health checks would fill the log."""
 
 
-def announce_empty(port: int) -> None:
+def announce_empty(address: str, port: int) -> None:
     """Answers until `exec` replaces this process, which frees the port."""
-    threading.Thread(target=ThreadingHTTPServer(("", port), Handler).serve_forever, daemon=True).start()
+    threading.Thread(target=ThreadingHTTPServer((address, port), Handler).serve_forever, daemon=True).start()

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2034
 # Functions for the scripts of the servers and of the Sentinels.
 
 export REDISCLI_AUTH="$PASSWORD"
@@ -6,6 +6,9 @@ export REDISCLI_AUTH="$PASSWORD"
 servers=$(echo "${SERVERS:-}" | tr , ' ')
 sentinels=$(echo "${SENTINELS:-}" | tr , ' ')
 majority=$(($(echo "$sentinels" | wc -w) / 2 + 1))
+listen=$(echo "${LISTEN:-0.0.0.0}" | tr , ' ')
+# Exists once the other servers have listed this container, or have had no objection.
+was_member=/tmp/was-member
 # The hashes of both passwords, while one replaces the other.
 rotation=/data/password-change
 

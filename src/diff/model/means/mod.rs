@@ -11,7 +11,7 @@ use crate::system::{Program, System, Unit};
 use super::Sort;
 use super::compare::RawChange;
 use super::items::{FactValue, Item, Kind};
-use super::portrait::{ORDER, PREFER};
+use super::portrait::{ACCESS, ORDER, PREFER, access_effect};
 
 /// The names of volumes contain that of the topology. Packages have none.
 pub(super) fn topology_renamed(was: &System) -> Option<String> {
@@ -68,6 +68,7 @@ pub(super) fn of(draft: &RawChange<'_, '_>, packaged: bool) -> Option<String> {
         (Sort::Removed, _) => removed(thing).map(str::to_owned),
         (_, Kind::Shovel | Kind::Upstream) => Some(link::changed(thing, draft.sort, what)),
         (Sort::Moved, Kind::Component(program)) => moved(program, draft),
+        (Sort::Changed, Kind::Component(_)) if what == ACCESS => Some(access_effect(draft.new?).to_owned()),
         (Sort::Changed, Kind::Queue) => Some(unchanged("queue", "messages")),
         (Sort::Changed, Kind::Exchange) => Some(unchanged("exchange", "bindings")),
         (Sort::Changed, Kind::Component(Program::Rabbitmq)) => match (what, draft.old, draft.new) {

@@ -1,6 +1,6 @@
 use rustc_hash::FxHashMap;
 
-use crate::system::{Component, Fact, Id, InitClaim, Program, Transport, USUAL_WEIGHT, Unit};
+use crate::system::{Component, Engine, Fact, Id, InitClaim, Program, Transport, USUAL_WEIGHT, Unit};
 
 use super::super::items::{FactValue, Grade, ItemFact, Kind, What, number, text, time, yes};
 use super::Painter;
@@ -25,6 +25,16 @@ impl<'a> Painter<'a, '_> {
         let Some(claim) = self.applications[id.index()] else { return };
         thing.claimed((system, ""), "start", &claim.start, command);
         self.own(&mut thing, claim);
+        if let (Some((_, span)), None) = (claim.variable("MEMORY_LIMIT"), claim.variable("MEMORY"))
+            && Engine::of_piece(system, claim) == Some(Engine::Redis)
+        {
+            thing.tell(
+                "limit of its data",
+                FactValue::Text("75 % of memory=, unless you set data="),
+                span,
+                Grade::Written,
+            );
+        }
         for reload in &claim.reloads {
             let watch = FactValue::Text(&reload.watch.value);
             thing.tell(What("reload at", &reload.at.value), watch, reload.watch.span, Grade::Written);

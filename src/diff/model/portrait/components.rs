@@ -40,6 +40,7 @@ impl<'a> Painter<'a, '_> {
             let names = component.networks.iter().map(|network| system.segments[network.value].name.value.as_str());
             thing.tell("networks", list(names), first.span, Grade::Written);
         }
+        self.access(&mut thing, id);
         // All containers of a component have the same settings.
         if let Some(claim) = component.units.first().and_then(|unit| self.containers[unit.index()]) {
             thing.claimed(all, "memory", &claim.memory, |bytes| FactValue::Size(*bytes));

@@ -1,5 +1,6 @@
 //! One side in things and facts.
 
+mod access;
 mod applications;
 mod brokers;
 mod components;
@@ -24,6 +25,7 @@ use crate::system::{
 use super::items::{FactValue, Grade, Item, ItemFact, Key, Kind, What, list, number, text, time};
 use super::names::{Common, Names};
 
+pub(super) use access::{ACCESS, access_effect};
 pub(super) use components::{ADDRESS, HOST, PUBLISHED};
 pub(super) use definitions::QUEUE_TYPE;
 pub(in crate::diff) use definitions::type_without;

@@ -1,4 +1,4 @@
-//! Rules about the clusters of Redis, Patroni, etcd, Galera and MongoDB in hand-written files.
+//! Rules about the clusters of Redis, Patroni, etcd, Galera and MongoDB in hand-written files, and about their pieces.
 //!
 //! `tests/programs/databases` shows each error with the real program. All other findings are warnings.
 
@@ -8,6 +8,7 @@ mod database_member_list;
 mod database_quorum;
 mod database_role_unchecked;
 mod database_setting_unusable;
+mod piece_setting_unusable;
 
 use crate::lint::{Context, Level};
 use crate::system::{DatabaseMember, Engine, database_clusters};
@@ -19,6 +20,7 @@ pub(super) const RULES: &[super::Rule] = &[
     database_quorum::RULE,
     database_role_unchecked::RULE,
     database_setting_unusable::RULE,
+    piece_setting_unusable::RULE,
 ];
 
 /// The members of each cluster.

@@ -24,6 +24,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             continue;
         }
         let serving = || proxy.servers.iter().filter(|server| server.backup.known() != Some(&true));
+        // `connections=` of a port asks for the queue.
+        if !files && !serving().any(|server| server.maxconn.is_written()) {
+            continue;
+        }
         // Zero is no limit.
         let limits: Vec<_> =
             serving().filter_map(|server| Some((*server.maxconn.known()?, server.maxconn.span()))).collect();

@@ -1,0 +1,38 @@
+//! From which networks the ports of a component can be reached.
+
+use crate::system::{Component, Id, PortBinds};
+
+use super::super::items::{FactValue, Grade, Item, What};
+use super::Painter;
+
+/// The addresses on which a component with host networking listens.
+pub(in super::super) const ACCESS: &str = "access";
+const WIDE: &str = "every address of its hosts";
+const NARROW: &str = "its networks and 127.0.0.1";
+
+impl<'a> Painter<'a, '_> {
+    pub(super) fn access(&self, thing: &mut Item<'a>, id: Id<Component>) {
+        let component = &self.system.components[id];
+        let own = self.applications[id.index()].filter(|_| component.program.is_foreign()).map(|claim| &claim.own);
+        for (port, binds) in own.iter().flat_map(|own| &own.binds) {
+            if let Some((word, _)) = PortBinds::WORDS.into_iter().find(|(_, of)| *of == binds.value) {
+                thing.tell(What("binds of port", port), FactValue::Text(word), binds.span, Grade::Written);
+            }
+        }
+        let unit = component.units.iter().find(|unit| self.system.units[**unit].on_host_network);
+        let Some(container) = unit.and_then(|unit| self.containers[unit.index()]) else { return };
+        let Some(on_all) = container.listens_on_all.known() else { return };
+        let is_wide = *on_all || own.is_some_and(|own| own.listen_variable().is_none());
+        let value = FactValue::Text(if is_wide { WIDE } else { NARROW });
+        thing.tell(ACCESS, value, container.listens_on_all.span(), Grade::Allocated);
+    }
+}
+
+/// What clients notice when [`ACCESS`] gets this value.
+pub(in super::super) fn access_effect(new: &FactValue<'_>) -> &'static str {
+    if *new == FactValue::Text(WIDE) {
+        "every network of these hosts can reach its ports for clients, also a public one"
+    } else {
+        "clients that connect to another address of these hosts are refused; listen-on=\"all\" admits them"
+    }
+}
