@@ -52,6 +52,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--prove", type=absolute, metavar="FILE", help="add the effect of each fault to FILE, and compare it with hacc prove")
     parser.add_argument("--status", action="store_true", help="check hacc status after each fault, and during each recovery")
     parser.add_argument("--by-hand", action="store_true", help="make changes with the steps of hacc diff, instead of hacc apply")
+    parser.add_argument("--lan", action="store_true", help="put galera or redis on several hosts, as the other pieces are")
     parser.add_argument("--plan", action="store_true", help="only print the events of each seed")
     parser.add_argument("--hacc", type=absolute, default=os.environ.get("HACC", str(ROOT / "target/debug/hacc")))
     parser.add_argument("--upgrade-from", type=absolute, metavar="HACC", help="start with the files of this hacc, then change to the new ones")
@@ -76,7 +77,7 @@ def perform(history: History, options: argparse.Namespace, group: list[int]) -> 
     cluster = history.cluster
     # A compiler may replace the program meanwhile.
     hacc = Path(shutil.copy(options.hacc, cluster.folder / "hacc"))
-    cluster.hacc = options.upgrade_from or hacc
+    cluster.hacc, cluster.lan = options.upgrade_from or hacc, options.lan
     history.begin(None if options.upgrade_from else options.pieces)
     cluster.hacc, cluster.by_hand = hacc, options.by_hand
     cluster.allow_ssh()

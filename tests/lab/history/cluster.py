@@ -21,6 +21,15 @@ ROOT = Path(__file__).resolve().parents[3]
 # For containers that only hold a network namespace.
 IDLE = ("--init", "--entrypoint", "sleep", "hacc-lab/base:trixie", "infinity")
 NETWORK = os.environ.get("HACC_HISTORY_NETWORK", "172.27")
+FIRST_SLOT = int(os.environ.get("HACC_HISTORY_SLOT", "1"))
+
+
+def on_lan(topology: str) -> str:
+    """The example of a piece for one host, with a host for each server and balancer."""
+    hosts = "\n".join(f'host "{name}" address="172.30.8.{number}"' for number, name in enumerate("abcde", 11))
+    for old, new in (('^host .*', hosts), (' on="vm"', ""), ("^use .*", r'\g<0> { on "a" "b" "c"; }'), ('"lb1"', r'\g<0> on="d"'), ('"lb2"', r'\g<0> on="e"')):
+        topology = re.sub(old, new, topology, flags=re.M)
+    return topology.replace("172.30.8.", "192.168.10.")
 
 
 class Cluster:
@@ -37,11 +46,12 @@ class Cluster:
         self.machines: dict[str, str] = {}  # the address of each host, if there are several
         self.recipes: dict[str, str] = {}  # the Dockerfile of each image that was built
         self.by_hand = False  # whether a change runs the steps of `hacc diff` instead of `hacc apply`
+        self.lan = False  # whether a topology for one host is spread over several
         self._remove()
         cleanup.callback(self._remove)
 
     def _reserve_slot(self) -> int:
-        for slot in range(1, 100):
+        for slot in range(FIRST_SLOT, 255):
             lock = self.cleanup.enter_context(open(f"/var/tmp/hacc-history-{slot}.lock", "wb"))
             try:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -59,6 +69,8 @@ class Cluster:
 
     def create(self, topology: str, pieces: Path | None) -> None:
         """Builds a topology, creates its containers, and moves this thread into a client's namespace on their network."""
+        if self.lan and 'host "vm"' in topology:
+            topology = on_lan(topology)
         several = len(re.findall(r"^host ", topology, re.M)) > 1
         topology = topology.replace("192.168.10." if several else "172.30.8.", self.prefix)
         topology = re.sub(r'^topology "[^"]*"', f'topology "{self.name}"', topology, flags=re.M)

@@ -3,6 +3,7 @@ import re
 import time
 from collections.abc import Callable
 
+from . import pieces
 from .cluster import ROOT
 from .history import History
 from .process import require, run, wait_for
@@ -131,7 +132,9 @@ def of(adapter: type[System]) -> dict[str, Callable[[System, History], None]]:
     if len(adapter.members[0]) > 1:
         found.append(two_coordinators)
     if (PIECES / f"{adapter.name}.kdl").exists():
-        found += [rolling_change, skipped_step]
+        found += [rolling_change, skipped_step, pieces.sockets, pieces.parameters]
+    if adapter.name in ("galera", "patroni", "redis"):
+        found.append(pieces.replaced)
     # etcd and MongoDB store their members, and `hacc diff` leaves those to the operator.
     if adapter.name in ("galera", "redis"):
         found.append(five_servers)

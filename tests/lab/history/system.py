@@ -1,6 +1,8 @@
 """What the harness needs to know about a program."""
 import re
 from abc import ABC, abstractmethod
+from collections.abc import Callable
+from contextlib import ExitStack
 from dataclasses import dataclass
 
 from .cluster import ROOT, Cluster
@@ -47,6 +49,10 @@ class System(ABC):
     entry = "lb/entry"
     # Shell commands for the server with the writes: one that locks the writer out and one that undoes it, by the words of `hacc status`.
     lockouts: dict[str, tuple[str, str]] = {}
+    # The ports of a piece: those that `listen-on=` widens, others that are also on 127.0.0.1, and those only for its members.
+    client_ports: tuple[int, ...] = ()
+    local_ports: tuple[int, ...] = ()
+    member_ports: tuple[int, ...] = ()
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
@@ -79,6 +85,14 @@ class System(ABC):
     @abstractmethod
     def accepts(self, node: str, login: Login) -> bool:
         """Whether a server accepts a login. False only if it refuses the credentials; without an answer, it raises."""
+
+    def open_session(self, node: str, cleanup: ExitStack) -> Callable[[], str]:
+        """Opens one connection to a node of a piece, or as the writer does. The result asks on it for the address of its server."""
+        raise NotImplementedError
+
+    def tune(self) -> Callable[[str], None]:
+        """Edits settings that only this piece has. The result checks a server after the change."""
+        return lambda _server: None
 
     def revoke(self, password: str) -> list[Login]:
         """Edits the topology or its secrets, and returns the logins that must fail after the steps."""

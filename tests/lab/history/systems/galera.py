@@ -1,11 +1,14 @@
 """MariaDB with Galera: examples/galera."""
 import re
 import time
+from collections.abc import Callable
+from contextlib import ExitStack
 from typing import Any
 
 import pymysql
 
 from ..history import History
+from ..pieces import crowd
 from ..process import require, wait_for
 from ..system import Fault, Login, System, Write, example
 
@@ -21,6 +24,7 @@ class Galera(System):
     images = ("mariadb", "--release sid haproxy")
     members = (("db1",), ("db2",), ("db3",))
     user, secret = "shop", "db-password"
+    client_ports, member_ports = (3306, 9200), (4444, 4567, 4568)
     lockouts = {
         "read_only": ("mariadb -e 'SET GLOBAL read_only = 1'", "mariadb -e 'SET GLOBAL read_only = 0'"),
         "Access denied": ("""mariadb -e 'ALTER USER shop IDENTIFIED BY "other"; KILL USER shop'""", "/etc/hacc/files/configure apply"),
@@ -79,6 +83,19 @@ class Galera(System):
             raise
         return True
 
+    def open_session(self, node: str, cleanup: ExitStack) -> Callable[[], str]:
+        cursor = cleanup.enter_context(self.connect(node or "vip")).cursor()
+        return lambda: str(cursor.execute("SELECT @@wsrep_node_address") and cursor.fetchone()[0])
+
+    def tune(self) -> Callable[[str], None]:
+        self.cluster.edit('name="db"', r'\g<0> options="--wsrep_provider_options=gcache.size=20M;gcs.fc_limit=99"')
+
+        def check(server: str) -> None:
+            [options] = self.query(server, "SELECT @@wsrep_provider_options")
+            require(all(part in options for part in ("gcache.size = 20M", "gcs.fc_limit = 99", "pc.recovery = false")), options)
+
+        return check
+
     def may_lose(self, write: Write, faults: list[Fault]) -> bool:
         """Only with the disk of one server, and only around the moment at which the last of the others failed."""
         down: set[str] = set()
@@ -115,6 +132,15 @@ class Galera(System):
         """In the log since the container's last start."""
         since = self.cluster.states(server)[server]["StartedAt"]
         wait_for(f"{server} logs `{pattern}`", lambda: re.search(pattern, self.cluster.logs(server, since)), 240)
+
+    def scenario_full(self, history: History) -> None:
+        """Without `connections=`, MariaDB itself refuses clients. The first server is up, and is not the one with the clients."""
+        history.stop("db1")
+        history.write()
+        history.heal("db1")
+        history.recover()
+        self.cluster.exec(self.leader(), "mariadb", "-e", "KILL USER root")
+        crowd(self, history)
 
     def scenario_time_zones(self, _: History) -> None:
         self.verify()

@@ -1,8 +1,13 @@
 """A MongoDB replica set. Clients use the default write concern, which is `majority`."""
 import re
+import socket
+import struct
 import time
+from collections.abc import Callable
+from contextlib import ExitStack
 from typing import Any
 
+import bson
 from pymongo import MongoClient
 from pymongo.errors import OperationFailure
 
@@ -14,6 +19,7 @@ IMAGE = "lab/mongodb:1.0"
 # The user as which members log in, with the key as its password.
 INTERNAL = "__system"
 AUTHENTICATION_FAILED = 18
+OP_MSG = 2013
 COMMANDS = """mongosh --eval 'db.getSiblingDB("local").auth("__system", process.env.KEY); for (const c of [%s]) db.adminCommand(c)'"""
 Client = MongoClient[dict[str, Any]]
 
@@ -25,6 +31,7 @@ class MongoDB(System):
     user, secret = "admin", "docs-password"
     # The replica set is no entry. The writer takes the place of this application.
     entry = "api/main"
+    client_ports = (27017,)
     lockouts = {
         "fsyncLock": (COMMANDS % "{fsync: 1, lock: true}", COMMANDS % "{fsyncUnlock: 1}"),
         "cannot log in": (COMMANDS % '{dropUser: "admin"}, {createUser: "admin", pwd: "x", roles: ["root"]}', "/etc/hacc/files/after-change"),
@@ -88,6 +95,21 @@ class MongoDB(System):
             if error.code != AUTHENTICATION_FAILED:
                 raise
             return False
+
+    def open_session(self, node: str, cleanup: ExitStack) -> Callable[[], str]:
+        """Without the driver, which opens several connections and replaces lost ones."""
+        address = (self.cluster.addresses[node], 27017) if node or self.client is None else self.client.primary
+        session = socket.create_connection(address, 10)
+
+        def ask() -> str:
+            body = bytes(5) + bson.encode({"hello": 1, "$db": "admin"})
+            session.sendall(struct.pack("<4i", 16 + len(body), 1, 0, OP_MSG) + body)
+            with session.makefile("rb") as reply:
+                return str(bson.decode(reply.read(struct.unpack("<i17x", reply.read(21))[0] - 21))["me"].split(":")[0])
+
+        ask()
+        cleanup.enter_context(session)
+        return ask
 
     def revoke(self, password: str) -> list[Login]:
         """The password keeps its length, and gets characters that mean something in a shell, a URI and JavaScript."""

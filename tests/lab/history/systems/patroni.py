@@ -4,13 +4,16 @@ import http.client
 import json
 import select
 import time
-from contextlib import closing
+from collections.abc import Callable
+from contextlib import ExitStack, closing
 from typing import Any
 
 import psycopg2
 from psycopg2.extensions import POLL_OK, POLL_READ, connection
 
+from ..cluster import ROOT
 from ..history import History
+from ..pieces import crowd
 from ..process import Failure, require, wait_for
 from ..system import Login, System, example
 
@@ -49,6 +52,7 @@ class Patroni(System):
     members = tuple(zip(SERVERS, ETCD))
     user, secret = "app", "pg-password"
     entry = "lb/entry write"
+    client_ports, local_ports, member_ports = (5432, 8008), (2379,), (2380,)
     lockouts = {
         "read-only": (ALTER_ROLE.format("SET default_transaction_read_only = on"), ALTER_ROLE.format("RESET ALL")),
         "cannot log in": (ALTER_ROLE.format("PASSWORD 'other'"), "/etc/hacc/files/apply after"),
@@ -109,6 +113,25 @@ class Patroni(System):
             require("password authentication failed" in str(error), str(error))
             return False
 
+    def open_session(self, node: str, cleanup: ExitStack) -> Callable[[], str]:
+        address, port = (self.cluster.addresses[node], 5432) if node else (self.cluster.vip, 15432)
+        session = cleanup.enter_context(closing(connect(address, port, self.login)))
+        return lambda: str(execute(session, "SELECT host(inet_server_addr())")[0])
+
+    def tune(self) -> Callable[[str], None]:
+        """A copy of the piece changes one setting and drops another. One of the operator stays."""
+        self.cluster.exec("pg1", "patronictl", "edit-config", "--force", "--quiet", "--pg", "work_mem=5MB")
+        self.cluster.use_pieces(ROOT / "stdlib/pieces")
+        self.cluster.edit("maximum_lag_on_failover: .*", "max_timelines_history: 50", "pieces/patroni/patroni.yml")
+
+        def check(server: str) -> None:
+            stored = json.loads(self.http(server, 8008, "GET /config")[1])
+            require(stored.get("max_timelines_history") == 50 and "maximum_lag_on_failover" not in stored, str(stored))
+            found = [self.query(server, f"SHOW {name}")[0] for name in ("work_mem", "max_connections")]
+            require(found == ["5MB", "130"], f"{server} has {found}")
+
+        return check
+
     def logins(self) -> list[Login]:
         return [Login(user, self.cluster.secret(secret)) for user, secret in SECRETS.items()]
 
@@ -165,6 +188,21 @@ class Patroni(System):
         for _ in range(2):
             history.password()
             self.verify()
+
+    def scenario_full(self, history: History) -> None:
+        """Without `connections=`, PostgreSQL itself refuses clients."""
+        crowd(self, history)
+
+    def scenario_crashed_postgresql(self, history: History) -> None:
+        """Only PostgreSQL of the primary crashes, and its recovery hangs. A replica takes over long before Patroni's default of 300 s."""
+        primary, program = wait_for("all roles", self.roles)[0], "/usr/lib/postgresql/17/bin/postgres"
+        slow = f'#!/bin/sh\n[ "$1" != --single ] || exec sleep 200\nexec {program}.real "$@"\n'
+        self.cluster.exec(primary, "sh", "-ec", f"mv {program} {program}.real; install /dev/stdin {program}", stdin=slow)
+        self.cluster.exec(primary, "sh", "-c", "kill -KILL $(head -n 1 /var/lib/patroni/data/postmaster.pid)")
+        wait_for("a replica takes over", lambda: self.leader() != primary, 90)
+        self.cluster.exec(primary, "mv", f"{program}.real", program)
+        history.kill(primary)
+        history.heal(primary)
 
     def scenario_no_replica(self, history: History) -> None:
         """A primary without replicas confirms nothing."""

@@ -2,6 +2,8 @@
 import math
 import re
 import time
+from collections.abc import Callable
+from contextlib import ExitStack
 
 import redis
 from redis.backoff import NoBackoff
@@ -9,6 +11,7 @@ from redis.retry import Retry
 
 from ..cluster import Cluster
 from ..history import History
+from ..pieces import crowd
 from ..process import require, run, wait_for
 from ..system import Fault, Login, System, Write, example
 
@@ -35,6 +38,7 @@ class Redis(System):
     members = tuple((f"cache{number}", f"cache-sentinel{number}") for number in (1, 2, 3))
     user = "default"
     secret = "cache-password"
+    client_ports = (6379, 26379)
     lockouts = {
         "OOM": (f"{CLI} config set maxmemory 1", f"{CLI} config set maxmemory 600mb"),
         "NOPERM": (f"{CLI} acl setuser default -@write", f"{CLI} acl setuser default +@all"),
@@ -99,6 +103,25 @@ class Redis(System):
         require(len(answers) == 1, f"{node} and its Sentinel accept different passwords")
         return answers.pop()
 
+    def open_session(self, node: str, cleanup: ExitStack) -> Callable[[], str]:
+        client = self.connect(node)
+        session = cleanup.enter_context(client).client_id()
+
+        def ask() -> str:
+            require(client.client_id() == session, "a session has ended")
+            return str(client.config_get("replica-announce-ip")["replica-announce-ip"])
+
+        return ask
+
+    def tune(self) -> Callable[[str], None]:
+        self.cluster.edit('data="600MiB"', 'eviction="volatile-lru"')
+
+        def check(server: str) -> None:
+            found = self.connect(server).config_get("maxmemory*")
+            require((found["maxmemory"], found["maxmemory-policy"]) == (str(768 << 20), "volatile-lru"), str(found))
+
+        return check
+
     def may_lose(self, write: Write, faults: list[Fault]) -> bool:
         def between(first: float, last: float) -> bool:
             return write.confirmed >= first and write.sent <= last
@@ -138,6 +161,15 @@ class Redis(System):
             process = self.connect(node).info("server")["process_id"]
             status, uid = self.cluster.exec(node, "cat", f"/proc/{process}/status"), self.cluster.exec(node, "id", "-u", "redis").strip()
             require(f"Uid:\t{uid}\t" in status, f"{node} does not run as the user redis")
+
+    def scenario_full(self, history: History) -> None:
+        """Clients that bypass HAProxy fill the master, so that its watchdog cannot connect. It stays the master."""
+        master = self.leader()
+        client = self.connect(master)
+        limit = client.config_get("maxclients")["maxclients"]
+        client.config_set("maxclients", 50)
+        crowd(self, history, master)
+        client.config_set("maxclients", limit)
 
     def scenario_unprivileged(self, _: History) -> None:
         """Servers and Sentinels start through the image's entry point."""
