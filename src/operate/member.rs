@@ -8,6 +8,9 @@ use crate::diff::Side;
 use crate::diff::impact::{HEALTH_LIMIT_SECONDS, ranks, startup_seconds, systemd_units};
 use crate::system::Program;
 
+/// Milliseconds for which nginx avoids a server that has failed.
+const NGINX_FAIL_TIMEOUT: u64 = 10_000;
+
 /// A service on a host. During a move, two hosts have a service of one name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Place {
@@ -67,10 +70,16 @@ pub fn members(side: &Side) -> Members {
     let registers: BTreeMap<_, _> =
         side.services.iter().filter_map(|of| Some((of.registers.as_ref()?, &of.name))).collect();
     let mut rise = BTreeMap::new();
-    for (proxy, check) in system.proxies.values().filter_map(|proxy| Some((proxy, proxy.check.as_ref()?))) {
-        let ms =
-            check.every.known().zip(check.rise.known()).map_or(0, |(every, n)| every.saturating_mul(n.unsigned_abs()));
+    let avoided: BTreeMap<_, _> =
+        system.registers.values().filter_map(|of| Some((of.unit, *of.fail_timeout.known()?))).collect();
+    for proxy in system.proxies.values() {
+        let checks = proxy.check.as_ref().and_then(|check| check.every.known().zip(check.rise.known()));
         for target in &system.forwards[proxy.forward].targets {
+            let ms = if system.program(proxy.unit) == Program::Nginx && target.vip.is_none() {
+                avoided.get(&system.listens[target.listen].unit).copied().unwrap_or(NGINX_FAIL_TIMEOUT)
+            } else {
+                checks.map_or(0, |(every, n)| every.saturating_mul(n.unsigned_abs()))
+            };
             let longest: &mut u64 = rise.entry(system.listens[target.listen].unit).or_default();
             *longest = ms.max(*longest);
         }

@@ -1,5 +1,7 @@
 //! Tasks for what is wrong in the running cluster, apart from any change. A first installation is one of them.
 
+mod drift;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use percent_encoding::{NON_ALPHANUMERIC, percent_encode};

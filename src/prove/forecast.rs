@@ -27,9 +27,12 @@ pub struct Observed {
     pub critical: BTreeMap<Id<Component>, BTreeSet<Id<Unit>>>,
     /// Brokers without which a queue stops, also one that a client declared.
     pub indispensable: BTreeSet<Id<Unit>>,
-    /// Components with a fault that the model does not cover, as the end of a sentence: "is partitioned".
-    pub faults: BTreeMap<Id<Component>, &'static str>,
+    /// Components with a fault that the model does not cover.
+    pub faults: BTreeMap<Id<Component>, Vec<Unmodelled>>,
 }
+
+/// A fault as the end of a sentence, "is partitioned", and the units with any of which it ends.
+type Unmodelled = (&'static str, Vec<Id<Unit>>);
 
 /// Whether the entries and components that use some things serve without them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -232,7 +235,8 @@ impl<'a> Stop<'_, 'a> {
             return Err(Forecast::new(cause.doubt.map_or(Verdict::No, |_| Verdict::Unknown), reason));
         }
         for id in touched.units.iter().map(|unit| self.system().units[*unit].component) {
-            if let Some(fault) = self.observed.faults.get(&id) {
+            let mut faults = self.observed.faults.get(&id).into_iter().flatten();
+            if let Some((fault, _)) = faults.find(|(_, causes)| !causes.iter().any(|unit| self.stops(*unit))) {
                 let name = &self.system().components[id].name.value;
                 return Err(Forecast::new(Verdict::Unknown, format!("`{name}` {fault}")));
             }

@@ -4,10 +4,13 @@
 # A suspended process keeps its ports and addresses, so health checks miss it.
 suspended() { if grep -qs "^[0-9]* ($1) T" /proc/[0-9]*/stat; then echo "suspended $1"; fi; }
 
+# ask_haproxy [VIP…]: also asks who else has those of the VIPs that it holds.
 ask_haproxy() {
     suspended keepalived
     ip -o addr show 2>/dev/null
     echo 'show info;show stat' | socat -t 3 -T 3 - UNIX-CONNECT:/run/hacc/haproxy.sock || :
+    for vip; do claimants "$vip" "$vip" 0.09 & done
+    wait
 }
 
 # ask_nginx [ADDRESS/PORT…]: nginx does not tell the state of its servers, so this connects to each.
@@ -16,7 +19,7 @@ ask_nginx() {
     for server; do
         if command -v bash >/dev/null; then
             # shellcheck disable=SC2016  # for bash
-            timeout 3 bash -c ': <"/dev/tcp/$0"' "$server"
+            BASH_ENV='' timeout 3 bash --norc -c ': <"/dev/tcp/$0"' "$server"
         else
             nc -z -w 3 "${server%/*}" "${server#*/}"
         fi 2>/dev/null || echo "down $server" &

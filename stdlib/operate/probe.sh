@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154  # hacc sets $topology
 # Functions for the probes of one host. They write no file, so they work on a full disk.
 # The caller defines `question SERVICE`, which prints the script for the program of a member, if it has one.
 
@@ -62,7 +62,7 @@ container() {
     case ${7-} in
         CMD-SHELL) set -- sh -c "$8" ;;
         CMD) shift 7 ;;
-        *) set -- true ;;
+        *) set -- true && echo "$service unchecked=0" ;;
     esac
     script=$(question "$service")
     case ${#script}:${1-} in
@@ -88,10 +88,11 @@ containers() {
     wait
 }
 
+property() { printf '%s\n' "$shown" | sed -n "s/^$1=//p"; }
+
 # unit_state UNIT CHECK: the state of a service of systemd, in the words of `container`.
 unit_state() {
     shown=$(limited 10 systemctl show -p ActiveState,SubState,ExecMainStatus,ExecMainStartTimestampMonotonic "$1") || return
-    property() { printf '%s\n' "$shown" | sed -n "s/^$1=//p"; }
     IFS=. read -r now _ </proc/uptime
     health=none
     [ $((now - $(property ExecMainStartTimestampMonotonic) / 1000000)) -gt 60 ] || health=starting
@@ -101,7 +102,7 @@ unit_state() {
         active/* | reloading/*) status=running ;;
         *) status=exited ;;
     esac
-    [ -e "$2" ] || status=absent
+    [ -e "$2" ] && grep -qsx "$topology [^ ]* service $1" /var/lib/hacc/installed || status=absent
     echo "$status $(property ExecMainStatus) $health"
 }
 
@@ -136,6 +137,7 @@ certificates() {
 
 # connect ADDRESS PORT REQUEST SECONDS: prints `reply` and its first bytes, `closed`, `silent` or `refused`.
 # It connects only to this host and its bridges; for other addresses it prints `elsewhere`.
+# Under sshd, bash reads ~/.bashrc unless it gets --norc.
 connect() {
     command -v ip >/dev/null || { echo 'ip is not installed'; return 1; }
     case $(ip -o route get "$1" 2>/dev/null) in
@@ -143,7 +145,7 @@ connect() {
         *) echo elsewhere; return ;;
     esac
     # shellcheck disable=SC2016  # for bash
-    LC_ALL=C limited 6 bash -c '
+    BASH_ENV='' LC_ALL=C timeout -k 1 6 bash --norc -c '
         trap "" PIPE
         { exec 3<>"/dev/tcp/$0/$1"; } 2>/dev/null || { echo refused; exit; }
         printf %b "$2" >&3 2>/dev/null
@@ -155,4 +157,13 @@ connect() {
     code=$?
     [ "$code" -eq 124 ] || return "$code"
     echo refused
+}
+
+# listens ADDRESS PORT
+listens() { [ "$(connect "$1" "$2" '' 0.01)" != refused ] || { echo "nothing listens on $1:$2"; return 1; }; }
+
+# steady CONTAINER: Docker's restart policy also counts a start as successful after 10 s.
+steady() {
+    since=$(limited 10 docker inspect --format '{{if eq .State.Status "running"}}{{.State.StartedAt}}{{else}}now{{end}}' "$1") || return
+    [ $(($(date +%s) - $(date -d "$since" +%s))) -ge 10 ] || { echo 'it has no check, and has not run for 10 s'; return 1; }
 }

@@ -142,6 +142,44 @@ fn the_host_has_to_be_the_declared_one() {
 }
 
 #[test]
+fn a_vip_is_checked_before_its_first_use() {
+    let answer = |line: &str| format!("== probes\nlb1 192.168.169.100 {line}\nlb1 192.168.169.100=0\n");
+    let taken = answer("claimant 192.168.169.100 02:00:00:00:00:07 192.168.169.7");
+    let refusal = "error the VIP 192.168.169.100 is in use: the machine with the MAC address 02:00:00:00:00:07 \
+                   (192.168.169.7) answers for it";
+    assert_eq!(found(None, LAN, ALL, &taken), refusal);
+    assert_eq!(found(Some(&LAN.replace("169.100", "169.99")), LAN, "", &taken), refusal);
+    assert_eq!(found(Some(LAN), LAN, ALL, &taken), "");
+    assert_eq!(found(None, LAN, ALL, &(taken + &answer("configured link/ether 02:00:00:00:00:07"))), "");
+}
+
+#[test]
+fn a_blocked_path_refuses_only_a_change_that_begins_to_need_it() {
+    let (old, new) = sides(LAN, LAN);
+    let counts = |old, port: u16, results: [&str; 2]| {
+        let machines = [1, 2].into_iter().zip(results).map(|(n, result)| {
+            let address = format!("2: eth0 inet 192.168.169.1{n}/24");
+            let facts = format!(
+                "== addresses\n{address}\n== probes\n- addresses {address}\n- addresses=0\n\
+                 - paths 192.168.169.12/{port} {result}\n- paths=0"
+            );
+            (format!("m{n}"), Machine { name: format!("m{n}"), ..first_host(&new, &facts) })
+        });
+        let found = check(&Fleet { machines: machines.collect() }, old, &new, &BTreeSet::new());
+        let is_named = format!("{found:?}").contains(&format!("`m1` cannot reach 192.168.169.12:{port} on `m2`"));
+        (found.errors.len(), found.warnings.len(), is_named)
+    };
+    for port in [4369, 25672, 15693, 5672, 8300, 8301] {
+        assert_eq!(counts(None, port, ["timeout", "refused"]), (1, 0, true), "{port}");
+    }
+    assert_eq!(counts(None, 5600, ["timeout", "refused"]), (0, 1, true));
+    assert_eq!(counts(Some(&old), 25672, ["refused", "open"]), (0, 1, true));
+    for result in ["refused", "open", "timeout"] {
+        assert_eq!(counts(None, 25672, [result; 2]), (0, 0, false));
+    }
+}
+
+#[test]
 fn only_missing_images_and_packages_are_downloaded() {
     let site = Site::of("");
     let mock = "#!/bin/sh\ncase $* in\n*--images*) printf 'here\\nabsent\\nabsent\\n' ;;\n\

@@ -9,7 +9,7 @@ use hacc::source::SourceMap;
 use hacc::system::Lock;
 use hacc::world::Memory;
 
-struct Mock<F>(F);
+pub struct Mock<F>(pub F);
 
 impl<F: Fn(&str) -> String + Send + Sync> Shell for Mock<F> {
     fn run(&self, script: &str, _: Duration) -> Result<Reply, Unreachable> {
@@ -17,11 +17,11 @@ impl<F: Fn(&str) -> String + Send + Sync> Shell for Mock<F> {
     }
 }
 
-fn data(name: &str) -> String {
+pub fn data(name: &str) -> String {
     fs::read_to_string(format!("{}/tests/data/probes/{name}", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
-fn ask(topology: &str, scope: Scope<'_>, shell: impl Shell + 'static) -> Live {
+pub fn ask(topology: &str, scope: Scope<'_>, shell: impl Shell + 'static) -> Live {
     let world = Memory::new().file("topo.kdl", topology);
     let running = hacc::check::check(&world, "topo.kdl".into(), &Lock::default(), &mut SourceMap::new()).unwrap();
     let machine = Machine { name: "vm".into(), packages: false, folder: "/none".into(), shell: Box::new(shell) };
@@ -36,7 +36,7 @@ fn replay(release: &str, case: &str, edits: &[(&str, &str)]) -> Live {
     ask(&data(&format!("{release}.kdl")), Scope::All, Mock(move |_: &str| reply.clone()))
 }
 
-fn problems(live: &Live) -> Vec<String> {
+pub fn problems(live: &Live) -> Vec<String> {
     live.problems.iter().map(|of| format!("{:?} [{}] {}", of.kind, of.members.join(" "), of.message)).collect()
 }
 
@@ -57,12 +57,18 @@ fn after_a_kill_the_others_must_not_stop() {
     let classic = "Unavailable [q2] queue `plain` in vhost `/`: unavailable, 0 of 1 replicas online; down on `q2`";
     assert_eq!(problems(&replay("3.10.8", "killed", &[])), [classic, short]);
     let live = replay("4.3.6", "killed", &[]);
-    let certificate = "Certificate [b1 b2] certificate `CN=lb` in tls-ends.pem expires at 2027-01-08T01:05:59Z";
-    assert_eq!(
-        problems(&live),
-        ["Replicas [c2 c3] Consul loses its majority if another server fails", short, certificate]
-    );
+    assert_eq!(problems(&live), ["Replicas [c2 c3] Consul loses its majority if another server fails", short]);
     assert_eq!(["c1", "c2", "c3"].map(|name| live.members[name].is_primary), [false, false, true]);
+}
+
+#[test]
+fn a_certificate_of_ten_days_is_a_fault_only_on_its_last_day() {
+    for (days, expected) in [(0, (0, 0)), (6, (0, 0)), (8, (1, 0)), (9, (0, 1)), (11, (0, 1)), (-1, (0, 1))] {
+        let now = format!("b1 certificates {}", 1_798_506_868 + days * 86_400);
+        let live = replay("4.3.6", "killed", &[("b1 certificates 1798506868", &now)]);
+        let faults = problems(&live).iter().filter(|line| line.contains("`CN=lb`")).count();
+        assert_eq!((live.notes.len(), faults), expected, "day {days}");
+    }
 }
 
 #[test]
@@ -106,6 +112,11 @@ fn one_changed_answer_is_one_problem() {
         ("21600 reply .", "21600 refused", entry("accepts no connection").as_str()),
         ("21600 reply .", "21600 silent", entry("accepts a connection, but does not answer").as_str()),
         ("21600 reply .", "21600 reply HTTP/1.1 502", entry("answers with status 502").as_str()),
+        (
+            "b1 program=",
+            "b1 program claimant 172.21.8.100 02:00:00:00:00:07 \nb1 program=",
+            "VipInUse [b1] `b1` holds the VIP 172.21.8.100, and the machine with the MAC address 02:00:00:00:00:07 answers for it too",
+        ),
         ("8.100/", "8.10/", "Vip [] no running member holds the VIP 172.21.8.100"),
         (
             "edge program=",

@@ -107,6 +107,32 @@ fn a_cluster_that_is_not_installed_gets_a_short_answer() {
 }
 
 #[test]
+fn a_member_without_a_check_is_running_and_keeps_its_state_in_json() {
+    let mut trio = Cluster::healthy(TRIO);
+    trio.member("mq1").is_unchecked = true;
+    let [text, json] = trio.reports();
+    assert!(text.contains("mq1     m1    running") && text.contains("mq2     m2    healthy"), "{text}");
+    let json: serde_json::Value = serde_json::from_str(&json).unwrap();
+    let member = &json["members"][0];
+    assert!(json["healthy"] == true && member["state"] == "healthy" && member["unchecked"] == true, "{json}");
+}
+
+#[test]
+fn a_holder_without_servers_may_stop_while_the_others_have_some() {
+    let mut trio = Cluster::healthy(TRIO);
+    let cut = |name: &str| {
+        let (members, message) = (vec![name.to_owned()], "it has no server".to_owned());
+        Problem { kind: ProblemKind::Unavailable, component: "lb".into(), members, message }
+    };
+    trio.member("lb1").vips.push([192, 168, 169, 100].into());
+    trio.live.problems.push(cut("lb1"));
+    assert_eq!(["m1", "m2"].map(|host| trio.without(&[host]).verdict), [Yes, Unknown]);
+    assert!(trio.reports()[1].contains("`hacc drain m1 prod.kdl`"));
+    trio.live.problems.push(cut("lb2"));
+    assert_eq!(trio.without(&["m1"]).verdict, Unknown);
+}
+
+#[test]
 fn a_drained_host_is_one_problem() {
     let mut trio = Cluster::healthy(TRIO);
     trio.survey.drained.insert("m2".into());

@@ -1,6 +1,7 @@
 //! Runs tasks on locked hosts.
 
 mod files;
+mod rollout;
 mod wait;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,6 +37,7 @@ pub struct Executor<'a> {
     interrupted: Option<String>,
     /// When the proxies use each member again that has become healthy.
     rising: Mutex<BTreeMap<Place, Instant>>,
+    rollout: rollout::Rollout<'a>,
 }
 
 /// Why a run stops.
@@ -83,6 +85,7 @@ impl<'a> Executor<'a> {
             secrets,
             console,
             rising: Mutex::default(),
+            rollout: rollout::Rollout::new(cluster),
         })
     }
 
@@ -172,6 +175,7 @@ impl<'a> Executor<'a> {
             script += &run(&id, &command.script);
             let ran = self.call(&task.host, &script, Duration::from_secs(COMMAND_SECONDS) + LIMIT);
             ran.map_err(|stop| Stop { logs: task.services.iter().map(place).collect(), ..stop })?;
+            self.rollout.record(&task.host, command);
         }
         Ok(())
     }

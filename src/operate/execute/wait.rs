@@ -18,14 +18,14 @@ const PAUSE: Duration = Duration::from_secs(1);
 const QUIET: Duration = Duration::from_secs(8);
 
 /// Seconds for other members to recover before a stop, and for proxies and VIPs after the last step.
-const SETTLE_SECONDS: u64 = 120;
+pub(super) const SETTLE_SECONDS: u64 = 120;
 
 /// After this many probes without a process, a member will not become healthy.
 const DOWN_PROBES: u32 = 20;
 
 impl Executor<'_> {
     /// Asks until nothing is `missing`. Returns what is still missing at the limit.
-    fn poll(
+    pub(super) fn poll(
         &self,
         seconds: u64,
         mut missing: impl FnMut() -> Result<Option<Stop>, Stop>,
@@ -68,11 +68,7 @@ impl Executor<'_> {
         let mut down: BTreeMap<Place, u32> = BTreeMap::new();
         self.poll(places.iter().filter_map(member).map(|member| member.start_seconds).max().unwrap_or(0), || {
             let health = self.observer.ask(self.fleet, &left);
-            let mut rising = self.rising.lock().unwrap_or_else(PoisonError::into_inner);
-            for place in left.extract_if(.., |place| is_ready(health.state(place))) {
-                let rise = Duration::from_millis(member(&place).map_or(0, |member| member.rise_ms));
-                rising.insert(place, Instant::now() + rise.min(Duration::from_secs(SETTLE_SECONDS)));
-            }
+            left.extract_if(.., |place| is_ready(health.state(place))).for_each(|place| self.rises(&place));
             // A probe can be too slow on a busy host. Only a host that is cut off ends the wait.
             if let Some(place) = left.iter().find(|place| health.state(place) == State::Unknown) {
                 self.call(&place.host, ":", LIMIT)?;
@@ -86,17 +82,29 @@ impl Executor<'_> {
         })
     }
 
-    /// Waits until members may stop.
-    pub(super) fn pass(&self, gate: &Gate) -> Result<(), Stop> {
-        let Some(member) = gate.stopping.first().and_then(|place| self.observer.members.get(place)) else {
-            return Ok(());
-        };
+    /// Notes that the proxies can see a member's recovery from now on.
+    pub(super) fn rises(&self, place: &Place) {
+        let rise = Duration::from_millis(self.observer.members.get(place).map_or(0, |member| member.rise_ms));
+        let risen = Instant::now() + rise.min(Duration::from_secs(SETTLE_SECONDS));
+        self.rising.lock().unwrap_or_else(PoisonError::into_inner).insert(place.clone(), risen);
+    }
+
+    /// Gives the proxies the time that they need to notice the other nodes of a gate.
+    pub(super) fn wait_risen(&self, gate: &Gate) {
         let rising = self.rising.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let risen = gate.others.iter().filter_map(|place| rising.get(place)).max();
         if let Some(pause) = risen.and_then(|risen| risen.checked_duration_since(Instant::now())) {
             self.say(&format!("      waiting {} s, until the proxies use the other nodes again", pause.as_secs() + 1));
             std::thread::sleep(pause);
         }
+    }
+
+    /// Waits until members may stop.
+    pub(super) fn pass(&self, gate: &Gate) -> Result<(), Stop> {
+        let Some(member) = gate.stopping.first().and_then(|place| self.observer.members.get(place)) else {
+            return Ok(());
+        };
+        self.wait_used(gate)?;
         let closed = self.poll(SETTLE_SECONDS, || {
             let health = self.observer.ask(self.fleet, gate.stopping.iter().chain(&gate.others));
             let cause = format!(

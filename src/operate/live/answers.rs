@@ -9,7 +9,7 @@ use crate::system::{Id, System, Unit};
 pub(super) const HOST: &str = "-";
 
 #[derive(Default)]
-pub(super) struct Answers(BTreeMap<[String; 3], Answer>);
+pub(in crate::operate) struct Answers(BTreeMap<[String; 3], Answer>);
 
 #[derive(Default)]
 struct Answer {
@@ -24,18 +24,23 @@ impl Answers {
         if reply.code != 0 {
             return Err(Unreachable(format!("the probes failed: {}", reason(&reply.stderr, reply.code))));
         }
-        for (subject, rest) in reply.stdout.lines().filter_map(|line| line.split_once(' ')) {
+        self.read(&machine.name, &reply.stdout);
+        match self.get(&machine.name, HOST, "containers") {
+            Err(why) if !machine.packages => Err(Unreachable(format!("Docker does not answer: {why}"))),
+            _ => Ok(()),
+        }
+    }
+
+    /// Adds the output of a host.
+    pub fn read(&mut self, host: &str, output: &str) {
+        for (subject, rest) in output.lines().filter_map(|line| line.split_once(' ')) {
             let Some((topic, text)) = rest.split_once([' ', '=']) else { continue };
-            let answer = self.0.entry([machine.name.as_str(), subject, topic].map(str::to_owned)).or_default();
+            let answer = self.0.entry([host, subject, topic].map(str::to_owned)).or_default();
             if rest[topic.len()..].starts_with('=') {
                 answer.code = text.parse().ok();
             } else {
                 answer.output.extend([text, "\n"]);
             }
-        }
-        match self.get(&machine.name, HOST, "containers") {
-            Err(why) if !machine.packages => Err(Unreachable(format!("Docker does not answer: {why}"))),
-            _ => Ok(()),
         }
     }
 

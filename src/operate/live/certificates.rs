@@ -7,8 +7,10 @@ use crate::values::x509::Certificate;
 use super::answers::Answers;
 use super::{Live, ProblemKind, State, names};
 
-/// How long before its end a certificate is reported, in seconds.
-const NOTICE: u64 = 30 * 86_400;
+/// The last part of a certificate's lifetime, as its divisor and its most days. Certbot renews in the last third.
+const RENEWAL: (u64, u64) = (3, 30);
+/// The same for the part in which that renewal has failed.
+const OVERDUE: (u64, u64) = (10, 7);
 
 /// The start of the paths of a unit's certificates, as a word of the shell; `None`: hacc installs none.
 pub(super) fn prefix(system: &System, unit: Id<Unit>) -> Option<String> {
@@ -25,8 +27,12 @@ pub(super) fn read(system: &System, answers: &Answers, live: &mut Live) {
         let name = names(system, unit).1;
         match answers.of(system, unit, "certificates").and_then(expiring) {
             Ok(messages) => {
-                for message in messages {
-                    live.report_member(ProblemKind::Certificate, name, message);
+                for (is_fault, message) in messages {
+                    if is_fault {
+                        live.report_member(ProblemKind::Certificate, name, message);
+                    } else {
+                        live.notes.insert(message);
+                    }
                 }
             }
             Err(_) if live.state(name) != State::Healthy => {}
@@ -38,10 +44,16 @@ pub(super) fn read(system: &System, answers: &Answers, live: &mut Live) {
     }
 }
 
-fn expiring(output: &str) -> Result<Vec<String>, String> {
+/// A message for each certificate that is due, and whether that is a fault.
+fn expiring(output: &str) -> Result<Vec<(bool, String)>, String> {
     let mut parts = output.split("\nfile ");
     let now: u64 = parts.next().and_then(|time| time.trim().parse().ok()).ok_or("the host did not tell its time")?;
-    let is_good = |one: &Certificate| [now, now.saturating_add(NOTICE)].iter().all(|at| one.validity().contains(at));
+    let is_before = |one: &Certificate, (divisor, days): (u64, u64)| {
+        let valid = one.validity();
+        let part = (valid.end().saturating_sub(*valid.start()) / divisor).min(days * 86_400);
+        valid.contains(&now) && valid.contains(&now.saturating_add(part))
+    };
+    let is_good = |one: &Certificate| is_before(one, RENEWAL);
     let mut messages = Vec::new();
     for (file, text) in parts.filter_map(|part| part.split_once('\n')) {
         let blocks = pem::parse_many(text).ok();
@@ -58,7 +70,7 @@ fn expiring(output: &str) -> Result<Vec<String>, String> {
                 valid if now > *valid.end() => format!("expired at {end}"),
                 _ => format!("expires at {end}"),
             };
-            messages.push(format!("certificate `{}` in {file} {when}", one.title()));
+            messages.push((!is_before(one, OVERDUE), format!("certificate `{}` in {file} {when}", one.title())));
         }
     }
     Ok(messages)

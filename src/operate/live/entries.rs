@@ -33,14 +33,34 @@ impl Entry {
     }
 }
 
-/// Published ports, and the ports for clients on hosts and VIPs.
+/// The entries that may be probed, at the addresses for their own hosts.
 pub(super) fn of(running: &Checked) -> Vec<Entry> {
+    let mut entries = all(running);
+    entries.retain(|entry| !may_block(&running.system, entry.listen));
+    for Entry { address, .. } in entries.iter_mut().filter(|entry| entry.address.ip().is_unspecified()) {
+        address.set_ip(if address.is_ipv4() { LOOPBACK } else { Ipv6Addr::LOCALHOST.into() });
+    }
+    entries
+}
+
+/// The entries at the addresses for other machines.
+pub(super) fn public(running: &Checked) -> Vec<(Id<ListenClaim>, SocketAddr)> {
+    let (system, entries) = (&running.system, all(running));
+    let outside = |entry: &Entry| {
+        let host = system.hosts[system.units[entry.unit].host].address.known().copied();
+        let ip = Some(entry.address.ip()).filter(|ip| !ip.is_unspecified()).or(host).filter(|ip| !ip.is_loopback())?;
+        Some((entry.listen, SocketAddr::new(ip, entry.address.port())))
+    };
+    entries.iter().filter_map(outside).collect()
+}
+
+/// Published ports, and the ports for clients on hosts and VIPs.
+fn all(running: &Checked) -> Vec<Entry> {
     let system = &running.system;
     let mut entries = Vec::new();
     let mut add = |listen: Id<ListenClaim>, ip: IpAddr, port: Option<&i64>, is_vip| {
         let Some(port) = port.and_then(|port| u16::try_from(*port).ok()) else { return };
-        let loopback = if ip.is_ipv4() { LOOPBACK } else { Ipv6Addr::LOCALHOST.into() };
-        let address = SocketAddr::new(if ip.is_unspecified() { loopback } else { ip }, port);
+        let address = SocketAddr::new(ip, port);
         let request = request(system, listen).unwrap_or_default();
         entries.push(Entry { unit: system.listens[listen].unit, listen, address, is_vip, request });
     };
@@ -62,7 +82,6 @@ pub(super) fn of(running: &Checked) -> Vec<Entry> {
             add(id, ip, listen.port.known(), true);
         }
     }
-    entries.retain(|entry| !may_block(system, entry.listen));
     entries
 }
 

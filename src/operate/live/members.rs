@@ -50,6 +50,7 @@ pub(super) fn read(system: &System, services: &[Service], answers: &Answers, liv
             }
             (_, Err(why)) => (State::Unknown, why),
         };
+        member.is_unchecked = answers.ran(host, name, "unchecked");
         live.members.insert(name.clone(), member);
         if let (State::Healthy, Some(_), Err(why)) = (live.state(name), question, answers.get(host, name, "program")) {
             live.report_member(ProblemKind::Unknown, name, format!("cannot read the state of `{name}`: {why}"));

@@ -3,13 +3,17 @@
 mod answers;
 mod certificates;
 mod consul;
+mod containers;
+mod drift;
 mod entries;
 mod members;
+pub(super) mod paths;
 mod proxies;
 mod queues;
 mod rabbitmq;
 mod script;
 mod services;
+pub(super) mod serving;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -20,8 +24,12 @@ use crate::check::Checked;
 use crate::remote::{Fleet, Unreachable};
 use crate::system::{Component, Id, Program, System, Unit};
 
-use answers::Answers;
+pub(super) use answers::Answers;
+pub use drift::Repair;
+pub(super) use proxies::claimants;
+pub(super) use script::parallel;
 pub use services::switchover_script;
+pub use serving::Server;
 
 /// For the script of one host: more than the limits in `probe.sh` add up to.
 const LIMIT: Duration = Duration::from_mins(1);
@@ -48,6 +56,12 @@ pub struct Live {
     pub indispensable: BTreeSet<String>,
     /// Quorum queues with too few members, as vhost and name, by a healthy broker that can take another replica.
     pub missing_replicas: BTreeMap<String, BTreeSet<(String, String)>>,
+    /// The differences between members and their files that hacc can repair.
+    pub repairs: BTreeMap<String, Vec<(Repair, String)>>,
+    /// The servers of the proxies, without those that an operator has taken out of service.
+    pub servers: Vec<Server>,
+    /// What is worth knowing, and no fault; not redacted.
+    pub notes: BTreeSet<String>,
 }
 
 /// A container, or the packages of a node.
@@ -59,6 +73,8 @@ pub struct Member {
     pub component: String,
     /// Its health now, not at Docker's last check.
     pub state: State,
+    /// Whether it runs without a health check.
+    pub is_unchecked: bool,
     /// Why it is not healthy, in one line; not redacted.
     pub detail: String,
     /// The release that runs.
@@ -113,6 +129,11 @@ pub enum ProblemKind {
     Unavailable,
     /// No member holds a VIP, or several do.
     Vip,
+    /// A machine that is no member answers for a VIP too.
+    #[serde(rename = "vip")]
+    VipInUse,
+    /// A host does not reach a port of another one.
+    Blocked,
     /// A database has no primary, or several.
     Primary,
     /// Running members do not see each other.
@@ -123,12 +144,16 @@ pub enum ProblemKind {
     Replicas,
     /// A proxy, shovel or federation link does not reach a server.
     ServerDown,
-    /// A certificate has expired, or will soon.
+    /// A certificate is not valid, or its renewal is overdue.
     Certificate,
     /// A declared user, policy or other definition is missing or different; an import repairs it.
     MissingDefinition,
     /// A user, policy, member or container is not in the topology.
     Undeclared,
+    /// A container or unit does not run what its files say.
+    ChangedMember,
+    /// The same, for a cause that hacc leaves alone.
+    Overridden,
     /// A probe gave no usable answer.
     Unknown,
 }
@@ -139,7 +164,19 @@ impl fmt::Display for State {
     }
 }
 
+impl Member {
+    /// Its state for people: without a check, it is only known to run.
+    pub fn state_word(&self) -> String {
+        if self.is_unchecked && self.state == State::Healthy { "running".to_owned() } else { self.state.to_string() }
+    }
+}
+
 impl ProblemKind {
+    /// Whether it is a difference from the topology, and not a fault.
+    pub const fn is_drift(self) -> bool {
+        matches!(self, Self::Undeclared | Self::ChangedMember | Self::Overridden)
+    }
+
     /// Whether it can keep clients from their work.
     pub const fn affects_clients(self) -> bool {
         matches!(
@@ -190,8 +227,10 @@ pub fn probe(fleet: &Fleet, running: &Checked, scope: Scope<'_>) -> Live {
     let system = &running.system;
     let services = members::services(running, scope);
     let entries = if scope == Scope::All { entries::of(running) } else { Vec::new() };
+    let mut paths = if scope == Scope::All { paths::of(running) } else { Vec::new() };
+    paths.retain(|path| !path.is_delicate);
     let replies = fleet.each(|machine| {
-        script::of(machine, system, &services, &entries, scope).map(|script| machine.run(&script, LIMIT))
+        script::of(machine, system, &services, &entries, &paths, scope).map(|script| machine.run(&script, LIMIT))
     });
     let mut live = Live::default();
     let mut answers = Answers::default();
@@ -218,6 +257,8 @@ pub fn probe(fleet: &Fleet, running: &Checked, scope: Scope<'_>) -> Live {
     if scope == Scope::All {
         members::read_strays(system, &answers, &mut live);
         entries::read(system, &entries, &answers, &mut live);
+        paths::read(system, &paths, &answers, &mut live);
+        drift::read(fleet, system, &services, &answers, &mut live);
         certificates::read(system, &answers, &mut live);
     }
     live.merge_problems();
@@ -225,7 +266,7 @@ pub fn probe(fleet: &Fleet, running: &Checked, scope: Scope<'_>) -> Live {
 }
 
 /// The names of a unit's host and of the unit.
-fn names(system: &System, unit: Id<Unit>) -> (&str, &str) {
+pub(super) fn names(system: &System, unit: Id<Unit>) -> (&str, &str) {
     let unit = &system.units[unit];
     (&system.hosts[unit.host].name.value, &unit.name.value)
 }

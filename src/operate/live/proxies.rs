@@ -4,20 +4,24 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use crate::check::Checked;
-use crate::derive::Way;
 use crate::system::{Id, Program, System, Unit};
 use crate::values::CheckKind;
 
 use super::answers::{Answers, HOST};
-use super::{Live, ProblemKind, Scope, State, entries, names};
+use super::{Live, ProblemKind, Scope, Server, State, entries, names, paths, script, serving};
 
 pub(super) fn question(running: &Checked, unit: Id<Unit>, scope: Scope<'_>) -> String {
     let program = running.system.program(unit);
     let mut call = vec![format!("ask_{}", program.word())];
-    if program == Program::Nginx && scope == Scope::All {
+    let mut functions = "";
+    if program == Program::Nginx {
         call.extend(upstreams(running, unit).into_keys());
+    } else if scope == Scope::All {
+        let vips = running.system.vrrps.values().filter(|claim| claim.unit == unit).flat_map(|claim| &claim.vips);
+        call.extend(vips.filter_map(|vip| vip.known()).map(ToString::to_string));
+        functions = script::NETWORK;
     }
-    format!("{}\n{}", include_str!("../../../stdlib/operate/probe-proxy.sh"), call.join(" "))
+    format!("{functions}{}\n{}", include_str!("../../../stdlib/operate/probe-proxy.sh"), call.join(" "))
 }
 
 /// The declared servers of an nginx as `ADDRESS/PORT`, each with its member unless it is a VIP.
@@ -25,13 +29,10 @@ fn upstreams(running: &Checked, unit: Id<Unit>) -> BTreeMap<String, Option<&str>
     let system = &running.system;
     let servers = running.derived.routes.iter().filter_map(|route| {
         let forward = Some(&system.forwards[route.forward]).filter(|of| of.unit == unit && of.listen.is_some())?;
-        let (Way::Direct { ip, port, .. } | Way::Routed { ip, port } | Way::Published { ip, port, .. }) = route.way
-        else {
-            return None;
-        };
+        let address = paths::address(&route.way)?;
         let target = forward.targets.get(route.target).filter(|target| !entries::may_block(system, target.listen))?;
         let member = names(system, system.listens[target.listen].unit).1;
-        Some((format!("{ip}/{port}"), target.vip.is_none().then_some(member)))
+        Some((paths::word(address), target.vip.is_none().then_some(member)))
     });
     servers.collect()
 }
@@ -53,6 +54,12 @@ pub(super) fn read(running: &Checked, outputs: &BTreeMap<Id<Unit>, &str>, live: 
         }
         if system.program(unit) == Program::Haproxy {
             read_statistics(system, unit, output, live);
+            continue;
+        }
+        for link in serving::links(running).filter(|link| link.proxy.unit == unit) {
+            let [proxy, listen, member] = link.names(system).map(str::to_owned);
+            let is_down = after("down ").any(|down| down == paths::word(link.address));
+            live.servers.push(Server { proxy, listen, member, fault: is_down.then(|| "it cannot connect".to_owned()) });
         }
         for (address, server) in upstreams(running, unit) {
             if after("down ").any(|down| down == address) && !server.is_some_and(|server| has_failed(live, server)) {
@@ -80,6 +87,10 @@ fn read_statistics(system: &System, unit: Id<Unit>, output: &str, live: &mut Liv
         let (&[listen, server, ..], Some(&status), Some(&check)) = (&cells[..], cells.get(17), cells.get(36)) else {
             continue;
         };
+        if !matches!(server, "FRONTEND" | "BACKEND") && !matches!(status, "MAINT" | "DRAIN") {
+            let fault = (!matches!(status, "UP" | "no check")).then(|| format!("{status}, {check}"));
+            live.servers.push(Server { proxy: name.into(), listen: listen.into(), member: server.into(), fault });
+        }
         if server == "BACKEND" {
             // The only server that passes a role check is the primary, unless its program has told its role.
             if let ([only], true) = (&up[..], checks_role(system, unit, listen)) {
@@ -141,11 +152,40 @@ pub(super) fn read_vips(system: &System, answers: &Answers, scope: Scope<'_>, li
         let (kind, message) = match (holders.len(), members.iter().find(|of| of.1.is_none())) {
             (0, Some((silent, _))) => (ProblemKind::Unknown, format!("cannot tell whether `{silent}` holds")),
             (0, _) => (ProblemKind::Vip, "no running member holds".to_owned()),
-            (1, _) => continue,
+            (1, _) => {
+                read_strangers(&holders[0], ip, answers, live);
+                continue;
+            }
             _ => (ProblemKind::Vip, format!("`{}` each hold", holders.join("` and `"))),
         };
         let unknown = members.iter().filter(|of| of.1.is_none()).map(|of| of.0.to_owned());
         let concerned = if kind == ProblemKind::Vip { holders } else { unknown.collect() };
         live.report(kind, component, concerned, format!("{message} the VIP {ip}"));
     }
+}
+
+/// Reports the machines that answer the only holder among the members when it asks for its own VIP.
+fn read_strangers(holder: &str, ip: IpAddr, answers: &Answers, live: &mut Live) {
+    let Some(output) = live.members.get(holder).and_then(|of| answers.get(&of.host, holder, "program").ok()) else {
+        return;
+    };
+    if let Some(others) = claimants(output, ip, "") {
+        let message = format!("`{holder}` holds the VIP {ip}, and {others} answers for it too");
+        live.report_member(ProblemKind::VipInUse, holder, message);
+    } else if output.lines().any(|line| line == format!("unasked {ip}")) {
+        live.notes.insert(format!("`{holder}` cannot ask by ARP whether another machine has the VIP {ip}"));
+    }
+}
+
+/// The machines in the output of `claimants`, in words, without those whose MAC addresses are in `ours`.
+pub(in crate::operate) fn claimants(output: &str, ip: IpAddr, ours: &str) -> Option<String> {
+    let (start, mut machines) = (format!("claimant {ip} "), BTreeMap::new());
+    for (mac, address) in output.lines().filter_map(|line| line.strip_prefix(&start)?.split_once(' ')) {
+        let known: &mut Option<IpAddr> = machines.entry(mac).or_default();
+        *known = known.or(address.parse().ok());
+    }
+    machines.retain(|mac, _| !ours.contains(mac));
+    let each = machines.iter().map(|(mac, ip)| ip.map_or_else(|| (*mac).to_owned(), |ip| format!("{mac} ({ip})")));
+    (!machines.is_empty())
+        .then(|| format!("the machine with the MAC address {}", each.collect::<Vec<_>>().join(" and ")))
 }

@@ -5,9 +5,18 @@ use crate::system::System;
 
 use super::entries::Entry;
 use super::members::Service;
+use super::paths::{self, Path};
 use super::{Scope, certificates, names};
 
 const FUNCTIONS: &str = include_str!("../../../stdlib/operate/probe.sh");
+const DRIFT: &str = include_str!("../../../stdlib/operate/probe-drift.sh");
+pub(super) const NETWORK: &str = include_str!("../../../stdlib/operate/probe-network.sh");
+
+/// A script that runs jobs at once, with further `functions`. It also lists the addresses of the host.
+pub(in crate::operate) fn parallel(functions: &str, jobs: &[String]) -> String {
+    let jobs: String = jobs.iter().flat_map(|job| [job.as_str(), " &\n"]).collect();
+    format!("{FUNCTIONS}{NETWORK}{functions}\n{{\n{jobs}answer - addresses limited 5 ip -o addr show\nwait\n}} | cat\n")
+}
 
 /// `None` if the host has nothing in the scope.
 pub(super) fn of(
@@ -15,6 +24,7 @@ pub(super) fn of(
     system: &System,
     services: &[Service],
     entries: &[Entry],
+    paths: &[Path<'_>],
     scope: Scope<'_>,
 ) -> Option<String> {
     let is_here = |unit| names(system, unit).0 == machine.name;
@@ -22,11 +32,15 @@ pub(super) fn of(
     if services.is_empty() && scope != Scope::All {
         return None;
     }
-    let mut jobs = vec!["answer - addresses limited 5 ip -o addr show".to_owned()];
+    let mut jobs = Vec::from_iter(paths::job(system, paths, &machine.name));
     if !machine.packages {
         let prefix = quoted(&format!("{}-", system.name.value));
         let all: Vec<_> = services.iter().map(|service| format!("{prefix}{}", quoted(&service.name))).collect();
         jobs.push(format!("containers {prefix} {}", all.join(" ")));
+        if scope == Scope::All && !all.is_empty() {
+            jobs.push(format!("answer - inspected inspected {}", all.join(" ")));
+            jobs.push("answer - composed composed".to_owned());
+        }
     }
     let mut questions = Vec::new();
     for service in services {
@@ -36,6 +50,9 @@ pub(super) fn of(
             let package = &system.program(unit).info().package;
             let second = if system.vrrps.values().any(|claim| claim.unit == unit) { "keepalived" } else { "" };
             jobs.push(format!("package {name} {} {} {second}", package.service, package.health));
+            if scope == Scope::All {
+                jobs.push(format!("answer {name} drift package_drift {name} {} {second}", package.service));
+            }
         }
         if scope == Scope::All {
             let prefix = certificates::prefix(system, unit);
@@ -43,6 +60,9 @@ pub(super) fn of(
         }
     }
     jobs.extend(entries.iter().filter(|entry| is_here(entry.unit)).map(|entry| entry.job(system)));
-    let (questions, jobs) = (questions.concat(), jobs.join(" &\n"));
-    Some(format!("{FUNCTIONS}\nquestion() {{ case $1 in\n{questions}esac; }}\n{{\n{jobs} &\nwait\n}} | cat\n"))
+    let topology = quoted(&system.name.value);
+    Some(parallel(
+        &format!("{DRIFT}topology={topology}\nquestion() {{ case $1 in\n{}esac; }}", questions.concat()),
+        &jobs,
+    ))
 }

@@ -3,6 +3,7 @@
 mod facts;
 mod host;
 mod network;
+mod reach;
 
 use std::collections::BTreeSet;
 use std::time::{Duration, SystemTime};
@@ -54,6 +55,10 @@ pub fn check(fleet: &Fleet, old: Option<&Side>, new: &Side, starting: &BTreeSet<
             Err(why) => host.unanswered(&why.0),
         }
     }
+    // A machine that is not the declared one must not contact the addresses of the topology.
+    if found.errors.iter().all(|error| error.code != "host-without-address") {
+        reach::check(fleet, old.map(|old| &*old.checked), &new.checked, starting, &mut found);
+    }
     found
 }
 
@@ -73,6 +78,9 @@ pub fn download_script(machine: &Machine, new: &Side, starting: &BTreeSet<&str>)
     let (mut names, mut built) = (Vec::new(), BTreeSet::new());
     for service in services_on(new, &machine.name).filter(|service| starting.contains(&*service.name)) {
         names.push(quoted(&service.name));
+        // Its image may be the one that another service builds.
+        let builder = services_on(new, &machine.name).find(|of| of.image == service.image && of.build.is_some());
+        let service = builder.unwrap_or(service);
         if let Some(context) = service.build.as_ref().filter(|_| built.insert(&service.image)) {
             calls.push(format!("build {} {} {}\n", quoted(&service.name), quoted(&service.image), quoted(context)));
         }

@@ -32,6 +32,8 @@ pub struct Status {
     pub problems: Vec<Issue>,
     /// How it differs from the topology.
     pub drift: Vec<Issue>,
+    /// What is worth knowing, and no fault.
+    pub notes: Vec<String>,
 }
 
 /// A host.
@@ -153,7 +155,17 @@ impl Status {
             undeclared.chain([&mut issue.message]).for_each(|text| redact(survey, text));
         }
         issues.sort_by_key(|issue| issue.kind.rank());
-        let is_drift = |issue: &Issue| matches!(issue.kind, Kind::Drift(_) | Kind::Live(ProblemKind::Undeclared));
+        let is_drift = |issue: &Issue| match issue.kind {
+            Kind::Live(kind) => kind.is_drift(),
+            kind => matches!(kind, Kind::Drift(_)),
+        };
+        let mut notes: Vec<_> = live.notes.iter().cloned().collect();
+        let unchecked: BTreeSet<_> =
+            live.members.values().filter(|of| of.is_unchecked).map(|of| &of.component).collect();
+        notes.extend(unchecked.iter().map(|name| format!("`{name}` has no `health`, so hacc only knows that it runs")));
+        for note in &mut notes {
+            redact(survey, note);
+        }
         let (drift, problems) = issues.into_iter().partition(is_drift);
         Self {
             topology: system.name.value.clone(),
@@ -163,6 +175,7 @@ impl Status {
             vips,
             problems,
             drift,
+            notes,
         }
     }
 
@@ -231,7 +244,13 @@ fn problems(survey: &Survey, live: &Live, members: &[MemberStatus]) -> Vec<Issue
             });
         }
     }
-    issues.extend(live.problems.iter().map(|problem| Issue {
+    // During a change, the folder of a host is ahead of its members.
+    let is_changing = survey.drift.iter().any(|of| of.kind == DriftKind::Unfinished);
+    let found = live
+        .problems
+        .iter()
+        .filter(|of| !is_changing || !matches!(of.kind, ProblemKind::ChangedMember | ProblemKind::Overridden));
+    issues.extend(found.map(|problem| Issue {
         component: Some(problem.component.clone()).filter(|name| !name.is_empty()),
         members: problem.members.clone(),
         ..Issue::new(Kind::Live(problem.kind), problem.message.clone())

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::check::Checked;
-use crate::operate::live::{Live, ProblemKind, State};
+use crate::operate::live::{Live, ProblemKind, State, names};
 use crate::prove::{Fault, Forecast, Observed, Thing, Verdict, forecast};
-use crate::system::{System, register_name};
+use crate::system::{Id, System, Unit, register_name};
 
 /// Whether these hosts may stop together now. `live` has to be of the whole cluster.
 pub fn without(running: &Checked, live: &Live, hosts: &[&str]) -> Forecast {
@@ -58,17 +58,40 @@ fn observed(system: &System, live: &Live) -> Observed {
                     seen.critical.entry(id).or_default().extend(members());
                     continue;
                 }
-                ProblemKind::Certificate | ProblemKind::MissingDefinition | ProblemKind::Undeclared => continue,
+                ProblemKind::Certificate
+                | ProblemKind::MissingDefinition
+                | ProblemKind::Undeclared
+                | ProblemKind::ChangedMember
+                | ProblemKind::Overridden => continue,
+                ProblemKind::Blocked => "cannot be reached from every host",
                 ProblemKind::ServerDown => "does not reach all its servers",
                 ProblemKind::Unavailable => "does not serve all clients now",
-                ProblemKind::Vip => "has a VIP with no holder, or several",
+                ProblemKind::Vip | ProblemKind::VipInUse => "has a VIP with no holder, or several",
                 ProblemKind::Primary => "has no primary, or several",
                 ProblemKind::Partition => "is partitioned",
                 ProblemKind::Alarm => "blocks publishers now",
                 ProblemKind::Unknown => "did not answer every probe",
             };
-            seen.faults.entry(id).or_insert(fault);
+            let causes = match problem.kind {
+                ProblemKind::Blocked => members().collect(),
+                ProblemKind::Unavailable | ProblemKind::ServerDown if system.components[id].program.is_proxy() => {
+                    members().flat_map(|proxy| failing_holders(system, live, proxy).chain([proxy])).collect()
+                }
+                _ => Vec::new(),
+            };
+            seen.faults.entry(id).or_default().push((fault, causes));
         }
     }
     seen
+}
+
+/// The balancers that do not serve, and hold a VIP to which a proxy forwards.
+fn failing_holders(system: &System, live: &Live, proxy: Id<Unit>) -> impl Iterator<Item = Id<Unit>> {
+    let targets = system.forwards.values().filter(move |of| of.unit == proxy).flat_map(|of| &of.targets);
+    let vips: Vec<_> = targets.filter_map(|target| Some(target.vip?.0)).collect();
+    system.vrrps.values().map(|claim| claim.unit).filter(move |unit| {
+        let name = names(system, *unit).1;
+        live.members.get(name).is_some_and(|member| member.vips.iter().any(|ip| vips.contains(ip)))
+            && live.problems.iter().any(|of| of.kind == ProblemKind::Unavailable && of.members == [name])
+    })
 }

@@ -27,6 +27,7 @@ impl StatusReport<'_> {
             "vips": vips.collect::<Value>(),
             "problems": status.problems.iter().map(issue).collect::<Value>(),
             "drift": status.drift.iter().map(issue).collect::<Value>(),
+            "notes": status.notes,
             "without": self.without.map(|(_, answer)| forecast(answer)),
         });
         clean::lines(&format!("{report:#}\n"), false).into_owned()
@@ -40,7 +41,7 @@ fn host(HostStatus { name, is_reachable, is_drained, may_fail }: &HostStatus) ->
 fn member(MemberStatus { name, live, may_fail }: &MemberStatus) -> Value {
     json!({
         "name": name, "host": live.host, "component": live.component,
-        "state": live.state, "detail": live.detail, "release": live.release,
+        "state": live.state, "unchecked": live.is_unchecked, "detail": live.detail, "release": live.release,
         "role": live.role, "primary": live.is_primary, "vips": live.vips,
         "may_fail": forecast(may_fail),
     })

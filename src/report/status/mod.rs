@@ -6,7 +6,7 @@ mod text;
 use crate::operate::DriftKind;
 use crate::operate::live::ProblemKind;
 use crate::operate::status::{Issue, Kind, Status};
-use crate::prove::Forecast;
+use crate::prove::{Forecast, Verdict};
 
 /// A status, with what is needed to show it.
 #[derive(Debug)]
@@ -20,6 +20,14 @@ pub struct StatusReport<'a> {
 }
 
 impl StatusReport<'_> {
+    /// The host of a member of an issue that holds a VIP, if the cluster serves without that host.
+    fn spare_holder(&self, issue: &Issue) -> Option<&str> {
+        let holder =
+            self.status.members.iter().find(|of| !of.live.vips.is_empty() && issue.members.contains(&of.name))?;
+        let host = self.status.hosts.iter().find(|host| host.name == holder.live.host)?;
+        (host.may_fail.verdict == Verdict::Yes).then_some(&host.name)
+    }
+
     /// What to do about an issue.
     fn help(&self, issue: &Issue) -> String {
         let run = |command: &str| format!("run `hacc {command}{}`", self.arguments);
@@ -35,10 +43,17 @@ impl StatusReport<'_> {
                 )
             }
             Kind::Live(kind) => match kind {
+                ProblemKind::Unavailable if let Some(host) = self.spare_holder(issue) => {
+                    format!("check its servers and its network; to move the VIP, {}", run(&format!("drain {host}")))
+                }
                 ProblemKind::Unavailable | ProblemKind::Primary => {
                     "start the members that are down; if all run, read their logs".into()
                 }
                 ProblemKind::Vip => "check that the balancers are healthy, and that VRRP passes between them".into(),
+                ProblemKind::VipInUse => "remove the address from that machine, or choose another VIP".into(),
+                ProblemKind::Blocked => "let the firewalls admit this port from the hosts of the cluster. In a cloud, check that the network delivers a VIP".into(),
+                ProblemKind::ChangedMember => format!("to keep the change, put it into the topology; {apply} to undo it"),
+                ProblemKind::Overridden => format!("hacc does not undo this: put it into the topology, or undo it on the host. Then {apply}"),
                 ProblemKind::Partition => "check the network and the firewalls between the members".into(),
                 ProblemKind::Alarm => "consume or purge long queues, or give the broker more memory or disk".into(),
                 ProblemKind::Replicas => "start the members that are down, and wait until they have caught up".into(),

@@ -18,8 +18,11 @@ impl StatusReport<'_> {
     /// The answer for people, the worst first. Long lists are cut.
     pub fn text(&self, style: Style) -> String {
         let (status, mut page) = (self.status, Page { out: String::new(), style });
+        let is_unchecked = status.members.iter().all(|member| member.live.is_unchecked);
         let health = match (status.is_installed(), status.is_healthy(), status.drift.is_empty()) {
             (false, ..) => "not installed",
+            (_, true, true) if is_unchecked => "running, and equals the topology",
+            (_, true, false) if is_unchecked => "running, but differs from the topology",
             (_, true, true) => "healthy, and equals the topology",
             (_, true, false) => "healthy, but differs from the topology",
             (_, false, true) => "NOT HEALTHY",
@@ -30,6 +33,10 @@ impl StatusReport<'_> {
         self.issues("Problems:", status.problems.iter(), &mut page);
         let is_news = |issue: &&Issue| status.is_installed() || issue.kind != Kind::Drift(DriftKind::NotApplied);
         self.issues("Drift:", status.drift.iter().filter(is_news), &mut page);
+        if !status.notes.is_empty() {
+            page.heading("Notes:");
+            page.list(status.notes.iter().cloned());
+        }
         if status.is_installed() {
             self.members(&mut page);
         }
@@ -70,7 +77,7 @@ impl StatusReport<'_> {
         rows.extend(shown.into_iter().map(|MemberStatus { name, live, .. }| {
             let roles: Vec<_> =
                 live.role.iter().cloned().chain(live.vips.iter().map(|ip| format!("holds {ip}"))).collect();
-            let state = live.state.to_string();
+            let state = live.state_word();
             [name.clone(), live.host.clone(), state, live.release.clone().unwrap_or_default(), roles.join(", ")]
         }));
         let widths = [0, 1, 2, 3, 4].map(|n| rows.iter().map(|row| row[n].chars().count()).max().unwrap_or_default());
@@ -80,7 +87,8 @@ impl StatusReport<'_> {
             let _ = writeln!(page.out, "{}", clean::line(cells.join("  ").trim_end(), !page.style.unicode));
         }
         if !rest.is_empty() {
-            let healthy = rest.iter().filter(|member| member.live.state == State::Healthy).count();
+            let healthy =
+                rest.iter().filter(|member| member.live.state == State::Healthy && !member.live.is_unchecked).count();
             page.line("", &format!("{} more, {healthy} of them healthy: see `--format json`", rest.len()));
         }
     }

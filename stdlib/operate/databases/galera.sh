@@ -6,6 +6,7 @@ sql() { timeout 5 mariadb --skip-ssl -NB "$@" 2>&1; }
 sql -e "SHOW GLOBAL VARIABLES LIKE 'version'; SHOW GLOBAL STATUS LIKE 'wsrep%';
     SELECT 'clients', COUNT(*) FROM information_schema.processlist WHERE host LIKE '%:%' AND host NOT RLIKE '^(127[.]|localhost)'" |
     awk -F '\t' '
+    /^ERROR.*(1040|Too many connections)/ { print "unavailable MariaDB is at its limit of connections" }
     { status[$1] = $2 }
     END {
         if (!("wsrep_cluster_status" in status)) exit 1

@@ -1,0 +1,96 @@
+//! Keeps a bad release from replacing a second node: that stops only when the changed ones take requests.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Mutex, PoisonError};
+
+use super::wait::SETTLE_SECONDS;
+use super::{Executor, Stop};
+use crate::check::Checked;
+use crate::operate::Cluster;
+use crate::operate::build::Build;
+use crate::operate::live::{State, serving};
+use crate::operate::member::Place;
+use crate::operate::task::{Command, Gate};
+
+/// How far a change has come.
+pub(super) struct Rollout<'a> {
+    target: &'a Checked,
+    /// The generations in use.
+    earlier: Vec<&'a Build>,
+    /// The members that have their new files, and whether they have started with them.
+    changed: Mutex<BTreeMap<Place, bool>>,
+}
+
+impl<'a> Rollout<'a> {
+    pub fn new(cluster: &'a Cluster<'_>) -> Self {
+        let builds = cluster.journal.in_use().filter_map(|number| cluster.builds.get(&number));
+        let rollout =
+            Self { target: &cluster.target.side.checked, earlier: builds.collect(), changed: Mutex::default() };
+        // Running the command again must not get past the node at which it stopped.
+        if let Some(run) = cluster.journal.runs.last()
+            && cluster.builds.get(&run.generation).is_some_and(|build| cluster.is_target(build))
+        {
+            for task in run.tasks.iter().take(run.done) {
+                task.commands.iter().for_each(|command| rollout.record(&task.host, command));
+            }
+        }
+        rollout
+    }
+
+    /// Notes a command that has succeeded.
+    pub fn record(&self, host: &str, command: &Command) {
+        let mut changed = self.changed.lock().unwrap_or_else(PoisonError::into_inner);
+        for service in &command.files {
+            *changed.entry(Place::new(host, service)).or_default() |= command.starts.contains(service);
+        }
+    }
+}
+
+impl Executor<'_> {
+    /// Waits until those of a gate's other nodes that this change has started are in use.
+    pub(super) fn wait_used(&self, gate: &Gate) -> Result<(), Stop> {
+        let changed = self.rollout.changed.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let is_fresh = |place: &&Place| changed.get(*place) == Some(&true) && self.hosts.contains_key(&place.host);
+        let fresh: Vec<&Place> = gate.others.iter().filter(is_fresh).collect();
+        if fresh.is_empty() {
+            self.wait_risen(gate);
+            return Ok(());
+        }
+        let stop = |(name, why): (String, String)| Stop {
+            cause: format!("{name} does not serve since its change, so no other node stops: {why}"),
+            logs: fresh.iter().filter(|place| place.service == name).map(|place| (*place).clone()).collect(),
+        };
+        let mut servers = BTreeSet::new();
+        let unready = self.poll(SETTLE_SECONDS, || {
+            let health = self.observer.ask(self.fleet, fresh.iter().copied().chain(&gate.stopping));
+            servers.clear();
+            // A node that does not serve either can only gain, and the changed ones may be waiting for it.
+            if gate.stopping.iter().all(|place| !matches!(health.state(place), State::Healthy | State::Unknown)) {
+                return Ok(None);
+            }
+            if let Some(place) = fresh.iter().find(|of| health.is_down(of) || health.state(of) == State::Unknown) {
+                return Ok(Some(stop((place.service.clone(), health.faults([*place])))));
+            }
+            let members = fresh.iter().filter_map(|place| Some((place.service.as_str(), health.0.get(*place)?)));
+            // A database that tells its role has answered a login.
+            let members = members.filter(|(_, of)| of.state == State::Healthy && of.role.is_none());
+            let members: BTreeMap<_, _> = members.map(|(name, of)| (name, of.is_unchecked)).collect();
+            servers.extend(members.keys().copied());
+            let late = serving::not_ready(self.fleet, self.rollout.target, &members).map(stop);
+            late.iter().flat_map(|late| &late.logs).for_each(|place| self.rises(place));
+            Ok(late)
+        })?;
+        unready.map_or(Ok(()), Err)?;
+        // Until its next check, a proxy has only its opinion of the old process.
+        self.wait_risen(gate);
+        let is_outdated = |host: &str, proxy: &str| {
+            let is_packaged = self.fleet.machines.get(host).is_some_and(|machine| machine.packages);
+            let folder = format!("{host}/{}", if is_packaged { "etc" } else { proxy });
+            !changed.contains_key(&Place::new(host, proxy))
+                && self.rollout.earlier.iter().any(|old| old.files.of(&folder).ne(self.files.of(&folder)))
+        };
+        let earlier: Vec<_> = self.rollout.earlier.iter().map(|old| &*old.side.checked).collect();
+        let unused = || Ok(serving::unused(self.fleet, &earlier, self.rollout.target, &servers, is_outdated).map(stop));
+        self.poll(SETTLE_SECONDS, unused)?.map_or(Ok(()), Err)
+    }
+}

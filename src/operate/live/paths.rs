@@ -1,0 +1,182 @@
+//! Connections from one host to another. The target's host tries each too, which tells a closed port from a firewall.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::{IpAddr, SocketAddr};
+
+use crate::check::Checked;
+use crate::derive::Way;
+use crate::system::{Engine, Host, Id, ListenClaim, Needed, Program, SegmentKind, System, Unit};
+use crate::values::{CheckKind, CheckPort};
+
+use super::answers::{Answers, HOST};
+use super::{Live, ProblemKind, entries, names};
+
+/// How many other hosts try a port for clients. With two, one of them may be down.
+const WITNESSES: usize = 2;
+
+/// A port that a host has to reach.
+pub(in crate::operate) struct Path<'a> {
+    /// The name of that host.
+    pub source: &'a str,
+    /// The member that needs the port; `None`: the host only stands in for clients.
+    pub client: Option<Id<Unit>>,
+    pub listen: &'a ListenClaim,
+    pub address: SocketAddr,
+    /// Whether a connection can disturb the running target: Galera accepts only one for a state transfer, and MySQL
+    /// counts those without a login.
+    pub is_delicate: bool,
+}
+
+/// The address and port of a route.
+pub(super) fn address(way: &Way) -> Option<SocketAddr> {
+    let (Way::Direct { ip, port, .. } | Way::Routed { ip, port } | Way::Published { ip, port, .. }) = *way else {
+        return None;
+    };
+    Some(SocketAddr::new(ip, port.try_into().ok()?))
+}
+
+/// An address as bash names it below `/dev/tcp`.
+pub(super) fn word(address: SocketAddr) -> String {
+    format!("{}/{}", address.ip(), address.port())
+}
+
+/// The address of a port of a unit with host networking, on a LAN that `from` shares if there is one.
+fn on_lan(system: &System, listen: &ListenClaim, from: Id<Unit>) -> Option<SocketAddr> {
+    let lans = |unit: Id<Unit>| {
+        let all = system.units[unit].addresses.iter().map(|id| &system.addresses[*id]);
+        all.filter(|of| system.segments[of.segment].kind == SegmentKind::Lan)
+    };
+    let best = lans(listen.unit).min_by_key(|there| lans(from).all(|here| here.segment != there.segment))?;
+    Some(SocketAddr::new(*best.ip.known()?, (*listen.port.known()?).try_into().ok()?))
+}
+
+/// The paths between peers, from clients and proxies to their servers, and to the ports for clients.
+pub(in crate::operate) fn of(checked: &Checked) -> Vec<Path<'_>> {
+    let system = &checked.system;
+    let engines: BTreeMap<_, _> =
+        system.applications.values().filter_map(|of| Some((of.application, Engine::of_piece(system, of)?))).collect();
+    let mut paths = BTreeMap::new();
+    let mut add = |host: Id<Host>, client, id: Id<ListenClaim>, address: Option<SocketAddr>| {
+        let (listen, source) = (&system.listens[id], system.hosts[host].name.value.as_str());
+        let target = &system.units[listen.unit];
+        let Some(address) = address.filter(|_| target.host != host) else { return };
+        paths.entry((host, id, address)).or_insert_with(|| {
+            let is_delicate = match engines.get(&target.component) {
+                Some(Engine::Galera) => !matches!(&*listen.name, "state" | "cluster"),
+                _ => entries::may_block(system, id),
+            };
+            Path { source, client, listen, address, is_delicate }
+        });
+    };
+    for (id, listen) in system.listens.iter() {
+        let component = system.units[listen.unit].component;
+        let is_for_peers = match (system.program(listen.unit), engines.get(&component)) {
+            (Program::Rabbitmq, _) => matches!(&*listen.name, "epmd" | "dist" | "health"),
+            (Program::Consul, _) => matches!(&*listen.name, "server" | "serf"),
+            (_, Some(Engine::Galera)) => listen.name != "sql",
+            (_, engine) => engine.is_some(),
+        };
+        for &peer in system.components[component].units.iter().filter(|_| is_for_peers) {
+            add(system.units[peer].host, Some(peer), id, on_lan(system, listen, peer));
+        }
+    }
+    let checks: BTreeMap<_, _> = system.proxies.values().map(|proxy| (proxy.forward, &proxy.check)).collect();
+    for route in &checked.derived.routes {
+        let forward = &system.forwards[route.forward];
+        let (from, Some(target)) = (&system.units[forward.unit], forward.targets.get(route.target)) else { continue };
+        let server = &system.units[system.listens[target.listen].unit];
+        let is_optional = forward.needed == Needed::Never && server.component != from.component;
+        let port = &system.listens[target.listen].name;
+        // Any member can hold a VIP.
+        let holders = system.components[server.component].units.iter().take_while(|_| target.vip.is_some());
+        let ports =
+            holders.flat_map(|unit| &system.units[*unit].listens).filter(|id| system.listens[**id].name == *port);
+        for &id in ports.chain([&target.listen]) {
+            add(from.host, (!is_optional).then_some(forward.unit), id, address(&route.way));
+        }
+        let Some(Some(check)) = checks.get(&route.forward) else { continue };
+        for &id in &server.listens {
+            let listen = &system.listens[id];
+            let is_checked = match check.asks.port.as_ref().map(|port| &port.value) {
+                Some(CheckPort::Name(name)) => *name == listen.name,
+                Some(CheckPort::Number(number)) => listen.port.known() == Some(number),
+                None => check.kind.known() == Some(&CheckKind::Member) && listen.name == "health",
+            };
+            add(from.host, Some(forward.unit), id, on_lan(system, listen, forward.unit).filter(|_| is_checked));
+        }
+    }
+    let hosts: BTreeSet<_> = system.units.values().map(|unit| unit.host).collect();
+    for (listen, address) in entries::public(checked) {
+        let own = system.units[system.listens[listen].unit].host;
+        for host in witnesses(system, &hosts, own, address.ip()) {
+            add(host, None, listen, Some(address));
+        }
+    }
+    paths.into_values().collect()
+}
+
+/// The hosts after `own` that are in the network of an address. For one outside all networks: any.
+fn witnesses(system: &System, hosts: &BTreeSet<Id<Host>>, own: Id<Host>, ip: IpAddr) -> Vec<Id<Host>> {
+    let network = |ip: &IpAddr| {
+        let IpAddr::V4(ip) = ip else { return None };
+        let found = system.segments.iter().find(|(_, of)| of.subnet.known().is_some_and(|subnet| subnet.contains(ip)));
+        found.map(|(id, _)| id)
+    };
+    let target = network(&ip);
+    let is_near = |host: &Id<Host>| match target {
+        Some(id) if system.segments[id].kind != SegmentKind::Lan => false,
+        Some(id) => {
+            system.hosts[*host].address.known().and_then(network) == target
+                || system.addresses.values().any(|of| of.segment == id && system.units[of.unit].host == *host)
+        }
+        None => true,
+    };
+    hosts.range(own..).skip(1).chain(hosts.range(..own)).copied().filter(is_near).take(WITNESSES).collect()
+}
+
+/// The command with which a host tries its paths, and the own ends of others.
+pub(in crate::operate) fn job(system: &System, paths: &[Path<'_>], host: &str) -> Option<String> {
+    let argument = |path: &Path<'_>| match names(system, path.listen.unit).0 {
+        _ if path.source == host => Some(word(path.address)),
+        target => (target == host).then(|| format!("={}", word(path.address))),
+    };
+    let words: BTreeSet<String> = paths.iter().filter_map(argument).collect();
+    (!words.is_empty()).then(|| format!("answer {HOST} paths paths {}", Vec::from_iter(words).join(" ")))
+}
+
+impl Path<'_> {
+    /// Source, target and port, if the network blocks it.
+    pub fn blocked(&self, system: &System, answers: &Answers) -> Option<String> {
+        let ((host, name), word) = (names(system, self.listen.unit), word(self.address) + " ");
+        let result = |host| answers.get(host, HOST, "paths").ok()?.lines().find_map(|line| line.strip_prefix(&word));
+        // Docker opens a published port in the firewall only while its container runs.
+        let is_direct = system.units[self.listen.unit].on_host_network;
+        // Only the holder of a VIP is its target.
+        answers.get(host, HOST, "addresses").ok().filter(|all| all.contains(&format!(" {}/", self.address.ip())))?;
+        let how = match (result(host)?, result(self.source)?) {
+            ("refused", _) if !is_direct => return None,
+            ("open" | "refused", "timeout") => "times out",
+            ("open" | "refused", "unreachable") => "is rejected, or has no route",
+            ("open", "refused") => "is refused",
+            _ => return None,
+        };
+        let (source, port, address) = (self.source, &self.listen.name, self.address);
+        Some(format!("`{source}` cannot reach {address} on `{host}` (`{port}` of `{name}`): the connection {how}"))
+    }
+}
+
+pub(super) fn read(system: &System, paths: &[Path<'_>], answers: &Answers, live: &mut Live) {
+    for path in paths {
+        if live.unreachable.contains_key(path.source) {
+            continue;
+        }
+        let component = &system.components[system.units[path.listen.unit].component].name.value;
+        if let Err(why) = answers.get(path.source, HOST, "paths") {
+            let message = format!("`{}` cannot probe the ports of other hosts: {why}", path.source);
+            live.report(ProblemKind::Unknown, component, Vec::new(), message);
+        } else if let Some(message) = path.blocked(system, answers) {
+            let ends = path.client.into_iter().chain([path.listen.unit]).map(|unit| names(system, unit).1.to_owned());
+            live.report(ProblemKind::Blocked, component, ends.collect(), message);
+        }
+    }
+}
