@@ -3,7 +3,7 @@
 use camino::Utf8PathBuf;
 
 use super::operate::Common;
-use crate::operate::{Cluster, Console, Failure};
+use crate::operate::{Cluster, Console, Failure, Overwrite};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Data {
@@ -24,22 +24,48 @@ pub(super) struct Restore {
     /// Replace the data that these components have
     #[arg(long, value_name = "COMPONENT", value_delimiter = ',')]
     overwrite: Vec<String>,
+    /// Replace data without loading the backup into a temporary server first
+    #[arg(long)]
+    no_trial: bool,
+    /// Replace data without saving them first
+    #[arg(long)]
+    no_copy: bool,
+    /// Load nothing: accept the data that a failed restore of this backup has left
+    #[arg(long, conflicts_with_all = ["overwrite", "no_trial", "no_copy"])]
+    dismiss: bool,
 }
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Backup {
     #[command(flatten)]
     pub(super) data: Data,
+    /// Then load the backup into temporary servers without a network
+    #[arg(long)]
+    verify: bool,
+    /// Write no backup: verify an existing one
+    #[arg(long, conflicts_with = "verify")]
+    verify_only: bool,
 }
 
 impl Backup {
     pub(super) fn run(&self, cluster: &mut Cluster<'_>, console: &dyn Console) -> Result<(), Failure> {
-        cluster.backup(&self.data.folder, &self.data.only, console)
+        let Data { folder, only, .. } = &self.data;
+        if self.verify_only {
+            cluster.verify_backup(folder, only, console)
+        } else {
+            cluster.backup(folder, only, self.verify, console)
+        }
     }
 }
 
 impl Restore {
     pub(super) fn run(&self, cluster: &mut Cluster<'_>, console: &dyn Console) -> Result<(), Failure> {
-        cluster.restore(&self.data.folder, &self.data.only, &self.overwrite, console)
+        let Data { folder, only, .. } = &self.data;
+        let overwrite = Overwrite { components: &self.overwrite, with_trial: !self.no_trial, with_copy: !self.no_copy };
+        if self.dismiss {
+            cluster.dismiss_restore(folder, only, console)
+        } else {
+            cluster.restore(folder, only, overwrite, console)
+        }
     }
 }

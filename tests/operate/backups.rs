@@ -19,6 +19,16 @@ const TOOL: &str = r#"data=$MOCK/data/${0#hacc-}
 dump() { cat "$data"; }
 contents() { [ ! -s "$data" ] || echo 'table t'; }
 load() { cat "$work/backup" >"$data"; }
+temporary() { data=$MOCK/trial; true & }
+answers() { :; }
+"#;
+
+/// A temporary container is a member with a folder of its own.
+const TRIALS: &str = r#"case $* in
+'inspect --format --memory='*) echo image; exit ;;
+'rm -fv hacc-trial-'*) exit ;;
+'run --rm '*' --network none '*) TMPDIR=$(mktemp -d); set -- exec -i trial env "$@" ;;
+esac
 "#;
 
 const PRIMARY: &str = "release 8.0.3\nrole primary\nprimary\nreplica docs1\nreplica docs3\n";
@@ -28,20 +38,21 @@ fn data() -> Vec<u8> {
     b"\ntouch \"$MOCK/ran\"\n".iter().copied().chain(0..=255).cycle().take(700_001).collect()
 }
 
-fn cluster() -> Hosts {
+pub fn cluster() -> Hosts {
     let hosts = Hosts::new();
     hosts.0.write("topo.kdl", TOPOLOGY);
     hosts.shell("mkdir data answers; for n in db1 db2 db3 docs1 docs3; do echo 'role any' >answers/shop-$n; done");
     hosts.0.write("answers/shop-docs2", PRIMARY);
     hosts.0.write("data/mariadb", "rows");
     fs::write(hosts.0.path("data/mongodb"), data()).unwrap();
+    hosts.0.write("more-docker", TRIALS);
     tool(&hosts, "");
     hosts.run("apply --yes --timeout 5", 0);
     hosts
 }
 
 /// Gives the second database other functions.
-fn tool(hosts: &Hosts, functions: &str) {
+pub fn tool(hosts: &Hosts, functions: &str) {
     hosts.0.write("tool", &format!("{TOOL}[ \"$0\" = hacc-mongodb ] || return 0\n{functions}\n"));
 }
 

@@ -1,1 +1,94 @@
-//! Restores that fail.
+//! What keeps a failed restore from losing data, or from looking healthy. The mocks are those of `backups.rs`.
+
+use super::backups::{cluster, tool};
+use super::hosts::Hosts;
+
+const RESTORE: &str = "restore one --yes --only docs --overwrite docs";
+
+/// The backup `one` has "saved", and the database has "newer".
+fn changed() -> Hosts {
+    let hosts = cluster();
+    hosts.0.write("data/mongodb", "saved");
+    hosts.run("backup one", 0);
+    hosts.0.write("data/mongodb", "newer");
+    hosts
+}
+
+/// Runs the command that a text has after these words.
+fn follow(hosts: &Hosts, text: &str, words: &str) {
+    let command = text.split_once(words).and_then(|(_, rest)| rest.split('`').nth(1)).expect(text);
+    hosts.shell(&format!("{} --yes", command.replacen("hacc", "\"$HACC\"", 1)));
+}
+
+fn is_reported(hosts: &Hosts) -> bool {
+    let output = hosts.command("status --format json").output().unwrap();
+    let status: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    status["problems"].as_array().unwrap().iter().any(|problem| problem["kind"] == "restore")
+}
+
+#[test]
+fn data_are_replaced_only_after_a_trial_and_a_copy() {
+    let hosts = changed();
+    for (functions, option) in [("temporary() { false; }", "--no-trial"), ("dump() { false; }", "--no-copy")] {
+        hosts.0.write("data/mongodb", "newer");
+        tool(&hosts, functions);
+        hosts.says(RESTORE, 1, &format!("pass {option}"));
+        assert_eq!(hosts.shell("cat data/mongodb"), "newer");
+        assert!(!is_reported(&hosts));
+        hosts.run(&format!("{RESTORE} {option}"), 0);
+        assert_eq!(hosts.shell("cat data/mongodb; find . -name 'before-restore*'"), "saved");
+    }
+    tool(&hosts, "load() { refuse 'not this file'; }");
+    hosts.says(&format!("{RESTORE} --no-trial"), 1, "its data were not changed");
+    assert!(!is_reported(&hosts));
+}
+
+#[test]
+fn a_failed_restore_is_reported_until_the_earlier_data_are_back() {
+    let hosts = changed();
+    tool(&hosts, r#"load() { printf half >"$data"; [ -n "$server" ]; }"#);
+    hosts.run(RESTORE, 1);
+    // The second copy has only the half.
+    let failure = hosts.run(RESTORE, 1);
+    assert!(is_reported(&hosts));
+    assert!(!hosts.run("apply --yes", 1).contains("nothing to do"));
+    hosts.says("backup two", 1, "two is written, but INCOMPLETE");
+    hosts.says("restore two --dry-run --overwrite db,docs", 0, "docs.archive was incomplete");
+    hosts.run("backup three --only db", 0);
+
+    tool(&hosts, "");
+    follow(&hosts, &failure, "For the earlier data");
+    assert_eq!(hosts.shell("cat data/mongodb"), "newer");
+    hosts.says("apply --yes", 0, "nothing to do");
+}
+
+#[test]
+fn a_killed_restore_is_reported_until_it_is_repeated_or_dismissed() {
+    let hosts = changed();
+    for (advice, data) in [("repeat it with", "saved"), ("To accept the data", "half")] {
+        tool(&hosts, r#"load() { printf half >"$data"; kill -9 $HACC_PID; }"#);
+        assert_eq!(hosts.command(&format!("{RESTORE} --no-trial")).output().unwrap().status.code(), None);
+        assert!(is_reported(&hosts));
+        tool(&hosts, "");
+        hosts.says("restore other --dismiss --yes", 2, "no incomplete restore");
+        follow(&hosts, &hosts.run("apply --yes", 1), advice);
+        assert!(!is_reported(&hosts));
+        assert_eq!(hosts.shell("cat data/mongodb"), data);
+    }
+}
+
+#[test]
+fn a_verification_counts_what_arrives_apart_from_the_members() {
+    let hosts = changed();
+    hosts.says("backup one --verify-only --only docs", 0, "one is verified");
+    assert_eq!(hosts.shell("cat data/mongodb trial"), "newersaved");
+    tool(
+        &hosts,
+        r#"load() { printf '2 rows\n1 rows\n' >"$work/expected"; echo 2 rows >"$work/arrived"; require_arrived; }"#,
+    );
+    hosts.says("backup two --verify", 1, "rows: 2 of 3 arrived");
+    tool(&hosts, "gaps() { echo 'one database is closed'; }");
+    hosts.run("backup two --verify-only", 0);
+    hosts.says("backup three", 1, "one database is closed");
+    hosts.says("backup three --verify-only", 1, "one database is closed");
+}

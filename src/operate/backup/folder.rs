@@ -38,6 +38,9 @@ pub struct Part {
     pub member: String,
     pub file: String,
     pub bytes: u64,
+    /// What the file is known to lack.
+    #[serde(default)]
+    pub gaps: Vec<String>,
 }
 
 /// A backup that is being written, under another name. Dropping it deletes it.

@@ -1,8 +1,11 @@
 //! `hacc backup` and `hacc restore`. They use the installed generation, and each program's own tool.
 
 mod folder;
+mod load;
+mod record;
 mod restore;
 mod tool;
+mod verify;
 
 use std::collections::BTreeMap;
 use std::io;
@@ -11,36 +14,40 @@ use std::time::Duration;
 use camino::Utf8Path;
 
 use super::execute::Executor;
+use super::observe::Observer;
 use super::state::LIMIT;
 use super::{Cluster, Console, Failure};
 use crate::diagnostic::Diagnostic;
+use crate::diff::Side;
 use crate::remote::Stream;
 use crate::system::{Component, Engine, System};
 use crate::world::why;
 use folder::{FORMAT, Manifest, Part, Partial};
+pub use restore::Overwrite;
 use tool::{Job, Tool};
 
 /// Seconds in which a tool has to print something.
 const SILENCE_SECONDS: u64 = 900;
 
 impl Cluster<'_> {
-    /// Writes the data of all components, or `only` of some, to a new folder.
+    /// Writes the data of all components, or `only` of some, to a new folder. With `verify`, it then tries to load them.
     ///
     /// # Errors
-    /// If one of them cannot be read completely. The folder does not exist then.
-    pub fn backup(&mut self, path: &Utf8Path, only: &[String], console: &dyn Console) -> Result<(), Failure> {
+    /// If one of them cannot be read; the folder does not exist then. Also if the backup has a gap, or does not load.
+    pub fn backup(
+        &mut self,
+        path: &Utf8Path,
+        only: &[String],
+        verify: bool,
+        console: &dyn Console,
+    ) -> Result<(), Failure> {
         if path.symlink_metadata().is_ok() {
             let refusal = Diagnostic::new("backup-exists", format!("`{path}` exists, and a backup replaces nothing"));
-            return Err(refusal.help("name a new folder, such as backups/$(date +%F-%H%M)").into());
+            return Err(refusal
+                .help("name a new folder, such as backups/$(date +%F-%H%M). To try this one, pass --verify-only")
+                .into());
         }
-        self.connect()?;
-        // A scheduled backup is most needed while a host is down.
-        if !self.hosts.is_empty() {
-            for (host, why) in std::mem::take(&mut self.silent) {
-                console.say(&format!("continuing without {host}: {why}"));
-            }
-        }
-        let (side, observer) = self.in_use(None)?;
+        let (side, observer) = self.reachable(console)?;
         let system = &side.checked.system;
         let all: Vec<_> = self.builds.values().flat_map(|build| tools(build.system()).into_keys()).collect();
         let tools = tools(system);
@@ -65,23 +72,43 @@ impl Cluster<'_> {
             return Ok(());
         }
         let executor = Executor::new(self, &observer, &side.secrets.known, console)?;
-        let written = self.write_backup(path, &jobs, &executor, console);
+        let written = self.write_backup(path, &Vec::from_iter(&jobs), "dump", &executor, console);
+        drop(executor);
         console.progress(None);
-        written.map_err(|cause| {
+        let mut errors = written.map_err(|cause| {
             let error = Diagnostic::new("backup-failed", format!("the backup has failed, so `{path}` was not written"));
             Failure::Stopped(vec![error.note(cause).help("remove the cause, and run the command again")])
         })?;
-        console.say(&format!("{path} is complete. It holds data and logins, and is not encrypted"));
-        Ok(())
+        let state = if errors.is_empty() { "complete" } else { "written, but INCOMPLETE" };
+        console.say(&format!("{path} is {state}. It holds data and logins, and is not encrypted"));
+        if verify && let Err(Failure::Refused(more) | Failure::Stopped(more)) = self.verify(&side, path, only, console)
+        {
+            errors.extend(more);
+        }
+        if errors.is_empty() { Ok(()) } else { Err(Failure::Stopped(errors)) }
     }
 
+    /// Connects to the hosts that answer: a scheduled backup is most needed while one is down.
+    fn reachable(&mut self, console: &dyn Console) -> Result<(Side, Observer), Failure> {
+        self.connect()?;
+        if !self.hosts.is_empty() {
+            for (host, why) in std::mem::take(&mut self.silent) {
+                console.say(&format!("continuing without {host}: {why}"));
+            }
+        }
+        self.in_use(None)
+    }
+
+    /// Stores what a `function` of each tool prints. Returns what the backup lacks.
     fn write_backup(
         &self,
         path: &Utf8Path,
-        jobs: &[Job<'_>],
+        jobs: &[&Job<'_>],
+        function: &str,
         executor: &Executor<'_>,
         console: &dyn Console,
-    ) -> Result<(), String> {
+    ) -> Result<Vec<Diagnostic>, String> {
+        let mut errors = Vec::new();
         let unwritable = |error: io::Error| format!("cannot write the folder: {}", why(&error));
         let (mut partial, mut components) = (Partial::new(path).map_err(unwritable)?, BTreeMap::new());
         for (n, job) in jobs.iter().enumerate() {
@@ -89,22 +116,32 @@ impl Cluster<'_> {
             let mut output = partial.create(&file).map_err(unwritable)?;
             let watch = |bytes| report(console, &format!("writing {file}: {}", amount(bytes)));
             let silence = silence(console, SILENCE_SECONDS);
-            let dumped = job.run("dump", Stream { input: None, output: &mut output, silence, watch: &watch });
+            let dumped = job.run(function, Stream { input: None, output: &mut output, silence, watch: &watch });
             // Ctrl-C also reaches ssh, whose end would be reported as the cause.
             report(console, &format!("storing {file}")).and(dumped)?;
             let bytes = partial.add(output).map_err(unwritable)?;
             if bytes == 0 {
                 return Err(format!("the tool in {} has written nothing", job.place.service));
             }
+            let mut gaps: Vec<String> = job.ask("gaps", console)?.lines().map(|line| job.redact(line)).collect();
+            errors.extend(gaps.iter().map(|gap| {
+                let error = Diagnostic::new("backup-incomplete", format!("{file} lacks data of `{}`", job.component));
+                error.note(gap.clone()).help("remove the cause, and back up again")
+            }));
+            if let Some(restore) = self.journal.restores.get(job.component) {
+                gaps.push(restore.describe(job.component));
+                errors.push(restore.error(job.component));
+            }
             // After `hacc unlock`, a restore may have run meanwhile.
             executor.lock.call(job.machine, ":", LIMIT)?;
             console.say(&format!("[{}/{}] {file}: {}", n + 1, jobs.len(), amount(bytes)));
             let (program, release, member) =
                 (job.tool.program.to_owned(), job.release.clone(), job.place.service.clone());
-            components.insert(job.component.to_owned(), Part { program, release, member, file, bytes });
+            components.insert(job.component.to_owned(), Part { program, release, member, file, bytes, gaps });
         }
         let (topology, time) = (self.name().to_owned(), executor.lock.holder.time.clone());
-        partial.complete(&Manifest { format: FORMAT, topology, time, components }).map_err(unwritable)
+        partial.complete(&Manifest { format: FORMAT, topology, time, components }).map_err(unwritable)?;
+        Ok(errors)
     }
 }
 

@@ -1,35 +1,42 @@
-//! Loads a backup into a running cluster. All components are checked before the first one changes.
+//! Loads a backup into a running cluster. All components are checked, tried and copied before the first one changes.
 
 use std::collections::BTreeSet;
 
-use camino::Utf8Path;
+use camino::{Utf8Path, Utf8PathBuf};
 
-use super::folder::{Backup, Part};
+use super::folder::Backup;
+use super::load::{Load, Unloaded, sources};
 use super::tool::Job;
-use super::{SILENCE_SECONDS, amount, describe, report, select, silence, tools};
+use super::{amount, describe, select};
 use crate::diagnostic::Diagnostic;
-use crate::diff::Side;
 use crate::operate::execute::{Executor, Stop};
 use crate::operate::live::State;
 use crate::operate::member::Place;
-use crate::operate::state::LIMIT;
+use crate::operate::observe::Observer;
+use crate::operate::state::{Holder, Restore};
 use crate::operate::{Cluster, Console, Failure};
-use crate::remote::Stream;
 use crate::world::why;
 
-/// Seconds for a tool to load its file. It prints nothing meanwhile.
-const LOAD_SECONDS: u64 = 24 * 3600;
+/// What the operator has decided about the data that a restore replaces.
+#[derive(Clone, Copy, Debug)]
+pub struct Overwrite<'a> {
+    /// Those that may have data.
+    pub components: &'a [String],
+    /// Whether the backup has to load in a temporary server first.
+    pub with_trial: bool,
+    /// Whether the data are saved first.
+    pub with_copy: bool,
+}
 
 /// The restore of one component.
-struct Load<'a> {
-    job: Job<'a>,
-    part: &'a Part,
-    digest: String,
+struct Step<'a> {
+    load: Load<'a>,
+    has_data: bool,
     may_overwrite: bool,
 }
 
 impl Cluster<'_> {
-    /// Loads all components of a backup, or `only` some. Those in `overwrite` may have data.
+    /// Loads all components of a backup, or `only` some.
     ///
     /// # Errors
     /// If the backup is damaged or does not fit the cluster, without consent, or if a tool fails.
@@ -37,17 +44,12 @@ impl Cluster<'_> {
         &mut self,
         path: &Utf8Path,
         only: &[String],
-        overwrite: &[String],
+        overwrite: Overwrite<'_>,
         console: &dyn Console,
     ) -> Result<(), Failure> {
         let backup = Backup::read(path)?;
-        select(&backup.manifest.components, overwrite, "the backup")?;
-        let mut parts = Vec::new();
-        for (name, part) in select(&backup.manifest.components, only, "the backup")? {
-            let digest = backup.verify(&part.file, &|bytes| console.progress(Some(&share("checking", part, bytes))));
-            console.progress(None);
-            parts.push((name, part, digest?));
-        }
+        select(&backup.manifest.components, overwrite.components, "the backup")?;
+        let sources = sources(&backup, only, console)?;
         console.say(&format!("{path} is a backup of `{}` from {}", backup.manifest.topology, backup.manifest.time));
         let (side, observer) = self.installed(None)?;
         if !self.journal.runs.is_empty() {
@@ -55,12 +57,22 @@ impl Cluster<'_> {
                 Diagnostic::new("unfinished", "a change is unfinished, so members can have different passwords");
             return Err(refusal.help("complete it with `hacc apply`, or undo it with `hacc rollback`").into());
         }
-        let (mut loads, mut refusals) = (Vec::new(), Vec::new());
-        for (name, part, digest) in parts {
-            let load =
-                Load { job: self.job_for(&side, name, part)?, part, digest, may_overwrite: overwrite.contains(name) };
-            refusals.extend(load.preview(console)?);
-            loads.push(load);
+        let (mut steps, mut refusals) = (Vec::new(), Vec::new());
+        for source in sources {
+            let load = Load::new(self, &side, source)?;
+            let (name, effect) = (load.job.component, load.job.tool.effect);
+            let (data, may_overwrite) =
+                (present(&load.job, console)?, overwrite.components.iter().any(|of| of == name));
+            steps.push(Step { load, has_data: data.is_some(), may_overwrite });
+            match data {
+                Some(data) if may_overwrite => console.say(&format!("{data}. The restore {effect}")),
+                Some(data) => refusals.push(
+                    Diagnostic::new("has-data", data)
+                        .note(format!("a restore {effect}; nothing was changed"))
+                        .help(format!("run `hacc backup` if you need this data, then pass --overwrite {name}")),
+                ),
+                None => {}
+            }
         }
         if !refusals.is_empty() {
             return Err(Failure::Stopped(refusals));
@@ -70,103 +82,120 @@ impl Cluster<'_> {
         }
         console.confirm("Clients see incomplete data during a restore: stop them first. Continue?", false)?;
         let executor = Executor::new(self, &observer, &side.secrets.known, console)?;
-        for (n, load) in loads.iter().enumerate() {
-            let name = load.job.component;
-            console.say(&format!("[{}/{}] {name}: restore {}", n + 1, loads.len(), amount(load.part.bytes)));
-            let health = observer.ask(&self.fleet, [&load.job.place]);
-            let healthy: BTreeSet<Place> =
-                health.0.keys().filter(|of| health.state(of) == State::Healthy).cloned().collect();
-            let loaded = load.run(&backup, &executor, console);
-            console.progress(None);
-            loaded.map_err(|cause| {
-                let left: Vec<&str> = loads[n..].iter().map(|load| load.job.component).collect();
-                let message = format!("the restore of `{name}` has not completed, so its data can be incomplete");
-                let allowed = loads[n + 1..].iter().filter(|load| load.may_overwrite).map(|load| load.job.component);
-                let allowed: Vec<&str> = std::iter::once(name).chain(allowed).collect();
-                let help = format!(
-                    "remove the cause, and repeat it with --only {} --overwrite {}. That also replaces what clients have written since",
-                    left.join(","),
-                    allowed.join(",")
-                );
-                Failure::Stopped(vec![Diagnostic::new("restore-failed", message).note(cause).help(help)])
+        let replacing = || steps.iter().filter(|step| step.has_data).map(|step| &step.load);
+        for load in replacing().filter(|load| overwrite.with_trial && load.job.tool.deletes_first) {
+            load.trial(console).map_err(|cause| {
+                let message = format!("the trial of `{}` has failed, so nothing was changed", load.job.component);
+                let help =
+                    "remove the cause, or use another backup. To replace the data with what loads, pass --no-trial";
+                Failure::Stopped(vec![Diagnostic::new("trial-failed", message).note(cause).help(help)])
             })?;
-            executor.wait_healthy(&healthy).map_err(|stop| {
-                let stop = Stop { cause: format!("`{name}` is restored, but {}", stop.cause), ..stop };
-                executor.failure(stop, "repair what `hacc status` shows, and restore further components with --only")
-            })?;
+        }
+        let jobs: Vec<_> = replacing().filter(|_| overwrite.with_copy).map(|load| &load.job).collect();
+        let copy = (!jobs.is_empty()).then(|| self.save_present(&jobs, &executor, console)).transpose()?;
+        self.load_all(&steps, path, copy.as_deref(), &executor, &observer, console)?;
+        if let Some(copy) = copy {
+            console.say(&match std::fs::remove_dir_all(&copy) {
+                Ok(()) => format!("deleted {copy}"),
+                Err(error) => format!("warning: cannot delete {copy}: {}", why(&error)),
+            });
         }
         console.say("restored; declared users keep their current passwords");
         Ok(())
     }
 
-    /// The member that can load a part.
-    fn job_for<'a>(&'a self, side: &'a Side, name: &str, part: &Part) -> Result<Job<'a>, Failure> {
-        let misfit = |message: String, help: &'static str| {
-            Failure::from(Diagnostic::new("backup-misfit", message).note("nothing was changed").help(help))
-        };
-        let found = tools(&side.checked.system).remove(name).filter(|(_, tool)| tool.program == part.program);
-        let (component, tool) = found.ok_or_else(|| {
-            let message = format!("the cluster has no component `{name}` that runs {}", part.program);
-            misfit(message, "declare it and run `hacc apply`, or name the other components with --only")
+    /// Backs up what the restore replaces, to a new folder beside the topology.
+    fn save_present(
+        &self,
+        jobs: &[&Job<'_>],
+        executor: &Executor<'_>,
+        console: &dyn Console,
+    ) -> Result<Utf8PathBuf, Failure> {
+        let topology = camino::absolute_utf8(self.request.path).unwrap_or_else(|_| self.request.path.to_owned());
+        let mut paths = (1..u32::MAX).map(|n| topology.with_file_name(format!("before-restore-{n}")));
+        let path = paths.find(|path| path.symlink_metadata().is_err()).unwrap_or_default();
+        console.say(&format!("saving the present data in {path}, until the restore has succeeded"));
+        let written = self.write_backup(&path, jobs, "salvage", executor, console);
+        console.progress(None);
+        written.map_err(|cause| {
+            let error = Diagnostic::new("copy-failed", "hacc cannot save the present data, so nothing was changed");
+            Failure::Stopped(vec![
+                error.note(cause).help("remove the cause. If you do not need these data, pass --no-copy"),
+            ])
         })?;
-        let job = Job::new(self, side, component, tool)?;
-        let (saved, running) = (part.release.as_deref(), job.release.as_deref());
-        if tool.series(saved).zip(tool.series(running)).is_some_and(|(saved, running)| saved > running) {
-            let [saved, running] = [saved, running].map(Option::unwrap_or_default);
-            let message = format!("`{name}` runs {} {running}, which may not read a backup of {saved}", tool.program);
-            return Err(misfit(message, "restore it into a cluster of that release series"));
-        }
-        Ok(job)
-    }
-}
-
-impl Load<'_> {
-    /// Says what will happen. Returns the refusal if that lacks consent.
-    fn preview(&self, console: &dyn Console) -> Result<Option<Diagnostic>, Failure> {
-        let (job, name, mut output) = (&self.job, self.job.component, Vec::new());
-        let silence = silence(console, SILENCE_SECONDS);
-        if let Err(cause) =
-            job.run("contents", Stream { input: None, output: &mut output, silence, watch: &|_| Ok(()) })
-        {
-            let refusal = Diagnostic::new("not-ready", format!("`{name}` is not ready for a restore"));
-            return Err(refusal.note(cause).help("remove the cause, and run the command again").into());
-        }
-        console.say(&describe(job, "into"));
-        let text = String::from_utf8_lossy(&output);
-        let examples: Vec<String> = text.trim().lines().take(3).map(|line| job.redact(line)).collect();
-        if examples.is_empty() {
-            return Ok(None);
-        }
-        let has = format!("`{name}` has data, such as {}", examples.join(", "));
-        if self.may_overwrite {
-            console.say(&format!("{has}. The restore {}", job.tool.effect));
-            return Ok(None);
-        }
-        let refusal =
-            Diagnostic::new("has-data", has).note(format!("a restore {}; nothing was changed", job.tool.effect));
-        Ok(Some(refusal.help(format!("run `hacc backup` if you need this data, then pass --overwrite {name}"))))
+        Ok(path)
     }
 
-    fn run(&self, backup: &Backup<'_>, executor: &Executor<'_>, console: &dyn Console) -> Result<(), String> {
-        let Self { job, part, digest, may_overwrite } = self;
-        let file = backup.open(&part.file).map_err(|error| format!("cannot read {}: {}", part.file, why(&error)))?;
-        let watch = |bytes| {
-            let loading = || format!("{} is loading {}", job.place.service, part.file);
-            report(console, &if bytes < part.bytes { share("sending", part, bytes) } else { loading() })
-        };
-        watch(0)?;
-        executor.lock.call(job.machine, ":", LIMIT)?;
-        let mut notes = Vec::new();
-        let stream =
-            Stream { input: Some(file), output: &mut notes, silence: silence(console, LOAD_SECONDS), watch: &watch };
-        job.run(&format!("restore {digest} {may_overwrite}"), stream)?;
-        for note in String::from_utf8_lossy(&notes).lines() {
-            console.say(&format!("      {}", job.redact(note)));
+    /// Each load is in the journal before it begins, so also after `kill -9`.
+    fn load_all(
+        &self,
+        steps: &[Step<'_>],
+        path: &Utf8Path,
+        copy: Option<&Utf8Path>,
+        executor: &Executor<'_>,
+        observer: &Observer,
+        console: &dyn Console,
+    ) -> Result<(), Failure> {
+        let mut journal = self.journal.clone();
+        let unsaved = |stop| executor.failure(stop, "remove the cause, and repeat the restore");
+        for (n, Step { load, has_data, may_overwrite }) in steps.iter().enumerate() {
+            let name = load.job.component;
+            console.say(&format!("[{}/{}] {name}: restore {}", n + 1, steps.len(), amount(load.source.part.bytes)));
+            let health = observer.ask(&self.fleet, [&load.job.place]);
+            let healthy: BTreeSet<Place> =
+                health.0.keys().filter(|of| health.state(of) == State::Healthy).cloned().collect();
+            // After a failed restore, only its copy has the whole data.
+            let earlier = self.journal.restores.get(name);
+            let copy =
+                earlier.map_or_else(|| copy.filter(|_| *has_data).map(Utf8Path::to_string), |of| of.copy.clone());
+            let Holder { operator, time, .. } = executor.lock.holder.clone();
+            let record = Restore { backup: path.to_string(), copy, operator, time };
+            journal.restores.insert(name.to_owned(), record.clone());
+            executor.save(&mut journal).map_err(unsaved)?;
+            let loaded = load.restore(*may_overwrite, console);
+            if loaded.as_ref().err().is_none_or(|of| of.is_untouched && earlier.is_none()) {
+                journal.restores.remove(name);
+                executor.save(&mut journal).map_err(unsaved)?;
+            }
+            loaded.map_err(|unloaded| failure(unloaded, &record, &steps[n..]))?;
+            if let Some(Restore { copy: Some(copy), operator, .. }) = earlier {
+                console.say(&format!("      {copy} of {operator} stays: delete it when you no longer need it"));
+            }
+            executor.wait_healthy(&healthy).map_err(|stop| {
+                let stop = Stop { cause: format!("`{name}` is restored, but {}", stop.cause), ..stop };
+                executor.failure(stop, "repair what `hacc status` shows, and restore further components with --only")
+            })?;
         }
         Ok(())
     }
 }
 
-fn share(verb: &str, part: &Part, bytes: u64) -> String {
-    format!("{verb} {}: {} of {}", part.file, amount(bytes), amount(part.bytes))
+/// Names the member. Returns a sentence about its data, if it has some.
+fn present(job: &Job<'_>, console: &dyn Console) -> Result<Option<String>, Failure> {
+    let name = job.component;
+    let text = job.ask("contents", console).map_err(|cause| {
+        let refusal = Diagnostic::new("not-ready", format!("`{name}` is not ready for a restore"));
+        Failure::from(refusal.note(cause).help("remove the cause, and run the command again"))
+    })?;
+    console.say(&describe(job, "into"));
+    let examples: Vec<String> = text.trim().lines().take(3).map(|line| job.redact(line)).collect();
+    Ok((!examples.is_empty()).then(|| format!("`{name}` has data, such as {}", examples.join(", "))))
+}
+
+/// The error for the first of the steps that are `left`.
+fn failure(Unloaded { cause, is_untouched }: Unloaded, record: &Restore, left: &[Step<'_>]) -> Failure {
+    let names: Vec<&str> = left.iter().map(|step| step.load.job.component).collect();
+    let (name, repeat) = (names[0], format!("remove the cause, and repeat it with --only {}", names.join(",")));
+    let (message, help) = if is_untouched {
+        (format!("the restore of `{name}` has not begun, so its data were not changed"), repeat)
+    } else {
+        let allowed = left[1..].iter().filter(|step| step.may_overwrite).map(|step| step.load.job.component);
+        let allowed = std::iter::once(name).chain(allowed).collect::<Vec<_>>().join(",");
+        let others = record.other_ways(name);
+        (
+            format!("the restore of `{name}` has not completed, so its data can be incomplete"),
+            format!("{repeat} --overwrite {allowed}. That also replaces what clients have written since. {others}"),
+        )
+    };
+    Failure::Stopped(vec![Diagnostic::new("restore-failed", message).note(cause).help(help)])
 }

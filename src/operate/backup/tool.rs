@@ -1,10 +1,14 @@
 //! The backup tool of each program, and the member in which it runs.
 
+use std::time::UNIX_EPOCH;
+
+use super::{SILENCE_SECONDS, silence};
 use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
 use crate::operate::live::{self, ProblemKind, Scope, State};
 use crate::operate::member::Place;
-use crate::operate::{Cluster, Failure};
+use crate::operate::state::LIMIT;
+use crate::operate::{Cluster, Console, Failure};
 use crate::remote::{Machine, Stream, quoted};
 use crate::secrecy::{KnownValues, without_secrets};
 use crate::system::{Component, Engine, Program, System};
@@ -19,6 +23,8 @@ pub struct Tool {
     pub caveat: Option<&'static str>,
     /// What a restore does to existing data.
     pub effect: &'static str,
+    /// Whether it has to delete them before it knows that the file loads.
+    pub deletes_first: bool,
     script: &'static str,
     /// The images of Consul and Redis may have no bash.
     shell: &'static str,
@@ -35,6 +41,7 @@ macro_rules! tool {
             extension: $extension,
             caveat: None,
             effect: "deletes all its data",
+            deletes_first: true,
             script: concat!(
                 include_str!("../../../stdlib/operate/backup/common.sh"),
                 include_str!(concat!("../../../stdlib/operate/backup/", $program, ".sh"))
@@ -49,10 +56,11 @@ macro_rules! tool {
 static RABBITMQ: Tool = Tool {
     caveat: Some("only definitions: messages are NOT included"),
     effect: "replaces users, policies and parameters of the same names",
+    deletes_first: false,
     needs_primary: false,
     ..tool!("rabbitmq", "definitions.json", "sh")
 };
-static CONSUL: Tool = Tool { needs_primary: false, ..tool!("consul", "snap", "sh") };
+static CONSUL: Tool = Tool { deletes_first: false, needs_primary: false, ..tool!("consul", "snap", "sh") };
 static MARIADB: Tool = Tool { needs_primary: false, ..tool!("mariadb", "sql", "bash") };
 static POSTGRESQL: Tool = Tool { series: 1, ..tool!("postgresql", "sql", "bash") };
 static REDIS: Tool = tool!("redis", "rdb", "sh");
@@ -92,6 +100,8 @@ pub struct Job<'a> {
     pub machine: &'a Machine,
     /// What runs a command beside the program.
     enter: String,
+    /// The name of the member's container, unless it runs from packages.
+    container: String,
     secrets: &'a KnownValues,
 }
 
@@ -123,8 +133,9 @@ impl<'a> Job<'a> {
                 .into());
         };
         let machine = &cluster.fleet.machines[&member.host];
+        let container = format!("{}-{}", system.name.value, unit.name.value);
         let mut enter = match (machine.packages, component.program) {
-            (false, _) => format!("docker exec -i {}-{} env", system.name.value, unit.name.value),
+            (false, _) => format!("docker exec -i {container} env"),
             // Debian's rabbitmqctl changes to this user, which could not use the files of root.
             (true, Program::Rabbitmq) => {
                 "cd / && setpriv --reuid rabbitmq --regid rabbitmq --clear-groups env -u TMPDIR HOME=/var/lib/rabbitmq"
@@ -135,18 +146,42 @@ impl<'a> Job<'a> {
         let http = unit.listens.iter().map(|listen| &system.listens[*listen]).find(|listen| listen.name == "http");
         enter.extend(http.and_then(|listen| listen.port.known()).map(|port| format!(" HACC_HTTP_PORT={port}")));
         let (place, release) = (Place::new(&member.host, &unit.name.value), member.release.clone());
-        Ok(Self { component: name, tool, place, release, machine, enter, secrets: &side.secrets.known })
+        Ok(Self { component: name, tool, place, release, machine, enter, container, secrets: &side.secrets.known })
     }
 
     /// Runs a function of the script. An error is redacted.
     pub fn run(&self, call: &str, stream: Stream<'_>) -> Result<(), String> {
+        self.run_in(&self.enter, call, stream)
+            .map_err(|why| format!("{} on {}: {why}", self.place.service, self.place.host))
+    }
+
+    /// The output of a function that prints little.
+    pub fn ask(&self, call: &str, console: &dyn Console) -> Result<String, String> {
+        let (mut output, silence) = (Vec::new(), silence(console, SILENCE_SECONDS));
+        let watch = |_| if console.is_interrupted() { Err("interrupted".to_owned()) } else { Ok(()) };
+        self.run(call, Stream { input: None, output: &mut output, silence, watch: &watch })?;
+        Ok(String::from_utf8_lossy(&output).into_owned())
+    }
+
+    /// Runs a function with the member's program, but without its data and without a network.
+    pub fn run_apart(&self, call: &str, stream: Stream<'_>) -> Result<(), String> {
+        let functions = include_str!("../../../stdlib/operate/backup/apart.sh");
+        if self.machine.packages {
+            return self.run_in(&format!("{functions}in_namespaces {}", self.tool.program), call, stream);
+        }
+        let name = format!("hacc-trial-{}-{}", self.container, UNIX_EPOCH.elapsed().unwrap_or_default().as_micros());
+        self.run_in(&format!("{functions}in_container {} {name}", self.container), call, stream).inspect_err(|_| {
+            // Without this, it ends with its load.
+            let _ = self.machine.run(&format!("docker rm -fv {name}"), LIMIT);
+        })
+    }
+
+    fn run_in(&self, enter: &str, call: &str, stream: Stream<'_>) -> Result<(), String> {
         let Tool { script, shell, program, .. } = self.tool;
         let script = quoted(&format!("{script}main \"$@\""));
-        let command = format!("{} {shell} -c {script} hacc-{program} \"$complete\" {call}", self.enter);
-        self.machine.stream(&command, stream).map_err(|why| {
-            let lines: Vec<String> = why.lines().map(|line| self.redact(line)).collect();
-            format!("{} on {}: {}", self.place.service, self.place.host, lines.join("\n"))
-        })
+        let command = format!("{enter} {shell} -c {script} hacc-{program} \"$complete\" {call}");
+        let redact = |why: String| why.lines().map(|line| self.redact(line)).collect::<Vec<_>>().join("\n");
+        self.machine.stream(&command, stream).map_err(redact)
     }
 
     /// A line of the member, for a message.

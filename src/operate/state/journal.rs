@@ -38,6 +38,22 @@ pub struct Journal {
     pub rollback_to: Option<u32>,
     /// Hosts whose members `hacc drain` has stopped.
     pub drained: BTreeSet<String>,
+    /// The restores that have begun and not completed, by component.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub restores: BTreeMap<String, Restore>,
+}
+
+/// A restore that may have changed data.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Restore {
+    /// The folder of the backup, as the operator named it.
+    pub backup: String,
+    /// The folder with the earlier data, on the operator's machine.
+    pub copy: Option<String>,
+    /// `USER@MACHINE`.
+    pub operator: String,
+    /// When it began, in UTC.
+    pub time: String,
 }
 
 /// A set of files that the cluster has run.

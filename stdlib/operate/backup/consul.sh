@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154
-export CONSUL_HTTP_ADDR="127.0.0.1:$HACC_HTTP_PORT"
+export CONSUL_HTTP_ADDR="127.0.0.1:${HACC_HTTP_PORT:-8500}"
 
 # api PATH [OPTION…]
 api() {
@@ -29,8 +29,23 @@ contents() {
     done
 }
 
+# Counts the keys of a snapshot that have no session. In MessagePack, \247 begins a text of 7 bytes, and \240 is an empty one.
+inventory() {
+    tar -xzOf "$1" state.bin >"$work/state"
+    echo "$(LC_ALL=C tr '\247\240\n\000' '\n=..' <"$work/state" | LC_ALL=C grep -c '^Session=') keys"
+}
+
+temporary() { consul agent -server -bootstrap -node trial -bind 127.0.0.1 -data-dir "$work/server" -hcl 'performance { raft_multiplier = 1 }' & }
+
+answers() { api 'catalog/node/trial?consistent' -f | grep -q '"ID"'; }
+
 load() {
+    consul snapshot inspect "$work/backup" >/dev/null || refuse 'Consul finds the snapshot damaged'
+    inventory "$work/backup" >"$work/expected"
     consul snapshot restore "$work/backup"
+    dump >/dev/null
+    inventory "$work/snapshot" >"$work/arrived"
+    require_arrived
     # A server with a new disk has a new ID. The catalog would reserve its name for the old one, and refuse its updates.
     api agent/members -f -o "$work/members"
     api catalog/nodes -f -o "$work/nodes"

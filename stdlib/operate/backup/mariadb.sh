@@ -23,13 +23,33 @@ dump_accounts() {
         sql | sed -E 's/ IDENTIFIED (BY|VIA) .*( WITH GRANT OPTION)/\2/; s/ IDENTIFIED (BY|VIA) .*//; s/$/;/'
 }
 
-dump() {
+# dump_data OPTION…
+dump_data() {
+    local history
     list_databases
+    # MariaDB cannot dump a history that is ordered by transactions.
+    history=$(sql -e "SELECT '--loose-dump-history' FROM information_schema.columns WHERE generation_expression = 'ROW START' AND data_type = 'bigint' HAVING COUNT(*) = 0")
+    mariadb-dump "${options[@]}" --system=servers --replace
     # Galera limits the size of a transaction, and does not support LOCK TABLES.
-    [[ ${#databases[@]} == 0 ]] || mariadb-dump "${options[@]}" --single-transaction --routines --events --hex-blob \
-        --no-autocommit=0 --skip-add-locks --skip-disable-keys --databases -- "${databases[@]}"
+    [[ ${#databases[@]} == 0 ]] || mariadb-dump "${options[@]}" --single-transaction --routines --events --hex-blob ${history:+"$history"} \
+        --no-autocommit=0 --skip-add-locks --skip-disable-keys "$@" --databases -- "${databases[@]}"
     printf '%s\n' "$divider"
+}
+
+dump() {
+    dump_data
     dump_accounts
+}
+
+# A view whose table was dropped would fail the dump. It becomes a comment.
+salvage() {
+    local broken="FROM information_schema.tables JOIN information_schema.views USING (table_schema, table_name)
+        WHERE table_schema $own AND table_comment LIKE '%references invalid%'" ignored
+    sql -e "SELECT CONCAT('--ignore-table=', table_schema, '.', table_name) $broken" >"$work/ignored"
+    mapfile -t ignored <"$work/ignored"
+    dump_data "${ignored[@]}"
+    dump_accounts
+    sql -e "SELECT CONCAT('invalid view ', table_schema, '.', table_name, ': ', view_definition) $broken" | sed 's/^/-- /'
 }
 
 contents() {
@@ -38,16 +58,74 @@ contents() {
         SELECT CONCAT('event ', event_schema, '.', event_name) FROM events LIMIT 3"
 }
 
+# Counts the objects and rows of a dump. Each row has a line.
+inventory() {
+    awk '/^DELIMITER / { in_program = $2 != ";" }
+        in_program && !/^(CREATE|\/\*![0-9]+ CREATE)/ { next }
+        in_program { if (match($0, / (PROCEDURE|FUNCTION|TRIGGER|EVENT|PACKAGE BODY|PACKAGE) /)) print 1, "programs of the kind" substr($0, RSTART, RLENGTH) "in " database; next }
+        /^INSERT INTO / { inserts = 1; if (/ VALUES *$/) next }
+        inserts { rows[table]++; inserts = !/;$/; next }
+        sub(/^-- Current Database: /, "") { database = $0; if (!seen[$0]++) print 1, "database " $0 }
+        sub(/^-- (Table structure for table|Sequence structure for) /, "") { print 1, "table " (table = database "." $0) }
+        sub(/^-- Final view structure for view /, "") { print 1, "view " database "." $0 }
+        /^CREATE (USER|ROLE) IF NOT EXISTS / { sub(/;$/, ""); print 1, "account " $6 }
+        END { for (table in rows) printf "%.0f rows of %s\n", rows[table], table }'
+}
+
+# Runs all statements of its input, also after an error, and prints the errors.
+attempt() {
+    { cat && echo "SELECT 'hacc: end';"; } | sql --comments --force --skip-reconnect >"$work/output" 2>&1 || :
+    grep -a '^ERROR' "$work/output" || grep -qx 'hacc: end' "$work/output" || echo 'ERROR: mariadb has ended early'
+}
+
+# statements sequences|tables|views: one part of the dump, with the settings at its start.
+statements() {
+    awk -v wanted="$1" -v divider="$divider" '
+        $0 == divider { exit }
+        /^DELIMITER / { in_program = $2 != ";" }
+        part == "" && /^-- Current Database: / { part = "tables" }
+        !in_program && /^-- Final view structure for view / { part = "views" }
+        part == "" || part == wanted || !in_program && (/^USE / || wanted == "sequences" && /^CREATE (DATABASE|SEQUENCE) /)' "$work/backup"
+}
+
 load() {
-    # As text, a row can be larger than the packet that wrote it.
-    packet=$(sql -e 'SELECT @@global.max_allowed_packet; SET GLOBAL max_allowed_packet = 1073741824')
-    trap 'sql -e "SET GLOBAL max_allowed_packet = $packet"' EXIT
+    sed -n "/^$divider\$/,\$p" "$work/backup" >"$work/accounts"
+    [[ -s $work/accounts ]] || refuse 'the file is not a whole dump of hacc'
+    inventory <"$work/backup" >"$work/expected"
+    # As text, a row can be larger than the packet that wrote it. Events would change rows before they are counted.
+    # The file outlasts a load that is killed.
+    [[ -s $work/.settings ]] ||
+        sql -e "SELECT CONCAT('SET GLOBAL max_allowed_packet = ', @@global.max_allowed_packet, IF(@@event_scheduler = 'ON', ', event_scheduler = ON', ''))" >"$work/.settings"
+    trap 'sql <"$work/.settings" && rm "$work/.settings"' EXIT
+    sed 's/= [0-9][0-9]*/= 1073741824/; s/= ON/= OFF/' "$work/.settings" | sql
     list_databases
     for name in "${databases[@]}"; do sql -e "SET foreign_key_checks = 0; DROP DATABASE \`${name//\`/\`\`}\`"; done
-    sed "/^$divider\$/Q" "$work/backup" | sql --comments
+    # A table can use a sequence of a later database. A view needs its definer, whose grants need the tables and routines.
+    { cat "$work/accounts" && statements sequences; } | attempt >/dev/null
+    statements tables | attempt >"$work/errors"
     sql -e "CREATE DATABASE IF NOT EXISTS \`$DATABASE\`"
     # MariaDB keeps the grants on a dropped table, column or routine, but refuses to give them again.
-    { sed -n "/^$divider\$/,\$p" "$work/backup" && echo "SELECT 'granted';"; } | sql --force >"$work/grants" 2>&1 || :
-    if grep '^ERROR' "$work/grants" | grep -vE '^ERROR (1054|1146|1305) '; then exit 1; fi
-    grep -qx granted "$work/grants" || die 'mariadb has not restored all users'
+    attempt <"$work/accounts" | sed -E '/^ERROR (1054|1146|1305) /d' >>"$work/errors"
+    statements views | attempt >>"$work/errors"
+    head -n 4 "$work/errors"
+    salvage | inventory >"$work/arrived"
+    require_arrived
+    [[ ! -s $work/errors ]]
 }
+
+settings() {
+    sql information_schema -e "SELECT CONCAT(LOWER(variable_name), '=', variable_value) FROM global_variables WHERE variable_name IN (
+            'lower_case_table_names', 'innodb_page_size', 'innodb_strict_mode', 'innodb_default_row_format', 'wsrep_provider', 'wsrep_max_ws_size', 'wsrep_mode');
+        SELECT DISTINCT CONCAT('plugin_load_add=', plugin_library) FROM plugins WHERE plugin_library IS NOT NULL"
+}
+
+temporary() {
+    DATABASE=mysql
+    install -d -o mysql /run/mysqld "$work/server"
+    printf '[mysqld]\n%s\n' "$1" | install -m 644 /dev/stdin /etc/mysql/conf.d/hacc.cnf
+    mariadb-install-db --user=mysql --datadir="$work/server" --skip-test-db --skip-name-resolve
+    mariadbd --user=mysql --datadir="$work/server" --innodb-flush-log-at-trx-commit=0 --binlog-format=ROW --innodb-autoinc-lock-mode=2 \
+        --wsrep-on=ON --wsrep-cluster-address=gcomm:// --wsrep-node-address=127.0.0.1 &
+}
+
+answers() { sql -e 'SELECT 1 FROM mysql.user'; }

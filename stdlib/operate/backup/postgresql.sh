@@ -1,68 +1,181 @@
-# shellcheck shell=bash disable=SC2153,SC2154
+# shellcheck shell=bash disable=SC2016,SC2153,SC2154
 set -o pipefail
 export LC_ALL=C PGHOST=/tmp PGUSER=postgres PGDATABASE=postgres PGTARGETSESSIONATTRS=primary
-export PGOPTIONS='-c statement_timeout=0 -c client_min_messages=warning'
+export PGOPTIONS='-c statement_timeout=0 -c default_transaction_read_only=off -c role=none -c client_min_messages=warning'
 own="nspname !~ '^pg_' AND nspname != 'information_schema'"
+closed="FROM pg_database WHERE NOT datallowconn AND datconnlimit != -2 AND datname != 'template0'"
 
 # The details of an error would quote data.
 sql() { psql -XqAt -v ON_ERROR_STOP=1 -v VERBOSITY=terse "$@"; }
 
 dump() { pg_dumpall; }
 
-contents() {
-    obstacle=$(sql -c "SELECT 'tablespace ' || spcname FROM pg_tablespace WHERE spcname !~ '^pg_'
-        UNION ALL SELECT 'subscription ' || subname FROM pg_subscription
-        UNION ALL SELECT 'replication slot ' || slot_name FROM pg_replication_slots WHERE active AND slot_type = 'logical' LIMIT 1")
-    [[ -z $obstacle ]] || die "the $obstacle would stop the restore halfway: drop it first"
-    sql -c "SELECT 'database ' || datname FROM pg_database WHERE NOT datallowconn AND datname != 'template0'"
+gaps() {
+    sql -c "SELECT format('pg_dumpall skips the database %I, which allows no connections. Run: ALTER DATABASE %1\$I ALLOW_CONNECTIONS true', datname) $closed"
+}
+
+# Runs the statements of its input in every database that a dump has.
+in_each() {
+    local statements name
+    statements=$(cat)
     sql -c 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit != -2' | while IFS= read -r name; do
-        PGDATABASE=$name sql -c "SELECT format('%s %s.%s', kind, current_database(), name) FROM (
-            SELECT 'relation', relname::text FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE $own AND relkind != 'i'
-            UNION ALL SELECT 'function', proname FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace WHERE $own
-            UNION ALL SELECT 'large object', oid::text FROM pg_largeobject_metadata) AS found (kind, name) LIMIT 3"
+        PGDATABASE=$name sql <<<"$statements"
     done
 }
 
-# The dump creates every database but postgres and template1.
+contents() {
+    obstacle=$(sql -c "SELECT format('subscription %I would stop the restore halfway: disable it first', subname) FROM pg_subscription WHERE subenabled
+        UNION ALL SELECT format('prepared transaction %L would stop the restore halfway: end it first', gid) FROM pg_prepared_xacts
+        UNION ALL SELECT format('replication slot %I would stop the restore halfway: drop it first', slot_name)
+            FROM pg_replication_slots WHERE active AND slot_type = 'logical' LIMIT 1")
+    [[ -z $obstacle ]] || die "the $obstacle"
+    in_each <<<"SELECT format('%s %s.%s', kind, current_database(), name) FROM (
+        SELECT 'relation', relname::text FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE $own AND relkind != 'i'
+        UNION ALL SELECT 'function', proname FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace WHERE $own
+        UNION ALL SELECT 'type', typname FROM pg_type JOIN pg_namespace n ON n.oid = typnamespace WHERE $own AND typtype IN ('d', 'e')
+        UNION ALL SELECT 'large object', oid::text FROM pg_largeobject_metadata) AS found (kind, name) LIMIT 3"
+}
+
+# The dump creates every database but postgres and template1. One that allows no connections stays: no backup has it.
 empty() {
+    in_each <<'END'
+SELECT format('DROP EVENT TRIGGER %I', evtname) FROM pg_event_trigger t
+    WHERE NOT EXISTS (SELECT FROM pg_depend WHERE classid = t.tableoid AND objid = t.oid AND deptype = 'e') \gexec
+SELECT format('ALTER SUBSCRIPTION %I SET (slot_name = NONE)', subname), format('DROP SUBSCRIPTION %I', subname)
+    FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = current_database() \gexec
+END
     sql <<'END'
 SELECT CASE WHEN datistemplate THEN format('ALTER DATABASE %I IS_TEMPLATE false', datname) END, format('DROP DATABASE %I WITH (FORCE)', datname)
-    FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1') \gexec
+    FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1') AND (datallowconn OR datconnlimit = -2) \gexec
+SELECT 'CREATE DATABASE template1 TEMPLATE template0 IS_TEMPLATE true' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = 'template1') \gexec
 END
-    for name in postgres template1; do
-        sql -d "$name" <<END
+    # What initdb has created has an OID below 16384.
+    in_each <<END
+SELECT format('DROP EXTENSION IF EXISTS %I CASCADE', extname) FROM pg_extension WHERE extname != 'plpgsql' \gexec
 SELECT format('DROP SCHEMA IF EXISTS %I CASCADE', nspname) FROM pg_namespace WHERE $own \gexec
-SELECT format('DROP PUBLICATION %I', pubname) FROM pg_publication \gexec
+SELECT format('DROP %s IF EXISTS %s CASCADE', replace(type, '-', ' '), identity) FROM (
+    SELECT tableoid, oid FROM pg_publication UNION ALL SELECT tableoid, oid FROM pg_foreign_data_wrapper UNION ALL SELECT tableoid, oid FROM pg_cast
+    UNION ALL SELECT tableoid, oid FROM pg_am UNION ALL SELECT tableoid, oid FROM pg_language WHERE lanname != 'plpgsql'
+) AS found (catalog, id), pg_identify_object(catalog, id, 0) WHERE id >= 16384 \gexec
 SELECT count(lo_unlink(oid)) FROM pg_largeobject_metadata;
 CREATE SCHEMA public AUTHORIZATION pg_database_owner;
 GRANT USAGE ON SCHEMA public TO PUBLIC;
+COMMENT ON SCHEMA public IS 'standard public schema';
 END
-    done
 }
 
-# The dump, in which existing roles keep their passwords. With an old one, replication would stop, and with it all commits.
-statements() {
-    sed '/^\\connect /Q' "$work/backup" | awk '
-        NR == FNR { exists[$0]; next }
-        /^(CREATE|ALTER) ROLE / {
-            role = $0
-            sub(/^[A-Z]+ ROLE /, "", role)
-            sub(/( WITH (NO)?SUPERUSER .*)?;$/, "", role)
-            if (role in exists && /^CREATE/) next
-            if (role in exists) sub(/ PASSWORD \047[^\047]*\047/, "")
+# The start of an awk program for a dump. Texts and functions can have any line, so it tells what each line is `part` of:
+# a row, a quoted text, or code. `kind` is the type of the object whose heading the line is.
+reader='
+{ part = copying ? "row" : quote != "" ? "text" : "code"; kind = "" }
+part == "row" && $0 == "\\." { copying = 0; part = "text" }
+part == "code" && /^COPY / { copy = 1 }
+part == "code" && /^-- (Data for )?Name: / && match($0, /; Type: [A-Z ]+; Schema: /) { kind = substr($0, RSTART + 8, RLENGTH - 18) }
+part == "code" && /^-- Database ".*" dump$/ { kind = "SECTION"; database = substr($0, 14, length($0) - 19) }
+part == "text" || part == "code" && !/^\\/ {
+    for (rest = $0; rest != "";) {
+        if (quote != "") {
+            if (!(at = index(rest, quote))) break
+            rest = substr(rest, at + length(quote)); quote = ""
+        } else {
+            if (!match(rest, /["\047]|--|\$[A-Z_]*\$/) || substr(rest, RSTART, 2) == "--") break
+            quote = substr(rest, RSTART, RLENGTH); rest = substr(rest, RSTART + RLENGTH)
         }
-        { print }' "$work/roles" -
-    sed -n '/^\\connect /,$p' "$work/backup"
+    }
+    if (copy && quote == "") { copy = 0; copying = 1 }
+}'
+
+# Counts the objects and rows of a dump. It leaves out the headings that depend on the release, or on the order of creation.
+inventory() {
+    awk "$reader"'
+        part == "row" { rows[name]++; next }
+        kind == "SECTION" { print 1, "database " database; next }
+        kind != "" { name = $0; sub(/^[^:]*: /, "", name); sub(/; Owner: .*/, "", name); sub(/; Type: [A-Z ]+; Schema: /, " in " database ".", name); sub(/\.-$/, "", name) }
+        kind != "" && kind !~ /ACL|BLOB|COMMENT|DATABASE|DEFAULT|CHECK|RULE|SHELL/ && name !~ /^public in/ && !seen[kind, name]++ { print 1, tolower(kind), name }
+        part == "code" && /^SELECT pg_catalog.lo_open/ { print 1, "large objects in " database }
+        part == "code" && /^CREATE ROLE / { print 1, "role " substr($0, 13, length($0) - 13) }
+        END { for (name in rows) printf "%.0f rows of %s\n", rows[name], name }'
+}
+
+# A dump loads with an empty search_path, so a constraint, index or view fails if its function omits a schema. During the
+# load, such functions get a path: that of the database, their own schema, then the others. Its last entry marks them.
+export lend_paths="DO \$\$ DECLARE change text; BEGIN FOR change IN
+    SELECT format('ALTER FUNCTION %s SET search_path = %s', p.oid::regprocedure, concat_ws(', ',
+        (SELECT nullif(nullif(reset_val, ''), '\"\"') FROM pg_settings WHERE name = 'search_path'), pronamespace::regnamespace,
+        (SELECT string_agg(quote_ident(nspname), ', ' ORDER BY nspname) FROM (SELECT nspname FROM pg_namespace WHERE $own LIMIT 100) AS others), 'hacc_restore'))
+    FROM pg_proc p JOIN pg_language l ON l.oid = prolang WHERE p.oid >= 16384 AND prokind = 'f' AND lanname NOT IN ('c', 'internal')
+        AND NOT EXISTS (SELECT FROM unnest(proconfig) setting WHERE setting ~ '^search_path=')
+    LOOP EXECUTE change; END LOOP; END \$\$;"
+# As a replica, the session fires no event triggers.
+export return_paths="ANALYZE; SET session_replication_role = replica; DO \$\$ DECLARE name regprocedure; BEGIN FOR name IN
+    SELECT oid FROM pg_proc, unnest(proconfig) setting WHERE setting ~ '^search_path=.*hacc_restore\$'
+    LOOP EXECUTE format('ALTER FUNCTION %s RESET search_path', name); END LOOP; END \$\$;"
+
+# Gives each database to a psql of its own, so that an error in one spares the others.
+run_dump() {
+    awk '
+        BEGIN { psql = "psql -Xq -v ON_ERROR_STOP=1 -v VERBOSITY=terse >/dev/null || echo \"ERROR:  psql has stopped\" >&2; cat >/dev/null" }
+        FILENAME == ARGV[1] { exists[$0]; next }
+        function lacks(space) { return !(("tablespace " space) in exists) }
+        function name_after(words) { return match($0, words "((\"[^\"]*\")+|[a-z0-9_]+)") ? substr($0, RSTART + length(words), RLENGTH - length(words)) : "" }
+        '"$reader"'
+        part != "code" { if (!skips) print | psql; next }
+        { skips = 0 }
+        kind == "SECTION" { close(psql); has_tables = 0 }
+        /^\\restrict / { key = $2 }
+        # Existing roles keep their passwords. With an old one, replication would stop, and with it all commits.
+        /^(CREATE|ALTER) ROLE / && ("role " name_after(" ROLE ")) in exists { skips = /^CREATE/; sub(/ PASSWORD \047[^\047]*\047/, "") }
+        # A replica that lacks the folder of a new tablespace would crash.
+        /^(CREATE|ALTER|(COMMENT|GRANT|REVOKE|SECURITY LABEL)[^"]* ON) TABLESPACE / {
+            skips = lacks(space = name_after(" TABLESPACE "))
+            if (skips && /^CREATE/) print "note the server has no tablespace " space ": its objects are in the default one"
+            if (/^CREATE/) skips = 1
+        }
+        /^SET default_tablespace = / && lacks(name_after(" = ")) { $0 = "SET default_tablespace = \047\047;" }
+        /^CREATE DATABASE .* TABLESPACE = / && lacks(name_after(" TABLESPACE = ")) { $0 = substr($0, 1, RSTART - 1) substr($0, RSTART + RLENGTH) }
+        /^CREATE SUBSCRIPTION / { print "note the subscription " name_after(" SUBSCRIPTION ") " is disabled: give it a slot, enable it and refresh it" }
+        kind == "FUNCTION" || kind == "EXTENSION" { has_functions = 1 }
+        has_functions && kind ~ /TABLE|VIEW|INDEX|CONSTRAINT|DOMAIN/ { print ENVIRON["lend_paths"] | psql; has_functions = 0 }
+        # Without its table, psql would run rows as statements. Once all tables exist, it can go on after an error.
+        kind == "TABLE DATA" && !has_tables++ { print (key == "" ? "" : "\\unrestrict " key) "\n\\unset ON_ERROR_STOP\n" (key == "" ? "" : "\\restrict " key) | psql }
+        $0 == "-- PostgreSQL database dump complete" { print ENVIRON["return_paths"] | psql }
+        !skips { print | psql }
+        END { close(psql) }' "$work/existing" "$work/backup"
 }
 
 load() {
-    awk '/^\\connect / { exit } /^CREATE TABLESPACE / { exit 1 }' "$work/backup" ||
-        die 'the backup has tablespaces: create their folders on all servers, and load it with psql. No data were changed'
-    sql -c 'SELECT quote_ident(rolname) FROM pg_roles' >"$work/roles"
+    tail -c 200 "$work/backup" | grep -qx -e '-- PostgreSQL database cluster dump complete' || refuse 'the file is not a whole dump of pg_dumpall'
+    inventory <"$work/backup" >"$work/expected"
+    sql -c "SELECT datname $closed" >"$work/closed"
+    while IFS= read -r name; do
+        ! grep -qxF "1 database $name" "$work/expected" ||
+            refuse "the database $name allows no connections, so hacc cannot save it before it is replaced: allow them, or rename it"
+        note "the database $name allows no connections, and stays as it is"
+    done <"$work/closed"
+    sql -c "SELECT format('role %I', rolname) FROM pg_roles UNION ALL SELECT format('tablespace %I', spcname) FROM pg_tablespace" >"$work/existing"
     empty >/dev/null
-    statements | sql >/dev/null
+    run_dump >&3 2>"$work/errors" || echo 'ERROR:  the load has ended early' >>"$work/errors"
     sql -v name="$DATABASE" <<'END'
-SELECT format('CREATE DATABASE %I OWNER %1$I', :'name') WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = :'name') \gexec
+SELECT format('CREATE DATABASE %I OWNER %1$I TEMPLATE template0', :'name') WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = :'name') \gexec
 END
-    vacuumdb --quiet --all --analyze-only
+    errors=$(grep -aE -m 4 '(ERROR|FATAL|error): ' "$work/errors") && echo "$errors"
+    dump | inventory >"$work/arrived"
+    require_arrived
+    [[ -z $errors ]]
 }
+
+settings() {
+    sql -c "SELECT setting FROM pg_config WHERE name = 'BINDIR'" \
+        -c "SELECT format('%s = %L', name, setting) FROM pg_settings WHERE name IN ('shared_preload_libraries', 'max_locks_per_transaction', 'max_connections')"
+}
+
+temporary() {
+    local programs=${1%%$'\n'*} owner=(setpriv --reuid=postgres --regid=postgres --clear-groups)
+    DATABASE=postgres
+    chown postgres: "$work/server"
+    "${owner[@]}" env -u LC_ALL "$programs/initdb" --no-sync --auth=trust --encoding=UTF8 "$work/server"
+    echo "${1#*$'\n'}" >>"$work/server/postgresql.conf"
+    "${owner[@]}" "$programs/postgres" -D "$work/server" -k /tmp -c fsync=off &
+}
+
+answers() { sql -c ''; }

@@ -5,6 +5,8 @@ loader() { redis-cli -e -s "$work/socket" "$@"; }
 # info FIELD
 info() { cli info | tr -d '\r' | sed -n "s/^$1://p"; }
 
+setting() { cli config get "$1" | tail -n 1; }
+
 require_master() { [ "$(info role)" = master ] || die 'this server is no longer the master'; }
 
 # `redis-cli --rdb` connects as a replica, which the Sentinels could take for one.
@@ -30,16 +32,41 @@ contents() {
 
 # WAIT covers only what its own connection has written.
 replicate() {
+    [ -z "$server" ] || return 0
     replicas=$(printf 'publish hacc-restore ""\nwait %s 60000\n' "$(info min_slaves_good_slaves)" | cli | tail -n 1)
     case $replicas in [1-9]*) ;; *) die 'no replica has confirmed the data' ;; esac
 }
 
+# Options of redis-server. The file has the limit that a killed load has lifted.
+settings() {
+    echo "--databases $(setting databases) --maxmemory $(cat "$work/.limit" 2>/dev/null || setting maxmemory)"
+    cli module list | sed -n '/^path$/ { n; s/^./--loadmodule &/p; }'
+}
+
+temporary() {
+    PASSWORD=trial
+    # shellcheck disable=SC2086  # options
+    redis-server --dir "$work/server" --save '' --requirepass "$PASSWORD" $1 &
+}
+
+answers() { cli dbsize; }
+
+# inventory CLIENT: the sum of all keys includes those that have expired.
+inventory() {
+    "$1" info | awk -F '[:=,\r]' '/^db[0-9]+:/ { printf "%.0f keys without a TTL in %s\n", $3 - $5, $1; all += $3 } /^expired_keys:/ { all += $2 }
+        /^number_of_functions:/ { print $2, "functions" } END { printf "%.0f keys\n", all }'
+}
+
+limit_memory() {
+    [ ! -s "$work/.limit" ] || cli config set maxmemory "$(cat "$work/.limit")" >/dev/null
+    rm -f "$work/.limit"
+}
+
 start_loader() {
-    # shellcheck disable=SC2046  # an option for each module
-    redis-server --port 0 --unixsocket "$work/socket" --dir "$work" --dbfilename backup --save '' --loglevel warning \
-        --databases "$(cli config get databases | tail -n 1)" $(cli module list | sed -n '/^path$/ { n; s/^./--loadmodule &/p; }') &
+    # shellcheck disable=SC2046  # options
+    redis-server --port 0 --unixsocket "$work/socket" --dir "$work" --dbfilename backup --save '' --loglevel warning $(settings) --maxmemory 0 &
     process=$!
-    trap 'kill -KILL "$process"' EXIT
+    trap 'kill -KILL "$process" 2>/dev/null || :; limit_memory' EXIT
     until loader dbsize >/dev/null 2>&1; do
         kill -0 "$process" || die 'Redis cannot load the file'
         sleep 0.2
@@ -59,16 +86,28 @@ return cursor'
 
 # Redis reads such a file only at its start, and a restart causes a failover. So a second Redis reads it, and moves the keys over.
 load() {
-    redis-check-rdb "$work/backup"
+    redis-check-rdb "$work/backup" >/dev/null || refuse 'redis-check-rdb finds the file damaged'
+    limit_memory
     require_master
     history=$(info master_replid)
-    evicted=$(info evicted_keys)
+    limit=$(setting maxmemory)
+    exec >/dev/null
     cli flushall async
     cli function flush
     # The container has memory for one copy.
     while [ "$(info lazyfree_pending_objects)" -gt 0 ]; do sleep 0.2; done
     cli memory purge
-    start_loader
+    start_loader >&2
+    # A full Redis is slightly above its limit, and the same keys need a little more or less after a load.
+    needed=$(loader info memory | tr -d '\r' | sed -n 's/^used_memory://p')
+    [ "$limit" -eq 0 ] || [ "$needed" -le $((limit + limit / 10 + 1048576)) ] ||
+        die "the keys need $((needed / 1048576 + 1)) MiB, and data= allows $((limit / 1048576)) MiB: raise it"
+    # A key counts twice while it arrives.
+    echo "$limit" >"$work/.limit"
+    cli config set maxmemory 0
+    evicted=$(info evicted_keys)
+    inventory loader >"$work/expected"
+    echo "-$(info expired_keys) keys" >"$work/arrived"
     loader -D '' function dump >"$work/functions"
     cli -x function restore <"$work/functions"
     loader info keyspace >"$work/keyspace"
@@ -83,9 +122,15 @@ load() {
     done
     replicate
     [ "$(info master_replid)" = "$history" ] || die 'the master has changed during the restore'
+    inventory cli >>"$work/arrived"
+    loader info stats | tr -d '\r' | sed -n 's/^expired_keys:\(.*\)/\1 keys/p' >>"$work/arrived"
+    require_arrived
+    # The buffers of the loader's connection would count against the limit.
+    indexes=$(loader ft._list 2>/dev/null) || indexes=
+    loader shutdown nosave
+    wait "$process"
+    limit_memory
     evicted=$(($(info evicted_keys) - evicted))
-    [ "$evicted" -eq 0 ] || die "Redis has evicted $evicted keys, because the backup does not fit into data="
-    if indexes=$(loader ft._list 2>/dev/null); then
-        printf '%s\n' "$indexes" | sed -n 's/..*/the search index & is NOT restored: run its FT.CREATE again/p' >&3
-    fi
+    [ "$evicted" -eq 0 ] || note "all keys have arrived. Redis is full, and has evicted $evicted since"
+    printf '%s\n' "$indexes" | sed -n 's/..*/note the search index & is NOT restored: run its FT.CREATE again/p' >&3
 }

@@ -12,6 +12,7 @@ from ..process import require, wait_for
 from ..system import Login, System
 from ..systems import galera, mongodb, patroni, rabbitmq
 from ..systems import redis as sentinel
+from .objects.server import HERE as OBJECTS
 
 BINARY, TEXT = bytes(range(256)), "größe 😀"
 # A user that the topology does not declare.
@@ -72,6 +73,7 @@ class Galera(galera.Galera, Database):
         return self.cluster.exec(self.leader(), "mariadb", "--default-character-set=utf8mb4", "-NB", "shop", stdin=statements)
 
     def furnish(self) -> None:
+        self.root((OBJECTS / "mariadb.sql").read_text())
         self.root(f"""
             CREATE DATABASE `it's ``x`; CREATE TABLE `it's ``x`.t (id INT PRIMARY KEY, b BLOB, t TEXT CHARSET utf8mb4);
             INSERT INTO `it's ``x`.t VALUES (1, x'{BINARY.hex()}', '{TEXT}');
@@ -83,7 +85,7 @@ class Galera(galera.Galera, Database):
             CREATE TRIGGER g BEFORE INSERT ON child FOR EACH ROW SET @x = 1; CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO SET @x = 1""")
 
     def sample(self) -> Any:
-        objects = "USE information_schema; SELECT trigger_name FROM triggers; SELECT event_name, status FROM events"
+        objects = "USE information_schema; SELECT trigger_name FROM triggers ORDER BY 1; SELECT status FROM events WHERE event_name = 'e'"
         return self.root(f"SELECT *, f() FROM v; SHOW TABLES; SHOW GRANTS FOR reader; {objects}"), self.accepts("db2", READER)
 
     def fill(self, megabytes: int) -> None:
@@ -113,6 +115,7 @@ class Patroni(patroni.Patroni, Database):
             \c "it's x"
             CREATE EXTENSION pgcrypto; CREATE TABLE t (id serial, b bytea, t text); GRANT SELECT ON t TO "Read; ers";
             INSERT INTO t (b, t) VALUES ('\x{BINARY.hex()}', '{TEXT}'); SELECT lo_from_bytea(7, 'large');""")
+        self.root((OBJECTS / "postgresql.sql").read_text())
 
     def sample(self) -> Any:
         row = "SELECT digest(b, 'md5'), t, lo_get(7), has_table_privilege('reader', 't', 'select'), last_value FROM t, t_id_seq"

@@ -1,6 +1,7 @@
 """The steps for one program, on one cluster."""
 import os
 import re
+import shlex
 import shutil
 import time
 from collections.abc import Callable
@@ -8,7 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ..history import History
-from ..process import require, run, wait_for
+from ..process import Failure, require, run, wait_for
 from ..writer import Writer
 from .programs import Database, Program
 from .runbook import Runbook
@@ -26,8 +27,8 @@ class Trial:
     def steps(self) -> list[Callable[[], None]]:
         steps = [self.start, self.back_up, self.destroy, self.restore]
         if isinstance(self.program, Database):
-            return [*steps, self.much_data, self.overwrite, *Runbook(self.program, self.history).steps()]
-        return [*steps, self.overwrite]
+            return [*steps, self.much_data, self.killed_restore, self.overwrite, *Runbook(self.program, self.history).steps()]
+        return [*steps, self.killed_restore, self.overwrite]
 
     def hacc(self, *words: str, code: int = 0) -> str:
         """Runs hacc, and watches its memory and the arguments of the processes in the members."""
@@ -68,6 +69,7 @@ class Trial:
         require(len(writer.confirmed) > len(self.saved), "no write was confirmed during the backup")
         self.cluster.log(f"  {len(self.saved)} writes before it; longest time between two: {writer.downtime(began):.1f} s")
         run("sha256sum", "--check", "SHA256SUMS", cwd=self.cluster.folder / "first")
+        self.hacc("backup", "verified", "--verify")
 
     def destroy(self) -> None:
         """A program with passwords also loses the state of its hosts, and gets other passwords."""
@@ -104,6 +106,28 @@ class Trial:
         self.history.writer.end()
         self.hacc("restore", "large", "--yes", "--overwrite", self.program.component)
         wait_for("all further data are there", lambda: self.program.filled() == self.megabytes * 10**6, 60)
+
+    def killed_restore(self) -> None:
+        """hacc and the member die during the load. The advice brings the newer data back."""
+        cluster, history = self.cluster, self.history
+        history.writer.end()
+        newer = set.intersection(*self.program.read().values())
+        roots = {node: Path(f"/proc/{state['Pid']}/root") for node, state in cluster.states(*history.nodes).items()}
+        with cluster.spawn("restore", "first", "--yes", "--no-trial", "--overwrite", self.program.component) as process:
+            while not (loading := [node for node, root in roots.items() if any(root.glob("var/tmp/hacc-*/log"))]):
+                if process.poll() is not None:
+                    raise Failure(f"the restore has ended: {process.communicate()[0]}")
+                time.sleep(0.02)
+            process.kill()
+        time.sleep(0.5)
+        history.kill(*loading)
+        history.heal(*loading)
+        cluster.wait_healthy()
+        require("can lack data" in cluster.operate("status", codes=(1,)), "status does not report the restore")
+        report = " ".join(self.hacc("backup", "partial", code=1).split())
+        self.hacc(*shlex.split(re.findall("For the earlier data, run `hacc (.*?)`", report)[0]), "--yes")
+        wait_for("the newer data are back", lambda: all(newer <= copy for copy in self.program.read().values()), 90)
+        require("can lack data" not in cluster.operate("status", codes=(0, 1)), "status still reports the restore")
 
     def overwrite(self) -> None:
         """While a member is down, and over newer data."""
