@@ -159,6 +159,7 @@ impl Cluster<'_> {
             let error = Diagnostic::new("unavailable", format!("{runs}, but it does not serve all clients"));
             return Err(Failure::Stopped(vec![error.help("`hacc status` shows the problems")]));
         }
+        self.require_restored().inspect_err(|_| console.say(&runs))?;
         console.say(&format!("{}: {runs}", if is_idle { "nothing to do" } else { "applied" }));
         Ok(())
     }

@@ -37,6 +37,7 @@ mod task;
 
 pub use access::Access;
 pub use apply::Options;
+pub use backup::Overwrite;
 pub use cluster::{Cluster, Request};
 pub use state::Generation;
 pub use survey::{Drift, DriftKind, Survey};

@@ -56,6 +56,8 @@ pub enum DriftKind {
     ReturnedHost,
     /// The hosts have a change that the topology lacks.
     StaleCheckout,
+    /// A restore has begun, and is not complete. `hacc status` counts it as a problem.
+    Restore,
 }
 
 impl Cluster<'_> {
@@ -96,6 +98,7 @@ impl Cluster<'_> {
         if let Some((_, holder)) = self.holder() {
             add(DriftKind::Locked, None, format!("the cluster is locked by {holder}"));
         }
+        self.incomplete_restores().for_each(|message| add(DriftKind::Restore, None, message));
         if let Some(run) = self.journal.runs.last() {
             let next = run
                 .tasks

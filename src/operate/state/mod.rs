@@ -8,5 +8,5 @@ mod lock;
 pub(super) use files::{File, Objects, Snapshot};
 pub(super) use host::{HostState, LIMIT, TRANSFER_LIMIT, call, put};
 pub use journal::Generation;
-pub(super) use journal::{Journal, KEPT, Run};
+pub(super) use journal::{Journal, KEPT, Restore, Run};
 pub(super) use lock::{Holder, Lock};

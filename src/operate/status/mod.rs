@@ -101,6 +101,7 @@ impl Kind {
         match self {
             Self::Live(kind) => (if kind <= ProblemKind::Alarm { 0 } else { 5 }, kind as u8),
             Self::NotInstalled | Self::Unreachable => (1, 0),
+            Self::Drift(DriftKind::Restore) => (0, 0),
             Self::Member => (2, 0),
             Self::Drained => (3, 0),
             Self::Drift(kind) => (4, kind as u8),
@@ -157,7 +158,8 @@ impl Status {
         issues.sort_by_key(|issue| issue.kind.rank());
         let is_drift = |issue: &Issue| match issue.kind {
             Kind::Live(kind) => kind.is_drift(),
-            kind => matches!(kind, Kind::Drift(_)),
+            Kind::Drift(kind) => kind != DriftKind::Restore,
+            _ => false,
         };
         let mut notes: Vec<_> = live.notes.iter().cloned().collect();
         let unchecked: BTreeSet<_> =

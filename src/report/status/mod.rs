@@ -73,6 +73,10 @@ impl StatusReport<'_> {
             Kind::Drift(DriftKind::Unfinished) => {
                 format!("to continue a change, {apply}; to undo it, or to continue a rollback, {}", run("rollback"))
             }
+            Kind::Drift(DriftKind::Restore) => format!(
+                "to load the backup or the earlier data, {} with --only and --overwrite; --dismiss accepts the data as they are",
+                run("restore FOLDER")
+            ),
             Kind::Drift(DriftKind::Locked) => format!("wait for that command; if it has ended, {}", run("unlock")),
         }
     }
