@@ -170,6 +170,7 @@ impl Command {
             Action::Require(_) => command.check = Some(String::new()),
             Action::Stop(services) | Action::Pause(services) => command.stops = owned(services),
             Action::Resume(services) => command.starts = owned(services),
+            Action::Build(services) => command.files = owned(services),
             Action::Start { services, .. } => {
                 (command.files, command.stops, command.starts) = (owned(services), owned(services), owned(services));
             }

@@ -9,6 +9,7 @@ mod brokers;
 mod definitions;
 mod deletions;
 mod distributions;
+mod emitted;
 mod handover;
 mod hosts;
 mod kubernetes;
@@ -132,7 +133,10 @@ pub fn impact<'a>(old: &'a Side, new: &'a Side) -> Impact<'a> {
     distributions::upgraded([&old.checked.system, &new.checked.system], &mut services);
     addresses::renumbered(old, new, &mut services);
     vips::vips(old, new, &mut services);
-    order::order(old, new, services)
+    let mut impact = order::order(old, new, services);
+    emitted::build_once(new, &mut impact.steps);
+    impact.outages.extend(emitted::narrowed(old, new));
+    impact
 }
 
 impl Class {

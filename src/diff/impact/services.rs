@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use crate::plan::{Apply, Artifact, Body, COMPOSE, Keep, Rule, only_comments_differ, rule};
+use crate::plan::{Apply, Artifact, Body, COMPOSE, Keep, Rule, only_comments_differ, rule, rule_of_change};
 use crate::releases::rabbitmq_has;
 use crate::system::native::{COPIES, Usage};
 use crate::system::{Component, ConsulClaim, Id, System, Unit};
@@ -288,6 +288,8 @@ impl<'a> Services<'a> {
             rule = COMMENTS;
         } else if before.zip(after).is_some_and(|(before, after)| only_sources_differ(before, after)) {
             rule = Rule { why: "only the sources of its packages differ", ..COMMENTS };
+        } else if let Some(other) = before.zip(after).and_then(|(before, after)| rule_of_change(before, after)) {
+            rule = other;
         } else if let Some(lighter) = before.zip(after).and_then(|(before, after)| lighter_rule(before, after))
             && (lighter != UPDATE || self.can_update(host, folder))
         {

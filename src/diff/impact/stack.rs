@@ -183,7 +183,8 @@ impl<'a> Footprint<'a> {
     /// The keys whose texts differ.
     pub(super) fn differing(&self, other: &Self) -> Vec<&'a str> {
         let keys: BTreeSet<&str> = self.part.keys().chain(other.part.keys()).copied().collect();
-        keys.into_iter().filter(|key| !self.lines(key).eq(other.lines(key))).collect()
+        // `pull_policy` concerns only a missing image.
+        keys.into_iter().filter(|key| *key != "pull_policy" && !self.lines(key).eq(other.lines(key))).collect()
     }
 
     /// The lines of a key, without the option `z` of mounts: a container that runs can read its files already.

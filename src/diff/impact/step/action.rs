@@ -11,6 +11,8 @@ use super::{Precondition, Storage};
 /// One part of a step: at most one command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action<'a> {
+    /// Builds the images of these services.
+    Build(Vec<&'a str>),
     /// Changes nothing. The following actions and steps run only if this holds.
     Require(Precondition<'a>),
     /// Work for a person; the only action of its step.
@@ -211,7 +213,7 @@ impl Action<'_> {
             Self::Remove(_) => Properties("remove", ONCE, Reversible),
             Self::RemoveNetworks(_) => Properties("remove-networks", ONCE, Reversible),
             Self::DisableRestart(_) => safe("disable-restart"),
-            Self::Resume(_) | Self::Start { upgrade: false, .. } => safe("start"),
+            Self::Build(_) | Self::Resume(_) | Self::Start { upgrade: false, .. } => safe("start"),
             Self::Start { upgrade: true, .. } => Properties("start", REPEATABLE, Irreversible),
             Self::Exec(_, Request::Reload(_) | Request::ClearCertificateCache | Request::UpdateMembers) => {
                 safe("reload")

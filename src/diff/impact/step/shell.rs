@@ -119,6 +119,7 @@ fn docker(old_topology: &str, action: &Action<'_>) -> Option<String> {
         Action::Remove(services) => format!("docker rm {}", words(services.iter().map(old))),
         Action::DisableRestart(service) => format!("docker update --restart=no {}", old(service)),
         Action::RemoveNetworks(names) => format!("docker network rm {}", words(names.iter().map(old))),
+        Action::Build(services) => format!("docker compose build {}", services.join(" ")),
         Action::Pause(services) => format!("docker compose stop {}", services.join(" ")),
         Action::Resume(services) => format!("docker compose start {}", services.join(" ")),
         Action::Start { services, build, recreate, .. } => format!(
