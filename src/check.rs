@@ -24,6 +24,7 @@ mod files;
 mod generated;
 mod native;
 mod recovery;
+mod volumes;
 
 pub use beside::read_beside;
 pub use catalogue::Entry;

@@ -106,7 +106,13 @@ fn run<Guard>(
     let (path, sources) = (request.topology, &mut built.sources);
 
     let lock = LockFile::read(world, sources, path)?;
-    let checked = &*built.checked.insert(Arc::new(check(world, path, &lock.lock, sources)?));
+    let mut checked = check(world, path, &lock.lock, sources)?;
+    if !checked.system.volume_names.guessed.is_empty()
+        && let Ok(last) = diff::UnrenderedSide::folder(world, request.out, None, sources)
+    {
+        checked.inherit_volumes(&last.checked.system);
+    }
+    let checked = &*built.checked.insert(Arc::new(checked));
     if checked.findings.worst() == Some(Level::Error) && !request.force {
         return Ok(());
     }

@@ -83,7 +83,8 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     let mut store = None;
     let read = match &files {
         Some(files) => between_files(files, world, &mut sources),
-        None => read(arguments, world, &mut sources).and_then(|(old, new)| {
+        None => read(arguments, world, &mut sources).and_then(|(old, mut new)| {
+            new.inherit_volumes(&old);
             store = new.store()?;
             Ok((sides(old, new)?, Vec::new()))
         }),

@@ -10,7 +10,7 @@ use crate::source::Span;
 use crate::system::System;
 
 use super::Side;
-use super::impact::Impact;
+use super::impact::{Class, Impact};
 use super::model::{Change, Sort};
 
 /// What is known of the secrets of both sides.
@@ -71,9 +71,11 @@ pub(super) fn tell(old: &Side, new: &Side, changes: &mut Vec<Change>) {
     }
 }
 
-/// Removes known values from the sentences about outages.
+/// Removes known values from the sentences about outages and data.
 pub(super) fn redact_impact(side: &Side, impact: &mut Impact<'_>) {
-    for text in &mut impact.outages {
+    let causes = impact.effects.iter_mut().filter(|of| of.class >= Class::Rejoin).flat_map(|of| &mut of.because);
+    let places = impact.data.iter_mut().map(|of| &mut of.text).chain(causes.map(|cause| &mut cause.why));
+    for text in impact.outages.iter_mut().chain(places) {
         if let Cow::Owned(redacted) = side.shown(text) {
             *text = redacted;
         }

@@ -53,6 +53,8 @@ pub struct Side {
     pub(crate) own_compose: bool,
     /// Whether it is an output folder.
     pub is_built: bool,
+    /// Of the old side: whether a change to it has begun, and is not complete.
+    pub is_unfinished: bool,
     /// Of an output folder: what was changed there since it was built.
     pub by_hand: Vec<ByHand>,
     /// Of the old side: renamed hosts, each with its old and its new name. Everything else here has the new names.
@@ -88,6 +90,7 @@ impl Side {
             objects: Vec::new(),
             own_compose: false,
             is_built: false,
+            is_unfinished: false,
             by_hand: Vec::new(),
             renamed_hosts: Vec::new(),
             secrets: Secrecy::default(),

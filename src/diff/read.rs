@@ -72,6 +72,13 @@ impl UnrenderedSide {
         Self { name, made, checked, origin: Origin::Topology(inputs), target: None }
     }
 
+    /// Names the volumes of a topology as a build does whose output folder has the `old` side.
+    pub fn inherit_volumes(&mut self, old: &Self) {
+        if matches!(self.origin, Origin::Topology(_)) && !self.system().volume_names.guessed.is_empty() {
+            Arc::make_mut(&mut self.checked).inherit_volumes(old.system());
+        }
+    }
+
     fn system(&self) -> &System {
         &self.checked.system
     }

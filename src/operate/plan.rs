@@ -10,7 +10,7 @@ use super::state::Run;
 use super::task::{Kind, Task};
 use super::{Cluster, Console, Failure, Options, repair, resume};
 use crate::diagnostic::Diagnostic;
-use crate::diff::impact::{Class, Impact};
+use crate::diff::impact::{Class, DataChange, Impact};
 use crate::diff::model::Change;
 use crate::diff::{Side, effects};
 use crate::system::Program;
@@ -22,6 +22,7 @@ pub struct Plan {
     pub observer: Observer,
     pub live: Live,
     pub changes: Vec<Change>,
+    pub data: Vec<DataChange>,
     /// The start of members that should run. The journal lacks them: each run finds its own.
     pub starts: Vec<Task>,
     pub run: Run,
@@ -42,8 +43,19 @@ pub struct Deletion {
 
 impl Plan {
     /// Asks the operator, after the preview.
-    pub fn require_consent(&self, _options: &Options, console: &dyn Console) -> Result<(), Failure> {
-        console.confirm("Apply this?", false)
+    pub fn require_consent(&self, options: &Options, console: &dyn Console) -> Result<(), Failure> {
+        // The steps of a move are irreversible, and have their own question.
+        let needs_flag = |of: &&DataChange| of.last_copy && !of.is_move && !self.is_resumed;
+        let abandoned: BTreeSet<&String> = self.data.iter().filter(needs_flag).map(|of| &of.component).collect();
+        if abandoned.iter().all(|name| options.abandon.contains(name)) {
+            return console.confirm("Apply this?", false);
+        }
+        let names: Vec<&str> = abandoned.into_iter().map(String::as_str).collect();
+        let message = format!("this takes the last copy of data of `{}` out of service", names.join("`, `"));
+        let refusal = Diagnostic::new("last-copy", message)
+            .note("nothing was changed. DATA in the plan says where the data are, and how to keep them in service")
+            .help(format!("to go on without them, pass --abandon {}", names.join(",")));
+        Err(Failure::Stopped(vec![refusal]))
     }
 
     /// The tasks of the run that are not done.
@@ -66,12 +78,16 @@ impl Cluster<'_> {
         for side in unfinished.iter_mut().map(|(_, (side, _))| side).chain([&mut old]) {
             side.turns = health.0.keys().map(|place| (place.service.clone(), health.turn(place))).collect();
         }
+        for (_, (side, _)) in &mut unfinished {
+            side.is_unfinished = true;
+        }
 
         let difference = effects(&old, &new);
         let is_target = |run: &&Run| self.is_target(&self.builds[&run.generation]);
         let resumed = self.journal.runs.last().filter(is_target).filter(|run| !run.tasks.is_empty());
         let mut up: BTreeSet<Place> = members(&old).into_keys().collect();
         let mut tasks = tasks_of(&difference.impact, [&old, &new], &observer)?;
+        let mut data = difference.impact.data.clone();
         let mut outages = difference.impact.outages.clone();
         for (run, (side, target)) in unfinished.iter().take(unfinished.len() - usize::from(resumed.is_some())) {
             let begun = || run.tasks.iter().take(run.begun);
@@ -83,6 +99,11 @@ impl Cluster<'_> {
             let has_converted = begun().any(|task| task.irreversible && task.kind != Kind::Upgrade);
             if run.tasks.is_empty() || run.begun > 0 && (!onward.refused || has_converted) {
                 tasks = resume::merge(tasks, run, tasks_of(&onward, [side, target], &observer)?, &observer.members);
+                // Clients may have written to the nodes that the unfinished change has started.
+                let started: BTreeSet<&String> =
+                    begun().flat_map(|task| &task.commands).flat_map(|of| &of.starts).collect();
+                let has_run = |of: &DataChange| of.last_copy && of.nodes.iter().any(|node| started.contains(node));
+                data.extend(onward.data.into_iter().filter(|of| has_run(of) && !data.contains(of)).collect::<Vec<_>>());
                 outages
                     .extend(onward.outages.into_iter().filter(|outage| !outages.contains(outage)).collect::<Vec<_>>());
             }
@@ -129,7 +150,7 @@ impl Cluster<'_> {
             }
         }
         let (changes, deletions, is_resumed) = (difference.model, self.deletions()?, resumed.is_some());
-        Ok(Plan { old, new, observer, live, changes, starts, run, is_resumed, deletions })
+        Ok(Plan { old, new, observer, live, changes, data, starts, run, is_resumed, deletions })
     }
 
     /// Whether a host has neither the journal that the others have, nor services.
@@ -179,10 +200,11 @@ fn tasks_of(impact: &Impact<'_>, sides: [&Side; 2], observer: &Observer) -> Resu
         let refusal = Diagnostic::new("no-steps", "no steps lead from what the hosts run to this topology");
         return Err(refusal
             .note(impact.outages.join("\n"))
-            .help("docs/operating/upgrades.md has the possible ways")
+            .help("nothing was changed. For other releases, docs/operating/upgrades.md has the possible ways")
             .into());
     }
     let mut tasks: Vec<Task> = impact.steps.iter().map(|step| Task::of(step, sides[1])).collect();
+    let has_moves = impact.data.iter().any(|of| of.last_copy && of.is_move);
     for effect in &impact.effects {
         let place = Place::new(&effect.host, &effect.service);
         let Some(member) = observer.members.get(&place).filter(|member| member.has_data) else { continue };
@@ -193,7 +215,7 @@ fn tasks_of(impact: &Impact<'_>, sides: [&Side; 2], observer: &Observer) -> Resu
         let has_other_image = effect.class == Class::Recreate
             && effect.because.iter().any(|of| ["image", "Dockerfile"].contains(&&*of.what));
         // hacc does not know what the image of a service does to its data. RabbitMQ supports no downgrade at all.
-        let is_risky = effect.class == Class::DataLost
+        let is_risky = effect.class == Class::DataLost && has_moves
             || member.program == Program::Service && has_other_image
             || member.program.is_store() && to.zip(from).is_some_and(|(to, from)| to < from);
         for task in tasks.iter_mut().filter(|task| is_risky && task.places(|of| &of.starts).any(|of| of == place)) {

@@ -65,6 +65,10 @@ impl Cluster<'_> {
         {
             console.say(&format!("It assumes that you have done this on {}: {}.", task.host, task.what));
         }
+        let returns = self.journal.rollback_to.is_some() && plan.data.iter().any(|of| of.starts_empty);
+        let returns =
+            returns.then(|| "a node whose earlier storage still exists finds the data that it left there".to_owned());
+        section(console, "DATA", plan.data.iter().map(|of| of.text.clone()).chain(returns), usize::MAX);
         section(console, "CHANGES", plan.changes.iter().map(|change| console.describe(change)), SHOWN);
         let edited = self
             .edited()

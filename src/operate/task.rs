@@ -167,6 +167,9 @@ impl Command {
                 command.check = Some("no message is only on this broker".to_owned());
                 command.only_if = Some((name(broker), Condition::Exists));
             }
+            Action::Require(Precondition::FeatureVersion(server)) => {
+                (command.check, command.only_if) = (Some(String::new()), Some((name(server), Condition::Healthy)));
+            }
             Action::Require(_) => command.check = Some(String::new()),
             Action::Stop(services) | Action::Pause(services) => command.stops = owned(services),
             Action::Resume(services) => command.starts = owned(services),

@@ -4,6 +4,7 @@ mod cluster_effects;
 mod compose;
 mod conf_keys;
 pub mod consul;
+mod databases;
 mod features;
 mod forms;
 mod images;
@@ -25,6 +26,7 @@ pub use conf_keys::releases;
 pub use conf_keys::{
     ConfKey, Takers, is_rabbitmq_conf_key, near_conf_keys, rabbitmq_conf_key, rabbitmq_conf_plugin, rabbitmq_conf_value,
 };
+pub use databases::{Database, DatabaseSeries, Obstacle};
 pub use features::{consul_has, nginx_has, rabbitmq_has, rabbitmq_until};
 pub use images::{OfficialImage, official_image};
 pub use keys::{Key, Kinds, rabbitmq_policy_keys, rabbitmq_queue_arguments};

@@ -133,6 +133,9 @@ fn render(lock: &Lock) -> String {
     for (key, port) in &lock.ports {
         let _ = writeln!(out, "port {} {port}", quoted(key));
     }
+    for (node, stem) in &lock.volumes {
+        let _ = writeln!(out, "volumes {} {}", quoted(node), quoted(stem));
+    }
     for name in &lock.secrets {
         let _ = writeln!(out, "secret {}", quoted(name));
     }
@@ -178,6 +181,10 @@ fn parse<'a>(nodes: impl Iterator<Item = Node<'a>>) -> Result<(Lock, BTreeMap<St
                 lock.ports.insert(key.0.to_owned(), port);
                 key
             }
+            Line::Volumes(key, stem) => {
+                lock.volumes.insert(key.0.to_owned(), stem.to_owned());
+                key
+            }
             Line::Secret(key) => {
                 lock.secrets.insert(key.0.to_owned());
                 key
@@ -197,6 +204,7 @@ enum Line<'a> {
     Address((&'a str, Span), Ipv4Addr),
     Vrid((&'a str, Span), i64),
     Port((&'a str, Span), i64),
+    Volumes((&'a str, Span), &'a str),
     Secret((&'a str, Span)),
 }
 
@@ -228,7 +236,7 @@ fn entry(node: Node<'_>) -> Result<Line<'_>, Box<Diagnostic>> {
         Box::new(Diagnostic::new("lock", format!("`{}` needs {what} here", node.name())).label(value.span(), ""))
     };
     let count = if node.name() == "secret" { 1 } else { 2 };
-    if !["cluster", "subnet", "address", "vrid", "port", "secret"].contains(&node.name()) {
+    if !["cluster", "subnet", "address", "vrid", "port", "volumes", "secret"].contains(&node.name()) {
         let message = format!("a lock cannot have an entry `{}`", node.name().escape_debug());
         return Err(Box::new(Diagnostic::new("lock", message).label(node.name_span(), "")));
     }
@@ -251,6 +259,13 @@ fn entry(node: Node<'_>) -> Result<Line<'_>, Box<Diagnostic>> {
         }
         "vrid" => Line::Vrid(key, number()?),
         "port" => Line::Port(key, number()?),
+        "volumes" => {
+            let is_name = |text: &&str| {
+                text.starts_with(|c: char| c.is_ascii_alphanumeric())
+                    && text.chars().all(|c| c.is_ascii_alphanumeric() || "-.".contains(c))
+            };
+            Line::Volumes(key, args[1].as_str().filter(is_name).ok_or_else(|| wrong(args[1], "the name of a node"))?)
+        }
         _ => Line::Secret(key),
     })
 }

@@ -17,6 +17,8 @@ pub struct Lock {
     pub vrids: BTreeMap<String, i64>,
     /// Host ports of publishes that declare none.
     pub ports: BTreeMap<String, i64>,
+    /// By node, the [stem](super::VolumeNames) of the names of its volumes.
+    pub volumes: BTreeMap<String, String>,
     /// Secrets that were generated.
     pub secrets: BTreeSet<String>,
 }

@@ -37,6 +37,7 @@ mod service;
 mod settings;
 mod tls;
 mod unit;
+mod volumes;
 mod vrrp;
 pub mod watch;
 
@@ -88,6 +89,7 @@ pub use service::{RedefinedClaim, ServiceClaim};
 pub use settings::Visitor;
 pub use tls::{CertificateFile, Certificates, TlsClaim, UnusableFile};
 pub use unit::{Component, Coverage, Host, Segment, SegmentKind, Unit};
+pub use volumes::VolumeNames;
 pub use vrrp::{CheckClaim, GarpClaim, REVERSED, SyncGroup, TrackClaim, Vip, VrrpClaim, VrrpSettings};
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -120,6 +122,8 @@ pub struct System {
     pub templates: Option<Spanned<String>>,
     /// The keys for which the secret store is encrypted.
     pub recipients: Vec<crate::values::Recipient>,
+    /// After what the volumes of each node are named.
+    pub volume_names: VolumeNames,
     /// The native texts of each unit that has some: first those of its component, then its own.
     pub natives: BTreeMap<Id<Unit>, Vec<Arc<native::Native>>>,
     /// What the rules for files find in them.
@@ -273,6 +277,7 @@ impl System {
             span,
             templates: None,
             recipients: Vec::new(),
+            volume_names: VolumeNames::default(),
             natives: BTreeMap::new(),
             native_findings: Vec::new(),
             certificates: Certificates::default(),

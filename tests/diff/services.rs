@@ -88,8 +88,6 @@ fn nodes_come_and_go_one_at_a_time() {
 fn what_a_program_has_stored_is_told() {
     let (_, outages) = impact(STORE, &STORE.replace("secret=\"app\"", "secret=\"stats\""));
     assert!(outages[0].starts_with("`db` gets another secret in PASSWORD"), "{outages:?}");
-    let (_, outages) = impact(STORE, &STORE.replace("volume \"data\"", "volume \"files\""));
-    assert_eq!(outages, ["`db` starts without the data that remain in the volumes shop-NODE-data"]);
 }
 
 #[test]
@@ -116,21 +114,6 @@ haproxy "lb" version="3.2.26" {
         impact(&old, &old.replace("db:1.0", "db:1.1").replace("\"3.2.26\"", "\"3.2.26\" open-files=20000"));
     let changed: Vec<&str> = steps.iter().filter_map(|step| step.split([' ', ';']).nth(1)).collect();
     assert_eq!(changed, ["db1", "db2", "db3", "lb2", "lb1"]);
-}
-
-#[test]
-fn data_that_no_node_gets_are_told() {
-    let (steps, outages) = impact(STORE, &STORE.replace("\"db", "\"sql").replace("\"sqlctl", "\"dbctl"));
-    let left =
-        "no new node gets the data of `db`, which remain in these volumes: shop-db1-data, shop-db2-data, shop-db3-data";
-    assert_eq!(outages, [left]);
-    // No node becomes healthy alone.
-    let waits: Vec<usize> = steps.iter().map(|step| step.matches("; shop-sql").count()).collect();
-    assert_eq!(waits.into_iter().filter(|count| *count > 0).collect::<Vec<_>>(), [3], "{steps:#?}");
-
-    let alone = STORE.replace(" needs=2", "");
-    let (_, outages) = impact(&alone, &alone.replace("\"db3\"", "\"db4\""));
-    assert_eq!(outages, ["no new node gets the data of `db`, which remain in these volumes: shop-db3-data"]);
 }
 
 #[test]

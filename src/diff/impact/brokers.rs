@@ -17,19 +17,6 @@ impl<'a> Rollout<'a, '_> {
         &system.components[system.units[unit].component]
     }
 
-    /// The brokers of clusters in which none has data yet, each with the name of its cluster.
-    pub(super) fn founders(&self) -> Vec<(&'a str, &'a str)> {
-        let system = &self.new.checked.system;
-        let name = |unit: &Id<Unit>| system.units[*unit].name.value.as_str();
-        let is_empty = |unit: &Id<Unit>| {
-            let at = (system.hosts[system.units[*unit].host].name.value.as_str(), name(unit));
-            self.services.all.get(&at).is_some_and(|of| matches!(of.class, Class::Start | Class::DataLost))
-        };
-        let new =
-            system.components.values().filter(|of| of.program == Program::Rabbitmq && of.units.iter().all(is_empty));
-        new.flat_map(|of| of.units.iter().map(move |unit| (name(unit), of.name.value.as_str()))).collect()
-    }
-
     /// Waits until no queue needs a broker that is about to stop: the health check covers members, not replicas.
     /// [`drop_unsatisfiable_waits`] removes some of these waits.
     pub(super) fn require_replicas(&self, service: &Service<'a>) -> Vec<Action<'a>> {
@@ -77,7 +64,7 @@ impl<'a> Rollout<'a, '_> {
             let unit = &was.units[*unit];
             let now = &is.units[*self.brokers.get(unit.name.value.as_str())?];
             let same_host = is.hosts[now.host].name.value == was.hosts[unit.host].name.value;
-            (same_host && unit.name.value != *name).then_some(now)
+            (same_host && unit.name.value != *name && !self.services.data.is_founded(now.component)).then_some(now)
         };
         let place = |unit: &Unit| is.hosts[unit.host].name.value.as_str();
         let mut others = component.units.iter().filter_map(stays).peekable();

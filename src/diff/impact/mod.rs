@@ -1,11 +1,13 @@
 //! The effect of a change on each service, and the steps in an order in which the cluster stays up.
 //!
 //! The effect on a service follows from the files, and the parts of the compose file, that differ ([`rule`]); that on
-//! its data from the systems; the [order] from the connections between services. Each [`Step`] is data, of which
+//! its [data] from the mounts; the [order] from the connections between services. Each [`Step`] is data, of which
 //! reports and the playbook are views.
 
 mod addresses;
 mod brokers;
+mod data;
+mod databases;
 mod definitions;
 mod deletions;
 mod distributions;
@@ -13,6 +15,7 @@ mod emitted;
 mod handover;
 mod hosts;
 mod kubernetes;
+mod majority;
 mod member_list;
 mod members;
 mod networks;
@@ -32,9 +35,9 @@ mod upgrades;
 mod vips;
 mod volumes;
 
+pub use data::DataChange;
 pub use definitions::{Kind, Resource};
 pub(crate) use hosts::startup_seconds;
-pub(super) use packages::data_folder;
 pub(crate) use packages::systemd_units;
 pub(crate) use reach::ranks;
 pub use step::{
@@ -51,14 +54,15 @@ use super::Side;
 /// The effects of a change.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Impact<'a> {
+    /// Which nodes start empty, and which data remain on a host without their node.
+    pub data: Vec<DataChange>,
     /// One for each affected service: hosts in their order, services by name.
     pub effects: Vec<Effect>,
     /// What to do after the new files are written, step by step.
     pub steps: Vec<Step<'a>>,
     /// What is left to do after the steps, and needs consent. It is listed also if they are refused.
     pub destructive: Vec<Destructive<'a>>,
-    /// Whether there are no steps because a cluster cannot be upgraded from its present release to the new one, or
-    /// because a host changes between containers and packages.
+    /// Whether no steps lead to the new side; `outages` says why.
     pub refused: bool,
     /// Outages in spite of the order of the steps; one sentence each.
     pub outages: Vec<String>,

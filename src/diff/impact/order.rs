@@ -16,6 +16,7 @@ use super::definitions::leftovers;
 use super::deletions;
 use super::distributions::{stuck, upgrade_machines};
 use super::handover::{order_handovers, order_replacements, vacating};
+use super::majority;
 use super::members::Members;
 use super::networks::Remade;
 use super::outages::{self, Up};
@@ -25,7 +26,7 @@ use super::reach::{moved, priorities, ranks};
 use super::rollout::Rollout;
 use super::services::{Service, Services, Shared};
 use super::step::{Purpose, Step, merged, waiting_last};
-use super::together::{leave_first, together};
+use super::together::{dissolve, leave_first, together};
 use super::upgrades::{Upgrade, queue_types, upgrades};
 use super::{Class, Effect, Impact, Side};
 
@@ -69,10 +70,11 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
         (rank(service), component, turn, live, priority, service.unit.map(Id::index))
     });
 
+    plan.extend(dissolve(&rollout, &left, &mut done, &mut outages));
     let (new_ones, replacing): (Vec<&Service<'_>>, Vec<&Service<'_>>) = left
         .iter()
         .filter(|service| service.class >= Class::Start && service.class != Class::Stop)
-        .partition(|service| service.class == Class::Start && service.instead.is_empty());
+        .partition(|service| service.class == Class::Start && service.instead.iter().all(|at| done.contains(at)));
     let (late, new_ones): (Vec<&Service<'_>>, Vec<&Service<'_>>) =
         new_ones.into_iter().partition(|service| members.comes_last(service));
     plan.extend(rollout.update_members(&left));
@@ -112,8 +114,12 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     own_services::wait_together(&rollout, &mut plan);
     rollout.add_imports(&mut plan);
     own_services::add_hooks(&rollout, &mut plan);
-    plan.splice(0..0, rollout.check_storage());
-    let impossible = [switched, stuck].map(|reasons| reasons([&old.checked.system, system])).concat();
+    let (images, systems) = (rollout.database_images(), [&old.checked.system, system]);
+    plan.splice(0..0, rollout.check_storage().into_iter().chain(images.checks));
+    outages.extend(images.doubts);
+    let mut impossible = [switched(systems), stuck(systems), services.data.ambiguous(systems)].concat();
+    impossible.extend(services.data.conflicting(systems));
+    impossible.extend(images.refusals.into_iter().chain(majority::lost(&rollout, &plan, &circles)));
     let refused = upgrades.iter().any(Upgrade::is_refused) || !impossible.is_empty();
     if refused {
         plan.clear();
@@ -126,8 +132,7 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
 
     outages::alone(new, &services, &done, &up, &mut outages);
     up.down.extend(upgrades.iter().filter(|upgrade| upgrade.is_refused()).map(|upgrade| upgrade.id));
-    let emptied = outages::emptied(old, new, &services);
-    up.down.extend(emptied.keys());
+    up.down.extend(services.data.clusters[1].keys().filter(|id| services.data.is_founded(**id)));
     outages::broken(new, &services, &done, &up, &mut outages);
     outages.extend(own_services::outages(&rollout, &done, &up));
     outages::leaving(old, new, &services, &done, &mut outages);
@@ -137,18 +142,18 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     outages.extend(leftovers.iter().flat_map(deletions::outages));
     outages.extend(services.turns.iter().flat_map(|(id, turn)| turn.outages(&system.components[*id])));
     outages::deaf(new, &services, &done, &mut outages);
-    outages::lost(old, new, emptied, &mut outages);
     let packages = !services.all.is_empty() && services.all.keys().all(|(host, _)| services.packaged.has(host));
     let destructive = rollout.destroy_leftovers(&leftovers).into_iter().chain(rollout.destroy_storage()).collect();
     let outages = if impossible.is_empty() { outages } else { impossible };
-    Impact { effects: effects(services), steps: plan, destructive, refused, outages, packages }
+    let data = services.data.changes(systems);
+    Impact { data, effects: effects(services), steps: plan, destructive, refused, outages, packages }
 }
 
 fn effects(services: Services<'_>) -> Vec<Effect> {
     let effect = |service: Service<'_>| Effect {
         host: service.host.to_owned(),
         service: service.name.to_owned(),
-        class: service.class,
+        class: if service.loses_data { Class::DataLost } else { service.class },
         because: service.because.into_iter().collect(),
     };
     services.all.into_values().map(effect).collect()

@@ -313,38 +313,6 @@ pub(super) fn deaf(new: &Side, services: &Services<'_>, done: &Done<'_>, outages
     }
 }
 
-/// Components that continue without their data, each with the number of its members that start empty.
-pub(super) fn emptied(old: &Side, new: &Side, services: &Services<'_>) -> BTreeMap<Id<Component>, usize> {
-    let (before, is) = (components(old), &new.checked.system);
-    let mut lost: BTreeMap<Id<Component>, usize> = BTreeMap::new();
-    for unit in services.all.values().filter(|service| service.class == Class::DataLost).filter_map(|of| of.unit) {
-        *lost.entry(is.units[unit].component).or_default() += 1;
-    }
-    let added: BTreeSet<_> =
-        services.all.values().filter(|of| of.class == Class::Start).filter_map(|of| of.unit).collect();
-    let replaced = is.components.iter().filter(|(_, of)| {
-        of.program.is_store()
-            && before.get(of.name.value.as_str()).is_some_and(|was| was.program == of.program)
-            && of.units.iter().all(|unit| added.contains(unit))
-    });
-    lost.extend(replaced.map(|(id, of)| (id, of.units.len())));
-    lost
-}
-
-/// Data that no other member has.
-pub(super) fn lost(old: &Side, new: &Side, emptied: BTreeMap<Id<Component>, usize>, outages: &mut Vec<String>) {
-    let (was, is) = (&old.checked.system, &new.checked.system);
-    for (component, members) in emptied {
-        let name = &is.components[component].name.value;
-        let way = if members > 1 && was.name.value == is.name.value {
-            "; to keep the data, change only one member per build: the new one copies them from the others"
-        } else {
-            ""
-        };
-        outages.push(format!("`{name}` starts with an empty disk, and its data remain in the old volumes{way}"));
-    }
-}
-
 /// Clusters of two brokers of which one restarts: what the other can do alone depends on its release and its
 /// configuration.
 pub(super) fn pairs<'a>(

@@ -9,6 +9,7 @@ use crate::system::{ApplicationClaim, Component, Id, Program, System, Unit};
 use super::order::Done;
 use super::outages::{Up, listed};
 use super::rollout::Rollout;
+use super::services::Services;
 use super::step::{Action, Container, Manual, Purpose, Request, Step, Wait};
 use super::{Class, Side};
 
@@ -73,65 +74,59 @@ fn declared(side: &Side) -> impl Iterator<Item = (&str, Declared<'_>)> {
 }
 
 /// Services of which a node stays, with the old side and the new one.
-fn staying<'a>(old: &'a Side, new: &'a Side) -> Vec<(&'a str, Declared<'a>, Declared<'a>)> {
-    // With another name of the topology, all volumes are new.
+fn staying<'a>(services: &Services<'a>) -> Vec<(&'a str, Declared<'a>, Declared<'a>)> {
+    let [old, new] = services.sides;
+    // With another name of the topology, all containers are new.
     if old.checked.system.name.value != new.checked.system.name.value {
         return Vec::new();
     }
-    let before: BTreeMap<&str, Declared<'_>> = declared(old).collect();
-    let both = declared(new).filter_map(|(name, is)| Some((name, *before.get(name)?, is)));
-    both.filter(|(_, was, is)| is.without(*was).len() < is.component().units.len()).collect()
+    let before: BTreeMap<_, _> = declared(old).map(|(_, was)| (was.claim.application, was)).collect();
+    let former = |is: Declared<'_>| before.get(services.data.continued.get(&is.claim.application)?).copied();
+    declared(new).filter_map(|(name, is)| Some((name, former(is)?, is))).collect()
 }
 
-/// The names of the services that go on running, and need several of their nodes for it.
-pub(super) fn majorities<'a>(old: &'a Side, new: &'a Side) -> BTreeSet<&'a str> {
-    staying(old, new).into_iter().filter(|(_, was, _)| was.needs() > 1).map(|(name, ..)| name).collect()
+/// The old and new names of the services that go on running, and need several of their nodes for it.
+pub(super) fn majorities<'a>(services: &Services<'a>) -> BTreeSet<&'a str> {
+    let clusters = staying(services).into_iter().filter(|(_, was, _)| was.needs() > 1);
+    clusters.flat_map(|(name, was, _)| [name, was.component().name.value.as_str()]).collect()
 }
 
 /// What clients of services notice, and what the steps leave to the operator.
 pub(super) fn outages(rollout: &Rollout<'_, '_>, done: &Done<'_>, up: &Up<'_>) -> Vec<String> {
     let mut outages = Vec::new();
-    for (name, was, is) in staying(rollout.old, rollout.new) {
+    for (name, was, is) in staying(rollout.services) {
         if !up.down.contains(&is.claim.application) {
             outages.extend(restarts(rollout, done, name, [was, is]));
         }
         outages.extend(members(name, was, is));
         outages.extend(role_leaves(name, was, is));
         outages.extend(secrets(rollout.new, name, was, is));
-        outages.extend(volumes(name, was, is));
         outages.extend(addresses(name, was, is));
     }
-    outages.extend(abandoned(rollout));
     outages
 }
 
-/// The nodes of a new service that needs several of them become healthy together, and so do the brokers of a new
-/// cluster: only the last start waits, for all.
+/// The nodes of a new cluster become healthy together, and can need another new one, as Redis and its Sentinels do:
+/// only the last start waits, for all.
 pub(super) fn wait_together<'a>(rollout: &Rollout<'a, '_>, plan: &mut [Step<'a>]) {
-    let new = declared(rollout.new).filter(|(name, is)| is.needs() > 1 && !rollout.majorities.contains(name));
-    let service_of: BTreeMap<&str, &str> =
-        new.flat_map(|(name, is)| is.nodes().map(move |(_, node)| (node, name))).chain(rollout.founders()).collect();
-    let mut waits: BTreeMap<&str, (usize, Vec<Wait<'a>>)> = BTreeMap::new();
-    for (n, step) in plan.iter().enumerate() {
-        for (wait, service) in step.waits.iter().filter_map(|wait| Some((wait, *service_of.get(wait.service)?))) {
-            let (last, nodes) = waits.entry(service).or_default();
-            *last = n;
-            nodes.push(wait.clone());
-        }
+    let Services { data, units, .. } = rollout.services;
+    let is_founder = |wait: &Wait<'_>| {
+        let Some(id) = units[1].get(wait.service).map(|unit| rollout.services.component(*unit)) else { return false };
+        data.clusters[1].contains_key(&id)
+            && data.continued.get(&id).is_none_or(|was| !data.clusters[0].contains_key(was))
+    };
+    let Some(last) = plan.iter().rposition(|step| step.waits.iter().any(is_founder)) else { return };
+    let mut waits = Vec::new();
+    for step in &mut plan[..last] {
+        waits.extend(step.waits.extract_if(.., |wait| is_founder(wait)));
     }
-    for (n, step) in plan.iter_mut().enumerate() {
-        step.waits.retain(|wait| service_of.get(wait.service).is_none_or(|service| waits[service].0 == n));
-    }
-    for (last, nodes) in waits.into_values() {
-        let there: BTreeSet<&str> = plan[last].waits.iter().map(|wait| wait.service).collect();
-        plan[last].waits.splice(0..0, nodes.into_iter().filter(|wait| !there.contains(wait.service)));
-    }
+    plan[last].waits.splice(0..0, waits);
 }
 
 /// Puts `before-change` and `after-change` of the services whose nodes are recreated around all other steps.
 pub(super) fn add_hooks<'a>(rollout: &Rollout<'a, '_>, plan: &mut Vec<Step<'a>>) {
     let mut first = Vec::new();
-    for (_, was, is) in staying(rollout.old, rollout.new) {
+    for (_, was, is) in staying(rollout.services) {
         if !is.nodes().any(|node| starts_again(rollout, node)) {
             continue;
         }
@@ -174,32 +169,6 @@ fn hook_steps<'a>(
 fn starts_again(rollout: &Rollout<'_, '_>, node: (&str, &str)) -> bool {
     let class = rollout.services.all.get(&node).map(|service| service.class);
     matches!(class, Some(Class::Restart | Class::Recreate | Class::Rejoin))
-}
-
-/// Data in the volumes of nodes that leave, of which no other node has a copy.
-fn abandoned(rollout: &Rollout<'_, '_>) -> Vec<String> {
-    let is = &rollout.new.checked.system;
-    // Where a node keeps its name, or tells the old one, its effect says what happens to the data.
-    let known: BTreeSet<&str> = is
-        .units
-        .values()
-        .flat_map(|unit| std::iter::once(&unit.name).chain(&unit.was))
-        .map(|name| name.value.as_str())
-        .collect();
-    let without_copies = declared(rollout.old).filter(|(name, _)| !rollout.majorities.contains(name));
-    let told = without_copies.filter_map(|(name, was)| {
-        let topology = &was.system.name.value;
-        let gone = was.nodes().filter(|(_, node)| !known.contains(node));
-        let volumes: Vec<String> = gone
-            .flat_map(|(_, node)| {
-                was.claim.own.volumes.iter().map(move |(of, _)| format!("{topology}-{node}-{}", of.value))
-            })
-            .collect();
-        (!volumes.is_empty()).then(|| {
-            format!("no new node gets the data of `{name}`, which remain in these volumes: {}", listed(volumes))
-        })
-    });
-    told.collect()
 }
 
 /// Addresses that the nodes may have stored of each other.
@@ -294,14 +263,4 @@ fn secrets(new: &Side, name: &str, was: Declared<'_>, is: Declared<'_>) -> Optio
             listed(changed)
         )
     })
-}
-
-/// Volumes that the nodes no longer have.
-fn volumes(name: &str, was: Declared<'_>, is: Declared<'_>) -> Option<String> {
-    let kept: BTreeSet<&str> = is.claim.own.volumes.iter().map(|(name, _)| name.value.as_str()).collect();
-    let before = was.claim.own.volumes.iter().map(|(name, _)| name.value.as_str());
-    let topology = &was.system.name.value;
-    let gone: Vec<String> =
-        before.filter(|name| !kept.contains(name)).map(|name| format!("{topology}-NODE-{name}")).collect();
-    (!gone.is_empty()).then(|| format!("`{name}` starts without the data that remain in the volumes {}", listed(gone)))
 }

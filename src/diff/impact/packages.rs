@@ -1,8 +1,8 @@
-//! Hosts with packages: their systemd units and data folders.
+//! Hosts with packages: their systemd units.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::system::{Program, System, Unit};
+use crate::system::{Program, System};
 
 use super::step::Platform;
 
@@ -29,12 +29,6 @@ pub(super) fn switched([old, new]: [&System; 2]) -> Vec<String> {
         )
     };
     switches.map(say).collect()
-}
-
-/// Where a broker or Consul server has its data, if it runs as a package.
-pub(in crate::diff) fn data_folder(system: &System, unit: &Unit) -> Option<&'static str> {
-    system.hosts[unit.host].packages?;
-    system.components[unit.component].program.info().package.data_folder
 }
 
 /// The systemd units of a node, in the order in which they stop.

@@ -2,11 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::diff::renames;
 use crate::plan::rule;
-use crate::system::{Component, Id, System, Unit};
+use crate::system::{Id, System, Unit};
 
-use super::packages::data_folder;
+use super::data::at;
 use super::services::Services;
 use super::stack::Hold;
 use super::{Cause, Class, Side};
@@ -16,10 +15,10 @@ type At<'a> = (&'a str, &'a str);
 
 /// Fills in which services start with an empty disk, and which have to be removed before others start.
 pub(super) fn places<'a>(old: &'a Side, new: &'a Side, services: &mut Services<'a>) {
-    let renamed: BTreeMap<&str, &str> =
-        renames(&old.checked.system, &new.checked.system).into_iter().map(|(old, new)| (new, old)).collect();
-    data(old, new, &renamed, services);
     let (was, is) = (&old.checked.system, &new.checked.system);
+    let names = services.data.former.iter().map(|(unit, former)| (at(is, *unit).1, at(was, *former).1));
+    let renamed: BTreeMap<&str, &str> = names.filter(|(name, former)| name != former).collect();
+    note_data([was, is], services);
 
     // Addresses and ports of removed services.
     let mut held: BTreeMap<(&str, Hold<'_>), At<'_>> = BTreeMap::new();
@@ -41,9 +40,10 @@ pub(super) fn places<'a>(old: &'a Side, new: &'a Side, services: &mut Services<'
     }
     // The old places of services that only move: no other service replaces these.
     let moving = |at: &At<'_>| {
-        let service =
-            services.all.get(at).filter(|service| matches!(service.class, Class::Rejoin | Class::DataLost))?;
-        service.was.map(|unit| (place(was, unit), was.units[unit].name.value.as_str()))
+        let former = services.all.get(at).filter(|of| of.registers.is_none())?.was;
+        former
+            .filter(|unit| services.data.stores(0, *unit))
+            .map(|unit| (place(was, unit), was.units[unit].name.value.as_str()))
     };
     let left: BTreeSet<At<'_>> = come.iter().filter_map(moving).collect();
     for at in come {
@@ -64,8 +64,9 @@ pub(super) fn places<'a>(old: &'a Side, new: &'a Side, services: &mut Services<'
             renamed.get(name).copied().or(same).map(|name| (before, name))
         };
         instead.extend(former);
-        instead.retain(|at| gone.remove(at));
-        for old in &instead {
+        // With other storage in the same place, a member replaces itself.
+        instead.retain(|old| gone.remove(old) || *old == at);
+        for old in instead.iter().filter(|old| **old != at) {
             if let Some(service) = services.all.get_mut(old).filter(|_| old.0 == host) {
                 service.because = [Cause::plain("service", format!("`{name}` replaces it"))].into();
             }
@@ -85,49 +86,26 @@ fn place(system: &System, unit: Id<Unit>) -> &str {
     system.hosts[system.units[unit].host].name.value.as_str()
 }
 
-/// What happens to volumes: their names consist of those of topology and unit, and they are on one host.
-fn data<'a>(old: &'a Side, new: &'a Side, renamed: &BTreeMap<&str, &str>, services: &mut Services<'a>) {
-    let (was, is) = (&old.checked.system, &new.checked.system);
-    let same_name = was.name.value == is.name.value;
-    let before: BTreeMap<&str, Id<Unit>> = was.units.iter().map(|(id, unit)| (unit.name.value.as_str(), id)).collect();
-    // The first volume that the user adds, and whether the members of a service copy their data from each other.
-    let own: BTreeMap<Id<Component>, (&str, bool)> = (is.applications.values())
-        .filter_map(|claim| {
-            let (name, _) = claim.own.volumes.first()?;
-            Some((claim.application, (name.value.as_str(), claim.own.needs.is_some_and(|needs| needs.value > 1))))
-        })
-        .collect();
-    for (id, component) in is.components.iter() {
-        let (kept, copies) = match own.get(&id) {
-            _ if component.program.is_store() => ("data", true),
-            Some(own) => *own,
-            None => continue,
-        };
-        let name = |unit: Id<Unit>| is.units[unit].name.value.as_str();
-        let former = |unit| before.get(name(unit)).or_else(|| before.get(renamed.get(name(unit))?)).copied();
-        // A package has its data in one folder, whatever the name of the topology.
-        let stays = |unit| {
-            let is_there = |old: &Id<Unit>| place(was, *old) == place(is, unit) && (same_name || was.is_packaged(*old));
-            before.get(name(unit)).is_some_and(is_there)
-        };
-        let anybody = component.units.iter().any(|unit| stays(*unit));
-        for unit in component.units.iter().copied().filter(|unit| !stays(*unit)) {
-            let Some(former) = former(unit) else { continue };
-            let volume = format!("{}-{}-{kept}", was.name.value, was.units[former].name.value);
-            let kept =
-                data_folder(was, &was.units[former]).map_or_else(|| format!("the volume {volume}"), str::to_owned);
-            let left = format!("its data remain in {kept} on {}", place(was, former));
+/// Notes the effects on nodes that stay, move or are renamed, and have data.
+fn note_data<'a>([was, is]: [&'a System; 2], services: &mut Services<'a>) {
+    let data = std::mem::take(&mut services.data);
+    for (&unit, &former) in data.former.iter().filter(|(_, former)| data.stores(0, **former)) {
+        let ((host, name), component) = (at(is, unit), is.units[unit].component);
+        if let Some(left) = data.left.get(&former) {
+            let is_cluster = data.clusters[1].contains_key(&component);
+            let class = match left.is_all {
+                true if is_cluster && !data.is_founded(component) => Class::Rejoin,
+                true if is_cluster || at(was, former) != (host, name) => Class::DataLost,
+                _ => Class::Recreate,
+            };
             let what = if was.is_packaged(former) { "data" } else { "volume" };
-            let class = if anybody && copies { Class::Rejoin } else { Class::DataLost };
-            if services.all.contains_key(&(place(is, unit), name(unit))) {
-                let service = services.note(
-                    place(is, unit),
-                    name(unit),
-                    class,
-                    Cause { why: left, ..Cause::of(what, rule("docker/volume")) },
-                );
-                service.was = Some(former);
-            }
+            let why = format!("its data remain in {}", data.places(was, former));
+            let service = services.note(host, name, class, Cause { why, ..Cause::of(what, rule("docker/volume")) });
+            service.loses_data = class == Class::Recreate && left.is_last_copy;
+        }
+        if let Some(service) = services.all.get_mut(&(host, name)) {
+            service.was = Some(former);
         }
     }
+    services.data = data;
 }

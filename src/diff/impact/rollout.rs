@@ -34,7 +34,7 @@ impl<'a, 's> Rollout<'a, 's> {
         let follows = new.checked.system.follows.values();
         let by_module = follows.filter(|claim| claim.method.known() == Some(&Follow::Upsync));
         let followers = by_module.map(|claim| claim.unit).collect();
-        Self { old, new, services, brokers, followers, majorities: majorities(old, new) }
+        Self { old, new, services, brokers, followers, majorities: majorities(services) }
     }
 
     /// Whether the cluster has another name, which changes those of all containers, networks and volumes.
@@ -73,7 +73,7 @@ impl<'a, 's> Rollout<'a, 's> {
     fn start(&self, host: &'a str, services: &[&'a str], build: bool, recreate: bool) -> Action<'a> {
         let mut changed = services.iter().filter_map(|name| self.services.all.get(&(host, *name)));
         // The stronger classes start with an empty disk.
-        let upgrade = changed.any(|service| service.class <= Class::Recreate && self.newer_series(service).is_some());
+        let upgrade = changed.any(|service| service.class <= Class::Start && self.newer_series(service).is_some());
         Action::Start { services: services.to_vec(), build, recreate, upgrade }
     }
 
@@ -161,7 +161,7 @@ impl<'a, 's> Rollout<'a, 's> {
         let register = register.filter(|of| of.class == Class::Start);
         let (mut steps, mut places) = (Vec::new(), Vec::new());
         for (host, name) in register.into_iter().chain([service]).flat_map(|service| &service.instead) {
-            places.push(*name);
+            places.extend((*name != service.name).then_some(*name));
             let gone = self.services.all.get(&(*host, *name)).and_then(|gone| gone.was);
             steps.extend(self.leave(host, name, gone.filter(|_| service.class != Class::DataLost)));
         }

@@ -9,6 +9,7 @@ use crate::system::native::{COPIES, Usage};
 use crate::system::{Component, ConsulClaim, Id, System, Unit};
 
 use super::addresses::{Readdressed, readdressed};
+use super::data::Data;
 use super::hosts::startup_seconds;
 use super::member_list::{UPDATE, lighter_rule};
 use super::networks::{Remade, networks};
@@ -40,6 +41,8 @@ pub(super) struct Service<'a> {
     pub(super) certificates: bool,
     /// Whether it gets another [list of brokers](super::member_list).
     pub(super) member_list: bool,
+    /// Whether it is recreated in its turn, but without data that no other node has.
+    pub(super) loses_data: bool,
     /// What it has to share with the other members of its cluster, and what changes.
     pub(super) shared: Option<Shared>,
     /// Services that it replaces, each with its host: they have to be removed before it starts.
@@ -67,6 +70,7 @@ pub(super) enum Shared {
 pub(super) struct Services<'a> {
     /// By host and name.
     pub(super) all: BTreeMap<(&'a str, &'a str), Service<'a>>,
+    pub(super) data: Data,
     pub(super) remade: Vec<Remade<'a>>,
     /// Balancers that change while one of them holds their VIPs.
     pub(super) turns: BTreeMap<Id<Component>, Turn<'a>>,
@@ -106,6 +110,7 @@ pub(super) fn services<'a>(old: &'a Side, new: &'a Side) -> Services<'a> {
         planned.filter_map(|service| Some((service.name.as_str(), service.registers.as_deref()?))).collect();
     let mut found = Services {
         all: BTreeMap::new(),
+        data: Data::default(),
         remade: Vec::new(),
         turns: BTreeMap::new(),
         readdressed: readdressed(&old.checked.system, &new.checked.system, &stacks),
@@ -163,6 +168,7 @@ pub(super) fn services<'a>(old: &'a Side, new: &'a Side) -> Services<'a> {
         }
     }
     found.copies(&copies);
+    found.data = Data::of([old, new], &found.remade);
     found
 }
 
@@ -204,6 +210,7 @@ impl<'a> Services<'a> {
             definitions: false,
             certificates: false,
             member_list: false,
+            loses_data: false,
             shared: None,
             instead: Vec::new(),
         });

@@ -104,3 +104,30 @@ pub(super) fn together<'a>(
         }
     }
 }
+
+/// Removes the clusters that end, if a new one gets their addresses or ports. Its members must not meet the old ones.
+pub(super) fn dissolve<'a>(
+    rollout: &Rollout<'a, '_>,
+    left: &[&Service<'a>],
+    done: &mut Done<'a>,
+    outages: &mut Vec<String>,
+) -> Vec<Step<'a>> {
+    let (was, services) = (&rollout.old.checked.system, rollout.services);
+    let cluster = |service: &Service<'_>| service.was.map(|unit| was.units[unit].component);
+    let founders = left.iter().filter(|of| {
+        of.class == Class::Start && of.unit.is_some_and(|unit| services.data.is_founded(services.component(unit)))
+    });
+    let replaced = founders.flat_map(|of| &of.instead).filter_map(|at| cluster(services.all.get(at)?));
+    let replaced: BTreeSet<_> = replaced.filter(|id| services.data.clusters[0].contains_key(id)).collect();
+    let ending = &replaced - &services.data.continued.values().copied().collect();
+    let ends = |of: &&Service<'_>| of.class == Class::Stop && cluster(of).is_some_and(|id| ending.contains(&id));
+    let going: Vec<&Service<'a>> = left.iter().rev().copied().filter(ends).collect();
+    done.extend(going.iter().map(|service| (service.host, service.name)));
+    outages.extend(ending.iter().map(|id| {
+        format!(
+            "clients of `{}` are cut off until the cluster that replaces it has started",
+            was.components[*id].name.value
+        )
+    }));
+    stop(rollout, going.into_iter())
+}

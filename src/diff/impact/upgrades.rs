@@ -42,7 +42,7 @@ enum Way {
 pub(super) fn upgrades<'a>(old: &'a Side, new: &'a Side, services: &Services<'_>) -> Vec<Upgrade<'a>> {
     let is = &new.checked.system;
     let mut members: BTreeMap<Id<Component>, Vec<[Id<Unit>; 2]>> = BTreeMap::new();
-    for service in services.all.values().filter(|service| matches!(service.class, Class::Restart | Class::Recreate)) {
+    for service in services.all.values().filter(|service| (Class::Restart..=Class::Start).contains(&service.class)) {
         if let (Some(before), Some(unit)) = (service.was, service.unit) {
             members.entry(is.units[unit].component).or_default().push([before, unit]);
         }

@@ -115,7 +115,7 @@ impl<'a> Teller<'a, '_> {
             }
             let mut change =
                 renamed(words::unit(component.program, name), (&was.value, was.span), (name, is.name.span));
-            change.means = means::unit_renamed(component.program, (before, unit), name);
+            change.means = means::unit_renamed(component.program, unit, name);
             self.found.push(((4, self.components[component.name.value.as_str()], Kind::Unit), change));
         }
     }
@@ -148,7 +148,7 @@ impl<'a> Teller<'a, '_> {
                     fact: None,
                     old: (sort == Sort::Removed).then(|| place.clone()),
                     new: (sort == Sort::Added).then_some(place),
-                    means: (sort == Sort::Removed).then(|| means::unit_removed(program, system, unit)).flatten(),
+                    means: (sort == Sort::Removed).then(|| means::unit_removed(program, unit)).flatten(),
                     before: if sort == Sort::Removed { span.clone() } else { Vec::new() },
                     after: if sort == Sort::Added { span } else { Vec::new() },
                 };

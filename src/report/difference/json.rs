@@ -20,9 +20,11 @@ struct Report<'a> {
     new: &'a str,
     /// Whether anything differs.
     different: bool,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    data: &'a [impact::DataChange],
     model: Vec<Change<'a>>,
     effects: Vec<Effect<'a>>,
-    outages: &'a [String],
+    outages: Vec<&'a String>,
     /// Whether no steps lead to the new side; `outages` says why.
     refused: bool,
     steps: Vec<Step<'a>>,
@@ -223,14 +225,18 @@ pub fn json(compared: &Compared<'_>) -> String {
         means: left.means,
         place: Location { path: left.place.path.to_string(), line: left.place.line, column: left.place.column },
     });
+    let data = &difference.impact.data;
+    let has_loss = data.iter().any(|of| of.last_copy);
+    let losses = data.iter().filter(|of| of.last_copy || has_loss && of.starts_empty).map(|of| &of.text);
     let report = Report {
         version: 1,
         old: &compared.old.name,
         new: &compared.new.name,
         different: !difference.is_none(),
+        data,
         model: model.collect(),
         effects: effects.collect(),
-        outages: &difference.impact.outages,
+        outages: difference.impact.outages.iter().chain(losses).collect(),
         refused: difference.impact.refused,
         steps: difference.impact.steps.iter().map(|of| step(compared, of)).collect(),
         destructive_steps: destructive.collect(),

@@ -26,6 +26,8 @@ pub fn markdown(compared: &Compared<'_>) -> String {
         out.push_str("No difference.\n");
         return out;
     }
+    let data = difference.impact.data.iter().map(|change| format!("> :warning: {}\n\n", cell(&change.text)));
+    list(&mut out, 2, data, |left| format!("> :warning: and {left} more\n\n"));
     if !difference.left_out.is_empty() {
         out.push_str("| in your files, but not in the topology | about | consequence | place |\n|---|---|---|---|\n");
         let row = |left: &LeftOut| {
@@ -68,7 +70,7 @@ fn list(out: &mut String, share: usize, items: impl Iterator<Item = String>, res
 
 fn impact(compared: &Compared<'_>, out: &mut String) {
     let impact = &compared.difference.impact;
-    if impact.effects.is_empty() {
+    if impact.effects.is_empty() && !impact.refused {
         return;
     }
     out.push_str("| service | effect | cause |\n|---|---|---|\n");

@@ -39,6 +39,7 @@ fn within(compared: &Compared<'_>, style: Style, lines_of_files: usize) -> Strin
         page.line(0, "no difference");
         return page.out;
     }
+    page.data(compared);
     page.left_out(compared);
     page.model(compared);
     page.impact(compared);
@@ -58,6 +59,7 @@ fn within(compared: &Compared<'_>, style: Style, lines_of_files: usize) -> Strin
 #[must_use]
 pub fn consequences(compared: &Compared<'_>, style: Style) -> String {
     let mut page = Page { out: String::new(), style };
+    page.data(compared);
     page.model(compared);
     page.impact(compared);
     page.out
@@ -111,6 +113,20 @@ impl Page {
         let _ = writeln!(self.out, "\n{head}");
     }
 
+    fn data(&mut self, compared: &Compared<'_>) {
+        self.warnings("DATA", compared.difference.impact.data.iter().map(|change| &change.text));
+    }
+
+    fn warnings<'t>(&mut self, head: &str, lines: impl Iterator<Item = &'t String>) {
+        for (n, line) in lines.enumerate() {
+            if n == 0 {
+                self.part(head);
+            }
+            let line = self.painted(Paint::Warn, &clean::line(line, !self.style.unicode));
+            let _ = writeln!(self.out, "  {line}");
+        }
+    }
+
     fn left_out(&mut self, compared: &Compared<'_>) {
         if !compared.difference.left_out.is_empty() {
             self.part("IN YOUR FILES, BUT NOT IN THE TOPOLOGY");
@@ -139,7 +155,7 @@ impl Page {
 
     fn impact(&mut self, compared: &Compared<'_>) {
         let impact = &compared.difference.impact;
-        if impact.effects.is_empty() {
+        if impact.effects.is_empty() && !impact.refused {
             return;
         }
         self.part(if impact.packages { "EFFECT ON RUNNING SERVICES" } else { "EFFECT ON RUNNING CONTAINERS" });
@@ -149,13 +165,7 @@ impl Page {
                 self.line(6, &cause);
             }
         }
-        if !impact.outages.is_empty() {
-            self.part("OUTAGES AND DATA LOSS");
-            for outage in &impact.outages {
-                let outage = self.painted(Paint::Warn, &clean::line(outage, !self.style.unicode));
-                let _ = writeln!(self.out, "  {outage}");
-            }
-        }
+        self.warnings("OUTAGES AND DATA LOSS", impact.outages.iter());
         if !impact.steps.is_empty() {
             self.part(&format!("IN THIS ORDER, {}", first(compared)));
             for (n, step) in impact.steps.iter().enumerate() {

@@ -88,6 +88,8 @@ pub fn build(topology: &Topology, lock: &Lock) -> Result<Built, Vec<Diagnostic>>
         builder.check_order();
     }
     if builder.problems.is_empty() {
+        builder.system.volume_names = system::VolumeNames::choose(&builder.system, &[&lock.stems()]);
+        builder.new_lock.record(&builder.system.volume_names);
         Ok(Built { system: builder.system, lock: builder.new_lock })
     } else {
         // What is written once for all nodes is found once for each of them.
@@ -156,7 +158,7 @@ impl<'a> Builder<'a> {
         Self {
             topology,
             lock,
-            new_lock: Lock { secrets: lock.secrets.clone(), ..Lock::default() },
+            new_lock: Lock { secrets: lock.secrets.clone(), volumes: lock.volumes.clone(), ..Lock::default() },
             system,
             hosts: Names::new("host", "unknown-host").with_room(topology.hosts.len()),
             networks: Names::new("network", "unknown-network").with_room(topology.networks.len()),

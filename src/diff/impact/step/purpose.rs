@@ -74,6 +74,8 @@ pub enum Purpose<'a> {
     Import,
     /// A node that will join a cluster has no old data.
     CheckStorage(&'a str),
+    /// The next series of MongoDB can read the data of a node.
+    CheckFeatureVersion(&'a str),
     /// The data of a removed node are deleted.
     DeleteStorage(Storage<'a>),
     /// The user's own files are copied into the folders of services.
@@ -200,6 +202,7 @@ fn describe(purpose: &Purpose<'_>) -> String {
         }
         Purpose::Import => "import the definitions".to_owned(),
         Purpose::CheckStorage(node) => format!("check that no data of an earlier {node} are left"),
+        Purpose::CheckFeatureVersion(node) => format!("check the feature compatibility version of {node}"),
         Purpose::DeleteStorage(storage) => format!("delete {}", storage.name()),
         Purpose::CopyFiles { files, into } => {
             let into: Vec<String> = into.iter().map(|service| format!("{service}/")).collect();

@@ -64,6 +64,7 @@ impl Platform<'_> {
             }
             Action::Require(Precondition::NoSoleCopies(broker)) => self.exec(*broker, erlang::CHECK_ONLY_COPIES),
             Action::Require(Precondition::NoTransientQueues(broker)) => self.exec(*broker, TRANSIENT),
+            Action::Require(Precondition::FeatureVersion(server)) => self.exec(*server, FEATURE_VERSION),
             Action::Require(Precondition::NoStaleData(storage)) => storage.check(),
             Action::Exec(container, request) => match (self, request) {
                 // `install` notices what changed.
@@ -200,6 +201,15 @@ const TRANSIENT: &str = "sh -c 'rabbitmqctl -s list_vhosts | while read -r vhost
                          \"$vhost\" durable exclusive name </dev/null | while read -r durable exclusive name; do [ \
                          \"$durable $exclusive\" != \"false false\" ] || echo \"rabbitmqctl delete_queue -p \
                          \\\"$vhost\\\" \\\"$name\\\"\"; done; done | { ! grep .; }'";
+
+/// Fails unless the last upgrade of a server of the MongoDB piece is complete.
+const FEATURE_VERSION: &str = "env HOME=/root mongosh --quiet --norc --nodb --eval '\
+    const server = new Mongo(\"mongodb://127.0.0.1:27017/?directConnection=true\"), admin = server.getDB(\"admin\"); \
+    server.getDB(\"local\").auth({user: \"__system\", pwd: process.env.KEY.replace(/ /g, \"\"), mechanism: \"SCRAM-SHA-256\"}); \
+    const series = admin.runCommand({buildInfo: 1}).version.split(\".\", 2).join(\".\"); \
+    if (admin.runCommand({getParameter: 1, featureCompatibilityVersion: 1}).featureCompatibilityVersion.version === series) quit(0); \
+    print(\"The next series cannot read these data. Run setFeatureCompatibilityVersion with \" + series + \" on the primary, \
+    and repeat this step.\"); quit(1);'";
 
 /// Lets the running servers of Consul install and use the gossip key of the file.
 fn use_gossip_key(file: &str) -> String {

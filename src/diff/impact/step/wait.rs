@@ -35,6 +35,8 @@ pub enum Precondition<'a> {
     NoSoleCopies(Container<'a>),
     /// Every queue of this broker's cluster is durable or exclusive.
     NoTransientQueues(Container<'a>),
+    /// The data of this MongoDB server have the feature compatibility version of the release that it runs.
+    FeatureVersion(Container<'a>),
     /// The storage is absent or in use.
     NoStaleData(Storage<'a>),
     /// The user has copied these files into the folders of services: service, file.
@@ -67,6 +69,7 @@ impl<'a> Precondition<'a> {
             Self::MirrorsWithout(_) => "mirrors-without-broker",
             Self::NoSoleCopies(_) => "no-sole-copies",
             Self::NoTransientQueues(_) => "no-transient-queues",
+            Self::FeatureVersion(_) => "feature-version",
             Self::NoStaleData(_) => "no-stale-data",
             Self::FilesExist(_) => "files-exist",
             Self::ImageUpdated { .. } => "image-updated",

@@ -4,7 +4,6 @@ mod holder;
 mod link;
 mod upgrade;
 
-use crate::diff::impact::data_folder;
 use crate::lint::{connecting, unnoticed};
 use crate::system::{Program, System, Unit};
 
@@ -22,32 +21,21 @@ pub(super) fn topology_renamed(was: &System) -> Option<String> {
     })
 }
 
-/// The volume or folder with the data of a unit, if it has one.
-fn data(program: Program, system: &System, unit: &Unit) -> Option<String> {
-    let volume = || format!("the volume `{}-{}-data`", system.name.value, unit.name.value);
-    program.is_store().then(|| data_folder(system, unit).map_or_else(volume, str::to_owned))
+pub(super) fn unit_renamed(program: Program, unit: &Unit, name: &str) -> Option<String> {
+    let was = &unit.name.value;
+    (program == Program::Rabbitmq).then(|| {
+        format!(
+            "`rabbit@{name}` is a new Erlang node, which cannot use the data of `{was}`; the cluster counts that as a \
+             stopped member until `rabbitmqctl forget_cluster_node rabbit@{was}`"
+        )
+    })
 }
 
-pub(super) fn unit_renamed(program: Program, (system, unit): (&System, &Unit), name: &str) -> Option<String> {
-    let (was, data) = (&unit.name.value, data(program, system, unit)?);
-    if program == Program::Rabbitmq {
-        return Some(format!(
-            "`rabbit@{name}` is a new Erlang node and starts with an empty disk; the data of `{was}` remain in {data}, \
-             and the cluster counts it as a stopped member until `rabbitmqctl forget_cluster_node rabbit@{was}`"
-        ));
-    }
-    Some(format!("`{name}` starts with an empty disk; the data of `{was}` remain in {data}"))
-}
-
-pub(super) fn unit_removed(program: Program, system: &System, unit: &Unit) -> Option<String> {
+pub(super) fn unit_removed(program: Program, unit: &Unit) -> Option<String> {
     let name = &unit.name.value;
-    let data = format!("its data remain in {}", data(program, system, unit)?);
-    if program == Program::Rabbitmq {
-        return Some(format!(
-            "the cluster counts it as a stopped member until `rabbitmqctl forget_cluster_node rabbit@{name}`; {data}"
-        ));
-    }
-    Some(data)
+    (program == Program::Rabbitmq).then(|| {
+        format!("the cluster counts it as a stopped member until `rabbitmqctl forget_cluster_node rabbit@{name}`")
+    })
 }
 
 /// What follows from a change.

@@ -1,0 +1,154 @@
+//! Where the data of each node are before and after a change. Effects, steps, refusals and consents all ask this.
+
+mod mounts;
+mod tell;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use camino::Utf8Path;
+
+use crate::diff::{Side, renames};
+use crate::system::{Component, Id, System, Unit};
+
+use self::mounts::{Disk, Location, disks};
+use super::networks::Remade;
+
+pub use tell::DataChange;
+
+/// The data of both sides. Arrays have the old side first.
+#[derive(Default)]
+pub(super) struct Data {
+    disks: [Vec<Disk>; 2],
+    /// Components whose nodes have copies of the same data, each with the number of nodes that it needs.
+    pub(super) clusters: [BTreeMap<Id<Component>, usize>; 2],
+    /// For nodes of the new side, the node that each one was.
+    pub(super) former: BTreeMap<Id<Unit>, Id<Unit>>,
+    /// For nodes of the old side, the data that they no longer have.
+    pub(super) left: BTreeMap<Id<Unit>, Left>,
+    /// Components of the new side that go on with a node on its host, each with what it was. That of a cluster has its data.
+    pub(super) continued: BTreeMap<Id<Component>, Id<Component>>,
+}
+
+/// Data that a node leaves on its host.
+#[derive(Default)]
+pub(super) struct Left {
+    pub(super) places: BTreeSet<Location>,
+    /// Whether the node has nothing left of its data; in a cluster, of those that the members share.
+    pub(super) is_all: bool,
+    /// Whether some of them are in service on no node afterwards.
+    pub(super) is_last_copy: bool,
+}
+
+/// The host and the name of a node.
+pub(super) fn at(system: &System, unit: Id<Unit>) -> (&str, &str) {
+    let unit = &system.units[unit];
+    (&system.hosts[unit.host].name.value, &unit.name.value)
+}
+
+fn clusters(system: &System) -> BTreeMap<Id<Component>, usize> {
+    let services = system.applications.values().map(|claim| (claim.application, claim.own.needed()));
+    let stores = system.components.iter().filter(|(_, of)| of.program.is_store());
+    services.filter(|(_, needs)| *needs > 1).chain(stores.map(|(id, of)| (id, of.units.len() / 2 + 1))).collect()
+}
+
+impl Data {
+    pub(super) fn of(sides: [&Side; 2], remade: &[Remade<'_>]) -> Self {
+        let systems = sides.map(|side| &side.checked.system);
+        let mut data = Self { disks: sides.map(disks), clusters: systems.map(clusters), ..Self::default() };
+        data.former = data.pair(systems);
+        data.follow(systems, &remade.iter().flat_map(|of| of.old.iter().copied()).collect());
+        data
+    }
+
+    /// The disk of a node of the old side (0) or of the new one (1).
+    pub(super) fn disk(&self, side: usize, unit: Id<Unit>) -> &Disk {
+        &self.disks[side][unit.index()]
+    }
+
+    /// Whether a node of the old side (0) or of the new one (1) stores data.
+    pub(super) fn stores(&self, side: usize, unit: Id<Unit>) -> bool {
+        self.disk(side, unit).data().next().is_some()
+    }
+
+    /// Whether a node of the new side starts with data that it had.
+    pub(super) fn keeps(&self, unit: Id<Unit>) -> bool {
+        self.former.get(&unit).is_some_and(|was| self.stores(0, *was) && self.left.get(was).is_none_or(|of| !of.is_all))
+    }
+
+    /// Whether a component of the new side is a cluster that forms from nothing.
+    pub(super) fn is_founded(&self, component: Id<Component>) -> bool {
+        self.clusters[1].contains_key(&component) && !self.continued.contains_key(&component)
+    }
+
+    /// A node is known by its name, by `was=`, or by the storage of a removed one: a rollback has no `was=`.
+    fn pair(&self, [was, is]: [&System; 2]) -> BTreeMap<Id<Unit>, Id<Unit>> {
+        let renamed = renames(was, is);
+        let mut open: BTreeMap<&str, Id<Unit>> = is.units.iter().map(|(id, of)| (of.name.value.as_str(), id)).collect();
+        let (mut former, mut removed, mut vacant) = (BTreeMap::new(), BTreeSet::new(), BTreeMap::new());
+        for (id, _) in was.units.iter() {
+            let (host, name) = at(was, id);
+            if let Some(next) = open.remove(renamed.get(name).unwrap_or(&name)) {
+                former.insert(next, id);
+            } else {
+                removed.insert(id);
+                vacant.extend(self.disk(0, id).data().map(|place| ((host, place), id)));
+            }
+        }
+        for id in open.into_values() {
+            let mut users = self.disk(1, id).data().filter_map(|place| vacant.get(&(at(is, id).0, place)));
+            former.extend(users.find(|user| removed.remove(*user)).map(|user| (id, *user)));
+        }
+        former
+    }
+
+    /// Compares each path of each node. The containers of the `removed` do not pass anonymous volumes on.
+    fn follow(&mut self, [was, is]: [&System; 2], removed: &BTreeSet<&str>) {
+        let next: BTreeMap<Id<Unit>, Id<Unit>> = self.former.iter().map(|(is, was)| (*was, *is)).collect();
+        let [before, after] = &self.disks;
+        // The components that write to each place afterwards, with the path in their containers.
+        let mut writers: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+        for ((id, unit), disk) in is.units.iter().zip(after) {
+            for (path, place) in disk.paths().filter_map(|path| Some((path, disk.data_at(path)?))) {
+                writers.entry((at(is, id).0, place)).or_default().insert((unit.component, path));
+            }
+        }
+        // What clusters still have, and what nodes leave that no other one mounts.
+        let (mut copies, mut unused) = (BTreeSet::new(), Vec::new());
+        for ((id, unit), old) in was.units.iter().zip(before) {
+            let (host, name) = at(was, id);
+            let heir = next.get(&id).map(|next| is.units[*next].component);
+            let new = next.get(&id).filter(|next| at(is, **next).0 == host).map(|next| &after[next.index()]);
+            let is_cluster = self.clusters[0].contains_key(&unit.component);
+            let (mut left, mut has_some) = (Left::default(), false);
+            for path in old.paths().chain(new.into_iter().flat_map(|new| new.paths().skip(new.store.iter().len()))) {
+                let Some(place) = old.data_at(path) else { continue };
+                let is_store = old.store.as_deref() == Some(path);
+                let is_shared = is_store || old.store.is_none();
+                let copy = (unit.component, if is_store { Utf8Path::new("") } else { path });
+                let is_dropped = matches!(place, Location::Anonymous(..)) && removed.contains(name);
+                let found = new.and_then(|new| new.locate(new.store.as_deref().filter(|_| is_store).unwrap_or(path)));
+                if found.as_ref() == Some(&place) && !is_dropped {
+                    has_some |= is_shared;
+                    copies.extend((is_cluster && is_shared).then_some(copy));
+                    continue;
+                }
+                let writers = writers.get(&(host, place.clone())).filter(|_| !is_dropped);
+                if !writers.is_some_and(|all| heir.is_none_or(|heir| all.contains(&(heir, path)))) {
+                    unused.push((id, copy));
+                }
+                left.places.insert(place);
+            }
+            left.is_all = !has_some && !left.places.is_empty();
+            if let Some(heir) = heir.filter(|_| new.is_some() && !(is_cluster && left.is_all)) {
+                let known = self.continued.entry(heir).or_insert(unit.component);
+                if is.components[heir].name.value == was.components[unit.component].name.value {
+                    *known = unit.component;
+                }
+            }
+            self.left.extend((!left.places.is_empty()).then_some((id, left)));
+        }
+        for (id, _) in unused.iter().filter(|(_, copy)| !copies.contains(copy)) {
+            self.left.entry(*id).or_default().is_last_copy = true;
+        }
+    }
+}

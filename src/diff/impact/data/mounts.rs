@@ -1,0 +1,221 @@
+//! Where each node stores data, by the final compose files: with native keys, the user's templates, and edits on a host.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use camino::{Utf8Path, Utf8PathBuf};
+
+use crate::adopt::native::read_file;
+use crate::diff::Side;
+use crate::plan::{Keep, Service};
+use crate::source::Span;
+use crate::system::native::{Data, Entry, Format};
+use crate::system::{Id, Program, Unit};
+use crate::world::plain;
+
+/// Parts of a host that containers mount to use the machine, and not to store data.
+const MACHINE: [&str; 8] =
+    ["/dev", "/proc", "/sys", "/run", "/var/run", "/lib/modules", "/etc/localtime", "/etc/timezone"];
+
+/// Folders of a container whose content needs no consent.
+const DISPOSABLE: [&str; 5] = ["/var/log", "/var/cache", "/tmp", "/run", "/var/run"];
+
+/// How many `volumes_from` are followed in a row.
+const DEPTH: usize = 3;
+
+/// A place on a host that outlasts a container.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::diff::impact) enum Location {
+    /// The name of a volume, and the path in it.
+    Volume(Utf8PathBuf),
+    /// A folder of the host.
+    Folder(Utf8PathBuf),
+    /// A volume without a name: the container, and the path there. Compose passes it on when it recreates the container.
+    Anonymous(String, Utf8PathBuf),
+}
+
+impl fmt::Display for Location {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Volume(path) => write!(f, "the volume {}", path.iter().next().unwrap_or_default()),
+            Self::Folder(path) => write!(f, "{path}"),
+            Self::Anonymous(container, path) => write!(f, "the anonymous volume of {container} for {path}"),
+        }
+    }
+}
+
+#[derive(Clone)]
+struct Mount {
+    /// `None`: memory, or no place for data.
+    source: Option<Location>,
+    is_writable: bool,
+}
+
+/// What a node has mounted.
+#[derive(Default)]
+pub(in crate::diff::impact) struct Disk {
+    /// By the path in the container.
+    mounts: BTreeMap<Utf8PathBuf, Mount>,
+    /// The folder in which a broker or Consul server has the data of its cluster.
+    pub(super) store: Option<Utf8PathBuf>,
+}
+
+impl Disk {
+    /// Where the files below a path of the container are.
+    pub(super) fn locate(&self, path: &Utf8Path) -> Option<Location> {
+        let (target, mount) = path.ancestors().find_map(|folder| self.mounts.get_key_value(folder))?;
+        let mut location = mount.source.clone()?;
+        let (Location::Volume(base) | Location::Folder(base) | Location::Anonymous(_, base)) = &mut location;
+        base.extend(path.strip_prefix(target).ok()?);
+        Some(location)
+    }
+
+    /// Where the node has data below a path of the container.
+    pub(super) fn data_at(&self, path: &Utf8Path) -> Option<Location> {
+        let mount = path.ancestors().find_map(|folder| self.mounts.get(folder))?;
+        let is_around_store = self.store.as_ref().is_some_and(|store| store != path && store.starts_with(path));
+        self.locate(path).filter(|_| mount.is_writable && !is_around_store)
+    }
+
+    /// The paths of the container at which the storage can differ from that around them.
+    pub(super) fn paths(&self) -> impl Iterator<Item = &Utf8Path> {
+        self.store.iter().chain(self.mounts.keys()).map(Utf8PathBuf::as_path)
+    }
+
+    /// All places where it has data.
+    pub(in crate::diff::impact) fn data(&self) -> impl Iterator<Item = Location> {
+        self.paths().filter_map(|path| self.data_at(path))
+    }
+
+    /// The names of its volumes.
+    pub(in crate::diff::impact) fn volumes(&self) -> impl Iterator<Item = &str> {
+        self.mounts.values().filter_map(|mount| match &mount.source {
+            Some(Location::Volume(path)) => path.iter().next(),
+            _ => None,
+        })
+    }
+}
+
+/// The disk of each unit, in their order.
+pub(super) fn disks(side: &Side) -> Vec<Disk> {
+    let system = &side.checked.system;
+    let planned: BTreeMap<&str, &Service> = side.services.iter().map(|of| (of.name.as_str(), of)).collect();
+    let mut hosts: BTreeMap<&str, Vec<Id<Unit>>> = BTreeMap::new();
+    let mut disks = Vec::new();
+    for (id, unit) in system.units.iter() {
+        let folder = system.program(id).info().package.data_folder.map(Utf8Path::new);
+        let store = match system.program(id) {
+            Program::Rabbitmq => folder.map(|folder| folder.join(format!("rabbit@{}", unit.name.value))),
+            Program::Consul if !system.is_packaged(id) => Some("/consul/data".into()),
+            _ => folder.map(Utf8Path::to_owned),
+        };
+        let mut disk = Disk { store, ..Disk::default() };
+        if !system.is_packaged(id) {
+            hosts.entry(&system.hosts[unit.host].name.value).or_default().push(id);
+        } else if let Some(path) = &disk.store {
+            disk.mounts.insert(path.clone(), Mount { source: Some(Location::Folder(path.clone())), is_writable: true });
+        }
+        disks.push(disk);
+    }
+    for (host, units) in hosts {
+        let file = side.tree.get(format!("{host}/docker-compose.yml").as_str().into());
+        let content = file.and_then(|file| read_file(Format::Compose, &file.text())).unwrap_or_default();
+        let section = |key: &str| {
+            let entries = content.entries.iter().filter(|of| of.key == key).flat_map(Entry::children);
+            entries.map(|entry| (entry.key.as_str(), entry)).collect()
+        };
+        let file = File { side, host, planned: &planned, services: section("services"), volumes: section("volumes") };
+        for id in units {
+            let (name, mounts) = (&system.units[id].name.value, &mut disks[id.index()].mounts);
+            *mounts = file.mounts(name, DEPTH);
+            // nginx fills it again from Consul.
+            let dumps = Some(Location::Volume(format!("{}-{name}-upsync", system.name.value).into()));
+            for mount in mounts.values_mut().filter(|of| system.program(id) == Program::Nginx && of.source == dumps) {
+                mount.is_writable = false;
+            }
+        }
+    }
+    disks
+}
+
+/// The compose file of a host.
+struct File<'a> {
+    side: &'a Side,
+    host: &'a str,
+    /// They stand in for what cannot be read.
+    planned: &'a BTreeMap<&'a str, &'a Service>,
+    services: BTreeMap<&'a str, &'a Entry>,
+    volumes: BTreeMap<&'a str, &'a Entry>,
+}
+
+/// The value of a key, also through YAML's `<<`.
+fn get<'e>(entry: &'e Entry, key: &str) -> Option<&'e Entry> {
+    let mut merged = entry.children().iter().filter(|of| matches!(of.key.as_str(), "<<" | ""));
+    entry.get(key).or_else(|| merged.find_map(|of| get(of, key)))
+}
+
+impl File<'_> {
+    fn mounts(&self, name: &str, depth: usize) -> BTreeMap<Utf8PathBuf, Mount> {
+        let Some(service) = self.services.get(name) else {
+            let items = self.planned.get(name).into_iter().flat_map(|of| &of.volumes);
+            return items.map(|item| self.mount(name, &Entry::new("", Data::Text(item.clone()), Span::NONE))).collect();
+        };
+        let items = |key| get(service, key).into_iter().flat_map(Entry::children);
+        let mut mounts = BTreeMap::new();
+        for item in items("volumes_from").filter(|_| depth > 0).map(Entry::text) {
+            let (other, mode) = item.split_once(':').unwrap_or((item, ""));
+            for (target, mount) in self.mounts(other, depth - 1) {
+                mounts.insert(target, Mount { is_writable: mount.is_writable && mode != "ro", ..mount });
+            }
+        }
+        mounts.extend(items("volumes").map(|item| self.mount(name, item)));
+        for target in items("tmpfs").filter_map(|item| item.text().split(':').next()) {
+            mounts.insert(plain(target.into()), Mount { source: None, is_writable: false });
+        }
+        mounts
+    }
+
+    fn mount(&self, service: &str, item: &Entry) -> (Utf8PathBuf, Mount) {
+        let [source, target, options] = item.mount();
+        let (target, topology) = (plain(target.into()), &self.side.checked.system.name.value);
+        let source = match item.get("type").map_or("", Entry::text) {
+            "" | "volume" if source.is_empty() => {
+                Some(Location::Anonymous(format!("{topology}-{service}"), target.clone()))
+            }
+            "" | "volume" if source.starts_with(|c: char| c.is_ascii_alphanumeric()) => {
+                let mut path = Utf8PathBuf::from(self.volume(source));
+                path.extend(item.get("volume").and_then(|of| of.get("subpath")).map(Entry::text));
+                Some(Location::Volume(path))
+            }
+            "" | "volume" | "bind" => self.folder(source).map(Location::Folder),
+            _ => None,
+        };
+        let is_disposable = DISPOSABLE.iter().any(|folder| target.starts_with(folder))
+            && !matches!(source, Some(Location::Volume(_)) if !target.starts_with("/var/log"));
+        (target, Mount { source, is_writable: !is_disposable && !options.split(',').any(|option| option == "ro") })
+    }
+
+    /// The name that Docker has for a key of `volumes`.
+    fn volume(&self, key: &str) -> String {
+        let topology = &self.side.checked.system.name.value;
+        let Some(declared) = self.volumes.get(key) else { return format!("{topology}-{key}") };
+        let renamed = self.side.renamed_hosts.iter().find(|[_, now]| now.value == self.host);
+        match get(declared, "name") {
+            Some(name) => name.text().to_owned(),
+            None if get(declared, "external").is_some_and(|of| of.text() != "false") => key.to_owned(),
+            None => format!("{topology}-{}_{key}", renamed.map_or(self.host, |[was, _]| &was.value)),
+        }
+    }
+
+    /// The path of a bind mount, unless it is a part of the machine, or a file that hacc writes.
+    fn folder(&self, source: &str) -> Option<Utf8PathBuf> {
+        let path = plain(source.into());
+        if source.starts_with(['/', '~', '$']) {
+            let is_machine = MACHINE.iter().any(|part| path.starts_with(part)) || path.extension() == Some("sock");
+            return (!is_machine).then_some(path);
+        }
+        let path = Utf8Path::new(self.host).join(path);
+        let is_written = self.side.tree.get(&path).is_some_and(|file| file.keep != Keep::Seeded);
+        (!is_written).then(|| Utf8Path::new(&self.side.checked.system.name.value).join(path))
+    }
+}

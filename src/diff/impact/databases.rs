@@ -1,0 +1,127 @@
+//! Databases that get another image, and keep their data.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use camino::Utf8Path;
+
+use crate::adopt::dockerfile;
+use crate::plan::Service;
+use crate::releases::{Database, DatabaseSeries, Obstacle};
+use crate::source::{Kind, SourceMap};
+use crate::system::{Engine, Id, Unit};
+use crate::world::plain;
+
+use super::Side;
+use super::data::at;
+use super::rollout::Rollout;
+use super::step::{Action, Container, Precondition, Purpose, Step};
+
+/// What the new images of databases need.
+#[derive(Default)]
+pub(super) struct Images<'a> {
+    /// Why there are no steps.
+    pub(super) refusals: BTreeSet<String>,
+    /// What hacc cannot check.
+    pub(super) doubts: BTreeSet<String>,
+    /// The checks before all other steps.
+    pub(super) checks: Vec<Step<'a>>,
+}
+
+/// A node that runs a database.
+struct Server {
+    database: Database,
+    image: String,
+    is_piece: bool,
+}
+
+/// The image of a service; if it is built, those of its stages, the last one first.
+fn images(side: &Side, host: &str, service: &Service) -> Vec<String> {
+    let Some(folder) = &service.build else { return vec![service.image.clone()] };
+    let file = side.tree.get(&plain(&Utf8Path::new(host).join(folder).join("Dockerfile")));
+    let mut sources = SourceMap::new();
+    let id = file.and_then(|file| sources.add_as(Kind::Adopted, "Dockerfile", &*file.text()));
+    let stages = id.map(|id| dockerfile::read(sources.get(id)).0.stages).unwrap_or_default();
+    let external = stages.iter().rev().filter(|stage| stage.base.is_none());
+    external.map(|stage| stage.image.text.clone()).collect()
+}
+
+fn servers(side: &Side) -> BTreeMap<Id<Unit>, Server> {
+    let system = &side.checked.system;
+    let planned: BTreeMap<&str, &Service> = side.services.iter().map(|of| (of.name.as_str(), of)).collect();
+    let mut all = BTreeMap::new();
+    for claim in system.applications.values() {
+        let piece = match Engine::of_piece(system, claim) {
+            Some(Engine::Sentinel) => continue,
+            Some(Engine::Patroni) => Some(Database::Postgres),
+            Some(Engine::Etcd) => Some(Database::Etcd),
+            Some(Engine::Galera) => Some(Database::Mariadb),
+            Some(Engine::Mongo) => Some(Database::Mongo),
+            Some(Engine::Redis) => Some(Database::Redis),
+            None => None,
+        };
+        let server = |id: &Id<Unit>| {
+            let (host, name) = at(system, *id);
+            let mut images = images(side, host, planned.get(name)?).into_iter();
+            // The piece copies etcd into the image of PostgreSQL.
+            let image = if piece == Some(Database::Etcd) { images.next_back() } else { images.next() }?;
+            // A script without a port only uses the tools of the image.
+            let is_client = claim.start.known().is_some() && system.units[*id].listens.is_empty();
+            let database = Database::of_image(&image).or(piece).filter(|_| !is_client)?;
+            Some((*id, Server { database, image, is_piece: piece.is_some() }))
+        };
+        all.extend(system.components[claim.application].units.iter().filter_map(server));
+    }
+    all
+}
+
+impl<'a> Rollout<'a, '_> {
+    pub(super) fn database_images(&self) -> Images<'a> {
+        let (before, data, mut found) = (servers(self.old), &self.services.data, Images::default());
+        for (id, is) in servers(self.new).into_iter().filter(|(id, _)| data.keeps(*id)) {
+            let former = data.former[&id];
+            let Some(was) = before.get(&former).filter(|was| was.image != is.image) else { continue };
+            let name = &self.former(former).name.value;
+            let [Some(from), Some(to)] = [was, &is].map(|of| of.database.series(&of.image)) else {
+                found.doubts.insert(format!(
+                    "`{name}` stays down if {} cannot read the data of {}: hacc cannot tell the releases of {} from \
+                     these tags",
+                    is.image,
+                    was.image,
+                    is.database.title()
+                ));
+                continue;
+            };
+            // These two convert nothing when they start, so a change that did not complete can be undone.
+            if self.old.is_unfinished && matches!(from.database, Database::Postgres | Database::Mongo) {
+                continue;
+            }
+            if let Some(obstacle) = from.obstacle(to) {
+                found.refusals.insert(refusal(name, [from, to], &obstacle, is.is_piece));
+            } else if from.database == Database::Mongo && from.is_before(to) && was.is_piece {
+                let (host, node) = at(&self.old.checked.system, former);
+                let check = Action::Require(Precondition::FeatureVersion(Container::Old(node)));
+                found.checks.push(self.services.step(host, &[node], Purpose::CheckFeatureVersion(node), vec![check]));
+            } else if from.database == Database::Mongo && from.is_before(to) {
+                found.doubts.insert(format!(
+                    "`{name}` stays down unless its featureCompatibilityVersion is that of {from}: set it first"
+                ));
+            }
+        }
+        found
+    }
+}
+
+fn refusal(name: &str, [from, to]: [DatabaseSeries; 2], obstacle: &Obstacle, is_piece: bool) -> String {
+    let way = match obstacle {
+        Obstacle::Skipped(stop) => format!("Upgrade to {stop} first, and complete that change"),
+        Obstacle::Format if is_piece && from.database == to.database => {
+            "Run `hacc backup`. Apply the topology without the piece, and delete its volumes. Then apply it with the \
+             new image, and run `hacc restore`"
+                .to_owned()
+        }
+        _ if is_piece => "Keep the image, or add a second database with the other one, and copy the data".to_owned(),
+        _ => "Dump the data, give the volume another name together with the new image, and load the dump".to_owned(),
+    };
+    let change = if matches!(obstacle, Obstacle::Downgrade) { "downgraded" } else { "upgraded" };
+    format!("`{name}` cannot be {change} from {from} to {to} on its data, so there are no steps. {way}")
+}

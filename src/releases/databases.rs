@@ -1,0 +1,115 @@
+//! Which releases of a database start on the data of another one. `docs/operating/upgrades.md` has the sources.
+
+use std::fmt;
+
+/// A database whose rules are known.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Database {
+    Postgres,
+    Mariadb,
+    Mysql,
+    Mongo,
+    Redis,
+    Valkey,
+    Etcd,
+}
+
+/// For each: its title, the last parts of the names of its images, and the lowest tag that is one of its releases.
+const KNOWN: [(Database, &str, &[&str], u32); 7] = [
+    (Database::Postgres, "PostgreSQL", &["postgres", "postgresql", "postgis", "pgvector", "timescaledb"], 9),
+    (Database::Mariadb, "MariaDB", &["mariadb", "mariadb-galera"], 5),
+    (Database::Mysql, "MySQL", &["mysql", "mysql-server", "percona-server"], 5),
+    (Database::Mongo, "MongoDB", &["mongo", "mongodb", "mongodb-community-server", "percona-server-mongodb"], 3),
+    (Database::Redis, "Redis", &["redis", "redis-stack-server"], 3),
+    (Database::Valkey, "Valkey", &["valkey"], 7),
+    (Database::Etcd, "etcd", &["etcd"], 3),
+];
+
+/// The release series of a database, as far as the tag of its image tells.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DatabaseSeries {
+    pub database: Database,
+    major: u32,
+    /// `None`: the tag has none, or it is no part of the series.
+    minor: Option<u32>,
+}
+
+/// Why a release does not start on some data.
+pub enum Obstacle {
+    /// They have another format.
+    Format,
+    /// A newer series has written them.
+    Downgrade,
+    /// This series has to convert them first.
+    Skipped(DatabaseSeries),
+}
+
+impl Database {
+    /// What an image runs, by its name.
+    pub fn of_image(image: &str) -> Option<Self> {
+        let name = image.rsplit('/').next()?.split([':', '@']).next()?;
+        KNOWN.iter().find(|(_, _, names, _)| names.contains(&name)).map(|(database, ..)| *database)
+    }
+
+    /// Its name, as its makers write it.
+    pub const fn title(self) -> &'static str {
+        KNOWN[self as usize].1
+    }
+
+    /// The series in tags such as `17.11-bookworm`, `v3.6.14` and `2.17.2-pg16`.
+    pub fn series(self, image: &str) -> Option<DatabaseSeries> {
+        let (_, tag) = image.split('@').next()?.rsplit('/').next()?.split_once(':')?;
+        let release = tag.split('-').find_map(|part| part.strip_prefix("pg")).unwrap_or(tag.trim_start_matches('v'));
+        let release = release.split(|c: char| !c.is_ascii_digit() && c != '.').next()?;
+        let mut numbers = release.split('.').map_while(|number| number.parse().ok());
+        // Larger numbers are dates or builds.
+        let major = numbers.next().filter(|major| (KNOWN[self as usize].3..40).contains(major))?;
+        let minor = numbers.next().filter(|_| self != Self::Postgres || major < 10);
+        Some(DatabaseSeries { database: self, major, minor })
+    }
+}
+
+impl DatabaseSeries {
+    /// Whether it is certainly before the other one.
+    pub fn is_before(self, other: Self) -> bool {
+        let minors = self.minor.zip(other.minor).unwrap_or_default();
+        (self.major, minors.0) < (other.major, minors.1)
+    }
+
+    /// Its numbers, with 0 for a missing one.
+    pub fn numbers(self) -> (u32, u32) {
+        (self.major, self.minor.unwrap_or_default())
+    }
+
+    /// What keeps `next` from starting on its data.
+    pub fn obstacle(self, next: Self) -> Option<Obstacle> {
+        let stop = match (self.database, next.database, self.numbers()) {
+            (Database::Redis, Database::Valkey, from) if from < (7, 4) => return None,
+            (Database::Mysql, Database::Mariadb, (..8, _)) | (Database::Valkey, Database::Redis, (..9, _)) => {
+                return None;
+            }
+            (from, to, _) if from != to => return Some(Obstacle::Format),
+            _ if next.is_before(self) => return Some(Obstacle::Downgrade),
+            (Database::Postgres, ..) => return self.is_before(next).then_some(Obstacle::Format),
+            (Database::Etcd, _, (major, _)) => (major, self.minor?.saturating_add(1)),
+            (Database::Mongo, _, (major @ 3, minor @ ..6) | (major @ 4, minor @ ..4)) if self.minor.is_some() => {
+                (major, minor + 2)
+            }
+            (Database::Mongo, _, (major, _)) => (major + 1, 0),
+            (Database::Mysql, _, (5, 1..7)) => (5, 7),
+            (Database::Mysql, _, (5, _)) => (8, 0),
+            (Database::Mysql, _, (8, ..4)) if self.minor.is_some() => (8, 4),
+            (Database::Mysql, _, (9, ..7)) if self.minor.is_some() => (9, 7),
+            _ => return None,
+        };
+        let stop = Self { major: stop.0, minor: Some(stop.1), ..self };
+        stop.is_before(next).then_some(Obstacle::Skipped(stop))
+    }
+}
+
+impl fmt::Display for DatabaseSeries {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.database.title(), self.major)?;
+        self.minor.map_or(Ok(()), |minor| write!(f, ".{minor}"))
+    }
+}
