@@ -114,6 +114,7 @@ impl Cluster<'_> {
         let run = resumed.map(|run| resume::reorder(run.clone(), &up, &health, &observer));
         let mut run = run.unwrap_or_else(|| {
             tasks.extend(self.reinstalls(&difference.impact, &tasks, &(&up & &wanted), &observer));
+            outages.extend(self.repair_drift(&mut tasks, &live, &(&up & &wanted), &observer));
             tasks.extend(repair::imports(&live, &wanted, &health, &observer));
             tasks.splice(0..0, repair::restarts(&up, &tasks, &health, &observer));
             tasks.splice(0..0, repair::replicas(&live, &(&up & &wanted), &observer));

@@ -40,6 +40,7 @@ pub use definitions::{Kind, Resource};
 pub(crate) use hosts::startup_seconds;
 pub(crate) use packages::systemd_units;
 pub(crate) use reach::ranks;
+pub(crate) use step::CHECK_IMPORT;
 pub use step::{
     Action, Container, HEALTH_LIMIT_SECONDS, Kubectl, Manual, Platform, Precondition, Proxy, Purpose, Request, Step,
     Storage, Wait,

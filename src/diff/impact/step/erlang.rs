@@ -21,6 +21,15 @@ pub(super) const CHECK_ONLY_COPIES: &str = "rabbitmqctl eval 'true = rabbit:is_r
     L -> throw({error, iolist_to_binary([\"Only this broker has their messages. Consume or purge them, and repeat this step: \", \
     unicode:characters_to_binary(lists:join(\", \", L))])}) end.'";
 
+/// Fails unless the declared queues and bindings exist. Before 3.12, an import skips them while a broker is down, and succeeds.
+pub(crate) const CHECK_IMPORT: &str = "rabbitmqctl eval '{ok, T} = file:read_file(\"/etc/rabbitmq/definitions.json\"), D = rabbit_json:decode(T), case \
+    lists:usort([{N, V} || #{<<\"name\">> := N, <<\"vhost\">> := V} <- maps:get(<<\"queues\">>, D, [])] ++ [{N, V, \
+    S, K} || #{<<\"destination\">> := N, <<\"vhost\">> := V, <<\"source\">> := S, <<\"routing_key\">> := K} <- \
+    maps:get(<<\"bindings\">>, D, [])]) -- ([{N, V} || {_, V, _, N} <- rabbit_amqqueue:list_names()] ++ [{N, V, S, \
+    K} || {_, {_, V, _, S}, K, {_, _, _, N}, _} <- rabbit_binding:list_explicit()]) of [] -> ok; [M | _] -> \
+    throw({error, iolist_to_binary([\"The import has skipped \", element(1, M), \" or its binding. Start all \
+    brokers, and repeat this step\"])}) end.'";
+
 /// Splits sorted resources into those of one command each.
 pub(in crate::diff::impact) fn batches<'r, 'a>(
     resources: &'r [Resource<'a>],

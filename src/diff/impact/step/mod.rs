@@ -10,6 +10,7 @@ mod wait;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use action::{Action, Container, Kubectl, Manual, Proxy, Request};
+pub(crate) use erlang::CHECK_IMPORT;
 pub(super) use erlang::batches;
 pub use purpose::Purpose;
 pub use storage::Storage;

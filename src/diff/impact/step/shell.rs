@@ -87,7 +87,8 @@ impl Platform<'_> {
             Action::Delete { broker, resources, .. } => self.exec(*broker, &erlang::delete(resources)),
             Action::Import(broker) => {
                 let folder = if matches!(self, Self::Packages { .. }) { "/etc/rabbitmq" } else { "/etc/hacc" };
-                self.exec(*broker, &format!("rabbitmqctl import_definitions {folder}/definitions.json"))
+                let import = self.exec(*broker, &format!("rabbitmqctl import_definitions {folder}/definitions.json"));
+                format!("{import} && {}", self.exec(*broker, erlang::CHECK_IMPORT))
             }
             Action::DeleteStorage(storage) => storage.delete(),
             _ => match self {
