@@ -17,7 +17,7 @@ use crate::plan::{Keep, OwnFile, top};
 use crate::secrets::FingerprintKey;
 use crate::source::SourceMap;
 use crate::store::{LockFile, MANIFEST, OutputDir, manifest_of};
-use crate::system::{Host, System};
+use crate::system::{Host, System, VolumeNames};
 use crate::world::{World, why};
 
 #[derive(Clone)]
@@ -54,9 +54,19 @@ impl Build {
 
 impl Reader<'_> {
     /// Builds a topology in memory. The user's own files for brokers come from the output folder `out`.
-    pub fn topology(&mut self, path: &Utf8Path, out: &Utf8Path, secrets: SecretOptions) -> Result<Build, Failure> {
+    pub fn topology(
+        &mut self,
+        path: &Utf8Path,
+        out: &Utf8Path,
+        secrets: SecretOptions,
+        volumes: Option<VolumeNames>,
+    ) -> Result<Build, Failure> {
         let lock = LockFile::read(self.world, self.sources, path)?;
-        let checked = Arc::new(check(self.world, path, &lock.lock, self.sources)?);
+        let mut checked = check(self.world, path, &lock.lock, self.sources)?;
+        if let Some(volumes) = volumes {
+            checked.name_volumes(volumes);
+        }
+        let checked = Arc::new(checked);
         let inputs = Arc::new(BuildInputs::of(self.world, path, &checked, lock, secrets, self.sources)?);
         let tree = inputs.tree(&checked, Target::Docker)?;
         self.key = inputs.values.key().cloned();

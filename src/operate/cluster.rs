@@ -58,7 +58,7 @@ impl<'a> Cluster<'a> {
     pub fn new(request: Request<'a>, world: &'a dyn World, sources: &'a mut SourceMap) -> Result<Self, Failure> {
         let mut reader = Reader { world, sources, objects: Objects::default(), key: None };
         let Request { path, out, secrets, .. } = request;
-        let target = if path.is_dir() { reader.folder(path) } else { reader.topology(path, out, secrets) }?;
+        let target = if path.is_dir() { reader.folder(path) } else { reader.topology(path, out, secrets, None) }?;
         let (fleet, hosts, silent, journal, builds) = Default::default();
         Ok(Self { request, reader, target, fleet, hosts, silent, journal, builds })
     }
@@ -100,6 +100,11 @@ impl<'a> Cluster<'a> {
         self.journal = journals.max_by_key(|journal| journal.serial).cloned().unwrap_or_default();
         self.require_one_cluster()?;
         self.journal.clone().in_use().try_for_each(|number| self.load(number))?;
+        let running = self.journal.in_use().filter_map(|number| self.builds.get(&number)).map(Build::system);
+        let volumes = self.target.side.checked.running_volumes(running);
+        if volumes.is_some() && self.target.inputs.is_some() {
+            self.target = self.reader.topology(self.request.path, self.request.out, self.request.secrets, volumes)?;
+        }
         self.require_host_names()
     }
 

@@ -220,7 +220,7 @@ impl Planner<'_> {
                     let claim = self.consul_of.get(unit).map(|claim| &self.system.consuls[*claim]);
                     Server {
                         container: self.container(*unit),
-                        volume: format!("{}-{service}-data", self.system.name.value),
+                        volume: format!("{}-{}", self.system.name.value, self.system.volume_key(&service, "data")),
                         gossip: claim.is_some_and(|claim| claim.gossip.secret().is_some()),
                         alone: component.units.len() == 1,
                         service,

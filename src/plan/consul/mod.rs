@@ -63,7 +63,7 @@ impl Planner<'_> {
         service.entrypoint = Some(vec!["/etc/hacc/start"]);
         // KILL: the image's process 1 stays root, and forwards a stop signal to a Consul of another user.
         service.add_capabilities(&["CHOWN", "DAC_READ_SEARCH", "KILL", "SETGID", "SETUID"]);
-        let volume = format!("{}-data", service.name);
+        let volume = self.system.volume_key(&service.name, "data");
         service.volumes.push(format!("{volume}:/consul/data"));
         service.named_volumes.push((volume.clone(), format!("{}-{volume}", self.system.name.value)));
         service.tmpfs = vec!["/run/hacc:size=1m,mode=0755"];

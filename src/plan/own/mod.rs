@@ -115,7 +115,7 @@ impl Planner<'_> {
             }
         }
         for (volume, at) in &own.volumes {
-            let key = format!("{name}-{}", volume.value);
+            let key = self.system.volume_key(name, &volume.value);
             service.volumes.push(format!("{key}:{}", self.fits(Grammar::Compose, at, "a path").trim_end_matches('/')));
             service.named_volumes.push((key.clone(), format!("{}-{key}", self.system.name.value)));
         }

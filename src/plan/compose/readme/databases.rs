@@ -31,10 +31,10 @@ impl Planner<'_> {
             Engine::Mongo => "MongoDB",
         };
         let (volume, _) = claim.own.volumes.first()?;
-        let member = |unit: &Id<Unit>| Member {
-            container: self.container(*unit),
-            service: self.system.units[*unit].name.value.clone(),
-            volume: format!("{}-{}", self.container(*unit), volume.value),
+        let member = |unit: &Id<Unit>| {
+            let service = self.system.units[*unit].name.value.clone();
+            let volume = format!("{}-{}", self.system.name.value, self.system.volume_key(&service, &volume.value));
+            Member { container: self.container(*unit), service, volume }
         };
         Some(Database { engine, members: here.iter().map(member).collect() })
     }
