@@ -10,6 +10,7 @@ use super::live::{Live, ProblemKind, State};
 use super::member::{Place, Runner, names};
 use super::observe::{Health, Observer};
 use super::task::{Command, Condition, Kind, SPARE_REPLICA, Task};
+use crate::diff::impact::CHECK_IMPORT;
 use crate::system::Program;
 
 /// Starts those of `places` that do not run: one task for each host. They run at once, because members wait for each
@@ -86,8 +87,8 @@ pub fn imports(live: &Live, staying: &BTreeSet<Place>, health: &Health, observer
         let (place, broker) =
             brokers.find(|(place, _)| staying.contains(*place) && health.state(place) == State::Healthy)?;
         let folder = if matches!(broker.runner, Runner::Systemd(_)) { "/etc/rabbitmq" } else { "/etc/hacc" };
-        let command =
-            Command::new(broker.runner.exec(&format!("rabbitmqctl import_definitions {folder}/definitions.json")));
+        let import = broker.runner.exec(&format!("rabbitmqctl import_definitions {folder}/definitions.json"));
+        let command = Command::new(format!("{import} && {}", broker.runner.exec(CHECK_IMPORT)));
         Some(Task::single(place, Kind::Complete, format!("import the definitions that `{component}` lacks"), command))
     };
     missing.map(|problem| &problem.component).collect::<BTreeSet<_>>().into_iter().filter_map(import).collect()

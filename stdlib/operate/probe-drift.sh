@@ -7,6 +7,9 @@ composed() {
     printf %s "$said" | base64 -w 3000
 }
 
+# spellings: the paths by which Compose may know the folder.
+spellings() { cd "$folder" && pwd && pwd -P; }
+
 # inspected CONTAINER…: those that exist, then their images.
 inspected() {
     said=$(limited 10 docker inspect --type container --format '{{.Image}} {{json .}}' -- "$@" 2>/dev/null) ||

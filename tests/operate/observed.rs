@@ -65,10 +65,10 @@ fn apply_recreates_a_changed_container_and_asks_before_its_data_meet_another_ima
 fn a_change_goes_on_only_when_the_proxy_uses_the_changed_node() {
     let hosts = Hosts::new();
     let proxy = r#"network "lan" subnet="192.0.2.0/24"
-        haproxy "lb" version="3.2.26" { node "lb1" on="a"; listen "db" port=7001 to="db/sql" { check every="500ms" rise=1; }; }
+        haproxy "lb" version="3.2.26" { attach "lan"; node "lb1" on="a"; listen "db" port=7001 to="db/sql" { check every="500ms" rise=1; }; }
         service "db""#;
     hosts.0.edit("service \"db\"", proxy);
-    hosts.0.edit("files \"conf\"", "files \"conf\"; port \"sql\" 7000");
+    hosts.0.edit("files \"conf\"", "files \"conf\"; attach \"lan\"; port \"sql\" 7000");
     hosts.shell("mkdir answers");
     let first_is = |status: &str| {
         let row = |name, status| format!("db,{name}{}{status}{}L7STS\n", ",".repeat(16), ",".repeat(19));

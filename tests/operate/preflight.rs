@@ -70,10 +70,12 @@ fn an_empty_host_passes_and_bridges_need_no_address() {
 #[test]
 fn the_snap_of_docker_is_refused_until_the_option_is_gone() {
     let topology = |line| {
-        format!("topology \"a\"\nhost \"vm\" address=\"192.0.2.1\"\nservice \"db\" image=\"db:1.0\" {{ {line} }}")
+        format!(
+            "topology \"a\"\nhost \"vm\" address=\"192.0.2.1\"\nservice \"db\" image=\"db:1.0\" {{ node \"db1\"; {line} }}"
+        )
     };
-    assert!(found(None, &topology(""), "db", "== snap").starts_with("error vm: Docker is the snap"));
-    assert_eq!(found(None, &topology("native \"compose\" \"security_opt: !reset []\""), "db", "== snap"), "");
+    assert!(found(None, &topology(""), "db1", "== snap").starts_with("error vm: Docker is the snap"));
+    assert_eq!(found(None, &topology("native \"compose\" \"security_opt: !reset []\""), "db1", "== snap"), "");
 }
 
 #[test]
@@ -116,7 +118,7 @@ fn what_the_cluster_holds_is_no_conflict() {
 fn a_port_that_a_reload_opens_is_checked_by_its_owner() {
     for (process, expected) in [
         ("users:((\"haproxy\",pid=7,fd=3)) 0::/docker/f00d", ""),
-        ("users:((\"nc\",pid=7,fd=3)) 0::/", "error m1: `lb1` cannot listen on 0.0.0.0:5601: `nc` uses that port"),
+        ("users:((\"nc\",pid=7,fd=3)) 0::/", "error m1: `lb1` cannot listen on 127.0.0.1:5601: `nc` uses that port"),
         ("", "m1: port 5601 is in use; `ss -lntup` as root shows whether by `lb1`"),
     ] {
         let facts = format!("== containers\nf00d|trio-lb1|running||trio-m1\n== sockets\ntcp 0.0.0.0:5601 {process}");

@@ -52,7 +52,7 @@ pub(super) fn read(fleet: &Fleet, system: &System, services: &[Service], answers
             } else {
                 let container = format!("/{}-{name}", system.name.value);
                 let project = composed.as_ref().and_then(|all| all.first());
-                of_container(machine, (name, &container), project, inspected.as_deref(), live)
+                of_container(machine, answers, (name, &container), project, inspected.as_deref(), live)
             };
             let mut found = match found {
                 Ok(found) => found,
@@ -111,6 +111,7 @@ fn of_units(name: &str, lines: &str, live: &mut Live) -> Vec<(Repair, String)> {
 
 fn of_container(
     machine: &Machine,
+    answers: &Answers,
     (name, container): (&str, &str),
     project: Option<&Value>,
     inspected: Option<&[Value]>,
@@ -125,9 +126,8 @@ fn of_container(
     let comparison = Comparison { project, service, container, image };
     let mut found = comparison.differences();
     let origin = container["Config"]["Labels"]["com.docker.compose.project.working_dir"].as_str();
-    if let Some(origin) =
-        origin.filter(|origin| camino::Utf8Path::new(origin) != camino::Utf8Path::new(&machine.folder))
-    {
+    let mut spellings = answers.get(&machine.name, HOST, "folder").unwrap_or(&machine.folder).lines();
+    if let Some(origin) = origin.filter(|origin| spellings.all(|folder| folder != *origin)) {
         let repair = if service["build"].is_null() { Repair::Restart } else { Repair::Rebuild };
         found.push((repair, format!("created from {origin}")));
     } else if comparison.has_old_image() {

@@ -20,7 +20,9 @@ pub(in crate::operate) struct Path<'a> {
     pub source: &'a str,
     /// The member that needs the port; `None`: the host only stands in for clients.
     pub client: Option<Id<Unit>>,
-    pub listen: &'a ListenClaim,
+    pub target: Id<Unit>,
+    /// The name of its port.
+    pub port: &'a str,
     pub address: SocketAddr,
     /// Whether a connection can disturb the running target: Galera accepts only one for a state transfer, and MySQL
     /// counts those without a login.
@@ -65,7 +67,7 @@ pub(in crate::operate) fn of(checked: &Checked) -> Vec<Path<'_>> {
                 Some(Engine::Galera) => !matches!(&*listen.name, "state" | "cluster"),
                 _ => entries::may_block(system, id),
             };
-            Path { source, client, listen, address, is_delicate }
+            Path { source, client, target: listen.unit, port: &listen.name, address, is_delicate }
         });
     };
     for (id, listen) in system.listens.iter() {
@@ -136,7 +138,7 @@ fn witnesses(system: &System, hosts: &BTreeSet<Id<Host>>, own: Id<Host>, ip: IpA
 
 /// The command with which a host tries its paths, and the own ends of others.
 pub(in crate::operate) fn job(system: &System, paths: &[Path<'_>], host: &str) -> Option<String> {
-    let argument = |path: &Path<'_>| match names(system, path.listen.unit).0 {
+    let argument = |path: &Path<'_>| match names(system, path.target).0 {
         _ if path.source == host => Some(word(path.address)),
         target => (target == host).then(|| format!("={}", word(path.address))),
     };
@@ -147,10 +149,10 @@ pub(in crate::operate) fn job(system: &System, paths: &[Path<'_>], host: &str) -
 impl Path<'_> {
     /// Source, target and port, if the network blocks it.
     pub fn blocked(&self, system: &System, answers: &Answers) -> Option<String> {
-        let ((host, name), word) = (names(system, self.listen.unit), word(self.address) + " ");
+        let ((host, name), word) = (names(system, self.target), word(self.address) + " ");
         let result = |host| answers.get(host, HOST, "paths").ok()?.lines().find_map(|line| line.strip_prefix(&word));
         // Docker opens a published port in the firewall only while its container runs.
-        let is_direct = system.units[self.listen.unit].on_host_network;
+        let is_direct = system.units[self.target].on_host_network;
         // Only the holder of a VIP is its target.
         answers.get(host, HOST, "addresses").ok().filter(|all| all.contains(&format!(" {}/", self.address.ip())))?;
         let how = match (result(host)?, result(self.source)?) {
@@ -160,7 +162,7 @@ impl Path<'_> {
             ("open", "refused") => "is refused",
             _ => return None,
         };
-        let (source, port, address) = (self.source, &self.listen.name, self.address);
+        let (source, port, address) = (self.source, self.port, self.address);
         Some(format!("`{source}` cannot reach {address} on `{host}` (`{port}` of `{name}`): the connection {how}"))
     }
 }
@@ -170,12 +172,12 @@ pub(super) fn read(system: &System, paths: &[Path<'_>], answers: &Answers, live:
         if live.unreachable.contains_key(path.source) {
             continue;
         }
-        let component = &system.components[system.units[path.listen.unit].component].name.value;
+        let component = &system.components[system.units[path.target].component].name.value;
         if let Err(why) = answers.get(path.source, HOST, "paths") {
             let message = format!("`{}` cannot probe the ports of other hosts: {why}", path.source);
             live.report(ProblemKind::Unknown, component, Vec::new(), message);
         } else if let Some(message) = path.blocked(system, answers) {
-            let ends = path.client.into_iter().chain([path.listen.unit]).map(|unit| names(system, unit).1.to_owned());
+            let ends = path.client.into_iter().chain([path.target]).map(|unit| names(system, unit).1.to_owned());
             live.report(ProblemKind::Blocked, component, ends.collect(), message);
         }
     }

@@ -39,7 +39,7 @@ pub(super) fn of(
         jobs.push(format!("containers {prefix} {}", all.join(" ")));
         if scope == Scope::All && !all.is_empty() {
             jobs.push(format!("answer - inspected inspected {}", all.join(" ")));
-            jobs.push("answer - composed composed".to_owned());
+            jobs.extend(["answer - composed composed", "answer - folder spellings"].map(str::to_owned));
         }
     }
     let mut questions = Vec::new();

@@ -28,7 +28,7 @@ pub(super) fn check(
     let in_use: BTreeSet<_> = before.iter().map(|path| path.address).collect();
     let mut all = paths::of(new);
     all.retain(|path| {
-        !path.is_delicate || !in_use.contains(&path.address) && starting.contains(names(system, path.listen.unit).1)
+        !path.is_delicate || !in_use.contains(&path.address) && starting.contains(names(system, path.target).1)
     });
     let vips = new_vips(old.map(|old| &old.system), system);
     let replies = fleet.each(|machine| {

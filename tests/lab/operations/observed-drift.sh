@@ -28,7 +28,7 @@ scenario() {
 	balancers
 	for host in m1 m2; do docker cp -q "$work/balancers/trial/$host/." "$lab-$host:/srv/trial"; done
 	on m1 sh -c 'cd /srv/trial && docker compose up -d' >/dev/null 2>&1
-	on m2 /srv/trial/install >/dev/null
+	on m2 /srv/trial/install --take-over >/dev/null
 	verdict 'status: Compose in another folder' finds 'lb1.*memory limit.*created from /srv/trial'
 	verdict 'install of another build' grep 'lb2.*hacc.conf is from another build' "$work/said"
 	repaired lb1 lb2
