@@ -139,6 +139,9 @@ impl Cluster<'_> {
         let busy: BTreeSet<Place> =
             left.iter().take(run.begun.saturating_sub(run.done)).flat_map(|task| task.places(|of| &of.stops)).collect();
         up.retain(|place| !busy.contains(place) && !self.journal.drained.contains(&place.host));
+        // An operator may have stopped a node to copy its data. It must not accept further writes before its step.
+        let copied: BTreeSet<&String> = data.iter().filter(|of| of.last_copy).flat_map(|of| &of.nodes).collect();
+        up.retain(|place| !(copied.contains(&place.service) && only_stops(left, place)));
         let mut starts = repair::starts(&up, left, &health, &observer);
         let installed = members(&old);
         for task in starts.iter_mut().chain(run.tasks.iter_mut().skip(run.begun)) {
@@ -193,6 +196,14 @@ impl Cluster<'_> {
         }
         Ok(all)
     }
+}
+
+/// Whether the first of some tasks that concerns a member stops it, and needs nothing of it.
+fn only_stops(tasks: &[Task], place: &Place) -> bool {
+    let first = tasks.iter().find(|task| task.host == place.host && task.services.contains(&place.service));
+    first.is_some_and(|task| {
+        task.places(|of| &of.stops).any(|of| of == *place) && task.commands.iter().all(|of| of.only_if.is_none())
+    })
 }
 
 /// The steps of a comparison as tasks, or why there are none.

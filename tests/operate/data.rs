@@ -31,7 +31,10 @@ fn the_move_of_the_last_copy_is_irreversible() {
     hosts.run("apply --yes", 0);
     hosts.0.edit("on=\"c\"", "on=\"a\"");
     hosts.says("apply --yes", 1, "pass --irreversible");
+    hosts.run("stop --yes", 0);
     hosts.run("apply --yes --irreversible", 0);
+    let calls = hosts.calls();
+    assert!(calls.contains("start db1") && !calls.contains("start db3"), "a copy of its data stays current: {calls}");
 }
 
 #[test]

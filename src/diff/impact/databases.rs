@@ -115,7 +115,7 @@ fn refusal(name: &str, [from, to]: [DatabaseSeries; 2], obstacle: &Obstacle, is_
     let way = match obstacle {
         Obstacle::Skipped(stop) => format!("Upgrade to {stop} first, and complete that change"),
         Obstacle::Format if is_piece && from.database == to.database => {
-            "Run `hacc backup`. Apply the topology without the piece, and delete its volumes. Then apply it with the \
+            "Run `hacc backup --verify`. Apply the topology without the piece, and delete its volumes. Then apply it with the \
              new image, and run `hacc restore`"
                 .to_owned()
         }

@@ -63,7 +63,7 @@ impl Data {
             };
             let text = if has_copy {
                 let nodes = listed(nodes.iter().map(|id| at(was, *id).1));
-                format!("the data of {nodes} remain in {places}; other nodes have them too")
+                format!("the data of {nodes} remain in {places}; the other nodes keep theirs")
             } else {
                 format!(
                     "the last copy of data of `{name}` goes out of service, and remains in {places}. To keep the data \
