@@ -330,3 +330,15 @@ fn the_data_of_a_removed_broker_stay_those_of_its_topology() {
     let refused = machine.install(&[]);
     assert!(refused.err.contains("has data of the topology `live`"), "{refused:?}");
 }
+
+#[test]
+fn an_import_is_repeated_until_all_brokers_run() {
+    let machine = Machine::new();
+    good(&machine.install(&[]));
+    machine.site.write("root/etc/rabbitmq/definitions.json", "{}");
+    machine.site.write("bin/rabbitmqctl", "#!/bin/sh\necho false\n");
+    assert!(machine.run(&[]).out.contains("the import has skipped"));
+    machine.site.write("bin/rabbitmqctl", "#!/bin/sh\necho true\n");
+    assert_eq!(good(&machine.run(&[])), ["import the definitions, for the whole cluster"]);
+    assert_eq!(good(&machine.run(&[])), ["nothing to change"]);
+}
