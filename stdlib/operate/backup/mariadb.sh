@@ -43,8 +43,8 @@ dump() {
 
 # A view whose table was dropped would fail the dump. It becomes a comment.
 salvage() {
-    local broken="FROM information_schema.tables JOIN information_schema.views USING (table_schema, table_name)
-        WHERE table_schema $own AND table_comment LIKE '%references invalid%'" ignored
+    local ignored broken="FROM information_schema.views WHERE table_schema $own
+        AND (table_schema, table_name) NOT IN (SELECT table_schema, table_name FROM information_schema.columns)"
     sql -e "SELECT CONCAT('--ignore-table=', table_schema, '.', table_name) $broken" >"$work/ignored"
     mapfile -t ignored <"$work/ignored"
     dump_data "${ignored[@]}"
@@ -75,7 +75,8 @@ inventory() {
 # Runs all statements of its input, also after an error, and prints the errors.
 attempt() {
     { cat && echo "SELECT 'hacc: end';"; } | sql --comments --force --skip-reconnect >"$work/output" 2>&1 || :
-    grep -a '^ERROR' "$work/output" || grep -qx 'hacc: end' "$work/output" || echo 'ERROR: mariadb has ended early'
+    grep -a '^ERROR' "$work/output" || :
+    grep -qx 'hacc: end' "$work/output" || echo 'ERROR: mariadb has ended early'
 }
 
 # statements sequences|tables|views: one part of the dump, with the settings at its start.
@@ -88,14 +89,26 @@ statements() {
         part == "" || part == wanted || !in_program && (/^USE / || wanted == "sequences" && /^CREATE (DATABASE|SEQUENCE) /)' "$work/backup"
 }
 
+# Views outlast the user that defined them, but cannot be created without it. It exists, locked, until the load ends.
+lend_definers() {
+    sed -nE 's/^(\/\*!50013|CREATE) DEFINER=(`[^`]*`@`[^`]*`) .*/\2/p' "$work/backup" | sort -u | while IFS= read -r definer; do
+        if ! sql -e "SHOW GRANTS FOR $definer" >/dev/null 2>&1; then
+            sql -e "CREATE USER $definer ACCOUNT LOCK"
+            echo "; DROP USER IF EXISTS $definer" >>"$work/.settings"
+            sql -e "GRANT SELECT, EXECUTE ON *.* TO $definer"
+            note "views or routines have the definer $definer, which does not exist"
+        fi
+    done
+}
+
 load() {
     sed -n "/^$divider\$/,\$p" "$work/backup" >"$work/accounts"
     [[ -s $work/accounts ]] || refuse 'the file is not a whole dump of hacc'
     inventory <"$work/backup" >"$work/expected"
     # As text, a row can be larger than the packet that wrote it. Events would change rows before they are counted.
-    # The file outlasts a load that is killed.
-    [[ -s $work/.settings ]] ||
-        sql -e "SELECT CONCAT('SET GLOBAL max_allowed_packet = ', @@global.max_allowed_packet, IF(@@event_scheduler = 'ON', ', event_scheduler = ON', ''))" >"$work/.settings"
+    # The file undoes that, also for a load that was killed.
+    [[ ! -s $work/.settings ]] || sql <"$work/.settings"
+    sql -e "SELECT CONCAT('SET GLOBAL max_allowed_packet = ', @@global.max_allowed_packet, IF(@@event_scheduler = 'ON', ', event_scheduler = ON', ''))" >"$work/.settings"
     trap 'sql <"$work/.settings" && rm "$work/.settings"' EXIT
     sed 's/= [0-9][0-9]*/= 1073741824/; s/= ON/= OFF/' "$work/.settings" | sql
     list_databases
@@ -106,6 +119,7 @@ load() {
     sql -e "CREATE DATABASE IF NOT EXISTS \`$DATABASE\`"
     # MariaDB keeps the grants on a dropped table, column or routine, but refuses to give them again.
     attempt <"$work/accounts" | sed -E '/^ERROR (1054|1146|1305) /d' >>"$work/errors"
+    lend_definers
     statements views | attempt >>"$work/errors"
     head -n 4 "$work/errors"
     salvage | inventory >"$work/arrived"

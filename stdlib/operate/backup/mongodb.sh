@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154
+# shellcheck shell=bash disable=SC2016,SC2154
 
 # tool PROGRAM OPTION…: with the login of the members, which no restore changes.
 tool() {
@@ -48,9 +48,10 @@ contents() {
 # What mongorestore has found in the file, from its log. It ends with 0 also if the server has refused documents.
 inventory() {
     sed -E 's/^[^\t]*\t//; s/`//g' "$work/restored" | awk '
+        /^(reading metadata for|finished restoring) (config|admin[.]system)[.]/ { next }
         sub(/^reading metadata for /, "") { sub(/ from archive .*/, ""); print 1, "collection " $0; next }
         sub(/^restoring indexes for collection /, "") { sub(/ from metadata$/, ""); name = $0; next }
-        /^index: / { print 1, "indexes of " name }
+        /^index: / && name !~ /^(config|admin[.]system)[.]/ { print 1, "indexes of " name }
         sub(/^finished restoring /, "") { count = substr($(NF - 3), 2) + $(NF - 1); sub(/ \([^(]*$/, ""); printf "%.0f documents of %s\n", count, $0 }'
 }
 

@@ -71,7 +71,7 @@ import() {
                 {queues, [vhost, name], []}, {bindings, [vhost, source, destination_type, destination, routing_key], []}],
             Arrived <- [sets:from_list([Key(Names ++ Values, Item) || Item <- Get(List, Now)])],
             Of <- Get(List, Wanted), not sets:is_element(Key(Names ++ Values, Of), Arrived),
-            not lists:member(Get(name, Of), [<<"imported_definition_hash_value">>, <<"internal_cluster_id">>])]' >>"$work/missing"
+            not maps:is_key(<<"password">>, Of), not lists:member(Get(name, Of), [<<"imported_definition_hash_value">>, <<"internal_cluster_id">>])]' >>"$work/missing"
 }
 
 load() {

@@ -84,7 +84,8 @@ class MariaDB(Server):
         self.restore(self.call("salvage"))
         says(self.sql("SELECT COUNT(*), @@event_scheduler FROM kinds.upper"), "40\tON")
         self.sql("DROP USER narrow")
-        self.restore(self.call("salvage"))
+        says(self.restore(self.call("dump")), "definer `narrow`@`%`")
+        require(not self.sql("SELECT 1 FROM mysql.user WHERE user = 'narrow'"), "the dropped definer has returned")
 
 
 class Redis(Server):
