@@ -180,7 +180,8 @@ fn ports_of_the_hosts_own_network() {
     assert_eq!(
         quiet,
         "mq1 amqp 127.0.0.1 10.0.0.1\nmq1 management 127.0.0.1\nmq1 prometheus 127.0.0.1\nmq1 health 10.0.0.1\n\
-         mq1 epmd 127.0.0.1 10.0.0.1\nmq1 dist 10.0.0.1\nlb1 amqp 0.0.0.0\nlb1 stats 127.0.0.1\nedge amqp 0.0.0.0\n\
+         mq1 epmd 127.0.0.1 10.0.0.1\nmq1 dist 10.0.0.1\nlb1 amqp 127.0.0.1 10.0.0.1\nlb1 stats 127.0.0.1\n\
+         edge amqp 127.0.0.1 10.0.0.2\n\
          kv1 http 127.0.0.1 10.0.0.1\nkv1 dns 127.0.0.1 10.0.0.1\nkv1 server 10.0.0.1\nkv1 serf 10.0.0.1\n\
          kv1 serf-wan 10.0.0.1\n"
     );

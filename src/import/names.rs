@@ -27,7 +27,7 @@ impl Names {
                 Taken { names: reserved.iter().map(|name| (*name).to_owned()).collect(), ..Taken::default() };
             names.into_iter().map(|name| taken.free(&valid(name, usual))).collect()
         };
-        let mut known_ports = BTreeSet::new();
+        let mut first_ports = rustc_hash::FxHashMap::default();
         let listens = system.listens.values().map(|listen| {
             let brokers = system.program(listen.unit) == Program::Rabbitmq;
             let known = BROKER_PORTS.iter().find(|(port, _)| brokers && listen.port.known() == Some(port));
@@ -35,11 +35,13 @@ impl Names {
                 .filter(|_| listen.name.bytes().all(|byte| byte.is_ascii_digit()))
                 .map_or_else(|| valid(&listen.name, "port"), |(_, name)| (*name).to_owned())
         });
-        // One section of HAProxy can listen on several ports.
+        // One section of HAProxy can listen on several ports, and each on several addresses.
         let listens = system.listens.values().zip(listens).map(|(listen, name)| {
             let balances = system.program(listen.unit) == Program::Haproxy;
             match listen.port.known().filter(|_| balances) {
-                Some(port) if !known_ports.insert((listen.unit, name.clone())) => format!("{name}-{port}"),
+                Some(port) if *first_ports.entry((listen.unit, name.clone())).or_insert(port) != port => {
+                    format!("{name}-{port}")
+                }
                 _ => name,
             }
         });

@@ -40,13 +40,14 @@ pub use artifact::{Artifact, Keep, PathError};
 pub use body::Body;
 pub(crate) use comments::only_comments_differ;
 pub(crate) use compose::{COMPOSE, Service, builders};
+pub(crate) use haproxy::peer_port;
 pub use kubernetes::kubernetes;
 pub(crate) use kubernetes::{Object, manifests};
 pub(crate) use own::private_values;
 pub use own::{UserFiles, private_files, private_name};
 pub use rabbitmq::salts;
 pub(crate) use rabbitmq::{OwnFile, hashes, limits};
-pub use sockets::narrowed_ports;
+pub use sockets::{narrowed_ports, widen_as_released};
 pub(crate) use tree::top;
 pub use tree::{Clash, Tree};
 

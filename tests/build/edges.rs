@@ -58,6 +58,7 @@ fn the_port_of_the_balancers_is_free_and_can_be_set() {
             &format!("bind 10.0.0.2:{port},"),
         );
     }
+    has(&Site::of(&PROXIES.replace("vrid=7", "peer-port=80")).run(&["build"]).err, "cannot ask each other on port 80");
     let tree = Site::of(&PROXIES.replace("vrid=7", "yield=#false")).build();
     assert!(tree.values().all(|file| !file.text.contains("hacc_yield") && !file.text.contains("hacc:vip")));
 }
@@ -87,7 +88,7 @@ fn an_image_is_built_once_and_never_pulled() {
     for (name, service) in file["services"].as_object().unwrap() {
         assert_eq!(service["pull_policy"] == "never", name.starts_with("lb"), "{name}");
     }
-    has(&tree["vm/README.txt"].text, "    docker compose build lb2\n    docker compose up -d\n");
+    has(&tree["vm/README.txt"].text, "    docker compose build lb3\n    docker compose up -d\n");
 }
 
 #[test]
@@ -119,5 +120,19 @@ fn a_balancer_yields_only_to_a_better_one_that_takes_the_vip() {
         }
         let said = Command::new("sh").args(["check", "vip", "10.0.0.100"]).current_dir(site.path("")).output().unwrap();
         assert_eq!(said.status.code(), Some(yields.into()), "at {time} s: {said:?}");
+    }
+}
+
+#[test]
+fn an_import_keeps_the_addresses_of_the_files() {
+    for word in ["", " listen-on=\"all\""] {
+        let site = Site::of(&PROXIES.replace(" version=", &format!("{word} version=")));
+        site.build();
+        std::fs::remove_file(site.path("out/manifest.json")).unwrap();
+        let _ = std::fs::remove_file(site.path("out/.gitignore"));
+        site.run(&["import", "out", "-o", "imported.kdl"]);
+        let text = site.read("imported.kdl");
+        let counts = ["listen-on=", " listen \"", "hacc-check"].map(|part| text.matches(part).count());
+        assert_eq!(counts, [if word.is_empty() { 0 } else { 2 }, 1, 0], "{text}");
     }
 }

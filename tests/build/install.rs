@@ -219,7 +219,7 @@ fn the_old_program_runs_again_if_the_new_one_does_not_start() {
     assert!(refused.code == Some(1) && refused.err.contains("the old ones are back"), "{refused:?}");
     assert_eq!(machine.runs("keepalived"), (true, true));
     assert!(machine.has("etc/keepalived/keepalived.conf"));
-    assert!(fs::read_to_string(machine.path(HAPROXY)).unwrap().contains("bind :5600"));
+    assert!(fs::read_to_string(machine.path(HAPROXY)).unwrap().contains("127.0.0.1:5600"));
 }
 
 /// The files on a machine are those with which its services run.

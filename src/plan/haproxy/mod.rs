@@ -5,6 +5,8 @@ mod frontend;
 mod keepalived;
 mod peers;
 
+pub(crate) use peers::peer_port;
+
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
@@ -81,6 +83,7 @@ impl Planner<'_> {
             drafts.push(Draft::new(path("start"), "haproxy/start", &start, &from).script());
             drafts
                 .push(Draft::new(path("haproxy.cfg"), "haproxy/haproxy.cfg", &cfg, &from).secret_if(cfg.has_secret()));
+            self.check_peer_ports(unit);
             let check = Check { peerings: self.peerings(unit), across_hosts: self.system.units[unit].on_host_network };
             drafts.push(Draft::new(path("check"), "haproxy/check", &check, &from).script());
             for proxy in self.proxies_of(unit) {

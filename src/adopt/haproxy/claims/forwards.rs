@@ -63,6 +63,8 @@ impl Builder<'_> {
             }
             if web::redirects(proxy) {
                 let plain = ports.iter().zip(&listens).filter(|(port, _)| port.line.flag("ssl").is_none());
+                let mut seen = rustc_hash::FxHashSet::default();
+                let plain = plain.filter(|(port, _)| is_linted || seen.insert(port.number.known().copied()));
                 redirects.extend(plain.map(|(_, listen)| Redirect { listen: *listen, names: Vec::new() }));
             }
             // With several ways, conditions choose: then one port stands for all.

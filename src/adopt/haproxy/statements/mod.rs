@@ -120,7 +120,7 @@ fn effective<'a>(files: &[&'a File]) -> Vec<Vec<Line<'a>>> {
                 named.extend(section.name().map(|name| (name.value().into_owned(), last.clone())));
             }
             "listen" | "frontend" | "backend" if !Config::is_for_peers(section) => {
-                found.push(with(from.as_ref().unwrap_or(&last), section))
+                found.push(with(from.as_ref().unwrap_or(&last), section));
             }
             _ => {}
         }

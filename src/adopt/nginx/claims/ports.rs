@@ -116,7 +116,10 @@ impl Builder<'_> {
 
             let is_same_socket = claim.bind.map(|ip| ip.value) == bind.map(|ip| ip.value);
             // Different addresses, or all of them.
-            claim.bind = claim.bind.filter(|known| bind.is_some_and(|bind| bind.value == known.value));
+            // An imported port listens on loopback anyway.
+            if !(self.whole && bind.is_some_and(|ip| ip.value.is_loopback())) {
+                claim.bind = claim.bind.filter(|known| bind.is_some_and(|bind| bind.value == known.value));
+            }
             // One `ssl` counts for all servers of a socket.
             claim.tls = if is_same_socket { claim.tls || tls } else { claim.tls && tls };
             return id;
