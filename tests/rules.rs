@@ -118,6 +118,8 @@ fn lint_topology(rule: &Rule, text: &str) -> Result<Run, String> {
 
 impl Run {
     fn line(&self, span: hacc::source::Span) -> u32 {
+        // A value in a piece is marked at its `use`.
+        let span = self.sources.given(span).unwrap_or(span);
         let place = self.sources.place_of(span).expect("a label lies in a text");
         let path = place.path.strip_prefix(".").unwrap_or(&place.path);
         place.line + self.before.get(path).map_or(0, |before| u32::try_from(*before).unwrap())

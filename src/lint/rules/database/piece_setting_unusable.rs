@@ -130,7 +130,7 @@ fn connections(name: &str, claim: &ApplicationClaim, container: &ContainerClaim,
     if needed > *files {
         sink.finding(format!("{most} connections to `{name}` need {needed} open files, but only {files} are allowed"))
             .label(at, "the connections of each server")
-            .note("the server would be full earlier, and refuse health checks and the other servers too")
+            .note("the server runs out of files first, and then refuses health checks and the other servers too")
             .help(format!("write open-files={needed} or more, or fewer connections="))
             .emit();
     }

@@ -40,7 +40,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 "each connection is an open file. When one broker fails, its clients connect to the others. These \
                  refuse new connections and become slow, because they close one file to open the next",
             )
-            .help("write open-files=65536, if the limit of the Docker daemon allows it: RabbitMQ asks for 50000")
+            .help("write open-files=65536, if the Docker daemon allows it: RabbitMQ recommends at least 50000")
             .fix(fix())
             .help_in_files("write 65536: enough for thousands of clients")
             .fix_in_files(fix())
