@@ -12,7 +12,7 @@ import traceback
 from contextlib import ExitStack
 from pathlib import Path
 
-from . import scenarios, systems
+from . import pieces, scenarios, systems
 from .cluster import ROOT, Cluster
 from .compare import compare
 from .history import History
@@ -89,6 +89,8 @@ def perform(history: History, options: argparse.Namespace, group: list[int]) -> 
             cluster.use_pieces(options.pieces)
         history.change()
         history.system.verify()
+        for server, *_ in history.system.members if cluster.machines else ():
+            log(f"{server} listens only on its network: {sorted(pieces.check_sockets(history.system, server))}")
     for name in options.scenario or ():
         log(f"scenario {name}")
         scenarios.of(options.adapter)[name](history.system, history)

@@ -30,7 +30,7 @@ impl<'a> Painter<'a, '_> {
         {
             thing.tell(
                 "limit of its data",
-                FactValue::Text("75 % of memory=, unless you set data="),
+                FactValue::Text("75 % of memory=: above it, Redis refuses writes or evicts keys; data= sets another"),
                 span,
                 Grade::Written,
             );

@@ -167,7 +167,8 @@ class Patroni(System):
             require(self.http(node, 8008, "PATCH /config", {"ttl": 20})[0] == 401, f"the API of {node} needs no login")
             _, text = self.http(node, 2379, "POST /v3/kv/range", {"key": "Lw=="})
             require("user name is empty" in text, f"etcd beside {node} needs no login: {text}")
-            require(json.loads(self.http(node, 8008, "GET /config")[1]).get("synchronous_mode_strict"), "the mode is not strict")
+            stored = json.loads(self.http(node, 8008, "GET /config")[1])
+            require(stored.get("synchronous_mode_strict") and stored.get("primary_start_timeout") == 15, f"etcd has {stored}")
             for login in self.logins():
                 wait_for(f"{node} accepts {login.user}", lambda: self.accepts(node, login), 60)
         for node in SERVERS + ETCD:
