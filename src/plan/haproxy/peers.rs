@@ -25,6 +25,8 @@ pub(in crate::plan) struct Peering {
     pub(in crate::plan) own: IpAddr,
     pub(in crate::plan) port: i64,
     members: Vec<IpAddr>,
+    /// Only its addresses get an answer.
+    subnet: Option<String>,
     /// Seconds for which another balancer has to be better: they notice the same failure at different times.
     patience: u64,
     /// Seconds in which another balancer has to take the VIP.
@@ -66,6 +68,7 @@ impl Planner<'_> {
             own,
             port,
             members,
+            subnet: system.segments[claim.segment].subnet.known().map(ToString::to_string),
             patience: 2 * interval.map_or(0, |ms| ms.div_ceil(1_000)) + 5,
             takeover: claim.silence().unwrap_or_default().div_ceil(1_000) + 4,
         })
