@@ -53,7 +53,7 @@ fn apply_recreates_a_changed_container_and_asks_before_its_data_meet_another_ima
     hosts.0.write("b/composed", r#"{"services":{"db2":{"image":"shop/db:1.0"}}}"#);
     hosts.0.write("b/inspected", r#"id {"Name":"/shop-db2","Image":"id","Config":{"Image":"shop/db:2.0"}}"#);
     hosts.says("status", 1, "`db2` on `b` differs: image shop/db:2.0");
-    hosts.says("apply --yes", 2, "--irreversible");
+    hosts.says("apply --yes", 1, "--irreversible");
     assert_eq!(hosts.calls(), "");
     hosts.before("up db2", "rm b/inspected");
     hosts.run("apply --yes --irreversible", 0);
