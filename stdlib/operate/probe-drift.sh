@@ -43,7 +43,10 @@ unit_drift() {
     for file in $(property DropInPaths); do
         case $file in
             "${own%.conf}"*) ;;
-            */system.control/*) echo "reset \`systemctl set-property\` has changed $1 (${file##*/})" ;;
+            */system.control/*)
+                key=${file##*/50-} repair=note
+                ! grep -qs "^${key%.conf}=" "$own" || repair=reset
+                echo "$repair \`systemctl set-property\` has set ${key%.conf} of $1" ;;
             *) if [ -e "$file" ]; then overrides "$own" "$file"; else echo "restart $1 runs with the deleted $file"; fi ;;
         esac
     done

@@ -34,7 +34,7 @@ fn each_setting_of_a_container_is_compared() {
         ("127.0.0.1", "", "published ports"),
         ("152.2", "152.3", "networks"),
         ("\"Privileged\":false", "\"Privileged\":true", "privileged mode"),
-        ("drift-jobs1-data", "old", "old at /data"),
+        ("drift-jobs1-data", "old", "old mounted at /data"),
         ("/none", "/out/vm", "created from /out/vm"),
     ] {
         assert_eq!(differences(from, to), format!("ChangedMember [jobs1] `jobs1` on `vm` differs: {expected}"));

@@ -157,7 +157,7 @@ fn a_vip_is_checked_before_its_first_use() {
 
 #[test]
 fn a_blocked_path_refuses_only_a_change_that_begins_to_need_it() {
-    let (old, new) = sides(LAN, LAN);
+    let (old, new) = sides(LAN, &LAN.replace("prefer=", "vrid=51 prefer="));
     let counts = |old, port: u16, results: [&str; 2]| {
         let machines = [1, 2].into_iter().zip(results).map(|(n, result)| {
             let address = format!("2: eth0 inet 192.168.169.1{n}/24");
@@ -174,6 +174,7 @@ fn a_blocked_path_refuses_only_a_change_that_begins_to_need_it() {
     for port in [4369, 25672, 15693, 5672, 8300, 8301] {
         assert_eq!(counts(None, port, ["timeout", "refused"]), (1, 0, true), "{port}");
     }
+    assert_eq!(counts(None, 28651, ["timeout", "refused"]), (0, 1, true));
     assert_eq!(counts(None, 5600, ["timeout", "refused"]), (0, 1, true));
     assert_eq!(counts(Some(&old), 25672, ["refused", "open"]), (0, 1, true));
     for result in ["refused", "open", "timeout"] {

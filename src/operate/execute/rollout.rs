@@ -57,7 +57,7 @@ impl Executor<'_> {
             return Ok(());
         }
         let stop = |(name, why): (String, String)| Stop {
-            cause: format!("{name} does not serve since its change, so no other node stops: {why}"),
+            cause: format!("{name} has not served since its change, so hacc changes no further node: {why}"),
             logs: fresh.iter().filter(|place| place.service == name).map(|place| (*place).clone()).collect(),
         };
         let mut servers = BTreeSet::new();

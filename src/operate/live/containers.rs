@@ -190,8 +190,10 @@ impl Comparison<'_> {
             if !is_equal {
                 let may_have_data = mount["RW"] == true || mount.is_null() && wanted["read_only"] != true;
                 let source = or(&mount["Name"], &mount["Source"]).as_str().unwrap_or("nothing");
-                found
-                    .push((if may_have_data { Repair::Replace } else { Repair::Restart }, format!("{source} at {at}")));
+                found.push((
+                    if may_have_data { Repair::Replace } else { Repair::Restart },
+                    format!("{source} mounted at {at}"),
+                ));
             }
         }
         found

@@ -23,7 +23,7 @@ pub enum Repair {
     Install,
     /// It reads its files again.
     Reload,
-    /// The files of `systemctl set-property` are deleted, and it restarts.
+    /// What `systemctl set-property` has put over hacc's settings is turned off, and it restarts.
     Reset,
     /// It restarts; a container is recreated.
     Restart,

@@ -14,11 +14,14 @@ use super::{Live, ProblemKind, entries, names};
 /// How many other hosts try a port for clients. With two, one of them may be down.
 const WITNESSES: usize = 2;
 
+/// Stands for the name of the port between balancers; no port of a topology can have it.
+const PEER_PORT: &str = "peer-port=";
+
 /// A port that a host has to reach.
 pub(in crate::operate) struct Path<'a> {
     /// The name of that host.
     pub source: &'a str,
-    /// The member that needs the port; `None`: the host only stands in for clients.
+    /// The member that needs the port; `None`: the members serve without it.
     pub client: Option<Id<Unit>>,
     pub target: Id<Unit>,
     /// The name of its port.
@@ -114,7 +117,23 @@ pub(in crate::operate) fn of(checked: &Checked) -> Vec<Path<'_>> {
             add(host, None, listen, Some(address));
         }
     }
-    paths.into_values().collect()
+    paths.into_values().chain(between_balancers(checked)).collect()
+}
+
+/// The ports at which the balancers of a VIP ask each other. They serve without them, but none yields the VIP.
+fn between_balancers(checked: &Checked) -> Vec<Path<'_>> {
+    let (system, mut paths) = (&checked.system, Vec::new());
+    for claim in system.vrrps.values().filter(|claim| system.units[claim.unit].on_host_network) {
+        let (target, unit) = (claim.unit, &system.units[claim.unit]);
+        let own = unit.addresses.iter().map(|id| &system.addresses[*id]).find(|of| of.segment == claim.segment);
+        let port = crate::plan::peer_port(system, &checked.derived, claim).and_then(|port| u16::try_from(port).ok());
+        let Some((ip, port)) = own.and_then(|own| own.ip.known()).zip(port) else { continue };
+        for peer in system.components[unit.component].units.iter().filter(|of| system.units[**of].host != unit.host) {
+            let (source, address) = (names(system, *peer).0, SocketAddr::new(*ip, port));
+            paths.push(Path { source, client: None, target, port: PEER_PORT, address, is_delicate: false });
+        }
+    }
+    paths
 }
 
 /// The hosts after `own` that are in the network of an address. For one outside all networks: any.
@@ -177,6 +196,10 @@ pub(super) fn read(system: &System, paths: &[Path<'_>], answers: &Answers, live:
             let message = format!("`{}` cannot probe the ports of other hosts: {why}", path.source);
             live.report(ProblemKind::Unknown, component, Vec::new(), message);
         } else if let Some(message) = path.blocked(system, answers) {
+            if path.port == PEER_PORT {
+                live.notes.insert(format!("{message}. A balancer without servers then keeps the VIP"));
+                continue;
+            }
             let ends = path.client.into_iter().chain([path.target]).map(|unit| names(system, unit).1.to_owned());
             live.report(ProblemKind::Blocked, component, ends.collect(), message);
         }

@@ -186,6 +186,5 @@ pub(in crate::operate) fn claimants(output: &str, ip: IpAddr, ours: &str) -> Opt
     }
     machines.retain(|mac, _| !ours.contains(mac));
     let each = machines.iter().map(|(mac, ip)| ip.map_or_else(|| (*mac).to_owned(), |ip| format!("{mac} ({ip})")));
-    (!machines.is_empty())
-        .then(|| format!("the machine with the MAC address {}", each.collect::<Vec<_>>().join(" and ")))
+    (!machines.is_empty()).then(|| format!("the machine with the MAC address {}", each.collect::<Vec<_>>().join(", ")))
 }

@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use crate::check::Checked;
 use crate::remote::Fleet;
 use crate::system::{Id, ListenClaim, Program, ProxyClaim, StepClaim, System, Unit};
-use crate::values::CheckKind;
+use crate::values::{CheckKind, Mode};
 
 use super::{Answers, LIMIT, ProblemKind, Scope, State, names, parallel, paths, probe};
 
@@ -50,12 +50,13 @@ impl Link<'_> {
     fn has_roles(&self, system: &System) -> bool {
         let component = system.units[self.server.unit].component;
         let mut own = system.applications.values().filter(|of| of.application == component).map(|of| &of.own);
+        let is_web = self.proxy.mode.known() == Some(&Mode::Http);
         let mut checks = self.proxy.check.iter();
         let asks = checks.any(|of| of.kind.known() == Some(&CheckKind::Http) || !of.asks.steps.is_empty());
         system.program(self.server.unit) == Program::Service
             && own.any(|own| {
                 own.roles.iter().any(|role| role.single || role.checked)
-                    || (asks || own.health.is_some()) && (own.needed() > 1 || !own.volumes.is_empty())
+                    || (asks || own.health.is_some()) && (own.needed() > 1 || !is_web && !own.volumes.is_empty())
             })
     }
 }
@@ -142,7 +143,7 @@ pub(in crate::operate) fn unused(
         let used = || all().filter(|of| of.fault.is_none());
         let is_used_elsewhere = used().any(|of| of.member == member);
         if is_silent && !is_used_elsewhere && !live.unreachable.contains_key(names(system, link.proxy.unit).0) {
-            return Some((member.to_owned(), format!("`{proxy}` does not tell whether it uses it")));
+            return Some((member.to_owned(), format!("`{proxy}` does not report the state of `{member}`")));
         }
         let Some(fault) = all().find(|of| of.proxy == proxy && of.member == member).and_then(|of| of.fault.as_ref())
         else {

@@ -97,8 +97,10 @@ fn report_vips(system: &System, vips: &Vips<'_>, answers: &Answers, found: &mut 
         if let Some(others) = claimants(&said, *ip, &ours) {
             let error = Diagnostic::new("vip-in-use", format!("the VIP {ip} is in use: {others} answers for it"))
                 .label(vip.span(), "declared here")
-                .note("the balancers would cut that machine off from its clients; nothing was changed");
-            found.errors.push(error.help("choose a free address, or remove it there. To take it, pass --take-over"));
+                .note("the balancers would disconnect that machine from its clients; nothing was changed");
+            found.errors.push(
+                error.help("choose a free address, or remove the VIP from that machine. To take it, pass --take-over"),
+            );
         } else if said.matches("unasked").count() == members.len() {
             found.warnings.push(format!("no host can ask by ARP whether the VIP {ip} is free"));
         }

@@ -74,7 +74,9 @@ fn command(place: &Place, member: &Member, repairs: &BTreeSet<Repair>) -> Option
         Repair::Reload => Some(format!("systemctl reload {}", member.program.info().package.service)),
         Repair::Reset => Some(format!(
             "for unit in {units}; do \
-             rm -rf /etc/systemd/system.control/$unit.service.d /run/systemd/system.control/$unit.service.d; done"
+             for key in $(sed -n 's/=.*//p' /etc/systemd/system/$unit.service.d/hacc.conf); do for top in etc run; do \
+             file=/$top/systemd/system.control/$unit.service.d/50-$key.conf; [ ! -f $file ] || mv $file $file.off; \
+             done; done; done"
         )),
         _ => None,
     };

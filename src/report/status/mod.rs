@@ -63,7 +63,7 @@ impl StatusReport<'_> {
                 ProblemKind::Undeclared => "add it to the topology, or delete it from the cluster".into(),
                 ProblemKind::Unknown => "try again; if it persists, read the member's log on its host".into(),
             },
-            Kind::Drift(DriftKind::NotOwned) => format!("{} for the ways out", run("apply --dry-run")),
+            Kind::Drift(DriftKind::NotOwned) => format!("{} to see the owner and the options", run("apply --dry-run")),
             Kind::Drift(DriftKind::ReturnedHost) => format!("{apply} to stop the old members there"),
             Kind::Drift(DriftKind::StaleCheckout) => "get the newer topology and secrets".to_owned(),
             Kind::Drift(DriftKind::NotApplied) => format!("{apply}; it shows the steps, and asks first"),

@@ -6,7 +6,7 @@ untouched() { for host in m1 m2 m3; do on "$host" test ! -e /home/deploy/hacc -a
 scenario() {
 	balancers
 	printf '%s\n' 'secret "cookie" generate=32' \
-		'rabbitmq "mq" version="3.10.8" cookie="cookie" { node "mq1" on="m1"; node "mq2" on="m2"; node "mq3" on="m3"; }' >>"$topology"
+		'rabbitmq "mq" version="3.10.8" cookie="cookie" { attach "lan"; node "mq1" on="m1"; node "mq2" on="m2"; node "mq3" on="m3"; }' >>"$topology"
 	firewall m2 input "ip saddr $lan.11 tcp dport { 25672, 8080 } drop; ip saddr $lan.13 tcp dport 4369 reject with icmpx admin-prohibited"
 	verdict 'a dropped port between brokers is refused' exits 2 ".m1. cannot reach $lan.12:25672" apply --yes
 	verdict 'so is a rejected one' grep ".m3. cannot reach $lan.12:4369" "$work/said"

@@ -28,9 +28,9 @@ one_runs() { on m1 docker ps -a --format '{{.Image}}' | grep -cx "site:$1" | gre
 # stops TAG PROXY REASON
 stops() {
 	release "$1" "$2"
-	verdict "release $1 stops" exits 1 'web1 does not serve' apply --yes --timeout 20
+	verdict "release $1 stops" exits 1 'web1 .* since its change' apply --yes --timeout 20
 	verdict 'for its reason' grep -Em 1 "$3" "$work/said"
-	verdict 'a second run stops too' exits 1 'web1 does not serve' apply --yes --timeout 3
+	verdict 'a second run stops too' exits 1 'web1 .* since its change' apply --yes --timeout 3
 	verdict 'at the first instance' one_runs "$1"
 	verdict 'rollback' exits 0 '^applied' rollback --yes
 }
