@@ -27,7 +27,7 @@ pub(super) struct Restore {
     /// Replace data without loading the backup into a temporary server first
     #[arg(long)]
     no_trial: bool,
-    /// Replace data without saving them first
+    /// Do not save the present data before replacing them
     #[arg(long)]
     no_copy: bool,
     /// Load nothing: accept the data that a failed restore of this backup has left

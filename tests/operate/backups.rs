@@ -21,6 +21,8 @@ contents() { [ ! -s "$data" ] || echo 'table t'; }
 load() { cat "$work/backup" >"$data"; }
 temporary() { data=$MOCK/trial; true & }
 answers() { :; }
+settings() { :; }
+salvage() { dump; }
 "#;
 
 /// A temporary container is a member with a folder of its own.

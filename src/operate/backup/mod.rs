@@ -44,7 +44,7 @@ impl Cluster<'_> {
         if path.symlink_metadata().is_ok() {
             let refusal = Diagnostic::new("backup-exists", format!("`{path}` exists, and a backup replaces nothing"));
             return Err(refusal
-                .help("name a new folder, such as backups/$(date +%F-%H%M). To try this one, pass --verify-only")
+                .help("name a new folder, such as backups/$(date +%F-%H%M). To verify this one, pass --verify-only")
                 .into());
         }
         let (side, observer) = self.reachable(console)?;

@@ -55,7 +55,7 @@ impl Cluster<'_> {
 impl Restore {
     pub(super) fn describe(&self, name: &str) -> String {
         let Self { backup, operator, time, .. } = self;
-        format!("`{name}` can lack data: the restore of {backup}, begun by {operator} at {time}, has not completed")
+        format!("`{name}` may lack data: the restore of {backup}, begun by {operator} at {time}, has not completed")
     }
 
     pub(super) fn error(&self, name: &str) -> Diagnostic {

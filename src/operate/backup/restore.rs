@@ -69,7 +69,7 @@ impl Cluster<'_> {
                 Some(data) => refusals.push(
                     Diagnostic::new("has-data", data)
                         .note(format!("a restore {effect}; nothing was changed"))
-                        .help(format!("run `hacc backup` if you need this data, then pass --overwrite {name}")),
+                        .help(format!("run `hacc backup FOLDER` if you need this data, then pass --overwrite {name}")),
                 ),
                 None => {}
             }
@@ -87,7 +87,7 @@ impl Cluster<'_> {
             load.trial(console).map_err(|cause| {
                 let message = format!("the trial of `{}` has failed, so nothing was changed", load.job.component);
                 let help =
-                    "remove the cause, or use another backup. To replace the data with what loads, pass --no-trial";
+                    "remove the cause, or use another backup. To delete the data and load as much as possible, pass --no-trial";
                 Failure::Stopped(vec![Diagnostic::new("trial-failed", message).note(cause).help(help)])
             })?;
         }
@@ -114,7 +114,7 @@ impl Cluster<'_> {
         let topology = camino::absolute_utf8(self.request.path).unwrap_or_else(|_| self.request.path.to_owned());
         let mut paths = (1..u32::MAX).map(|n| topology.with_file_name(format!("before-restore-{n}")));
         let path = paths.find(|path| path.symlink_metadata().is_err()).unwrap_or_default();
-        console.say(&format!("saving the present data in {path}, until the restore has succeeded"));
+        console.say(&format!("saving the present data in {path}, which stays if this restore fails"));
         let written = self.write_backup(&path, jobs, "salvage", executor, console);
         console.progress(None);
         written.map_err(|cause| {
@@ -147,7 +147,7 @@ impl Cluster<'_> {
             // After a failed restore, only its copy has the whole data.
             let earlier = self.journal.restores.get(name);
             let copy =
-                earlier.map_or_else(|| copy.filter(|_| *has_data).map(Utf8Path::to_string), |of| of.copy.clone());
+                earlier.and_then(|of| of.copy.clone()).or_else(|| copy.filter(|_| *has_data).map(Utf8Path::to_string));
             let Holder { operator, time, .. } = executor.lock.holder.clone();
             let record = Restore { backup: path.to_string(), copy, operator, time };
             journal.restores.insert(name.to_owned(), record.clone());
@@ -193,7 +193,7 @@ fn failure(Unloaded { cause, is_untouched }: Unloaded, record: &Restore, left: &
         let allowed = std::iter::once(name).chain(allowed).collect::<Vec<_>>().join(",");
         let others = record.other_ways(name);
         (
-            format!("the restore of `{name}` has not completed, so its data can be incomplete"),
+            format!("the restore of `{name}` has not completed, so its data may be incomplete"),
             format!("{repeat} --overwrite {allowed}. That also replaces what clients have written since. {others}"),
         )
     };

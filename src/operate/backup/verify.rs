@@ -34,7 +34,10 @@ impl Cluster<'_> {
         console.catch_interrupts();
         let failure = |load: &Load<'_>| {
             let cause = load.trial(console).err()?;
-            let message = format!("`{}` of `{path}` has not loaded, so its restore can fail", load.job.component);
+            let message = format!(
+                "`{}` of `{path}` did not load into a temporary server, so a restore may fail",
+                load.job.component
+            );
             let help = "the folder stays. Remove the cause in the database, and back up again. \
                         If the cause is on the host, repeat the trial with --verify-only";
             Some(Diagnostic::new("backup-unverified", message).note(cause).help(help))
@@ -47,7 +50,7 @@ impl Cluster<'_> {
             let error = Diagnostic::new("backup-incomplete", format!("`{path}` loads, but it is incomplete"));
             return Err(Failure::Stopped(vec![error.help("remove the cause in the warning, and back up again")]));
         }
-        console.say(&format!("{path} is verified: the contents of these files have arrived"));
+        console.say(&format!("{path} is verified: each file loaded, and the names and counts match"));
         Ok(())
     }
 }

@@ -96,10 +96,11 @@ load() {
     [ ! -s "$work/missing" ] || die "$(head -n 4 "$work/missing")"
 }
 
-# A line with the plugins, and one with an advanced.config.
+# Three lines: the plugins, an advanced.config, and the folders of plugins, which Debian sets in its wrapper.
 settings() {
-    erlang 'io_lib:format("~w.~n~w.~n", [rabbit_plugins:enabled_plugins(),
-        [{rabbit, [{Key, Value} || Key <- [permit_deprecated_features, default_queue_type], {ok, Value} <- [application:get_env(rabbit, Key)]]}]])'
+    erlang 'io_lib:format("~w.~n~w.~n~ts~n", [rabbit_plugins:enabled_plugins(),
+        [{rabbit, [{Key, Value} || Key <- [permit_deprecated_features, default_queue_type], {ok, Value} <- [application:get_env(rabbit, Key)]]}],
+        application:get_env(rabbit, plugins_dir, "")])'
 }
 
 temporary() {
@@ -108,8 +109,11 @@ temporary() {
         RABBITMQ_ENABLED_PLUGINS_FILE="$HOME/plugins" RABBITMQ_ADVANCED_CONFIG_FILE="$HOME/advanced.config"
     echo trial >"$HOME/.erlang.cookie"
     echo "$1" | head -n 1 >"$HOME/plugins"
-    echo "$1" | tail -n 1 >"$HOME/advanced.config"
+    echo "$1" | sed -n 2p >"$HOME/advanced.config"
+    RABBITMQ_PLUGINS_DIR=$(echo "$1" | sed -n 3p)
+    export RABBITMQ_PLUGINS_DIR
     rabbitmq-server &
 }
 
-answers() { rabbitmqctl await_startup || { sleep 3; false; }; }
+# Each rabbitmqctl slows the start down, so it first waits for port 5672.
+answers() { grep -qs ':1628 ' /proc/net/tcp /proc/net/tcp6 && rabbitmqctl await_startup; }

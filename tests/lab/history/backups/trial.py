@@ -123,11 +123,11 @@ class Trial:
         history.kill(*loading)
         history.heal(*loading)
         cluster.wait_healthy()
-        require("can lack data" in cluster.operate("status", codes=(1,)), "status does not report the restore")
+        require("may lack data" in cluster.operate("status", codes=(1,)), "status does not report the restore")
         report = " ".join(self.hacc("backup", "partial", code=1).split())
         self.hacc(*shlex.split(re.findall("For the earlier data, run `hacc (.*?)`", report)[0]), "--yes")
         wait_for("the newer data are back", lambda: all(newer <= copy for copy in self.program.read().values()), 90)
-        require("can lack data" not in cluster.operate("status", codes=(0, 1)), "status still reports the restore")
+        require("may lack data" not in cluster.operate("status", codes=(0, 1)), "status still reports the restore")
 
     def overwrite(self) -> None:
         """While a member is down, and over newer data."""

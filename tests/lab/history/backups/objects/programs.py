@@ -156,7 +156,7 @@ class MongoDB(Server):
 
 class RabbitMQ(Server):
     program, image, recipe = "rabbitmq", "rabbitmq:4.3.6-management", "--release sid rabbitmq"
-    shell, settings = "sh", "[rabbitmq_shovel,rabbitmq_federation].\n[]."
+    shell, settings = "sh", "[rabbitmq_shovel,rabbitmq_federation].\n[].\n/opt/rabbitmq/plugins"
     environment = ("HOME=/var/tmp/lab/server", "RABBITMQ_NODENAME=trial@localhost")
     sabotage = 'rabbitmqctl() { [ "$2" = import_definitions ] || command rabbitmqctl "$@"; }'
 

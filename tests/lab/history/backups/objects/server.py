@@ -25,7 +25,7 @@ class Server(ABC):
     def __enter__(self) -> "Server":
         self.name = f"hacc-restores-{os.getpid()}-{id(self)}"
         start = self.script() + 'mkdir -m 755 "$work" "$work/server"; temporary "$1"; wait'
-        options = (f"--env={variable}" for variable in self.environment)
+        options = [f"--cgroup-parent={os.environ.get('HACC_LAB_CGROUP', '')}", *(f"--env={variable}" for variable in self.environment)]
         run("docker", "run", "-d", "--init", "--name", self.name, "--network=none", "--hostname=localhost", *options,
             "--entrypoint", self.shell, self.image, "-c", start, "lab", self.settings)
         try:
