@@ -47,13 +47,13 @@ impl Access<'_> {
     }
 
     /// A host that has left the topology, by the way that it had.
-    pub(super) fn lost(self, name: &str, host: &LostHost) -> Option<Machine> {
+    pub(super) fn lost(self, host: &LostHost) -> Option<Machine> {
         let shell: Box<dyn Shell> = match self {
-            Self::Relay(socket) => Box::new(Relay::new(socket, name, host.address, host.packages)),
+            Self::Relay(socket) => Box::new(Relay::new(socket, &host.name, host.address, host.packages)),
             Self::Ssh => Box::new(Session::ssh(host.ssh.as_deref().filter(|ssh| is_destination(ssh))?, host.packages)),
             Self::Local => return None,
         };
-        Some(Machine { name: name.to_owned(), packages: host.packages, folder: String::new(), shell })
+        Some(Machine { name: host.name.clone(), packages: host.packages, folder: String::new(), shell })
     }
 }
 

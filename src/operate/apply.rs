@@ -47,7 +47,7 @@ impl Cluster<'_> {
         match self.require_own_cluster() {
             Err(Failure::Refused(errors)) if options.take_over => {
                 for error in errors {
-                    console.say(&format!("TAKEN OVER: {}", error.message));
+                    console.say(&format!("TO TAKE OVER: {}", error.message));
                 }
                 (self.journal.identity, self.journal.history) = Default::default();
             }
@@ -72,9 +72,7 @@ impl Cluster<'_> {
         // A host that has only old data left need not answer.
         self.journal.undecided.clone().into_keys().try_for_each(|number| self.load(number))?;
         let taken = self.taken(|_| options.take_over)?;
-        for host in &options.forget {
-            self.journal.lost.remove(host);
-        }
+        self.forget(&options.forget, console);
         let (plan, mut returned) = (self.plan()?, self.returned());
         let consented = plan.deletions.iter().filter(|(id, _)| options.destroy.contains(id)).map(|(_, of)| &of.task);
         let left = || plan.left().iter().filter(|task| self.is_due(task, options));
@@ -97,7 +95,7 @@ impl Cluster<'_> {
                 preflight::check(&self.fleet, journal.installed().map(|_| &plan.old), &plan.new, &starting);
             checks.warnings.iter().for_each(|warning| console.say(&format!("warning: {warning}")));
             for taken in checks.errors.extract_if(.., |error| options.take_over && error.code == "vip-in-use") {
-                console.say(&format!("TAKEN OVER: {}", taken.message));
+                console.say(&format!("TO TAKE OVER: {}", taken.message));
             }
             if !checks.errors.is_empty() {
                 return Err(checks.errors.into());
@@ -188,23 +186,21 @@ impl Cluster<'_> {
             ..self.journal.clone()
         };
         journal.adopted.extend(taken.iter().filter(|of| of.resource == Resource::Volume).map(Foreign::key));
-        journal
-            .lost
-            .retain(|name, _| !options.forget.contains(name) && returned.iter().all(|of| of.machine.name != *name));
+        journal.lost.retain(|host| !options.forget.contains(&host.name) && returned.iter().all(|of| of.host != *host));
         Ok(journal)
     }
 
     /// Shows what happens outside the members of the topology.
     fn preview_hosts(&self, next: &Journal, taken: &BTreeSet<Foreign>, returned: &[Returned], console: &dyn Console) {
         for of in taken {
-            console.say(&format!("TAKEN OVER: {}: {of}; {}", of.host, of.takeover().unwrap_or_default()));
+            console.say(&format!("TO TAKE OVER: {}: {of}; {}", of.host, of.takeover().unwrap_or_default()));
         }
         for host in returned {
             console.say(&format!("{}. They stop first, and their data stay.", host.message()));
         }
-        for host in next.lost.keys().filter(|host| !self.journal.lost.contains_key(*host)) {
+        for host in next.lost.iter().filter(|host| !self.journal.lost.contains(host)).map(|host| &host.name) {
             console.say(&format!(
-                "warning: {host} keeps its old members and secrets. If it returns, apply without --lost: that stops them"
+                "warning: the lost machine of {host} keeps its old members and secrets. If it returns, apply without --lost: that stops them"
             ));
         }
     }

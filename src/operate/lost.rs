@@ -1,6 +1,5 @@
 //! Hosts that left the topology while they were down. If one returns, it still has its old members.
 
-use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::time::Duration;
 
@@ -11,6 +10,7 @@ use super::state::{HostState, LIMIT, call};
 use super::{Cluster, Console, Failure};
 use crate::diagnostic::Diagnostic;
 use crate::remote::{Machine, quoted};
+use crate::system::Host;
 use crate::threads::map_waiting;
 
 /// How long a command waits for a lost host. Most never answer.
@@ -19,66 +19,89 @@ const PATIENCE: Duration = Duration::from_secs(5);
 /// The way to a lost host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LostHost {
+    pub name: String,
+    /// The `serial` of the journal when it left. A machine with a later one is part of the cluster.
+    serial: u64,
     pub ssh: Option<String>,
     pub address: Option<IpAddr>,
     pub packages: bool,
 }
 
-/// A lost host that answers.
+/// A lost host that answers, with its old journal.
 pub struct Returned {
-    pub machine: Machine,
-    /// The containers or units of this cluster that it has. Another machine at its address has none.
+    pub host: LostHost,
+    machine: Machine,
+    /// The containers or units of this cluster that it has.
     pub remains: Vec<String>,
 }
 
 impl Returned {
     pub fn message(&self) -> String {
-        format!("{} was given up with --lost, and is back with {}", self.machine.name, self.remains.join(", "))
+        format!("the lost host {} answers again, and still has {}", self.machine.name, self.remains.join(", "))
     }
 }
 
 impl Cluster<'_> {
-    fn has_left(&self, host: &str) -> bool {
-        used_hosts(self.target.system()).iter().all(|of| of.name.value != host)
-    }
-
-    /// The lost hosts after the change to the target.
-    pub(super) fn lost_hosts(&self) -> BTreeMap<String, LostHost> {
+    /// The lost hosts after the change to the target: those that `--lost` removes, and those that an empty machine replaces.
+    pub(super) fn lost_hosts(&self) -> Vec<LostHost> {
+        let way = |host: &Host| LostHost {
+            name: host.name.value.clone(),
+            serial: self.journal.serial,
+            ssh: host.ssh.as_ref().map(|ssh| ssh.value.clone()),
+            address: host.address.known().copied(),
+            packages: host.packages.is_some(),
+        };
+        let has = |all: &[LostHost], host: &LostHost| {
+            all.iter().any(|of| (&of.name, &of.ssh, of.address) == (&host.name, &host.ssh, host.address))
+        };
         let mut all = self.journal.lost.clone();
         let builds = self.journal.in_use().filter_map(|number| self.builds.get(&number));
-        for host in
-            builds.flat_map(|of| used_hosts(of.system())).filter(|of| self.request.lost.contains(&of.name.value))
-        {
-            let (ssh, address) = (host.ssh.as_ref().map(|ssh| ssh.value.clone()), host.address.known().copied());
-            all.insert(host.name.value.clone(), LostHost { ssh, address, packages: host.packages.is_some() });
+        for host in builds.flat_map(|of| used_hosts(of.system())).map(way) {
+            let is_replaced = host.serial > 0 && self.hosts.get(&host.name).is_some_and(|now| now.journal.is_none());
+            if (is_replaced || self.request.lost.contains(&host.name)) && !has(&all, &host) {
+                all.push(host);
+            }
         }
-        all.retain(|name, _| self.has_left(name));
+        let wanted: Vec<LostHost> = used_hosts(self.target.system()).into_iter().map(way).collect();
+        all.retain(|host| !has(&wanted, host));
         all
     }
 
-    /// Asks the lost hosts, but not those that `--lost` names.
+    /// Asks the lost hosts, but not those that `--lost` names or that the topology has again.
     pub(super) fn returned(&self) -> Vec<Returned> {
-        let is_asked = |name: &String| !self.request.lost.contains(name) && !self.fleet.machines.contains_key(name);
-        let lost = self.journal.lost.iter().filter(|(name, _)| is_asked(name));
-        let machines: Vec<Machine> = lost.filter_map(|(name, host)| self.request.access.lost(name, host)).collect();
+        let is_added = |host: &LostHost| {
+            self.hosts.get(&host.name).and_then(|of| of.journal.as_ref()).is_some_and(|of| of.serial <= host.serial)
+        };
+        let lost = self.journal.lost.iter().filter(|host| !self.request.lost.contains(&host.name) && !is_added(host));
+        let machines: Vec<(&LostHost, Machine)> =
+            lost.filter_map(|host| Some((host, self.request.access.lost(host)?))).collect();
         let (topology, journal) = (self.name(), &self.journal);
-        let answers = map_waiting(&machines, |machine| {
+        let answers = map_waiting(&machines, |(host, machine)| {
             machine.run(":", PATIENCE).ok()?;
-            let state = HostState::read(machine, topology).ok()?;
-            if state.name.as_ref() != Some(&machine.name) || !state.journal.is_some_and(|old| journal.continues(&old)) {
-                return Some(Vec::new());
-            }
-            let script = format!("remains {} {}", quoted(&machine.name), machine.packages);
-            Some(call(machine, topology, &script, LIMIT).ok()?.lines().map(str::to_owned).collect())
+            let state = HostState::read(machine, topology).ok().filter(|of| of.name.as_ref() == Some(&host.name))?;
+            state.journal.filter(|old| old.serial <= host.serial && journal.continues(old))?;
+            let script = format!("remains {} {}", quoted(&host.name), host.packages);
+            Some(call(machine, topology, &script, LIMIT).ok()?.lines().map(str::to_owned).collect::<Vec<_>>())
         });
         let answered = machines.into_iter().zip(answers);
-        answered.filter_map(|(machine, remains)| Some(Returned { machine, remains: remains? })).collect()
+        answered
+            .filter_map(|((host, machine), remains)| Some(Returned { host: host.clone(), machine, remains: remains? }))
+            .collect()
+    }
+
+    /// Drops lost hosts from the journal in memory.
+    pub(super) fn forget(&mut self, hosts: &[String], console: &dyn Console) {
+        // No error: a repeated command has to work.
+        for name in hosts.iter().filter(|name| self.lost_hosts().iter().all(|of| of.name != **name)) {
+            console.say(&format!("warning: --forget names {name}, which is not a lost host"));
+        }
+        self.journal.lost.retain(|host| !hosts.contains(&host.name));
     }
 
     /// Removes the members of a host that has returned, and keeps their data.
     pub(super) fn retire(
         &self,
-        Returned { machine, remains }: &Returned,
+        Returned { machine, remains, .. }: &Returned,
         console: &dyn Console,
     ) -> Result<(), Failure> {
         let (host, names) = (&machine.name, remains.iter().map(|name| quoted(name)).collect::<Vec<_>>().join(" "));
@@ -90,7 +113,7 @@ impl Cluster<'_> {
         };
         call(machine, self.name(), &script, LIMIT * 10).map(drop).map_err(|why| {
             let error = Diagnostic::new("step-failed", format!("the old members on {host} do not stop")).note(why);
-            Failure::Stopped(vec![error.help(format!("switch that machine off, or pass --lost {host}"))])
+            Failure::Stopped(vec![error.help(format!("switch that machine off, or pass --forget {host}"))])
         })
     }
 }

@@ -342,3 +342,19 @@ fn an_import_is_repeated_until_all_brokers_run() {
     assert_eq!(good(&machine.run(&[])), ["import the definitions, for the whole cluster"]);
     assert_eq!(good(&machine.run(&[])), ["nothing to change"]);
 }
+
+#[test]
+fn a_takeover_leaves_a_way_back() {
+    let machine = Machine::new();
+    for folder in ["etc/haproxy", "var/lib/rabbitmq/mnesia/rabbit@mq1"] {
+        fs::create_dir_all(machine.path(folder)).unwrap();
+    }
+    for path in [HAPROXY, "state/enabled rabbitmq-server", "state/broken haproxy"] {
+        fs::write(machine.path(path), "mine\n").unwrap();
+    }
+    assert!(machine.install(&["mq1"]).err.contains("has data in"));
+    let failed = machine.run(&["--take-over"]);
+    let archive = failed.out.lines().find_map(|line| line.split_once("rabbit@mq1 as ")).unwrap().1;
+    assert!(failed.err.contains("the old ones are back") && fs::metadata(archive).is_ok(), "{failed:?}");
+    assert!(machine.run(&[]).err.contains("haproxy is configured in"));
+}

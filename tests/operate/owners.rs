@@ -29,7 +29,9 @@ fn another_project_of_the_same_name_is_refused_without_any_secret() {
     {
         refused(&hosts, &format!("{command} {CLONE}"), "the hosts have another `shop`, which");
     }
-    hosts.says(&format!("apply --yes --take-over {CLONE}"), 0, "TAKEN OVER: the hosts have another `shop`");
+    hosts.shell("cp clone/topo.kdl staging.kdl");
+    refused(&hosts, "stop --yes staging.kdl", "the hosts have another `shop`");
+    hosts.says(&format!("apply --yes --take-over {CLONE}"), 0, "TO TAKE OVER: the hosts have another `shop`");
     let text = refused(&hosts, "stop --yes", "clone at 20");
     let line = text.split('`').find(|part| part.starts_with("cluster \"")).unwrap();
     hosts.shell(&format!("sed -i 's/^cluster .*/{line}/' topo.lock"));
@@ -39,7 +41,7 @@ fn another_project_of_the_same_name_is_refused_without_any_secret() {
 #[test]
 fn a_new_host_does_not_bring_the_journal_of_another_cluster() {
     let hosts = Hosts::installed();
-    hosts.shell(&format!("{COPY}; rm clone/topo.lock; mkdir d e f; sleep 1"));
+    hosts.shell(&format!("{COPY}; mkdir d e f; sleep 1"));
     hosts.shell(r#"sed -i 's/"a"/"d"/g; s/"b"/"e"/g; s/"c"/"f"/g' clone/topo.kdl"#);
     hosts.run(&format!("apply --yes {CLONE}"), 0);
     hosts.0.edit("secret \"token\"", "host \"d\" address=\"192.0.2.4\" ssh=\"d\"\nsecret \"token\"");
@@ -107,11 +109,11 @@ fn git_tells_a_revert_from_an_old_commit() {
 #[test]
 fn a_volume_of_another_project_needs_its_own_consent() {
     let hosts = Hosts::new();
-    for (line, owner) in [("|", "was not created by this cluster"), ("shop-db2-b|data", "project `shop-db2-b`")] {
+    for (line, owner) in [("|", "was created outside this cluster"), ("shop-db2-b|data", "project `shop-db2-b`")] {
         hosts.0.write("b/objects", &format!("volume|shop-db2-data|{line}\n"));
         refused(&hosts, "apply --yes --irreversible", owner);
     }
-    hosts.says("apply --yes --take-over", 0, "TAKEN OVER: b: the volume `shop-db2-data`");
+    hosts.says("apply --yes --take-over", 0, "TO TAKE OVER: b: the volume `shop-db2-data`");
     hosts.says("apply --yes", 0, "nothing to do");
 }
 
@@ -136,10 +138,10 @@ fn a_lost_host_that_returns_is_reported_and_cleaned() {
     hosts.run("status", 0);
     // Another machine at its address.
     hosts.shell("mkdir -p c/containers/shop-db3");
-    hosts.run("status", 0);
+    hosts.says("apply --yes", 0, "nothing to do");
     hosts.shell("rm -r c; mv off c");
     hosts.calls();
-    hosts.says("status", 1, "c was given up with --lost, and is back with shop-db3");
+    hosts.says("status", 1, "the lost host c answers again, and still has shop-db3");
     hosts.says("apply --dry-run --forget c", 0, "nothing to do");
     hosts.run("apply", 1);
     assert_eq!(hosts.calls(), "");
@@ -148,4 +150,18 @@ fn a_lost_host_that_returns_is_reported_and_cleaned() {
     hosts.shell("rm logins");
     hosts.run("status", 0);
     assert_eq!(hosts.0.read("logins").lines().count(), 2);
+}
+
+#[test]
+fn a_machine_that_another_one_has_replaced_is_lost_too() {
+    let hosts = Hosts::installed();
+    hosts.shell("mv c off; mkdir d");
+    hosts.0.edit("ssh=\"c\"", "ssh=\"d\"");
+    hosts.says("apply --yes --irreversible", 0, "c keeps its old members");
+    // The old name leads to the new machine.
+    hosts.shell("ln -s d c");
+    hosts.run("status", 0);
+    hosts.shell("rm c; mv off c");
+    hosts.run("apply --yes", 0);
+    assert_eq!(hosts.shell("echo [cd]/containers/*"), "d/containers/shop-db3\n");
 }

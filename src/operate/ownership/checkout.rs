@@ -17,12 +17,21 @@ pub struct Checkout {
     pub time: String,
     /// The absolute path of the folder that has the topology or the output folder; empty: not known.
     pub folder: String,
+    /// The name of the topology's file; `None` for an output folder.
+    pub file: Option<String>,
     /// That folder, from the top of its git repository.
     pub prefix: Option<String>,
     /// The `HEAD` of that repository.
     pub commit: Option<String>,
     /// Whether that commit has the topology as it was applied.
     pub is_committed: bool,
+}
+
+impl Checkout {
+    /// Whether both can be one topology. A folder can have several.
+    pub fn has_file_of(&self, other: &Self) -> bool {
+        self.file.as_ref().zip(other.file.as_ref()).is_none_or(|(this, other)| this == other)
+    }
 }
 
 impl Cluster<'_> {
@@ -40,18 +49,20 @@ impl Cluster<'_> {
         let is_committed = commit.is_some()
             && self.git(&["ls-files", "--error-unmatch", "--", file]).is_some()
             && self.git(&["diff", "--quiet", "HEAD", "--", ":/", ":!*.lock"]).is_some();
-        Checkout { operator, time, folder: self.project(), prefix, commit, is_committed }
+        let file = (!self.request.path.is_dir()).then(|| file.to_owned());
+        Checkout { operator, time, folder: self.project(), file, prefix, commit, is_committed }
     }
 
     /// Whether this checkout is the same folder of a repository as `other`, at its commit or a later one.
     pub(super) fn descends(&self, this: &Checkout, other: &Checkout) -> bool {
         let commit = other.commit.as_deref().filter(|commit| commit.bytes().all(|b| b.is_ascii_hexdigit()));
         this.prefix == other.prefix
+            && this.has_file_of(other)
             && commit.is_some_and(|commit| self.git(&["merge-base", "--is-ancestor", commit, "HEAD"]).is_some())
     }
 
     /// `None` if git fails or is missing.
-    fn git(&self, arguments: &[&str]) -> Option<String> {
+    pub(super) fn git(&self, arguments: &[&str]) -> Option<String> {
         let mut git = self.reader.world.git(self.project().as_str().into()).ok()?;
         let output = git.args(arguments).stdin(Stdio::null()).output().ok()?;
         output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())

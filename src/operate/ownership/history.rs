@@ -98,6 +98,7 @@ impl Cluster<'_> {
             let from = &change.from;
             let is_own = || {
                 from.operator == this.operator
+                    && this.has_file_of(from)
                     && (from.folder.is_empty() || from.folder == this.folder)
                     && (from.commit.is_none() || self.descends(&this, from))
             };
@@ -113,7 +114,8 @@ impl Cluster<'_> {
             let names: Vec<&str> =
                 undone.map(|(name, _)| name.as_str()).filter(|name| !has_seen || name.starts_with(SECRET)).collect();
             if !(names.is_empty() || reverted.contains(&change.generation) || change.is_rollback && is_own()) {
-                errors.push(change.refusal(&names));
+                let is_shallow = self.git(&["rev-parse", "--is-shallow-repository"]).is_some_and(|said| said == "true");
+                errors.push(change.refusal(&names, is_shallow));
             }
         }
         errors
@@ -167,13 +169,16 @@ fn replaced(old: &Values, new: &Values) -> BTreeMap<String, Option<String>> {
 }
 
 impl Applied {
-    fn refusal(&self, names: &[&str]) -> Diagnostic {
+    fn refusal(&self, names: &[&str], is_shallow: bool) -> Diagnostic {
         let (number, Checkout { operator, time, .. }) = (self.generation, &self.from);
         let what = if self.is_rollback { "the rollback to generation" } else { "generation" };
         let (shown, more) = (names[..names.len().min(3)].join(", "), if names.len() > 3 { ", …" } else { "" });
+        let history = if is_shallow { ", and the history with `git fetch --unshallow`" } else { "" };
         let message = format!("this checkout lacks {what} {number}, which {operator} applied at {time}");
         Diagnostic::new("stale-checkout", message)
             .note(format!("it would undo the change of {shown}{more}; nothing was changed"))
-            .help(format!("get the newer topology and secrets. To undo that change on purpose, pass --revert {number}"))
+            .help(format!(
+                "get the newer topology and secrets{history}. To undo that change on purpose, pass --revert {number}"
+            ))
     }
 }

@@ -6,7 +6,7 @@ use super::checkout::Checkout;
 use crate::diagnostic::Diagnostic;
 use crate::operate::build::Build;
 use crate::operate::state::{Journal, KEPT};
-use crate::operate::{Cluster, Console, Failure};
+use crate::operate::{Access, Cluster, Console, Failure};
 use crate::source::SourceMap;
 use crate::store::LockFile;
 
@@ -22,11 +22,11 @@ pub struct Identity {
 impl Journal {
     /// Whether `earlier` is a journal of the same cluster.
     pub fn continues(&self, earlier: &Self) -> bool {
-        let own = |number, time| self.generations.iter().any(|of| (of.number, &of.time) == (number, time));
-        let has_common_past = earlier.generations.iter().any(|of| own(of.number, &of.time));
+        let has_common_past = earlier.generations.iter().any(|of| self.generations.contains(of));
         let is_forgotten = earlier.installed() < self.generations.first().map(|of| of.number);
         match (&self.identity, &earlier.identity) {
-            (Some(this), Some(other)) => this.id == other.id || has_common_past && this.from.time != other.from.time,
+            // A host can have missed a takeover.
+            (Some(this), Some(other)) => this == other || has_common_past && this.from.time != other.from.time,
             _ => has_common_past || earlier.generations.is_empty() || is_forgotten && self.generations.len() == KEPT,
         }
     }
@@ -91,7 +91,7 @@ impl Cluster<'_> {
             "other-cluster",
             format!("the hosts have another `{name}`, which {}", self.journal.owner()),
         )
-        .note("this project has its name, but not its identity; nothing was changed")
+        .note("this topology has the same name, but is not known as that cluster; nothing was changed")
         .help(format!(
             "give the topology another name.{} To replace that cluster, run `hacc apply --take-over`",
             yours.unwrap_or_default()
@@ -130,7 +130,7 @@ impl Cluster<'_> {
         let this = self.checkout();
         let mut known = self.journal.history.iter().rev().map(|of| &of.from).chain([&identity.from]);
         old.said == new.said && (build.key.is_none() || self.target.key.is_none())
-            || known.any(|other| other.folder == this.folder || self.descends(&this, other))
+            || known.any(|other| other.folder == this.folder && this.has_file_of(other) || self.descends(&this, other))
     }
 
     /// The identity of the hosts, or a new one.
@@ -141,7 +141,10 @@ impl Cluster<'_> {
         let mut bytes = [0; 16];
         let failed = |error| Diagnostic::new("no-random", format!("the system gives no random numbers: {error}"));
         self.reader.world.random(&mut bytes).map_err(failed)?;
-        Ok(Identity { id: self.locked_id().unwrap_or_else(|| crate::digest::hex(&bytes)), from: self.checkout() })
+        // A copied project must not get the id of its original. Without `ssh=`, one lock can serve several sets of machines.
+        let is_copy = self.request.access == Access::Ssh && self.builds.is_empty();
+        let known = self.locked_id().filter(|_| !is_copy);
+        Ok(Identity { id: known.unwrap_or_else(|| crate::digest::hex(&bytes)), from: self.checkout() })
     }
 
     /// Writes the id into the lock. A read-only checkout works without.

@@ -58,7 +58,7 @@ impl Foreign {
     pub const fn takeover(&self) -> Option<&'static str> {
         match self.resource {
             Resource::Unit => Some("it stops, and copies of its files go to /var/lib/hacc/before"),
-            Resource::Volume => Some("its member starts on its content"),
+            Resource::Volume => Some("the member starts with the data in this volume"),
             Resource::Container | Resource::Network => None,
         }
     }
@@ -146,7 +146,7 @@ impl Cluster<'_> {
                 };
                 if !(is_own || is_exempt) {
                     let owner = match of.project {
-                        "" => "was not created by this cluster, or by Compose".to_owned(),
+                        "" => "was created outside this cluster, without Compose".to_owned(),
                         project => format!("belongs to the Compose project `{project}`"),
                     };
                     add(*resource, name, owner);

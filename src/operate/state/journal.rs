@@ -25,9 +25,9 @@ pub struct Journal {
     /// The volumes that `--take-over` has made the cluster's. Docker cannot change their labels.
     #[serde(default)]
     pub adopted: BTreeSet<String>,
-    /// Hosts that have left the topology with `--lost`, until one answers.
+    /// Machines that have left the cluster with their members.
     #[serde(default)]
-    pub lost: BTreeMap<String, LostHost>,
+    pub lost: Vec<LostHost>,
     /// The complete generations. The last one is installed.
     pub generations: Vec<Generation>,
     /// The changes that have begun since. Only the last one can be continued.
