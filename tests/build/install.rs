@@ -16,6 +16,7 @@ const COMMANDS: &[(&str, &str)] = &[
         "case \"$*\" in *Version*haproxy*) echo 2.6.12-1 ;; *Version*) echo 3.10.8-1 ;; *) printf installed ;; esac",
     ),
     ("ss", "cat \"$ROOT/sockets\""),
+    ("epmd", ":"),
     ("haproxy", ":"),
     ("keepalived", ":"),
     ("journalctl", ":"),
