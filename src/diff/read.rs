@@ -339,6 +339,7 @@ fn as_it_stands(dir: &OutputDir, tree: Tree, is_compared: impl Fn(&str) -> bool)
             artifact.body = dir.text(path)?.into();
         }
     }
+    crate::plan::widen_as_released(&mut artifacts);
     Ok(Tree::new(artifacts).unwrap_or_default())
 }
 

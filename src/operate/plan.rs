@@ -51,7 +51,7 @@ impl Plan {
             return console.confirm("Apply this?", false);
         }
         let names: Vec<&str> = abandoned.into_iter().map(String::as_str).collect();
-        let message = format!("this takes the last copy of data of `{}` out of service", names.join("`, `"));
+        let message = format!("this takes the last copy of the data of `{}` out of service", names.join("`, `"));
         let refusal = Diagnostic::new("last-copy", message)
             .note("nothing was changed. DATA in the plan says where the data are, and how to keep them in service")
             .help(format!("to go on without them, pass --abandon {}", names.join(",")));
@@ -212,7 +212,7 @@ fn tasks_of(impact: &Impact<'_>, sides: [&Side; 2], observer: &Observer) -> Resu
         let refusal = Diagnostic::new("no-steps", "no steps lead from what the hosts run to this topology");
         return Err(refusal
             .note(impact.outages.join("\n"))
-            .help("nothing was changed. For other releases, docs/operating/upgrades.md has the possible ways")
+            .help("nothing was changed. See docs/operating/changes.md for nodes, and upgrades.md for releases")
             .into());
     }
     let mut tasks: Vec<Task> = impact.steps.iter().map(|step| Task::of(step, sides[1])).collect();

@@ -106,6 +106,20 @@ fn a_path_has_to_lead_to_the_same_files() {
 }
 
 #[test]
+fn a_database_has_its_data_where_its_image_puts_them() {
+    let server = |lines: &str| single(&format!("port \"sql\" 5432; {lines}")).replace("shop/db:1.0", "postgres:16.10");
+    let usual = r#"volume "data" at="/var/lib/postgresql/data""#;
+    let below = format!(r#"{usual}; env "PGDATA" "/var/lib/postgresql/data/pg""#);
+    let elsewhere = format!(r#"{VOLUME}; env "PGDATA" "/data""#);
+    for (old, new, nodes) in [("", usual, "db1"), (usual, below.as_str(), "db1"), (usual, elsewhere.as_str(), "")] {
+        assert_eq!(data(&plan(&server(old), &server(new))), [nodes; 2], "{old} to {new}");
+    }
+    let job = format!(r#"service "job" image="shop/job:1.0" {{ node "job1" on="a"; {}; }}"#, native("'pg:/source'"));
+    let both = server(&native("'pg:/data'")) + &job;
+    assert_eq!(data(&plan(&both, &format!("{HOSTS}{job}"))), ["", "db1"]);
+}
+
+#[test]
 fn a_shared_volume_stays_in_service_with_one_of_its_nodes() {
     let one = single(&native("'uploads:/data'")).replace("attach \"lan\"", "");
     let two = one.replace("node ", "node \"db2\" on=\"a\"; node ");
@@ -122,7 +136,7 @@ fn members_get_other_storage_one_at_a_time() {
         assert_eq!(steps(&all), ["remove n1", "remove n2", "remove n3", "start n1", "start n2", "start n3"]);
         let one = plan(old, &old.replace("on=\"c\"", &format!("on=\"c\" {{ {mount}; }}")));
         assert_eq!(data(&one), ["n3", ""]);
-        assert!(steps(&one).contains(&"start n3 with an empty disk"), "{one:#}");
+        assert!(steps(&one).iter().any(|step| step.ends_with("start n3 with an empty disk")), "{one:#}");
         assert_eq!(one["steps"].to_string().contains("no-sole-copies"), old.contains("rabbitmq"));
     }
 }

@@ -115,13 +115,19 @@ fn refusal(name: &str, [from, to]: [DatabaseSeries; 2], obstacle: &Obstacle, is_
     let way = match obstacle {
         Obstacle::Skipped(stop) => format!("Upgrade to {stop} first, and complete that change"),
         Obstacle::Format if is_piece && from.database == to.database => {
-            "Run `hacc backup --verify`. Apply the topology without the piece, and delete its volumes. Then apply it with the \
-             new image, and run `hacc restore`"
+            "Run `hacc backup FOLDER --verify`. Apply the topology without the piece, with --abandon, and --destroy its \
+             volumes. Then apply it with the new image, and run `hacc restore FOLDER`"
                 .to_owned()
         }
         _ if is_piece => "Keep the image, or add a second database with the other one, and copy the data".to_owned(),
         _ => "Dump the data, give the volume another name together with the new image, and load the dump".to_owned(),
     };
-    let change = if matches!(obstacle, Obstacle::Downgrade) { "downgraded" } else { "upgraded" };
+    let change = if matches!(obstacle, Obstacle::Downgrade) {
+        "downgraded"
+    } else if from.database == to.database {
+        "upgraded"
+    } else {
+        "changed"
+    };
     format!("`{name}` cannot be {change} from {from} to {to} on its data, so there are no steps. {way}")
 }

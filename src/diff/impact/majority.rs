@@ -93,7 +93,7 @@ pub(super) fn lost<'a>(rollout: &Rollout<'a, '_>, plan: &[Step<'a>], circles: &B
     let refuse = |id: Id<Component>| {
         format!(
             "`{}` would lose its majority while its nodes are replaced, so there are no steps. Replace one node per \
-             change, and give it a host or address that is free. If the others are no majority, add a node first",
+             change, and give it a host or address that is free. If the others form no majority, add a node first",
             new.components[id].name.value
         )
     };

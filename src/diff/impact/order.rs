@@ -114,12 +114,7 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     own_services::wait_together(&rollout, &mut plan);
     rollout.add_imports(&mut plan);
     own_services::add_hooks(&rollout, &mut plan);
-    let (images, systems) = (rollout.database_images(), [&old.checked.system, system]);
-    plan.splice(0..0, rollout.check_storage().into_iter().chain(images.checks));
-    outages.extend(images.doubts);
-    let mut impossible = [switched(systems), stuck(systems), services.data.ambiguous(systems)].concat();
-    impossible.extend(services.data.conflicting(systems));
-    impossible.extend(images.refusals.into_iter().chain(majority::lost(&rollout, &plan, &circles)));
+    let impossible = guard(&rollout, &circles, &mut plan, &mut outages);
     let refused = upgrades.iter().any(Upgrade::is_refused) || !impossible.is_empty();
     if refused {
         plan.clear();
@@ -145,8 +140,24 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     let packages = !services.all.is_empty() && services.all.keys().all(|(host, _)| services.packaged.has(host));
     let destructive = rollout.destroy_leftovers(&leftovers).into_iter().chain(rollout.destroy_storage()).collect();
     let outages = if impossible.is_empty() { outages } else { impossible };
-    let data = services.data.changes(systems);
+    let data = services.data.changes([&old.checked.system, system]);
     Impact { data, effects: effects(services), steps: plan, destructive, refused, outages, packages }
+}
+
+/// Puts the checks of data before all other steps. Returns why the steps cannot work, a sentence for each cause.
+fn guard<'a>(
+    rollout: &Rollout<'a, '_>,
+    circles: &BTreeSet<Id<Component>>,
+    plan: &mut Vec<Step<'a>>,
+    outages: &mut Vec<String>,
+) -> Vec<String> {
+    let systems = [&rollout.old.checked.system, &rollout.new.checked.system];
+    let (images, data) = (rollout.database_images(), &rollout.services.data);
+    plan.splice(0..0, rollout.check_storage().into_iter().chain(images.checks));
+    outages.extend(images.doubts);
+    let mut causes = [switched(systems), stuck(systems), data.ambiguous(systems), data.conflicting(systems)].concat();
+    causes.extend(images.refusals.into_iter().chain(majority::lost(rollout, plan, circles)));
+    causes
 }
 
 fn effects(services: Services<'_>) -> Vec<Effect> {

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::system::{Component, Id};
+use crate::system::{Component, Id, System, Unit};
 
 use super::addresses::waiting;
 use super::order::{Done, stop};
@@ -117,7 +117,11 @@ pub(super) fn dissolve<'a>(
     let founders = left.iter().filter(|of| {
         of.class == Class::Start && of.unit.is_some_and(|unit| services.data.is_founded(services.component(unit)))
     });
+    let wanted: BTreeSet<(&str, i64)> =
+        founders.clone().flat_map(|of| host_ports(&rollout.new.checked.system, of.unit)).collect();
+    let blocking = left.iter().copied().filter(|of| host_ports(was, of.was).iter().any(|port| wanted.contains(port)));
     let replaced = founders.flat_map(|of| &of.instead).filter_map(|at| cluster(services.all.get(at)?));
+    let replaced = replaced.chain(blocking.filter_map(cluster));
     let replaced: BTreeSet<_> = replaced.filter(|id| services.data.clusters[0].contains_key(id)).collect();
     let ending = &replaced - &services.data.continued.values().copied().collect();
     let ends = |of: &&Service<'_>| of.class == Class::Stop && cluster(of).is_some_and(|id| ending.contains(&id));
@@ -125,9 +129,16 @@ pub(super) fn dissolve<'a>(
     done.extend(going.iter().map(|service| (service.host, service.name)));
     outages.extend(ending.iter().map(|id| {
         format!(
-            "clients of `{}` are cut off until the cluster that replaces it has started",
+            "clients of `{}` cannot connect until the cluster that replaces it has started",
             was.components[*id].name.value
         )
     }));
     stop(rollout, going.into_iter())
+}
+
+/// The ports of a node with host networking, each after its host.
+fn host_ports(system: &System, unit: Option<Id<Unit>>) -> Vec<(&str, i64)> {
+    let Some(unit) = unit.map(|id| &system.units[id]).filter(|unit| unit.on_host_network) else { return Vec::new() };
+    let host = system.hosts[unit.host].name.value.as_str();
+    unit.listens.iter().filter_map(|id| Some((host, *system.listens[*id].port.known()?))).collect()
 }

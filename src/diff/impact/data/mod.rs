@@ -10,7 +10,7 @@ use camino::Utf8Path;
 use crate::diff::{Side, renames};
 use crate::system::{Component, Id, System, Unit};
 
-use self::mounts::{Disk, Location, disks};
+use self::mounts::{Disk, Location, PGDATA, disks};
 use super::networks::Remade;
 
 pub use tell::DataChange;
@@ -56,6 +56,15 @@ impl Data {
         let systems = sides.map(|side| &side.checked.system);
         let mut data = Self { disks: sides.map(disks), clusters: systems.map(clusters), ..Self::default() };
         data.former = data.pair(systems);
+        let [before, after] = &mut data.disks;
+        for (is, was) in &data.former {
+            let (old, new) = (&mut before[was.index()], &mut after[is.index()]);
+            if old.pgdata != new.pgdata {
+                for disk in [old, new] {
+                    disk.store = Some(disk.pgdata.clone().unwrap_or_else(|| Utf8Path::new(PGDATA).to_owned()));
+                }
+            }
+        }
         data.follow(systems, &remade.iter().flat_map(|of| of.old.iter().copied()).collect());
         data
     }
@@ -106,7 +115,7 @@ impl Data {
         let next: BTreeMap<Id<Unit>, Id<Unit>> = self.former.iter().map(|(is, was)| (*was, *is)).collect();
         let [before, after] = &self.disks;
         // The components that write to each place afterwards, with the path in their containers.
-        let mut writers: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+        let mut writers: BTreeMap<_, BTreeSet<(Id<Component>, &Utf8Path)>> = BTreeMap::new();
         for ((id, unit), disk) in is.units.iter().zip(after) {
             for (path, place) in disk.paths().filter_map(|path| Some((path, disk.data_at(path)?))) {
                 writers.entry((at(is, id).0, place)).or_default().insert((unit.component, path));
@@ -133,7 +142,12 @@ impl Data {
                     continue;
                 }
                 let writers = writers.get(&(host, place.clone())).filter(|_| !is_dropped);
-                if !writers.is_some_and(|all| heir.is_none_or(|heir| all.contains(&(heir, path)))) {
+                let is_served = writers.is_some_and(|all| match heir {
+                    Some(heir) => all.contains(&(heir, path)),
+                    // A backup job that mounts the files of a server does not serve them.
+                    None => unit.listens.is_empty() || all.iter().any(|(_, other)| *other == path),
+                });
+                if !is_served {
                     unused.push((id, copy));
                 }
                 left.places.insert(place);

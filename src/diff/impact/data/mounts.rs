@@ -8,6 +8,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 use crate::adopt::native::read_file;
 use crate::diff::Side;
 use crate::plan::{Keep, Service};
+use crate::releases::Database;
 use crate::source::Span;
 use crate::system::native::{Data, Entry, Format};
 use crate::system::{Id, Program, Unit};
@@ -17,8 +18,11 @@ use crate::world::plain;
 const MACHINE: [&str; 8] =
     ["/dev", "/proc", "/sys", "/run", "/var/run", "/lib/modules", "/etc/localtime", "/etc/timezone"];
 
-/// Folders of a container whose content needs no consent.
-const DISPOSABLE: [&str; 5] = ["/var/log", "/var/cache", "/tmp", "/run", "/var/run"];
+/// Folders of a container whose content needs no consent, unless it is in a named volume.
+const DISPOSABLE: [&str; 6] = ["/etc", "/var/log", "/var/cache", "/tmp", "/run", "/var/run"];
+
+/// The data folder of the image of PostgreSQL without `PGDATA`, up to release 17.
+pub(super) const PGDATA: &str = "/var/lib/postgresql/data";
 
 /// How many `volumes_from` are followed in a row.
 const DEPTH: usize = 3;
@@ -56,8 +60,10 @@ struct Mount {
 pub(in crate::diff::impact) struct Disk {
     /// By the path in the container.
     mounts: BTreeMap<Utf8PathBuf, Mount>,
-    /// The folder in which a broker or Consul server has the data of its cluster.
+    /// The folder in which a broker or Consul server has the data of its cluster, or a PostgreSQL whose `pgdata` changes.
     pub(super) store: Option<Utf8PathBuf>,
+    /// The variable `PGDATA`.
+    pub(super) pgdata: Option<Utf8PathBuf>,
 }
 
 impl Disk {
@@ -133,6 +139,7 @@ pub(super) fn disks(side: &Side) -> Vec<Disk> {
             for mount in mounts.values_mut().filter(|of| system.program(id) == Program::Nginx && of.source == dumps) {
                 mount.is_writable = false;
             }
+            file.add_program(id, &mut disks[id.index()]);
         }
     }
     disks
@@ -155,6 +162,31 @@ fn get<'e>(entry: &'e Entry, key: &str) -> Option<&'e Entry> {
 }
 
 impl File<'_> {
+    /// Adds the variables that move a data folder, and the volume that the image of a database declares.
+    fn add_program(&self, id: Id<Unit>, disk: &mut Disk) {
+        let system = &self.side.checked.system;
+        let name = system.units[id].name.value.as_str();
+        let Some(service) = self.services.get(name).copied() else { return };
+        let variable = |key: &str| get(get(service, "environment")?, key).map(|of| plain(Utf8Path::new(of.text())));
+        disk.pgdata = variable("PGDATA");
+        let base = variable("RABBITMQ_MNESIA_BASE").map(|base| base.join(format!("rabbit@{name}")));
+        if let Some(folder) = variable("RABBITMQ_MNESIA_DIR").or(base).filter(|_| disk.store.is_some()) {
+            disk.store = Some(folder);
+        }
+        let folder = Utf8Path::new(match get(service, "image").and_then(|image| Database::of_image(image.text())) {
+            Some(Database::Postgres) => PGDATA,
+            Some(Database::Mariadb | Database::Mysql) => "/var/lib/mysql",
+            Some(Database::Mongo) => "/data/db",
+            _ => return,
+        });
+        if !folder.ancestors().any(|path| disk.mounts.contains_key(path)) {
+            // With other storage, its data are there. Without a port, it only uses the tools of the image.
+            let is_writable = disk.data().next().is_none() && !system.units[id].listens.is_empty();
+            let source = Some(Location::Anonymous(format!("{}-{name}", system.name.value), folder.to_owned()));
+            disk.mounts.insert(folder.to_owned(), Mount { source, is_writable });
+        }
+    }
+
     fn mounts(&self, name: &str, depth: usize) -> BTreeMap<Utf8PathBuf, Mount> {
         let Some(service) = self.services.get(name) else {
             let items = self.planned.get(name).into_iter().flat_map(|of| &of.volumes);
@@ -190,8 +222,11 @@ impl File<'_> {
             "" | "volume" | "bind" => self.folder(source).map(Location::Folder),
             _ => None,
         };
-        let is_disposable = DISPOSABLE.iter().any(|folder| target.starts_with(folder))
-            && !matches!(source, Some(Location::Volume(_)) if !target.starts_with("/var/log"));
+        let is_disposable = if matches!(source, Some(Location::Volume(_))) {
+            target.starts_with("/var/log")
+        } else {
+            DISPOSABLE.iter().any(|folder| target.starts_with(folder))
+        };
         (target, Mount { source, is_writable: !is_disposable && !options.split(',').any(|option| option == "ro") })
     }
 

@@ -56,9 +56,11 @@ impl Data {
                 None if !component.program.is_store() => {
                     "keep the nodes; give a renamed one `was=`, and keep the `name=` of a piece"
                 }
-                _ if is_whole_cluster && nodes.len() > 2 => "change one node at a time: it copies them from the others",
+                _ if is_whole_cluster && nodes.len() > 2 => {
+                    "change one node at a time: each copies them from the others"
+                }
                 _ if is_whole_cluster => "add the new node first, and remove the old one in a second change",
-                Some((host, _)) if host == at(was, nodes[0]).0 => "mount the same storage at the same path",
+                Some((host, _)) if host == at(was, nodes[0]).0 => "keep the storage, its path, and the data folder",
                 _ => "keep the node on its host, or stop it and copy them to the new one",
             };
             let text = if has_copy {
@@ -66,7 +68,7 @@ impl Data {
                 format!("the data of {nodes} remain in {places}; the other nodes keep theirs")
             } else {
                 format!(
-                    "the last copy of data of `{name}` goes out of service, and remains in {places}. To keep the data \
+                    "the last copy of the data of `{name}` goes out of service, and remains in {places}. To keep the data \
                      in service, {way}"
                 )
             };
@@ -129,8 +131,8 @@ impl Data {
             let is_new = self.former.get(&id).is_none_or(|id| names(other, name) && !names(&was.units[*id], old));
             is_new.then(|| {
                 format!(
-                    "`{name}` has was=\"{old}\", but another node is still called `{old}`, so there are no steps: that \
-                     one would keep the data. Rename the node in one change, and use its old name again in the next"
+                    "`{name}` has was=\"{old}\", but another node is still called `{old}`, so there are no steps: \
+                     `{old}` would keep the data. Rename the node in one change, and use its old name again in the next"
                 )
             })
         };
