@@ -70,12 +70,13 @@ neighbour() {
         entry=$(ip neigh show to "$2" dev "$1")
         case $entry in
             *REACHABLE* | *PERMANENT*)
-                if [ "$asked" -gt 0 ] || paths "$2/9" | grep -qv timeout; then
+                if [ "$asked" -gt 0 ] || paths "$2/9" | grep -qE 'open|refused'; then
                     entry=${entry#*lladdr }
                     echo "${entry%% *}"
                     return
                 fi
                 case $entry in *PERMANENT*) return 1 ;; esac
+                sleep 0.5
                 continue ;;
             *lladdr*) ;;
             *) [ "$asked" -lt 5 ] || { [ -n "$entry" ]; return; } ;;

@@ -18,15 +18,15 @@ scenario() {
 	balancers
 	on other ip addr add "$entry_address/24" dev eth0
 	firewall other input "ip daddr $entry_address drop"
-	verdict 'the VIP of a silent stranger is refused' exits 2 "vip-in-use.*$(mac_of other)" apply --yes
+	verdict 'the VIP of a silent stranger is refused' exits 2 "is in use.*$(mac_of other)" apply --yes
 	no_firewall other
 	sed -i '/"m[23]"/d' "$topology"
-	verdict 'also by a login without privileges' exits 2 "vip-in-use.*$(mac_of other)" apply --yes
+	verdict 'also by a login without privileges' exits 2 "is in use.*$(mac_of other)" apply --yes
 	on other ip addr del "$entry_address/24" dev eth0
 	verdict 'which does not trust the ARP cache' exits 0 'start lb1' apply --dry-run
 	balancers
 	on m3 ip addr add "$entry_address/24" dev eth0
-	verdict 'an address of an own host is refused' exits 2 "vip-in-use.*$(mac_of m3)" apply --yes
+	verdict 'an address of an own host is refused' exits 2 "is in use.*$(mac_of m3)" apply --yes
 	on m3 ip addr del "$entry_address/24" dev eth0
 	verdict 'the refusals have changed nothing' untouched
 	verdict 'a free VIP is taken' applies
