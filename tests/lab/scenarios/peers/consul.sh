@@ -17,7 +17,7 @@ servers() {
 		if docker restart "$lab-m$n" 2>/dev/null; then
 			within 90 serving "m$n" || no "kv$n starts again"
 		else
-			docker run -d --name "$lab-m$n" --network "$lab" --ip "$net.1$n" --restart on-failure --tmpfs /run/hacc \
+			docker run -d ${above:+"$above"} --name "$lab-m$n" --network "$lab" --ip "$net.1$n" --restart on-failure --tmpfs /run/hacc \
 				-v "$work/kv$n:/etc/hacc:ro" --entrypoint /etc/hacc/start hashicorp/consul:1.8.7
 			[ "$n" != 4 ] || within 90 serving m4 || no 'kv4 joins'
 		fi
