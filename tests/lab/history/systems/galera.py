@@ -139,7 +139,8 @@ class Galera(System):
         history.write()
         history.heal("db1")
         history.recover()
-        self.cluster.exec(self.leader(), "mariadb", "-e", "KILL USER root")
+        # Ends the session of the start script, and this one.
+        self.cluster.refuses(self.leader(), "mariadb -e 'KILL USER root'", because="ERROR")
         crowd(self, history)
 
     def scenario_time_zones(self, _: History) -> None:
