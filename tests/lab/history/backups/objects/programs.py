@@ -174,7 +174,8 @@ class RabbitMQ(Server):
         return [line for line in lines if "subscriber" not in line and "internal_cluster_id" not in line]
 
     def is_new(self, line: str) -> bool:
-        return '"inner"' in line
+        # The released backup of 4.3 has the list of numbers in this parameter as a text.
+        return '"inner"' in line or line.startswith('global_parameters {"name": "kinds"')
 
     def hard_cases(self, backup: bytes) -> None:
         """The released hacc cannot save a set of upstreams on 3.10."""
