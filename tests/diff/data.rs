@@ -259,3 +259,12 @@ fn a_release_has_to_read_the_data() {
     let [old, new] = ["postgres:16.10", "postgres:latest"].map(|image| single(VOLUME).replace("shop/db:1.0", image));
     assert!(plan(&old, &new)["outages"].to_string().contains("cannot tell the releases"));
 }
+
+/// Otherwise `apply` could not leave the master for last.
+#[test]
+fn services_of_one_image_do_not_decide_each_others_order() {
+    let old = piece("redis", "");
+    let [text, ..] = said(Place::of(&old), Place::of(&piece("redis", "listen-on=\"all\""))).unwrap();
+    let order: Vec<&str> = text.lines().filter_map(|line| Some(line.split_once(": recreate ")?.1)).collect();
+    assert_eq!(order, ["db-sentinel1", "db-sentinel2", "db-sentinel3", "db1", "db2", "db3"]);
+}

@@ -36,7 +36,11 @@ impl<'a> Occupancy<'a, '_> {
             return BTreeSet::new();
         }
         let own: BTreeSet<&str> = step.services.iter().copied().collect();
-        let needs = step.services.iter().flat_map(|service| held(self.services, 1, (step.host, service)));
+        // What a service has already blocks nothing: Redis and its Sentinel run one image side by side.
+        let needs = step.services.iter().flat_map(|service| {
+            let had: BTreeSet<Thing<'a>> = held(self.services, 0, (step.host, service)).collect();
+            held(self.services, 1, (step.host, service)).filter(move |thing| !had.contains(thing))
+        });
         let holders = needs.filter_map(|thing| self.now.get(&thing).copied());
         holders.filter(|holder| !own.contains(holder)).collect()
     }
