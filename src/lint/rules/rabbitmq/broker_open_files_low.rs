@@ -21,7 +21,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for claim in containers(context).filter(|claim| program(system, claim.unit) == Program::Rabbitmq) {
         // Less than 1 is `limit-out-of-range`.
         let is = claim.open_files.known().filter(|is| (1..RECOMMENDED).contains(*is));
-        let Some(is) = is else { continue };
+        // One machine is a place for trials, and its Docker may not allow more.
+        let Some(is) = is.filter(|_| claim.open_files.is_written() || system.units[claim.unit].on_host_network) else {
+            continue;
+        };
         let name = &component(system, claim.unit).name.value;
         let at = claim.open_files.span();
         // Docker starts no container above its own limit, so a broker that works gets no automatic fix.
