@@ -50,7 +50,7 @@ fn native_settings_replace_those_of_hacc() {
             "/api/ping }\n    use_backend admin if { path_beg /api/admin/ }\n    use_backend api",
             "secret",
         ),
-        ("lb1/keepalived.conf", "chk_haproxy\n        awake\n", "garp_master_repeat"),
+        ("lb1/keepalived.conf", "chk_haproxy\n        hacc_yield_172.30.61.100\n        awake\n", "garp_master_repeat"),
         ("edge/nginx.conf", "client_max_body_size 1k", "client_max_body_size 6"),
         ("edge/nginx.conf", "proxy_pass http://files/;", "proxy_pass http://files;"),
         ("c1/consul.json", "\"enable_truncate\": true,\n    \"only_passing\": true", "true}"),

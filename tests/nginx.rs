@@ -92,10 +92,11 @@ fn relays_meet_nobody() {
     let tree = planned(TOPOLOGY).unwrap();
     let listens = |path: &str| {
         let conf = conf(&tree, path);
-        let all: Vec<String> = [&["http", "server", "listen"][..], &["stream", "server", "listen"]]
+        let all: Vec<String> = [&["http", "server"], &["stream", "server"]]
             .iter()
-            .flat_map(|path| all(&conf, path))
-            .map(|listen| listen.words[1].clone())
+            .flat_map(|path| all(&conf, *path))
+            // Other servers have loopback as a further address.
+            .map(|server| all(&server.block, &["listen"])[0].words[1].clone())
             .collect();
         all
     };
@@ -323,7 +324,11 @@ fn every_directive_stands_where_nginx_knows_it() {
                 }
                 for server in all(&conf, &[block, "server"]) {
                     let listen = &all(&server.block, &["listen"])[0].words[1];
-                    assert!(listen.parse::<u16>().is_ok() || listen.starts_with("127.0.0.1:"), "{path}: {listen}");
+                    assert!(
+                        listen.parse::<u16>().is_ok()
+                            || ["127.0.0.1:", "192.168.175."].iter().any(|own| listen.starts_with(own)),
+                        "{path}: {listen}"
+                    );
                     let inner = if block == "http" { all(&server.block, &["location"]) } else { vec![server] };
                     for place in inner.iter().filter(|place| !all(&place.block, &["proxy_pass"]).is_empty()) {
                         assert_eq!(all(&place.block, &["proxy_connect_timeout"]).len(), 1, "{path}");

@@ -187,7 +187,7 @@ fn texts(value: &Value) -> Vec<&str> {
 #[test]
 fn compose_files_hold_known_keys_alone() {
     const TOP: [&str; 3] = ["networks", "services", "volumes"];
-    const SERVICE: [&str; 26] = [
+    const SERVICE: [&str; 27] = [
         "build",
         "cap_add",
         "cap_drop",
@@ -206,6 +206,7 @@ fn compose_files_hold_known_keys_alone() {
         "network_mode",
         "networks",
         "ports",
+        "pull_policy",
         "restart",
         "security_opt",
         "stop_grace_period",

@@ -350,7 +350,7 @@ fn a_takeover_leaves_a_way_back() {
     for folder in ["etc/haproxy", "var/lib/rabbitmq/mnesia/rabbit@mq1"] {
         fs::create_dir_all(machine.path(folder)).unwrap();
     }
-    for path in [HAPROXY, "state/enabled rabbitmq-server", "state/broken haproxy"] {
+    for path in [HAPROXY, "state/enabled rabbitmq-server", "state/enabled haproxy", "state/broken haproxy"] {
         fs::write(machine.path(path), "mine\n").unwrap();
     }
     assert!(machine.install(&["mq1"]).err.contains("has data in"));

@@ -117,7 +117,8 @@ impl Cluster {
     fn listening(&self, name: &str) -> BTreeSet<String> {
         if let Some(cfg) = self.file(name, "haproxy.cfg") {
             let binds = readers::haproxy(cfg).into_iter().filter(|words| words[0] == "bind");
-            return binds.map(|words| words[1].strip_prefix(':').unwrap().to_owned()).collect();
+            // Only the balancers themselves use a port on single addresses.
+            return binds.filter_map(|words| Some(words[1].strip_prefix(':')?.to_owned())).collect();
         }
         if let Some(conf) = self.file(name, "nginx.conf") {
             let words = readers::nginx(conf);

@@ -110,8 +110,12 @@ fn an_edit_changes_the_files_that_say_it() {
             "vm/README.txt",
             "vm/docker-compose.yml",
             "vm/edge/nginx.conf",
+            "vm/lb2/check",
+            "vm/lb2/haproxy.cfg",
             "vm/lb2/keepalived.conf",
             "vm/lb2/vip-fallback",
+            "vm/lb3/check",
+            "vm/lb3/haproxy.cfg",
             "vm/lb3/keepalived.conf",
             "vm/lb3/vip-fallback"
         ]

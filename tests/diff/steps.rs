@@ -131,6 +131,10 @@ impl Docker {
                 }
                 Ok(())
             }
+            ["docker", "compose", "build", names @ ..] => names.iter().try_for_each(|name| {
+                let name = at(&format!("{}-{name}", self.files.name));
+                self.files.services.get(&name).map(drop).ok_or(format!("no file has {name:?}"))
+            }),
             ["docker", "compose", "stop", names @ ..] => names.iter().try_for_each(|name| {
                 let name = format!("{}-{name}", self.files.name);
                 self.running(&at(&name)).map(|container| container.runs = false)
