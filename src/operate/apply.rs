@@ -124,7 +124,9 @@ impl Cluster<'_> {
             // The operator may have taken long to answer.
             self.taken(|now| taken.iter().any(|shown| shown.key() == now.key()))?;
             self.save_secrets(console)?;
-            identity.iter().for_each(|identity| self.save_identity(identity, console));
+            if let Some(identity) = &identity {
+                self.save_identity(identity, console);
+            }
             returned.iter().try_for_each(|host| self.retire(host, console))?;
             let prepared = self.prepare(&executor, &plan, &starting);
             prepared.map_err(|stop| {

@@ -103,7 +103,7 @@ pub fn widen_as_released(artifacts: &mut [Artifact]) {
             let (head, port) = line.split_once("127.0.0.1:").unwrap_or_default();
             text += &match file.template {
                 "haproxy/haproxy.cfg" if head.starts_with("    bind ") && head.ends_with(',') => {
-                    format!("    bind :{}", port.replacen(" transparent", "", 1))
+                    ["    bind :", &port.replacen(" transparent", "", 1)].concat()
                 }
                 "nginx/nginx.conf" if follows_listen && head.trim() == "listen" => [head, port].concat(),
                 _ => line.to_owned(),
