@@ -25,7 +25,7 @@ pub use hidden::Secrecy;
 pub(crate) use machines::renamed as renamed_hosts;
 pub use read::{UnrenderedSide, sides, sides_of_build};
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::check::Checked;
@@ -53,8 +53,8 @@ pub struct Side {
     pub(crate) own_compose: bool,
     /// Whether it is an output folder.
     pub is_built: bool,
-    /// Of the old side: whether a change to it has begun, and is not complete.
-    pub is_unfinished: bool,
+    /// Of the old side: if a change to it is not complete, the services that it may have started.
+    pub unfinished: Option<BTreeSet<String>>,
     /// Of an output folder: what was changed there since it was built.
     pub by_hand: Vec<ByHand>,
     /// Of the old side: renamed hosts, each with its old and its new name. Everything else here has the new names.
@@ -90,7 +90,7 @@ impl Side {
             objects: Vec::new(),
             own_compose: false,
             is_built: false,
-            is_unfinished: false,
+            unfinished: None,
             by_hand: Vec::new(),
             renamed_hosts: Vec::new(),
             secrets: Secrecy::default(),

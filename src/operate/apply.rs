@@ -108,7 +108,7 @@ impl Cluster<'_> {
                 preview::rest(console, &plan, &Live::default(), options);
                 return Ok(());
             }
-            plan.require_consent(options, console)?;
+            plan.require_consent(options, matches!(self.request.access, Access::Relay(_)), console)?;
             if !options.irreversible && left().chain(&plan.starts).any(|task| task.irreversible) {
                 console.confirm("A rollback cannot undo the irreversible steps. Run them?", true)?;
             }
@@ -198,7 +198,7 @@ impl Cluster<'_> {
             console.say(&format!("TO TAKE OVER: {}: {of}; {}", of.host, of.takeover().unwrap_or_default()));
         }
         for host in returned {
-            console.say(&format!("{}. They stop first, and their data stay.", host.message()));
+            console.say(&format!("{}. hacc removes these old members first, and keeps their data.", host.message()));
         }
         for host in next.lost.iter().filter(|host| !self.journal.lost.contains(host)).map(|host| &host.name) {
             console.say(&format!(

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::diff::Side;
-use crate::diff::impact::{HEALTH_LIMIT_SECONDS, ranks, startup_seconds, systemd_units};
+use crate::diff::impact::{HEALTH_LIMIT_SECONDS, have_storage, ranks, startup_seconds, systemd_units};
 use crate::system::Program;
 
 /// Milliseconds for which nginx avoids a server that has failed.
@@ -38,8 +38,10 @@ pub struct Member {
     pub is_register: bool,
     /// How many nodes its component needs, unless that is a majority.
     needs: usize,
-    /// Whether it has data on disk.
+    /// Whether its program or a `volume` says that it has data on disk.
     pub has_data: bool,
+    /// Whether it may have data, also in a native mount.
+    pub has_storage: bool,
     /// Servers have a lower rank than their clients.
     pub rank: (usize, usize),
     /// Seconds in which it has to become healthy.
@@ -64,7 +66,7 @@ pub type Members = BTreeMap<Place, Member>;
 /// All services of a side.
 pub fn members(side: &Side) -> Members {
     let system = &side.checked.system;
-    let (ranks, startup) = (ranks(system), startup_seconds(system));
+    let (ranks, startup, storage) = (ranks(system), startup_seconds(system), have_storage(side));
     let own: BTreeMap<_, _> = system.applications.values().map(|claim| (claim.application, &claim.own)).collect();
     let with_vips: BTreeSet<_> = system.vips.values().map(|vip| vip.component).collect();
     let registers: BTreeMap<_, _> =
@@ -94,6 +96,7 @@ pub fn members(side: &Side) -> Members {
                 is_register: service != node,
                 needs: own.map_or(1, |own| own.needed()),
                 has_data: component.program.is_store() || own.is_some_and(|own| !own.volumes.is_empty()),
+                has_storage: storage[id.index()],
                 rank: (ranks[unit.component.index()], unit.component.index()),
                 start_seconds: startup.get(service.as_str()).copied().unwrap_or_default().max(HEALTH_LIMIT_SECONDS),
                 rise_ms: rise.get(&id).copied().unwrap_or_default(),

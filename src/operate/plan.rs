@@ -43,9 +43,9 @@ pub struct Deletion {
 
 impl Plan {
     /// Asks the operator, after the preview.
-    pub fn require_consent(&self, options: &Options, console: &dyn Console) -> Result<(), Failure> {
-        // The steps of a move are irreversible, and have their own question.
-        let needs_flag = |of: &&DataChange| of.last_copy && !of.is_move && !self.is_resumed;
+    pub fn require_consent(&self, options: &Options, is_playbook: bool, console: &dyn Console) -> Result<(), Failure> {
+        // The steps of a move are irreversible, and have their own question. The playbook answers it by default.
+        let needs_flag = |of: &&DataChange| of.last_copy && (is_playbook || !of.is_move) && !self.is_resumed;
         let abandoned: BTreeSet<&String> = self.data.iter().filter(needs_flag).map(|of| &of.component).collect();
         if abandoned.iter().all(|name| options.abandon.contains(name)) {
             return console.confirm("Apply this?", false);
@@ -78,8 +78,11 @@ impl Cluster<'_> {
         for side in unfinished.iter_mut().map(|(_, (side, _))| side).chain([&mut old]) {
             side.turns = health.0.keys().map(|place| (place.service.clone(), health.turn(place))).collect();
         }
-        for (_, (side, _)) in &mut unfinished {
-            side.is_unfinished = true;
+        for (run, (side, _)) in &mut unfinished {
+            let begun = run.tasks.iter().take(run.begun).flat_map(|task| task.places(|of| &of.starts));
+            // A playbook without a journal has recorded no tasks.
+            let unrecorded = members(side).into_keys().filter(|_| run.tasks.is_empty());
+            side.unfinished = Some(begun.chain(unrecorded).map(|place| place.service).collect());
         }
 
         let difference = effects(&old, &new);
@@ -146,7 +149,7 @@ impl Cluster<'_> {
         let installed = members(&old);
         for task in starts.iter_mut().chain(run.tasks.iter_mut().skip(run.begun)) {
             let had_data =
-                task.places(|of| &of.starts).any(|place| installed.get(&place).is_some_and(|of| of.has_data));
+                task.places(|of| &of.starts).any(|place| installed.get(&place).is_some_and(|of| of.has_storage));
             if had_data && self.is_wiped(&task.host) {
                 task.what +=
                     " on a machine that has nothing of this cluster: was it reinstalled, or is its `ssh=` wrong?";

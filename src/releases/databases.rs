@@ -32,6 +32,8 @@ pub struct DatabaseSeries {
     major: u32,
     /// `None`: the tag has none, or it is no part of the series.
     minor: Option<u32>,
+    /// Only for etcd and MySQL, whose rules depend on it.
+    patch: Option<u32>,
 }
 
 /// Why a release does not start on some data.
@@ -65,7 +67,8 @@ impl Database {
         // Larger numbers are dates or builds.
         let major = numbers.next().filter(|major| (KNOWN[self as usize].3..40).contains(major))?;
         let minor = numbers.next().filter(|_| self != Self::Postgres || major < 10);
-        Some(DatabaseSeries { database: self, major, minor })
+        let patch = numbers.next().filter(|_| matches!(self, Self::Etcd | Self::Mysql));
+        Some(DatabaseSeries { database: self, major, minor, patch })
     }
 }
 
@@ -76,33 +79,43 @@ impl DatabaseSeries {
         (self.major, minors.0) < (other.major, minors.1)
     }
 
-    /// Its numbers, with 0 for a missing one.
-    pub fn numbers(self) -> (u32, u32) {
-        (self.major, self.minor.unwrap_or_default())
+    /// Whether its tag moves from series to series, as `mysql:8` does.
+    pub fn is_floating(self) -> bool {
+        self.minor.is_none() && (self.database != Database::Postgres || self.major < 10)
     }
 
     /// What keeps `next` from starting on its data.
     pub fn obstacle(self, next: Self) -> Option<Obstacle> {
-        let stop = match (self.database, next.database, self.numbers()) {
-            (Database::Redis, Database::Valkey, from) if from < (7, 4) => return None,
-            (Database::Mysql, Database::Mariadb, (..8, _)) | (Database::Valkey, Database::Redis, (..9, _)) => {
-                return None;
-            }
+        // A tag such as `redis:7` names the last series of that major release.
+        let latest = |of: Self| (of.major, of.minor.unwrap_or(u32::MAX));
+        let lacks = |patch| self.is_before(next) && self.patch.is_some_and(|own| own < patch);
+        let through = |patch| Some(Obstacle::Skipped(Self { patch: Some(patch), ..self }));
+        let falls_below = |patch| self.patch.zip(next.patch).is_some_and(|(from, to)| to < from.min(patch));
+        let stop = match (self.database, next.database, (self.major, self.minor.unwrap_or_default())) {
+            (Database::Redis, Database::Valkey, _) if latest(self) < (7, 4) => return None,
+            (Database::Valkey, Database::Redis, (..9, _)) if latest(next) >= (7, 2) => return None,
+            (Database::Mysql, Database::Mariadb, (..8, _)) => return None,
             (from, to, _) if from != to => return Some(Obstacle::Format),
             _ if next.is_before(self) => return Some(Obstacle::Downgrade),
             (Database::Postgres, ..) => return self.is_before(next).then_some(Obstacle::Format),
+            (Database::Etcd, _, (3, 5)) if lacks(26) => return through(26),
+            (Database::Etcd, _, (3, 6)) if lacks(11) => return through(11),
             (Database::Etcd, _, (major, _)) => (major, self.minor?.saturating_add(1)),
             (Database::Mongo, _, (major @ 3, minor @ ..6) | (major @ 4, minor @ ..4)) if self.minor.is_some() => {
                 (major, minor + 2)
             }
+            (Database::Mongo, _, (major @ 5..=8, minor @ 1..3)) => (major, minor + 1),
             (Database::Mongo, _, (major, _)) => (major + 1, 0),
+            (Database::Mysql, _, (8, 0)) if latest(next) == (8, 0) && falls_below(35) => {
+                return Some(Obstacle::Downgrade);
+            }
             (Database::Mysql, _, (5, 1..7)) => (5, 7),
             (Database::Mysql, _, (5, _)) => (8, 0),
             (Database::Mysql, _, (8, ..4)) if self.minor.is_some() => (8, 4),
             (Database::Mysql, _, (9, ..7)) if self.minor.is_some() => (9, 7),
             _ => return None,
         };
-        let stop = Self { major: stop.0, minor: Some(stop.1), ..self };
+        let stop = Self { major: stop.0, minor: Some(stop.1), patch: None, ..self };
         stop.is_before(next).then_some(Obstacle::Skipped(stop))
     }
 }
@@ -110,6 +123,6 @@ impl DatabaseSeries {
 impl fmt::Display for DatabaseSeries {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.database.title(), self.major)?;
-        self.minor.map_or(Ok(()), |minor| write!(f, ".{minor}"))
+        self.minor.into_iter().chain(self.patch).try_for_each(|number| write!(f, ".{number}"))
     }
 }

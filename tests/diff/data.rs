@@ -236,6 +236,9 @@ fn a_release_has_to_read_the_data() {
         ("patroni", "base", "timescale/timescaledb:2.17.2-pg17", "pgvector/pgvector:pg16", "downgraded"),
         ("patroni", "etcd", "coreos/etcd:v3.4.30", "coreos/etcd:v3.6.14", "Upgrade to etcd 3.5 first"),
         ("patroni", "etcd", "coreos/etcd:v3.4.30", "coreos/etcd:v3.5.20", ""),
+        ("patroni", "etcd", "coreos/etcd:v3.5.25", "coreos/etcd:v3.6.14", "Upgrade to etcd 3.5.26 first"),
+        ("patroni", "etcd", "coreos/etcd:v3.5.26", "coreos/etcd:v3.6.14", ""),
+        ("mongodb", "image", "mongo:8.2.1", "mongo:9.0.1", "Upgrade to MongoDB 8.3 first"),
         ("mongodb", "image", "mongo:8.0.29", "mongo:6.0.20", "downgraded"),
         ("mongodb", "image", "mongo:7.0.20", "mongo:8.2.1", "Upgrade to MongoDB 8.0 first"),
         ("mongodb", "image", "mongo:7.0.20", "mongo:8.0.29", ""),
@@ -256,8 +259,24 @@ fn a_release_has_to_read_the_data() {
         assert_eq!(plan(&old, &new)["refused"], !way.is_empty(), "{from} to {to}");
         assert_eq!(plan(&old, &new.replace("\"data\"", "\"next\""))["refused"], false, "{from} to {to}");
     }
-    let [old, new] = ["postgres:16.10", "postgres:latest"].map(|image| single(VOLUME).replace("shop/db:1.0", image));
-    assert!(plan(&old, &new)["outages"].to_string().contains("cannot tell the releases"));
+    for (from, to, expected) in [
+        ("postgres:16.10", "postgres:latest", "cannot tell the releases"),
+        ("mysql:5.7", "mysql:8", "cannot tell the releases"),
+        ("mysql:8.0.40", "mysql:8.0.34", "cannot be downgraded"),
+        ("redis:7", "valkey/valkey:8.1.0", "cannot be changed"),
+        ("valkey/valkey:8.1.0", "redis:7.0.15", "cannot be changed"),
+    ] {
+        let [old, new] = [from, to].map(|image| single(VOLUME).replace("shop/db:1.0", image));
+        assert!(plan(&old, &new)["outages"].to_string().contains(expected), "{from} to {to}");
+    }
+}
+
+#[test]
+fn an_upgrade_on_a_new_volume_may_keep_the_one_with_the_dump() {
+    let old = single(&format!("{VOLUME}\nvolume \"dumps\" at=\"/backup\"")).replace("shop/db:1.0", "postgres:16.10");
+    let new = old.replace(":16.10", ":17.11");
+    assert_eq!(plan(&old, &new)["refused"], true);
+    assert_eq!(plan(&old, &new.replace("\"data\"", "\"next\""))["refused"], false);
 }
 
 /// Otherwise `apply` could not leave the master for last.

@@ -62,3 +62,28 @@ fn the_hosts_know_the_volumes_better_than_the_lock() {
     hosts.run("apply --yes", 0);
     assert_eq!(volume(&hosts), "db1-data");
 }
+
+#[test]
+fn an_upgrade_that_has_not_reached_a_database_can_be_undone() {
+    let hosts = Hosts::new();
+    let cache = r#"service "cache" image="redis:8.2.9" { node "cache1" on="a"; volume "data" at="/data"; }"#;
+    hosts.0.write("topo.kdl", &(hosts.0.read("topo.kdl") + cache));
+    hosts.run("apply --yes", 0);
+    hosts.calls();
+    hosts.0.edit("8.2.9", "8.4.0");
+    hosts.0.edit("db:1.0", "db:2.0");
+    hosts.configure("broken");
+    hosts.run("apply --yes --irreversible --timeout 1", 1);
+    hosts.run("rollback --yes --irreversible", 0);
+    assert!(!hosts.calls().contains("cache1"));
+    assert_eq!(hosts.loaded(), "one one one");
+}
+
+#[test]
+fn a_native_mount_on_an_emptied_machine_needs_consent() {
+    let hosts = Hosts::new();
+    hosts.0.edit(r#"volume "data" at="/data""#, r#"native "compose" "volumes: ['/srv/db:/data']""#);
+    hosts.run("apply --yes", 0);
+    hosts.shell("rm -r c && mkdir c");
+    hosts.says("apply --yes", 1, "pass --irreversible");
+}

@@ -81,24 +81,30 @@ impl<'a> Rollout<'a, '_> {
             let former = data.former[&id];
             let Some(was) = before.get(&former).filter(|was| was.image != is.image) else { continue };
             let name = &self.former(former).name.value;
-            let [Some(from), Some(to)] = [was, &is].map(|of| of.database.series(&of.image)) else {
-                found.doubts.insert(format!(
-                    "`{name}` stays down if {} cannot read the data of {}: hacc cannot tell the releases of {} from \
-                     these tags",
-                    is.image,
-                    was.image,
-                    is.database.title()
-                ));
-                continue;
-            };
+            let (host, node) = at(&self.old.checked.system, former);
             // These two convert nothing when they start, so a change that did not complete can be undone.
-            if self.old.is_unfinished && matches!(from.database, Database::Postgres | Database::Mongo) {
+            let converts = !matches!(was.database, Database::Postgres | Database::Mongo);
+            if self.old.unfinished.as_ref().is_some_and(|started| !converts || !started.contains(node)) {
                 continue;
             }
+            let mut doubt = |why: &str| {
+                found.doubts.insert(format!(
+                    "`{name}` stays down if {} cannot read the data of {}: {why}",
+                    is.image, was.image
+                ));
+            };
+            if !is.is_piece && data.left.get(&former).is_some_and(|of| of.is_last_copy) {
+                doubt("it keeps a part of its storage");
+                continue;
+            }
+            let series = was.database.series(&was.image).zip(is.database.series(&is.image));
+            if series.is_none_or(|(from, to)| from.obstacle(to).is_none() && (from.is_floating() || to.is_floating())) {
+                doubt(&format!("hacc cannot tell the releases of {} from these tags", is.database.title()));
+            }
+            let Some((from, to)) = series else { continue };
             if let Some(obstacle) = from.obstacle(to) {
                 found.refusals.insert(refusal(name, [from, to], &obstacle, is.is_piece));
             } else if from.database == Database::Mongo && from.is_before(to) && was.is_piece {
-                let (host, node) = at(&self.old.checked.system, former);
                 let check = Action::Require(Precondition::FeatureVersion(Container::Old(node)));
                 found.checks.push(self.services.step(host, &[node], Purpose::CheckFeatureVersion(node), vec![check]));
             } else if from.database == Database::Mongo && from.is_before(to) {
@@ -120,7 +126,7 @@ fn refusal(name: &str, [from, to]: [DatabaseSeries; 2], obstacle: &Obstacle, is_
                 .to_owned()
         }
         _ if is_piece => "Keep the image, or add a second database with the other one, and copy the data".to_owned(),
-        _ => "Dump the data, give the volume another name together with the new image, and load the dump".to_owned(),
+        _ => "Dump the data, give the volume another name together with the new image, apply with --abandon, and load the dump".to_owned(),
     };
     let change = if matches!(obstacle, Obstacle::Downgrade) {
         "downgraded"

@@ -36,7 +36,7 @@ impl<'a> Occupancy<'a, '_> {
             return BTreeSet::new();
         }
         let own: BTreeSet<&str> = step.services.iter().copied().collect();
-        // What a service has already blocks nothing: Redis and its Sentinel run one image side by side.
+        // A service does not wait for what it already has: Redis and its Sentinel run one image side by side.
         let needs = step.services.iter().flat_map(|service| {
             let had: BTreeSet<Thing<'a>> = held(self.services, 0, (step.host, service)).collect();
             held(self.services, 1, (step.host, service)).filter(move |thing| !had.contains(thing))

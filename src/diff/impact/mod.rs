@@ -36,6 +36,7 @@ mod vips;
 mod volumes;
 
 pub use data::DataChange;
+pub(crate) use data::have_storage;
 pub use definitions::{Kind, Resource};
 pub(crate) use hosts::startup_seconds;
 pub(crate) use packages::systemd_units;

@@ -30,7 +30,7 @@ impl Cluster<'_> {
         differing.sort_by_key(|(place, member, _)| (member.rank, health.turn(place)));
         for (place, member, found) in differing {
             let mut repairs: BTreeSet<Repair> = found.iter().map(|(repair, _)| *repair).collect();
-            let irreversible = member.has_data && repairs.contains(&Repair::Replace);
+            let irreversible = member.has_storage && repairs.contains(&Repair::Replace);
             if started.contains(place) {
                 for task in tasks.iter_mut().filter(|task| task.places(|of| &of.starts).any(|of| of == *place)) {
                     // A compose file that was edited or built in place says nothing about the container.

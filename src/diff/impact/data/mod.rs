@@ -45,6 +45,11 @@ pub(super) fn at(system: &System, unit: Id<Unit>) -> (&str, &str) {
     (&system.hosts[unit.host].name.value, &unit.name.value)
 }
 
+/// For each node, whether one of its mounts can hold data.
+pub(crate) fn have_storage(side: &Side) -> Vec<bool> {
+    disks(side).iter().map(|disk| disk.data().next().is_some()).collect()
+}
+
 fn clusters(system: &System) -> BTreeMap<Id<Component>, usize> {
     let services = system.applications.values().map(|claim| (claim.application, claim.own.needed()));
     let stores = system.components.iter().filter(|(_, of)| of.program.is_store());
