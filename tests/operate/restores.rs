@@ -92,3 +92,14 @@ fn a_verification_counts_what_arrives_apart_from_the_members() {
     hosts.says("backup three", 1, "one database is closed");
     hosts.says("backup three --verify-only", 1, "one database is closed");
 }
+
+#[test]
+fn the_earlier_data_outlive_the_restore_of_an_incomplete_backup() {
+    let hosts = changed();
+    tool(&hosts, "gaps() { echo 'one database is closed'; }");
+    hosts.run("backup two", 1);
+    tool(&hosts, "");
+    hosts.0.write("data/mongodb", "whole");
+    hosts.says(&RESTORE.replace("one", "two"), 0, "before-restore-1 stays");
+    assert_eq!(hosts.shell("cat before-restore-1/docs.archive"), "whole");
+}

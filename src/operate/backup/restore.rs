@@ -94,7 +94,9 @@ impl Cluster<'_> {
         let jobs: Vec<_> = replacing().filter(|_| overwrite.with_copy).map(|load| &load.job).collect();
         let copy = (!jobs.is_empty()).then(|| self.save_present(&jobs, &executor, console)).transpose()?;
         self.load_all(&steps, path, copy.as_deref(), &executor, &observer, console)?;
-        if let Some(copy) = copy {
+        if let Some(copy) = copy.as_ref().filter(|_| replacing().any(|load| !load.source.part.gaps.is_empty())) {
+            console.say(&format!("{copy} stays: it may have data that the incomplete backup lacks"));
+        } else if let Some(copy) = copy {
             console.say(&match std::fs::remove_dir_all(&copy) {
                 Ok(()) => format!("deleted {copy}"),
                 Err(error) => format!("warning: cannot delete {copy}: {}", why(&error)),
