@@ -51,6 +51,7 @@ impl Cluster<'_> {
         let mut announce = |task: &Task| {
             executor.say(&format!("[{}/{total}] {}: {}", numbers.next().unwrap_or(0), task.host, task.what));
         };
+        executor.inherit(&journal.runs, plan.left());
         journal.runs.pop_if(|_| plan.is_resumed);
         journal.runs.push(plan.run.clone());
         let current = journal.runs.len() - 1;

@@ -61,8 +61,15 @@ fn apply_recreates_a_changed_container_and_asks_before_its_data_meet_another_ima
     hosts.run("status", 0);
 }
 
-#[test]
-fn a_change_goes_on_only_when_the_proxy_uses_the_changed_node() {
+/// Sets what HAProxy reports of db1.
+fn first_is(hosts: &Hosts, status: &str) {
+    let row = |name, status| format!("db,{name}{}{status}{}L7STS\n", ",".repeat(16), ",".repeat(19));
+    let rows = [row("db1", status), row("db2", "UP"), row("db3", "UP")];
+    hosts.0.write("answers/shop-lb1", &format!("# pxname,\n{}", rows.concat()));
+}
+
+/// Nodes behind HAProxy, with a change that is not applied yet.
+fn before_a_release() -> Hosts {
     let hosts = Hosts::new();
     let proxy = r#"network "lan" subnet="192.0.2.0/24"
         haproxy "lb" version="3.2.26" { attach "lan"; node "lb1" on="a"; listen "db" port=7001 to="db/sql" { check every="500ms" rise=1; }; }
@@ -70,22 +77,41 @@ fn a_change_goes_on_only_when_the_proxy_uses_the_changed_node() {
     hosts.0.edit("service \"db\"", proxy);
     hosts.0.edit("files \"conf\"", "files \"conf\"; attach \"lan\"; port \"sql\" 7000");
     hosts.shell("mkdir answers");
-    let first_is = |status: &str| {
-        let row = |name, status| format!("db,{name}{}{status}{}L7STS\n", ",".repeat(16), ",".repeat(19));
-        let rows = [row("db1", status), row("db2", "UP"), row("db3", "UP")];
-        hosts.0.write("answers/shop-lb1", &format!("# pxname,\n{}", rows.concat()));
-    };
-    first_is("UP");
+    first_is(&hosts, "UP");
     // The mock has no network, so the entry does not answer.
     hosts.says("apply --yes --timeout 1", 1, "run generation 1");
     hosts.calls();
     hosts.configure("two");
+    hosts
+}
+
+#[test]
+fn a_change_goes_on_only_when_the_proxy_uses_the_changed_node() {
+    let hosts = before_a_release();
     for (status, calls) in [("UP 1/3", "up db1"), ("DOWN", "")] {
-        first_is(status);
+        first_is(&hosts, status);
         hosts.says("apply --yes --timeout 1", 1, "`db` of `lb1` does not use it");
         assert_eq!(hosts.calls(), calls);
     }
-    first_is("UP");
+    first_is(&hosts, "UP");
     hosts.says("apply --yes --timeout 1", 1, "run generation 2");
     assert_eq!(hosts.calls(), "up db2, up db3");
+}
+
+#[test]
+fn neither_a_rename_nor_an_unrelated_edit_lets_a_bad_release_through() {
+    let hosts = before_a_release();
+    hosts.0.edit("\"db1\"", "\"main\" was=\"db1\"");
+    hosts.0.edit("\"db2\"", "\"second\" was=\"db2\"");
+    hosts.0.edit("\"db3\"", "\"third\" was=\"db3\"");
+    first_is(&hosts, "DOWN");
+    hosts.says("apply --yes --timeout 1", 1, "`db` of `lb1` does not use it");
+    assert_eq!(hosts.loaded(), "two one one");
+
+    let hosts = before_a_release();
+    first_is(&hosts, "DOWN");
+    hosts.run("apply --yes --timeout 1", 1);
+    hosts.0.edit("500ms", "600ms");
+    hosts.says("apply --yes --timeout 1", 1, "`db` of `lb1` does not use it");
+    assert_eq!(hosts.loaded(), "two one one");
 }

@@ -1,4 +1,4 @@
-//! Keeps a bad release from replacing a second node: that stops only when the changed ones take requests.
+//! Limits a bad release to one node: the next node stops only after the changed ones serve requests.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
@@ -10,7 +10,8 @@ use crate::operate::Cluster;
 use crate::operate::build::Build;
 use crate::operate::live::{State, serving};
 use crate::operate::member::Place;
-use crate::operate::task::{Command, Gate};
+use crate::operate::state::Run;
+use crate::operate::task::{Command, Gate, Kind, Task};
 
 /// How far a change has come.
 pub(super) struct Rollout<'a> {
@@ -24,17 +25,7 @@ pub(super) struct Rollout<'a> {
 impl<'a> Rollout<'a> {
     pub fn new(cluster: &'a Cluster<'_>) -> Self {
         let builds = cluster.journal.in_use().filter_map(|number| cluster.builds.get(&number));
-        let rollout =
-            Self { target: &cluster.target.side.checked, earlier: builds.collect(), changed: Mutex::default() };
-        // Running the command again must not get past the node at which it stopped.
-        if let Some(run) = cluster.journal.runs.last()
-            && cluster.builds.get(&run.generation).is_some_and(|build| cluster.is_target(build))
-        {
-            for task in run.tasks.iter().take(run.done) {
-                task.commands.iter().for_each(|command| rollout.record(&task.host, command));
-            }
-        }
-        rollout
+        Self { target: &cluster.target.side.checked, earlier: builds.collect(), changed: Mutex::default() }
     }
 
     /// Notes a command that has succeeded.
@@ -47,6 +38,18 @@ impl<'a> Rollout<'a> {
 }
 
 impl Executor<'_> {
+    /// Notes what unfinished runs have changed and `left` does not change again. So neither a second attempt nor an
+    /// unrelated edit gets past the node at which they stopped.
+    pub fn inherit(&self, unfinished: &[Run], left: &[Task]) {
+        for task in unfinished.iter().flat_map(|run| run.tasks.iter().take(run.done)) {
+            task.commands.iter().for_each(|command| self.rollout.record(&task.host, command));
+        }
+        let mut changed = self.rollout.changed.lock().unwrap_or_else(PoisonError::into_inner);
+        for place in left.iter().filter(|task| task.kind != Kind::Complete).flat_map(Task::changed) {
+            changed.remove(&place);
+        }
+    }
+
     /// Waits until those of a gate's other nodes that this change has started are in use.
     pub(super) fn wait_used(&self, gate: &Gate) -> Result<(), Stop> {
         let changed = self.rollout.changed.lock().unwrap_or_else(PoisonError::into_inner).clone();

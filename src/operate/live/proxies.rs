@@ -164,7 +164,7 @@ pub(super) fn read_vips(system: &System, answers: &Answers, scope: Scope<'_>, li
     }
 }
 
-/// Reports the machines that answer the only holder among the members when it asks for its own VIP.
+/// Reports other machines that answer the holder's ARP probe for its VIP.
 fn read_strangers(holder: &str, ip: IpAddr, answers: &Answers, live: &mut Live) {
     let Some(output) = live.members.get(holder).and_then(|of| answers.get(&of.host, holder, "program").ok()) else {
         return;

@@ -127,26 +127,30 @@ pub(in crate::operate) fn unused(
     let system = &new.system;
     let before: Vec<BTreeMap<_, _>> =
         earlier.iter().map(|old| links(old).map(|link| (link.names(&old.system), question(&link))).collect()).collect();
-    let judges = |link: &Link<'_>| {
-        let ((host, proxy), question) = (names(system, link.proxy.unit), question(link));
-        !is_outdated(host, proxy)
-            || question.is_some() && before.iter().all(|old| old.get(&link.names(system)) == Some(&question))
+    // The member's name in each earlier topology. A question has the address, which a renamed member keeps.
+    let known_as = |link: &Link<'_>| -> Option<Vec<&str>> {
+        let (key, asked) = (link.names(system), question(link)?);
+        let same =
+            before.iter().map(|old| old.iter().find(|(of, was)| of[..2] == key[..2] && was.as_ref() == Some(&asked)));
+        same.map(|found| found.map(|(of, _)| of[2])).collect()
     };
     let mut asked = BTreeMap::new();
-    for link in links(new).filter(|link| members.contains(link.names(system)[2]) && judges(link)) {
-        let [proxy, listen, member] = link.names(system);
+    for link in links(new).filter(|link| members.contains(link.names(system)[2])) {
+        let ([proxy, listen, member], host) = (link.names(system), names(system, link.proxy.unit).0);
+        let known = if is_outdated(host, proxy) { known_as(&link) } else { Some(vec![member]) };
+        let Some(known) = known else { continue };
+        let is_member = |of: &Server| known.contains(&of.member.as_str());
         let component = &system.components[system.units[link.proxy.unit].component].name.value;
         let live = &*asked.entry(component).or_insert_with(|| probe(fleet, new, Scope::Component(component)));
         let is_silent = live.state(proxy) == State::Unknown
             || live.problems.iter().any(|of| of.kind == ProblemKind::Unknown && of.members == [proxy]);
         let all = || live.servers.iter().filter(|of| of.listen == listen);
         let used = || all().filter(|of| of.fault.is_none());
-        let is_used_elsewhere = used().any(|of| of.member == member);
-        if is_silent && !is_used_elsewhere && !live.unreachable.contains_key(names(system, link.proxy.unit).0) {
+        let is_used_elsewhere = used().any(is_member);
+        if is_silent && !is_used_elsewhere && !live.unreachable.contains_key(host) {
             return Some((member.to_owned(), format!("`{proxy}` does not report the state of `{member}`")));
         }
-        let Some(fault) = all().find(|of| of.proxy == proxy && of.member == member).and_then(|of| of.fault.as_ref())
-        else {
+        let Some(fault) = all().find(|of| of.proxy == proxy && is_member(of)).and_then(|of| of.fault.as_ref()) else {
             continue;
         };
         let others = used().filter(|of| of.proxy == proxy).count();
