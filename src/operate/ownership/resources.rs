@@ -65,7 +65,10 @@ impl Foreign {
 
     pub fn refusal(&self) -> Diagnostic {
         let other = match self.resource {
-            Resource::Unit => "use another host, or Docker: a machine runs one packaged program of each kind",
+            Resource::Unit => {
+                "a machine runs one packaged program of each kind: use another host, or Docker. If the service was this \
+                 cluster's, remove its host from the topology, and pass --lost HOST"
+            }
             Resource::Volume => "give the topology or the node another name",
             Resource::Container => "rename that container with `docker rename`, or remove it",
             Resource::Network => "give the topology or its network another name",
