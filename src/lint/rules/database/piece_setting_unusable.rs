@@ -11,7 +11,7 @@ pub const RULE: Rule = Rule {
     check: Check::Claims(check),
 };
 
-/// The options that `stdlib/pieces/galera/start` sets, with the spellings of a value that is always the same.
+/// The options that `stdlib/pieces/galera/options.sh` sets, with the spellings of a value that is always the same.
 const GALERA_OPTIONS: [(&str, &[&str]); 18] = [
     ("bind-address", &[]),
     ("binlog-format", &["row"]),
@@ -88,7 +88,7 @@ fn galera_options(claim: &ApplicationClaim, is_wide: bool, sink: &mut Sink) {
             "bind-address" => "remove it; listen-on=\"all\" opens the port on every address",
             "max-connections" if claim.variable("CONNECTIONS").is_some() => "remove it: connections= sets it",
             _ if GALERA_OPTIONS.iter().any(|(own, same)| *own == name && differs(same)) => {
-                "remove it, or copy the piece and change its script `start`"
+                "remove it, or copy the piece and change its file `options.sh`"
             }
             _ => continue,
         };
