@@ -98,7 +98,7 @@ load() {
 
 # Three lines: the plugins, an advanced.config, and the folders of plugins, which Debian sets in its wrapper.
 settings() {
-    erlang 'io_lib:format("~w.~n~w.~n~ts~n", [rabbit_plugins:enabled_plugins(),
+    erlang 'io_lib:format("~w.~n~w.~n~ts~n", [rabbit_plugins:active(),
         [{rabbit, [{Key, Value} || Key <- [permit_deprecated_features, default_queue_type], {ok, Value} <- [application:get_env(rabbit, Key)]]}],
         application:get_env(rabbit, plugins_dir, "")])'
 }
