@@ -11,6 +11,9 @@ for line in sys.stdin:
     protocol, _, _, _, local, *_ = line.split()
     address, _, port = local.rpartition(":")
     address = address.partition("%")[0].strip("[]").removeprefix("::ffff:")
+    # ss also lists UDP clients with an ephemeral port, such as the syslog library that some brokers start.
+    if protocol == "udp" and int(port) >= 32768:
+        continue
     if not address.startswith("127.") and address != "::1" and port != "22":
         real.add((protocol, "*" if address in ("0.0.0.0", "::") else address, port))
 

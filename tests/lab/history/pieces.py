@@ -46,6 +46,9 @@ def sockets(system: System, history: History) -> None:
     while missing := set(system.client_ports + system.local_ports + system.member_ports) - seen:
         require(time.monotonic() < deadline, f"{member[0]} has not opened {missing}")
         seen |= check_sockets(system, member[0])
+        # Galera closes this port as soon as the donor has connected, often within milliseconds.
+        if missing == {4568} and f"IST receiver bind using tcp://{history.cluster.addresses[member[0]]}:4568" in history.cluster.logs(member[0]):
+            break
         time.sleep(0.3)
 
 
@@ -109,12 +112,16 @@ def replaced(system: System, history: History) -> None:
         for server in others:
             cluster.shell(cluster.hosts[server], f"{edit}; docker compose up -d --no-deps {server}")
             cluster.wait_healthy(*others)
+        history.write()
+
+    def complete() -> None:
         if system.name == "patroni":
             cluster.exec(others[0], "/etc/hacc/files/apply", "after")
 
     # The third server keeps the cluster in service meanwhile.
     recreate_others(f"sed -Ei.old '/MEMBERS|SERVERS/s/,({last}=)?{cluster.addresses[last]}//' docker-compose.yml")
     history.stop(last)
+    complete()
     history.heal(last)
     wait_for(f"{last} waits", lambda: "no longer list" in cluster.logs(last), 180)
     history.write()
@@ -122,3 +129,4 @@ def replaced(system: System, history: History) -> None:
     cluster.shell(cluster.hosts[last], f"docker compose up -d --no-deps --force-recreate {last}")
     history.recover()
     recreate_others("mv docker-compose.yml.old docker-compose.yml")
+    complete()

@@ -3,13 +3,13 @@
 usage: machine.py FOLDER MACHINE   rewrites FOLDER/docker-compose.yml: `network_mode: "host"` becomes the network of the container
 MACHINE, and what Compose refuses beside that (hostname, extra_hosts) is taken out, for the machine to have. Nothing else
 changes. Prints the machine's options for `docker run`: its name and its hosts.
-A service that is not on the host's network ends it with 1."""
+A service that is not on the host's network ends it with 1, unless --mixed follows."""
 import json
 import os
 import re
 import sys
 
-folder, machine = sys.argv[1:]
+folder, machine, *options = sys.argv[1:]
 path = os.path.join(folder, "docker-compose.yml")
 kept, hosts, names = [], {}, {}
 service, within = None, None
@@ -34,7 +34,7 @@ for line in lines:
         line = f'    network_mode: "container:{machine}"'
         services += 1
     kept.append(line)
-if services != sum(1 for line in lines if line.startswith("    image:")):
+if "--mixed" not in options and services != sum(1 for line in lines if line.startswith("    image:")):
     sys.exit("a service is not on the host's network")
 with open(path, "w", encoding="utf-8") as file:
     file.write("\n".join(kept) + "\n")

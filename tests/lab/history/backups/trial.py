@@ -81,6 +81,9 @@ class Trial:
         if self.history.revoked:
             for folder in (cluster.folder / "out", *cluster.folder.glob("home/*/hacc")):
                 shutil.rmtree(folder)
+            # A killed keepalived leaves its VIP, which a reinstalled machine does not have.
+            for host in cluster.machines:
+                run("nsenter", f"--net={cluster.namespace(f'host-{host}')}", "ip", "address", "flush", "to", f"{cluster.vip}/32")
         cluster.apply()
 
     def restore(self) -> None:

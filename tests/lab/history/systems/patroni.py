@@ -196,12 +196,11 @@ class Patroni(System):
 
     def scenario_crashed_postgresql(self, history: History) -> None:
         """Only PostgreSQL of the primary crashes, and its recovery hangs. A replica takes over long before Patroni's default of 300 s."""
-        primary, program = wait_for("all roles", self.roles)[0], "/usr/lib/postgresql/17/bin/postgres"
-        slow = f'#!/bin/sh\n[ "$1" != --single ] || exec sleep 200\nexec {program}.real "$@"\n'
-        self.cluster.exec(primary, "sh", "-ec", f"mv {program} {program}.real; install /dev/stdin {program}", stdin=slow)
-        self.cluster.exec(primary, "sh", "-c", "kill -KILL $(head -n 1 /var/lib/patroni/data/postmaster.pid)")
+        primary, data = wait_for("all roles", self.roles)[0], "/var/lib/patroni/data"
+        # The recovery opens this file first, and waits for a writer.
+        self.cluster.exec(primary, "sh", "-ec", f"mkfifo -m 644 {data}/backup_label; kill -KILL $(head -n 1 {data}/postmaster.pid)")
         wait_for("a replica takes over", lambda: self.leader() != primary, 90)
-        self.cluster.exec(primary, "mv", f"{program}.real", program)
+        self.cluster.exec(primary, "rm", "-f", f"{data}/backup_label")
         history.kill(primary)
         history.heal(primary)
 
