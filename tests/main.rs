@@ -36,3 +36,8 @@ mod secret;
 mod shell;
 mod syntax;
 mod vrrp;
+
+/// As in the program, whose threads free each other's memory.
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -6,7 +6,7 @@ use hacc::diff::impact::{Action, HEALTH_LIMIT_SECONDS, Step};
 use hacc::report::Compared;
 use serde_json::{Value, json};
 
-use super::pairs::{Place, compared, pairs};
+use super::pairs::{CHANGES, Change};
 use super::schema::Form;
 use crate::common::site::Site;
 
@@ -67,22 +67,18 @@ fn check_waits(title: &str, compared: &Compared<'_>) -> usize {
 #[test]
 fn flags_and_waits_agree_with_the_commands_of_all_pairs() {
     let (mut waits, mut manual, mut destructive) = (0, 0, 0);
-    for (title, old, new) in pairs() {
-        for (old, new) in [(old, new.as_str()), (new.as_str(), old)] {
-            // Some pairs have errors on purpose.
-            let _ = compared(Place::of(old), Place::of(new), |compared| {
-                let impact = &compared.difference.impact;
-                for step in &impact.steps {
-                    check_flags(title, step, false);
-                }
-                for of in &impact.destructive {
-                    check_flags(title, &of.step, true);
-                }
-                waits += check_waits(title, compared);
-                manual += impact.steps.iter().filter(|step| step.is_manual()).count();
-                destructive += impact.destructive.len();
-            });
+    for Change { title, compared, .. } in CHANGES.iter() {
+        let Ok(compared) = compared else { continue };
+        let impact = &compared.difference.impact;
+        for step in &impact.steps {
+            check_flags(title, step, false);
         }
+        for of in &impact.destructive {
+            check_flags(title, &of.step, true);
+        }
+        waits += check_waits(title, compared);
+        manual += impact.steps.iter().filter(|step| step.is_manual()).count();
+        destructive += impact.destructive.len();
     }
     assert!(waits > 300 && manual > 5 && destructive > 30, "{waits} {manual} {destructive}");
 }

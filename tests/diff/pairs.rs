@@ -1,11 +1,14 @@
 //! Pairs of topologies, one change each, through the whole of it: the base and the changes are those of `tests/diff_model/`.
 
+use std::sync::LazyLock;
+
 use camino::Utf8Path;
-use hacc::diff::{UnrenderedSide, compare, sides};
+use hacc::diff::{Difference, Side, UnrenderedSide, compare, sides};
 use hacc::report::{Compared, Style, difference_json, difference_markdown, difference_text};
 use hacc::source::SourceMap;
 use hacc::store::LockFile;
 use hacc::world::Memory;
+use rayon::prelude::*;
 
 use super::schema::Form;
 use super::secrets::{holds_none, values};
@@ -48,8 +51,8 @@ impl<'a> Place<'a> {
     }
 }
 
-/// Compares two topologies and asks for something of that; errors in plain text. The new side has the lock of the old one.
-pub fn compared<T>(old: Place<'_>, new: Place<'_>, ask: impl FnOnce(&Compared<'_>) -> T) -> Result<T, String> {
+/// Two topologies with their texts, or errors in plain text. The new side has the lock of the old one.
+fn read(old: Place<'_>, new: Place<'_>) -> Result<(Side, Side, SourceMap), String> {
     let mut sources = SourceMap::new();
     let path = Utf8Path::new("topo.kdl");
     let world = old.world("");
@@ -61,23 +64,49 @@ pub fn compared<T>(old: Place<'_>, new: Place<'_>, ask: impl FnOnce(&Compared<'_
         sides(old, new)
     };
     let (old, new) = read().map_err(|errors| common::plain(&errors, &sources))?;
-    let difference = compare(&old, &new);
-    Ok(ask(&Compared {
-        sources: &sources,
-        old: &old,
-        new: &new,
-        findings: &new.checked.findings,
-        difference: &difference,
-        unfolded: false,
-    }))
+    Ok((old, new, sources))
+}
+
+fn report<'a>((old, new, sources): &'a (Side, Side, SourceMap), difference: &'a Difference<'a>) -> Compared<'a> {
+    Compared { sources, old, new, findings: &new.checked.findings, difference, unfolded: false }
+}
+
+/// Compares two topologies, and asks for something of that.
+pub fn compared<T>(old: Place<'_>, new: Place<'_>, ask: impl FnOnce(&Compared<'_>) -> T) -> Result<T, String> {
+    let sides = read(old, new)?;
+    Ok(ask(&report(&sides, &compare(&sides.0, &sides.1))))
+}
+
+fn formats(compared: &Compared<'_>) -> [String; 3] {
+    [difference_text(compared, Style::default()), difference_markdown(compared), difference_json(compared)]
 }
 
 /// What the three formats say of a change.
 pub fn said(old: Place<'_>, new: Place<'_>) -> Result<[String; 3], String> {
-    compared(old, new, |compared| {
-        [difference_text(compared, Style::default()), difference_markdown(compared), difference_json(compared)]
-    })
+    compared(old, new, formats)
 }
+
+/// A pair in one direction.
+pub struct Change {
+    pub title: &'static str,
+    pub is_back: bool,
+    /// Some pairs have errors on purpose.
+    pub compared: Result<Compared<'static>, String>,
+}
+
+/// All pairs, there and back. They are compared once for all tests.
+pub static CHANGES: LazyLock<Vec<Change>> = LazyLock::new(|| {
+    let change = |title, is_back, old: &str, new: &str| {
+        let compared = read(Place::of(old), Place::of(new)).map(|sides| {
+            let sides = &*Box::leak(Box::new(sides));
+            report(sides, Box::leak(Box::new(compare(&sides.0, &sides.1))))
+        });
+        Change { title, is_back, compared }
+    };
+    // Few jobs: a thread that waits for hacc's own pool runs further ones on its stack.
+    let pairs = pairs().into_par_iter().with_min_len(32);
+    pairs.flat_map_iter(|(title, old, new)| [change(title, false, old, &new), change(title, true, &new, old)]).collect()
+});
 
 /// All pairs: a title, the old text and the new one. Of each case, `tests/diff_model/pairs.txt` and the lists beside this file have
 /// the title, then what is replaced in the old text, a line each.
@@ -122,11 +151,11 @@ fn one_change_each() {
     settings.set_snapshot_path("snapshots");
     settings.set_prepend_module_to_snapshot(false);
     settings.set_omit_expression(true);
-    let (pairs, values, form) = (pairs(), values(), Form::read());
-    assert!(!pairs.is_empty());
-    for (title, old, new) in pairs {
+    let (values, form) = (values(), Form::read());
+    assert!(!CHANGES.is_empty());
+    for Change { title, compared, .. } in CHANGES.iter().filter(|change| !change.is_back) {
         let name: String = title.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
-        let said = said(Place::of(old), Place::of(&new));
+        let said = compared.as_ref().map(formats).map_err(String::clone);
         holds_none(title, said.as_ref().map_or_else(std::slice::from_ref, <[String; 3]>::as_slice), &values);
         let said = said.map_or_else(
             |errors| errors,

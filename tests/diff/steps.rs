@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hacc::diff::Side;
 use hacc::diff::impact::{Class, Step};
 
-use super::pairs::{Place, compared, pairs};
+use super::pairs::{CHANGES, Change, Place, compared, pairs};
 
 /// A container or a network, by its host and name.
 type Name = (String, String);
@@ -211,70 +211,63 @@ fn left<'a>(old: &'a Side, new: &'a Side) -> Vec<&'a str> {
 fn every_step_can_be_done() {
     let mut wrong = Vec::new();
     let mut done = 0;
-    for (title, old, new) in pairs() {
-        for (way, old, new) in [("there", old, new.as_str()), ("back", new.as_str(), old)] {
-            let result = compared(Place::of(old), Place::of(new), |compared| {
-                let (before, files) = (Files::of(compared.old), Files::of(compared.new));
-                let runs = |(name, service): (&Name, &Service)| {
-                    (name.clone(), Container { service: service.clone(), runs: true, fresh: None })
-                };
-                let containers = before.services.iter().map(runs).collect();
-                let mut docker = Docker { files, containers, networks: before.networks };
-                let impact = &compared.difference.impact;
-                for step in &impact.steps {
-                    for command in &step.commands() {
-                        docker.run(step, command).map_err(|error| format!("{command}: {error}"))?;
-                        done += 1;
-                    }
-                    for wait in &step.waits {
-                        let name = &format!("{}-{}", docker.files.name, wait.service);
-                        if !docker.containers.iter().any(|((_, of), container)| of == name && container.runs) {
-                            return Err(format!("{name} cannot be healthy"));
-                        }
+    for Change { title, is_back, compared } in CHANGES.iter() {
+        let result = compared.as_ref().map(|compared| {
+            let (before, files) = (Files::of(compared.old), Files::of(compared.new));
+            let runs = |(name, service): (&Name, &Service)| {
+                (name.clone(), Container { service: service.clone(), runs: true, fresh: None })
+            };
+            let containers = before.services.iter().map(runs).collect();
+            let mut docker = Docker { files, containers, networks: before.networks };
+            let impact = &compared.difference.impact;
+            for step in &impact.steps {
+                for command in &step.commands() {
+                    docker.run(step, command).map_err(|error| format!("{command}: {error}"))?;
+                    done += 1;
+                }
+                for wait in &step.waits {
+                    let name = &format!("{}-{}", docker.files.name, wait.service);
+                    if !docker.containers.iter().any(|((_, of), container)| of == name && container.runs) {
+                        return Err(format!("{name} cannot be healthy"));
                     }
                 }
-                if impact.refused {
-                    return if impact.steps.is_empty() {
-                        Ok(())
-                    } else {
-                        Err("steps that do not lead there".to_owned())
-                    };
-                }
-                let forgotten = |name: &str| {
-                    let command = format!("rabbitmqctl forget_cluster_node rabbit@{name}");
-                    impact.steps.iter().flat_map(Step::commands).any(|of| of.ends_with(&command))
-                };
-                if let Some(name) = left(compared.old, compared.new).into_iter().find(|name| !forgotten(name)) {
-                    return Err(format!("{name} is never forgotten"));
-                }
-                let there: BTreeSet<&Name> = docker.containers.keys().collect();
-                if there != docker.files.services.keys().collect() || docker.containers.values().any(|of| !of.runs) {
-                    return Err(format!("at the end there are {there:?}"));
-                }
-                if docker.networks.iter().any(|(name, said)| docker.files.networks.get(name) != Some(said)) {
-                    return Err(format!("at the end there are the networks {:?}", docker.networks.keys()));
-                }
-                for effect in
-                    impact.effects.iter().filter(|effect| ![Class::Nothing, Class::Stop].contains(&effect.class))
-                {
-                    let name = (effect.host.clone(), format!("{}-{}", docker.files.name, effect.service));
-                    let needs = if effect.class == Class::Reload { Class::Reload } else { Class::Recreate };
-                    // One broker imports for its cluster.
-                    let imported =
-                        |step: &Step| step.commands().iter().any(|command| command.contains("import_definitions"));
-                    let defined = effect.because.iter().all(|cause| cause.what == "definitions.json");
-                    if effect.class == Class::Reload && defined && !impact.steps.iter().any(imported) {
-                        return Err(format!("no import for {name:?}"));
-                    }
-                    if docker.containers[&name].fresh < Some(needs) {
-                        return Err(format!("{name:?} goes on as it was"));
-                    }
-                }
-                Ok(())
-            });
-            if let Ok(Err(error)) = result {
-                wrong.push(format!("{title}, {way}: {error}"));
             }
+            if impact.refused {
+                return if impact.steps.is_empty() { Ok(()) } else { Err("steps that do not lead there".to_owned()) };
+            }
+            let forgotten = |name: &str| {
+                let command = format!("rabbitmqctl forget_cluster_node rabbit@{name}");
+                impact.steps.iter().flat_map(Step::commands).any(|of| of.ends_with(&command))
+            };
+            if let Some(name) = left(compared.old, compared.new).into_iter().find(|name| !forgotten(name)) {
+                return Err(format!("{name} is never forgotten"));
+            }
+            let there: BTreeSet<&Name> = docker.containers.keys().collect();
+            if there != docker.files.services.keys().collect() || docker.containers.values().any(|of| !of.runs) {
+                return Err(format!("at the end there are {there:?}"));
+            }
+            if docker.networks.iter().any(|(name, said)| docker.files.networks.get(name) != Some(said)) {
+                return Err(format!("at the end there are the networks {:?}", docker.networks.keys()));
+            }
+            for effect in impact.effects.iter().filter(|effect| ![Class::Nothing, Class::Stop].contains(&effect.class))
+            {
+                let name = (effect.host.clone(), format!("{}-{}", docker.files.name, effect.service));
+                let needs = if effect.class == Class::Reload { Class::Reload } else { Class::Recreate };
+                // One broker imports for its cluster.
+                let imported =
+                    |step: &Step| step.commands().iter().any(|command| command.contains("import_definitions"));
+                let defined = effect.because.iter().all(|cause| cause.what == "definitions.json");
+                if effect.class == Class::Reload && defined && !impact.steps.iter().any(imported) {
+                    return Err(format!("no import for {name:?}"));
+                }
+                if docker.containers[&name].fresh < Some(needs) {
+                    return Err(format!("{name:?} goes on as it was"));
+                }
+            }
+            Ok(())
+        });
+        if let Ok(Err(error)) = result {
+            wrong.push(format!("{title}, {}: {error}", if *is_back { "back" } else { "there" }));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));

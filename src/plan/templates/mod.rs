@@ -3,7 +3,9 @@
 mod catalogue;
 mod write;
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 use camino::Utf8Path;
 use minijinja::syntax::SyntaxConfig;
@@ -36,7 +38,7 @@ pub(super) const ENDLESS: &str = "template-endless";
 
 /// All templates, ready to be filled.
 pub struct Templates {
-    engine: Environment<'static>,
+    engine: Cow<'static, Environment<'static>>,
     /// Base offset and text of each template that the user replaced.
     replaced: BTreeMap<String, Span>,
     /// Text of the replaced templates, for the fingerprint of a build.
@@ -46,7 +48,8 @@ pub struct Templates {
 impl Templates {
     /// hacc's own templates.
     pub fn standard() -> Self {
-        Self { engine: engine(), replaced: BTreeMap::new(), texts: BTreeMap::new() }
+        static ENGINE: LazyLock<Environment<'static>> = LazyLock::new(engine);
+        Self { engine: Cow::Borrowed(&ENGINE), replaced: BTreeMap::new(), texts: BTreeMap::new() }
     }
 
     /// hacc's templates with those that a folder of the user replaces: `DIR/rabbitmq/rabbitmq.conf.j2` replaces
@@ -62,7 +65,7 @@ impl Templates {
     ) -> Result<Self, Vec<Diagnostic>> {
         let mut templates = Self::standard();
         let Some(named) = dir else { return Ok(templates) };
-        templates.engine.set_fuel(Some(FUEL));
+        templates.engine.to_mut().set_fuel(Some(FUEL));
         let dir = base.join(&named.value);
         let at = named.span;
         let unreadable = |path: &Utf8Path, error: &std::io::Error| {
@@ -122,7 +125,7 @@ impl Templates {
                 templates.replaced.insert(name.to_owned(), sources.get(id).span());
             }
             templates.texts.insert(name.to_owned(), text.clone());
-            if let Err(error) = add(&mut templates.engine, name, text) {
+            if let Err(error) = add(templates.engine.to_mut(), name, text) {
                 problems.push(templates.report(name, &error, Span::NONE));
             }
         }
@@ -200,10 +203,8 @@ fn engine() -> Environment<'static> {
     let syntax = SyntaxConfig::builder().trim_blocks(true).lstrip_blocks(true).keep_trailing_newline(true).build();
     // The builder refuses nothing but odd delimiters, and these are the usual ones.
     environment.set_syntax(syntax.unwrap_or_default());
-    for template in CATALOGUE {
-        // A test parses them all.
-        let _ = environment.add_template(template.name, template.text);
-    }
+    // Most topologies need few of them, so each is parsed at its first use.
+    environment.set_loader(|name| Ok(find(name).map(|template| template.text)));
     environment
 }
 
