@@ -102,8 +102,11 @@ fn a_balancer_yields_only_to_a_better_one_that_takes_the_vip() {
         (0, none, none, "1", false),
         (100, none, none, "1", false),
         (200, first, second, "1", false),
+        // It asks no one for 10 s.
+        (208, both, "unknown 10.0.0.1", "2", false),
         (210, first, both, "1", false),
-        (216, first, both, "1", true),
+        (224, first, both, "1", false),
+        (226, first, both, "1", true),
         (300, first, both, "2", true),
         (302, first, both, "", true),
         (312, first, both, "", false),
