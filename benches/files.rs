@@ -7,7 +7,7 @@ use std::hint::black_box;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use hacc::adopt::{haproxy, keepalived, nginx, yaml};
+use hacc::readers::{haproxy, keepalived, nginx, yaml};
 use hacc::source::{Source, SourceMap};
 
 /// Reads a text, and tells how many errors it has.

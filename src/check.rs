@@ -10,7 +10,7 @@ use crate::diagnostic::Diagnostic;
 use crate::digest::{self, hex};
 use crate::lint;
 use crate::lint::Outcome;
-use crate::secrecy;
+use crate::redact;
 use crate::source::{SourceMap, Span};
 use crate::system::Secret;
 use crate::system::{Lock, System};
@@ -73,9 +73,9 @@ pub fn check(
     sources: &mut SourceMap,
 ) -> Result<Checked, Vec<Diagnostic>> {
     let (topology, documents) = topology::load_documents(world, path, sources)?;
-    let mut hidden = secrecy::literals(&topology);
+    let mut hidden = redact::literals(&topology);
     hidden.sort_unstable();
-    let redacted = secrecy::redacted_commands(&documents);
+    let redacted = redact::redacted_commands(&documents);
     let said = topology::said(&documents, &hidden, &redacted);
     let mut unsaid = unsaid(&topology, &hidden);
     unsaid.extend(redacted.into_keys());

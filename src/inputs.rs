@@ -7,8 +7,8 @@ use camino::Utf8Path;
 use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
 use crate::digest::{self, hex};
-use crate::plan::templates::Templates;
-use crate::plan::{self, Input, Tree, UserFiles, plan};
+use crate::emit::templates::Templates;
+use crate::emit::{self, Input, Tree, UserFiles};
 use crate::secrets::{self, Need, SecretValues, Wanted};
 use crate::source::SourceMap;
 use crate::store::{Facts, LockFile, SecretsFile};
@@ -88,13 +88,13 @@ impl BuildInputs {
         let mut kept = if options.need == Need::All { kept.require_recipients()? } else { kept };
         let wanted = Wanted {
             secrets: checked.system.secrets.values().as_slice(),
-            salts: &plan::salts(&checked.system),
+            salts: &emit::salts(&checked.system),
             base,
             need: options.need,
             new_secrets: options.new_secrets,
         };
         let files = UserFiles::read(&checked.system, base, options.need != Need::All, world)?;
-        let private = plan::private_values(&checked.system, base, options.need == Need::All, world)?;
+        let private = emit::private_values(&checked.system, base, options.need == Need::All, world)?;
         let tls = secrets::tls_values(&checked.system.tls_files(), base, options.need, world);
         let tls = tls.map(|tls| tls.into_iter().chain(private).collect::<BTreeMap<_, _>>());
         let values = secrets::resolve(&wanted, &mut kept.secrets, &mut lock.lock, world);
@@ -119,8 +119,8 @@ impl BuildInputs {
         let Checked { system, derived, .. } = checked;
         let input = Input { system, derived, secrets: &self.values, templates: &self.templates, files: &self.files };
         match target {
-            Target::Docker => plan(&input),
-            Target::Kubernetes => plan::kubernetes(&input),
+            Target::Docker => emit::emit(&input),
+            Target::Kubernetes => emit::kubernetes(&input),
         }
     }
 

@@ -3,8 +3,8 @@
 //! ```text
 //!  topo.kdl ──► syntax ──► schema ──► topology ─┐
 //!                                               ├─► system ─► derive ─┬─► lint ───► report
-//!  hand-written files ──► adopt ────────────────┘  (claims)  (groups, ├─► prove ──► report
-//!                                                             graph)  ├─► plan ───► store ─► out/
+//!  hand-written files ──► readers ──────────────┘  (claims)  (groups, ├─► prove ──► report
+//!                                                             graph)  ├─► emit ───► store ─► out/
 //!                                                                     ├─► diff ───► report
 //!                                                                     └─► import ─► topo.kdl
 //! ```
@@ -23,7 +23,7 @@ pub mod values;
 
 mod pieces;
 mod releases;
-mod sensitive;
+mod secret_scan;
 
 pub mod world;
 
@@ -33,13 +33,13 @@ pub mod schema;
 
 pub mod system;
 
-pub mod adopt;
+pub mod readers;
 
 pub mod ansible;
 
 pub mod topology;
 
-pub mod secrecy;
+pub mod redact;
 
 pub mod secrets;
 
@@ -49,7 +49,7 @@ pub mod prove;
 
 pub mod lint;
 
-pub mod plan;
+pub mod emit;
 
 pub mod store;
 
@@ -68,7 +68,7 @@ pub mod operate;
 /// The topology for a cluster that exists: the way back from claims to KDL.
 pub mod import;
 
-pub mod mend;
+pub mod autofix;
 
 pub mod report;
 

@@ -5,7 +5,7 @@ use std::process::{Command, Output};
 use std::{fs, str};
 
 use camino::Utf8PathBuf;
-use hacc::adopt::yaml::{Kind, Node, Schema, Typed, read};
+use hacc::readers::yaml::{Kind, Node, Schema, Typed, read};
 use hacc::source::SourceMap;
 use serde_json::{Map, Value, json};
 

@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use hacc::adopt::native::read;
-use hacc::secrecy::without_native_passwords;
+use hacc::readers::native::read;
+use hacc::redact::without_native_passwords;
 use hacc::source::Span;
 use hacc::system::native::Format;
 

@@ -1,13 +1,13 @@
 //! What an nginx that follows an application is given: the configuration read as nginx reads it, `upsync` as the modules
 //! read it, the first dump as both do.
 
-mod plan;
+mod emitted;
 mod reader;
 mod upsync;
 
 use std::fmt::Write as _;
 
-use plan::{Tree, planned};
+use emitted::{Tree, planned};
 use reader::{Directive, read};
 
 /// Everything that can follow: two ports of a unit by upsync, one of them a stream; two registries; and by name.
@@ -412,7 +412,7 @@ fn hostile_keys_and_names() {
         "--",
     ] {
         for place in ["upstream/swoft_server", "named.example"] {
-            let text = TOPOLOGY.replace(place, &plan::escaped(hostile));
+            let text = TOPOLOGY.replace(place, &emitted::escaped(hostile));
             let what = format!("{place}: {hostile:?}");
             match planned(&text) {
                 Ok(tree) => {
@@ -434,7 +434,7 @@ fn hostile_keys_and_names() {
                 Err(refusals) => {
                     refused += 1;
                     assert!(
-                        refusals.iter().any(|texts| texts.contains(&plan::escaped(hostile))),
+                        refusals.iter().any(|texts| texts.contains(&emitted::escaped(hostile))),
                         "{what}: {refusals:?}"
                     );
                 }

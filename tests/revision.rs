@@ -7,7 +7,7 @@ use std::process::Command;
 
 use camino::{Utf8Path, Utf8PathBuf};
 use hacc::diagnostic::Diagnostic;
-use hacc::plan::templates::Templates;
+use hacc::emit::templates::Templates;
 use hacc::source::SourceMap;
 use hacc::topology;
 use hacc::world::{Disk, Revision, World};

@@ -8,14 +8,14 @@ use std::fmt::Write as _;
 use std::fs;
 
 use camino::{Utf8Path, Utf8PathBuf};
+use hacc::autofix::{Limits, fix_all};
 use hacc::check;
 use hacc::derive::Derived;
 use hacc::diagnostic::Diagnostic;
 use hacc::lint::examples::{Example, File};
 use hacc::lint::{self, Check, Confidence, Finding, Fix, Rule};
-use hacc::mend::{Limits, mend};
+use hacc::redact::literals;
 use hacc::report::{Item, Style, Text, explain, rule_list};
-use hacc::secrecy::literals;
 use hacc::secrets::certificates;
 use hacc::source::SourceMap;
 use hacc::system::{Form, Lock};
@@ -224,7 +224,7 @@ fn counts(findings: &[Finding]) -> BTreeMap<&'static str, usize> {
 }
 
 /// The example after a fix.
-fn mended(rule: &Rule, example: Example<'_>, run: &Run, fix: &Fix) -> Result<Run, String> {
+fn fixed(rule: &Rule, example: Example<'_>, run: &Run, fix: &Fix) -> Result<Run, String> {
     let applied = lint::fix::apply(&run.sources, &[fix]);
     assert!(!applied.texts.is_empty(), "a fix changes something");
     if example.form == Form::Topology {
@@ -251,7 +251,7 @@ fn every_fix_of_a_bad_example_mends_it() {
             for finding in &run.findings {
                 let Some(fix) = &finding.fix else { continue };
                 rules.insert(finding.diagnostic.code);
-                let complaint = match mended(rule, example, &run, fix) {
+                let complaint = match fixed(rule, example, &run, fix) {
                     Err(errors) => errors,
                     Ok(again) => {
                         let after = counts(&again.findings);
@@ -272,7 +272,7 @@ fn every_fix_of_a_bad_example_mends_it() {
             let fixable = run.findings.iter().filter(|finding| finding.fix.is_some()).count();
             let world = Memory::new().file("topo.kdl", example.text);
             let limits = Limits { behaviour: true, wanted: &|finding| shown(rule, finding), may_edit: &|_| true };
-            let all = mend(Overlay::over(&world), Utf8Path::new("topo.kdl"), &Lock::default(), limits).unwrap();
+            let all = fix_all(Overlay::over(&world), Utf8Path::new("topo.kdl"), &Lock::default(), limits).unwrap();
             let text = all.files.first().map_or(example.text, |file| &file.after);
             let left = lint_topology(rule, text).unwrap().findings;
             if left.len() > run.findings.len() - fixable || left.iter().any(|finding| finding.fix.is_some()) {

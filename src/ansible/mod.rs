@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use camino::Utf8PathBuf;
 
-use crate::adopt::folder::program_words;
+use crate::readers::folder::program_words;
 use crate::source::Rendered;
 use crate::world::World;
 

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use camino::Utf8Path;
 
 use crate::check::Checked;
-use crate::plan::{Tree, top};
-use crate::secrecy::check_requests;
+use crate::emit::{Tree, top};
+use crate::redact::check_requests;
 use crate::store;
 use crate::world::{World, why};
 

@@ -1,4 +1,4 @@
-//! The pipeline of `hacc build`: check, plan, compare, write.
+//! The pipeline of `hacc build`: check, emit, compare, write.
 
 mod applied;
 pub(crate) mod gitignore;

@@ -4,8 +4,8 @@ use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::diagnostic::Diagnostic;
 use crate::digest::{self, hex};
+use crate::emit::{self, Tree};
 use crate::inputs::{FOR_ANSIBLE, GENERATOR, Target};
-use crate::plan::{self, Tree};
 use crate::store::{Facts, Options, Out, Outcome, OutputDir, Run};
 use crate::system::System;
 use crate::world::{from_to, plain};
@@ -42,7 +42,7 @@ impl<'a> Playbook<'a> {
             return Err(vec![refused.help("name a folder beside it with `--ansible`")]);
         }
         let out = from_to(&here, &place, request.out);
-        let tree = plan::ansible(system, out.as_str())?;
+        let tree = emit::ansible(system, out.as_str())?;
         let facts = Facts {
             generator: GENERATOR.to_owned(),
             topology: format!("{}{FOR_ANSIBLE}", system.name.value),

@@ -3,8 +3,8 @@
 use camino::Utf8PathBuf;
 
 use crate::diagnostic::Diagnostic;
+use crate::emit::Tree;
 use crate::inputs::BuildInputs;
-use crate::plan::Tree;
 use crate::store::{self, AddedSteps, Facts, Options, Outcome, OutputDir, Run};
 use crate::world::{World, plain};
 

@@ -2,10 +2,10 @@ use std::collections::BTreeSet;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use crate::adopt;
 use crate::derive::Derived;
 use crate::lint::examples::{Example, examples};
 use crate::lint::{self, Confidence, Finding, Level, Rule};
+use crate::readers;
 use crate::source::SourceMap;
 use crate::system::{Form, Lock};
 use crate::topology;
@@ -59,7 +59,7 @@ fn findings(example: Example<'_>) -> Vec<Finding> {
     if example.form == Form::Files {
         let files = example.files();
         let world = files.iter().fold(Memory::new(), |world, file| world.file(file.path, file.text.as_str()));
-        let system = adopt::system(&world, &[Utf8PathBuf::from(".")], &mut SourceMap::new());
+        let system = readers::system(&world, &[Utf8PathBuf::from(".")], &mut SourceMap::new());
         return lint::run(&system, &Derived::of(&system)).findings;
     }
     let world = Memory::new().file("topo.kdl", example.text);

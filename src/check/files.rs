@@ -3,11 +3,11 @@
 use camino::Utf8PathBuf;
 
 use super::{LintResult, generated};
-use crate::adopt::folder::Mapping;
-use crate::adopt::generated::Unknowns;
-use crate::adopt::{self, Adopted};
 use crate::derive::Derived;
 use crate::lint;
+use crate::readers::folder::Mapping;
+use crate::readers::generated::Unknowns;
+use crate::readers::{self, Adopted};
 use crate::source::SourceMap;
 use crate::system::Coverage;
 use crate::world::World;
@@ -38,7 +38,7 @@ pub fn lint_as_generated(
     map: &[Mapping],
     sources: &mut SourceMap,
 ) -> (Adopted, LintResult) {
-    let adopted = adopt::read(world, paths, map, sources);
+    let adopted = readers::read(world, paths, map, sources);
     let system = &adopted.system;
     let derived = Derived::of(system);
     let mut findings = lint::run(system, &derived);

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::LintResult;
-use crate::adopt::generated::Unknowns;
 use crate::diagnostic::{Diagnostic, Label};
 use crate::lint::{Confidence, Finding, Level, Outcome};
-use crate::secrecy::Cover;
+use crate::readers::generated::Unknowns;
+use crate::redact::Cover;
 use crate::source::{Binding, SourceMap, Span, UNKNOWN};
 
 /// How many hosts, values or texts a list names; the rest are counted.

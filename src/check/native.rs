@@ -4,11 +4,11 @@
 use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashSet;
 
-use crate::adopt;
 use crate::derive::Derived;
+use crate::emit::{self, Artifact, UserFiles};
 use crate::lint::{self, Finding};
-use crate::plan::{self, Artifact, UserFiles};
-use crate::secrecy::WITHHELD;
+use crate::readers;
+use crate::redact::WITHHELD;
 use crate::source::{SourceMap, Span};
 use crate::system::System;
 use crate::world::{Memory, World};
@@ -18,11 +18,11 @@ pub(super) fn findings(system: &System, world: &dyn World, base: &Utf8Path) -> V
         return Vec::new();
     }
     let files = UserFiles::read(system, base, true, world).unwrap_or_default();
-    // `plan::validate` reports why it fails.
-    let Ok(planned) = plan::preview(system, &Derived::of(system), &files) else { return Vec::new() };
+    // `emit::validate` reports why it fails.
+    let Ok(planned) = emit::preview(system, &Derived::of(system), &files) else { return Vec::new() };
     let memory = planned.tree.iter().fold(Memory::new(), |memory, file| memory.file(file.path(), body(file)));
     let mut sources = SourceMap::new();
-    let read = adopt::system(&memory, &[Utf8PathBuf::from(".")], &mut sources);
+    let read = readers::system(&memory, &[Utf8PathBuf::from(".")], &mut sources);
     let origin = |span: Span| {
         let place = sources.place_of(span)?;
         let lines = planned.origins.get(place.path.as_str().trim_start_matches("./"))?;

@@ -8,9 +8,9 @@ use camino::Utf8Path;
 
 use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
+use crate::emit;
 use crate::lint::{self, Outcome};
-use crate::plan;
-use crate::secrecy;
+use crate::redact;
 use crate::source::{SourceMap, Span};
 use crate::system::{Coverage, Lock};
 use crate::topology::{self, Built, Read, Topology};
@@ -31,7 +31,7 @@ pub struct LintResult {
     /// Places of secrets in plain text.
     pub hidden: Vec<Span>,
     /// The hand-written configuration that was not checked, sorted.
-    pub unchecked: Vec<crate::adopt::Unchecked>,
+    pub unchecked: Vec<crate::readers::Unchecked>,
 }
 
 /// What a topology says, as far as it is valid, before the rules judge it.
@@ -54,7 +54,7 @@ pub fn lint_topology(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &
 pub fn analyse(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> Analysis {
     let Read { topology, mut errors, nodes, unclear, .. } = topology::read(world, path, sources);
     let Some(mut topology) = topology else { return Analysis { errors, ..Analysis::default() } };
-    let hidden = secrecy::literals(&topology);
+    let hidden = redact::literals(&topology);
     let mut part = Part { nodes, broken: Vec::new() };
     part.broken = part.nodes.iter().map(|node| unclear.iter().any(|text| covers(*text, node.start))).collect();
     // An invalid comment does not make the node around it invalid.
@@ -98,7 +98,7 @@ impl Analysis {
         lint::fix::settle(sources, &mut result.findings.findings);
         result.errors.append(&mut result.findings.errors);
         if result.complete && result.errors.is_empty() {
-            result.errors = plan::validate(system, &derived);
+            result.errors = emit::validate(system, &derived);
         }
         result.errors.extend(system.certificates.mismatches.iter().cloned());
         result

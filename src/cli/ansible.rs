@@ -7,9 +7,9 @@ use clap::ValueHint;
 
 use super::output::Output;
 use super::{Exit, file_name, output, progress};
-use crate::adopt::UncheckedReason;
-use crate::adopt::folder::Folder;
 use crate::ansible::{Request, render};
+use crate::readers::UncheckedReason;
+use crate::readers::folder::Folder;
 use crate::report::{clean_line, unchecked_line};
 use crate::source::{Rendered, SourceMap};
 use crate::world::{Overlay, World};

@@ -5,11 +5,11 @@ use std::fmt::Write as _;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use crate::adopt::folder::Mapping;
+use crate::autofix::{Done, Fixed, Limits, fix_all, fix_files};
 use crate::check::lint_mapped;
 use crate::diagnostic::Diagnostic;
 use crate::lint::Finding;
-use crate::mend::{Done, Limits, Mended, mend, mend_files};
+use crate::readers::folder::Mapping;
 use crate::report;
 use crate::source::{Encoding, Kind, SourceMap};
 use crate::system::Lock;
@@ -105,7 +105,7 @@ impl<'w> Fixer<'w> {
     ///
     /// # Errors
     /// Files that cannot be written.
-    pub(super) fn mend(
+    pub(super) fn fix_all(
         &mut self,
         path: &Utf8Path,
         origin: Origin,
@@ -120,21 +120,21 @@ impl<'w> Fixer<'w> {
             Origin::Piped | Origin::Adopted => file == path,
         };
         let limits = Limits { behaviour: self.fixing.fix_unsafe, wanted, may_edit: &may_edit };
-        let Ok(mended) = mend(self.world.clone(), path, lock, limits) else {
+        let Ok(fixed) = fix_all(self.world.clone(), path, lock, limits) else {
             self.with_errors.push(path.to_owned());
             if origin == Origin::Piped && !self.fixing.diff {
                 output::bytes(&self.below.read(path).unwrap_or_default());
             }
             return Ok(());
         };
-        self.take(mended, path, origin)
+        self.take(fixed, path, origin)
     }
 
     /// The same for hand-written files, which are one cluster. Only files below `paths` are changed.
     ///
     /// # Errors
     /// Files that cannot be written.
-    pub(super) fn mend_files(
+    pub(super) fn fix_files(
         &mut self,
         paths: &[Utf8PathBuf],
         map: &[Mapping],
@@ -152,20 +152,20 @@ impl<'w> Fixer<'w> {
         let limits = Limits { behaviour: self.fixing.fix_unsafe, wanted, may_edit: &may_edit };
         let judge =
             |world: &dyn World, sources: &mut SourceMap| lint_mapped(world, paths, map, sources).1.findings.findings;
-        let mended = mend_files(self.world.clone(), &judge, limits);
-        self.take(mended, Utf8Path::new(""), Origin::Adopted)
+        let fixed = fix_files(self.world.clone(), &judge, limits);
+        self.take(fixed, Utf8Path::new(""), Origin::Adopted)
     }
 
-    /// Writes or shows what was mended.
-    fn take(&mut self, mended: Mended<'w>, path: &Utf8Path, origin: Origin) -> Result<(), Vec<Diagnostic>> {
+    /// Writes or shows what was fixed.
+    fn take(&mut self, fixed: Fixed<'w>, path: &Utf8Path, origin: Origin) -> Result<(), Vec<Diagnostic>> {
         if self.fixing.diff {
-            for file in &mended.files {
+            for file in &fixed.files {
                 let kind = if origin == Origin::Adopted { Kind::Adopted } else { Kind::Topology };
                 output::result(&report::diff_of(kind, file.path.as_str(), &file.before, &file.after));
             }
         } else if origin == Origin::Piped {
             let before = self.below.read(path).unwrap_or_default();
-            match mended.files.iter().find(|file| file.path == path) {
+            match fixed.files.iter().find(|file| file.path == path) {
                 Some(file) => {
                     let encoding = Encoding::decode(before).map_or(Encoding::Utf8, |(_, encoding)| encoding);
                     output::bytes(&encoding.encode(&file.after));
@@ -173,7 +173,7 @@ impl<'w> Fixer<'w> {
                 None => output::bytes(&before),
             }
         } else {
-            let failed = mended.files.iter().filter_map(|file| file.write().err());
+            let failed = fixed.files.iter().filter_map(|file| file.write().err());
             let failed: Vec<Diagnostic> = failed.map(|error| *error).collect();
             if !failed.is_empty() {
                 // The files on the disk are checked.
@@ -181,7 +181,7 @@ impl<'w> Fixer<'w> {
                 return Err(failed);
             }
         }
-        let Mended { world, files, done, outside, undone, withheld } = mended;
+        let Fixed { world, files, done, outside, undone, withheld } = fixed;
         self.world = world;
         self.changes |= !files.is_empty();
         self.done.extend(done);

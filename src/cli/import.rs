@@ -5,13 +5,13 @@ use std::io::ErrorKind;
 use camino::{Utf8Path, Utf8PathBuf};
 use clap::ValueHint;
 
-use crate::adopt::folder::Folder;
 use crate::build::gitignore;
 use crate::diagnostic::Diagnostic;
 use crate::diff::model::Change;
 use crate::import::{Beside, Existing, Imported, Outcome};
+use crate::readers::folder::Folder;
+use crate::redact::{KnownValues, NOT_SHOWN, is_tried_first};
 use crate::report;
-use crate::secrecy::{KnownValues, NOT_SHOWN, is_tried_first};
 use crate::source::{SourceMap, UNKNOWN};
 use crate::store::{self, LockFile, SecretsFile};
 use crate::system::Program;

@@ -67,10 +67,10 @@ fn lint(arguments: &Arguments, world: &dyn World, output: &Output) -> Result<Exi
     let wanted = |finding: &Finding| selection.judge(finding) == Shown::Yes;
     for input in &mut inputs {
         if let Ok(lock) = &input.lock {
-            input.unwritten = fixer.mend(&input.file, input.origin, lock, &wanted).err().unwrap_or_default();
+            input.unwritten = fixer.fix_all(&input.file, input.origin, lock, &wanted).err().unwrap_or_default();
         }
     }
-    let unwritten = fixer.mend_files(&adopted, &map, &wanted).err().unwrap_or_default();
+    let unwritten = fixer.fix_files(&adopted, &map, &wanted).err().unwrap_or_default();
     // Only after all fixes: a file that was fixed for one topology may be included by another one.
     let mut judged = judge_all(inputs, fixer.world(), &mut sources);
     if let Some(first) = adopted.first() {

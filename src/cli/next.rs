@@ -7,7 +7,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::check::Checked;
 use crate::derive::BrokerConf;
-use crate::plan::OwnFile;
+use crate::emit::OwnFile;
 use crate::remote::quoted;
 use crate::system::{Host, Secret};
 use crate::values::SecretSource;

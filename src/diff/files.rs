@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::plan::{Artifact, Keep};
-use crate::secrecy::{ANOTHER, NOT_SHOWN, edited};
+use crate::emit::{Artifact, Keep};
+use crate::redact::{ANOTHER, NOT_SHOWN, edited};
 use crate::store::ManualEdit;
 use crate::system::native::COPIES;
 

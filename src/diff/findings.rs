@@ -6,7 +6,7 @@ use rustc_hash::FxHashSet;
 use crate::check::Checked;
 use crate::diagnostic::Label;
 use crate::lint::{self, Finding, Outcome};
-use crate::secrecy::NOT_SHOWN;
+use crate::redact::NOT_SHOWN;
 use crate::source::Span;
 use crate::values::SecretSource;
 

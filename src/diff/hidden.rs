@@ -4,8 +4,8 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::plan::Tree;
-use crate::secrecy::{ClearValues, KnownValues, NOT_SHOWN, named_like_secrets};
+use crate::emit::Tree;
+use crate::redact::{ClearValues, KnownValues, NOT_SHOWN, named_like_secrets};
 use crate::source::Span;
 use crate::system::System;
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use crate::plan::{Artifact, Tree};
+use crate::emit::{Artifact, Tree};
 use crate::source::Spanned;
 use crate::system::{Host, Id, System};
 

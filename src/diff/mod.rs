@@ -29,8 +29,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::check::Checked;
+use crate::emit::{Object, Service, Tree};
 use crate::inputs::Target;
-use crate::plan::{Object, Service, Tree};
 use crate::source::Spanned;
 use crate::store::ManualEdit;
 use crate::system::System;

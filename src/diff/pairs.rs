@@ -1,6 +1,6 @@
 use std::cmp::Ordering;
 
-use crate::plan::{Artifact, Tree};
+use crate::emit::{Artifact, Tree};
 
 /// The files of two trees, path by path: on both sides, or on one.
 pub(super) fn pairs<'a>(

@@ -11,10 +11,10 @@ use rustc_hash::FxHashMap;
 
 use crate::check::{Checked, check};
 use crate::diagnostic::Diagnostic;
+use crate::emit::templates::Templates;
+use crate::emit::{COMPOSE, Emitted, Input, Tree, UserFiles, emitted, hashes, manifests, masks};
 use crate::inputs::{BuildInputs, FOR_ANSIBLE, FOR_KUBERNETES, SecretOptions, Target};
-use crate::plan::templates::Templates;
-use crate::plan::{COMPOSE, Input, Planned, Tree, UserFiles, hashes, manifests, masks, planned};
-use crate::secrecy::{ANOTHER, KnownValues, NOT_SHOWN, by_name, in_texts, instead_of_names, repeated};
+use crate::redact::{ANOTHER, KnownValues, NOT_SHOWN, by_name, in_texts, instead_of_names, repeated};
 use crate::secrets::{FingerprintKey, Need};
 use crate::source::SourceMap;
 use crate::store::{LockFile, ManualEdit, OutputDir, SecretsFile};
@@ -170,7 +170,7 @@ impl UnrenderedSide {
         target: Target,
         templates: &Templates,
         changed: &BTreeSet<String>,
-    ) -> Result<Planned, Vec<Diagnostic>> {
+    ) -> Result<Emitted, Vec<Diagnostic>> {
         let checked = &*self.checked;
         let secrets = masks(&checked.system, changed);
         let built;
@@ -184,7 +184,7 @@ impl UnrenderedSide {
         let Checked { system, derived, .. } = checked;
         let input = Input { system, derived, secrets: &secrets, templates, files };
         match target {
-            Target::Docker => planned(&input),
+            Target::Docker => emitted(&input),
             Target::Kubernetes => manifests(&input),
         }
     }
@@ -274,9 +274,9 @@ impl UnrenderedSide {
         }
     }
 
-    fn complete(self, plan: Planned, mut secrets: Secrecy) -> Result<Side, Vec<Diagnostic>> {
+    fn complete(self, plan: Emitted, mut secrets: Secrecy) -> Result<Side, Vec<Diagnostic>> {
         let Self { name, checked, origin, .. } = self;
-        let Planned { tree, services, objects, .. } = plan;
+        let Emitted { tree, services, objects, .. } = plan;
         let is_built = matches!(origin, Origin::Folder(_));
         secrets.withheld = is_built;
         let own_compose = match &origin {
@@ -339,7 +339,7 @@ fn as_it_stands(dir: &OutputDir, tree: Tree, is_compared: impl Fn(&str) -> bool)
             artifact.body = dir.text(path)?.into();
         }
     }
-    crate::plan::widen_as_released(&mut artifacts);
+    crate::emit::widen_as_released(&mut artifacts);
     Ok(Tree::new(artifacts).unwrap_or_default())
 }
 

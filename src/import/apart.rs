@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::names::Names;
-use crate::adopt::Adopted;
+use crate::readers::Adopted;
 use crate::system::{Program, System};
 
 /// `system`: with the components of the topology.

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::native::Kept;
 use super::{Imported, fit, weak, written};
-use crate::adopt::folder::{Folder, Tree};
-use crate::adopt::shell::{BlockKind, Command};
 use crate::derive::Derived;
+use crate::readers::folder::{Folder, Tree};
+use crate::readers::shell::{BlockKind, Command};
 use crate::releases::newest;
 use crate::source::Span;
 use crate::system::{Fact, Program, System};

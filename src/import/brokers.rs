@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::node::{Node, bytes, duration, values};
 use super::{Writer, said, tls, usual};
-use crate::secrecy::is_secret_setting;
+use crate::redact::is_secret_setting;
 use crate::system::{Component, Fact, Form, Id, SettingClaim, secret_fact};
 use crate::values::{NodeKind, PolicyValue};
 

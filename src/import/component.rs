@@ -5,8 +5,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::names::valid;
 use super::node::{Node, bytes, duration, number};
 use super::{Writer, said, usual};
-use crate::adopt::machines::program_of_image;
-use crate::adopt::statements::Owner;
+use crate::readers::machines::program_of_image;
+use crate::readers::statements::Owner;
 use crate::system::{Component, Form, Host, Id, Origin, Program, PublishClaim, Segment, SegmentKind, Unit};
 
 /// What the members of a component have in common.

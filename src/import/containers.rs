@@ -8,8 +8,8 @@ use rustc_hash::FxHashMap;
 use super::names::{free, valid};
 use super::replicas::{count, replicate};
 use super::setup::{Paths, Setup, Variable, cpus, variables};
-use crate::adopt::Adopted;
-use crate::adopt::compose::{Mount, Service, Text};
+use crate::readers::Adopted;
+use crate::readers::compose::{Mount, Service, Text};
 use crate::source::{Span, Spanned};
 use crate::system::{
     ApplicationClaim, Arena, Component, Fact, FilesClaim, HealthClaim, Id, OwnClaim, Secret, SecretId, System, Told,

@@ -6,9 +6,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::existing::Existing;
 use super::names::Names;
-use crate::adopt::statements::{Concern, Keys, Reading};
 use crate::diff::LeftOut;
-use crate::secrecy::{Cover, covered};
+use crate::readers::statements::{Concern, Keys, Reading};
+use crate::redact::{Cover, covered};
 use crate::source::{SourceMap, Span};
 use crate::system::System;
 

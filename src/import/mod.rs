@@ -51,10 +51,10 @@ use std::net::IpAddr;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::adopt::statements::Owner;
 use crate::derive::Derived;
 use crate::diff::Side;
 use crate::diff::model::changes;
+use crate::readers::statements::Owner;
 use crate::source::Span;
 use crate::system::{
     AddressClaim, ApplicationClaim, BrokerClaim, Component, ConsulClaim, ContainerClaim, CookieClaim, Definitions,

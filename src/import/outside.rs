@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::setup::{Paths, Variable, variables};
-use crate::adopt::Adopted;
-use crate::adopt::compose::Pair;
-use crate::secrecy::names_secret;
+use crate::readers::Adopted;
+use crate::readers::compose::Pair;
+use crate::redact::names_secret;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Program, Secret, SecretId, System, Value, secret_fact};
 use crate::values::{SecretForm, SecretSource};

@@ -3,8 +3,8 @@
 use std::ops::Range;
 
 use super::setup::Variable;
-use crate::adopt::claims::own::quoted;
-use crate::secrecy::{is_secret_itself, is_tried_first, names_secret, passwords_in, random_words};
+use crate::readers::claims::own::quoted;
+use crate::redact::{is_secret_itself, is_tried_first, names_secret, passwords_in, random_words};
 
 const SHELLS: [&str; 4] = ["ash", "bash", "dash", "sh"];
 

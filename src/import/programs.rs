@@ -3,11 +3,11 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::assumed::LAST_MINOR;
-use crate::adopt::Adopted;
-use crate::adopt::folder::{Folder, Tree};
-use crate::adopt::keepalived::{only_finds_haproxy, process_of};
-use crate::adopt::machines::{Machines, Member};
-use crate::adopt::rabbitmq::{plugins_of, queue_types};
+use crate::readers::Adopted;
+use crate::readers::folder::{Folder, Tree};
+use crate::readers::keepalived::{only_finds_haproxy, process_of};
+use crate::readers::machines::{Machines, Member};
+use crate::readers::rabbitmq::{plugins_of, queue_types};
 use crate::releases::newest;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Origin, PluginClaim, Program, ReleaseClaim, System, Value};

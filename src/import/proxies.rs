@@ -10,7 +10,7 @@ use super::names::{free, valid};
 use super::node::{Node, bytes, duration, number};
 use super::own::error_pages;
 use super::{Writer, said, tls, usual};
-use crate::adopt::statements::Owner;
+use crate::readers::statements::Owner;
 use crate::system::{
     Component, Fact, FollowClaim, Form, ForwardClaim, Id, ListenClaim, Program, ProxyClaim, StatsClaim, TimeoutClaims,
     Unit, Value,

@@ -64,7 +64,7 @@ pub(super) fn brokers(system: &mut System) {
 /// Gives subnets to the networks that have to be declared, and addresses to the servers that `to=` cannot name.
 pub(super) fn declare(system: &mut System) {
     lans::widen(system);
-    let mut planner = Planner {
+    let mut planner = Emitter {
         subnets: system.segments.values().filter_map(|segment| segment.subnet.known().copied()).collect(),
         taken: (system
             .addresses
@@ -89,7 +89,7 @@ pub(super) fn declare(system: &mut System) {
     planner.servers(system);
 }
 
-struct Planner {
+struct Emitter {
     subnets: Vec<Ipv4Net>,
     taken: FxHashSet<IpAddr>,
     /// How many subnets were tried.
@@ -98,7 +98,7 @@ struct Planner {
     next: FxHashMap<Id<Segment>, usize>,
 }
 
-impl Planner {
+impl Emitter {
     /// The subnet of a network of Docker, which gets one if it has none.
     fn subnet(&mut self, system: &mut System, id: Id<Segment>) -> Option<Ipv4Net> {
         let segment = &mut system.segments[id];

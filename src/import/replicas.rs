@@ -1,6 +1,6 @@
 //! `replicas` of Compose: a topology has a node for each container.
 
-use crate::adopt::compose::Service;
+use crate::readers::compose::Service;
 use crate::source::Spanned;
 use crate::system::{AddressClaim, Fact, Id, ListenClaim, System, Target, Unit};
 

@@ -4,9 +4,9 @@ use camino::Utf8Path;
 
 use super::existing::Beside;
 use super::passwords::{Hidden, hidden_line, hidden_start, is_distinct, variable};
-use crate::adopt::claims::own::health;
-use crate::adopt::compose::{Mount, MountKind, Pair, Service, Text};
-use crate::secrecy::{KnownValues, is_secret_itself, names_secret, passwords_in, random_words};
+use crate::readers::claims::own::health;
+use crate::readers::compose::{Mount, MountKind, Pair, Service, Text};
+use crate::redact::{KnownValues, is_secret_itself, names_secret, passwords_in, random_words};
 use crate::source::SourceMap;
 use crate::world::{World, from_to};
 

@@ -8,7 +8,7 @@ use kdl::KdlValue;
 use super::names::{free, valid};
 use super::node::{Node, duration, number, plain, text};
 use super::{Writer, said, usual};
-use crate::adopt::statements::Owner;
+use crate::readers::statements::Owner;
 use crate::system::{CheckClaim, Component, Fact, Id, TrackClaim, Visitor, VrrpClaim};
 use crate::values::{Setting, Tracked};
 

@@ -1,6 +1,6 @@
 //! The releases of databases, from the images of services and applications.
 
-use crate::adopt::dockerfile;
+use crate::readers::dockerfile;
 use crate::releases::{Series, series_of};
 use crate::source::{SourceMap, Span};
 use crate::system::{Component, System};

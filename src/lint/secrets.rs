@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::secrecy::NOT_SHOWN;
+use crate::redact::NOT_SHOWN;
 use crate::system::{Fact, Secret, SecretId, Value};
 use crate::values::SecretSource;
 

@@ -10,9 +10,9 @@ use super::diagnostics::shown;
 use super::edits::{Changes, between, changes, together};
 use super::files::Files;
 use super::targets::Target;
+use crate::autofix::{Limits, fix_all, fix_files};
 use crate::check::lint_files;
 use crate::lint::{Confidence, Finding};
-use crate::mend::{Limits, mend, mend_files};
 use crate::source::{SourceMap, Span};
 use crate::world::World;
 
@@ -103,7 +103,7 @@ pub(super) fn all_safe(files: &Files, client: &Client, analysis: &Analysis) -> W
             let folder = path.parent().unwrap_or(Utf8Path::new(""));
             let may_edit = |file: &Utf8Path| file == path || file.starts_with(folder);
             let limits = Limits { behaviour: false, wanted: &wanted, may_edit: &may_edit };
-            mend(world, path, &analysis.lock, limits).map(|mended| mended.files).unwrap_or_default()
+            fix_all(world, path, &analysis.lock, limits).map(|fixed| fixed.files).unwrap_or_default()
         }
         Target::Folder(folder) => {
             let may_edit = |file: &Utf8Path| file.starts_with(folder);
@@ -111,7 +111,7 @@ pub(super) fn all_safe(files: &Files, client: &Client, analysis: &Analysis) -> W
             let judge = |world: &dyn World, sources: &mut SourceMap| {
                 lint_files(world, std::slice::from_ref(folder), sources).findings.findings
             };
-            mend_files(world, &judge, limits).files
+            fix_files(world, &judge, limits).files
         }
     };
     let edits = changed.iter().map(|file| {

@@ -245,7 +245,7 @@ impl<'a> Cluster<'a> {
 
     /// The file that a host has at a path of the output folder.
     pub(super) fn present(&self, path: &str) -> Option<&File> {
-        self.hosts.get(crate::plan::top(path))?.files.0.get(path)
+        self.hosts.get(crate::emit::top(path))?.files.0.get(path)
     }
 
     /// Runs a script that changes nothing on each host that answers, unless it is empty.

@@ -8,8 +8,8 @@ use super::seeded::Seeded;
 use super::state::File;
 use super::{Cluster, Failure};
 use crate::diff::{Side, sides};
-use crate::plan::{Body, Tree, top};
-use crate::secrecy::{KnownValues, NOT_SHOWN};
+use crate::emit::{Body, Tree, top};
+use crate::redact::{KnownValues, NOT_SHOWN};
 
 impl Cluster<'_> {
     /// The generation from which a change starts. Before the first installation, that is the target.

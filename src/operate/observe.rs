@@ -8,7 +8,7 @@ use super::member::{Members, Place, members};
 use super::seeded::Seeded;
 use crate::check::Checked;
 use crate::diff::{Side, Turn};
-use crate::plan::Keep;
+use crate::emit::Keep;
 use crate::remote::Fleet;
 
 /// The members of all topologies that take part in a change.

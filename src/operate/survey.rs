@@ -8,8 +8,8 @@ use super::{Cluster, Failure, Takeover};
 use crate::check::Checked;
 use crate::diff::effects;
 use crate::diff::model::Change;
+use crate::redact::KnownValues;
 use crate::remote::{Fleet, Unreachable};
-use crate::secrecy::KnownValues;
 
 /// A cluster before its programs are asked.
 pub struct Survey {

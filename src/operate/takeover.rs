@@ -8,7 +8,7 @@ use super::build::Build;
 use super::state::{Generation, Holder, Run};
 use super::{Cluster, Failure};
 use crate::diagnostic::Diagnostic;
-use crate::plan::{Apply, COMPOSE, top};
+use crate::emit::{Apply, COMPOSE, top};
 use crate::remote::quoted;
 
 // What the operator knows of a cluster. Each path is an output folder, perhaps without its files with secrets.

@@ -1,7 +1,7 @@
 use similar::TextDiff;
 
 use super::clean::substitute;
-use crate::secrecy::Cover;
+use crate::redact::Cover;
 use crate::source::{Kind, Source, SourceMap};
 
 /// With more lines between the first and the last change, all of them are shown as one change: finding the fewest takes

@@ -1,7 +1,7 @@
 use camino::Utf8PathBuf;
 
-use crate::adopt::Unchecked;
-use crate::secrecy::Cover;
+use crate::readers::Unchecked;
+use crate::redact::Cover;
 use crate::source::{SourceMap, Span};
 use crate::world::plain;
 

@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use crate::lint::{Confidence, Level};
-use crate::secrecy::Cover;
+use crate::redact::Cover;
 
 use super::format::{Format, Report};
 use super::{Item, Summary, plain, unchecked_line, worst_first};

@@ -3,7 +3,7 @@ use std::borrow::Cow;
 use serde::Serialize;
 
 use crate::lint::{Confidence, Level};
-use crate::secrecy::Cover;
+use crate::redact::Cover;
 use crate::source::{SourceMap, Span};
 
 use super::format::{Format, Judged, Report};

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use crate::lint;
-use crate::secrecy::Cover;
+use crate::redact::Cover;
 
 use super::format::{Format, Report};
 use super::xml::{attribute, escape};

@@ -56,7 +56,7 @@ use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use crate::diagnostic::Diagnostic;
 use crate::lint::{Allowed, Confidence, Finding, Fix, Level};
-use crate::secrecy::Cover;
+use crate::redact::Cover;
 use crate::source::{SourceMap, Span, Spanned};
 
 /// One thing to render: an error of any phase, or a finding.

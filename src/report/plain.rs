@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::secrecy::Cover;
+use crate::redact::Cover;
 use crate::source::SourceMap;
 
 use super::{Item, clean};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use crate::lint::{self, Fix, Level};
-use crate::secrecy::Cover;
+use crate::redact::Cover;
 use crate::source::{SourceMap, Span};
 
 use super::fingerprint::Fingerprints;

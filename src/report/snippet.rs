@@ -1,7 +1,7 @@
 use miette::{MietteError, MietteSpanContents, SourceCode, SourceSpan, SpanContents};
 
 use crate::diagnostic::Label;
-use crate::secrecy::Cover;
+use crate::redact::Cover;
 use crate::source::{Kind, Source, SourceMap};
 
 use super::clean::substitute;

@@ -5,7 +5,7 @@ use std::fmt::{self, Write};
 use miette::{GraphicalReportHandler, GraphicalTheme, LabeledSpan, Severity, ThemeCharacters, ThemeStyles};
 
 use crate::lint::{Confidence, Level};
-use crate::secrecy::Cover;
+use crate::redact::Cover;
 use crate::source::{SourceMap, Span};
 
 use super::format::{Format, Report as Whole};

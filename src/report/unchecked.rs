@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use crate::adopt::{Unchecked, UncheckedReason};
+use crate::readers::{Unchecked, UncheckedReason};
 
 use super::{Report, Style, clean};
 

@@ -1,7 +1,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{FingerprintKey, SecretValue, SecretValues, Secrets};
-use crate::secrecy::by_name;
+use crate::redact::by_name;
 use crate::system::Secret;
 use crate::values::SecretSource;
 

@@ -14,7 +14,7 @@ use super::reconcile::{Decision, Decisions, FileAction};
 use super::walk::{Stop, Walk, split};
 use super::{Out, errors};
 use crate::diagnostic::Diagnostic;
-use crate::plan::Artifact;
+use crate::emit::Artifact;
 use crate::threads;
 
 const TEMPORARY: &str = ".hacc-tmp-";

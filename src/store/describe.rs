@@ -3,7 +3,7 @@
 use super::Facts;
 use super::digest::Digests;
 use super::manifest::{Entry, Manifest};
-use crate::plan::Tree;
+use crate::emit::Tree;
 use crate::secrets::FingerprintKey;
 
 /// The text of `manifest.json` after a first build of this tree.

@@ -1,7 +1,7 @@
 use rustc_hash::FxHashMap;
 use sha2::{Digest as _, Sha256};
 
-use crate::plan::{Artifact, Body};
+use crate::emit::{Artifact, Body};
 use crate::secrets::FingerprintKey;
 
 /// The hash of a file's content; keyed for a file with secrets.

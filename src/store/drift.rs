@@ -8,7 +8,7 @@ use super::output_dir::{CHUNK, OutputDir, Written};
 use super::walk::{Walk, split};
 use super::{Facts, errors};
 use crate::diagnostic::Diagnostic;
-use crate::plan::Keep;
+use crate::emit::Keep;
 use crate::threads;
 
 /// How a file differs from what hacc wrote there.

@@ -9,7 +9,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 use super::folder::Act;
 use super::{Change, Facts, Options, Outcome, OutputDir};
 use crate::diagnostic::Diagnostic;
-use crate::plan::{Artifact, Keep, Tree};
+use crate::emit::{Artifact, Keep, Tree};
 use crate::secrets::FingerprintKey;
 
 const KEY: FingerprintKey = FingerprintKey::new([9; 32]);

@@ -12,7 +12,7 @@ use super::Facts;
 use super::digest::{Digest, unhex};
 use super::output_dir::CHUNK;
 use crate::digest::hex;
-use crate::plan::{Apply, Keep};
+use crate::emit::{Apply, Keep};
 use crate::threads;
 
 /// The version of the format.
@@ -195,7 +195,7 @@ struct RawEntry<'a> {
 impl RawEntry<'_> {
     fn check(&self) -> Result<Entry, Unfit> {
         let broken = |what: &str| Unfit::Broken(format!("{what} of `{}`", self.path.escape_debug()));
-        crate::plan::check_path(Utf8Path::new(&self.path))
+        crate::emit::check_path(Utf8Path::new(&self.path))
             .map_err(|why| Unfit::Broken(format!("the path `{}`: {why}", self.path.escape_debug())))?;
         let mode = u32::from_str_radix(&self.mode, 8).ok().filter(|mode| *mode <= 0o777);
         let digest = match (&self.sha256, &self.hmac) {

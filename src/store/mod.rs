@@ -1,4 +1,4 @@
-//! The only writer: puts a [`Tree`](crate::plan::Tree) into a folder, and keeps the few files beside the topology.
+//! The only writer: puts a [`Tree`](crate::emit::Tree) into a folder, and keeps the few files beside the topology.
 //!
 //! A build goes through an output folder in two steps.
 //!

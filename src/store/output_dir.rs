@@ -8,7 +8,7 @@ use super::manifest::{Manifest, Unfit};
 use super::reconcile::{Decisions, Reconciler};
 use super::{Change, Facts, MANIFEST, Options, Outcome, Run, Writing, errors, untracked};
 use crate::diagnostic::Diagnostic;
-use crate::plan::Tree;
+use crate::emit::Tree;
 use crate::secrets::FingerprintKey;
 
 /// The files that a thread takes at once. Neighbours share their open folders.

@@ -11,7 +11,7 @@ use super::manifest::{Entry, Manifest};
 use super::output_dir::{CHUNK, OutputDir};
 use super::walk::{Stop, Walk, split};
 use super::{Change, Facts, FileOutcome, Options, Run, steps};
-use crate::plan::{Artifact, Keep, Tree};
+use crate::emit::{Artifact, Keep, Tree};
 use crate::threads;
 
 /// Why a path cannot be written.

@@ -8,7 +8,7 @@ use super::document::Tag;
 use super::lexer::{Lexeme, Lexer};
 use super::problems::{clip, error, quoted};
 use crate::diagnostic::{Diagnostic, Label};
-use crate::sensitive::within::has_password;
+use crate::secret_scan::within::has_password;
 
 /// Kinds of quotes. Within a kind, each closes each: programs that replace quotes sometimes use the wrong one.
 const KINDS: [&[char]; 3] = [

@@ -3,8 +3,8 @@
 use camino::Utf8Path;
 use hacc::check::check;
 use hacc::derive::Derived;
-use hacc::plan::templates::Templates;
-use hacc::plan::{self, Input, UserFiles, plan};
+use hacc::emit::templates::Templates;
+use hacc::emit::{self, Input, UserFiles};
 use hacc::secrets::{Need, Secrets, Wanted, resolve};
 use hacc::source::SourceMap;
 use hacc::system::Lock;
@@ -92,7 +92,7 @@ fn an_edited_example_is_checked_and_planned_without_panic() {
         let mut sources = SourceMap::new();
         let said = match check(&world, path, &Lock::default(), &mut sources) {
             Ok(checked) => {
-                let salts = plan::salts(&checked.system);
+                let salts = emit::salts(&checked.system);
                 let wanted = Wanted {
                     secrets: checked.system.secrets.values().as_slice(),
                     salts: &salts,
@@ -105,7 +105,7 @@ fn an_edited_example_is_checked_and_planned_without_panic() {
                     let templates = Templates::standard();
                     let derived = Derived::of(&checked.system);
                     let system = &checked.system;
-                    plan(&Input {
+                    emit::emit(&Input {
                         system,
                         derived: &derived,
                         secrets: &secrets,

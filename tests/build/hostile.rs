@@ -3,8 +3,8 @@
 use camino::Utf8Path;
 use hacc::check::{check, lint_topology};
 use hacc::diagnostic::Diagnostic;
-use hacc::plan::templates::Templates;
-use hacc::plan::{self, Input};
+use hacc::emit::templates::Templates;
+use hacc::emit::{self, Input};
 use hacc::secrets::{self, Need, Secrets, Wanted};
 use hacc::source::SourceMap;
 use hacc::system::Lock;
@@ -309,18 +309,18 @@ fn planned_of(world: &Memory, sources: &mut SourceMap) -> Result<Tree, Vec<Diagn
     let checked = check(world, Utf8Path::new("topo.kdl"), &lock, sources)?;
     let wanted = Wanted {
         secrets: checked.system.secrets.values().as_slice(),
-        salts: &plan::salts(&checked.system),
+        salts: &emit::salts(&checked.system),
         base: Utf8Path::new(""),
         need: Need::All,
         new_secrets: false,
     };
     let secrets = secrets::resolve(&wanted, &mut Secrets::default(), &mut lock, world)?;
-    let tree = plan::plan(&Input {
+    let tree = emit::emit(&Input {
         system: &checked.system,
         derived: &checked.derived,
         secrets: &secrets,
         templates: &Templates::standard(),
-        files: &plan::UserFiles::default(),
+        files: &emit::UserFiles::default(),
     })?;
     let file = |body: &[u8], mode| File { mode, text: String::from_utf8(body.to_vec()).unwrap() };
     Ok(tree.iter().map(|artifact| (artifact.path().to_string(), file(&artifact.body.bytes(), artifact.mode))).collect())

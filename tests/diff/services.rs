@@ -162,7 +162,7 @@ fn hooks_run_around_the_restarts() {
 
 #[test]
 fn a_hook_with_a_password_is_left_to_the_operator() {
-    for word in ["MadeUp1xK9", hacc::secrecy::WITHHELD] {
+    for word in ["MadeUp1xK9", hacc::redact::WITHHELD] {
         let old = STORE.replace("    health", &format!("    after-change \"dbctl --password {word}\"\n    health"));
         let new = old.replace("secret=\"app\"", "secret=\"stats\"");
         compared(Place::of(&old), Place::of(&new), |of| {

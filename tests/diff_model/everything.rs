@@ -6,8 +6,8 @@ use camino::Utf8Path;
 use hacc::diagnostic::Diagnostic;
 use hacc::diff::Side;
 use hacc::diff::model::changes;
-use hacc::plan::templates::Templates;
-use hacc::plan::{Artifact, Input, plan, salts};
+use hacc::emit::templates::Templates;
+use hacc::emit::{Artifact, Input, emit, salts};
 use hacc::schema::{RefKind, Schema, Shape, Slot, Type};
 use hacc::secrets::{Need, Secrets, Wanted, resolve};
 use hacc::source::{SourceMap, Span};
@@ -55,12 +55,12 @@ fn files(side: &Side) -> Result<Vec<Vec<String>>, Vec<Diagnostic>> {
     let secrets = resolve(&wanted, &mut Secrets::default(), &mut Lock::default(), &Memory::new())?;
     let templates = Templates::standard();
     let (system, derived) = (&checked.system, &checked.derived);
-    let tree = plan(&Input {
+    let tree = emit(&Input {
         system,
         derived,
         secrets: &secrets,
         templates: &templates,
-        files: &hacc::plan::UserFiles::default(),
+        files: &hacc::emit::UserFiles::default(),
     })?;
     let lines = |file: &Artifact| {
         let text = file.text();

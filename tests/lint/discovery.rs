@@ -1,9 +1,9 @@
 //! Whole repositories: guesses, general advice, overlays, exclusions, and what is not checked.
 
-use hacc::adopt::folder::Mapping;
 use hacc::check::{LintResult, lint_mapped};
 use hacc::lint::Confidence::{self, Certain, Likely, Possible};
 use hacc::lint::Level::{self, Error, Warning};
+use hacc::readers::folder::Mapping;
 use hacc::source::SourceMap;
 use hacc::world::Memory;
 

@@ -107,7 +107,7 @@ fn standard_input_is_mended_to_standard_output() {
     assert_eq!((run.code, run.out.as_str()), (Some(1), expected.as_str()), "{}", run.err);
     assert!(run.err.starts_with("fixed:\n  <stdin>:1: unused-allow: "), "{}", run.err);
     assert!(run.err.contains("error[vip-never-moves]"), "{}", run.err);
-    // With nothing to mend it is what came in, and so it is with errors: an editor puts it in place of what it has.
+    // With nothing to fix it is what came in, and so it is with errors: an editor puts it in place of what it has.
     assert_eq!(pipe(&["--fix"], CLEAN).out, CLEAN);
     for text in [WRONG, &MISTAKES.replace("\"lb2\"\n", "\"lb2\" {\r\n"), "\u{FEFF}a }", "\n"] {
         for flag in ["--fix", "--fix-unsafe"] {
@@ -220,14 +220,14 @@ fn reports_offer_the_edits_that_are_made() {
         };
         let (json, sarif) = (report("json"), report("sarif"));
         assert_eq!(folder.lint(&["topo.kdl", "--fix-unsafe"]).code, Some(0));
-        let mended = read(&folder, "topo.kdl");
-        assert_ne!(mended, text);
+        let fixed = read(&folder, "topo.kdl");
+        assert_ne!(fixed, text);
 
         let number = |value: &Value, key: &str| usize::try_from(value[key].as_u64().unwrap()).unwrap();
         let fixes = json["diagnostics"].as_array().unwrap().iter().filter(|found| !found["fix"].is_null());
         let edits = fixes.flat_map(|found| found["fix"]["edits"].as_array().unwrap().iter());
         let by_json = edits.map(|edit| (number(edit, "start"), number(edit, "end"), edit["text"].as_str().unwrap()));
-        assert_eq!(applied(&text, by_json.collect()), mended);
+        assert_eq!(applied(&text, by_json.collect()), fixed);
 
         let offset = |line: usize, column: usize| {
             let lines: usize = text.split_inclusive('\n').take(line - 1).map(str::len).sum();
@@ -244,7 +244,7 @@ fn reports_offer_the_edits_that_are_made() {
                 edit["insertedContent"]["text"].as_str().unwrap(),
             )
         });
-        assert_eq!(applied(&text, by_sarif.collect()), mended);
+        assert_eq!(applied(&text, by_sarif.collect()), fixed);
     }
 }
 

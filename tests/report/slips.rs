@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 
 use camino::Utf8Path;
+use hacc::autofix::{Limits, fix_all};
 use hacc::check::{LintResult, check, lint_topology};
 use hacc::derive::graph::Graph;
 use hacc::diff::{UnrenderedSide, compare, sides};
-use hacc::mend::{Limits, mend};
 use hacc::report::{self, Compared, FORMATS, Item, Report, Style, Summary, Text};
 use hacc::source::SourceMap;
 use hacc::syntax::layout::layout;
@@ -46,7 +46,7 @@ const SECRETS: [&str; 16] = [
 /// How many variants are tried.
 const VARIANTS: usize = 5100;
 
-/// One in so many is compared, drawn and mended as well, if it is a whole topology: that takes far longer.
+/// One in so many is compared, drawn and fixed as well, if it is a whole topology: that takes far longer.
 const COMPARED: usize = 20;
 
 /// Numbers that are the same in every run (splitmix64).
@@ -193,11 +193,11 @@ fn outputs(text: &str, before: Option<&str>) -> Vec<(&'static str, String)> {
     }
     let Some(before) = before.filter(|_| errors.is_empty()) else { return said };
     let limits = Limits { behaviour: true, wanted: &|_| true, may_edit: &|_| true };
-    if let Ok(mended) = mend(Overlay::over(&world), path, &Lock::default(), limits) {
+    if let Ok(fixed) = fix_all(Overlay::over(&world), path, &Lock::default(), limits) {
         said.extend(
-            mended.files.iter().map(|file| ("lint --diff", report::diff("topo.kdl", &file.before, &file.after))),
+            fixed.files.iter().map(|file| ("lint --diff", report::diff("topo.kdl", &file.before, &file.after))),
         );
-        said.extend(mended.done.iter().map(|done| ("lint --fix", done.title.clone())));
+        said.extend(fixed.done.iter().map(|done| ("lint --fix", done.title.clone())));
     }
     if let Ok(checked) = check(&world, path, &Lock::default(), &mut SourceMap::new()) {
         said.push(("graph dot", report::dot(&checked.system, &Graph::of(&checked.system))));

@@ -10,7 +10,7 @@ use std::process::Command;
 
 use camino::{Utf8Path, Utf8PathBuf};
 use hacc::diagnostic::Diagnostic;
-use hacc::plan::{Artifact, Keep, Tree};
+use hacc::emit::{Artifact, Keep, Tree};
 use hacc::secrets::FingerprintKey;
 use hacc::store::{Change, Facts, Options, Outcome, OutputDir, Run};
 use hacc::world::{Disk, World};

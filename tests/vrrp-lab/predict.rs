@@ -19,7 +19,7 @@ pub fn predict(case: &Case, keepalived: Version) -> Vec<String> {
     for (n, member) in case.members.iter().enumerate() {
         world = world.file(format!("cluster/{}/keepalived.conf", NAMES[n]), member.conf(n));
     }
-    let system = hacc::adopt::system(&world, &[Utf8PathBuf::from("cluster")], &mut SourceMap::new());
+    let system = hacc::readers::system(&world, &[Utf8PathBuf::from("cluster")], &mut SourceMap::new());
     let derived = Derived::of(&system);
     let groups = derived.vrrp_groups.iter();
     let elections: Vec<Election<'_>> =

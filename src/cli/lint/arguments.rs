@@ -4,12 +4,12 @@ use camino::Utf8PathBuf;
 use clap::ValueHint;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
-use crate::adopt::folder::Mapping;
-use crate::adopt::{Unchecked, UncheckedReason};
 use crate::cli::ansible::Playbook;
 use crate::cli::complete;
 use crate::cli::fix::Fixing;
 use crate::lint::Level;
+use crate::readers::folder::Mapping;
+use crate::readers::{Unchecked, UncheckedReason};
 use crate::report::{self, FORMATS};
 use crate::world::World;
 

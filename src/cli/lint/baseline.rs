@@ -10,7 +10,7 @@ use crate::check::LintResult;
 use crate::cli::output;
 use crate::digest::{self, hex};
 use crate::lint::Finding;
-use crate::secrecy::Cover;
+use crate::redact::Cover;
 use crate::source::{Encoding, SourceMap, Span};
 use crate::store::{self, Rewrite};
 use crate::world::{World, why};

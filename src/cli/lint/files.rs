@@ -5,12 +5,12 @@ use std::fmt::Write as _;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use crate::adopt::Adopted;
-use crate::adopt::folder::{FileType, Mapping, Take};
-use crate::adopt::generated::Unknowns;
 use crate::check::LintResult;
 use crate::cli::output;
 use crate::diagnostic::Diagnostic;
+use crate::readers::Adopted;
+use crate::readers::folder::{FileType, Mapping, Take};
+use crate::readers::generated::Unknowns;
 use crate::report::unchecked_line;
 use crate::source::limits::TEXT;
 use crate::source::{Encoding, SourceMap};

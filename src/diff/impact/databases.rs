@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camino::Utf8Path;
 
-use crate::adopt::dockerfile;
-use crate::plan::Service;
+use crate::emit::Service;
+use crate::readers::dockerfile;
 use crate::releases::{Database, DatabaseSeries, Obstacle};
 use crate::source::{Kind, SourceMap};
 use crate::system::{Engine, Id, Unit};

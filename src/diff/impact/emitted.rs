@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::diff::pairs::pairs;
-use crate::plan::{builders, narrowed_ports};
+use crate::emit::{builders, narrowed_ports};
 
 use super::outages::listed;
 use super::{Action, Side, Step};

@@ -3,7 +3,7 @@
 //! With packages, `fixed` in `install` decides the same for the files on the machine.
 
 use crate::derive::availability::majority;
-use crate::plan::{Apply, Artifact, Rule};
+use crate::emit::{Apply, Artifact, Rule};
 
 use super::Class;
 use super::rollout::Rollout;

@@ -48,8 +48,8 @@ pub use step::{
 };
 pub(super) use upgrades::retyped;
 
+use crate::emit::{Apply, Rule};
 use crate::inputs::Target;
-use crate::plan::{Apply, Rule};
 
 use super::Side;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::derive::BrokerConf;
-use crate::plan::OwnFile;
+use crate::emit::OwnFile;
 use crate::system::{Component, Id, System};
 
 use super::rollout::Rollout;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
-use crate::secrecy::has_or_had_password;
+use crate::redact::has_or_had_password;
 use crate::system::{ApplicationClaim, Component, Id, Program, System, Unit};
 
 use super::order::Done;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::plan::rule;
+use crate::emit::rule;
 use crate::system::{Id, System, Unit};
 
 use super::data::at;

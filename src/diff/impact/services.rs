@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use crate::plan::{Apply, Artifact, Body, COMPOSE, Keep, Rule, only_comments_differ, rule, rule_of_change};
+use crate::emit::{Apply, Artifact, Body, COMPOSE, Keep, Rule, only_comments_differ, rule, rule_of_change};
 use crate::releases::rabbitmq_has;
 use crate::system::native::{COPIES, Usage};
 use crate::system::{Component, ConsulClaim, Id, System, Unit};

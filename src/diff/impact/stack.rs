@@ -9,7 +9,7 @@ use std::net::IpAddr;
 
 use ipnet::Ipv4Net;
 
-use crate::plan::{COMPOSE, Service};
+use crate::emit::{COMPOSE, Service};
 use crate::system::System;
 
 use super::Side;

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use ipnet::Ipv4Net;
 
 use crate::lint;
-use crate::secrecy::may_stand_for;
+use crate::redact::may_stand_for;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Origin, Program, System, Value};
 use crate::values::{Plain, PolicyValue, Version, size};

@@ -3,9 +3,9 @@
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::emit::{Artifact, Tree};
 use crate::inputs::Target;
-use crate::plan::{Artifact, Tree};
-use crate::secrecy::{KnownValues, NOT_SHOWN, WITHHELD, is_withheld, passwords_in};
+use crate::redact::{KnownValues, NOT_SHOWN, WITHHELD, is_withheld, passwords_in};
 use crate::store::OutputDir;
 
 use super::{Origin, UnrenderedSide};

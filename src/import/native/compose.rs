@@ -7,10 +7,10 @@ use rustc_hash::FxHashMap;
 use serde_json::{Map, Value as Json, json};
 
 use super::hidden::Hider;
-use crate::adopt::compose::{Mount, Project, Service, Text, Value};
 use crate::import::passwords::in_documents;
 use crate::import::setup::Paths;
-use crate::sensitive::commands::passwords_in_words;
+use crate::readers::compose::{Mount, Project, Service, Text, Value};
+use crate::secret_scan::commands::passwords_in_words;
 use crate::source::Span;
 
 /// Keys that `native` refuses, or that are kept in another form.

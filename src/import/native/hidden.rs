@@ -1,13 +1,13 @@
 //! Native texts without their secrets: these move to the secret store, and `${secret:NAME}` takes their places.
 //!
-//! It suspects more words than `secrecy::native`: a harmless word that moves to the store is kept, one that is redacted is lost.
+//! It suspects more words than `redact::native`: a harmless word that moves to the store is kept, one that is redacted is lost.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use crate::adopt::compose::{Outcome, PLACEHOLDER, Text};
 use crate::import::setup::{holds_secret, takes_secret};
-use crate::secrecy::{KnownValues, SecretBlock, is_secret_name, names_secret, passwords_in, random_words, secrets_in};
+use crate::readers::compose::{Outcome, PLACEHOLDER, Text};
+use crate::redact::{KnownValues, SecretBlock, is_secret_name, names_secret, passwords_in, random_words, secrets_in};
 
 /// Words of the programs that can follow the name of a secret.
 const KEYWORDS: [&str; 14] =

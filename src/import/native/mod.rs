@@ -19,8 +19,8 @@ use super::existing::Existing;
 use super::names::Names;
 use super::setup::Paths;
 use super::{Imported, fit, shaped, written};
-use crate::adopt::statements::{Concern, Keys, Native, Owner, Reading, Statement};
 use crate::derive::Derived;
+use crate::readers::statements::{Concern, Keys, Native, Owner, Reading, Statement};
 use crate::source::{Span, UNKNOWN};
 use crate::system::{Id, System, Unit};
 

@@ -8,12 +8,12 @@ use serde_json::{Map, Value as Json, json};
 use super::compose::{Container, yaml};
 use super::hidden::Hider;
 use super::{Kept, Texts, UNKNOWN, Wanted};
-use crate::adopt::compose::{Service, Text};
-use crate::adopt::folder::Tree;
-use crate::adopt::statements::{Native, Owner, Sheet};
 use crate::import::existing::Existing;
 use crate::import::replicas::count;
 use crate::import::setup::Paths;
+use crate::readers::compose::{Service, Text};
+use crate::readers::folder::Tree;
+use crate::readers::statements::{Native, Owner, Sheet};
 
 /// `names`: those of the members in the topology.
 pub(super) fn of(files: &Existing, names: &[String], sheet: &Sheet, wanted: &[Wanted<'_>], paths: &Paths<'_>) -> Kept {
@@ -43,7 +43,7 @@ pub(super) fn of(files: &Existing, names: &[String], sheet: &Sheet, wanted: &[Wa
         let mut keys = Map::new();
         if let Some(((p, _), service)) = member.service.zip(member.service_in(folder)) {
             let mut places = wanted.places.clone();
-            let is_inlined = |mount: &crate::adopt::compose::Mount| {
+            let is_inlined = |mount: &crate::readers::compose::Mount| {
                 let mut used = member.files.iter().map(|used| &folder.files[used.file]);
                 used.any(|file| Some(&file.path) == mount.path.as_ref() && !matches!(file.tree, Tree::Shell(_)))
             };

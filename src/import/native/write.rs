@@ -1,9 +1,9 @@
 //! The nodes `native` of a topology.
 
 use super::Texts;
-use crate::adopt::statements::Owner;
 use crate::import::Writer;
 use crate::import::node::Node;
+use crate::readers::statements::Owner;
 use crate::system::{Component, Id, Unit};
 
 impl<'a> Writer<'a> {

@@ -9,8 +9,8 @@ use crate::operate::live::{self, ProblemKind, Scope, State};
 use crate::operate::member::Place;
 use crate::operate::state::LIMIT;
 use crate::operate::{Cluster, Console, Failure};
+use crate::redact::{KnownValues, without_secrets};
 use crate::remote::{Machine, Stream, quoted};
-use crate::secrecy::{KnownValues, without_secrets};
 use crate::system::{Component, Engine, Program, System};
 
 /// A script of `stdlib/operate/backup/`, where `common.sh` describes its functions.

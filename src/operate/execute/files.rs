@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use super::{COMMAND_SECONDS, Executor, Stop, run};
+use crate::emit::top;
 use crate::operate::state::{File, Journal, LIMIT, Snapshot, TRANSFER_LIMIT, put};
-use crate::plan::top;
 use crate::remote::{Machine, quoted};
 use crate::system::native::COPIES;
 

@@ -15,8 +15,8 @@ use super::state::{HostState, Journal, LIMIT, Lock, Objects, Snapshot, TRANSFER_
 use super::task::{Command, Kind, Task};
 use super::{Cluster, Console, Failure};
 use crate::diagnostic::Diagnostic;
+use crate::redact::{KnownValues, without_secrets};
 use crate::remote::{Fleet, Machine, quoted};
-use crate::secrecy::{KnownValues, without_secrets};
 use crate::threads::map_waiting;
 
 /// Seconds for one command. It may build an image, install packages or copy queues.

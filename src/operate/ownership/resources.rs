@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use crate::adopt::yaml;
 use crate::diagnostic::Diagnostic;
 use crate::diff::impact::systemd_units;
 use crate::operate::build::Build;
 use crate::operate::{Cluster, Failure};
+use crate::readers::yaml;
 use crate::remote::quoted;
 use crate::source::SourceMap;
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::derive::BrokerConf;
 use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
-use crate::plan::limits;
+use crate::emit::limits;
 use crate::source::Span;
 use crate::system::{Host, Id, System, Unit};
 

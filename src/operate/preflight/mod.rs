@@ -10,7 +10,7 @@ use std::time::{Duration, SystemTime};
 
 use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
-use crate::plan::Service;
+use crate::emit::Service;
 use crate::releases::packaged;
 use crate::remote::{Fleet, Machine, quoted};
 use crate::system::{Host, Id, System, Unit};

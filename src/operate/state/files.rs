@@ -8,7 +8,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::diagnostic::Diagnostic;
 use crate::digest::hex;
-use crate::plan::check_path;
+use crate::emit::check_path;
 use crate::store::MANIFEST;
 use crate::world::{World, why};
 

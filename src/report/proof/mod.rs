@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use crate::diagnostic::Diagnostic;
 use crate::lint::Level;
 use crate::prove::{Breaking, Proof};
-use crate::secrecy::Cover;
+use crate::redact::Cover;
 use crate::source::SourceMap;
 use crate::system::System;
 

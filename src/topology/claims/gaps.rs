@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::adopt::claims::references;
+use crate::readers::claims::references;
 use crate::source::Spanned;
 use crate::system::{Component, Gap, Id, ListenClaim, Needed, Part, System};
 use crate::topology::{Listen, Port, Role, VariableValue};

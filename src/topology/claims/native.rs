@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::adopt::native::doubts;
 use crate::diagnostic::Diagnostic;
+use crate::readers::native::doubts;
 use crate::source::Spanned;
 use crate::system::native::{Data, Entry, Format, Native};
 use crate::system::{Doubt, Gap, Id, Part, Program, Unit};

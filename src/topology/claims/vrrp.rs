@@ -43,7 +43,7 @@ impl<'a> Builder<'a> {
             }
         }
         self.allocate_vrids(open);
-        crate::adopt::keepalived::follow_checks(&mut self.system);
+        crate::readers::keepalived::follow_checks(&mut self.system);
     }
 
     fn vip(

@@ -3,8 +3,8 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use crate::adopt::native::read;
 use crate::diagnostic::Diagnostic;
+use crate::readers::native::read;
 use crate::source::Span;
 use crate::syntax::Value;
 use crate::system::native::{Format, Native};

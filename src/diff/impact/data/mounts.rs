@@ -5,9 +5,9 @@ use std::fmt;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use crate::adopt::native::read_file;
 use crate::diff::Side;
-use crate::plan::{Keep, Service};
+use crate::emit::{Keep, Service};
+use crate::readers::native::read_file;
 use crate::releases::Database;
 use crate::source::Span;
 use crate::system::native::{Data, Entry, Format};

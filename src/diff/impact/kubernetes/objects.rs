@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::plan::Object;
+use crate::emit::Object;
 use crate::system::System;
 
 use super::super::definitions::{DELAYED, Kind, Resource};

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use crate::derive::BrokerConf;
 use crate::derive::availability::partition_handling;
-use crate::plan::limits;
+use crate::emit::limits;
 use crate::source::Span;
 use crate::system::{Component, Id, SettingClaim};
 use crate::values::{NodeKind, PolicyValue};

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use crate::digest::{self, hex};
-use crate::secrecy::without_native_passwords;
+use crate::redact::without_native_passwords;
 use crate::source::Span;
 use crate::system::{Component, Fact, Id, Origin, Program, SegmentKind, Unit};
 

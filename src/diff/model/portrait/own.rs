@@ -1,7 +1,7 @@
 use sha2::{Digest as _, Sha256};
 
 use crate::digest::hex;
-use crate::secrecy::{NOT_SHOWN, is_withheld};
+use crate::redact::{NOT_SHOWN, is_withheld};
 use crate::system::{ApplicationClaim, Told};
 use crate::values::Recipe;
 

@@ -1,4 +1,4 @@
-use crate::secrecy::may_be_secret;
+use crate::redact::may_be_secret;
 use crate::values::{SecretForm, SecretSource};
 
 use super::super::items::{FactValue, Grade, Item, Key, Kind};

@@ -1,10 +1,10 @@
 use std::collections::BTreeSet;
 
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
-use crate::schema::clipped;
-use crate::secrecy::{
+use crate::redact::{
     check_requests, has_password, in_commands, is_secret_itself, is_secret_setting, names_secret, passwords_in,
 };
+use crate::schema::clipped;
 use crate::system::{Fact, Program};
 use crate::values::SecretSource;
 

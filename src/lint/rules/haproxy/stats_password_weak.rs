@@ -1,7 +1,7 @@
 use rustc_hash::FxHashSet;
 
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
-use crate::secrecy::looks_generated;
+use crate::redact::looks_generated;
 use crate::system::Form;
 use crate::values::SecretSource;
 

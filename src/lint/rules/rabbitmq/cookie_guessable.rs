@@ -2,7 +2,7 @@ use crate::lint::brokers::weak_login;
 use crate::lint::members::{few, names};
 use crate::lint::secrets::used_as_cookie;
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
-use crate::secrecy::looks_generated;
+use crate::redact::looks_generated;
 use crate::system::Form;
 use crate::values::SecretSource;
 

@@ -3,7 +3,7 @@ use std::collections::BTreeMap;
 use crate::lint::brokers::weak_login;
 use crate::lint::members::{Places, few, names};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
-use crate::secrecy::is_tried_first;
+use crate::redact::is_tried_first;
 use crate::system::{Form, SecretId};
 use crate::values::SecretSource;
 

@@ -1,0 +1,51 @@
+use serde::Serialize;
+
+use crate::emit::Emitter;
+use crate::system::{Component, Id, Unit, register_name};
+
+/// The section of a host's README.txt on the instances of an application there.
+#[derive(Serialize)]
+pub(in crate::emit) struct Deployed {
+    name: String,
+    instances: Vec<Instance>,
+}
+
+#[derive(Serialize)]
+struct Instance {
+    service: String,
+    container: String,
+    /// Where it is registered.
+    register: Option<Registered>,
+}
+
+#[derive(Serialize)]
+struct Registered {
+    service: String,
+    container: String,
+    key: String,
+    /// The URL of Consul for the folder of the key.
+    folder: String,
+}
+
+impl Emitter<'_> {
+    /// An application on a host; `here` are its instances there.
+    pub(in crate::emit) fn deployed(&self, component: Id<Component>, here: &[Id<Unit>]) -> Deployed {
+        Deployed {
+            name: self.system.components[component].name.value.clone(),
+            instances: here.iter().map(|unit| self.deployed_instance(*unit)).collect(),
+        }
+    }
+
+    fn deployed_instance(&self, unit: Id<Unit>) -> Instance {
+        let service = self.system.units[unit].name.value.clone();
+        let container = format!("{}-{service}", self.system.name.value);
+        let registered = self.registration(unit);
+        let register = registered.map(|registered| Registered {
+            service: register_name(&service),
+            container: register_name(&container),
+            folder: registered.folder_url(),
+            key: registered.key,
+        });
+        Instance { service, container, register }
+    }
+}

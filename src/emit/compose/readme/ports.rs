@@ -1,0 +1,85 @@
+//! The ports of a host that other machines can reach.
+
+use std::net::IpAddr;
+
+use serde::Serialize;
+
+use crate::emit::Emitter;
+use crate::system::{Host, Id, ListenClaim, Role, Transport, Unit};
+
+/// A port that is not only local.
+#[derive(Serialize)]
+pub(super) struct Open {
+    service: String,
+    name: String,
+    /// `tcp`, or `tcp and udp`.
+    protocol: &'static str,
+    port: i64,
+    /// Where others connect to: address and port.
+    at: String,
+    /// The addresses but loopback on which it listens, with blanks between them; or words for all.
+    on: String,
+}
+
+impl Emitter<'_> {
+    /// The ports with host networking, by number.
+    pub(super) fn open(&self, host: Id<Host>) -> Vec<Open> {
+        let mut open = Vec::new();
+        let units = self.units_on[host.index()].values().flatten().copied();
+        for unit in units.filter(|unit| self.system.units[*unit].on_host_network) {
+            for id in &self.system.units[unit].listens {
+                let (listen, addresses) = (&self.system.listens[*id], self.listen_addresses(*id));
+                let Some(mut port) = self.listed_port(listen, listen.port.known(), &addresses) else { continue };
+                if addresses.is_empty() && self.system.program(unit).info().role == Role::Foreign {
+                    "the addresses that the program chooses".clone_into(&mut port.on);
+                }
+                open.push(port);
+            }
+            let peerings = self.peerings(unit).into_iter();
+            open.extend(peerings.map(|of| self.port_line(unit, "other balancers", of.port, &[of.vip, of.own])));
+        }
+        open.sort_by_key(|open| open.port);
+        open
+    }
+
+    /// The ports that Docker publishes, by number.
+    pub(super) fn published(&self, host: Id<Host>) -> Vec<Open> {
+        let units = self.units_on[host.index()].values().flatten();
+        let units = units.filter(|unit| !self.system.units[**unit].on_host_network);
+        let claims = units.filter_map(|unit| self.publishes_of.get(unit)).flatten();
+        let ports = claims.map(|id| &self.system.publishes[*id]).filter_map(|claim| {
+            let bind = Some(*claim.bind.known()?).filter(|ip| !ip.is_unspecified());
+            let mut open = self.listed_port(&self.system.listens[claim.listen], claim.port.known(), bind.as_slice())?;
+            if let Some(ip) = bind {
+                open.at = format!("{ip}:{}", open.port);
+            }
+            Some(open)
+        });
+        let mut open: Vec<Open> = ports.collect();
+        open.sort_by_key(|open| open.port);
+        open
+    }
+
+    /// `None` for a port on loopback alone.
+    fn listed_port(&self, listen: &ListenClaim, port: Option<&i64>, addresses: &[IpAddr]) -> Option<Open> {
+        let protocol = if listen.transport == Transport::TcpAndUdp { "tcp and udp" } else { "tcp" };
+        Some(Open { protocol, ..self.port_line(listen.unit, &listen.name, *port?, addresses) })
+            .filter(|of| !of.on.is_empty())
+    }
+
+    fn port_line(&self, unit: Id<Unit>, name: &str, port: i64, addresses: &[IpAddr]) -> Open {
+        let unit = &self.system.units[unit];
+        let on: Vec<String> = addresses.iter().filter(|ip| !ip.is_loopback()).map(IpAddr::to_string).collect();
+        Open {
+            service: unit.name.value.clone(),
+            name: name.to_owned(),
+            protocol: "tcp",
+            port,
+            at: self.system.hosts[unit.host]
+                .address
+                .known()
+                .map_or_else(|| port.to_string(), |ip| format!("{ip}:{port}")),
+            on: if addresses.is_empty() { "every address".to_owned() } else { on.join(" ") },
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! Consul: servers that form one cluster.
+
+mod conf;
+
+use serde::Serialize;
+
+use crate::derive::availability::majority;
+use crate::system::{Component, Id, Unit};
+
+use super::compose::Healthcheck;
+use super::draft::Draft;
+use super::{Emitter, Services};
+
+/// The variables of the health script.
+#[derive(Serialize)]
+struct Health<'a> {
+    /// Its own name in the list of servers.
+    node_name: &'a str,
+    /// The address of its API on 127.0.0.1.
+    port: i64,
+    /// More than half of the declared servers.
+    majority: usize,
+}
+
+/// The variables of the start script.
+#[derive(Serialize)]
+struct Start {
+    across_hosts: bool,
+}
+
+impl Emitter<'_> {
+    pub(super) fn consul(&mut self, component: Id<Component>, drafts: &mut Vec<Draft>, services: &mut Services) {
+        let Some(version) = self.version(component) else { return };
+        let units = self.system.components[component].units.clone();
+        let image = self.image(component);
+        let addresses = self.common_addresses(&units);
+        for unit in units.iter().copied() {
+            let claim = self.consul_of.get(&unit).map(|claim| &self.system.consuls[*claim]);
+            let encrypt = claim.and_then(|claim| self.gossip_key(&claim.gossip));
+            let has_key = encrypt.is_some();
+            let Some(conf) = self.consul_conf(version, unit, &addresses, encrypt) else { continue };
+            let health = Health { node_name: &conf.node_name, port: conf.ports.http, majority: majority(units.len()) };
+            let from = self.from(unit);
+            let folder = self.folder(unit);
+            let path = |file: &str| [&folder, "/", file].concat();
+            let json = Draft::new(path("consul.json"), "consul/consul.json", &conf, &from);
+            let across_hosts = self.system.units[unit].on_host_network;
+            if across_hosts {
+                drafts.push(Draft::new(path("may-start"), "consul/may-start", &conf.without_key(), &from).script());
+            }
+            drafts.extend([
+                if has_key { json.secret() } else { json },
+                Draft::new(path("start"), "consul/start", &Start { across_hosts }, &from).script(),
+                Draft::new(path("health"), "consul/health", &health, &from).script(),
+            ]);
+            self.consul_service(unit, image.clone(), services);
+        }
+    }
+
+    fn consul_service(&self, unit: Id<Unit>, image: String, services: &mut Services) {
+        let host = self.system.units[unit].host;
+        let mut service = self.service(unit, image);
+        service.entrypoint = Some(vec!["/etc/hacc/start"]);
+        // KILL: the image's process 1 stays root, and forwards a stop signal to a Consul of another user.
+        service.add_capabilities(&["CHOWN", "DAC_READ_SEARCH", "KILL", "SETGID", "SETUID"]);
+        let volume = self.system.volume_key(&service.name, "data");
+        service.volumes.push(format!("{volume}:/consul/data"));
+        service.named_volumes.push((volume.clone(), format!("{}-{volume}", self.system.name.value)));
+        service.tmpfs = vec!["/run/hacc:size=1m,mode=0755"];
+        service.healthcheck = Some(Healthcheck {
+            test: vec!["CMD".into(), "/etc/hacc/health".into()],
+            interval: "10s".into(),
+            // Without a leader, Consul holds the request for 7 s; the script stops after 4 s.
+            timeout: "6s".into(),
+            retries: 3,
+            start_period: "60s".into(),
+        });
+        services.push((host, service));
+    }
+}

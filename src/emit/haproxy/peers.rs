@@ -1,0 +1,107 @@
+//! The port on which the balancers of a VIP ask each other, so that one without servers or without membership yields.
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+use serde::Serialize;
+
+use crate::derive::Derived;
+use crate::diagnostic::Diagnostic;
+use crate::system::{Fact, Id, System, Unit, VrrpClaim};
+
+use super::super::Emitter;
+
+/// Plus the VRID, which is unique on its network and stays the same while members come and go.
+const FIRST_PORT: i64 = 28_600;
+
+/// Each member asks every other one.
+const MOST_MEMBERS: usize = 64;
+
+/// One VIP, for one of its balancers.
+#[derive(Serialize)]
+pub(in crate::emit) struct Peering {
+    /// Its first address.
+    pub(in crate::emit) vip: IpAddr,
+    pub(in crate::emit) own: IpAddr,
+    pub(in crate::emit) port: i64,
+    members: Vec<IpAddr>,
+    /// Only its addresses get an answer.
+    subnet: Option<String>,
+    /// Seconds for which another balancer has to be better: they notice the same failure at different times.
+    patience: u64,
+    /// Seconds in which another balancer has to take the VIP.
+    takeover: u64,
+}
+
+impl Emitter<'_> {
+    pub(in crate::emit) fn peerings(&self, unit: Id<Unit>) -> Vec<Peering> {
+        let claims = self.vrrps_of.get(&unit).into_iter().flatten();
+        claims.filter_map(|claim| self.peering(&self.system.vrrps[*claim])).collect()
+    }
+
+    /// Reports a `peer-port=` that is not free: HAProxy would share it, and give clients the answer for balancers.
+    pub(super) fn check_peer_ports(&mut self, unit: Id<Unit>) {
+        let (tables, mut seen) = (self.tables, BTreeSet::new());
+        for claim in tables.vrrps_of.get(&unit).into_iter().flatten().map(|id| &tables.system.vrrps[*id]) {
+            let Some(&port) = claim.peer_port.known() else { continue };
+            if is_used(tables.system, tables.derived, unit, port) || !seen.insert(port) {
+                self.problems.push(
+                    Diagnostic::new("cannot-be-written", format!("the balancers cannot ask each other on port {port}"))
+                        .label(claim.peer_port.span(), "the topology uses this port for something else")
+                        .help("choose a free port, or leave peer-port= out"),
+                );
+            }
+        }
+    }
+
+    pub(super) fn peering(&self, claim: &VrrpClaim) -> Option<Peering> {
+        let system = self.system;
+        let port = peer_port(system, self.derived, claim)?;
+        let (own, vip) = (address(system, claim, claim.unit)?, *claim.vips.first()?.known()?);
+        let units = system.components[system.units[claim.unit].component].units.iter();
+        let members = units.filter_map(|unit| address(system, claim, *unit)).collect();
+        let proxies = self.proxies_of(claim.unit);
+        let checks = proxies.iter().filter_map(|proxy| proxy.check.as_ref());
+        let interval = checks.flat_map(|of| [&of.every, &of.down]).filter_map(Fact::known).max();
+        Some(Peering {
+            vip,
+            own,
+            port,
+            members,
+            subnet: system.segments[claim.segment].subnet.known().map(ToString::to_string),
+            patience: 2 * interval.map_or(0, |ms| ms.div_ceil(1_000)) + 5,
+            takeover: claim.silence().unwrap_or_default().div_ceil(1_000) + 4,
+        })
+    }
+}
+
+/// The address of a balancer on the network of a VIP.
+fn address(system: &System, claim: &VrrpClaim, unit: Id<Unit>) -> Option<IpAddr> {
+    let mut all = system.units[unit].addresses.iter().map(|id| &system.addresses[*id]);
+    all.find(|of| of.segment == claim.segment)?.ip.known().copied()
+}
+
+/// The port on which the balancers of a VIP ask each other; `None` if they do not.
+pub(crate) fn peer_port(system: &System, derived: &Derived, claim: &VrrpClaim) -> Option<i64> {
+    let units = &system.components[system.units[claim.unit].component].units;
+    let vip = *claim.vips.first()?.known()?;
+    let is_off = claim.check.is_none() || claim.yields.known() == Some(&false) || units.len() > MOST_MEMBERS;
+    // The own address of a member cannot leave it.
+    if is_off || units.iter().any(|unit| address(system, claim, *unit) == Some(vip)) {
+        return None;
+    }
+    let first = FIRST_PORT + claim.vrid.known()?.rem_euclid(256);
+    claim
+        .peer_port
+        .known()
+        .copied()
+        .or_else(|| (first..65_536).step_by(256).find(|port| !is_used(system, derived, claim.unit, *port)))
+}
+
+/// Whether a balancer, or the host of any balancer of its component, has this port for something else.
+fn is_used(system: &System, derived: &Derived, unit: Id<Unit>, port: i64) -> bool {
+    let unit = &system.units[unit];
+    let mut all = system.components[unit.component].units.iter().map(|id| &system.units[*id]);
+    all.any(|of| of.on_host_network && derived.host_ports.contains_key(&(of.host, port)))
+        || unit.listens.iter().any(|id| system.listens[*id].port.known() == Some(&port))
+}

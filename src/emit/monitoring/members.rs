@@ -1,0 +1,67 @@
+//! The alerts that count the healthy members of any component, and its primaries.
+
+use serde_json::{Value, json};
+
+use crate::derive::monitoring::View;
+use crate::emit::milliseconds;
+use crate::system::{Engine, Program};
+
+use super::group::Group;
+
+impl Group<'_> {
+    pub(super) fn members(&mut self, view: &View) {
+        // `health` is 1 or 0 for each member. Without a source it is empty, and the alerts of the source fire instead.
+        let (health, no_primary) = match view {
+            View::Scraped(_) => self.own_health(),
+            View::Checked { by, members, primary } => {
+                let servers = self.servers_up(*by, [members.as_str()]);
+                (
+                    format!("max by (member) (label_replace({servers}, \"member\", \"$1\", \"server\", \"(.*)\"))"),
+                    primary.as_ref().map(|name| format!("max({}) == 0", self.servers_up(*by, [name.as_str()]))),
+                )
+            }
+        };
+        let (size, needs) = (self.component.units.len(), self.needs);
+        self.alert("MemberDown", (size > 1).then(|| format!("{health} == 0")));
+        if 1 < needs && needs < size {
+            // A Consul server that is cut off from the others still answers Prometheus.
+            let autopilot =
+                (self.component.program == Program::Consul && self.monitored.is_scraped(self.id)).then(|| {
+                    let (job, leader) = (self.job(self.id), self.consul_leader());
+                    format!("count(consul_autopilot_failure_tolerance{{{job}}} == 0 and {leader})")
+                });
+            self.alert("QuorumAtRisk", [format!("sum({health}) == {needs}")].into_iter().chain(autopilot));
+        }
+        self.alert(if needs > 1 { "QuorumLost" } else { "AllMembersDown" }, [format!("sum({health}) < {needs}")]);
+        self.alert("NoPrimary", no_primary);
+    }
+
+    /// Only the leader measures its contact with the others. Which servers report the gauges of autopilot differs between releases.
+    fn consul_leader(&self) -> String {
+        let (job, window) = (self.job(self.id), milliseconds(3 * self.every));
+        format!("changes(consul_raft_leader_lastContact_count{{{job}}}[{window}]) > 0")
+    }
+
+    /// Adds the main job. Returns the health of each member, and the condition that there is no primary.
+    fn own_health(&mut self) -> (String, Option<String>) {
+        let job = match self.component.program {
+            Program::Consul => self.scrape("", "/v1/agent/metrics", &json!({"format": ["prometheus"]})),
+            _ => self.scrape("", &self.metrics_path(), &Value::Null),
+        };
+        let (healthy, primary) = match (self.component.program, self.monitored.pieces.get(&self.id)) {
+            (Program::Rabbitmq, _) if self.needs > 1 => (Some(format!("{} >= {}", self.peers(), self.needs - 1)), None),
+            (Program::Consul, _) if self.needs > 1 => (None, Some(self.consul_leader())),
+            (_, Some(Engine::Etcd)) => (Some(format!("etcd_server_has_leader{{{job}}} == 1")), None),
+            (_, Some(Engine::Patroni)) => {
+                let primary = format!("patroni_primary{{{job}}} * patroni_postgres_running{{{job}}} == 1");
+                (Some(format!("{primary} or patroni_postgres_streaming{{{job}}} == 1")), Some(primary))
+            }
+            _ => (None, None),
+        };
+        let health = match healthy {
+            Some(healthy) => format!("max by (member) (up{{{job}}} and on (member) ({healthy}) or 0 * up{{{job}}})"),
+            None => format!("max by (member) (up{{{job}}})"),
+        };
+        (health, primary.map(|primary| format!("count(up{{{job}}}) unless count({primary})")))
+    }
+}

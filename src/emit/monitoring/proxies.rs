@@ -1,0 +1,123 @@
+//! What proxies tell Prometheus, and the alerts for ports and VIPs.
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+use serde::Serialize;
+use serde_json::Value;
+
+use crate::derive::monitoring::all_servers_pass;
+use crate::emit::grammar::Grammar;
+use crate::emit::{Emitter, Tables};
+use crate::system::{Component, Fact, Id, METRICS_PORT, ProxyClaim, Unit};
+
+use super::group::{Group, one_of};
+
+/// The variable `metrics` of haproxy.cfg.
+#[derive(Serialize)]
+pub(in crate::emit) struct HaproxyMetrics {
+    binds: Vec<String>,
+    vips: Vec<String>,
+    probes: Vec<ProbeEntry>,
+}
+
+#[derive(Serialize)]
+struct ProbeEntry {
+    name: String,
+    kind: &'static str,
+    primary: bool,
+    /// The line that logs in.
+    login: Option<String>,
+    servers: Vec<Server>,
+}
+
+#[derive(Serialize)]
+struct Server {
+    name: String,
+    address: String,
+}
+
+impl HaproxyMetrics {
+    pub(in crate::emit) fn has_secret(&self) -> bool {
+        self.probes.iter().any(|probe| probe.login.is_some())
+    }
+}
+
+/// The virtual addresses that these balancers can hold.
+fn vips(tables: &Tables<'_>, units: &[Id<Unit>]) -> BTreeSet<IpAddr> {
+    let claims = units.iter().filter_map(|unit| tables.vrrps_of.get(unit)).flatten();
+    claims.flat_map(|id| &tables.system.vrrps[*id].vips).filter_map(Fact::known).copied().collect()
+}
+
+impl Emitter<'_> {
+    /// Where a proxy listens for Prometheus; empty without `monitoring`.
+    pub(in crate::emit) fn metrics_binds(&self, unit: Id<Unit>) -> Vec<String> {
+        let listen = self.listen_of.get(&(unit, METRICS_PORT)).filter(|_| self.system.monitoring.is_some());
+        let Some(port) = listen.and_then(|id| self.system.listens[*id].port.known()) else { return Vec::new() };
+        match self.binds_of(unit, METRICS_PORT) {
+            [] => vec![format!("0.0.0.0:{port}")],
+            addresses => addresses.iter().map(|ip| format!("{ip}:{port}")).collect(),
+        }
+    }
+
+    pub(in crate::emit) fn haproxy_metrics(&mut self, unit: Id<Unit>) -> Option<HaproxyMetrics> {
+        let tables = self.tables;
+        let mut probes = Vec::new();
+        for probe in tables.derived.monitored.as_ref()?.probes.get(&unit).into_iter().flatten() {
+            let login = probe.password.as_ref().map(|password| match password.known() {
+                Some(_) => self.text(Grammar::Haproxy, password, "a password"),
+                None => self.secret_of(Grammar::Haproxy, password, "a password"),
+            });
+            let servers = probe.servers.iter().map(|(unit, ip, port)| Server {
+                name: tables.system.units[*unit].name.value.clone(),
+                address: format!("{ip}:{port}"),
+            });
+            probes.push(ProbeEntry {
+                name: probe.name.clone(),
+                kind: probe.kind,
+                primary: probe.primary,
+                login: login.map(|password| format!("AUTH {password}")),
+                servers: servers.collect(),
+            });
+        }
+        let vips = vips(tables, &[unit]).iter().map(IpAddr::to_string).collect();
+        Some(HaproxyMetrics { binds: self.metrics_binds(unit), vips, probes })
+    }
+}
+
+impl Group<'_> {
+    /// 1 or 0 for each server of these backends, as each balancer of `by` sees it.
+    pub(super) fn servers_up<'t>(&self, by: Id<Component>, backends: impl IntoIterator<Item = &'t str>) -> String {
+        let matchers = format!("{}, proxy=~{}", self.job(by), one_of(backends));
+        let version = self.tables.system.components[by].release.version.known();
+        if version.is_none_or(|version| version.at_least(2, 4, 0)) {
+            // A healthy server with the weight 0 can be in the state DRAIN.
+            format!("sum without (state) (haproxy_server_status{{{matchers}, state=~\"UP|DRAIN\"}})")
+        } else {
+            // The value is a code: UP is 1, and DRAIN is 3.
+            format!("haproxy_server_status{{{matchers}}} % 2")
+        }
+    }
+
+    pub(super) fn balancers(&mut self) {
+        let (system, job) = (self.tables.system, self.job(self.id));
+        let Some(first) = self.component.units.first().filter(|_| self.monitored.is_scraped(self.id)) else { return };
+        let proxies = Emitter::new(self.tables).proxies_of(*first);
+        let name = |proxy: &&ProxyClaim| system.listens[proxy.listen].name.as_str();
+        if !proxies.is_empty() {
+            let of = format!("{{{job}, proxy=~{}}}", one_of(proxies.iter().map(name)));
+            let usable = format!("haproxy_backend_active_servers{of} + haproxy_backend_backup_servers{of}");
+            self.alert("NoServer", [format!("max by (member, proxy) ({usable}) == 0")]);
+        }
+        let alike: Vec<&str> = proxies.iter().filter(|proxy| all_servers_pass(system, proxy)).map(name).collect();
+        if !alike.is_empty() {
+            self.alert("ServerDown", [format!("min by (proxy, server) ({}) == 0", self.servers_up(self.id, alike))]);
+        }
+        if !vips(self.tables, &self.component.units).is_empty() {
+            let holders =
+                format!("sum by (address) (hacc_vip_held{{{}}})", self.scrape("/vips", "/vips", &Value::Null));
+            self.alert("VipUnheld", [format!("{holders} == 0")]);
+            self.alert("VipHeldTwice", [format!("{holders} > 1")]);
+        }
+    }
+}

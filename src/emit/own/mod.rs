@@ -1,0 +1,192 @@
+//! What the user adds to the containers of any component: variables, files, volumes, limits, an image, an order.
+
+mod copies;
+mod files;
+
+use rustc_hash::FxHashMap;
+use serde::Serialize;
+
+use crate::diagnostic::Diagnostic;
+use crate::source::Spanned;
+use crate::system::{Component, Host, Id, OwnClaim, Told, Unit};
+
+pub(super) use copies::copies;
+pub(super) use files::artifacts;
+pub(crate) use files::private_values;
+pub use files::{UserFiles, private_files, private_name};
+
+use super::Emitter;
+use super::compose::{Dependency, Service, Variable, mount};
+use super::draft::Draft;
+use super::grammar::Grammar;
+
+/// Variables whose values are secrets.
+#[derive(Serialize)]
+struct Environment {
+    variables: Vec<Variable>,
+}
+
+/// The lines of a file that only root may read.
+#[derive(Serialize)]
+struct Private<'a> {
+    lines: Vec<&'a str>,
+}
+
+/// The folder that holds files without a place of their own.
+const HERE: &str = "/etc/hacc/files";
+
+impl Emitter<'_> {
+    pub(super) fn own_of(&self, component: Id<Component>) -> Option<&OwnClaim> {
+        self.application_of.get(&component).map(|claim| &claim.own)
+    }
+
+    /// Adds to the services of a component what the user says about them.
+    pub(super) fn own(
+        &mut self,
+        component: Id<Component>,
+        drafts: &mut Vec<Draft>,
+        services: &mut [(Id<Host>, Service)],
+    ) {
+        let Some(claim) = self.application_of.get(&component).copied() else { return };
+        for (name, _) in &claim.env {
+            self.is_variable(name);
+        }
+        for (name, _) in &claim.own.told {
+            self.is_variable(name);
+        }
+        let own = &claim.own;
+        let system = self.system;
+        let units = system.components[component].units.iter().copied().enumerate();
+        let units: FxHashMap<&str, _> = units.map(|of| (system.units[of.1].name.value.as_str(), of)).collect();
+        // Containers that register an instance are not members.
+        let members = services.iter_mut().map(|(_, service)| service).filter(|service| service.registers.is_none());
+        for service in members {
+            let Some(&(number, unit)) = units.get(service.name.as_str()) else { continue };
+            let name = self.system.units[unit].name.value.clone();
+            let mut secrets = Vec::new();
+            for (variable, value) in &claim.env {
+                let name = variable.value.clone();
+                if value.secret().is_some() {
+                    secrets.push(Variable { name, value: self.secret_of(Grammar::EnvFile, value, "a variable") });
+                } else {
+                    let value = self.text(Grammar::Compose, value, "a variable");
+                    service.environment.push(Variable { name, value });
+                }
+            }
+            for (variable, told) in &own.told {
+                let value = self.told(unit, number, told);
+                service.environment.push(Variable { name: variable.value.clone(), value });
+            }
+            let (from, folder) = (self.from(unit), self.folder(unit));
+            if !secrets.is_empty() {
+                let context = Environment { variables: secrets };
+                let path = format!("{folder}/environment");
+                drafts.push(Draft::new(path, "application/environment", &context, &from).secret());
+                service.env_file = Some(format!("./{name}/environment"));
+            }
+            service.cpus = own.cpus.as_ref().map(|cpus| cpus.value.clone());
+            service.shm_size = own.shm_size.map(|size| size.value);
+            self.mounts(own, &name, service);
+            for files in own.files.iter().filter(|files| files.private) {
+                let value = self.secrets.get(&private_name(&files.path.value));
+                let lines = value.map(|value| value.text.lines().collect()).unwrap_or_default();
+                let path = format!("{folder}/{}", files::place(files, files::name(&files.path.value)));
+                drafts.push(Draft::new(path, "application/private", &Private { lines }, &from).secret());
+            }
+            if own.recipe.is_some() {
+                service.build = Some(format!("./images/{}", self.system.components[component].name.value));
+            }
+            self.order(own, unit, service);
+        }
+    }
+
+    /// Folders of files, and volumes.
+    fn mounts(&mut self, own: &OwnClaim, name: &str, service: &mut Service) {
+        let whole = mount(name, "/etc/hacc");
+        let mut places: Vec<&Spanned<String>> = own.files.iter().map(|files| &files.at).collect();
+        places.sort_by(|a, b| a.value.cmp(&b.value));
+        places.dedup_by(|a, b| a.value == b.value);
+        for at in places {
+            let at = self.fits(Grammar::Compose, at, "a path");
+            if at != HERE {
+                service.volumes.push(mount(&format!("{name}/mounts{at}"), &at));
+            } else if !service.volumes.contains(&whole) {
+                service.volumes.push(whole.clone());
+            }
+        }
+        for (volume, at) in &own.volumes {
+            let key = self.system.volume_key(name, &volume.value);
+            service.volumes.push(format!("{key}:{}", self.fits(Grammar::Compose, at, "a path").trim_end_matches('/')));
+            service.named_volumes.push((key.clone(), format!("{}-{key}", self.system.name.value)));
+        }
+    }
+
+    /// What starts before a unit. Docker knows an order only among the containers of one host.
+    fn order(&self, own: &OwnClaim, unit: Id<Unit>, service: &mut Service) {
+        let host = self.system.units[unit].host;
+        for after in &own.after {
+            let before =
+                self.system.components[after.value].units.iter().map(|unit| (*unit, &self.system.units[*unit]));
+            service.depends_on.extend(before.filter(|(_, before)| before.host == host).map(|(id, before)| {
+                Dependency {
+                    name: before.name.value.clone(),
+                    condition: if self.is_checked(id) { "service_healthy" } else { "service_started" },
+                }
+            }));
+        }
+    }
+
+    /// Whether Docker checks the health of a unit.
+    fn is_checked(&self, unit: Id<Unit>) -> bool {
+        let component = self.system.units[unit].component;
+        let is_started = |claim: &&crate::system::ApplicationClaim| {
+            claim.own.health.is_some() || (claim.start.known().is_some() && self.main_port(unit).is_some())
+        };
+        !self.system.components[component].program.is_foreign()
+            || self.application_of.get(&component).is_some_and(is_started)
+    }
+
+    /// The value of a variable that hacc finds out.
+    fn told(&self, unit: Id<Unit>, number: usize, told: &Spanned<Told>) -> String {
+        let form = match &told.value {
+            Told::Own(form) => {
+                let text = form
+                    .replace("{name}", &self.system.units[unit].name.value)
+                    .replace("{address}", &self.own_address(unit).unwrap_or_default())
+                    .replace("{number}", &(number + 1).to_string());
+                let Some(id) = self.container_of.get(&unit).filter(|_| text.contains(Told::LISTEN)) else {
+                    return text;
+                };
+                let addresses = self.system.listen_addresses(&self.system.containers[*id]);
+                return addresses
+                    .iter()
+                    .map(|ip| text.replace(Told::LISTEN, &ip.to_string()))
+                    .collect::<Vec<_>>()
+                    .join(",");
+            }
+            Told::To { form, .. } => form,
+        };
+        let clients = self.clients_of.get(&unit).into_iter().flatten();
+        let mut clients = clients.filter(|forward| self.system.forwards[**forward].to.span == told.span);
+        let servers = clients.next().map(|forward| self.servers_of(*forward)).unwrap_or_default();
+        let one = |server: &super::Server| {
+            let text = form.replace("{name}", &server.name).replace("{address}", &server.ip.to_string());
+            text.replace("{port}", &server.port.to_string())
+        };
+        servers.iter().map(one).collect::<Vec<_>>().join(",")
+    }
+
+    /// An error if programs could not read a variable of this name.
+    fn is_variable(&mut self, name: &Spanned<String>) {
+        let is_part = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-');
+        let text = &name.value;
+        if !text.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_') || !text.chars().all(is_part) {
+            let shown: String = text.escape_default().take(60).collect();
+            self.problems.push(
+                Diagnostic::new("cannot-be-written", format!("`{shown}` cannot be the name of a variable"))
+                    .label(name.span, "has to begin with a letter; only letters, digits, `_` and `-` can follow")
+                    .help("choose another word: programs split the text at other characters"),
+            );
+        }
+    }
+}

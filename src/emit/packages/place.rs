@@ -1,0 +1,57 @@
+//! Where a machine has the files of its programs: `stdlib/machine.tsv`.
+
+use std::sync::LazyLock;
+
+use rustc_hash::FxHashMap;
+
+/// The place of the files of one template.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Destination {
+    /// The path on the machine, without `/` at the beginning; `*` stands for the file's own name.
+    path: &'static str,
+    /// Owner and group: `root:root`.
+    pub(super) owner: &'static str,
+    /// The service that reads it, or `-`.
+    pub(super) service: &'static str,
+    /// What the service needs to use a new version.
+    pub(super) action: &'static str,
+}
+
+static TABLE: LazyLock<FxHashMap<&str, Destination>> = LazyLock::new(|| {
+    let rows = include_str!("../../../stdlib/machine.tsv").lines().filter(|line| !line.starts_with('#'));
+    rows.filter_map(|row| {
+        let mut fields = row.split('\t');
+        let (template, path, owner) = (fields.next()?, fields.next()?, fields.next()?);
+        Some((template, Destination { path, owner, service: fields.next()?, action: fields.next()? }))
+    })
+    .collect()
+});
+
+/// The place of a template's files; `None`: they are for containers.
+pub(super) fn place(template: &str) -> Option<Destination> {
+    TABLE.get(template).copied()
+}
+
+impl Destination {
+    /// The path of the file with this name.
+    pub(super) fn of(self, file: &str) -> String {
+        self.path.replace('*', file)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::emit::templates::CATALOGUE;
+
+    #[test]
+    fn every_row_is_of_a_template_and_names_an_action() {
+        let rows = include_str!("../../../stdlib/machine.tsv").lines().filter(|line| !line.starts_with('#'));
+        assert_eq!(rows.count(), TABLE.len());
+        for (template, place) in TABLE.iter() {
+            assert!(CATALOGUE.iter().any(|known| known.name == *template), "{template}");
+            assert!(["nothing", "reload", "restart", "import", "certificates"].contains(&place.action), "{template}");
+            assert_eq!(place.service == "-", place.action == "nothing", "{template}");
+        }
+    }
+}

@@ -1,0 +1,117 @@
+//! The addresses on which ports listen, in the words of the proxies.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
+
+use serde::Serialize;
+
+use crate::system::{Fact, Id, ListenClaim, Unit};
+
+use super::{Artifact, Emitter};
+
+/// A `bind` line of haproxy.cfg.
+#[derive(Serialize)]
+pub(super) struct Socket {
+    /// Each with its port, separated by commas.
+    addresses: String,
+    /// Whether a VIP is among them, which the machine may not have.
+    transparent: bool,
+}
+
+impl Emitter<'_> {
+    /// Where a port listens: VIPs first, loopback last. Empty: on every address.
+    pub(super) fn listen_addresses(&self, id: Id<ListenClaim>) -> Vec<IpAddr> {
+        let listen = &self.system.listens[id];
+        let Some(binds) = self.derived.binds.get(&id).filter(|all| !all.iter().any(IpAddr::is_unspecified)) else {
+            return Vec::new();
+        };
+        let for_clients = (self.system.program(listen.unit).info().is_client_port)(&listen.name);
+        let claims = self.vrrps_of.get(&listen.unit).filter(|_| for_clients).into_iter().flatten();
+        let vips = claims.flat_map(|claim| &self.system.vrrps[*claim].vips).filter_map(Fact::known);
+        let mut seen = BTreeSet::new();
+        let mut all: Vec<IpAddr> = vips.chain(binds).copied().filter(|ip| seen.insert(*ip)).collect();
+        all.sort_by_key(IpAddr::is_loopback);
+        all
+    }
+
+    /// `ADDRESS:PORT` for each address of each port; `any` and the port for every address.
+    pub(super) fn sockets(&self, unit: Id<Unit>, any: &str) -> BTreeMap<i64, Vec<String>> {
+        let socket = |id: &Id<ListenClaim>| {
+            let port = *self.system.listens[*id].port.known()?;
+            let all: Vec<String> = self.listen_addresses(*id).iter().map(|ip| format!("{ip}:{port}")).collect();
+            Some((port, if all.is_empty() { vec![format!("{any}{port}")] } else { all }))
+        };
+        self.system.units[unit].listens.iter().filter_map(socket).collect()
+    }
+
+    /// By `:PORT`.
+    pub(super) fn haproxy_sockets(&self, unit: Id<Unit>) -> BTreeMap<String, Socket> {
+        let has_vips = self.vrrps_of.contains_key(&unit);
+        let socket = |all: &[String]| Socket { addresses: all.join(","), transparent: has_vips && all.len() > 1 };
+        self.sockets(unit, ":").iter().map(|(port, all)| (format!(":{port}"), socket(all))).collect()
+    }
+}
+
+/// The ports that listen on every address with the first version of a file, and only on some with the second. Only the files
+/// can tell: an earlier hacc, a template or a native line may have written them.
+#[must_use]
+pub fn narrowed_ports(before: &Artifact, after: &Artifact) -> Vec<u16> {
+    let keyword = match after.template {
+        "haproxy/haproxy.cfg" => "bind ",
+        "nginx/nginx.conf" => "listen ",
+        "rabbitmq/rabbitmq.conf" => return narrowed_plugins(&before.text(), &after.text()),
+        _ => return Vec::new(),
+    };
+    let [old, new] = [before, after].map(|file| {
+        let (text, mut wide) = (file.text(), BTreeMap::<u16, bool>::new());
+        let words = text.lines().filter_map(|line| line.trim_start().strip_prefix(keyword)?.split([' ', ';']).next());
+        for socket in words.flat_map(|word| word.trim_matches(['"', '\'']).split(',')) {
+            let (address, port) = socket.rsplit_once(':').unwrap_or(("", socket));
+            if let Ok(port) = port.parse() {
+                *wide.entry(port).or_default() |= matches!(address, "" | "*" | "0.0.0.0");
+            }
+        }
+        wide
+    });
+    old.into_iter().filter(|(port, wide)| *wide && new.get(port) == Some(&false)).map(|(port, _)| port).collect()
+}
+
+/// The default ports of plugins that get their first line with an address. The plugin itself may be new.
+fn narrowed_plugins(old: &str, new: &str) -> Vec<u16> {
+    let services = crate::releases::SERVICES.iter().filter(|service| !service.plugins.is_empty());
+    let keys = services.flat_map(|of| [(of.keys[0], of.port), (of.tls_key, of.tls_port)]);
+    let narrowed = keys.filter(|(key, _)| {
+        let key = key.strip_suffix("port").map_or_else(|| format!("\n{key}1 = "), |of| format!("\n{of}ip = "));
+        new.contains(&key) && !old.contains(&key)
+    });
+    narrowed.filter_map(|(_, port)| port.try_into().ok()).collect()
+}
+
+/// For a folder of a hacc whose proxies listened on every address, which its README.txt shows. A comparison never reads files with
+/// secrets, but renders them again: this gives them back their wide ports.
+pub fn widen_as_released(artifacts: &mut [Artifact]) {
+    let is_released = |file: &Artifact| {
+        let marks = ["These ports listen on the address of this host.", "These ports listen on this machine."];
+        file.template.ends_with("/README.txt") && marks.iter().any(|mark| file.text().contains(mark))
+    };
+    if !artifacts.iter().any(is_released) {
+        return;
+    }
+    for file in artifacts.iter_mut().filter(|file| file.is_masked()) {
+        let (mut text, mut follows_listen) = (String::new(), false);
+        for line in file.text().split_inclusive('\n') {
+            let (head, port) = line.split_once("127.0.0.1:").unwrap_or_default();
+            text += &match file.template {
+                "haproxy/haproxy.cfg" if head.starts_with("    bind ") && head.ends_with(',') => {
+                    ["    bind :", &port.replacen(" transparent", "", 1)].concat()
+                }
+                "nginx/nginx.conf" if follows_listen && head.trim() == "listen" => [head, port].concat(),
+                _ => line.to_owned(),
+            };
+            follows_listen = line.trim_start().starts_with("listen ");
+        }
+        if text != *file.text() {
+            file.body = text.into();
+        }
+    }
+}

@@ -1,0 +1,109 @@
+use crate::emit::grammar::Grammar;
+
+/// A template: its name, the grammar of its file, and its text.
+pub struct Template {
+    /// `FOLDER/FILE`; the user's replacement has the same name with `.j2`.
+    pub name: &'static str,
+    /// The grammar by which every value in it is written.
+    pub grammar: Grammar,
+    /// The text.
+    pub text: &'static str,
+}
+
+macro_rules! catalogue {
+    ($($name:literal $grammar:ident,)*) => {
+        /// All templates, by name.
+        pub static CATALOGUE: &[Template] = &[$(Template {
+            name: $name,
+            grammar: Grammar::$grammar,
+            text: include_str!(concat!("../../../stdlib/templates/", $name, ".j2")),
+        },)*];
+    };
+}
+
+catalogue! {
+    "application/check" Shell,
+    "application/deregister" Shell,
+    "application/environment" EnvFile,
+    "application/health" Shell,
+    "application/init.sh" Shell,
+    "application/private" Text,
+    "application/register" Shell,
+    "application/reload" Shell,
+    "application/start" Shell,
+    "compose/develop.yml" Compose,
+    "compose/docker-compose.yml" Compose,
+    "compose/env" Dotenv,
+    "consul/consul.json" Json,
+    "consul/health" Shell,
+    "consul/may-start" Shell,
+    "consul/start" Shell,
+    "haproxy/Dockerfile" Dockerfile,
+    "haproxy/check" Shell,
+    "haproxy/error.http" Text,
+    "haproxy/haproxy.cfg" Haproxy,
+    "haproxy/keepalived.conf" Keepalived,
+    "haproxy/start" Shell,
+    "haproxy/tls.pem" Text,
+    "haproxy/vip-fallback" Shell,
+    "host/README.txt" Text,
+    "nginx/error.html" Text,
+    "nginx/health" Shell,
+    "nginx/nginx.conf" Nginx,
+    "nginx/servers" Nginx,
+    "nginx/start" Shell,
+    "nginx/tls.pem" Text,
+    "packages/README.txt" Text,
+    "packages/epmd.conf" Ini,
+    "packages/install" Shell,
+    "packages/leave-vips" Shell,
+    "packages/may-start.conf" Ini,
+    "packages/rabbitmq-env.conf" Word,
+    "packages/restore-hosts" Shell,
+    "packages/restore-hosts.conf" Ini,
+    "packages/service.conf" Ini,
+    "rabbitmq/.erlang.cookie" Cookie,
+    "rabbitmq/definitions.json" Json,
+    "rabbitmq/enabled_plugins" Atom,
+    "rabbitmq/health" Shell,
+    "rabbitmq/health.erl" Word,
+    "rabbitmq/hostname" Word,
+    "rabbitmq/hosts" Word,
+    "rabbitmq/inter-node.config" Word,
+    "rabbitmq/join" Shell,
+    "rabbitmq/rabbitmq.conf" Ini,
+    "rabbitmq/start" Shell,
+    "rabbitmq/tls.pem" Text,
+    "rabbitmq/update-members" Shell,
+}
+
+/// The template with this name.
+pub(in crate::emit) fn find(name: &str) -> Option<&'static Template> {
+    CATALOGUE.binary_search_by(|template| template.name.cmp(name)).ok().map(|n| &CATALOGUE[n])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_are_sorted_so_that_they_are_found() {
+        assert!(CATALOGUE.windows(2).all(|pair| pair[0].name < pair[1].name));
+        assert!(CATALOGUE.iter().all(|template| find(template.name).is_some_and(|found| found.name == template.name)));
+    }
+
+    #[test]
+    fn every_text_parses() {
+        let mut engine = super::super::engine();
+        for template in CATALOGUE {
+            engine.add_template(template.name, template.text).unwrap();
+        }
+    }
+
+    #[test]
+    fn every_text_ends_its_last_line_and_has_no_carriage_return() {
+        for template in CATALOGUE {
+            assert!(template.text.ends_with('\n') && !template.text.contains('\r'), "{}", template.name);
+        }
+    }
+}

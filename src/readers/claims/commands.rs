@@ -1,0 +1,39 @@
+//! The commands with which Compose starts containers.
+
+use rustc_hash::FxHashSet;
+
+use super::Builder;
+use crate::readers::compose::Text;
+use crate::system::{ApplicationClaim, Fact};
+
+/// Shells that support no more than POSIX, as `sh` in the images of Debian and Alpine.
+const SHELLS: [&str; 4] = ["sh", "/bin/sh", "ash", "dash"];
+
+impl Builder<'_> {
+    /// What starts each container, if Compose tells it.
+    pub(super) fn commands(&mut self) {
+        // Services can share a command, by an alias.
+        let mut seen = FxHashSet::default();
+        for (unit, member) in self.units.iter().zip(&self.machines.members) {
+            let Some(service) = member.service_in(self.folder) else { continue };
+            let Some(command) = service.command.as_ref().or(service.entrypoint.as_ref()) else { continue };
+            let parts = [&service.entrypoint, &service.command].into_iter().flatten();
+            let words: Option<Vec<&str>> = parts.flat_map(|part| &part.words).map(Text::known).collect();
+            let Some(last) = command.words.last() else { continue };
+            let start = match words.as_deref() {
+                Some([shell, "-c", script]) if SHELLS.contains(shell) => Fact::written((*script).to_owned(), last.span),
+                // Without a shell, these characters are nothing but text.
+                Some(words) if !words.iter().any(|word| word.contains(['&', ';', '|', '<', '(', '[', '\n'])) => {
+                    let at = command.text.as_ref().map_or(command.words[0].span, |text| text.span);
+                    Fact::written(words.join(" "), at)
+                }
+                _ => continue,
+            };
+            let application = self.system.units[*unit].component;
+            if !seen.insert((application, start.span())) {
+                continue;
+            }
+            self.system.applications.push(ApplicationClaim { start, ..ApplicationClaim::new(application) });
+        }
+    }
+}

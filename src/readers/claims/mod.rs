@@ -1,0 +1,294 @@
+//! What hand-written files say, as claims of the system.
+//!
+//! Every value keeps the place where it is written. What is not written has the default of its program, and what cannot be known is
+//! [unresolved](crate::system::Value::Unresolved): no rule concludes from it.
+
+pub(super) mod closed;
+mod commands;
+mod containers;
+mod docker;
+mod hosts;
+pub(super) mod listing;
+mod lookups;
+mod names;
+mod networks;
+pub(crate) mod own;
+mod problems;
+mod proof;
+mod resolve;
+pub(super) mod runtime;
+mod scripts;
+mod served;
+pub(super) mod servers;
+mod services;
+mod shells;
+#[cfg(test)]
+mod tests;
+pub(super) mod units;
+pub(super) mod web;
+
+use std::net::IpAddr;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::diagnostic::Diagnostic;
+use crate::readers::Adapter;
+use crate::readers::compose::Service;
+use crate::readers::dockerfile;
+use crate::readers::folder::{File, Folder, Tree};
+use crate::readers::machines::{Machines, Member};
+use crate::source::{Span, Spanned};
+use crate::system::{
+    Coverage, Endpoint, Fact, Form, Guess, Happens, Host, Id, ListenClaim, Secret, SecretId, Segment, SegmentKind,
+    System, Unit, secret_fact,
+};
+use crate::values::{SecretForm, SecretSource};
+use closed::{Closed, Destination, Ports};
+use names::Names;
+pub(crate) use proof::references;
+use servers::Wanted;
+
+/// The system that the files of a folder describe.
+#[must_use]
+pub fn build(folder: &Folder, machines: &Machines) -> System {
+    claims(Builder::new(folder, machines)).system
+}
+
+/// The same for an import, which needs every way from a port to servers, and takes the word of a proxy that its servers listen.
+#[must_use]
+pub fn build_whole(folder: &Folder, machines: &Machines) -> System {
+    claims(Builder { whole: true, ..Builder::new(folder, machines) }).system
+}
+
+/// The same for a proof, which assumes the best of what the files leave open, and lists it in [`System::gaps`].
+#[must_use]
+pub fn build_for_proof(folder: &Folder, machines: &Machines, guesses: &[Guess]) -> System {
+    let mut builder = claims(Builder { is_proof: true, ..Builder::new(folder, machines) });
+    proof::add(&mut builder, guesses);
+    builder.system
+}
+
+/// The containers of all services, by the numbers of project and service.
+pub(super) fn runtimes(folder: &Folder) -> Vec<Vec<std::rc::Rc<runtime::Runtime<'_>>>> {
+    runtime::all(folder)
+}
+
+fn claims(mut builder: Builder<'_>) -> Builder<'_> {
+    let (folder, machines) = (builder.folder, builder.machines);
+    let mut passes: Vec<_> = Adapter::sidecars_first().map(|of| (of.claims)(folder, machines)).collect();
+    for pass in &mut passes {
+        pass.prepare(&builder);
+    }
+    builder.hosts();
+    builder.units(&passes);
+    builder.networks();
+    builder.addresses();
+    // The passes need the names of containers. Ports are added when they are known.
+    builder.names = Names::of(&builder);
+    for (member, unit) in machines.members.iter().zip(builder.units.clone()) {
+        for pass in &mut passes {
+            pass.member(&mut builder, member, unit);
+        }
+    }
+    builder.shells();
+    builder.commands();
+    builder.own();
+    // Sidecars end last, when all about the programs beside them is known.
+    for pass in passes.iter_mut().rev() {
+        pass.finish(&mut builder);
+    }
+    builder.containers();
+    builder.services();
+    if !builder.is_proof {
+        builder.docker();
+    }
+    builder.served();
+    builder.servers();
+    builder.resolve(&passes);
+    builder.problems(&passes);
+    if builder.is_proof {
+        for pass in &mut passes {
+            pass.prove(&mut builder);
+        }
+    }
+    builder.system.allows.clone_from(&folder.allows);
+    builder
+}
+
+/// One program's pass over a folder, with its own state. The methods are called in this order.
+pub(super) trait ClaimPass<'f> {
+    /// Reads what it needs of the containers. There are no units yet.
+    fn prepare(&mut self, _builder: &Builder<'f>) {}
+
+    /// The number of the first member in the cluster of this one, if the program's files prove its clusters.
+    fn cluster_of(&self, _member: usize) -> Option<usize> {
+        None
+    }
+
+    /// Adds the claims of one member. It is called for the members of all programs.
+    fn member(&mut self, _builder: &mut Builder<'f>, _member: &'f Member, _unit: Id<Unit>) {}
+
+    /// Adds the claims that need all members.
+    fn finish(&mut self, _builder: &mut Builder<'f>) {}
+
+    /// For each destination, the member of this program that certainly does not listen there.
+    fn closed_ports(&self, _: &Builder<'f>, _: &Ports, _: &[Destination]) -> Vec<Option<Closed>> {
+        Vec::new()
+    }
+
+    /// Whether a problem in the file with this number affects the program, if that depends on its release.
+    fn happens(&self, _builder: &Builder<'f>, _problem: &Diagnostic, _file: usize) -> Option<Happens> {
+        None
+    }
+
+    /// Adds what only a proof needs, when all other claims are made.
+    fn prove(&mut self, _builder: &mut Builder<'f>) {}
+}
+
+impl ClaimPass<'_> for () {}
+
+type Passes<'f> = [Box<dyn ClaimPass<'f> + 'f>];
+
+/// The system under construction, and what all programs share.
+pub(super) struct Builder<'f> {
+    pub folder: &'f Folder,
+    pub machines: &'f Machines,
+    pub system: System,
+    /// Whether the claims are for an import.
+    pub whole: bool,
+    /// Whether they are for a proof.
+    pub is_proof: bool,
+    /// The hosts of the machines, in their order.
+    hosts: Vec<Id<Host>>,
+    /// The units of the members, in their order.
+    pub units: Vec<Id<Unit>>,
+    /// The containers, by the numbers of project and service.
+    runtimes: Vec<Vec<std::rc::Rc<runtime::Runtime<'f>>>>,
+    /// The network between the machines.
+    pub lan: Id<Segment>,
+    /// The networks of projects: by the number of the project and the key.
+    networks: FxHashMap<(usize, String), Id<Segment>>,
+    /// The networks of Docker by their names.
+    shared: FxHashMap<String, Id<Segment>>,
+    /// Containers that use the network of another one.
+    pub spaces: FxHashMap<Id<Unit>, Id<Unit>>,
+    /// Hosts by their addresses.
+    hosts_at: FxHashMap<IpAddr, Vec<Id<Host>>>,
+    /// Addresses that programs give as their own, each with whether it is certainly that of the host.
+    pub announced: Vec<(Id<Host>, IpAddr, Span, bool)>,
+    /// Who answers at an address or a name.
+    pub names: Names,
+    /// Passwords and the like that are written in files: equal ones are one secret.
+    secrets: FxHashMap<String, SecretId>,
+    /// Forwards whose servers are not known yet.
+    pub wanted: Vec<Wanted>,
+    /// Ports to which proxies connect, and which may be closed.
+    pub destinations: Vec<Destination>,
+    /// Where programs connect to, besides the servers of proxies.
+    pub endpoints: Vec<Endpoint>,
+    /// Units whose main program listens on no other ports than the claimed ones: all of its configuration was read.
+    pub all_ports_known: FxHashSet<Id<Unit>>,
+    /// For a proof: the paths that each nginx answers without a file. A `*` at the end stands for any rest.
+    pub pages: FxHashMap<Id<Unit>, FxHashSet<String>>,
+    /// Bound addresses that the machine need not have.
+    pub transparent: FxHashSet<Span>,
+}
+
+impl<'f> Builder<'f> {
+    fn new(folder: &'f Folder, machines: &'f Machines) -> Self {
+        let everywhere = folder.files.first().map_or(Span::NONE, |file| file.span);
+        let mut system = System::new(Spanned::new(String::new(), everywhere), everywhere, Form::Files);
+        system.coverage = Coverage::Open { missing: Vec::new() };
+        let lan = system.segments.push(Segment {
+            name: Spanned::new("the network of the machines".to_owned(), Span::NONE),
+            kind: SegmentKind::Lan,
+            subnet: Fact::absent(),
+            gateway: Fact::absent(),
+            pool: Fact::absent(),
+            reserved: Vec::new(),
+        });
+        Self {
+            folder,
+            machines,
+            system,
+            whole: false,
+            is_proof: false,
+            hosts: Vec::new(),
+            units: Vec::new(),
+            runtimes: runtime::all(folder),
+            lan,
+            networks: FxHashMap::default(),
+            shared: FxHashMap::default(),
+            spaces: FxHashMap::default(),
+            hosts_at: FxHashMap::default(),
+            announced: Vec::new(),
+            names: Names::default(),
+            secrets: FxHashMap::default(),
+            wanted: Vec::new(),
+            destinations: Vec::new(),
+            endpoints: Vec::new(),
+            all_ports_known: FxHashSet::default(),
+            pages: FxHashMap::default(),
+            transparent: FxHashSet::default(),
+        }
+    }
+
+    /// The member that a unit stands for. A machine that only a condition of keepalived names has none.
+    pub fn member_of(&self, unit: Id<Unit>) -> Option<&'f Member> {
+        self.machines.members.get(unit.index())
+    }
+
+    /// The service of Compose, if the unit is a container.
+    pub fn service_of(&self, unit: Id<Unit>) -> Option<&'f Service> {
+        self.member_of(unit)?.service_in(self.folder)
+    }
+
+    /// The numbers of its project and of that service.
+    fn service_number(&self, unit: Id<Unit>) -> Option<(usize, usize)> {
+        self.member_of(unit)?.service
+    }
+
+    /// The files that a member uses, in the order in which its programs read them.
+    pub fn files_of(&self, member: &'f Member) -> impl Iterator<Item = &'f File> + use<'f> {
+        let folder = self.folder;
+        member.files.iter().map(|used| &folder.files[used.file])
+    }
+
+    /// The Dockerfile of a member's image, if it is in the folder.
+    pub fn dockerfile(&self, member: &Member) -> Option<&dockerfile::File> {
+        let build = member.service_in(self.folder)?.build.as_ref()?;
+        let name = match &build.dockerfile {
+            Some(name) => name.known()?,
+            None => "Dockerfile",
+        };
+        let path = build.path.as_ref()?.join(name);
+        // `./nginx` is `nginx`.
+        let parts = path.components().filter(|part| part.as_str() != ".");
+        let path: camino::Utf8PathBuf = parts.collect();
+        // They are in the order of their paths.
+        let n = self.folder.files.binary_search_by(|file| file.path.cmp(&path)).ok()?;
+        if let Tree::Dockerfile(file) = &self.folder.files[n].tree { Some(file) } else { None }
+    }
+
+    /// A port on which a unit listens.
+    pub fn listen(&mut self, claim: ListenClaim) -> Id<ListenClaim> {
+        let unit = claim.unit;
+        let id = self.system.listens.push(claim);
+        self.system.units[unit].listens.push(id);
+        id
+    }
+
+    /// The secret that is written here: its value is never shown, but compared.
+    pub fn secret(&mut self, value: &str, span: Span) -> Fact<String> {
+        self.system.secret_places.push(span);
+        let id = *self.secrets.entry(value.to_owned()).or_insert_with(|| {
+            self.system.secrets.push(Secret {
+                name: Spanned::new(String::new(), span),
+                source: SecretSource::Literal(Spanned::new(value.to_owned(), span)),
+                form: Spanned::new(SecretForm::Text, span),
+                span,
+            })
+        });
+        secret_fact(id, span)
+    }
+}

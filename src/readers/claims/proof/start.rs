@@ -1,0 +1,167 @@
+//! Whether a container starts its program with the configuration that hacc has read.
+
+use camino::Utf8Path;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::{Builder, Container, Purpose, has_word};
+use crate::readers::among;
+use crate::readers::claims::runtime::Call;
+use crate::readers::compose::Text;
+use crate::readers::folder::is_config_name;
+use crate::system::{Effect, Fact, Gap, Origin, Part, Program, Value};
+use crate::values::Restart;
+
+/// Images that start their program as the official ones do. From memory.
+const PLAIN_IMAGES: [&str; 3] = ["haproxytech/haproxy-", "nginxinc/nginx-unprivileged", "openresty/openresty"];
+
+/// The options that choose files, logs, or how a program detaches. From memory of the manuals.
+const OPTIONS: [(&str, &str); 3] = [
+    ("haproxy", "-- -D -L -S -V -W -Ws -c -d -db -f -p -q -sf -v"),
+    ("nginx", "-T -c -e -g -p -q -s -t -v"),
+    (
+        "keepalived",
+        "-D -G -P -S -d -f -l -n -p -r --dont-fork --dump-conf --log-console --log-detail --log-facility --no-syslog --pid \
+         --use-file --vrrp --vrrp_pid",
+    ),
+];
+
+pub(super) fn add<'f>(builder: &mut Builder<'f>, containers: &[Container<'f>]) {
+    let claims: FxHashMap<_, _> = builder.system.containers.iter().map(|(id, claim)| (claim.unit, id)).collect();
+    let mut unconfigured = FxHashSet::default();
+    for container in containers {
+        let Container { member, runtime, unit, .. } = container;
+        let (name, at) = (container.name(), member.span);
+        if !runtime.is_closed {
+            builder.system.gaps.push(container.gap(at, format!("another Compose file can change `{name}`")));
+        }
+        if container.purpose == Purpose::Proxy {
+            builder
+                .system
+                .gaps
+                .push(container.gap(at, format!("hacc does not read the configuration of the proxy `{name}`")));
+        }
+        if container.purpose != Purpose::Builtin {
+            continue;
+        }
+        let has_sidecar = builder.files_of(member).any(|file| file.kind.is_sidecar);
+        let has_own = builder.files_of(member).any(|file| file.kind.program.is_some() && !file.kind.is_sidecar);
+        let main = if member.program == Program::Rabbitmq { "rabbitmq-server" } else { member.program.word() };
+        let is_main = |call: &Call| call.program.starts_with(main);
+        // keepalived alone counts as an HAProxy.
+        let has_main = has_own || !has_sidecar || runtime.calls().iter().any(is_main);
+        let gaps = &mut builder.system.gaps;
+        let unread = configuration(container, has_own || !has_main);
+        unconfigured.extend(unread.as_ref().map(|_| (member.program, runtime.project.folder.as_path())));
+        gaps.extend(unread.or_else(|| commands(container)));
+        for (program, part, is_meant) in
+            [(main, Part::Unit(*unit), has_main), ("keepalived", Part::Keepalived(*unit), has_sidecar)]
+        {
+            let is_known =
+                runtime.all_calls_known() || is_plain(container) && (program != main || !runtime.calls().is_empty());
+            if is_meant && is_known && !runtime.calls().iter().any(|call| call.program.starts_with(program)) {
+                gaps.push(Gap::new(part, at, format!("no command of `{name}` starts `{program}`")));
+            }
+        }
+        // Docker restarts a container only when its last command ends.
+        let last = runtime.calls().iter().find(|call| call.is_last && among("keepalived sleep tail", &call.program));
+        if let (true, Some(last), Some(id)) = (has_main && runtime.all_calls_known(), last, claims.get(unit)) {
+            let origin = Origin::Inferred { from: last.span, certain: true };
+            builder.system.containers[*id].restart = Fact { value: Value::Known(Restart::No), origin };
+        }
+    }
+    for (member, &unit) in builder.machines.members.iter().zip(&builder.units).filter(|(of, _)| of.service.is_none()) {
+        let mut folders = builder.files_of(member).flat_map(|file| file.path.ancestors());
+        if folders.any(|folder| unconfigured.contains(&(member.program, folder))) {
+            let cause = "this file may be meant for a container: name its service with `--map PATH=@NAME`";
+            builder.system.gaps.push(Gap::new(Part::Unit(unit), member.span, cause));
+        }
+    }
+    closed_ports(builder);
+}
+
+/// Published ports on which a broker or a registry does not listen. Those of proxies have a gap already.
+fn closed_ports(Builder { system, .. }: &mut Builder<'_>) {
+    let closed = system.lines.values().filter_map(|line| match line.effect {
+        Effect::PublishedClosed { port, .. } if !system.program(line.unit).is_proxy() => Some((line.unit, port)),
+        _ => None,
+    });
+    let closed: FxHashSet<_> = closed.collect();
+    for claim in system.publishes.values() {
+        if system.listens[claim.listen].port.known().is_some_and(|port| closed.contains(&(claim.unit, *port))) {
+            system.gaps.push(Gap::new(
+                Part::Port(claim.listen),
+                claim.span,
+                "no configuration that hacc has read opens this port",
+            ));
+        }
+    }
+}
+
+fn is_plain(Container { member, runtime, .. }: &Container<'_>) -> bool {
+    let image =
+        member.base.as_ref().map(|base| base.text.as_str()).or(runtime.service.image.as_ref().map(Text::masked));
+    !runtime.has_files_in("/docker-entrypoint.d")
+        && runtime.scripts().is_empty()
+        && image.is_some_and(|image| PLAIN_IMAGES.iter().any(|plain| image.contains(plain)))
+}
+
+/// Configuration that the program gets, and that is not in the files.
+fn configuration(container: &Container<'_>, has_files: bool) -> Option<Gap> {
+    let Container { member, runtime, .. } = container;
+    let (service, word) = (runtime.service, member.program.word());
+    let mounts = service.volumes.iter().map(|mount| (&mount.target, mount.target.span));
+    let given = service
+        .configs
+        .iter()
+        .chain(&service.secrets)
+        .map(|of| (of.target.as_ref().unwrap_or(&of.source), of.source.span));
+    let unread = mounts.chain(given).find(|(target, from)| {
+        let path = Utf8Path::new(target.masked());
+        let last = path.file_name().unwrap_or_default();
+        let is_folder = among("conf.d config consul.d sites-enabled templates", last)
+            || last == word && has_word("etc", path.as_str());
+        (is_folder || is_config_name(path) || has_word("hcl template", last))
+            && has_word(word, path.as_str())
+            && !has_word("html www", path.as_str())
+            && member.files.iter().all(|used| used.from != *from)
+    });
+    // The official nginx serves files without any configuration.
+    let is_stock =
+        member.program == Program::Nginx && !runtime.has_files_in("/etc/nginx") && service.volumes_from.is_empty();
+    let lacks_files = member.program.is_proxy() && !has_files && !is_stock || runtime.has_unread_templates();
+    let at = unread.map(|(_, from)| from).or(lacks_files.then_some(member.span))?;
+    Some(container.gap(at, format!("hacc has not read all of the configuration of `{}`", container.name())))
+}
+
+/// The first command whose effect is not known.
+fn commands(container: &Container<'_>) -> Option<Gap> {
+    let (runtime, name) = (&container.runtime, container.name());
+    let unknown = runtime.calls().iter().find(|call| !is_understood(call));
+    let start = runtime.calls().iter().rfind(|call| call.is_wrapper).map(|call| call.span);
+    let start = start.or(runtime.service.image.as_ref().map(|image| image.span)).unwrap_or(container.member.span);
+    if let Some(call) = unknown {
+        Some(
+            container.gap(call.span, format!("hacc does not know the effect of this command at the start of `{name}`")),
+        )
+    } else if runtime.writes_configuration() {
+        Some(container.gap(start, format!("a command can write the configuration of `{name}`")))
+    } else {
+        let is_open = runtime.is_closed && !runtime.all_calls_known() && !is_plain(container);
+        is_open.then(|| container.gap(start, format!("hacc does not know all that runs at the start of `{name}`")))
+    }
+}
+
+fn is_understood(call: &Call) -> bool {
+    let mut options = call.words().filter(|word| word.starts_with('-')).filter_map(|word| word.split('=').next());
+    if let Some((_, known)) = OPTIONS.iter().find(|(program, _)| *program == call.program) {
+        // `-nl` is `-n -l`.
+        let are_letters = |option: &str| option.chars().skip(1).all(|letter| among(known, &format!("-{letter}")));
+        return options.all(|option| among(known, option) || call.program == "keepalived" && are_letters(option));
+    }
+    match call.program.as_str() {
+        "sed" => !options.any(|option| option.contains('i')),
+        "ip" => !call.words().any(|word| among("add del delete flush replace set", word)),
+        "timeout" => !call.is_last,
+        _ => call.is_wrapper || call.is_utility() || call.is_server(),
+    }
+}

@@ -1,0 +1,183 @@
+//! The names and addresses on the networks of a Compose project.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::readers::claims::Builder;
+use crate::readers::compose::{Service, Text};
+use crate::readers::machines::is_external;
+use crate::suggest::{closest_within, is_one_step};
+use crate::system::{Id, Segment, Unit, Unreachable};
+use crate::values::is_in;
+
+/// Names or addresses of one project that are compared for a suggestion.
+pub(super) const MAX_COMPARED: usize = 200;
+
+/// What containers can find.
+pub(super) struct Hosts<'b, 'f> {
+    builder: &'b Builder<'f>,
+    /// For each project, the names of its containers in lower case.
+    names: Vec<BTreeMap<String, Id<Unit>>>,
+    /// The names of all projects.
+    anywhere: FxHashSet<String>,
+    /// Networks that can have containers, or names, which the files do not show.
+    open: FxHashSet<Id<Segment>>,
+    /// The static addresses on each network.
+    fixed: FxHashMap<Id<Segment>, Vec<(IpAddr, Id<Unit>)>>,
+    /// How many containers get their address from Docker.
+    dynamic: FxHashMap<Id<Segment>, usize>,
+    /// Addresses that keepalived or a script adds; `None`: one of them is not known.
+    added: Option<FxHashSet<IpAddr>>,
+}
+
+impl<'b, 'f> Hosts<'b, 'f> {
+    pub fn of(builder: &'b Builder<'f>) -> Self {
+        let (system, projects) = (&builder.system, &builder.folder.projects);
+        let vips = system.vrrps.values().flat_map(|claim| claim.vips.iter().chain(&claim.excluded));
+        let added = vips.map(|vip| vip.known().copied()).chain(system.added.values().map(|claim| Some(claim.ip.value)));
+        let mut hosts = Self {
+            builder,
+            names: vec![BTreeMap::new(); projects.len()],
+            anywhere: FxHashSet::default(),
+            open: FxHashSet::default(),
+            fixed: FxHashMap::default(),
+            dynamic: FxHashMap::default(),
+            added: added.collect(),
+        };
+        for (p, project) in projects.iter().enumerate() {
+            let external = project.model.networks.iter().filter(|network| is_external(network));
+            hosts
+                .open
+                .extend(external.filter_map(|network| builder.networks.get(&(p, network.key.written().to_owned()))));
+        }
+        for (member, &unit) in builder.machines.members.iter().zip(&builder.units) {
+            let (Some((p, _)), Some(service)) = (member.service, member.service_in(builder.folder)) else { continue };
+            for name in names_of(service).filter_map(Text::known).map(str::to_ascii_lowercase) {
+                hosts.names[p].entry(name.clone()).or_insert(unit);
+                hosts.anywhere.insert(name);
+            }
+            let is_open = !projects[p].model.is_complete || names_of(service).any(Text::is_unresolved);
+            for claim in builder.addresses_of(unit) {
+                if is_open {
+                    hosts.open.insert(claim.segment);
+                }
+                match claim.ip.known() {
+                    Some(ip) => hosts.fixed.entry(claim.segment).or_default().push((*ip, unit)),
+                    None if builder.network_owner(unit) == unit => {
+                        *hosts.dynamic.entry(claim.segment).or_default() += 1;
+                    }
+                    None => {}
+                }
+            }
+        }
+        hosts
+    }
+
+    /// Why a container certainly finds no address for this name, if so.
+    pub fn missing_name(&self, from: Id<Unit>, host: &str) -> Option<Unreachable> {
+        let builder = self.builder;
+        if builder.lacks_hosts_entry(from, host) {
+            return Some(Unreachable::NotInHostsFile);
+        }
+        let from = builder.network_owner(from);
+        let ((project, _), own) = (builder.service_number(from)?, builder.service_of(from)?);
+        let name = host.to_ascii_lowercase();
+        if !is_plain(host) || name == "localhost" || has_own_entry(own, &name) || builder.is_in_hosts_file(host) {
+            return None;
+        }
+        if name == "host.docker.internal" {
+            return Some(Unreachable::DesktopOnly);
+        }
+        let segments: Vec<_> = builder.addresses_of(from).map(|claim| claim.segment).collect();
+        let may_have = |segment: &Id<Segment>| {
+            self.open.contains(segment) || builder.names.on_network.contains_key(&(*segment, name.clone()))
+        };
+        if segments.is_empty() || segments.iter().any(may_have) {
+            return None;
+        }
+        let names = &self.names[project];
+        if let Some(unit) = names.get(&name) {
+            // The DNS server of the host can know a name with a domain.
+            let is_known = builder.addresses_of(*unit).next().is_some() && !name.contains('.');
+            return is_known.then_some(Unreachable::Apart(*unit));
+        }
+        if builder.system.units[from].on_host_network || self.anywhere.contains(&name) || is_generated(names, &name) {
+            return None;
+        }
+        let candidates = || names.keys().map(String::as_str).take(MAX_COMPARED);
+        if name.contains('.') {
+            let meant = candidates().find(|known| is_one_step(known, &name) && is_private(&name))?;
+            return Some(Unreachable::NoName(Some(meant.to_owned())));
+        }
+        Some(Unreachable::NoName(closest_within(&name, candidates(), 2).map(str::to_owned)))
+    }
+
+    /// Why nothing has this address, if a container connects to it.
+    pub fn missing_address(&self, from: Id<Unit>, ip: IpAddr) -> Option<Unreachable> {
+        let builder = self.builder;
+        if self.added.as_ref()?.contains(&ip) || builder.is_taken(ip) {
+            return None;
+        }
+        let mut similar = None;
+        for own in builder.addresses_of(builder.network_owner(from)) {
+            let network = &builder.system.segments[own.segment];
+            let (Some(subnet), Some(fixed)) = (network.subnet.known(), self.fixed.get(&own.segment)) else { continue };
+            let is_closed = network.host().is_some() && !self.open.contains(&own.segment);
+            if !is_in(subnet, &ip) {
+                let resembles =
+                    |(known, _): &&(IpAddr, _)| is_closed && is_one_step(&known.to_string(), &ip.to_string());
+                similar = similar.or_else(|| fixed.iter().take(MAX_COMPARED).find(resembles));
+                continue;
+            }
+            // Docker gives out the lowest free addresses of its pool, the first one to the gateway.
+            let others =
+                self.dynamic.get(&own.segment).map_or(0, |count| count - usize::from(own.ip.known().is_none()));
+            let free =
+                network.pool.known()?.hosts().map(IpAddr::from).take(MAX_COMPARED).filter(|ip| !builder.is_taken(*ip));
+            let is_dynamic = free.take(1 + others * 2).any(|free| free == ip)
+                || others + fixed.len() > MAX_COMPARED / 2 && others > 0;
+            let is_vacant = !is_dynamic && network.gateway.known() != Some(&ip) && !network.reserved.contains(&ip);
+            return (is_closed && is_vacant).then_some(Unreachable::NoAddress(own.segment));
+        }
+        similar.map(|(_, unit)| Unreachable::OtherSubnet(*unit))
+    }
+}
+
+/// The names by which Docker knows the container of a service.
+fn names_of(service: &Service) -> impl Iterator<Item = &Text> {
+    let aliases = service.networks.iter().flat_map(|attachment| &attachment.aliases);
+    [&service.name].into_iter().chain(&service.container_name).chain(&service.hostname).chain(aliases)
+}
+
+/// Whether the service may know a name by other means than its networks.
+fn has_own_entry(service: &Service, name: &str) -> bool {
+    let linked = |link: &Text| {
+        link.known().is_none_or(|link| link.rsplit(':').next().is_some_and(|alias| alias.eq_ignore_ascii_case(name)))
+    };
+    service.has_own_dns
+        || service.links.iter().chain(service.extra_hosts.iter().map(|host| &host.name)).any(linked)
+        || service.volumes.iter().any(|mount| matches!(mount.target.known(), Some("/etc/hosts" | "/etc/resolv.conf")))
+}
+
+/// Whether this is a host name as people write it, and no placeholder that a script replaces: `WEB_HOST`, `@HOST@`, `$host`.
+fn is_plain(host: &str) -> bool {
+    host.starts_with(|c: char| c.is_ascii_alphabetic())
+        && host.contains(|c: char| c.is_ascii_lowercase())
+        && host.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.'))
+}
+
+/// Whether the domain of a name is not in the public DNS.
+fn is_private(name: &str) -> bool {
+    matches!(name.rsplit('.').next(), Some("local" | "internal" | "localdomain" | "docker" | "test"))
+}
+
+/// Whether Compose or Swarm can give this name to a container: `shop-app-1`, `shop_app`.
+fn is_generated(names: &BTreeMap<String, Id<Unit>>, name: &str) -> bool {
+    let ends_with_service = |name: &str, separators: &[char]| {
+        name.match_indices(separators).any(|(at, _)| names.contains_key(&name[at + 1..]))
+    };
+    let numbered = name.rsplit_once(['-', '_']).filter(|(_, number)| number.parse::<u16>().is_ok());
+    numbered.is_some_and(|(name, _)| ends_with_service(name, &['-', '_'])) || ends_with_service(name, &['_'])
+}

@@ -1,0 +1,343 @@
+//! A folder as people have it: which of its files belong to the cluster, and what each of them is.
+//!
+//! Nothing is guessed: a file whose program is not certain is left out, and [`Folder::skipped`] says so.
+
+mod allows;
+mod excluded;
+mod generated;
+mod hints;
+mod ignored;
+mod inventory;
+mod kind;
+mod map;
+mod marks;
+mod mounted;
+mod name;
+mod overlays;
+mod own;
+mod projects;
+mod recognise;
+mod signatures;
+mod size;
+mod survey;
+#[cfg(test)]
+mod tests;
+mod tree;
+mod unchecked;
+mod undefined;
+mod walk;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use camino::{Utf8Path, Utf8PathBuf};
+
+use crate::diagnostic::Diagnostic;
+use crate::readers::generated::{writes_files, written};
+use crate::readers::json::REPEATED;
+use crate::readers::problems::NO_LINE_FEED;
+use crate::readers::template::{self, IS_TEMPLATE};
+use crate::source::limits::TEXT;
+use crate::source::{Encoding, Generated, Kind as SourceKind, SourceId, SourceMap, Span};
+use crate::system::Allow;
+use crate::world::World;
+
+pub use excluded::EXCLUDED;
+pub use generated::program_words;
+pub use ignored::IGNORED;
+pub use inventory::{Inventory, OnDisk};
+pub use kind::{FileType, Kind};
+pub use map::{Mapping, Take};
+pub(crate) use marks::ONLY_CR;
+pub(super) use marks::{HARMLESS, UNREADABLE};
+pub use projects::Project;
+pub(super) use recognise::{LINES, MANUAL, OTHER, Sample, Syntax, Verdict, first_word};
+pub use tree::Tree;
+pub(super) use tree::wrap;
+pub(super) use unchecked::is_config_name;
+pub use unchecked::{Unchecked, UncheckedReason};
+
+use own::Own;
+use survey::Survey;
+use walk::Found;
+
+/// The files of one or more folders, read.
+#[derive(Debug, Default)]
+pub struct Folder {
+    /// The files that belong to the cluster, in the order of their paths.
+    pub files: Vec<File>,
+    /// The Compose projects among them.
+    pub projects: Vec<Project>,
+    /// The names of all files around the projects.
+    pub inventory: Inventory,
+    /// What the readers could not understand, in the order of the texts.
+    pub problems: Vec<Diagnostic>,
+    /// Files and folders that were not read, in the order of their paths.
+    pub skipped: Vec<Skipped>,
+    /// The findings that the files accept.
+    pub allows: Vec<Allow>,
+    /// What is wrong with words for hacc in these files, or in `hacc.kdl` beside them.
+    pub errors: Vec<Diagnostic>,
+    /// Lines of all files together.
+    pub lines: usize,
+    /// The configuration among what was skipped.
+    pub left_out: Vec<Unchecked>,
+    /// What operators do to brokers by hand.
+    pub broker_setup: crate::readers::rabbitmq::setup::Setup,
+    pub(in crate::readers) nonlocal_bind: hints::NonlocalBind,
+    /// Whether a `docker compose up` of a script or a manual names no service. `None`: there is no such command.
+    pub(in crate::readers) starts_all: Option<bool>,
+    /// The paths that the user named.
+    roots: BTreeSet<Utf8PathBuf>,
+}
+
+/// A file that belongs to the cluster.
+#[derive(Debug)]
+pub struct File {
+    /// Its path as the user would write it.
+    pub path: Utf8PathBuf,
+    /// Its entry among the sources.
+    pub source: SourceId,
+    /// Its text.
+    pub text: Arc<str>,
+    /// The place of its whole text.
+    pub span: Span,
+    /// The program that reads it.
+    pub kind: Kind,
+    /// How hacc knows that, in a few words.
+    pub why: &'static str,
+    /// The machine or the service that uses it, if the user says so.
+    pub user: Option<String>,
+    /// What it says.
+    pub tree: Tree,
+    /// How it was generated, if it is not on the disk.
+    pub generated: Option<Arc<Generated>>,
+}
+
+impl File {
+    /// Whether a command in it has this text.
+    pub fn mentions(&self, text: &str) -> bool {
+        (self.kind.commands)(&self.tree).iter().any(|command| command.contains(text))
+    }
+
+    /// Whether the user says what it is.
+    pub fn is_mapped(&self) -> bool {
+        self.why == MAPPED
+    }
+
+    /// The folder that contains it.
+    pub fn parent(&self) -> &Utf8Path {
+        self.path.parent().unwrap_or(Utf8Path::new(""))
+    }
+}
+
+/// A file or a folder that was not read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Skipped {
+    /// Its path.
+    pub path: Utf8PathBuf,
+    /// The reason, in a few words.
+    pub why: String,
+    /// Whether it may belong to the cluster: it could not be read.
+    pub failed: bool,
+}
+
+/// The text of a file, and how it is stored.
+type Text = (String, Encoding);
+
+/// Why a file with placeholders is [skipped](Skipped).
+pub(super) const TEMPLATE: &str = "a template: hacc reads the file that is made from it";
+
+const MAPPED: &str = "--map says so";
+
+/// The longest chain of ignored files that refer to each other. After it, all ignored files are read.
+const ROUNDS: usize = 4;
+
+/// Bytes of a file by which most of them are recognised.
+const LOOK_AT: usize = 16 << 10;
+
+impl Folder {
+    /// Reads all files that belong to the cluster below `paths`, which are files or folders. Their texts are added to `sources`.
+    pub fn read(world: &dyn World, paths: &[Utf8PathBuf], sources: &mut SourceMap) -> Self {
+        Self::read_as(world, paths, &[], sources)
+    }
+
+    /// The file with this place, if it is one of them.
+    #[must_use]
+    pub fn file_at(&self, place: Span) -> Option<&File> {
+        // Their texts were added in this order.
+        let after = self.files.partition_point(|file| file.span.start <= place.start);
+        self.files.get(after.checked_sub(1)?).filter(|file| place.end <= file.span.end)
+    }
+
+    /// What follows the path that the user named.
+    pub(super) fn below_root<'p>(&self, path: &'p Utf8Path) -> &'p Utf8Path {
+        let root = path.ancestors().find(|above| self.roots.contains(*above));
+        root.and_then(|root| path.strip_prefix(root).ok()).unwrap_or(path)
+    }
+
+    /// The places that hacc does not understand. A line without a line feed at its end is understood, and so is a repeated key.
+    pub fn unread(&self) -> impl Iterator<Item = Span> {
+        let problems = self.problems.iter().filter(|problem| ![NO_LINE_FEED, REPEATED].contains(&problem.code));
+        problems.filter_map(|problem| Some(problem.labels.first()?.span))
+    }
+
+    /// As [`read`](Self::read), with what the user says about the files.
+    pub fn read_as(world: &dyn World, paths: &[Utf8PathBuf], map: &[Mapping], sources: &mut SourceMap) -> Self {
+        let mut used = ignored::References::default();
+        for mapping in map.iter().filter(|mapping| !mapping.is_exclusion()) {
+            used.add(&format!("./{}", mapping.path));
+        }
+        let mut rounds = 0;
+        loop {
+            let (mut folder, mut texts) = (Self::default(), sources.clone());
+            let (found, ignored) = walk::files(world, paths, (map, &used), &mut folder.skipped);
+            let mounted = mounted::kinds(world, &found);
+            let mut folder = folder.with(world, paths, found, (map, &mounted), &mut texts);
+            if !ignored.is_empty() {
+                texts.iter().skip(sources.iter().count()).for_each(|(_, source)| used.add(source.text()));
+            }
+            rounds += 1;
+            // Someone who names a folder with only ignored files means those.
+            used.all = folder.files.is_empty() || rounds == ROUNDS;
+            if !ignored.iter().any(|(path, is_folder)| used.include(path, *is_folder)) {
+                folder.inventory = Inventory::read(world, paths, &folder.projects);
+                let named = folder.skipped.iter().filter(|of| [IGNORED, walk::EXAMPLES].contains(&of.why.as_str()));
+                let named = named.map(|of| &of.path);
+                let named =
+                    named.filter(|path| unchecked::is_config_name(path) || unchecked::holds_config(world, path));
+                folder.left_out.extend(named.map(|path| Unchecked::new(path, UncheckedReason::Ignored, None)));
+                folder.roots = paths.iter().map(|path| walk::for_people(path)).collect();
+                *sources = texts;
+                return folder;
+            }
+        }
+    }
+
+    /// Reads these files.
+    fn with(
+        self,
+        world: &dyn World,
+        paths: &[Utf8PathBuf],
+        found: Vec<Found>,
+        (map, mounted): (&[Mapping], &mounted::ByMount),
+        sources: &mut SourceMap,
+    ) -> Self {
+        let mut folder = self;
+        let mut own = Own::read(world, &beside(world, &found), sources, &mut folder.errors);
+        own.map.extend_from_slice(map);
+        let map = std::mem::take(&mut own.map);
+        let mut survey = Survey::of(world, &found, &map, mounted);
+        drop(found);
+        if let Some(rendered) = world.rendered() {
+            survey.take_rendered(world, rendered, (&map, &folder.skipped));
+        }
+        let before = sources.clone();
+        let mut read = folder.parsed(world, &survey, &map, sources);
+        if survey.take_mounted(world, &read.projects) {
+            sources.clone_from(&before);
+            read = folder.parsed(world, &survey, &map, sources);
+        }
+        let (written, unclear) = if read.files.iter().any(writes_files) {
+            // Containers find their scripts and templates through it.
+            read.inventory = Inventory::read(world, paths, &read.projects);
+            written(world, &read, sources)
+        } else {
+            (Vec::new(), Vec::new())
+        };
+        if survey.take_generated(world, &written, (&map, &folder.skipped)) {
+            *sources = before;
+            read = folder.parsed(world, &survey, &map, sources);
+        }
+        read.link_templates(world, sources);
+        read.left_out.extend(unclear.iter().filter_map(|file| {
+            let program = unchecked::program_of(FileType::of(&file.dest, &file.text)?)?;
+            Some(Unchecked::new(&file.template, UncheckedReason::Embedded, Some(program)))
+        }));
+        read.left_out.append(&mut survey.unchecked);
+        read.allows.extend(own.allows(world, (&read.files, &read.skipped), &mut read.errors));
+        read
+    }
+
+    /// This folder, which has no files yet, with those of a survey.
+    fn parsed(&self, world: &dyn World, survey: &Survey, map: &[Mapping], sources: &mut SourceMap) -> Self {
+        let (skipped, errors) = (self.skipped.clone(), self.errors.clone());
+        let mut folder = Self { skipped, errors, nonlocal_bind: survey.hints.nonlocal_bind.clone(), ..Self::default() };
+        let mut words = 0;
+        folder.starts_all = survey.hints.starts_all;
+        folder.broker_setup = survey.hints.broker_setup;
+        for (path, decision) in &survey.files {
+            match decision.clone().and_then(|read| size::admit(read.0, &read.2.0, &mut words).map(|()| read)) {
+                Ok((kind, why, text)) => {
+                    let user = map::said(map, path, |mapping| mapping.user.clone());
+                    folder.add(path.clone(), (kind, why, user), text, survey.generated.get(path).cloned(), sources);
+                }
+                Err((why, failed)) => {
+                    folder.errors.extend(size::error(path, &why).filter(|_| failed));
+                    folder.skipped.push(Skipped { path: path.clone(), why, failed });
+                }
+            }
+        }
+        folder.skipped.sort_by(|a, b| a.path.cmp(&b.path));
+        folder.projects = projects::read(world, &folder.files, &survey.hints, sources, &mut folder.problems);
+        folder.problems.sort_by_key(|problem| problem.labels.first().map(|label| label.span));
+        folder
+    }
+
+    fn add(
+        &mut self,
+        path: Utf8PathBuf,
+        (kind, why, user): (Kind, &'static str, Option<String>),
+        (text, encoding): Text,
+        generated: Option<Arc<Generated>>,
+        sources: &mut SourceMap,
+    ) {
+        let (text, has_only_cr) = marks::with_line_feeds(kind, text);
+        let Some(source) = sources.add_as(SourceKind::Adopted, path.clone(), text) else {
+            let why = "all files together have more than 4 GiB".to_owned();
+            self.skipped.push(Skipped { path, why, failed: true });
+            return;
+        };
+        sources.set_generated(source, generated.clone());
+        let (tree, problems) = (kind.read)(sources.get(source));
+        if problems.iter().any(is_template) || template::has_blocks(kind, sources.get(source).text()) {
+            let program = unchecked::program_of(kind);
+            let written = generated.as_ref().map_or(&path, |file| &file.template);
+            self.left_out.extend(program.map(|_| Unchecked::new(written, UncheckedReason::Template, program)));
+            self.skipped.push(Skipped { path, why: TEMPLATE.to_owned(), failed: false });
+            return;
+        }
+        self.problems.extend(marks::problem(kind, sources.get(source), encoding));
+        self.problems.extend(has_only_cr.then(|| marks::line_ends(kind, sources.get(source))));
+        self.problems.extend(problems);
+        self.allows.extend(allows::allows(kind, sources.get(source), &mut self.errors));
+        self.lines += sources.get(source).text().lines().count();
+        let (span, text) = (sources.get(source).span(), sources.get(source).shared_text());
+        self.files.push(File { path, source, text, span, kind, why, user, tree, generated });
+    }
+}
+
+/// Every `hacc.kdl` among these files, or beside one that was named.
+fn beside(world: &dyn World, found: &[Found]) -> Vec<Utf8PathBuf> {
+    let named = found.iter().filter(|found| !found.in_folder).map(|found| found.path.with_file_name(own::NAME));
+    let named: Vec<Utf8PathBuf> = named.filter(|path| world.start(path, 0).is_ok()).collect();
+    let others = found.iter().filter(|found| found.path.file_name() == Some(own::NAME)).map(|found| found.path.clone());
+    let mut all: Vec<Utf8PathBuf> = others.chain(named).collect();
+    all.sort();
+    all.dedup();
+    all
+}
+
+/// The readers report placeholders of templates: what stands in their place is in no file.
+fn is_template(problem: &Diagnostic) -> bool {
+    problem.message == IS_TEMPLATE
+}
+
+fn text(world: &dyn World, path: &Utf8Path) -> Result<Text, (String, bool)> {
+    let bytes = world.start(path, TEXT + 1).map_err(|error| (error.to_string(), true))?;
+    if bytes.len() > TEXT {
+        return Err((format!("it is larger than {} MiB, {}", TEXT >> 20, size::AT_MOST), true));
+    }
+    // Binary files are for other programs.
+    Encoding::decode_with_others(bytes).map_err(|found| (found.to_string(), false))
+}

@@ -1,0 +1,96 @@
+use std::collections::BTreeMap;
+
+use camino::{Utf8Path, Utf8PathBuf};
+use rustc_hash::FxHashSet;
+
+use super::hints::Hints;
+use super::{File, FileType, overlays, undefined};
+use crate::diagnostic::Diagnostic;
+use crate::readers::compose::{self, Files, Request, Role};
+use crate::source::{Kind as SourceKind, Source, SourceId, SourceMap};
+use crate::world::World;
+
+/// What one `docker compose` runs.
+#[derive(Debug)]
+pub struct Project {
+    /// The folder of its first file: relative paths begin there.
+    pub folder: Utf8PathBuf,
+    /// Its Compose files, by their number in [`Folder::files`](super::Folder::files).
+    pub files: Vec<usize>,
+    /// Whether it is an overlay that was read without the file below it.
+    pub is_fragment: bool,
+    /// Everything that they say together.
+    pub model: compose::Project,
+}
+
+/// The projects of these files. A file that another one includes or extends is a part of that project.
+pub(super) fn read(
+    world: &dyn World,
+    files: &[File],
+    hints: &Hints,
+    sources: &mut SourceMap,
+    problems: &mut Vec<Diagnostic>,
+) -> Vec<Project> {
+    let mut open =
+        Open { world, known: files.iter().map(|file| (file.path.clone(), Some(file.source))).collect(), sources };
+    let mut read = |numbers: &[usize]| {
+        let request = Request {
+            files: numbers.iter().map(|n| files[*n].path.clone()).collect(),
+            // People start Compose in the folder of its file.
+            variables: BTreeMap::from([("PWD".to_owned(), ".".to_owned())]),
+            ..Request::default()
+        };
+        compose::read(&mut open, &request)
+    };
+    let numbers = (0..files.len()).filter(|n| files[*n].kind == FileType::COMPOSE);
+    let mut alone: BTreeMap<usize, _> = numbers.map(|n| (n, read(&[n]))).collect();
+    let plans = overlays::plans(files, &alone.iter().map(|(n, (model, _))| (*n, model)).collect(), hints);
+    let (mut included, mut extended) = (FxHashSet::default(), FxHashSet::default());
+    for (n, (model, _)) in &alone {
+        let own = &files[*n].path;
+        let paths = |role| model.files.iter().filter(move |used| used.role == role && used.path != *own);
+        // Of files that include each other, the first one is the project.
+        if !included.contains(own) {
+            included.extend(paths(Role::Include).map(|used| used.path.clone()));
+        }
+        extended.extend(paths(Role::Extends).map(|used| used.path.clone()));
+    }
+    let (mut projects, mut is_default) = (Vec::new(), Vec::new());
+    for plan in plans {
+        let is_part = |path| included.contains(path) || (!plan.is_default && extended.contains(path));
+        if plan.files.iter().all(|n| is_part(&files[*n].path)) {
+            continue;
+        }
+        let known = alone.remove(&plan.files[0]).filter(|_| plan.files.len() == 1);
+        let (mut model, found) = known.unwrap_or_else(|| read(&plan.files));
+        model.is_complete &= !plan.is_open;
+        problems.extend(found);
+        is_default.push(plan.is_default);
+        let folder = files[plan.files[0]].parent();
+        let is_fragment = plan.is_fragment;
+        projects.push(Project { folder: folder.to_owned(), files: plan.files, is_fragment, model });
+    }
+    undefined::add(&mut projects, &is_default);
+    projects
+}
+
+/// The files that Compose opens.
+struct Open<'a> {
+    world: &'a dyn World,
+    sources: &'a mut SourceMap,
+    known: BTreeMap<Utf8PathBuf, Option<SourceId>>,
+}
+
+impl Files for Open<'_> {
+    fn open(&mut self, path: &Utf8Path) -> Option<&Source> {
+        let id = if let Some(known) = self.known.get(path) {
+            *known
+        } else {
+            let text = super::text(self.world, path).ok();
+            let id = text.and_then(|(text, _)| self.sources.add_as(SourceKind::Adopted, path, text));
+            self.known.insert(path.to_owned(), id);
+            id
+        };
+        id.map(|id| self.sources.get(id))
+    }
+}

@@ -1,0 +1,184 @@
+//! Looks at each file that was found, and decides whether hacc reads it, and as what.
+
+use std::collections::BTreeMap;
+use std::ops::Bound;
+use std::sync::Arc;
+
+use camino::{Utf8Path, Utf8PathBuf};
+
+use super::excluded::UNMAPPED;
+use super::hints::Hints;
+use super::name::{self, Format, Name};
+use super::recognise::{OTHER, Verdict, recognise};
+use super::unchecked::{self, Unchecked, UncheckedReason};
+use super::walk::Found;
+use super::{Kind, LOOK_AT, Mapping, Project, Take, Text, map, mounted, own, text};
+use crate::readers::{ADAPTERS, among};
+use crate::source::limits::{ADOPTED_FILES, ADOPTED_TEXT};
+use crate::source::{Encoding, Generated};
+use crate::world::World;
+
+/// What a file is, how hacc knows, and its text; or why it is not read, and whether it may belong to the cluster.
+type Decision = Result<(Kind, &'static str, Text), (String, bool)>;
+
+/// The decisions on all files.
+#[derive(Default)]
+pub(super) struct Survey {
+    pub files: BTreeMap<Utf8PathBuf, Decision>,
+    pub unchecked: Vec<Unchecked>,
+    pub hints: Hints,
+    pub generated: BTreeMap<Utf8PathBuf, Arc<Generated>>,
+}
+
+fn left(why: &str) -> Decision {
+    Err((why.to_owned(), false))
+}
+
+impl Survey {
+    /// `found` is sorted by path.
+    pub fn of(world: &dyn World, found: &[Found], map: &[Mapping], mounted: &mounted::ByMount) -> Self {
+        let (mut survey, mut files) = (Self::default(), Vec::new());
+        let (mut count, mut size) = (0, 0);
+        for file in found {
+            let path = &file.path;
+            if count >= ADOPTED_FILES || size >= ADOPTED_TEXT {
+                let why = format!("nothing is read after {ADOPTED_FILES} files or {} MiB", ADOPTED_TEXT >> 20);
+                files.push((path.clone(), Err((why, true))));
+                break;
+            }
+            let decision = match (map::said(map, path, |mapping| mapping.take), mounted.get(path)) {
+                (Some(Take::Never), _) => left(UNMAPPED),
+                (Some(Take::As(kind)), _) => text(world, path).map(|text| (kind, super::MAPPED, text)),
+                (None, Some(&(kind, why))) => text(world, path).map(|text| (kind, why, text)),
+                (None, None) if file.in_folder => survey.in_folder(world, path, found),
+                (None, None) => text(world, path).and_then(|text| survey.whole(path, &Name::of(path), text)),
+            };
+            if let Ok((.., (text, _))) = &decision {
+                (count, size) = (count + 1, size + text.len());
+                survey.hints.add(path, text);
+            }
+            files.push((path.clone(), decision));
+        }
+        Self { files: files.into_iter().collect(), ..survey }
+    }
+
+    fn in_folder(&mut self, world: &dyn World, path: &Utf8Path, all: &[Found]) -> Decision {
+        if path.file_name() == Some(own::NAME) {
+            return left("it is for hacc itself");
+        }
+        let name = Name::of(path);
+        let start = || world.start(path, LOOK_AT).map_err(|error| (error.to_string(), true));
+        if name.format == Format::Foreign {
+            if among("ini properties tf toml", name.ending()) || name.plain == "vagrantfile" {
+                self.other(path, &name, &beginning(start().unwrap_or_default()));
+            } else if name.plain.starts_with("readme") || among("justfile makefile", &name.plain) {
+                self.hints.add(path, &beginning(start().unwrap_or_default()));
+            }
+            return left(OTHER);
+        }
+        if let Some(why) = unused(path, &name, all) {
+            if matches!(why, name::SAMPLE | name::TEMPLATE) {
+                self.other(path, &name, &beginning(start().unwrap_or_default()));
+            }
+            return left(why);
+        }
+        let start = start()?;
+        let whole = start.len() < LOOK_AT;
+        let start = beginning(start);
+        match recognise(path, &name, &start, whole) {
+            Verdict::Is(kind, _) if path.iter().rev().nth(1) == Some("templates") && (kind.is_template)(&start) => {
+                self.unchecked.push(Unchecked::new(path, UncheckedReason::Template, unchecked::program_of(kind)));
+                left(super::TEMPLATE)
+            }
+            Verdict::Is(kind, why) => Ok((kind, why, text(world, path)?)),
+            Verdict::Not(OTHER) => {
+                self.other(path, &name, &start);
+                left(OTHER)
+            }
+            Verdict::Not(why) => {
+                self.hints.add(path, &start);
+                left(why)
+            }
+            // Of what a large file is, its beginning says nothing.
+            Verdict::More => self.whole(path, &name, text(world, path).map_err(|(why, _)| (why, false))?),
+        }
+    }
+
+    fn whole(&mut self, path: &Utf8Path, name: &Name, text: Text) -> Decision {
+        match recognise(path, name, &text.0, true) {
+            Verdict::Is(kind, why) => Ok((kind, why, text)),
+            Verdict::Not(OTHER) | Verdict::More => {
+                self.other(path, name, &text.0[..text.0.floor_char_boundary(4 * LOOK_AT)]);
+                left(OTHER)
+            }
+            Verdict::Not(why) => left(why),
+        }
+    }
+
+    /// Notes what a file holds that is not read.
+    fn other(&mut self, path: &Utf8Path, name: &Name, text: &str) {
+        if name.unused.is_some() || !matches!(name.format, Format::Json | Format::Source | Format::Notes) {
+            self.hints.add(path, text);
+            self.unchecked.extend(unchecked::in_other(path, name, text));
+        }
+    }
+
+    /// Takes the files that a container has as its configuration, whatever their name and content. Returns whether there are new ones.
+    pub fn take_mounted(&mut self, world: &dyn World, projects: &[Project]) -> bool {
+        let services = projects.iter().flat_map(|project| &project.model.services);
+        let mounts = services.flat_map(|service| &service.volumes);
+        let mounts = mounts.filter(|mount| ADAPTERS.iter().any(|of| mount.target.masked().contains(of.name)));
+        let mounts: BTreeMap<&Utf8Path, &str> =
+            mounts.filter_map(|mount| Some((mount.path.as_deref()?, mount.target.known()?))).collect();
+        let mut size = None;
+        for (source, target) in mounts {
+            for (path, decision) in self.files.range_mut::<Utf8Path, _>((Bound::Included(source), Bound::Unbounded)) {
+                let Ok(rest) = path.strip_prefix(source) else { break };
+                if matches!(decision, Err((why, _)) if [OTHER, name::SAMPLE, name::COPY].contains(&why.as_str()))
+                    && size < Some(ADOPTED_TEXT)
+                    && let Some(kind) = kind_at(&Utf8Path::new(target).join(rest))
+                    && let Ok(text) = text(world, path)
+                {
+                    *size.get_or_insert(0) += text.0.len();
+                    *decision = Ok((kind, "a service has it as its configuration", text));
+                }
+            }
+        }
+        self.unchecked.retain(|of| self.files.get(&of.path).is_none_or(Result::is_err));
+        size.is_some()
+    }
+}
+
+/// The kind of the file that a program loads from this path of its container.
+fn kind_at(path: &Utf8Path) -> Option<Kind> {
+    let mut parts = path.iter().rev();
+    let (name, folder, above) = (parts.next()?, parts.next()?, parts.next()?);
+    let files = |folder: &str| ADAPTERS.iter().find(|of| of.name == folder).map(|of| of.files);
+    if folder == "conf.d" && path.extension() == Some("conf") {
+        return files(above)?.first().copied();
+    }
+    files(folder)?.iter().copied().find(|kind| above == "etc" && kind.file_names.contains(&name))
+}
+
+/// Why no program reads a file with this name.
+fn unused(path: &Utf8Path, name: &Name, all: &[Found]) -> Option<&'static str> {
+    let exists = |path: &Utf8Path| all.binary_search_by(|found| found.path.as_path().cmp(path)).is_ok();
+    // `keepalived.conf.backup` is a copy only beside `keepalived.conf`: else it is the other half of `keepalived.conf.master`.
+    let is_copy = path.as_str().strip_suffix(".backup").is_some_and(|original| exists(Utf8Path::new(original)));
+    // The same for `keepalived.conf.1` and `keepalived.conf.2`.
+    let by_name = name.unused.filter(|_| name::without_number(path).is_none_or(|plain| exists(&plain)));
+    by_name.or(is_copy.then_some("a copy of the file beside it"))
+}
+
+/// The first bytes of a file as text: UTF-16 if it begins with its mark, and whatever can be read of others.
+fn beginning(mut bytes: Vec<u8>) -> String {
+    if bytes.len() >= LOOK_AT || bytes.contains(&0) {
+        // No half character of UTF-16.
+        bytes.truncate(bytes.len() & !1);
+    }
+    match Encoding::decode_with_others(bytes) {
+        Ok((text, _)) => text,
+        // Binary files have no lines that a program reads.
+        Err(_) => String::new(),
+    }
+}

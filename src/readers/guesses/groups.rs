@@ -1,0 +1,171 @@
+//! Files that hacc checks together without evidence that they belong together. Names such as `lb1` and `lb2` are evidence.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use camino::Utf8Path;
+use petgraph::unionfind::UnionFind;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::{Guesses, stages};
+use crate::readers::folder::{File, Kind, Project};
+use crate::readers::machines::{Member, RESEMBLES, base, is_common, is_include_folder, stem, word};
+use crate::source::Span;
+use crate::system::GuessKind::{OneCluster, OneEnvironment, Together, UsedThere};
+use crate::system::{GuessKind, Program};
+
+/// A smaller project is meant to start as a whole.
+const MENU_SERVICES: usize = 12;
+
+/// So many sets of unrelated services that need one port are no slip.
+const MENU_CLASHES: usize = 3;
+
+impl Guesses<'_> {
+    pub(super) fn groups(&mut self) {
+        let folder = self.folder;
+        self.add(OneEnvironment, folder.files.iter().filter_map(|file| Some((file.span, stages::of(folder, file)?))));
+        self.separate_folders();
+        self.variants();
+        self.forms();
+        for project in &folder.projects {
+            self.profiles(project);
+            self.menu(project);
+        }
+        for member in &self.machines.members {
+            if member.service.is_some() {
+                let guessed = member.files.iter().filter(|used| used.why == RESEMBLES || member.is_guess);
+                let files = guessed.map(|used| (folder.files[used.file].span, true));
+                self.add(UsedThere, files.chain([(self.block(member.span), false)]));
+            } else if folder.file_at(member.span).is_none_or(|file| file.generated.is_none()) {
+                self.parts(member);
+            }
+        }
+    }
+
+    /// Folders beside each other that are a series, or that each have a whole group or a README.
+    fn separate_folders(&mut self) {
+        let folder = self.folder;
+        let mut counts: FxHashMap<(&Utf8Path, Program), FxHashSet<(usize, String)>> = FxHashMap::default();
+        let mut whole: FxHashSet<&Utf8Path> = FxHashSet::default();
+        for member in self.machines.members.iter().filter(|member| member.program != Program::Application) {
+            let role = (self.machines.machines[member.machine].row, stem(&member.name.value));
+            for above in folder.file_at(member.span).into_iter().flat_map(|file| file.parent().ancestors()) {
+                if !counts.entry((above, member.program)).or_default().insert(role.clone()) {
+                    whole.insert(above);
+                }
+            }
+        }
+        whole.extend(self.documented());
+        let mut sides: BTreeMap<(GuessKind, &Utf8Path), Vec<(Span, String)>> = BTreeMap::new();
+        let mounted = self.machines.members.iter().flat_map(|member| &member.files).filter(|used| used.from.is_some());
+        let homes: FxHashMap<usize, &File> =
+            mounted.filter_map(|of| Some((of.file, folder.file_at(of.from)?))).collect();
+        for (n, file) in folder.files.iter().enumerate() {
+            // A mounted file belongs to the project that mounts it.
+            for above in base(homes.get(&n).unwrap_or(&file).parent()).ancestors() {
+                let (Some(parent), Some(name)) = (above.parent(), above.file_name()) else { continue };
+                if stages::is_of_series(name) && (whole.contains(above) || !name.starts_with("lab")) {
+                    sides.entry((OneEnvironment, parent)).or_default().push((file.span, name.to_owned()));
+                } else if whole.contains(above) {
+                    sides.entry((OneCluster, parent)).or_default().push((file.span, stem(name)));
+                }
+            }
+        }
+        for ((kind, _), places) in sides {
+            self.add(kind, places);
+        }
+    }
+
+    /// Main files in one folder whose names differ in more than a number or a role: `haproxy.cfg` and `haproxy-tls.cfg`.
+    fn variants(&mut self) {
+        let loose = self.machines.members.iter().filter(|member| member.service.is_none());
+        let mut beside: BTreeMap<(&Utf8Path, Kind), Vec<(Span, String)>> = BTreeMap::new();
+        for file in loose.flat_map(|member| &member.files).map(|used| &self.folder.files[used.file]) {
+            if file.kind.is_for_proxy() && (file.kind.is_main)(&file.tree) && !is_included(file) {
+                beside.entry((file.parent(), file.kind)).or_default().push((file.span, stem(&word(&file.path))));
+            }
+        }
+        for places in beside.into_values() {
+            self.add(OneCluster, places);
+        }
+    }
+
+    /// Compose files in one folder that define the same service, and are not named after machines.
+    fn forms(&mut self) {
+        let folder = self.folder;
+        let mut first: FxHashMap<(&Utf8Path, &str), usize> = FxHashMap::default();
+        let mut forms: BTreeMap<&Utf8Path, BTreeSet<usize>> = BTreeMap::new();
+        for (p, project) in folder.projects.iter().enumerate() {
+            for service in &project.model.services {
+                let other = *first.entry((&project.folder, service.name.written())).or_insert(p);
+                if other != p {
+                    forms.entry(&project.folder).or_default().extend([other, p]);
+                }
+            }
+        }
+        for projects in forms.into_values() {
+            let places = projects.into_iter().flat_map(|p| {
+                let files = &folder.projects[p].files;
+                let side = stem(folder.files[files[0]].path.file_stem().unwrap_or_default());
+                files.iter().map(move |n| (folder.files[*n].span, side.clone()))
+            });
+            self.add(Together, places);
+        }
+    }
+
+    /// Services that have no profile in common.
+    fn profiles(&mut self, project: &Project) {
+        let optional: Vec<_> = project.model.services.iter().filter(|service| !service.profiles.is_empty()).collect();
+        let (mut sets, mut first) = (UnionFind::<usize>::new(optional.len()), FxHashMap::default());
+        for (n, service) in optional.iter().enumerate() {
+            for profile in &service.profiles {
+                sets.union(*first.entry(profile.masked()).or_insert(n), n);
+            }
+        }
+        let places = optional.iter().enumerate().map(|(n, service)| (self.block(service.name.span), sets.find(n)));
+        self.add(Together, places.collect::<Vec<_>>());
+    }
+
+    /// Ports of services from which users pick: `app` and `app-dev`, or those of a large project in which many ports collide or that
+    /// commands start only by name.
+    fn menu(&mut self, project: &Project) {
+        let services = &project.model.services;
+        // For each port of the host: the names of its services without numbers, and its places.
+        let mut ports: BTreeMap<_, (BTreeSet<String>, Vec<Span>)> = BTreeMap::new();
+        for service in services {
+            for published in service.ports.iter().filter_map(|port| port.published.as_ref()) {
+                let Some(range) = published.value else { continue };
+                let (names, places) = ports.entry(range.first).or_default();
+                names.extend(service.profiles.is_empty().then(|| service.name.written().replace(char::is_numeric, "")));
+                places.push(published.span);
+            }
+        }
+        let clashes: BTreeSet<_> = ports.values().map(|(names, _)| names).filter(|names| names.len() > 1).collect();
+        let is_large = services.len() >= MENU_SERVICES;
+        let is_menu = is_large && clashes.len() >= MENU_CLASHES;
+        let is_picked = is_large && self.folder.starts_all == Some(false);
+        let optional = ports.values().filter(|(names, _)| {
+            let stages: BTreeSet<_> = names.iter().map(|name| stages::of_name(name)).collect();
+            is_menu || (is_picked && names.len() > 1) || (stages.len() > 1 && stages.len() == names.len())
+        });
+        self.add(GuessKind::AllStarted, optional.flat_map(|(_, places)| places).map(|at| (*at, ())));
+    }
+
+    /// The files of a proxy outside of containers: parts that nothing includes, and files from another folder.
+    fn parts(&mut self, member: &Member) {
+        let folder = self.folder;
+        let files = || member.files.iter().map(|used| &folder.files[used.file]).filter(|file| file.kind.is_for_proxy());
+        let is_main = |file: &File| (file.kind.is_main)(&file.tree);
+        if !files().any(|file| !file.kind.is_sidecar && file.kind.has_includes && is_main(file)) {
+            let parts = files().filter(|file| !is_main(file) && !is_included(file));
+            self.add(Together, parts.map(|file| (file.span, file.span)));
+        }
+        let homes = files().map(|file| (file.span, base(file.parent()))).filter(|(_, home)| !is_common(home));
+        self.add(UsedThere, homes.map(|(place, home)| (place, home.file_name())));
+    }
+}
+
+/// Whether the path of a file shows that it is loaded with those beside it: `conf.d/shop.cfg`, `10-shop.cfg`.
+fn is_included(file: &File) -> bool {
+    file.parent().file_name().is_some_and(|name| is_include_folder(name) && name != "sites-available")
+        || file.path.file_name().is_some_and(|name| name.starts_with(|c: char| c.is_ascii_digit()))
+}

@@ -1,0 +1,395 @@
+//! Where ports forward to: one claim for each section of servers behind a port.
+
+use rustc_hash::FxHashSet;
+
+use super::binds::{Port, ports};
+use super::config::{Config, Proxy, Server as Entry, address_at};
+use super::options::Opt;
+use super::probe::probe;
+use super::settings::Key;
+use super::values::{part, read, text};
+use super::web;
+use crate::readers::claims::Builder;
+use crate::readers::claims::servers::{Server, Wanted};
+use crate::readers::claims::web::Redirect;
+use crate::readers::haproxy::Word;
+use crate::source::{Span, Spanned};
+use crate::system::{
+    Avoids, Fact, ForwardClaim, Id, ListenClaim, Needed, Origin, ProxyClaim, ServerClaim, ServerState, StatsClaim,
+    TimeoutClaims, TlsClaim, Transport, Unit, Value,
+};
+use crate::values::{CheckKind, Mode, TlsFiles, TlsVersion, Verify};
+
+/// For how many ports, and for how many frontends, the servers of one section are claimed: each claim repeats them all.
+const MOST: usize = 32;
+
+/// Claims of servers that these repeats may add up to.
+const MAX_REPEATS: usize = 200_000;
+
+/// A section of servers behind a port.
+pub(super) struct Way<'c, 'a> {
+    pub servers: &'c Proxy<'a>,
+    /// The place that leads there.
+    pub at: Span,
+    /// The host names for which it does.
+    pub names: Fact<String>,
+    /// The prefixes of paths for it; only for an import.
+    pub path: Fact<String>,
+}
+
+impl Builder<'_> {
+    /// The ports of every `listen` and `frontend`, and where they lead.
+    pub(super) fn haproxy_sections(&mut self, unit: Id<Unit>, config: &Config<'_>) {
+        let servers: usize = config.proxies.iter().map(|proxy| proxy.servers.len()).sum();
+        let repeats = if self.whole { MOST } else { (MAX_REPEATS / servers.max(1)).isqrt().clamp(1, MOST) };
+        let mut left = vec![repeats; config.proxies.len()];
+        let mut redirects = Vec::new();
+        for (n, proxy) in config.proxies.iter().enumerate() {
+            if proxy.section.keyword() == "backend" {
+                continue;
+            }
+            let ways = ways(config, n, &mut left, self.whole);
+            let ports = ports(&proxy.binds);
+            let (name, at) = proxy.name();
+            // A section that only shows statistics.
+            let name = if ways.is_empty() && !proxy.stats.is_empty() { "stats".to_owned() } else { name };
+            let listens: Vec<Id<ListenClaim>> =
+                ports.iter().map(|port| self.haproxy_port(unit, &name, proxy, port)).collect();
+            self.haproxy_statistics(unit, proxy, listens.first().copied(), at);
+            // An import lists such a page as left out.
+            let is_linted = !self.whole;
+            for way in ways.iter().filter(|way| is_linted && way.servers.section.keyword() == "backend") {
+                self.haproxy_statistics(unit, way.servers, listens.first().copied(), way.servers.name().1);
+            }
+            if web::redirects(proxy) {
+                let plain = ports.iter().zip(&listens).filter(|(port, _)| port.line.flag("ssl").is_none());
+                let mut seen = rustc_hash::FxHashSet::default();
+                let plain = plain.filter(|(port, _)| is_linted || seen.insert(port.number.known().copied()));
+                redirects.extend(plain.map(|(_, listen)| Redirect { listen: *listen, names: Vec::new() }));
+            }
+            // With several ways, conditions choose: then one port stands for all.
+            let most = if ways.len() == 1 || self.whole { repeats } else { 1 };
+            // It is not one that only redirects to another one.
+            let is_tls = |port: &Port<'_>| port.line.flag("ssl").is_some();
+            let only_tls = (most == 1 || self.whole) && web::redirects(proxy) && ports.iter().any(is_tls);
+            let serving = ports.iter().zip(listens).filter(|(port, _)| !only_tls || is_tls(port));
+            for (port, listen) in serving.take(most) {
+                for way in &ways {
+                    self.haproxy_way(unit, (port, listen), proxy, way);
+                }
+            }
+        }
+        self.redirects(unit, &redirects);
+    }
+
+    pub(super) fn haproxy_port(
+        &mut self,
+        unit: Id<Unit>,
+        name: &str,
+        proxy: &Proxy<'_>,
+        port: &Port<'_>,
+    ) -> Id<ListenClaim> {
+        let mut fact = port.number.clone();
+        if proxy.is_unsure()
+            && let Value::Known(number) = fact.value
+        {
+            fact.value = Value::unresolved(number.to_string());
+        }
+        self.transparent.extend(port.line.flag("transparent").and(port.address).map(|address| address.span));
+        self.listen(ListenClaim {
+            unit,
+            name: name.to_owned(),
+            port: fact,
+            bind: port.address,
+            transport: Transport::Tcp,
+            protocol: None,
+            tls: port.line.flag("ssl").is_some(),
+            key: None,
+        })
+    }
+
+    pub(super) fn haproxy_statistics(
+        &mut self,
+        unit: Id<Unit>,
+        proxy: &Proxy<'_>,
+        listen: Option<Id<ListenClaim>>,
+        at: Span,
+    ) {
+        // With `mode tcp`, HAProxy warns that it ignores them.
+        let answers = proxy.settings.word(Key::Mode, 1).is_some_and(|(_, word)| !word.is("tcp"));
+        let is_sure = answers && !proxy.stats.is_empty() && !proxy.is_unsure();
+        let Some(listen) = listen.filter(|_| is_sure) else { return };
+        let path = || match proxy.settings.word(Key::StatsUri, 2) {
+            Some((line, word)) => read(line, word, |text| Some(text.to_owned())),
+            None => Fact::usual("/haproxy?stats".to_owned()),
+        };
+        let users = proxy.stats.iter().filter(|line| line.starts_with(&["stats", "auth"]));
+        let mut open = true;
+        for line in users {
+            open = false;
+            let Some(word) = line.word(2) else { continue };
+            let value = word.value();
+            let Some((user, password)) = value.split_once(':') else { continue };
+            let secret = part(word, &value, user.len() + 1, value.len());
+            let password = if word.is_dynamic() { Fact::absent() } else { self.secret(password, secret.span) };
+            let name = part(word, &value, 0, user.len());
+            let user = Fact::written(name.value, name.span);
+            self.system.stats.push(StatsClaim { unit, listen, path: path(), user, password, span: line.span() });
+        }
+        if open {
+            let (user, password) = (Fact::absent(), Fact::absent());
+            self.system.stats.push(StatsClaim { unit, listen, path: path(), user, password, span: at });
+        }
+    }
+
+    /// The claims of one way, without servers.
+    pub(super) fn haproxy_forward(
+        &mut self,
+        unit: Id<Unit>,
+        (port, listen): (&Port<'_>, Id<ListenClaim>),
+        front: &Proxy<'_>,
+        way: &Way<'_, '_>,
+    ) -> (Id<ForwardClaim>, Id<ProxyClaim>) {
+        let back = way.servers;
+        let check = probe(back, self.whole);
+        let first = back.servers.first().and_then(|server| server.line.word(address_at(server.line)));
+        let to = first.map_or_else(
+            || Spanned::new(back.name().0, way.at),
+            |address| Spanned::new(address.value().into_owned(), address.span()),
+        );
+        let forward = self.system.forwards.push(ForwardClaim {
+            unit,
+            listen: Some(listen),
+            to,
+            via: None,
+            targets: Vec::new(),
+            elsewhere: Vec::new(),
+            named: Vec::new(),
+            needed: Needed::Always,
+            check: check.as_ref().map(|check| check.kind.known().copied().unwrap_or(CheckKind::Tcp)),
+        });
+        let timeouts = TimeoutClaims {
+            connect: back.settings.timeout(Key::Connect),
+            client: front.settings.timeout(Key::Client),
+            server: back.settings.timeout(Key::Server),
+            idle: back.settings.timeout(Key::Tunnel),
+        };
+        // A backend in `mode http` reads requests behind any frontend.
+        let [own, behind] = [front, back].map(|proxy| proxy.settings.value_or(Key::Mode, Mode::Tcp, mode));
+        let is_upgraded = !self.whole && own.known() == Some(&Mode::Tcp) && behind.known() == Some(&Mode::Http);
+        let proxy = self.system.proxies.push(ProxyClaim {
+            redirect: None,
+            unit,
+            listen,
+            forward,
+            mode: if is_upgraded { behind } else { own },
+            balance: back.settings.value(Key::Balance, |text| Some(text.to_owned())).unwrap_or_else(Fact::absent),
+            maxconn: limit(front.settings.value(Key::Maxconn, |text| text.parse().ok())),
+            accept_proxy: accept_proxy(front, port),
+            send_proxy: send_proxy(back),
+            tls: port.line.flag("ssl").map(|word| certificate(port, word)),
+            send_tls: send_tls(back),
+            max_body: Fact::absent(),
+            server_name: way.names.clone(),
+            path: way.path.clone(),
+            timeouts,
+            check,
+            servers: Vec::new(),
+            span: way.at,
+        });
+        (forward, proxy)
+    }
+
+    fn haproxy_way(
+        &mut self,
+        unit: Id<Unit>,
+        (port, listen): (&Port<'_>, Id<ListenClaim>),
+        front: &Proxy<'_>,
+        way: &Way<'_, '_>,
+    ) {
+        let (forward, proxy) = self.haproxy_forward(unit, (port, listen), front, way);
+        let back = way.servers;
+        let mut servers: Vec<Server> = back.servers.iter().map(|entry| server(entry, &port.number)).collect();
+        // Together, they serve like others.
+        let backup = |server: &Server| server.claim.backup.known() == Some(&true);
+        if back.settings.line(Key::Allbackups).is_some() && servers.iter().all(backup) {
+            for server in &mut servers {
+                server.claim.backup = Fact::usual(false);
+            }
+        }
+        // The servers of a template are not known, so nothing is said of those that are written either.
+        self.wanted.push(Wanted { forward, proxy: back.complete.then_some(proxy), servers });
+    }
+}
+
+/// The sections of servers behind a section: each once, or with `whole` once for each line that leads there.
+fn ways<'c, 'a>(config: &'c Config<'a>, n: usize, left: &mut [usize], whole: bool) -> Vec<Way<'c, 'a>> {
+    let proxy = &config.proxies[n];
+    let (_, own) = proxy.name();
+    let mut ways = Vec::new();
+    if proxy.is_unsure() {
+        return ways;
+    }
+    if !proxy.servers.is_empty() || !proxy.complete {
+        ways.push(Way { servers: proxy, at: own, names: Fact::absent(), path: Fact::absent() });
+    }
+    let last = proxy.settings.word(Key::Backend, 1);
+    let mut seen = FxHashSet::default();
+    let tests = web::tests(proxy);
+    let paths = whole.then(|| web::paths(proxy)).flatten().unwrap_or_default();
+    for (line, word) in proxy.uses.iter().copied().chain(last) {
+        let Some(to) = config.backends.get(word.value().as_ref()).copied() else { continue };
+        let servers = &config.proxies[to];
+        let known = !servers.is_unsure() && (!servers.servers.is_empty() || !servers.complete);
+        if known && (seen.insert(to) || whole) && left[to] > 0 {
+            left[to] -= 1;
+            // A line of `defaults` leads there from every section.
+            let inherited = last.is_some_and(|(_, last)| last.span() == word.span()) && !is_own(proxy, word);
+            let (names, path) = match paths.get(&line.span()) {
+                Some(paths) => (Fact::absent(), Fact::written(paths.join(" "), line.span())),
+                None => (web::names(&tests, line), Fact::absent()),
+            };
+            ways.push(Way { servers, at: if inherited { own } else { word.span() }, names, path });
+        }
+    }
+    ways
+}
+
+fn is_own(proxy: &Proxy<'_>, word: Word<'_>) -> bool {
+    proxy.section.lines_of(&["default_backend"]).any(|line| line.word(1).is_some_and(|own| own.span() == word.span()))
+}
+
+pub(super) fn mode(text: &str) -> Option<Mode> {
+    match text {
+        "tcp" => Some(Mode::Tcp),
+        "http" => Some(Mode::Http),
+        _ => None,
+    }
+}
+
+/// Zero is no limit.
+fn limit(fact: Option<Fact<i64>>) -> Fact<i64> {
+    fact.filter(|fact| fact.known() != Some(&0)).unwrap_or_else(Fact::absent)
+}
+
+fn accept_proxy(front: &Proxy<'_>, port: &Port<'_>) -> Fact<bool> {
+    if let Some(word) = port.line.flag("accept-proxy") {
+        return Fact::written(true, word.span());
+    }
+    match front.settings.line(Key::ExpectProxy) {
+        Some(line) => Fact { value: Value::unresolved(""), origin: Origin::Written(line.span()) },
+        None => Fact::usual(false),
+    }
+}
+
+/// Whether servers get the PROXY protocol; unresolved if only some of them do.
+fn send_proxy(back: &Proxy<'_>) -> Fact<bool> {
+    let words: Vec<Word<'_>> = back.servers.iter().filter_map(|server| server.options.word(Opt::SendProxy)).collect();
+    match words.first() {
+        None => Fact::usual(false),
+        Some(word) if words.len() == back.servers.len() => Fact::written(true, word.span()),
+        Some(word) => Fact { value: Value::unresolved("some"), origin: Origin::Written(word.span()) },
+    }
+}
+
+/// TLS with the servers, as with the first one.
+fn send_tls(back: &Proxy<'_>) -> Option<TlsClaim> {
+    let server = back.servers.first()?;
+    let word = server.options.word(Opt::Ssl)?;
+    let file = |option| server.options.word(option).map(|word: Word<'_>| named(word));
+    let verify = server.options.word(Opt::Verify).map(|word| text(server.line, word));
+    Some(TlsClaim {
+        files: TlsFiles { certificate: file(Opt::Certificate), key: None, authority: file(Opt::Authority) },
+        verify: verified(verify, Verify::Required),
+        minimum: Fact::absent(),
+        inter_node: Fact::absent(),
+        operator: Fact::absent(),
+        span: word.span(),
+    })
+}
+
+/// TLS with clients.
+fn certificate(port: &Port<'_>, word: Word<'_>) -> TlsClaim {
+    let line = port.line;
+    let file = |name| line.value_of(name).map(named);
+    let version = |version: Fact<String>| Fact {
+        value: match version.value {
+            Value::Known(text) if text == "TLSv1.2" => Value::Known(TlsVersion::V12),
+            Value::Known(text) if text == "TLSv1.3" => Value::Known(TlsVersion::V13),
+            Value::Known(text) => Value::invalid(text),
+            _ => Value::unresolved(""),
+        },
+        origin: version.origin,
+    };
+    let minimum = line.value_of("ssl-min-ver").map(|word| version(text(line, word)));
+    TlsClaim {
+        files: TlsFiles { certificate: file("crt"), key: None, authority: file("ca-file") },
+        verify: verified(line.value_of("verify").map(|word| text(line, word)), Verify::None),
+        minimum: minimum.unwrap_or_else(Fact::absent),
+        inter_node: Fact::absent(),
+        operator: Fact::absent(),
+        span: word.span(),
+    }
+}
+
+fn named(word: Word<'_>) -> Spanned<String> {
+    Spanned::new(word.value().into_owned(), word.span())
+}
+
+fn verified(fact: Option<Fact<String>>, value: Verify) -> Fact<Verify> {
+    let Some(fact) = fact else { return Fact::usual(value) };
+    let value = match fact.value {
+        Value::Known(text) => match text.as_str() {
+            "none" => Value::Known(Verify::None),
+            "optional" => Value::Known(Verify::Optional),
+            "required" => Value::Known(Verify::Required),
+            _ => Value::invalid(text),
+        },
+        _ => Value::unresolved(""),
+    };
+    Fact { value, origin: fact.origin }
+}
+
+/// A server, with the port to which clients of `from` come.
+pub(super) fn server(entry: &Entry<'_>, from: &Fact<i64>) -> Server {
+    let (line, options) = (entry.line, &entry.options);
+    let claim = ServerClaim {
+        state: ServerState::Enabled,
+        avoids: Avoids::Dead,
+        weight: options.number(line, Opt::Weight),
+        backup: options.flag(Opt::Backup),
+        maxconn: limit(Some(options.number(line, Opt::Maxconn))),
+        span: line.span(),
+    };
+    let name = line.word(1).map_or_else(|| Spanned::new(String::new(), line.span()), named);
+    let (host, port) = line
+        .word(address_at(line))
+        .map_or_else(|| (name.clone(), Fact::absent()), |word| address(word, &word.value(), from));
+    Server { name, host, port, claim, check_port: None }
+}
+
+/// The host and the port of a server.
+pub(super) fn address(word: Word<'_>, value: &str, from: &Fact<i64>) -> (Spanned<String>, Fact<i64>) {
+    let start = value.find('@').filter(|at| matches!(&value[..*at], "ipv4" | "ipv6" | "tcp" | "tcp4" | "tcp6"));
+    let start = start.map_or(0, |at| at + 1);
+    let rest = &value[start..];
+    // A socket in the file system, or an inherited one.
+    if rest.starts_with('/') || (rest.contains('@') && !word.is_dynamic()) {
+        return (named(word), Fact::absent());
+    }
+    let same = || Fact { value: from.value.clone(), origin: Origin::Inferred { from: word.span(), certain: true } };
+    let Some((host, port)) = rest.rsplit_once(':') else { return (part(word, value, start, value.len()), same()) };
+    let mut name = part(word, value, start, start + host.len());
+    let place = part(word, value, value.len() - port.len(), value.len());
+    let port = match port.parse::<i64>() {
+        _ if port.is_empty() => same(),
+        // `+1000` is counted from the client's port.
+        Ok(number) if !port.starts_with(['+', '-']) => Fact::written(number, place.span),
+        _ => Fact { value: Value::unresolved(place.value), origin: Origin::Written(place.span) },
+    };
+    // All addresses: HAProxy connects to the one that the client wanted.
+    if name.value == "0.0.0.0" {
+        "*".clone_into(&mut name.value);
+    }
+    (name, port)
+}

@@ -1,0 +1,70 @@
+//! What a block has to contain.
+
+use super::values::{is_marker, rest_after};
+use super::{Block, Entry, Grammar, STOPS, head};
+use crate::readers::among;
+use crate::readers::keepalived::claims::config::is_placeholder;
+use crate::readers::problems::error;
+
+const UNCHECKED: &str = "a dead server still gets connections: keepalived removes this checker";
+const NO_PASSWORD: &str = "keepalived sends and expects adverts without authentication";
+const UNTRACKED: &str = "the VIP stays when the service is dead: keepalived removes this check";
+
+/// A block, keywords of which it needs one, and the effect without them (the end handlers of the parsers, `chk_min_cfg`).
+const REQUIRED: [(&str, &str, &str); 15] = [
+    ("vrrp_instance", "interface unicast_peer unicast_src_ip", STOPS),
+    (
+        "vrrp_instance",
+        "virtual_ipaddress no_virtual_ipaddress virtual_ipaddress_excluded virtual_routes notify notify_master",
+        "this machine holds no address when it becomes master",
+    ),
+    ("authentication", "auth_pass", NO_PASSWORD),
+    ("authentication", "auth_type", NO_PASSWORD),
+    ("vrrp_script", "script", UNTRACKED),
+    ("vrrp_track_process", "process", UNTRACKED),
+    ("vrrp_track_file", "file", UNTRACKED),
+    ("vrrp_sync_group", "group", "each VIP moves alone: keepalived removes the group"),
+    ("bfd_instance", "neighbor_ip neighbour_ip", "keepalived removes this BFD instance"),
+    ("virtual_server", "real_server", "connections are not forwarded: keepalived ignores this virtual server"),
+    ("HTTP_GET", "url", UNCHECKED),
+    ("SSL_GET", "url", UNCHECKED),
+    ("url", "path", UNCHECKED),
+    ("MISC_CHECK", "misc_path", UNCHECKED),
+    ("FILE_CHECK", "track_file", UNCHECKED),
+];
+
+impl Grammar<'_, '_> {
+    pub(super) fn required(&mut self, entry: Entry<'_>, block: &Block<'_>) {
+        let is_open = |entry: &Entry<'_>| {
+            is_placeholder(entry.name)
+                || entry.directive.words().all(crate::readers::keepalived::word::Word::is_dynamic)
+        };
+        if !self.is_balanced || !block.is_complete || block.entries.iter().any(is_open) {
+            return;
+        }
+        let (name, at) = (entry.name, head(entry.directive));
+        let inside =
+            entry.directive.words().next().map_or("", rest_after).trim_start_matches([' ', '\t', '\r', '\n', '{']);
+        if block.entries.is_empty()
+            && !is_marker(inside)
+            && !inside.starts_with('@')
+            && matches!(name, "virtual_ipaddress" | "group")
+        {
+            let text = error(format!("`{name}` is empty"))
+                .label(at, "no entry")
+                .note("the block has no effect; `keepalived -t` refuses the file")
+                .help("write its entries, one in each line");
+            self.report(false, text);
+        }
+        for (_, keywords, effect) in REQUIRED.iter().filter(|(of, ..)| *of == name) {
+            if !block.entries.iter().any(|entry| among(keywords, entry.name)) {
+                let keyword = keywords.split(' ').next().unwrap_or_default();
+                let text = error(format!("this `{name}` has no `{keyword}`"))
+                    .label(at, format!("without `{keyword}`"))
+                    .note(*effect)
+                    .help(format!("write `{keyword}` in this block"));
+                self.missing.push((keyword, *effect == STOPS, text));
+            }
+        }
+    }
+}

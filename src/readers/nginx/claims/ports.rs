@@ -1,0 +1,150 @@
+//! `listen`.
+
+use std::net::IpAddr;
+
+use rustc_hash::FxHashMap;
+
+use crate::readers::claims::Builder;
+use crate::readers::nginx::{Directive, Word};
+use crate::source::{Span, Spanned};
+use crate::system::{Fact, Id, ListenClaim, Origin, Transport, Unit, Value};
+use crate::values::listened;
+
+/// The ports of one nginx that several `server` blocks can share.
+#[derive(Default)]
+pub(super) struct Ports(FxHashMap<(Shared, i64), Id<ListenClaim>>);
+
+/// Which blocks share a port.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) enum Shared {
+    /// All of `http`: the host name of the request chooses one.
+    Http,
+    /// Those of `stream` with a `server_name`, since nginx 1.25.5.
+    Named,
+    /// Only the `listen` lines of this one, at its place.
+    Own(Span),
+}
+
+/// A port of a `server` block.
+#[derive(Clone, Copy)]
+pub(super) struct Port {
+    pub listen: Id<ListenClaim>,
+    /// The word `ssl`, if only TLS is accepted.
+    pub tls: Option<Span>,
+    /// The word `proxy_protocol`.
+    pub accept_proxy: Option<Span>,
+}
+
+impl Builder<'_> {
+    /// The TCP ports of a `server` block. A range of ports, a Unix socket and UDP are left out.
+    pub(super) fn nginx_ports(
+        &mut self,
+        unit: Id<Unit>,
+        server: Directive<'_>,
+        children: &[Directive<'_>],
+        shared: Shared,
+        known: &mut Ports,
+    ) -> Vec<Port> {
+        let mut ports = Vec::new();
+        // Before 1.25.1, this counts for all ports of the server.
+        let ssl_on = super::last(children, "ssl").and_then(|line| line.flag("on"));
+        let mut lines = children.iter().filter(|directive| directive.is("listen")).peekable();
+        if lines.peek().is_none() && shared == Shared::Http {
+            let at = server.words().next().map_or(server.span(), Word::span);
+            let port = Fact { value: Value::Known(80), origin: Origin::Inferred { from: at, certain: true } };
+            ports.push(Port {
+                listen: self.nginx_port(unit, port, None, false, shared, known),
+                tls: None,
+                accept_proxy: None,
+            });
+        }
+        for line in lines {
+            let Some(word) = line.arg(0).filter(|_| line.flag("udp").is_none()) else { continue };
+            let address = word.listen_address();
+            if address.socket.is_some() || line.flag("quic").is_some() {
+                continue;
+            }
+            let port = match address.port {
+                Some(port) if word.is_dynamic() => {
+                    Fact { value: Value::unresolved(port.value), origin: Origin::Written(port.span) }
+                }
+                Some(port) if port.value.contains('-') => continue,
+                Some(port) => match port.value.parse() {
+                    Ok(number) => Fact::written(number, port.span),
+                    Err(_) => Fact { value: Value::invalid(port.value), origin: Origin::Written(port.span) },
+                },
+                None => Fact { value: Value::Known(80), origin: Origin::Inferred { from: word.span(), certain: true } },
+            };
+            let bind = address.host.and_then(|host| Some(Spanned::new(listened(host.value.parse().ok()?), host.span)));
+            let tls = line.flag("ssl").or(ssl_on).map(Word::span);
+            ports.push(Port {
+                listen: self.nginx_port(unit, port, bind, tls.is_some(), shared, known),
+                tls,
+                accept_proxy: line.flag("proxy_protocol").map(Word::span),
+            });
+        }
+        for port in ports.iter().filter(|_| shared == Shared::Http) {
+            // One `proxy_protocol` counts for all servers of a port.
+            if port.accept_proxy.is_some() || !self.system.web_ports.contains_key(&port.listen) {
+                self.system.web_ports.insert(port.listen, port.accepts_proxy());
+            }
+        }
+        // `listen 80; listen [::]:80;` is one port.
+        ports.dedup_by_key(|port| port.listen);
+        ports
+    }
+
+    /// Port 80 of the `default.conf` of the official image.
+    pub(super) fn nginx_default_port(&mut self, unit: Id<Unit>) {
+        if !self.system.units[unit].listens.iter().any(|id| self.system.listens[*id].port.known() == Some(&80)) {
+            self.nginx_port(unit, Fact::usual(80), None, false, Shared::Http, &mut Ports::default());
+        }
+    }
+
+    fn nginx_port(
+        &mut self,
+        unit: Id<Unit>,
+        port: Fact<i64>,
+        bind: Option<Spanned<IpAddr>>,
+        tls: bool,
+        shared: Shared,
+        known: &mut Ports,
+    ) -> Id<ListenClaim> {
+        let number = port.known().copied();
+        if let Some(id) = number.and_then(|number| known.0.get(&(shared, number))).copied() {
+            let claim = &mut self.system.listens[id];
+
+            let is_same_socket = claim.bind.map(|ip| ip.value) == bind.map(|ip| ip.value);
+            // Different addresses, or all of them.
+            // An imported port listens on loopback anyway.
+            if !(self.whole && bind.is_some_and(|ip| ip.value.is_loopback())) {
+                claim.bind = claim.bind.filter(|known| bind.is_some_and(|bind| bind.value == known.value));
+            }
+            // One `ssl` counts for all servers of a socket.
+            claim.tls = if is_same_socket { claim.tls || tls } else { claim.tls && tls };
+            return id;
+        }
+        let claim = ListenClaim {
+            unit,
+            name: number.map_or_else(|| "nginx".to_owned(), |number| number.to_string()),
+            port,
+            bind,
+            transport: Transport::Tcp,
+            protocol: None,
+            tls,
+            key: None,
+        };
+        let id = self.listen(claim);
+        if let Some(number) = number {
+            known.0.insert((shared, number), id);
+        }
+        id
+    }
+}
+
+impl Port {
+    /// Whether connections begin with a line of the PROXY protocol.
+    pub(super) fn accepts_proxy(self) -> Fact<bool> {
+        self.accept_proxy.map_or_else(|| Fact::usual(false), |at| Fact::written(true, at))
+    }
+}

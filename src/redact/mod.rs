@@ -1,0 +1,49 @@
+//! Decides what must never be printed, for reports, comparisons and rules.
+//!
+//! ```text
+//!  cover     what a report may quote of a source text, and repeat in a message
+//!  ├─ reader     which values of a text are covered
+//!  ├─ fitting    valid nodes of the language
+//!  ├─ language   which places may hold a secret
+//!  ├─ files      lines of the files of other programs, with file_words and headers
+//!  declared  values of a topology that could be read
+//!  known     values that are available, found in other texts
+//!  stored    commands as an output folder keeps them
+//!  emitted, edited  files of hacc in a comparison, as written and after an edit
+//!  statements   lines of other programs that an import lists
+//!  first_tried  passwords that are no secrets
+//! ```
+
+mod cover;
+mod declared;
+mod edited;
+mod emitted;
+mod file_words;
+mod files;
+mod first_tried;
+mod fitting;
+mod headers;
+mod known;
+mod language;
+mod native;
+mod reader;
+mod statements;
+mod stored;
+
+pub use crate::secret_scan::commands::passwords_in;
+pub use crate::secret_scan::names::{is_secret_itself, is_secret_setting, may_be_secret, names_secret};
+pub use crate::secret_scan::within::{has_password, secrets_within};
+pub use cover::Cover;
+pub use declared::{
+    check_requests, hides_value, in_commands, in_texts, instead_of_names, literals, named_like_secrets, repeated,
+};
+pub use edited::edited;
+pub use emitted::{ANOTHER, ClearValues, by_name};
+pub use file_words::random_words;
+pub use first_tried::{is_tried_first, looks_generated};
+pub use known::KnownValues;
+pub use native::{SecretBlock, is_secret_name, without_native_passwords};
+pub use statements::{covered, secrets_in, without_passwords, without_secrets};
+pub use stored::{WITHHELD, has_or_had_password, is_withheld, may_stand_for, redacted_commands};
+
+pub use crate::syntax::print::HIDDEN as NOT_SHOWN;

@@ -1,0 +1,171 @@
+//! Passwords within the texts of `native` nodes.
+
+use std::ops::Range;
+
+use crate::readers::native::read;
+use crate::secret_scan::commands::{merged, passwords_in};
+use crate::secret_scan::names::names_secret;
+use crate::secret_scan::within::secrets_within;
+use crate::source::Span;
+use crate::system::native::Format;
+
+/// Words before a secret that do not name one everywhere.
+const BEFORE: [&str; 10] = [
+    "auth_pass",
+    "insecure-password",
+    "encrypt",
+    "Basic",
+    "Bearer",
+    "AUTH",
+    "initial_management",
+    "master",
+    "agent",
+    "dynamic-cookie-key",
+];
+
+/// Keywords that only look like the name of a secret.
+fn is_directive(name: &str) -> bool {
+    name == "cookie"
+        || ["proxy_", "fastcgi_", "grpc_", "uwsgi_", "scgi_", "memcached_", "auth_", "ssl_"]
+            .iter()
+            .any(|start| name.starts_with(start) && !name.ends_with("token") && !name.ends_with("password"))
+}
+
+/// Whether a word of a native line names a secret, such as `$http_x_api_key`.
+pub fn is_secret_name(word: &str) -> bool {
+    let name = word.trim_matches(|c: char| !c.is_alphanumeric());
+    names_secret(name) || name.to_ascii_lowercase().contains("authorization") || name == "dynamic-cookie-key"
+}
+
+/// Follows the lines of a text through blocks of secrets: an nginx `map` of a secret variable, and Consul's `tokens`.
+#[derive(Default)]
+pub struct SecretBlock {
+    is_open: bool,
+}
+
+impl SecretBlock {
+    /// Takes the next line, and returns the places of its keys (`map`) or values (`tokens`).
+    pub fn secret_in(&mut self, line: &str) -> Vec<Range<usize>> {
+        let (mut found, mut start, mut quote) = (Vec::new(), 0, None);
+        let ends = line.match_indices(move |c: char| {
+            if matches!(c, '"' | '\'') && quote.is_none_or(|open| open == c) {
+                quote = quote.xor(Some(c));
+            }
+            quote.is_none() && matches!(c, '{' | '}' | ';' | ',')
+        });
+        // The braces of a variable, such as `${secret:NAME}`, are no block.
+        let mut in_variable = false;
+        for (end, sign) in ends.chain([(line.len(), "")]) {
+            let opens_variable = sign == "{" && line[..end].ends_with('$');
+            if std::mem::replace(&mut in_variable, opens_variable) || opens_variable {
+                continue;
+            }
+            let statement = line[start..end].trim_start();
+            let from = end - statement.len();
+            let mut words = statement.split_whitespace();
+            let first = words.next().unwrap_or_default();
+            if first.starts_with('#') {
+                break;
+            } else if !self.is_open {
+                self.is_open =
+                    first.starts_with("\"tokens\"") || (first == "map" && words.next().is_some_and(is_secret_name));
+            } else if let Some(colon) = first.find("\":") {
+                found.push(from + colon + 2..end);
+            } else if !matches!(first, "default" | "include") {
+                found.push(from..from + statement.trim_end().rfind(char::is_whitespace).unwrap_or(0));
+            }
+            self.is_open &= sign != "}";
+            start = end + sign.len();
+        }
+        found.retain(|place| !place.is_empty());
+        found
+    }
+}
+
+/// Their places. Each is free of quotes and separators, so the text can be read again with other words there.
+pub(super) fn passwords(text: &str) -> Vec<Range<usize>> {
+    let (mut found, mut start) = (Vec::new(), 0);
+    let is_json = text.trim_start().starts_with('{');
+    let mut block = SecretBlock::default();
+    for line in text.split_inclusive('\n') {
+        // The name of such a directive would make a password of its argument.
+        let first = line.split_whitespace().next().filter(|word| is_directive(word)).unwrap_or_default();
+        let bare = line.replacen(first, &"x".repeat(first.len()), 1);
+        let within = merged([passwords_in(&bare), secrets_within(&bare), block.secret_in(line)].concat());
+        let (mut before, mut at, mut in_reference) = ("", 0, false);
+        for word in line.split(|c: char| c.is_ascii_whitespace() || "\"';,{}[]\\".contains(c)) {
+            let place = at..at + word.len();
+            at = place.end + 1;
+            let left = &line[..place.start];
+            if std::mem::replace(&mut in_reference, line[place.end..].starts_with("{secret:")) {
+                before = "";
+                continue;
+            }
+            if matches!(word, "" | ":") {
+                continue;
+            }
+            let name = std::mem::replace(&mut before, word).trim_end_matches(':');
+            let is_syntax = is_json || word.starts_with(['|', '>', '!', '&', '#', '-']) || word.ends_with(':');
+            let is_key = line[place.end..].starts_with("\":");
+            if (is_syntax && !left.ends_with(['"', '\'']) && !word.starts_with("--"))
+                || is_key
+                || word.starts_with(['$', '/', '.'])
+            {
+                continue;
+            }
+            let end = place.end - usize::from(word.ends_with('$') && line[place.end..].starts_with('{'));
+            let first = within.partition_point(|of| of.end <= place.start);
+            let mut parts: Vec<Range<usize>> =
+                within[first..].iter().take_while(|of| of.start < end).cloned().collect();
+            if name == "auth" {
+                parts.extend(word.find(':').map(|colon| place.start + colon + 1..end));
+            } else if BEFORE.contains(&name)
+                || (names_secret(name) && !name.contains(['=', '/']) && !is_directive(name))
+            {
+                parts.push(place.clone());
+            }
+            if !matches!(word, "true" | "false" | "null" | "on" | "off" | "Basic" | "Bearer") && !left.ends_with('\\') {
+                found.extend(
+                    parts.into_iter().map(|part| start + part.start.max(place.start)..start + part.end.min(end)),
+                );
+            }
+        }
+        start += line.len();
+    }
+    found.retain(|place| !place.is_empty());
+    merged(found)
+}
+
+/// A native text as an output folder stores it.
+#[must_use]
+pub fn without_native_passwords(text: &str) -> String {
+    let places = passwords(text);
+    if places.is_empty() {
+        return text.to_owned();
+    }
+    let without = |keeps_comments: bool| {
+        let (mut out, mut done) = (String::new(), 0);
+        for place in &places {
+            let sign = if keeps_comments && text[place.clone()].contains('#') { "#" } else { "" };
+            out.extend([&text[done..place.start], super::WITHHELD, sign]);
+            done = place.end;
+        }
+        out + &text[done..]
+    };
+    // What looks like a password may be syntax, and a stored topology has to be readable again.
+    let is_read =
+        |text: &str, (format, section): (Format, &str)| read(format, section, text, &|_| Span::new(0, 0)).is_ok();
+    let sections = [
+        (Format::Compose, "compose"),
+        (Format::Consul, "consul"),
+        (Format::Haproxy, "haproxy"),
+        (Format::Haproxy, "backend"),
+        (Format::Keepalived, "keepalived"),
+        (Format::Nginx, "http"),
+    ];
+    let is_usable = |stored: &String| sections.iter().all(|of| !is_read(text, *of) || is_read(stored, *of));
+    [without(false), without(true), format!("# {}", super::WITHHELD)]
+        .into_iter()
+        .find(is_usable)
+        .unwrap_or_else(|| without(false))
+}

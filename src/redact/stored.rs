@@ -1,0 +1,80 @@
+//! Passwords within the commands of a topology, which an output folder does not store.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use crate::secret_scan::commands::{merged, passwords_in, passwords_in_words};
+use crate::source::Span;
+use crate::syntax::{Document, Node, Value};
+
+use super::declared::{between_placeholders, distinctive};
+use super::{NOT_SHOWN, names_secret};
+
+/// Stands for a password in a stored command. No grammar quotes it, so the rest of the command means the same.
+pub const WITHHELD: &str = "_not_shown_";
+
+/// Whether a stored text lacks a value.
+#[must_use]
+pub fn is_withheld(text: &str) -> bool {
+    text.contains(NOT_SHOWN) || text.contains(WITHHELD)
+}
+
+/// Whether a stored text lacks a value, and can have been `other`.
+#[must_use]
+pub fn may_stand_for(stored: &str, other: &str) -> bool {
+    let mut parts = stored.split(WITHHELD).collect::<Vec<_>>().into_iter();
+    let ends = parts.next().zip(parts.next_back());
+    let inner = ends.and_then(|(first, last)| other.strip_prefix(first)?.strip_suffix(last));
+    let rest = inner.and_then(|inner| parts.try_fold(inner, |rest, part| Some(rest.split_once(part)?.1)));
+    rest.is_some() || stored.contains(NOT_SHOWN)
+}
+
+/// Whether a command has a password, or had one before it was stored.
+#[must_use]
+pub fn has_or_had_password(command: &str) -> bool {
+    is_withheld(command) || !passwords_in(command).is_empty()
+}
+
+/// The values with passwords, by their places, each with [`WITHHELD`] instead.
+#[must_use]
+pub fn redacted_commands(documents: &[Document]) -> BTreeMap<Span, String> {
+    let nodes = || documents.iter().flat_map(Document::all_nodes);
+    let of_variables = distinctive(nodes().filter(is_secret_variable).filter_map(|node| node.arg(1)?.as_str()));
+    let mut found = BTreeMap::new();
+    let mut redact = |values: &[Value<'_>], is_secret: bool| {
+        let words: Vec<&str> = values.iter().map(|value| value.as_str().unwrap_or_default()).collect();
+        let mut places: Vec<Vec<Range<usize>>> = vec![Vec::new(); words.len()];
+        for (n, place) in passwords_in_words(&words) {
+            places[n].push(place);
+        }
+        for ((value, word), mut places) in values.iter().zip(words).zip(places) {
+            places.extend(of_variables.found(word).map(|(place, _)| place));
+            places.extend(between_placeholders(word).filter(|_| is_secret));
+            for place in merged(places).into_iter().rev() {
+                found.entry(value.span()).or_insert_with(|| word.to_owned()).replace_range(place, WITHHELD);
+            }
+        }
+    };
+    for node in nodes() {
+        if matches!(node.name(), "command" | "health" | "before-change" | "after-change" | "send") {
+            redact(&node.args().collect::<Vec<_>>(), false);
+        }
+        for prop in node.props() {
+            if matches!(prop.key(), "start" | "script" | "notify" | "own" | "as" | "dockerfile" | "path") {
+                redact(&[prop.value()], is_secret_variable(&node));
+            }
+        }
+    }
+    for value in nodes().filter(|node| node.is("native")).filter_map(|node| node.arg(1)) {
+        let text = value.as_str().unwrap_or_default();
+        let stored = super::without_native_passwords(text);
+        if stored != text {
+            found.insert(value.span(), stored);
+        }
+    }
+    found
+}
+
+fn is_secret_variable(node: &Node<'_>) -> bool {
+    node.name() == "env" && node.arg(0).and_then(Value::as_str).is_some_and(names_secret)
+}
