@@ -129,7 +129,11 @@ impl BuildInputs {
     pub fn facts(&self, checked: &Checked, target: Target) -> Facts {
         let (lock, files) = (format!("{:?}", self.lock.lock), self.files.hash());
         let templates = self.templates.replaced().flat_map(<[&str; 2]>::from);
-        let model = digest::of([checked.model.as_str(), &lock].into_iter().chain(templates).chain(files.as_deref()));
+        let scripts =
+            checked.system.operations.values().flat_map(|of| of.files.values()).filter_map(|of| of.text.as_deref());
+        let model = digest::of(
+            [checked.model.as_str(), &lock].into_iter().chain(templates).chain(files.as_deref()).chain(scripts),
+        );
         Facts {
             generator: GENERATOR.to_owned(),
             // A folder holds one topology for one target: files of the other would be removed.

@@ -11,6 +11,12 @@ pub fn all() -> impl Iterator<Item = (&'static str, &'static str)> {
     FILES.iter().filter_map(|(path, text)| Some((path.strip_suffix(".kdl")?, *text)))
 }
 
+/// The text of the file that `path` names.
+pub fn file(path: &str) -> Option<&'static str> {
+    let path = path.strip_prefix(FOLDER)?.strip_prefix('/')?;
+    FILES.iter().find(|(file, _)| *file == path).map(|(_, text)| *text)
+}
+
 /// The file that `path` names, or the files in that folder, each with its name; `None` if no piece has such a path.
 pub fn files(path: &str) -> Option<Vec<(&'static str, &'static str)>> {
     let path = path.strip_prefix(FOLDER)?.strip_prefix('/')?;

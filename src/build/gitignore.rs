@@ -6,7 +6,7 @@ use camino::Utf8Path;
 
 use crate::check::Checked;
 use crate::emit::{Tree, top};
-use crate::redact::check_requests;
+use crate::redact::{check_requests, metrics_requests};
 use crate::store;
 use crate::world::{World, why};
 
@@ -28,6 +28,11 @@ pub(super) fn with_secrets(checked: &Checked, tree: &Tree) -> Vec<String> {
     // A balancer runs the checks that other components declare.
     for proxy in system.proxies.values().filter(|of| check_requests(of).any(|(at, _)| literals.contains(&at.start))) {
         names.entry(&system.hosts[system.units[proxy.unit].host].name.value).or_default().insert("haproxy.cfg");
+    }
+    if metrics_requests(system).any(|(at, _)| literals.contains(&at.start)) {
+        for unit in checked.derived.monitored.iter().flat_map(|of| of.probes.keys()) {
+            names.entry(&system.hosts[system.units[*unit].host].name.value).or_default().insert("haproxy.cfg");
+        }
     }
     let has_literal =
         |path: &str| names.get(top(path)).is_some_and(|of| path.split('/').skip(1).any(|name| of.contains(name)));

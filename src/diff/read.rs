@@ -110,8 +110,9 @@ impl UnrenderedSide {
         let built = Built { below: world, out, said: &facts.said, lock: &facts.lock };
         let path = out.join(SAID);
         let lock = LockFile::read(&built, sources, &path)?;
-        let checked = check(&built, &path, &lock.lock, sources)
+        let mut checked = check(&built, &path, &lock.lock, sources)
             .map_err(|problems| not_understood(out, &facts.generator, problems))?;
+        crate::emit::restore_operations(&mut checked.system, |path| dir.text(path).ok());
         let (name, origin) = (out.to_string(), Origin::Folder(dir));
         Ok(Self { name, made: BTreeSet::new(), checked: Arc::new(checked), origin, target: Some(target) })
     }

@@ -43,7 +43,7 @@ pub(crate) use compose::{COMPOSE, Service, builders};
 pub(crate) use haproxy::peer_port;
 pub use kubernetes::kubernetes;
 pub(crate) use kubernetes::{Object, manifests};
-pub(crate) use own::private_values;
+pub(crate) use own::{SCRIPT, private_values, read_operations, restore_operations};
 pub use own::{UserFiles, private_files, private_name};
 pub use rabbitmq::salts;
 pub(crate) use rabbitmq::{OwnFile, hashes, limits};
@@ -121,7 +121,8 @@ pub(crate) fn preview(system: &System, derived: &Derived, files: &UserFiles) -> 
 pub fn validate(system: &System, derived: &Derived) -> Vec<Diagnostic> {
     let secrets = masks(system, &BTreeSet::new()).with_literals(system.secrets.values());
     let tables = Tables { is_validation: true, ..Tables::new(system, derived, &secrets) };
-    render_all(&tables, &TEMPLATES, &UserFiles::default()).err().unwrap_or_default()
+    let refused = render_all(&tables, &TEMPLATES, &UserFiles::default()).err().unwrap_or_default();
+    system.operations.values().flat_map(|of| of.unreadable.clone()).chain(refused).collect()
 }
 
 fn render_all(tables: &Tables<'_>, templates: &Templates, files: &UserFiles) -> Result<Emitted, Vec<Diagnostic>> {
@@ -153,6 +154,7 @@ fn render_all(tables: &Tables<'_>, templates: &Templates, files: &UserFiles) -> 
     output.refused.extend(merger.problems);
     output.artifacts.extend(own::copies(system, files)?);
     output.artifacts.extend(own::artifacts(system, files)?);
+    output.artifacts.extend(own::scripts(system));
     output.artifacts.extend(monitoring::artifacts(tables));
     let mut services: Vec<Service> = hosts.into_iter().flat_map(|(_, services)| services).collect();
     native::update_images(system, &mut services);

@@ -28,7 +28,8 @@ pub(super) struct Built<'a> {
 impl<'a> Built<'a> {
     pub(super) fn read(tree: &Tree, topology: &'a System) -> Self {
         // Files of the user are no part of what hacc writes, and may look like another cluster.
-        let own = tree.iter().filter(|file| !matches!(file.template, "docker/files" | "docker/image"));
+        let own =
+            tree.iter().filter(|file| !matches!(file.template, "docker/files" | "docker/image" | crate::emit::SCRIPT));
         let world = own.fold(Memory::new(), |world, file| {
             // A start script copies the files of a broker from the mounted folder to their place.
             let text = || file.text().replace("= /etc/rabbitmq/definitions", "= /etc/hacc/definitions");

@@ -6,7 +6,7 @@ use crate::secret_scan::commands::{passwords_in, passwords_in_words};
 use crate::secret_scan::harmless::{is_harmless, is_plain};
 use crate::secret_scan::names::{behind_name, is_swapped, may_be_secret, may_name_secret, names_secret};
 use crate::source::Span;
-use crate::system::{OwnClaim, ProxyClaim, Secret, StepClaim, System, Told};
+use crate::system::{MetricsCheck, MetricsSource, MetricsStep, OwnClaim, ProxyClaim, Secret, StepClaim, System, Told};
 use crate::topology::{Topology, Variable, VariableValue};
 use crate::values::{PolicyValue, Recipe, SecretSource};
 
@@ -76,7 +76,8 @@ pub fn in_texts(system: &System) -> impl Iterator<Item = &str> {
         Recipe::Text(text) => Some(text),
         Recipe::Folder(_) => None,
     });
-    let requests = system.proxies.values().flat_map(check_requests).map(|(_, text)| text);
+    let requests =
+        system.proxies.values().flat_map(check_requests).chain(metrics_requests(system)).map(|(_, text)| text);
     let texts = starts.chain(scripts).chain(recipes).map(String::as_str).chain(requests);
     let texts = texts.chain(variables(system).map(|(_, value)| value)).chain(settings);
     let behind = system.users.values().filter_map(|user| behind_name(&user.name.value)).map(|(_, password)| password);
@@ -105,6 +106,24 @@ pub fn check_requests(proxy: &ProxyClaim) -> impl Iterator<Item = (Span, &str)> 
         });
         sent.chain(check.path.known().map(|path| (check.path.span(), path.as_str())))
     })
+}
+
+/// The same for the checks that services declare for Prometheus.
+pub fn metrics_requests(system: &System) -> impl Iterator<Item = (Span, &str)> {
+    let mut sent = Vec::new();
+    for metrics in system.operations.values().filter_map(|of| of.metrics.as_ref()) {
+        let MetricsSource::Checked { healthy, primary } = &metrics.source else { continue };
+        for check in std::iter::once(healthy).chain(primary) {
+            match check {
+                MetricsCheck::Http(path) => sent.push(path),
+                MetricsCheck::Tcp(steps) => sent.extend(steps.iter().filter_map(|step| match step {
+                    MetricsStep::Send(text, _) => Some(text),
+                    _ => None,
+                })),
+            }
+        }
+    }
+    sent.into_iter().map(|text| (text.span, text.value.as_str()))
 }
 
 /// The places of the parts around those that hacc fills in, such as `{name}`.

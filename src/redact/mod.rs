@@ -35,7 +35,8 @@ pub use crate::secret_scan::names::{is_secret_itself, is_secret_setting, may_be_
 pub use crate::secret_scan::within::{has_password, secrets_within};
 pub use cover::Cover;
 pub use declared::{
-    check_requests, hides_value, in_commands, in_texts, instead_of_names, literals, named_like_secrets, repeated,
+    check_requests, hides_value, in_commands, in_texts, instead_of_names, literals, metrics_requests,
+    named_like_secrets, repeated,
 };
 pub use edited::edited;
 pub use emitted::{ANOTHER, ClearValues, by_name};

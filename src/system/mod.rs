@@ -24,6 +24,7 @@ mod membership;
 mod monitoring;
 pub mod native;
 mod nginx;
+mod operations;
 mod own;
 mod piece;
 mod problem;
@@ -68,6 +69,10 @@ pub use lookup::{LookupClaim, Named};
 pub use membership::{HostsClaim, JoinClaim, Leads, LoadClaim, LoginClaim, Peer, PeersClaim};
 pub use monitoring::{METRICS_PORT, MonitoringClaim, Scraper, Unmonitored};
 pub use nginx::{NginxBuild, NginxClaim};
+pub use operations::{
+    BackupFormat, JOB, Metrics, MetricsCheck, MetricsSource, MetricsStep, OperationFile, OperationKind, Operations,
+    PortProtocol,
+};
 pub use own::{Failover, FilesClaim, HealthClaim, Hooks, OwnClaim, PortBinds, RoleClaim, Told};
 pub use problem::{Happens, ProblemClaim};
 pub use program::{Bind, Package, Program, ProgramInfo, Role};
@@ -124,6 +129,8 @@ pub struct System {
     pub recipients: Vec<crate::values::Recipient>,
     /// After what the volumes of each node are named.
     pub volume_names: VolumeNames,
+    /// How each `service` of a topology is operated.
+    pub operations: BTreeMap<Id<Component>, Operations>,
     /// The native texts of each unit that has some: first those of its component, then its own.
     pub natives: BTreeMap<Id<Unit>, Vec<Arc<native::Native>>>,
     /// What the rules for files find in them.
@@ -278,6 +285,7 @@ impl System {
             templates: None,
             recipients: Vec::new(),
             volume_names: VolumeNames::default(),
+            operations: BTreeMap::new(),
             natives: BTreeMap::new(),
             native_findings: Vec::new(),
             certificates: Certificates::default(),

@@ -1,5 +1,5 @@
 use crate::source::{Span, Spanned};
-use crate::system::{Failover, Hooks, PortBinds, Program};
+use crate::system::{Failover, Hooks, Metrics, Operations, PortBinds, PortProtocol, Program};
 
 use super::{Component, Ref, Reload, Role};
 
@@ -28,6 +28,10 @@ pub struct Application {
     pub shm_size: Option<Spanned<u64>>,
     /// Commands around a change.
     pub hooks: Hooks,
+    /// Services only: how it is operated, without its metrics.
+    pub operations: Operations,
+    /// Services only: how Prometheus learns its state.
+    pub metrics: Option<Metrics<Ref>>,
     /// Where the instances are registered.
     pub register: Option<Register>,
     /// What is written before an instance starts.
@@ -60,6 +64,10 @@ pub struct Port {
     pub name: Spanned<String>,
     /// The port.
     pub port: Spanned<i64>,
+    /// What clients speak there.
+    pub protocol: Option<Spanned<PortProtocol>>,
+    /// Whether the nodes connect to each other there.
+    pub peers: Option<Spanned<bool>>,
     /// Whether it is also a port of UDP.
     pub udp: Option<Spanned<bool>>,
     /// Whether only one node may get connections.

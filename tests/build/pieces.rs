@@ -146,3 +146,63 @@ fn each_option_that_galera_overrides_is_refused() {
     assert_eq!(site.run(&["build"]).code, Some(1));
     assert!(!site.path("out").exists());
 }
+
+/// A piece as the releases before `probe` had it: without the nodes for its operation, and without their files.
+fn without_operations(site: &Site, piece: &str) {
+    let text = site.read(&format!("mine/{piece}.kdl")).replace(" peers=#true", "");
+    let (mut older, mut is_left_out) = (String::new(), false);
+    for line in text.lines() {
+        if !line.starts_with("     ") && line != "    }" {
+            let word = line.split_whitespace().next().unwrap_or_default();
+            is_left_out = ["probe", "switchover", "backup", "metrics", "runbook"].contains(&word);
+        }
+        let words = line.split(' ').filter(|word| !word.starts_with("protocol="));
+        older.extend((!is_left_out).then(|| words.collect::<Vec<_>>().join(" ") + "\n"));
+    }
+    assert!(!older.contains("operate/") && !older.contains("-check"), "{older}");
+    site.write(&format!("mine/{piece}.kdl"), &older);
+    fs::remove_dir_all(site.path(&format!("mine/{piece}/operate"))).unwrap();
+}
+
+#[test]
+fn an_older_copy_of_a_piece_is_operated_like_the_piece() {
+    const WATCHED: &str = r#"monitoring
+haproxy "lb" version="3.2.26" { attach "front"; node "lb1"; }
+"#;
+    for piece in ["galera", "mongodb", "patroni", "redis"] {
+        let site = Site::of(&format!("{TOP}{WATCHED}use \"{piece}\" name=\"db\" network=\"front\"\n"));
+        let standard = site.build();
+        assert!(standard.contains_key("vm/db1/probe") && !standard.keys().any(|path| path.contains("operate/")));
+
+        fs::create_dir(site.path("mine")).unwrap();
+        copy(&Path::new(env!("CARGO_MANIFEST_DIR")).join("stdlib/pieces"), &site.path("mine"));
+        without_operations(&site, piece);
+        site.edit(&format!("use \"{piece}\""), &format!("use \"mine/{piece}.kdl\""));
+        let diff = site.run(&["diff"]).out;
+        let differs = ["probe", "switchover", "backup", "metrics", "runbook", "protocol", "peers"];
+        assert!(diff.contains("mine/") && !differs.iter().any(|word| diff.contains(word)), "{diff}");
+        let older = site.build();
+        assert!(standard.keys().eq(older.keys()), "{piece}");
+        for (path, file) in standard.iter().filter(|(path, _)| *path != "manifest.json") {
+            assert_eq!(file.text, older[path].text, "{piece}: {path}");
+        }
+
+        // As an earlier release has stored it: with hacc's own folder, which has the scripts today.
+        let path = format!("mine/{piece}.kdl");
+        site.write(&path, &site.read(&path).replace("{{piece-folder}}", "hacc:pieces"));
+        assert!(standard.keys().eq(site.build().keys()), "{piece}");
+        site.edit(&format!("use \"{path}\""), &format!("use \"{piece}\""));
+        assert_eq!(site.run(&["diff"]).code, Some(0), "{piece}");
+    }
+}
+
+#[test]
+fn a_copy_of_a_piece_can_rename_its_variables() {
+    let site = Site::of(&format!("{TOP}use \"mine/redis.kdl\" name=\"db\" network=\"front\"\n"));
+    fs::create_dir(site.path("mine")).unwrap();
+    copy(&Path::new(env!("CARGO_MANIFEST_DIR")).join("stdlib/pieces"), &site.path("mine"));
+    site.write("mine/redis.kdl", &site.read("mine/redis.kdl").replace("GROUP", "MASTER_NAME"));
+    let files = site.build();
+    assert!(["probe", "switchover", "backup"].iter().all(|name| files.contains_key(&format!("vm/db1/{name}"))));
+    assert!(site.read("out/vm/README.txt").contains("    docker exec -i shop-db1 sh <db1/switchover\n"));
+}

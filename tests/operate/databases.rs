@@ -1,6 +1,7 @@
 //! What follows from the answers of databases. `tests/lab/histories --status` runs the scripts with the real programs.
 
 use std::fmt::Write as _;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use hacc::check::{Checked, check};
@@ -13,11 +14,15 @@ use hacc::world::Memory;
 const REPLICA: Option<&str> = Some("role replica");
 
 fn cluster(piece: &str) -> Checked {
+    with(&format!(r#"use "{piece}" name="db" network="lan" {{ on "a" "b" "c"; }}"#))
+}
+
+fn with(components: &str) -> Checked {
     let text = format!(
         r#"topology "shop"
         host "a" address="192.0.2.1"; host "b" address="192.0.2.2"; host "c" address="192.0.2.3"
         network "lan" subnet="192.0.2.0/24"
-        use "{piece}" name="db" network="lan" {{ on "a" "b" "c"; }}"#
+        {components}"#
     );
     let world = Memory::new().file("topo.kdl", text.as_str());
     check(&world, "topo.kdl".into(), &Lock::default(), &mut SourceMap::new()).unwrap()
@@ -118,4 +123,57 @@ fn only_a_server_of_redis_needs_a_switchover() {
     assert!(switchover_script(&redis, "db2").unwrap().ends_with("| docker exec -i 'shop-db2' sh\n"));
     assert_eq!(switchover_script(&redis, "db-sentinel2"), None);
     assert_eq!(switchover_script(&cluster("mongodb"), "db2"), None);
+}
+
+/// Keeps the script that it gets.
+struct Recorder(Arc<Mutex<String>>);
+
+impl Shell for Recorder {
+    fn run(&self, script: &str, _: Duration) -> Result<Reply, Unreachable> {
+        self.0.lock().unwrap().push_str(script);
+        Ok(Reply::default())
+    }
+}
+
+/// What `hacc status` runs on the hosts of a balancer, and of the first node behind it.
+fn probes_of(image: &str, port: &str) -> String {
+    let checked = with(&format!(
+        r#"service "db" image="{image}" {{ attach "lan"; node "db1" on="a"; node "db2" on="b"; port "data" {port}; }}
+        haproxy "lb" version="3.2.26" {{ attach "lan"; node "lb1" on="c"; listen "db" port=4000 to="db/data"; }}"#
+    ));
+    let (mut fleet, scripts) = (Fleet::default(), Arc::default());
+    for host in ["a", "c"] {
+        let shell = Box::new(Recorder(Arc::clone(&scripts)));
+        fleet.machines.insert(host.into(), Machine { name: host.into(), packages: false, folder: "/".into(), shell });
+    }
+    probe(&fleet, &checked, Scope::All);
+    scripts.lock().unwrap().clone()
+}
+
+#[test]
+fn the_declared_protocol_decides_how_a_port_is_probed() {
+    for (image, port, request) in [
+        ("shop/db:1.0", "7000", Some("''")),
+        ("shop/db:1.0", "3306", None),
+        ("shop/mysql-cache:1.0", "7000", None),
+        ("shop/db:1.0", r#"7000 protocol="mysql""#, None),
+        ("shop/db:1.0", r#"7000 protocol="transfer""#, None),
+        ("shop/mysql-cache:1.0", r#"3306 protocol="redis""#, Some(r"'PING\r\n")),
+        ("shop/db:1.0", r#"7000 protocol="http""#, Some("'HEAD / HTTP")),
+    ] {
+        let script = probes_of(image, port);
+        let sent = script.split_once(" connect 192.0.2.3 4000 ").map(|(_, rest)| rest);
+        assert_eq!(
+            sent.zip(request).map(|(sent, request)| sent.starts_with(request)),
+            sent.or(request).map(|_| true),
+            "{image} {port}"
+        );
+    }
+}
+
+#[test]
+fn only_a_port_for_peers_is_tried_between_the_hosts_of_a_service() {
+    // The balancer's host tries it anyway.
+    let tries = |port| probes_of("shop/db:1.0", port).matches(" 192.0.2.2/7000").count();
+    assert_eq!([tries("7000"), tries("7000 peers=#true")], [1, 2]);
 }

@@ -118,3 +118,23 @@ fn a_check_that_replaces_the_role_has_to_be_known() {
         assert_eq!(entry(&answer(&written(&text), 1, None), "lb/entry").verdict, verdict, "{asks}");
     }
 }
+
+#[test]
+fn pages_of_another_protocol_than_patronis_are_unknown() {
+    for (protocol, verdict) in
+        [("", Verdict::Yes), (r#"protocol="patroni""#, Verdict::Yes), (r#"protocol="http""#, Verdict::Unknown)]
+    {
+        let service = format!(
+            r#"service "db" image="shop/db:1.0" needs=2 {{
+                attach "lan"; node "db1" on="a"; node "db2" on="b"; node "db3" on="c"
+                failover typical="5s" worst="9s" synchronous=#true
+                port "sql" 5432 {{ role kind="http" port="api" path="/primary"; }}
+                port "api" 8008 {protocol}
+            }}"#
+        );
+        let text =
+            shop("patroni", "sql").replace("/sql\"", r#"/sql" { check kind="http" port="api" path="/replica"; }"#);
+        let text: Vec<_> = text.lines().map(|line| if line.contains("use ") { &service } else { line }).collect();
+        assert_eq!(entry(&answer(&written(&text.join("\n")), 1, None), "lb/entry").verdict, verdict, "{protocol}");
+    }
+}

@@ -5,7 +5,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::derive::Way;
 use crate::derive::reach::{Published, Reach};
 use crate::system::{
-    ApplicationClaim, Component, Engine, Fact, Id, Program, ProxyClaim, System, Target, Unit, Unmonitored,
+    Component, Id, Metrics, MetricsCheck, MetricsSource, PortProtocol, Program, ProxyClaim, System, Target, Unit,
+    Unmonitored,
 };
 use crate::values::{CheckKind, Mode};
 
@@ -16,12 +17,12 @@ use super::{Endpoint, Monitored, View};
 pub struct Probe {
     /// Its name. The dots keep it apart from the names of listens.
     pub name: String,
-    /// The program of the servers, as the template names it.
-    pub kind: &'static str,
+    /// The protocol of the port that it asks.
+    pub protocol: Option<PortProtocol>,
     /// Whether only the primary passes.
     pub primary: bool,
-    /// The secret with which the check logs in.
-    pub password: Option<Fact<String>>,
+    /// What it asks.
+    pub check: MetricsCheck,
     /// The servers.
     pub servers: Vec<Endpoint>,
 }
@@ -61,13 +62,13 @@ impl Monitored {
             nearby.entry(address.segment).or_insert(system.units[address.unit].component);
         }
         let (first, reach) = (nearby.values().min(), Reach::new(system, published));
-        for claim in system.applications.values() {
-            let units = system.components[claim.application].units.iter().take(1);
+        for &component in system.operations.keys() {
+            let units = system.components[component].units.iter().take(1);
             let addresses = units.flat_map(|unit| &system.units[*unit].addresses);
             let near = addresses.filter_map(|id| nearby.get(&system.addresses[*id].segment));
-            let mut candidates = in_front.get(&claim.application).into_iter().chain(near).chain(first);
-            if let Some(view) = candidates.find_map(|by| self.add_probes(system, &reach, claim, *by)) {
-                self.views.insert(claim.application, view);
+            let mut candidates = in_front.get(&component).into_iter().chain(near).chain(first);
+            if let Some(view) = candidates.find_map(|by| self.add_probes(system, &reach, component, *by)) {
+                self.views.insert(component, view);
             }
         }
         let explained: FxHashSet<_> = self.gaps.iter().map(|gap| gap.component).collect();
@@ -75,12 +76,12 @@ impl Monitored {
             if self.views.contains_key(&component) {
                 continue;
             }
-            let is_piece = self.pieces.contains_key(&component);
-            if let Some(view) = listens.remove(&component).filter(|_| !is_piece) {
+            let declared = system.operations.get(&component).and_then(|of| of.metrics.as_ref());
+            if let Some(view) = listens.remove(&component).filter(|_| declared.is_none()) {
                 self.views.insert(component, view);
                 continue;
             }
-            let (why, help) = if is_piece {
+            let (why, help) = if declared.is_some() {
                 (
                     "it has no metrics, and no HAProxy reaches it",
                     "add an `haproxy` on its network; that needs no `listen`",
@@ -97,30 +98,28 @@ impl Monitored {
         }
     }
 
-    /// Lets those balancers of `by` check a database that reach all of its members.
+    /// Lets those balancers of `by` check a service that reach all of its members.
     fn add_probes(
         &mut self,
         system: &System,
         reach: &Reach<'_>,
-        claim: &ApplicationClaim,
+        service: Id<Component>,
         by: Id<Component>,
     ) -> Option<View> {
-        let piece = *self.pieces.get(&claim.application)?;
-        let (kind, port, has_primary) = match piece {
-            Engine::Galera => ("galera", "state", false),
-            Engine::Redis => ("redis", "redis", true),
-            Engine::Sentinel => ("sentinel", "sentinel", false),
-            Engine::Mongo => ("mongodb", "mongo", true),
-            Engine::Patroni | Engine::Etcd => return None,
+        let operations = system.operations.get(&service)?;
+        let Some(Metrics { port, source: MetricsSource::Checked { healthy, primary: of_primary } }) =
+            &operations.metrics
+        else {
+            return None;
         };
-        let password = claim.env.iter().find(|(name, _)| piece == Engine::Redis && name.value == "PASSWORD");
-        let component = &system.components[claim.application];
+        let protocol = operations.protocols.get(&port.value).map(|protocol| protocol.value);
+        let component = &system.components[service];
         let members = format!("hacc.{}.members", component.name.value);
-        let primary = has_primary.then(|| format!("hacc.{}.primary", component.name.value));
+        let primary = of_primary.is_some().then(|| format!("hacc.{}.primary", component.name.value));
         let mut is_checked = false;
         for balancer in &system.components[by].units {
             let endpoint = |unit: &Id<Unit>| {
-                let listen = *system.units[*unit].listens.iter().find(|id| system.listens[**id].name == port)?;
+                let listen = *system.units[*unit].listens.iter().find(|id| system.listens[**id].name == port.value)?;
                 match reach.way(*balancer, &Target { listen, vip: None }) {
                     Way::Direct { ip, port, .. } | Way::Routed { ip, port } | Way::Published { ip, port, .. } => {
                         Some((*unit, ip, port))
@@ -129,11 +128,11 @@ impl Monitored {
                 }
             };
             let Some(servers) = component.units.iter().map(endpoint).collect() else { continue };
-            let password = password.map(|(_, value)| value.clone());
-            let probe = Probe { name: members.clone(), kind, primary: false, password, servers };
+            let probe = Probe { name: members.clone(), protocol, primary: false, check: healthy.clone(), servers };
             let probes = self.probes.entry(*balancer).or_default();
             probes.push(probe.clone());
-            probes.extend(primary.clone().map(|name| Probe { name, primary: true, ..probe }));
+            let second = primary.clone().zip(of_primary.clone());
+            probes.extend(second.map(|(name, check)| Probe { name, primary: true, check, ..probe }));
             is_checked = true;
         }
         is_checked.then_some(View::Checked { by, members, primary })

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use crate::source::{Span, Spanned};
-use crate::system::{Component, Engine, Id, ListenClaim, MonitoringClaim, Program, System, Unit, Unmonitored};
+use crate::system::{Component, Id, ListenClaim, MonitoringClaim, Program, System, Unit, Unmonitored};
 
 use super::reach::Published;
 use super::{BrokerConf, NET_TICKTIME};
@@ -26,8 +26,6 @@ pub type Endpoint = (Id<Unit>, IpAddr, i64);
 pub struct Monitored {
     /// The source for the members of each component that has one.
     pub views: BTreeMap<Id<Component>, View>,
-    /// The services of database pieces.
-    pub pieces: BTreeMap<Id<Component>, Engine>,
     /// The checks that each balancer runs only for Prometheus.
     pub probes: BTreeMap<Id<Unit>, Vec<Probe>>,
     /// The queues and links of each cluster of brokers that is scraped.
@@ -61,9 +59,7 @@ impl Monitored {
         let confs = BrokerConf::all(system);
         let failover = longest_failover(system, &confs);
         let noticed = failover.map_or(0, |time| time.value).saturating_add(claim.every.known().copied().unwrap_or(0));
-        let pieces = system.applications.values();
         let mut found = Self {
-            pieces: pieces.filter_map(|of| Some((of.application, Engine::of_piece(system, of)?))).collect(),
             gaps: claim.closed.clone(),
             failover,
             page_after: claim.page_after.known().copied().unwrap_or(noticed.max(PAGE_AFTER)),

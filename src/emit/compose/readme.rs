@@ -151,8 +151,8 @@ struct ByHand {
 }
 
 impl Emitter<'_> {
-    pub(in crate::emit) fn readme(&self, host: Id<Host>, services: &[Service]) -> Draft {
-        let name = &self.system.hosts[host].name;
+    pub(in crate::emit) fn readme(&mut self, host: Id<Host>, services: &[Service]) -> Draft {
+        let (name, mut problems) = (&self.tables.system.hosts[host].name, Vec::new());
         let mut readme = Readme {
             topology: self.system.name.value.clone(),
             host: name.value.clone(),
@@ -226,11 +226,13 @@ impl Emitter<'_> {
                         service,
                     }
                 })),
-                _ => readme
-                    .applications
-                    .push(Application { deployed: self.deployed(*id, here), database: self.runbook(*id, here) }),
+                _ => readme.applications.push(Application {
+                    deployed: self.deployed(*id, here),
+                    database: self.runbook(*id, here, &mut problems),
+                }),
             }
         }
+        self.problems.extend(problems);
         (readme.vips, readme.by_hand) = self.vips(host);
         let from = Self::of_host(name);
         let packages = self.packaged.contains(name.value.as_str());

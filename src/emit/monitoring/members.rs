@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::derive::monitoring::View;
 use crate::emit::milliseconds;
-use crate::system::{Engine, Program};
+use crate::system::{JOB, MetricsSource, Program};
 
 use super::group::Group;
 
@@ -44,17 +44,18 @@ impl Group<'_> {
 
     /// Adds the main job. Returns the health of each member, and the condition that there is no primary.
     fn own_health(&mut self) -> (String, Option<String>) {
-        let job = match self.component.program {
-            Program::Consul => self.scrape("", "/v1/agent/metrics", &json!({"format": ["prometheus"]})),
+        let declared = self.tables.system.operations.get(&self.id).and_then(|of| of.metrics.as_ref());
+        let declared = declared.map(|metrics| &metrics.source);
+        let job = match (self.component.program, declared) {
+            (Program::Consul, _) => self.scrape("", "/v1/agent/metrics", &json!({"format": ["prometheus"]})),
+            (_, Some(MetricsSource::Scraped { path, .. })) => self.scrape("", path, &Value::Null),
             _ => self.scrape("", &self.metrics_path(), &Value::Null),
         };
-        let (healthy, primary) = match (self.component.program, self.monitored.pieces.get(&self.id)) {
+        let (healthy, primary) = match (self.component.program, declared) {
             (Program::Rabbitmq, _) if self.needs > 1 => (Some(format!("{} >= {}", self.peers(), self.needs - 1)), None),
             (Program::Consul, _) if self.needs > 1 => (None, Some(self.consul_leader())),
-            (_, Some(Engine::Etcd)) => (Some(format!("etcd_server_has_leader{{{job}}} == 1")), None),
-            (_, Some(Engine::Patroni)) => {
-                let primary = format!("patroni_primary{{{job}}} * patroni_postgres_running{{{job}}} == 1");
-                (Some(format!("{primary} or patroni_postgres_streaming{{{job}}} == 1")), Some(primary))
+            (_, Some(MetricsSource::Scraped { healthy, primary, .. })) => {
+                [healthy, primary].map(|text| text.as_ref().map(|text| text.replace(JOB, &job))).into()
             }
             _ => (None, None),
         };

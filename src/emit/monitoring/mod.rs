@@ -79,8 +79,13 @@ impl Emitter<'_> {
     pub(super) fn check_metrics_templates(&mut self, templates: &Templates) {
         let system = self.tables.system;
         let Some(claim) = &system.monitoring else { return };
+        let mut probes = self.tables.derived.monitored.iter().flat_map(|of| of.probes.values().flatten());
+        let needs_steps = probes.any(|probe| proxies::kind(probe).is_none());
         for (name, text) in templates.replaced() {
             let (program, variable) = match name {
+                "haproxy/haproxy.cfg" if needs_steps && text.contains("metrics.binds") => {
+                    (Program::Haproxy, "probe.path")
+                }
                 "haproxy/haproxy.cfg" => (Program::Haproxy, "metrics.binds"),
                 "nginx/nginx.conf" => (Program::Nginx, "metrics_binds"),
                 "consul/consul.json" => (Program::Consul, "prometheus_retention_time"),

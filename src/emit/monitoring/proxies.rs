@@ -6,10 +6,10 @@ use std::net::IpAddr;
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::derive::monitoring::all_servers_pass;
+use crate::derive::monitoring::{Probe, all_servers_pass};
 use crate::emit::grammar::Grammar;
 use crate::emit::{Emitter, Tables};
-use crate::system::{Component, Fact, Id, METRICS_PORT, ProxyClaim, Unit};
+use crate::system::{Component, Fact, Id, METRICS_PORT, MetricsCheck, MetricsStep, PortProtocol, ProxyClaim, Unit};
 
 use super::group::{Group, one_of};
 
@@ -26,9 +26,29 @@ struct ProbeEntry {
     name: String,
     kind: &'static str,
     primary: bool,
-    /// The line that logs in.
+    /// The first line with a secret.
     login: Option<String>,
+    /// Of an HTTP request.
+    path: Option<String>,
+    steps: Vec<StepEntry>,
     servers: Vec<Server>,
+}
+
+#[derive(Serialize)]
+struct StepEntry {
+    /// HAProxy's word.
+    action: &'static str,
+    /// Only `rbinary` can have several.
+    texts: Vec<String>,
+}
+
+/// The name of a check for templates that have its steps themselves; `None`: they know no such check.
+pub(super) fn kind(probe: &Probe) -> Option<&'static str> {
+    match (&probe.check, probe.protocol) {
+        (MetricsCheck::Http(path), _) => (path.value == "/").then_some("galera"),
+        (_, Some(of @ (PortProtocol::Redis | PortProtocol::Sentinel | PortProtocol::Mongodb))) => Some(of.word()),
+        _ => None,
+    }
 }
 
 #[derive(Serialize)]
@@ -60,23 +80,52 @@ impl Emitter<'_> {
         }
     }
 
+    /// `login` gets the first line with a secret.
+    fn metrics_step(&mut self, step: &MetricsStep, login: &mut Option<String>) -> StepEntry {
+        let (action, texts) = match step {
+            MetricsStep::Send(text, secret) => {
+                let mut line = self.fits(Grammar::Haproxy, text, "a line");
+                if let Some(secret) = secret {
+                    let password = match secret.known() {
+                        Some(_) => self.text(Grammar::Haproxy, secret, "a password"),
+                        None => self.secret_of(Grammar::Haproxy, secret, "a password"),
+                    };
+                    line = format!("{line} {password}");
+                    login.get_or_insert_with(|| line.clone());
+                }
+                ("send", vec![line])
+            }
+            MetricsStep::Expect(text, is_regex) => {
+                (if *is_regex { "rstring" } else { "string" }, vec![self.fits(Grammar::Haproxy, text, "a text")])
+            }
+            MetricsStep::SendHex(bytes) => ("send-binary", vec![bytes.clone()]),
+            MetricsStep::ExpectHex(any) => ("rbinary", any.clone()),
+        };
+        StepEntry { action, texts }
+    }
+
     pub(in crate::emit) fn haproxy_metrics(&mut self, unit: Id<Unit>) -> Option<HaproxyMetrics> {
         let tables = self.tables;
         let mut probes = Vec::new();
         for probe in tables.derived.monitored.as_ref()?.probes.get(&unit).into_iter().flatten() {
-            let login = probe.password.as_ref().map(|password| match password.known() {
-                Some(_) => self.text(Grammar::Haproxy, password, "a password"),
-                None => self.secret_of(Grammar::Haproxy, password, "a password"),
-            });
+            let mut login = None;
+            let (path, steps) = match &probe.check {
+                MetricsCheck::Http(path) => (Some(self.fits(Grammar::Haproxy, path, "a path")), Vec::new()),
+                MetricsCheck::Tcp(steps) => {
+                    (None, steps.iter().map(|step| self.metrics_step(step, &mut login)).collect())
+                }
+            };
             let servers = probe.servers.iter().map(|(unit, ip, port)| Server {
                 name: tables.system.units[*unit].name.value.clone(),
                 address: format!("{ip}:{port}"),
             });
             probes.push(ProbeEntry {
                 name: probe.name.clone(),
-                kind: probe.kind,
+                kind: kind(probe).unwrap_or("other"),
                 primary: probe.primary,
-                login: login.map(|password| format!("AUTH {password}")),
+                login,
+                path,
+                steps,
                 servers: servers.collect(),
             });
         }

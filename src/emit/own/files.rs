@@ -20,7 +20,7 @@ use crate::world::{World, plain, why};
 use super::HERE;
 
 /// The most bytes of all files together: 64 MiB. Larger data belongs into a volume or an image.
-const LARGEST: usize = 64 << 20;
+pub(super) const LARGEST: usize = 64 << 20;
 
 /// Why the folder of the topology is not copied.
 const AROUND: &str = "it has the topology with its secrets and its output, so give the files a folder of their own";
@@ -41,6 +41,8 @@ type Named = (String, Arc<[u8]>);
 #[derive(Clone, Debug, Default)]
 pub struct UserFiles {
     by_path: BTreeMap<String, Vec<Named>>,
+    /// The scripts and runbooks of services, which are not copied with their folder.
+    left_out: BTreeSet<Utf8PathBuf>,
     /// Those of native Compose keys. A single file has an empty name.
     pub(super) native: BTreeMap<String, Vec<Named>>,
     /// The paths and names of those that other users cannot read.
@@ -55,6 +57,7 @@ impl UserFiles {
     pub fn read(system: &System, base: &Utf8Path, lenient: bool, world: &dyn World) -> Result<Self, Vec<Diagnostic>> {
         let (mut found, mut problems) = (Self::default(), Vec::new());
         let mut left = LARGEST;
+        found.left_out = super::operations::paths(system);
         for path in named(system) {
             if found.by_path.contains_key(&path.value) {
                 continue;
@@ -95,17 +98,27 @@ impl UserFiles {
         }
         if !lenient {
             problems.extend(system.applications.values().flat_map(|claim| found.mistakes(&claim.own)));
+            problems.extend(system.operations.values().flat_map(|of| of.unreadable.clone()));
         }
         if problems.is_empty() { Ok(found) } else { Err(problems) }
+    }
+
+    /// What a `files` with this path copies.
+    fn copied<'a>(&'a self, path: &'a str) -> impl Iterator<Item = &'a Named> {
+        let files = self.by_path.get(path).into_iter().flatten();
+        files.filter(move |(name, _)| {
+            self.left_out.is_empty() || !self.left_out.contains(&plain(&Utf8Path::new(path).join(name)))
+        })
     }
 
     /// Reports two files with one place in the container, and a folder for an image without a Dockerfile.
     fn mistakes(&self, own: &OwnClaim) -> Vec<Diagnostic> {
         let (mut places, mut problems) = (BTreeMap::new(), Vec::new());
         for files in &own.files {
-            let names: Vec<&str> = match self.by_path.get(&files.path.value) {
-                _ if files.private => vec![name(&files.path.value)],
-                read => read.into_iter().flatten().map(|(name, _)| name.as_str()).collect(),
+            let names: Vec<&str> = if files.private {
+                vec![name(&files.path.value)]
+            } else {
+                self.copied(&files.path.value).map(|(name, _)| name.as_str()).collect()
             };
             let at = files.path.span;
             let again = names.into_iter().find_map(|name| Some((name, places.insert(place(files, name), at)?)));
@@ -245,9 +258,10 @@ pub(in crate::emit) fn artifacts(system: &System, files: &UserFiles) -> Result<V
         let name = &component.name.value;
         let from = format!("{}/{name}", component.program.word());
         for claimed in claim.own.files.iter().filter(|files| !files.private) {
+            let copied: Vec<_> = files.copied(&claimed.path.value).collect();
             for unit in component.units.iter().map(|unit| &system.units[*unit]) {
                 let host = &system.hosts[unit.host].name.value;
-                for (file, body) in files.by_path.get(&claimed.path.value).into_iter().flatten() {
+                for (file, body) in &copied {
                     let path = format!("{host}/{}/{}", unit.name.value, place(claimed, file));
                     add(claimed.path.span, path, Arc::clone(body), &from, "docker/files");
                 }
@@ -304,7 +318,7 @@ fn is_in_output(written: &str, base: &Utf8Path, world: &dyn World) -> bool {
 }
 
 /// A file under its name, or everything in a folder; the place with the error if there is one.
-fn read_beside(
+pub(super) fn read_beside(
     base: &Utf8Path,
     written: &str,
     single_name: &str,
@@ -349,7 +363,7 @@ fn read_beside(
     files.into_iter().map(file).collect()
 }
 
-fn unreadable(written: &Spanned<String>, place: &Utf8Path, error: &io::Error) -> Diagnostic {
+pub(super) fn unreadable(written: &Spanned<String>, place: &Utf8Path, error: &io::Error) -> Diagnostic {
     let absent = error.kind() == io::ErrorKind::NotFound;
     let what = if absent { "does not exist".to_owned() } else { format!("cannot be read: {}", why(error)) };
     Diagnostic::new("files-unreadable", format!("`{place}` {what}"))

@@ -2,6 +2,7 @@
 
 mod copies;
 mod files;
+mod operations;
 
 use rustc_hash::FxHashMap;
 use serde::Serialize;
@@ -14,6 +15,8 @@ pub(super) use copies::copies;
 pub(super) use files::artifacts;
 pub(crate) use files::private_values;
 pub use files::{UserFiles, private_files, private_name};
+pub(super) use operations::scripts;
+pub(crate) use operations::{SCRIPT, read_operations, restore_operations};
 
 use super::Emitter;
 use super::compose::{Dependency, Service, Variable, mount};

@@ -24,7 +24,7 @@ pub use catalogue::{CATALOGUE, Template};
 const FUEL: u64 = 20_000_000;
 
 /// A larger template of the user is refused, in bytes.
-const LARGEST: usize = 64 << 10;
+pub(super) const LARGEST: usize = 64 << 10;
 
 /// Stack for each byte of a template while it is parsed: the engine recurses on `not not not …`, on `a|f|f|f…` and the
 /// like, at worst one level per byte. Only the used part takes memory.
@@ -189,6 +189,26 @@ impl Templates {
             _ => report.label(span, "for this node"),
         }
     }
+}
+
+/// Fills the runbook of a service, which `path` names. Its values are written as in README.txt.
+pub(super) fn fill(path: &Spanned<String>, text: &str, variables: &Value) -> Result<String, Box<Diagnostic>> {
+    const NAME: &str = "host/README.txt";
+    let mut engine = engine();
+    engine.set_loader(|_| Ok(None::<&str>));
+    engine.set_fuel(Some(FUEL));
+    let added = match crate::pieces::file(&path.value) {
+        Some(own) => engine.add_template(NAME, own),
+        None => add(&mut engine, NAME, text.to_owned()),
+    };
+    added.and_then(|()| engine.get_template(NAME)?.render(variables)).map_err(|error| {
+        let detail = error.detail().map_or_else(|| error.kind().to_string(), str::to_owned);
+        let place =
+            error.line().map_or_else(|| "this runbook".to_owned(), |line| format!("in line {line} of this file"));
+        let report = Diagnostic::new("template-failed", format!("`{}` cannot be filled: {detail}", path.value));
+        let help = "fix the runbook; `docs/guides/own-database.md` lists its variables";
+        Box::new(report.label(path.span, place).help(help))
+    })
 }
 
 /// The engine with all of hacc's templates, to which those of the user are added.

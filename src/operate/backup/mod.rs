@@ -20,7 +20,7 @@ use super::{Cluster, Console, Failure};
 use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
 use crate::remote::Stream;
-use crate::system::{Component, Engine, System};
+use crate::system::{Component, System};
 use crate::world::why;
 use folder::{FORMAT, Manifest, Part, Partial};
 pub use restore::Overwrite;
@@ -57,14 +57,16 @@ impl Cluster<'_> {
             return Err(Diagnostic::new("unfinished", message).help(help).into());
         }
         let chosen = select(&tools, only, "the cluster")?;
-        let jobs = chosen.into_iter().map(|(_, (component, tool))| Job::new(self, &side, component, tool));
+        let jobs = chosen.into_iter().map(|(_, (component, tool))| Job::new(self, &side, component, *tool));
         let jobs = jobs.collect::<Result<Vec<_>, _>>()?;
         for job in &jobs {
             console.say(&describe(job, "from"));
         }
         for claim in system.applications.values().filter(|claim| only.is_empty() && !claim.own.volumes.is_empty()) {
-            if Engine::of_piece(system, claim).is_none() {
-                let name = &system.components[claim.application].name.value;
+            let name = &system.components[claim.application].name.value;
+            let operations = system.operations.get(&claim.application);
+            if operations.is_none_or(|of| of.needs_no_backup.is_none()) && Tool::of(system, claim.application).is_none()
+            {
                 console.say(&format!("{name}: NOT included; hacc has no tool for its volumes"));
             }
         }
@@ -146,8 +148,8 @@ impl Cluster<'_> {
 }
 
 /// The components that have a tool, by name.
-fn tools(system: &System) -> BTreeMap<String, (&Component, &'static Tool)> {
-    system.components.values().filter_map(|of| Some((of.name.value.clone(), (of, Tool::of(system, of)?)))).collect()
+fn tools(system: &System) -> BTreeMap<String, (&Component, Tool<'_>)> {
+    system.components.iter().filter_map(|(id, of)| Some((of.name.value.clone(), (of, Tool::of(system, id)?)))).collect()
 }
 
 /// The components with these names; without names, all.
@@ -158,7 +160,9 @@ fn select<'a, T>(
 ) -> Result<Vec<(&'a String, &'a T)>, Failure> {
     if all.is_empty() {
         let refusal = Diagnostic::new("no-data", format!("{owner} has no component that hacc can back up"));
-        return Err(refusal.help("hacc has tools for RabbitMQ, Consul and its database pieces").into());
+        return Err(refusal
+            .help("hacc has tools for RabbitMQ, Consul and its database pieces; give a service of your own a `backup`")
+            .into());
     }
     if let Some(name) = names.iter().find(|name| !all.contains_key(*name)) {
         let known: Vec<&str> = all.keys().map(String::as_str).collect();

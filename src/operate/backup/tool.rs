@@ -11,22 +11,25 @@ use crate::operate::state::LIMIT;
 use crate::operate::{Cluster, Console, Failure};
 use crate::redact::{KnownValues, without_secrets};
 use crate::remote::{Machine, Stream, quoted};
-use crate::system::{Component, Engine, Program, System};
+use crate::system::{BackupFormat, Component, Id, OperationKind, Program, System};
 
-/// A script of `stdlib/operate/backup/`, where `common.sh` describes its functions.
-pub struct Tool {
+/// Its first lines describe the functions that each script defines.
+const COMMON: &str = include_str!("../../../stdlib/operate/backup/common.sh");
+
+/// The backup script of a program or a service.
+#[derive(Clone, Copy)]
+pub struct Tool<'a> {
     /// In `backup.json`.
-    pub program: &'static str,
+    pub program: &'a str,
     /// Of its file.
-    pub extension: &'static str,
+    pub extension: &'a str,
     /// What a backup lacks although a user may expect it.
     pub caveat: Option<&'static str>,
     /// What a restore does to existing data.
     pub effect: &'static str,
     /// Whether it has to delete them before it knows that the file loads.
     pub deletes_first: bool,
-    script: &'static str,
-    /// The images of Consul and Redis may have no bash.
+    script: &'a str,
     shell: &'static str,
     /// Whether only the primary has all confirmed writes.
     needs_primary: bool,
@@ -34,53 +37,45 @@ pub struct Tool {
     series: usize,
 }
 
-macro_rules! tool {
-    ($program:literal, $extension:literal, $shell:literal) => {
-        Tool {
-            program: $program,
-            extension: $extension,
-            caveat: None,
-            effect: "deletes all its data",
-            deletes_first: true,
-            script: concat!(
-                include_str!("../../../stdlib/operate/backup/common.sh"),
-                include_str!(concat!("../../../stdlib/operate/backup/", $program, ".sh"))
-            ),
-            shell: $shell,
-            needs_primary: true,
-            series: 2,
-        }
-    };
-}
+const CONSUL: Tool<'static> = Tool {
+    program: "consul",
+    extension: "snap",
+    caveat: None,
+    effect: "deletes all its data",
+    deletes_first: false,
+    script: include_str!("../../../stdlib/operate/backup/consul.sh"),
+    shell: "sh",
+    needs_primary: false,
+    series: 2,
+};
 
-static RABBITMQ: Tool = Tool {
+const RABBITMQ: Tool<'static> = Tool {
+    program: "rabbitmq",
+    extension: "definitions.json",
     caveat: Some("only definitions: messages are NOT included"),
     effect: "replaces users, policies and parameters of the same names",
-    deletes_first: false,
-    needs_primary: false,
-    ..tool!("rabbitmq", "definitions.json", "sh")
+    script: include_str!("../../../stdlib/operate/backup/rabbitmq.sh"),
+    ..CONSUL
 };
-static CONSUL: Tool = Tool { deletes_first: false, needs_primary: false, ..tool!("consul", "snap", "sh") };
-static MARIADB: Tool = Tool { needs_primary: false, ..tool!("mariadb", "sql", "bash") };
-static POSTGRESQL: Tool = Tool { series: 1, ..tool!("postgresql", "sql", "bash") };
-static REDIS: Tool = tool!("redis", "rdb", "sh");
-static MONGODB: Tool = tool!("mongodb", "archive", "bash");
 
-impl Tool {
-    pub fn of(system: &System, component: &Component) -> Option<&'static Self> {
-        match component.program {
-            Program::Rabbitmq => Some(&RABBITMQ),
-            Program::Consul => Some(&CONSUL),
+impl<'a> Tool<'a> {
+    pub fn of(system: &'a System, id: Id<Component>) -> Option<Self> {
+        match system.components[id].program {
+            Program::Rabbitmq => Some(RABBITMQ),
+            Program::Consul => Some(CONSUL),
             _ => {
-                let id = system.units[*component.units.first()?].component;
-                match Engine::of_piece(system, system.applications.values().find(|claim| claim.application == id)?)? {
-                    Engine::Galera => Some(&MARIADB),
-                    Engine::Patroni => Some(&POSTGRESQL),
-                    Engine::Redis => Some(&REDIS),
-                    Engine::Mongo => Some(&MONGODB),
-                    // They only record who is primary, which a new cluster decides again.
-                    Engine::Etcd | Engine::Sentinel => None,
-                }
+                let operations = system.operations.get(&id)?;
+                let BackupFormat { program, extension, shell, series } = operations.backup.as_ref()?;
+                Some(Self {
+                    program,
+                    extension,
+                    deletes_first: true,
+                    script: operations.text(OperationKind::Backup)?,
+                    shell,
+                    needs_primary: operations.has_primary,
+                    series: *series,
+                    ..CONSUL
+                })
             }
         }
     }
@@ -94,7 +89,7 @@ impl Tool {
 /// A tool in a healthy member.
 pub struct Job<'a> {
     pub component: &'a str,
-    pub tool: &'static Tool,
+    pub tool: Tool<'a>,
     pub place: Place,
     pub release: Option<String>,
     pub machine: &'a Machine,
@@ -111,7 +106,7 @@ impl<'a> Job<'a> {
         cluster: &'a Cluster<'_>,
         side: &'a Side,
         component: &'a Component,
-        tool: &'static Tool,
+        tool: Tool<'a>,
     ) -> Result<Self, Failure> {
         let (system, name) = (&side.checked.system, component.name.value.as_str());
         let live = live::probe(&cluster.fleet, &side.checked, Scope::Component(name));
@@ -178,7 +173,7 @@ impl<'a> Job<'a> {
 
     fn run_in(&self, enter: &str, call: &str, stream: Stream<'_>) -> Result<(), String> {
         let Tool { script, shell, program, .. } = self.tool;
-        let script = quoted(&format!("{script}main \"$@\""));
+        let script = quoted(&format!("{COMMON}{script}main \"$@\""));
         let command = format!("{enter} {shell} -c {script} hacc-{program} \"$complete\" {call}");
         let redact = |why: String| why.lines().map(|line| self.redact(line)).collect::<Vec<_>>().join("\n");
         self.machine.stream(&command, stream).map_err(redact)

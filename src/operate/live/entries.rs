@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 
 use crate::check::Checked;
 use crate::remote::quoted;
-use crate::system::{Id, ListenClaim, Program, ProxyClaim, System, Unit};
+use crate::system::{Id, ListenClaim, PortProtocol, Program, ProxyClaim, System, Unit};
 use crate::values::{LOOPBACK, Mode};
 
 use super::answers::Answers;
@@ -94,9 +94,12 @@ fn path(system: &System, id: Id<ListenClaim>) -> impl Iterator<Item = (&ListenCl
     hops.take(system.proxies.len() + 1)
 }
 
-/// Whether a port leads to MySQL or MariaDB. They block an address after 100 connections without a login
-/// (`max_connect_errors`), and with it all clients of a proxy.
+/// Whether a connection to a port can do harm. MySQL and MariaDB block an address after 100 connections without a login
+/// (`max_connect_errors`), and with it all clients of a proxy. A state transfer accepts only one connection.
 pub(super) fn may_block(system: &System, id: Id<ListenClaim>) -> bool {
+    if let Some(declared) = path(system, id).find_map(|(listen, _)| system.declared_protocol(listen)) {
+        return matches!(declared.value, PortProtocol::Mysql | PortProtocol::Transfer);
+    }
     path(system, id).any(|(listen, proxy)| {
         let image = system.components[system.units[listen.unit].component].release.image.known();
         let mut elsewhere = proxy.into_iter().flat_map(|proxy| &system.forwards[proxy.forward].elsewhere);
@@ -110,6 +113,7 @@ pub(super) fn may_block(system: &System, id: Id<ListenClaim>) -> bool {
 fn request(system: &System, id: Id<ListenClaim>) -> Option<String> {
     // A ClientHello of one byte, to which a server replies with an alert. Erlang does not reply to an empty one.
     const TLS: &str = r"\x16\x03\x01\x00\x05\x01\x00\x00\x01\x00";
+    let head = |host: &str, path: &str| format!(r"HEAD {path} HTTP/1.0\r\nHost: {host}\r\nUser-Agent: hacc\r\n\r\n");
     for (hop, (listen, proxy)) in path(system, id).enumerate() {
         let Some(proxy) = proxy else {
             let cluster = system.units[listen.unit].component;
@@ -119,7 +123,12 @@ fn request(system: &System, id: Id<ListenClaim>) -> Option<String> {
                 _ if hop == 0 && needs_header => None,
                 Program::Rabbitmq if listen.tls => Some(TLS.to_owned()),
                 Program::Rabbitmq if listen.name == "amqp" => Some(r"AMQP\x00\x00\x09\x01".to_owned()),
-                _ => None,
+                _ => match system.declared_protocol(listen)?.value {
+                    protocol if protocol.is_http() => Some(head("localhost", "/")),
+                    // Twice, because the probe waits for 12 bytes.
+                    PortProtocol::Redis | PortProtocol::Sentinel => Some(r"PING\r\nPING\r\n".to_owned()),
+                    _ => None,
+                },
             };
         };
         if hop == 0 && proxy.accept_proxy.known() == Some(&true) {
@@ -128,8 +137,7 @@ fn request(system: &System, id: Id<ListenClaim>) -> Option<String> {
             return Some(TLS.to_owned());
         } else if proxy.mode.known() == Some(&Mode::Http) {
             let host = proxy.names().next().unwrap_or("localhost").replace('*', "www");
-            let path = proxy.paths().next().unwrap_or("/");
-            return Some(format!(r"HEAD {path} HTTP/1.0\r\nHost: {host}\r\nUser-Agent: hacc\r\n\r\n"));
+            return Some(head(&host, proxy.paths().next().unwrap_or("/")));
         } else if proxy.send_tls.is_some() || proxy.names().next().is_some() {
             return None;
         }
@@ -147,8 +155,12 @@ pub(super) fn read(system: &System, entries: &[Entry], answers: &Answers, live: 
         let place = format!("`{}` of `{name}` at {} on `{host}`", system.listens[entry.listen].name, entry.address);
         let output = answers.of(system, entry.unit, &entry.topic(system)).map(str::to_owned);
         let output = output.unwrap_or_else(|why| why);
+        // A database itself can answer 503, for a role that it does not have.
+        let mut hops = path(system, entry.listen)
+            .take_while(|(_, proxy)| proxy.is_none_or(|of| of.mode.known() != Some(&Mode::Http)));
+        let is_own_status = hops.any(|(listen, _)| system.declared_protocol(listen).is_some());
         let fault = match output.split_whitespace().collect::<Vec<_>>()[..] {
-            ["reply", _, status @ ("502" | "503" | "504")] => format!("answers with status {status}"),
+            ["reply", _, status @ ("502" | "503" | "504")] if !is_own_status => format!("answers with status {status}"),
             ["reply", ..] => continue,
             ["silent"] if entry.request.is_empty() => continue,
             // The bridges of rootless Docker are not on the host.

@@ -5,7 +5,7 @@ use std::net::{IpAddr, SocketAddr};
 
 use crate::check::Checked;
 use crate::derive::Way;
-use crate::system::{Engine, Host, Id, ListenClaim, Needed, Program, SegmentKind, System, Unit};
+use crate::system::{Host, Id, ListenClaim, Needed, Program, SegmentKind, System, Unit};
 use crate::values::{CheckKind, CheckPort};
 
 use super::answers::{Answers, HOST};
@@ -27,8 +27,7 @@ pub(in crate::operate) struct Path<'a> {
     /// The name of its port.
     pub port: &'a str,
     pub address: SocketAddr,
-    /// Whether a connection can disturb the running target: Galera accepts only one for a state transfer, and MySQL
-    /// counts those without a login.
+    /// Whether a connection [can disturb](entries::may_block) the running target.
     pub is_delicate: bool,
 }
 
@@ -58,28 +57,22 @@ fn on_lan(system: &System, listen: &ListenClaim, from: Id<Unit>) -> Option<Socke
 /// The paths between peers, from clients and proxies to their servers, and to the ports for clients.
 pub(in crate::operate) fn of(checked: &Checked) -> Vec<Path<'_>> {
     let system = &checked.system;
-    let engines: BTreeMap<_, _> =
-        system.applications.values().filter_map(|of| Some((of.application, Engine::of_piece(system, of)?))).collect();
     let mut paths = BTreeMap::new();
     let mut add = |host: Id<Host>, client, id: Id<ListenClaim>, address: Option<SocketAddr>| {
         let (listen, source) = (&system.listens[id], system.hosts[host].name.value.as_str());
         let target = &system.units[listen.unit];
         let Some(address) = address.filter(|_| target.host != host) else { return };
         paths.entry((host, id, address)).or_insert_with(|| {
-            let is_delicate = match engines.get(&target.component) {
-                Some(Engine::Galera) => !matches!(&*listen.name, "state" | "cluster"),
-                _ => entries::may_block(system, id),
-            };
+            let is_delicate = entries::may_block(system, id);
             Path { source, client, target: listen.unit, port: &listen.name, address, is_delicate }
         });
     };
     for (id, listen) in system.listens.iter() {
         let component = system.units[listen.unit].component;
-        let is_for_peers = match (system.program(listen.unit), engines.get(&component)) {
-            (Program::Rabbitmq, _) => matches!(&*listen.name, "epmd" | "dist" | "health"),
-            (Program::Consul, _) => matches!(&*listen.name, "server" | "serf"),
-            (_, Some(Engine::Galera)) => listen.name != "sql",
-            (_, engine) => engine.is_some(),
+        let is_for_peers = match system.program(listen.unit) {
+            Program::Rabbitmq => matches!(&*listen.name, "epmd" | "dist" | "health"),
+            Program::Consul => matches!(&*listen.name, "server" | "serf"),
+            _ => system.operations.get(&component).is_some_and(|of| of.peer_ports.contains_key(&listen.name)),
         };
         for &peer in system.components[component].units.iter().filter(|_| is_for_peers) {
             add(system.units[peer].host, Some(peer), id, on_lan(system, listen, peer));

@@ -1,59 +1,21 @@
-//! Roles and problems of the databases in `stdlib/pieces/`.
+//! Roles and problems of the services that have a `probe`.
 //!
-//! A script of `stdlib/operate/databases/` runs in each container, where the passwords are. It needs no file of the piece,
-//! because containers of earlier releases have none. If `HACC_AS_CLIENT` is `yes`, it also logs in as the application.
-//!
-//! | Line of its output | Meaning |
-//! |---|---|
-//! | `release TEXT`, `role TEXT`, `primary` | the fields of a [`Member`](super::Member) |
-//! | `replica NAME`, `replica ADDRESS` | that member keeps up with this one |
-//! | `cluster TEXT` | what all members must agree on |
-//! | `unhealthy TEXT` | why this member cannot take over |
-//! | `unavailable TEXT` | why clients cannot log in or write |
-//! | `no-failover TEXT` | why no member would replace this one |
+//! It runs in each container, where the passwords are. `docs/guides/own-database.md` describes its output.
 
 use std::collections::BTreeMap;
 
 use super::{Live, ProblemKind, Scope, State};
 use crate::check::Checked;
 use crate::remote::quoted;
-use crate::system::{ApplicationClaim, Component, Engine, Id, System, Unit};
-
-/// A service of a piece.
-struct Database {
-    probe: &'static str,
-    /// Whether exactly one member accepts writes, and lists its replicas.
-    has_primary: bool,
-    /// `None`: the program hands its role over when it stops.
-    switchover: Option<&'static str>,
-}
-
-macro_rules! script {
-    ($name:literal) => {
-        include_str!(concat!("../../../stdlib/operate/databases/", $name, ".sh"))
-    };
-}
-
-impl Database {
-    const fn of(engine: Engine) -> Self {
-        let (probe, has_primary, switchover) = match engine {
-            Engine::Patroni => (script!("patroni"), true, None),
-            Engine::Etcd => (script!("etcd"), false, None),
-            Engine::Redis => (script!("redis"), true, Some(script!("redis-switchover"))),
-            Engine::Sentinel => (script!("sentinel"), false, None),
-            Engine::Galera => (script!("galera"), false, None),
-            Engine::Mongo => (script!("mongodb"), true, None),
-        };
-        Self { probe, has_primary, switchover }
-    }
-}
+use crate::system::{ApplicationClaim, Component, Id, OperationKind, System, Unit};
 
 /// Reads the output of `df -Pk`. The programs notice a full disk only at their next write.
 const FULL_DISK: &str = r#"awk 'NR == 2 && $4 < 1024 { print "unavailable the disk of", $6, "is full" }'"#;
 
-fn database<'a>(system: &'a System, unit: &Unit) -> Option<(Database, &'a ApplicationClaim)> {
-    let claim = system.applications.values().find(|claim| claim.application == unit.component)?;
-    Some((Database::of(Engine::of_piece(system, claim)?), claim))
+/// The probe of a unit, and the claim of its service.
+fn probe<'a>(system: &'a System, unit: &Unit) -> Option<(&'a str, &'a ApplicationClaim)> {
+    let script = system.operations.get(&unit.component)?.text(OperationKind::Probe)?;
+    Some((script, system.applications.values().find(|claim| claim.application == unit.component)?))
 }
 
 /// A script for the host of `member`, to run just before that stops. If it is the primary, another member takes over.
@@ -61,7 +23,7 @@ fn database<'a>(system: &'a System, unit: &Unit) -> Option<(Database, &'a Applic
 pub fn switchover_script(running: &Checked, member: &str) -> Option<String> {
     let system = &running.system;
     let unit = system.units.values().find(|unit| unit.name.value == member)?;
-    let script = quoted(&format!("{{\n{}}} </dev/null\n", database(system, unit)?.0.switchover?));
+    let script = quoted(system.switchover(unit.component)?);
     let container = quoted(&format!("{}-{member}", system.name.value));
     Some(format!(
         "[ \"$(docker inspect -f '{{{{.State.Status}}}}' {container} 2>/dev/null)\" = running ] || exit 0\n\
@@ -69,12 +31,12 @@ pub fn switchover_script(running: &Checked, member: &str) -> Option<String> {
     ))
 }
 
-/// The script for the container of a unit; `None`: it is not one of these databases.
+/// The script for the container of a unit; `None`: it has no probe.
 pub(super) fn question(system: &System, unit: Id<Unit>, scope: Scope<'_>) -> Option<String> {
-    let (database, claim) = database(system, &system.units[unit])?;
+    let (script, claim) = probe(system, &system.units[unit])?;
     let mut lines = vec![format!("export HACC_AS_CLIENT={}", if scope == Scope::All { "yes" } else { "" })];
     lines.extend(claim.own.volumes.iter().map(|(_, at)| format!("df -Pk {} | {FULL_DISK}", quoted(&at.value))));
-    lines.push(database.probe.to_owned());
+    lines.push(script.to_owned());
     Some(lines.join("\n"))
 }
 
@@ -90,8 +52,7 @@ fn list(names: &[&str]) -> String {
 
 /// Adds the answers of a component's members, whose states are already in `live`.
 pub(super) fn read(system: &System, component: &Component, answers: &BTreeMap<Id<Unit>, &str>, live: &mut Live) {
-    let Some((database, claim)) = component.units.first().and_then(|unit| database(system, &system.units[*unit]))
-    else {
+    let Some((_, claim)) = component.units.first().and_then(|unit| probe(system, &system.units[*unit])) else {
         return;
     };
     let members = component.units.iter().map(|unit| (&system.units[*unit], answers.get(unit).copied()));
@@ -103,7 +64,7 @@ pub(super) fn read(system: &System, component: &Component, answers: &BTreeMap<Id
         }
     }
     reading.agreement();
-    if database.has_primary {
+    if system.operations.get(&claim.application).is_some_and(|of| of.has_primary) {
         reading.replication(claim.own.needed());
     }
 }

@@ -6,7 +6,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::readers::claims::references;
 use crate::source::Spanned;
-use crate::system::{Component, Gap, Id, ListenClaim, Needed, Part, System};
+use crate::system::{Component, ForwardClaim, Gap, Id, ListenClaim, Needed, Part, PortProtocol, System};
 use crate::topology::{Listen, Port, Role, VariableValue};
 
 use super::Builder;
@@ -93,13 +93,24 @@ impl Builder<'_> {
 const PATRONI_PAGES: [&str; 5] = ["/leader", "/primary", "/read-only", "/read-write", "/replica"];
 
 /// A check of a listen that replaces the `role` of its port: maybe no node passes it.
-pub(super) fn of_check(id: Id<ListenClaim>, listen: &Listen, port: Option<&Port>) -> Option<Gap> {
+pub(super) fn of_check(
+    system: &System,
+    id: Id<ListenClaim>,
+    listen: &Listen,
+    port: Option<&Port>,
+    forward: Id<ForwardClaim>,
+) -> Option<Gap> {
     let (check, role) = (listen.check.as_ref().filter(|check| check.role.is_written())?, port?.role.as_ref()?);
+    let server = &system.listens[system.forwards[forward].targets.first()?.listen];
+    // Without a declared protocol, the names of the pages tell.
+    let protocol = system.checked_port(server, role.port.as_ref()).and_then(|asked| system.declared_protocol(asked));
+    let is_role_page =
+        |path: &str| protocol.is_none_or(|of| of.value == PortProtocol::Patroni) && PATRONI_PAGES.contains(&path);
     let asks = |role: &Role| {
         let path = role
             .path
             .as_ref()
-            .map(|path| if PATRONI_PAGES.contains(&&*path.value) { PATRONI_PAGES[0] } else { &path.value }.to_owned());
+            .map(|path| if is_role_page(&path.value) { PATRONI_PAGES[0] } else { &path.value }.to_owned());
         (
             role.kind.map(|of| of.value),
             role.port.clone().map(|of| of.value),

@@ -6,8 +6,8 @@ use crate::diagnostic::Diagnostic;
 use crate::releases::rabbitmq_has;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    Component, Engine, Fact, Host, Id, METRICS_PORT, MonitoringClaim, PluginClaim, Program, PublishClaim, SHOVEL,
-    Scraper, Transport, Unit, Unmonitored,
+    Component, Fact, Host, Id, METRICS_PORT, Metrics, MetricsSource, MonitoringClaim, PluginClaim, Program,
+    PublishClaim, SHOVEL, Scraper, Transport, Unit, Unmonitored,
 };
 use crate::topology::{Monitoring, Rabbitmq};
 
@@ -33,9 +33,6 @@ impl Builder<'_> {
             span: at,
         };
         let mut taken = self.taken_ports();
-        let pieces = self.system.applications.values();
-        let pieces: FxHashMap<_, _> =
-            pieces.filter_map(|of| Some((of.application, Engine::of_piece(&self.system, of)?))).collect();
         let components: Vec<_> = self.system.components.iter().map(|(id, of)| (id, of.program)).collect();
         let brokers = self.topology.rabbitmqs.iter();
         let closed: FxHashMap<_, _> =
@@ -45,19 +42,19 @@ impl Builder<'_> {
                 claim.closed.push(Unmonitored { component, what: "the alarms, queues and links", why, help });
                 continue;
             }
-            let name = match (program, pieces.get(&component)) {
-                (Program::Rabbitmq, _) => "prometheus",
-                (Program::Consul, _) => "http",
-                (Program::Haproxy | Program::Nginx, _) => METRICS_PORT,
-                (_, Some(Engine::Patroni)) => "api",
-                (_, Some(Engine::Etcd)) => "client",
+            let declared = self.system.operations.get(&component).and_then(|of| of.metrics.as_ref());
+            let name = match (program, declared) {
+                (Program::Rabbitmq, _) => "prometheus".to_owned(),
+                (Program::Consul, _) => "http".to_owned(),
+                (Program::Haproxy | Program::Nginx, _) => METRICS_PORT.to_owned(),
+                (_, Some(Metrics { port, source: MetricsSource::Scraped { .. } })) => port.value.clone(),
                 _ => continue,
             };
             for unit in self.system.components[component].units.clone() {
-                if name == METRICS_PORT {
+                if !program.is_foreign() && name == METRICS_PORT {
                     self.metrics_port(unit, &claim, &mut taken);
                 }
-                claim.listens.extend(self.listen_named(unit, name));
+                claim.listens.extend(self.listen_named(unit, &name));
             }
         }
         self.publish_metrics(&claim, &taken);

@@ -1,7 +1,7 @@
 use crate::source::Spanned;
 use crate::system::{
-    ApplicationClaim, Component, Fact, FilesClaim, ForwardClaim, HealthClaim, Id, Needed, OwnClaim, RoleClaim, Target,
-    Told,
+    ApplicationClaim, Component, Fact, FilesClaim, ForwardClaim, HealthClaim, Id, Needed, OwnClaim, Program, RoleClaim,
+    Target, Told,
 };
 use crate::topology::{self, Application, Health, VariableValue};
 
@@ -44,6 +44,12 @@ impl<'a> Builder<'a> {
                 weights: weights.collect(),
                 own,
             };
+            if let Some(service) = application.filter(|of| of.program == Program::Service) {
+                let mut operations = service.operations.clone();
+                operations.metrics = service.metrics.as_ref().map(|of| of.with_secrets(|name| self.secret_fact(name)));
+                operations.fill_in(&self.system, &claim);
+                self.system.operations.insert(component, operations);
+            }
             self.system.applications.push(claim);
         }
     }

@@ -50,7 +50,8 @@ impl<'a> Builder<'a> {
                     let Some(forward) = forwards.get(&id).copied() else { continue };
                     let way = Way { to: listen.to.as_ref().unwrap_or(&listen.name), followed: None, forward };
                     let kind = builder.system.forwards[forward].check.unwrap_or(CheckKind::Tcp);
-                    builder.system.gaps.extend(super::gaps::of_check(id, listen, port));
+                    let gap = super::gaps::of_check(&builder.system, id, listen, port, forward);
+                    builder.system.gaps.extend(gap);
                     let awaits_answer = kind != CheckKind::Tcp
                         || role.is_some_and(|role| role.user.is_some())
                         || asks.steps.iter().any(|step| matches!(step, StepClaim::Expect(..)));

@@ -59,6 +59,8 @@ impl Lowering<'_> {
             failover: None,
             shm_size: None,
             hooks: crate::system::Hooks::default(),
+            operations: crate::system::Operations::default(),
+            metrics: None,
             listens,
             reloads,
             register,

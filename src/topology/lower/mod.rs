@@ -15,6 +15,7 @@ mod monitoring;
 mod names;
 mod native;
 mod nginx;
+mod operations;
 mod packages;
 mod places;
 mod rabbitmq;

@@ -1,6 +1,6 @@
 use crate::diagnostic::Diagnostic;
 use crate::source::Spanned;
-use crate::system::{Failover, Hooks, PortBinds, Program};
+use crate::system::{Failover, Hooks, PortBinds, PortProtocol, Program};
 
 use super::super::{Application, Health, Node, Port};
 use super::at::Field;
@@ -41,6 +41,7 @@ impl Lowering<'_> {
             );
             command
         });
+        let (operations, metrics) = (self.operations(at, &ports), self.metrics(at, &ports));
         Some(Application {
             component: self.component(at, nodes)?,
             program: Program::Service,
@@ -52,6 +53,8 @@ impl Lowering<'_> {
             failover,
             shm_size,
             hooks: Hooks { before, after },
+            operations,
+            metrics,
             listens: Vec::new(),
             reloads: Vec::new(),
             register: None,
@@ -130,5 +133,16 @@ fn port(at: At<'_>) -> Option<Port> {
     let role = at.child("role").map(role);
     let connections = at.prop("connections").integer();
     let binds = at.prop("binds").choice(&PortBinds::WORDS);
-    Some(Port { name: at.arg("name").name()?, port: at.arg("port").port()?, udp, single, connections, binds, role })
+    let (protocol, peers) = (at.prop("protocol").choice(&PortProtocol::WORDS), at.prop("peers").boolean());
+    Some(Port {
+        name: at.arg("name").name()?,
+        port: at.arg("port").port()?,
+        protocol,
+        peers,
+        udp,
+        single,
+        connections,
+        binds,
+        role,
+    })
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Runs beside a server, where the passwords are. The script of its program follows, and defines:
+# Runs beside a server, where the passwords are. The script of its program or service follows, and defines:
 #   dump       prints a backup with all writes that were confirmed before
 #   contents   prints a line for some of the data, and nothing on a new cluster; fails if `load` could not succeed
 #   load       restores the file $work/backup, and fails unless its contents have arrived
@@ -57,6 +57,7 @@ restore() {
 
 # trial SHA256 SETTINGS: runs only through apart.sh, which ends all its processes.
 trial() {
+    command -v temporary >/dev/null || die 'the backup script has no function temporary()'
     chmod 711 "$work"
     mkdir "$work/server"
     temporary "$2" </dev/null >"$work/log" 2>&1

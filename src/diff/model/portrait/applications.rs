@@ -1,6 +1,6 @@
 use rustc_hash::FxHashMap;
 
-use crate::system::{Component, Engine, Fact, Id, InitClaim, Program, Transport, USUAL_WEIGHT, Unit};
+use crate::system::{Component, Fact, Id, InitClaim, PortProtocol, Program, Transport, USUAL_WEIGHT, Unit};
 
 use super::super::items::{FactValue, Grade, ItemFact, Kind, What, number, text, time, yes};
 use super::Painter;
@@ -25,8 +25,12 @@ impl<'a> Painter<'a, '_> {
         let Some(claim) = self.applications[id.index()] else { return };
         thing.claimed((system, ""), "start", &claim.start, command);
         self.own(&mut thing, claim);
+        let operations = system.operations.get(&id);
+        if let Some(operations) = operations {
+            self.operations(&mut thing, operations);
+        }
         if let (Some((_, span)), None) = (claim.variable("MEMORY_LIMIT"), claim.variable("MEMORY"))
-            && Engine::of_piece(system, claim) == Some(Engine::Redis)
+            && operations.is_some_and(|of| of.protocols.values().any(|protocol| protocol.value == PortProtocol::Redis))
         {
             thing.tell(
                 "limit of its data",

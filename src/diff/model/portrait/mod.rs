@@ -5,6 +5,7 @@ mod applications;
 mod brokers;
 mod components;
 mod definitions;
+mod operations;
 mod own;
 mod proxies;
 mod secrets;

@@ -1,7 +1,7 @@
 use crate::lint::proxies::containers;
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::schema::{Type, value::amount};
-use crate::system::{ApplicationClaim, ContainerClaim, Engine};
+use crate::system::{ApplicationClaim, ContainerClaim, PortProtocol};
 
 /// A parameter of a database piece that cannot have its effect.
 pub const RULE: Rule = Rule {
@@ -48,17 +48,21 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for container in containers(context) {
         let Some(claim) = pieces.get(&system.units[container.unit].component) else { continue };
         let name = &system.components[claim.application].name.value;
-        match Engine::of_piece(system, claim) {
-            Some(Engine::Galera) => {
+        let protocols = system.operations.get(&claim.application).into_iter().flat_map(|of| of.protocols.values());
+        match protocols
+            .map(|of| of.value)
+            .find(|of| matches!(of, PortProtocol::Mysql | PortProtocol::Redis | PortProtocol::Mongodb))
+        {
+            Some(PortProtocol::Mysql) => {
                 let is_wide = system.listen_addresses(container).iter().all(std::net::IpAddr::is_unspecified);
                 galera_options(claim, is_wide, sink);
                 connections(name, claim, container, 1, sink);
             }
-            Some(Engine::Redis) => {
+            Some(PortProtocol::Redis) => {
                 redis_memory(name, claim, container, sink);
                 connections(name, claim, container, 1, sink);
             }
-            Some(Engine::Mongo) => {
+            Some(PortProtocol::Mongodb) => {
                 mongod_files(name, container, sink);
                 // `mongod` admits connections for 80 % of its files, and some releases for half of that.
                 connections(name, claim, container, 3, sink);

@@ -2,7 +2,8 @@ use std::collections::BTreeSet;
 
 use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
 use crate::redact::{
-    check_requests, has_password, in_commands, is_secret_itself, is_secret_setting, names_secret, passwords_in,
+    check_requests, has_password, in_commands, is_secret_itself, is_secret_setting, metrics_requests, names_secret,
+    passwords_in,
 };
 use crate::schema::clipped;
 use crate::system::{Fact, Program};
@@ -52,7 +53,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .help("write env \"PASSWORD\" secret=\"…\", let a shell read \"$PASSWORD\", and replace the password that was published")
             .emit();
     }
-    let requests = system.proxies.values().flat_map(check_requests).filter(|(_, text)| !passwords_in(text).is_empty());
+    let requests = system.proxies.values().flat_map(check_requests).chain(metrics_requests(system));
+    let requests = requests.filter(|(_, text)| !passwords_in(text).is_empty());
     for at in requests.map(|(at, _)| at).collect::<BTreeSet<_>>() {
         sink.finding("a health check sends a password")
             .confidence(Confidence::Likely)

@@ -4,7 +4,7 @@ use crate::lint::proxies::{component, next, proxies};
 use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
 use crate::system::Program;
 use crate::system::line::haproxy::HaproxyEffect;
-use crate::values::CheckKind;
+use crate::values::{CheckKind, Mode};
 
 /// A check that no server of the port can pass: only brokers have a membership check, and an AMQP port does not answer
 /// HTTP.
@@ -38,15 +38,24 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let Some((_, listen)) = next(system, proxy) else { continue };
         let of = component(system, listen.unit);
         let broker = of.program == Program::Rabbitmq;
+        let declared =
+            system.checked_port(listen, probe.asks.port.as_ref()).and_then(|of| system.declared_protocol(of));
+        // `mode-mismatch` has the cause then.
+        let declared = declared.filter(|_| probe.asks.port.is_some() || proxy.mode.known() != Some(&Mode::Http));
         let (why, instead) = match probe.kind.known() {
             Some(CheckKind::Member) if !broker => ("asks for membership, which only brokers have", "tcp"),
             Some(CheckKind::Http) if listen.protocol.is_some_and(|protocol| !protocol.begins_with_request()) => {
                 ("sends an HTTP request, but this port uses another protocol", "member")
             }
+            Some(CheckKind::Http) if declared.is_some_and(|protocol| !protocol.value.is_http()) => {
+                ("sends an HTTP request, but `protocol=` of the checked port is another one", "tcp")
+            }
             _ => continue,
         };
         let name = &system.listens[proxy.listen].name;
-        let fix = probe.kind.is_written().then(|| Fix {
+        // A service may have a port with roles, which the check was meant to ask.
+        let is_certain = declared.is_none() || probe.kind.known() == Some(&CheckKind::Member);
+        let fix = (probe.kind.is_written() && is_certain).then(|| Fix {
             title: format!("write kind=\"{instead}\""),
             safe: true,
             edits: vec![(probe.kind.span(), format!("\"{instead}\""))],
@@ -58,7 +67,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 format!("leads to port `{}` of `{}`", listen.name, of.name.value),
             )
             .note(DOWN)
-            .help(format!("write kind=\"{instead}\", or leave it out"))
+            .help(if is_certain {
+                format!("write kind=\"{instead}\", or leave it out")
+            } else {
+                format!("write port= with a port that answers HTTP, or kind=\"{instead}\"")
+            })
             .help_in_files(IN_FILES)
             .fix(fix)
             .emit();

@@ -21,9 +21,12 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let mut hops = Hops::of(context);
     let likely = context.likely_brokers();
     for proxy in proxies(context).filter(|proxy| proxy.mode.known() == Some(&Mode::Http)) {
-        let end = hops.end(proxy).filter(|end| !end.protocol.is_none_or(Protocol::begins_with_request));
+        let end = hops.end(proxy);
+        let declared = end.and_then(|end| system.declared_protocol(end)).filter(|of| !of.value.is_http());
+        let end = end.filter(|end| declared.is_some() || !end.protocol.is_none_or(Protocol::begins_with_request));
+        let servers = if declared.is_some() { "its servers" } else { "brokers" };
         let where_to = match (end, likely.amqp(proxy)) {
-            (Some(end), _) => format!("ends at port `{}` of brokers", end.name),
+            (Some(end), _) => format!("ends at port `{}` of {servers}", end.name),
             (None, Some(_)) => "the port of AMQP".to_owned(),
             (None, None) => continue,
         };
@@ -34,7 +37,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             safe: true,
             edits: vec![(span, "\"tcp\"".to_owned())],
         });
-        sink.finding(format!("`{name}` expects HTTP, but brokers use another protocol there"))
+        sink.finding(format!("`{name}` expects HTTP, but {servers} use another protocol there"))
             .label(place(&proxy.mode, proxy.span), "accepts only HTTP requests")
             .label(system.forwards[proxy.forward].to.span, where_to)
             .confidence(if end.is_some() { Confidence::Certain } else { Confidence::Likely })

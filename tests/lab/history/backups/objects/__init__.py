@@ -1,1 +1,1 @@
-"""Every kind of object, through the scripts of stdlib/operate/backup/ on single servers."""
+"""Every kind of object, through the backup scripts on single servers."""

@@ -9,6 +9,7 @@ from ...cluster import ROOT
 from ...process import require, run, wait_for
 
 HERE, SCRIPTS = Path(__file__).parent, "stdlib/operate/backup"
+PIECES = {"mariadb": "galera", "mongodb": "mongodb", "postgresql": "patroni", "redis": "redis"}
 
 
 class Server(ABC):
@@ -39,7 +40,10 @@ class Server(ABC):
         run("docker", "rm", "-fv", self.name)
 
     def script(self, commit: str = "") -> str:
-        paths = (f"{SCRIPTS}/{name}.sh" for name in ("common", self.program))
+        paths = [f"{SCRIPTS}/{name}.sh" for name in ("common", self.program)]
+        # The released commit has all scripts in one folder.
+        if self.program in PIECES and not commit:
+            paths[1] = f"stdlib/pieces/{PIECES[self.program]}/operate/backup.sh"
         return "".join(run("git", "show", f"{commit}:{path}", cwd=ROOT) if commit else (ROOT / path).read_text() for path in paths)
 
     def call(self, *words: str, stdin: bytes = b"", commit: str = "", functions: str = "", fails: bool = False) -> bytes:

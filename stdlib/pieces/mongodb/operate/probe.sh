@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Asks mongod, with the login of its members. src/operate/live/services.rs describes the output.
+# Asks mongod, with the login of its members. docs/guides/own-database.md describes the output.
 # mongosh writes a log to its home, which in the official image is the data volume.
 HOME=/root timeout 20 mongosh --quiet --norc --nodb --eval '
 function login(source, user, pwd) {

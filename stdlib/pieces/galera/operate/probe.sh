@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Asks MariaDB. src/operate/live/services.rs describes the output.
+# Asks MariaDB. docs/guides/own-database.md describes the output.
 sql() { timeout 5 mariadb --skip-ssl -NB "$@" 2>&1; }
 
 # Every server accepts writes. Only the stop of one with clients causes a failover.

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Asks a Sentinel. src/operate/live/services.rs describes the output.
+# Asks a Sentinel. docs/guides/own-database.md describes the output.
 export REDISCLI_AUTH="$PASSWORD"
 printf '%s\n' info "sentinel ckquorum $GROUP" | timeout 8 redis-cli -p 26379 | awk -F '[:,=\r]' -v group="$GROUP" '
     /^redis_version:/ { print "role sentinel\nrelease", $2 }

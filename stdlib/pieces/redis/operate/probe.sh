@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Asks a Redis server. src/operate/live/services.rs describes the output.
+# Asks a Redis server. docs/guides/own-database.md describes the output.
 export REDISCLI_AUTH="$PASSWORD"
 info=$(timeout 5 redis-cli info 2>&1)
 # A replica acknowledges once a second.

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Asks Patroni and PostgreSQL. src/operate/live/services.rs describes the output.
+# Asks Patroni and PostgreSQL. docs/guides/own-database.md describes the output.
 /usr/bin/python3 - <<'END'
 import json, os, socket
 
