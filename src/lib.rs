@@ -33,6 +33,8 @@ pub mod schema;
 
 pub mod system;
 
+pub mod commands;
+
 pub mod readers;
 
 pub mod ansible;

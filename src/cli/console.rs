@@ -22,6 +22,9 @@ pub(super) struct Terminal {
     /// Change nothing; only show the steps
     #[arg(long)]
     dry_run: bool,
+    /// Show the host, command, duration and output of each step
+    #[arg(short, long)]
+    verbose: bool,
     /// The limit of each wait [default: 900 after a start or for data, 120 before a stop, a day to load a backup]
     #[arg(long, value_name = "SECONDS")]
     timeout: Option<u64>,
@@ -65,6 +68,10 @@ impl Console for Terminal {
 
     fn is_dry_run(&self) -> bool {
         self.dry_run
+    }
+
+    fn is_verbose(&self) -> bool {
+        self.verbose
     }
 
     fn timeout(&self) -> Option<u64> {

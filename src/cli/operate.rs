@@ -1,7 +1,5 @@
 //! The commands that change a running cluster.
 
-use fancy_regex::Regex;
-
 use super::Exit;
 use super::backup::{Backup, Data, Restore};
 use super::console::Terminal;
@@ -10,7 +8,7 @@ use super::output::{self, Output};
 use crate::diagnostic::Diagnostic;
 use crate::inputs::SecretOptions;
 use crate::lint::Level;
-use crate::operate::{Cluster, Console as _, Failure, Options, Takeover};
+use crate::operate::{Cluster, Console as _, Failure, Options, Skip, Takeover};
 use crate::secrets::Need;
 use crate::world::World;
 
@@ -102,16 +100,9 @@ pub(super) struct Consent {
     /// Use a service, volume, VIP or cluster of this name that belongs to something else
     #[arg(long)]
     take_over: bool,
-    /// Leave out the steps whose description begins with this
-    #[arg(long, value_name = "REGEX", value_parser = prefix)]
-    skip: Option<Regex>,
-}
-
-fn prefix(pattern: &str) -> Result<Regex, String> {
-    if pattern.is_empty() {
-        return Err("it would match every step".to_owned());
-    }
-    Regex::new(&format!("^(?:{pattern})")).map_err(|error| error.to_string())
+    /// Leave out the steps with this id, or whose description begins with this regular expression
+    #[arg(long, value_name = "STEP")]
+    skip: Vec<Skip>,
 }
 
 impl Consent {

@@ -279,6 +279,11 @@ impl<'a> Cluster<'a> {
         self.hosts.iter().find_map(|(name, host)| Some((name.as_str(), Holder::alive(host.lock.as_ref()?)?)))
     }
 
+    /// The hosts that do not answer, or that `--lost` names.
+    pub(super) fn lost(&self) -> BTreeSet<String> {
+        self.silent.keys().cloned().collect()
+    }
+
     /// A number that no generation has had, on any host.
     pub(super) fn next_number(&self) -> u32 {
         let stored = self.hosts.values().flat_map(|host| host.generations.keys().copied());

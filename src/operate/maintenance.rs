@@ -1,17 +1,14 @@
 //! `hacc drain`, `undrain`, `stop` and `unlock`. They use the installed generation, and apply no change of the topology.
 
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use super::cluster::unusable;
-use super::execute::{Executor, Stop};
-use super::gates::add_gates;
+use super::execute::{Executor, way_out};
 use super::live::{self, Scope};
-use super::member::Place;
-use super::observe::{Health, Observer};
+use super::observe::Observer;
+use super::planner::{self, Consent, Health, Journal, Observed, Place, Stop, Wanted};
 use super::state::Lock;
-use super::task::{Command, Kind, Task};
-use super::{Cluster, Console, Failure, preview, repair, status};
+use super::{Cluster, Console, Failure, preview, status};
 use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
 use crate::prove::Verdict;
@@ -62,24 +59,14 @@ impl Cluster<'_> {
                 Diagnostic::new("host-needed", format!("the cluster may not serve without {host}")).note(answer.reason);
             return Err(refusal.help("repair what `hacc status` shows, or accept the outage with --force").into());
         }
-        let mut tasks = stops(&observer, &observer.ask(&self.fleet, observer.members.keys()));
-        tasks.retain(|task| task.host == host);
-        if !force {
-            let up: BTreeSet<Place> = observer.members.keys().cloned().collect();
-            for task in &mut tasks {
-                let checks = task
-                    .changed()
-                    .filter_map(|place| repair::spare_replica(&place, &up, &observer))
-                    .collect::<Vec<_>>();
-                task.commands.splice(0..0, checks);
-            }
-            add_gates(&mut tasks, up, &observer);
-        }
+        let health = observer.ask(&self.fleet, observer.members.keys());
+        let tasks = planner::stops(&observer.members, &health, |name| name == host, !force);
+        let wanted = Wanted::maintenance(&observer.members, &self.lost(), tasks, &BTreeSet::new(), false);
         console.say(&format!("Does the cluster serve without {host}? {answer}"));
         let mut journal = self.journal.clone();
         journal.drained.insert(host.to_owned());
-        self.maintain((&side, &observer), &tasks, console, |executor| {
-            in_turn(executor, &tasks)?;
+        self.maintain((&side, &observer), &wanted, &health, console, |executor, steps| {
+            steps()?;
             executor.save(&mut journal)?;
             Ok(format!("{host} is drained; `hacc undrain {host}` brings it back"))
         })
@@ -95,13 +82,12 @@ impl Cluster<'_> {
         let health = observer.ask(&self.fleet, &places);
         // An unfinished change may have removed it, or not created it yet. `hacc apply` knows.
         places.retain(|place| health.state(place) != live::State::Absent);
-        let tasks = repair::starts(&places, &[], &health, &observer);
+        let wanted = Wanted::maintenance(&observer.members, &self.lost(), Vec::new(), &places, true);
         let mut journal = self.journal.clone();
         journal.drained.remove(host);
-        self.maintain((&side, &observer), &tasks, console, |executor| {
+        self.maintain((&side, &observer), &wanted, &health, console, |executor, steps| {
             executor.save(&mut journal)?;
-            in_turn(executor, &tasks)?;
-            executor.wait_healthy(&places)?;
+            steps()?;
             let live = executor.settle(&side.checked)?;
             let is_well = live.problems.is_empty() && live.members.values().all(|of| of.state == live::State::Healthy);
             Ok(format!("{host} is back{}", if is_well { "" } else { "; `hacc status` shows what is still wrong" }))
@@ -114,28 +100,37 @@ impl Cluster<'_> {
     /// If one does not stop.
     pub fn stop(&mut self, console: &dyn Console) -> Result<(), Failure> {
         let (side, observer) = self.installed(None)?;
-        let mut tasks = stops(&observer, &observer.ask(&self.fleet, observer.members.keys()));
-        tasks.retain(|task| self.hosts.contains_key(&task.host));
+        let health = observer.ask(&self.fleet, observer.members.keys());
+        let tasks = planner::stops(&observer.members, &health, |host| self.hosts.contains_key(host), false);
+        let wanted = Wanted::maintenance(&observer.members, &self.lost(), tasks, &BTreeSet::new(), false);
         console.say(&format!("All of `{}` is down after these steps.", self.name()));
-        self.maintain((&side, &observer), &tasks, console, |executor| {
-            in_turn(executor, &tasks)?;
+        self.maintain((&side, &observer), &wanted, &health, console, |_, steps| {
+            steps()?;
             Ok("stopped; the data stay, and `hacc apply` starts the cluster again".to_owned())
         })
     }
 
-    /// Shows tasks, asks, and does the `work` under the lock. That returns the last line.
+    /// Shows the steps to a goal, asks, and does the `work` under the lock. That runs the steps, and returns the last line.
     fn maintain(
         &self,
         (side, observer): (&Side, &Observer),
-        tasks: &[Task],
+        wanted: &Wanted<'_>,
+        health: &Health,
         console: &dyn Console,
-        work: impl FnOnce(&Executor<'_>) -> Result<String, Stop>,
+        work: impl FnOnce(&Executor<'_>, &dyn Fn() -> Result<(), Stop>) -> Result<String, Stop>,
     ) -> Result<(), Failure> {
-        preview::steps(console, tasks);
+        let preview =
+            planner::preview(wanted, Observed::of(wanted, health)).map_err(|stop| hopeless(&stop, side, observer))?;
+        preview::steps(console, &preview.tasks, 0);
         if !console.is_dry_run() {
             console.confirm("Continue?", false)?;
             let executor = Executor::new(self, observer, &side.secrets.known, console)?;
-            console.say(&work(&executor).map_err(|stop| executor.failure(stop, AGAIN))?);
+            let steps = || {
+                let mut unsaved = Journal::default();
+                preview.begin(wanted, &mut unsaved);
+                executor.reach(wanted, &Consent { timeout: console.timeout(), ..Consent::default() }, &mut unsaved)
+            };
+            console.say(&work(&executor, &steps).map_err(|stop| executor.failure(stop, AGAIN))?);
         }
         Ok(())
     }
@@ -170,24 +165,9 @@ impl Cluster<'_> {
     }
 }
 
-/// Stops every member, one at a time: clients before their servers, data last, and primaries after their replicas.
-fn stops(observer: &Observer, health: &Health) -> Vec<Task> {
-    // One that is stopped may only wait for its restart after a crash.
-    let mut members =
-        observer.members.iter().filter(|(place, _)| health.state(place) != live::State::Absent).collect::<Vec<_>>();
-    members.sort_by_key(|(place, of)| {
-        (!of.is_register, of.program.is_store(), of.has_data, Reverse(of.rank), health.turn(place), Reverse(*place))
-    });
-    let stop = |place: &Place, script| {
-        let command = Command { stops: vec![place.service.clone()], ..Command::new(script) };
-        Task::single(place, Kind::Membership, format!("stop {}", place.service), command)
-    };
-    members.into_iter().map(|(place, member)| stop(place, member.runner.stop())).collect()
-}
-
-fn in_turn(executor: &Executor<'_>, tasks: &[Task]) -> Result<(), Stop> {
-    tasks.iter().enumerate().try_for_each(|(n, task)| {
-        executor.say(&format!("[{}/{}] {}: {}", n + 1, tasks.len(), task.host, task.what));
-        executor.run(task, None, &mut || Ok(()))
-    })
+/// The error of a run that could not succeed, before it has changed anything.
+pub(super) fn hopeless(stop: &Stop, side: &Side, observer: &Observer) -> Failure {
+    let error = Diagnostic::new("step-failed", "the steps would not succeed, so nothing was changed")
+        .note(side.shown(&stop.cause).into_owned());
+    Failure::Stopped(vec![error.help(way_out(&stop.way_out, observer, AGAIN))])
 }

@@ -4,9 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
+use crate::commands::{Platform, systemd_units};
 use crate::diff::Side;
-use crate::diff::impact::{HEALTH_LIMIT_SECONDS, have_storage, ranks, startup_seconds, systemd_units};
+use crate::diff::impact::{HEALTH_LIMIT_SECONDS, have_storage, ranks, startup_seconds};
 use crate::system::Program;
+use crate::values::Version;
 
 /// Milliseconds for which nginx avoids a server that has failed.
 const NGINX_FAIL_TIMEOUT: u64 = 10_000;
@@ -14,11 +16,14 @@ const NGINX_FAIL_TIMEOUT: u64 = 10_000;
 /// A service on a host. During a move, two hosts have a service of one name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Place {
+    /// The name of the host.
     pub host: String,
+    /// The name of the node, or of its `register` container.
     pub service: String,
 }
 
 impl Place {
+    /// From the two names.
     pub fn new(host: &str, service: &str) -> Self {
         Self { host: host.to_owned(), service: service.to_owned() }
     }
@@ -32,8 +37,12 @@ pub fn names<'a>(places: impl IntoIterator<Item = &'a Place>) -> String {
 /// What a topology says of a service.
 #[derive(Clone, Debug)]
 pub struct Member {
+    /// The name of its component.
     pub component: String,
+    /// What it runs.
     pub program: Program,
+    /// The release of that, if the topology names one.
+    pub version: Option<Version>,
     /// Whether it only registers a node.
     pub is_register: bool,
     /// How many nodes its component needs, unless that is a majority.
@@ -48,16 +57,12 @@ pub struct Member {
     pub start_seconds: u64,
     /// Milliseconds from its recovery until all proxies use it again.
     pub rise_ms: u64,
-    pub runner: Runner,
-}
-
-/// What runs a service. Names in a topology are DNS labels, so commands need no quotes.
-#[derive(Clone, Debug)]
-pub enum Runner {
-    /// The container of this name.
-    Container(String),
-    /// These systemd units, separated by blanks.
-    Systemd(String),
+    /// The script with which it hands its role over.
+    pub switchover: Option<String>,
+    /// The name of its topology.
+    topology: String,
+    /// Its systemd units; none: it is a container.
+    units: Vec<&'static str>,
 }
 
 /// Services by their places.
@@ -100,10 +105,13 @@ pub fn members(side: &Side) -> Members {
                 rank: (ranks[unit.component.index()], unit.component.index()),
                 start_seconds: startup.get(service.as_str()).copied().unwrap_or_default().max(HEALTH_LIMIT_SECONDS),
                 rise_ms: rise.get(&id).copied().unwrap_or_default(),
-                runner: if system.is_packaged(id) {
-                    Runner::Systemd(systemd_units(component.program, with_vips.contains(&unit.component)).join(" "))
+                version: component.release.version.known().copied(),
+                switchover: system.switchover(unit.component).filter(|_| service == node).map(str::to_owned),
+                topology: system.name.value.clone(),
+                units: if system.is_packaged(id) {
+                    systemd_units(component.program, with_vips.contains(&unit.component))
                 } else {
-                    Runner::Container(format!("{}-{service}", system.name.value))
+                    Vec::new()
                 },
             };
             all.insert(Place::new(&system.hosts[unit.host].name.value, service), member);
@@ -127,47 +135,18 @@ impl Member {
     pub fn is_peer(&self, other: &Self) -> bool {
         self.component == other.component && !self.is_register && !other.is_register
     }
-}
 
-impl Runner {
-    /// Starts it with the files that it has.
-    pub fn start(&self) -> String {
-        match self {
-            Self::Container(name) => format!("docker unpause {name} 2>/dev/null || docker start {name}"),
-            Self::Systemd(units) => format!("systemctl enable {units} && systemctl --no-block start {units}"),
-        }
+    /// Whether systemd runs it.
+    pub const fn is_packaged(&self) -> bool {
+        !self.units.is_empty()
     }
 
-    /// Stops it, also beyond a reboot.
-    pub fn stop(&self) -> String {
-        match self {
-            Self::Container(name) => format!("docker stop {name}"),
-            Self::Systemd(units) => format!("systemctl disable --now {units}"),
-        }
-    }
-
-    pub fn restart(&self) -> String {
-        match self {
-            Self::Container(name) => format!("docker restart {name}"),
-            Self::Systemd(units) => format!("systemctl restart {units}"),
-        }
-    }
-
-    /// Runs a command where it runs.
-    pub fn exec(&self, command: &str) -> String {
-        match self {
-            Self::Container(name) => format!("docker exec {name} {command}"),
-            Self::Systemd(_) => command.to_owned(),
-        }
-    }
-
-    /// Prints the end of its log, without colours.
-    pub fn log(&self) -> String {
-        match self {
-            Self::Container(name) => format!(r"docker logs --tail 20 {name} 2>&1 | sed 's/\x1b\[[0-9;]*m//g'"),
-            // Debian's unit sends nothing of RabbitMQ to the journal.
-            Self::Systemd(units) if units == "rabbitmq-server" => "tail -q -n 10 /var/log/rabbitmq/*.log".to_owned(),
-            Self::Systemd(units) => format!("journalctl --no-pager -q -n 20 -u {}", units.replace(' ', " -u ")),
+    /// What renders its commands.
+    pub fn platform<'a>(&'a self, place: &'a Place) -> Platform<'a> {
+        if self.is_packaged() {
+            Platform::Packages { units: [(place.service.as_str(), self.units.clone())].into() }
+        } else {
+            Platform::Docker { old: &self.topology, new: &self.topology }
         }
     }
 }

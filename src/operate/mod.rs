@@ -2,10 +2,10 @@
 //!
 //! ```text
 //!  topology ─► build ─┐                        ┌─► survey ─► status
-//!  hosts ─► state ────┴─► cluster ─► compare ──┴─► plan ─► preflight ─► run ─► execute
+//!  hosts ─► state ────┴─► cluster ─► compare ──┴─► situation ─► plan ─► preflight ─► run ─► execute
 //! ```
 //!
-//! The steps and their order come from [`crate::diff`]. This module adds what only the hosts know.
+//! The steps for a healthy cluster come from [`crate::diff`]. The [`planner`] fits them to what the hosts run.
 
 mod access;
 mod apply;
@@ -14,7 +14,6 @@ mod build;
 mod cluster;
 mod compare;
 mod execute;
-mod gates;
 pub mod live;
 mod lost;
 mod maintenance;
@@ -22,21 +21,20 @@ mod member;
 mod observe;
 mod ownership;
 mod plan;
+pub mod planner;
 pub mod preflight;
 mod preview;
-mod repair;
-mod resume;
 mod rollback;
 mod run;
 mod seeded;
+mod situation;
 mod state;
 pub mod status;
 mod survey;
 mod takeover;
-mod task;
 
 pub use access::Access;
-pub use apply::Options;
+pub use apply::{Options, Skip};
 pub use backup::Overwrite;
 pub use cluster::{Cluster, Request};
 pub use state::Generation;
@@ -61,6 +59,8 @@ pub trait Console: Sync {
     fn confirm(&self, question: &str, irreversible: bool) -> Result<(), Failure>;
     /// Whether the run ends before it changes anything.
     fn is_dry_run(&self) -> bool;
+    /// Whether each command is shown, with its time and output.
+    fn is_verbose(&self) -> bool;
     /// Seconds for each wait, instead of its own limit.
     fn timeout(&self) -> Option<u64>;
     /// From now on, Ctrl-C leaves time to free the lock.

@@ -5,11 +5,10 @@ use std::collections::BTreeSet;
 use super::apply::Options;
 use super::live::Live;
 use super::plan::Plan;
-use super::task::{Kind, Task};
+use super::planner::{Kind, Task};
 use super::{Cluster, Console};
 use crate::check::Checked;
 use crate::prove::{Observed, Thing, forecast, seconds};
-use crate::system::Component;
 
 /// The most lines of a list, other than that of the steps.
 const SHOWN: usize = 12;
@@ -27,20 +26,25 @@ fn section(console: &dyn Console, title: &str, lines: impl IntoIterator<Item = S
     }
 }
 
-/// Prints tasks with their numbers.
-pub fn steps<'t>(console: &dyn Console, tasks: impl IntoIterator<Item = &'t Task>) {
+/// Prints tasks with their numbers, which follow those of the tasks `before`. `--verbose` adds their commands.
+pub fn steps(console: &dyn Console, tasks: &[Task], before: usize) {
     let line = |(n, task): (usize, &Task)| {
-        format!("{}. {}: {}{}", n + 1, task.host, task.what, if task.irreversible { " (irreversible)" } else { "" })
+        let risk = if task.irreversible { " (irreversible)" } else { "" };
+        format!("{}. {}: {}{risk}  [{}]", before + n + 1, task.host, task.what, task.id)
     };
-    section(console, "STEPS", tasks.into_iter().enumerate().map(line), usize::MAX);
+    let lines = tasks.iter().enumerate().flat_map(|(n, task)| {
+        let commands = task.commands.iter().filter(|_| console.is_verbose() && console.is_dry_run());
+        std::iter::once(line((n, task))).chain(commands.map(|command| format!("    {}", command.script)))
+    });
+    section(console, "STEPS", lines, usize::MAX);
 }
 
 /// Prints what no task repairs, and the destructive steps that wait.
-pub fn rest(console: &dyn Console, plan: &Plan, live: &Live, options: &Options) {
-    let problems = live.problems.iter().map(|problem| plan.new.shown(&problem.message).into_owned());
+pub fn rest(console: &dyn Console, plan: &Plan<'_>, live: &Live, options: &Options) {
+    let problems = live.problems.iter().map(|problem| plan.situation.new.shown(&problem.message).into_owned());
     section(console, "PROBLEMS (see `hacc status`)", problems, SHOWN);
     for (id, deletion) in
-        plan.deletions.iter().filter(|(id, _)| !options.destroy.contains(id) && !options.keep.contains(id))
+        plan.situation.deletions.iter().filter(|(id, _)| !options.destroy.contains(id) && !options.keep.contains(id))
     {
         console.say(&format!(
             "NOT DONE on {}: {}. It destroys {}.",
@@ -51,66 +55,111 @@ pub fn rest(console: &dyn Console, plan: &Plan, live: &Live, options: &Options) 
 }
 
 impl Cluster<'_> {
-    pub(super) fn preview(&self, console: &dyn Console, plan: &Plan, tasks: &[&Task]) {
+    /// Shows what a run is going to do.
+    pub(super) fn preview(&self, plan: &Plan<'_>, console: &dyn Console) {
+        let (situation, tasks, resumed) = (plan.situation, &plan.preview.tasks, plan.wanted.resumed);
+        if plan.is_idle {
+            let unhealthy: Vec<String> =
+                plan.unhealthy().map(|(place, state)| format!("{} is {state}", place.service)).collect();
+            if !unhealthy.is_empty() {
+                console.say(&format!(
+                    "No step is due. hacc waits until all members are healthy: {}.",
+                    unhealthy.join(", ")
+                ));
+            }
+            return;
+        }
         if let Some(run) = self.journal.runs.last().filter(|run| !run.tasks.is_empty()) {
-            let verb = if plan.is_resumed { "continues" } else { "replaces" };
+            let verb = if run.generation == situation.generation { "continues" } else { "replaces" };
             console.say(&format!(
                 "This run {verb} a change that stopped after {} of {} steps.",
                 run.done,
                 run.tasks.len()
             ));
         }
-        if let Some(task) =
-            plan.run.tasks.iter().take(plan.run.done).next_back().filter(|task| task.kind == Kind::Manual)
+        if let Some(task) = self
+            .journal
+            .runs
+            .last()
+            .and_then(|run| run.tasks.iter().take(run.done).next_back())
+            .filter(|task| task.kind == Kind::Manual)
         {
             console.say(&format!("It assumes that you have done this on {}: {}.", task.host, task.what));
         }
-        let returns = self.journal.rollback_to.is_some() && plan.data.iter().any(|of| of.starts_empty);
+        let data = &plan.wanted.data;
+        let returns = self.journal.rollback_to.is_some() && data.iter().any(|of| of.starts_empty);
         let returns =
             returns.then(|| "a node whose earlier storage still exists finds the data that it left there".to_owned());
-        section(console, "DATA", plan.data.iter().map(|of| of.text.clone()).chain(returns), usize::MAX);
-        section(console, "CHANGES", plan.changes.iter().map(|change| console.describe(change)), SHOWN);
+        section(console, "DATA", data.iter().map(|of| of.text.clone()).chain(returns), usize::MAX);
+        section(console, "CHANGES", situation.changes.iter().map(|change| console.describe(change)), SHOWN);
         let edited = self
             .edited()
             .into_iter()
             .map(str::to_owned)
             .chain(self.edited_in_etc().map(|(host, path)| format!("{host}:{path}")));
         section(console, "EDITED OR DELETED FILES, which get their built text again", edited, SHOWN);
-        steps(console, tasks.iter().copied());
+        steps(console, tasks, resumed.map_or(0, |run| run.done));
         if tasks.is_empty() {
             console.say(&format!("No member restarts or reloads. Files to write: {}.", self.outdated().len()));
         }
-        let mut downtime = plan.run.outages.clone();
-        downtime.extend(failovers(plan, tasks));
-        if downtime.is_empty() && !plan.left().is_empty() {
+        let mut downtime = resumed.map_or(&plan.wanted.outages, |run| &run.outages).clone();
+        downtime.extend(plan.preview.outages.iter().cloned());
+        add_failovers(&mut downtime, &situation.old.checked, tasks);
+        if downtime.is_empty() && tasks.iter().any(|task| !matches!(task.kind, Kind::Start | Kind::Destroy)) {
             downtime.push("none".to_owned());
         }
         section(
             console,
-            if plan.is_resumed { "DOWNTIME of the whole change" } else { "DOWNTIME" },
+            if resumed.is_some() { "DOWNTIME of the whole change" } else { "DOWNTIME" },
             downtime,
             usize::MAX,
         );
+        for of in &plan.taken {
+            console.say(&format!("TO TAKE OVER: {}: {of}; {}", of.host, of.takeover().unwrap_or_default()));
+        }
+        for host in &plan.returned {
+            console.say(&format!("{}. hacc removes these old members first, and keeps their data.", host.message()));
+        }
+        for host in plan.journal.lost.iter().filter(|host| !self.journal.lost.contains(host)).map(|host| &host.name) {
+            console.say(&format!(
+                "warning: the lost machine of {host} keeps its old members and secrets. If it returns, apply without --lost: that stops them"
+            ));
+        }
     }
 }
 
-/// For each component whose nodes stop in turn, how long `hacc prove` lets its clients wait.
-fn failovers(plan: &Plan, tasks: &[&Task]) -> Vec<String> {
-    let Checked { system, derived, findings, .. } = &*plan.old.checked;
-    let rolling = tasks.iter().flat_map(|task| &task.commands);
-    let stopping: BTreeSet<&String> =
-        rolling.flat_map(|of| &of.gates).flat_map(|gate| &gate.stopping).map(|of| &of.service).collect();
-    let line = |component: &Component| {
+/// For each component whose nodes stop in turn, adds how long `hacc prove` lets its clients wait.
+fn add_failovers(downtime: &mut Vec<String>, running: &Checked, tasks: &[Task]) {
+    let Checked { system, derived, findings, .. } = running;
+    let is_rolling = |task: &Task, service: &String| task.keeps.get(service).is_none_or(|kept| *kept > 0);
+    let stopping: BTreeSet<&String> = tasks
+        .iter()
+        .flat_map(|task| task.commands.iter().flat_map(|of| &of.stops).filter(move |of| is_rolling(task, of)))
+        .collect();
+    for (id, component) in system.components.iter().filter(|(_, component)| component.units.len() > 1) {
         let units = component.units.iter().filter(|unit| stopping.contains(&system.units[**unit].name.value));
         let sets: Vec<BTreeSet<Thing>> = units.map(|unit| [Thing::Unit(*unit)].into()).collect();
-        sets.first()?;
+        if sets.is_empty() {
+            continue;
+        }
         let answers = forecast(system, derived, &findings.defects(), &Observed::default(), &sets);
-        let time = answers.iter().map(|answer| answer.downtime).reduce(|a, b| Some(a?.with(b?)))?;
-        let time = time.map_or_else(
-            || "until they have reconnected".to_owned(),
-            |of| format!("typical {}, worst case {}", seconds(of.typical), seconds(of.worst)),
-        );
-        Some(format!("`{}`, for the clients of each node that stops: {time}", component.name.value))
-    };
-    system.components.values().filter_map(line).collect()
+        let own = system.applications.values().find(|claim| claim.application == id).map(|claim| &claim.own);
+        let time = answers.iter().map(|answer| answer.downtime).reduce(|a, b| Some(a?.with(b?))).flatten();
+        let time = time
+            .map(|of| (of.typical, of.worst))
+            .or_else(|| own?.failover.as_ref().map(|of| (of.value.typical, of.value.worst)));
+        let name = &component.name.value;
+        match time {
+            Some((typical, worst)) => downtime.push(format!(
+                "`{name}`, for the clients of each node that stops: typical {}, worst case {}",
+                seconds(typical),
+                seconds(worst)
+            )),
+            // With roles, the route has said as much.
+            None if own.is_some_and(|own| !own.roles.is_empty()) => {}
+            None => {
+                downtime.push(format!("`{name}`, for the clients of each node that stops: until they have reconnected"))
+            }
+        }
+    }
 }

@@ -24,7 +24,7 @@ impl Cluster<'_> {
     pub fn rollback(&mut self, to: Option<u32>, options: &Options, console: &dyn Console) -> Result<(), Failure> {
         let kept: Vec<u32> = self.generations()?.iter().rev().map(|generation| generation.number).collect();
         self.require_hosts()?;
-        let chosen = to.or(self.journal.rollback_to).or(kept.get(usize::from(self.journal.runs.is_empty())).copied());
+        let chosen = to.or(self.journal.previous());
         let refuse = |message: String| {
             Failure::from(
                 Diagnostic::new("generation-missing", message)

@@ -1,17 +1,49 @@
-//! Runs a plan that has the operator's consent, and records each step in the journal.
+//! Runs a plan that has the operator's consent.
 
-use std::collections::BTreeSet;
-
-use super::execute::{Executor, Stop};
+use super::execute::Executor;
 use super::live::Live;
 use super::plan::Plan;
-use super::state::{Generation, Holder, Journal, Snapshot};
-use super::task::{Kind, Task};
-use super::{Cluster, Console, Failure, Options, preflight, repair};
+use super::planner::{self, Findings, Journal, Stop, Wanted};
+use super::state::Snapshot;
+use super::{Cluster, Console, Failure, Options, preflight};
 
 impl Cluster<'_> {
+    /// Returns the state of the cluster afterwards, and whether a step has run or a file has changed.
+    pub(super) fn execute(
+        &self,
+        plan: &Plan<'_>,
+        options: &Options,
+        console: &dyn Console,
+    ) -> Result<(Live, bool), Failure> {
+        let situation = plan.situation;
+        let save_identity = || plan.journal.identity.iter().for_each(|identity| self.save_identity(identity, console));
+        let is_recorded =
+            self.hosts.values().all(|host| host.journal.as_ref() == Some(&plan.journal) && host.lock.is_none());
+        if plan.is_idle && is_recorded && plan.unhealthy().next().is_none() {
+            save_identity();
+            return Ok((situation.live.clone(), false));
+        }
+        let executor = Executor::new(self, &situation.observer, &situation.new.secrets.known, console)?;
+        // The operator may have taken long to answer.
+        self.taken(|now| plan.taken.iter().any(|shown| shown.key() == now.key()))?;
+        self.save_secrets(console)?;
+        save_identity();
+        plan.returned.iter().try_for_each(|host| self.retire(host, console))?;
+        let help = "no member was changed. Remove the cause, and run the command again";
+        self.prepare(&executor, plan).map_err(|stop| executor.failure(stop, help))?;
+        let help = if self.journal.installed().is_some_and(|number| number != situation.generation)
+            && self.journal.rollback_to.is_none()
+        {
+            "remove the cause, on the host or in the topology, and apply again. Or undo the change with `hacc rollback`"
+        } else {
+            "remove the cause, and run the command again: it continues"
+        };
+        let live = self.run(&executor, plan, options, console).map_err(|stop| executor.failure(stop, help))?;
+        Ok((live, !plan.is_idle || executor.has_run_commands()))
+    }
+
     /// Generated secrets are on this machine before a host gets them.
-    pub(super) fn save_secrets(&self, console: &dyn Console) -> Result<(), Failure> {
+    fn save_secrets(&self, console: &dyn Console) -> Result<(), Failure> {
         let Some(inputs) = &self.target.inputs else { return Ok(()) };
         let mut notes = inputs.kept.warnings(self.target.system());
         if inputs.kept.is_changed() {
@@ -27,84 +59,51 @@ impl Cluster<'_> {
     }
 
     /// Gives the hosts files and images, which no member uses yet.
-    pub(super) fn prepare(&self, executor: &Executor<'_>, plan: &Plan, starting: &BTreeSet<&str>) -> Result<(), Stop> {
+    fn prepare(&self, executor: &Executor<'_>, plan: &Plan<'_>) -> Result<(), Stop> {
+        let starting = plan.starting();
         let builds = self.builds.iter().map(|(number, build)| (*number, &build.files));
-        let generations: Vec<(u32, &Snapshot)> = builds.chain([(plan.run.generation, &self.target.files)]).collect();
+        let generations: Vec<(u32, &Snapshot)> =
+            builds.chain([(plan.situation.generation, &self.target.files)]).collect();
         executor.upload(&generations)?;
         if !starting.is_empty() {
             executor.say("getting images and packages");
-            executor.in_new_folders(|machine| preflight::download_script(machine, &plan.new, starting))?;
+            executor.in_new_folders(|machine| preflight::download_script(machine, &plan.situation.new, &starting))?;
         }
         executor.register(&generations, &self.edited())
     }
 
-    /// Runs the plan, of which `total` tasks are due. Returns the state afterwards.
-    pub(super) fn execute(
+    fn run(
         &self,
         executor: &Executor<'_>,
-        plan: &Plan,
+        plan: &Plan<'_>,
         options: &Options,
-        mut journal: Journal,
-        total: usize,
+        console: &dyn Console,
     ) -> Result<Live, Stop> {
-        let mut numbers = 1..;
-        let mut announce = |task: &Task| {
-            executor.say(&format!("[{}/{total}] {}: {}", numbers.next().unwrap_or(0), task.host, task.what));
-        };
-        executor.inherit(&journal.runs, plan.left());
-        journal.runs.pop_if(|_| plan.is_resumed);
-        journal.runs.push(plan.run.clone());
-        let current = journal.runs.len() - 1;
+        let (situation, mut journal) = (plan.situation, plan.journal.clone());
+        plan.preview.begin(&plan.wanted, &mut journal);
+        journal.runs.last_mut().into_iter().for_each(|run| run.lost = self.request.lost.to_vec());
         executor.save(&mut journal)?;
-
         // No step brings deleted files back, or the user's own ones.
         let edited = self.edited();
         executor.switch_all(|host, path| {
             let path = format!("{host}/{path}");
-            self.present(&path).is_none() && (edited.contains(path.as_str()) || !plan.observer.written.contains(&path))
+            self.present(&path).is_none()
+                && (edited.contains(path.as_str()) || !situation.observer.written.contains(&path))
         })?;
-        plan.starts.iter().for_each(&mut announce);
-        executor.start(&plan.starts)?;
-        if !plan.left().is_empty() {
-            executor.wait_started(&plan.starts.iter().flat_map(|task| task.waits.clone()).collect())?;
-        }
-        for (n, task) in
-            plan.run.tasks.iter().enumerate().skip(plan.run.done).filter(|(_, task)| self.is_due(task, options))
-        {
-            announce(task);
-            executor.run(task, Some(&plan.run.task_id(n)), &mut || {
-                let is_first = std::mem::replace(&mut journal.runs[current].begun, n + 1) <= n;
-                journal.runs[current].done = n;
-                if is_first { executor.save(&mut journal) } else { Ok(()) }
-            })?;
-            (journal.runs[current].done, journal.runs[current].begun) = (n + 1, n + 1);
-            executor.save(&mut journal)?;
-            if task.kind == Kind::Manual {
-                return Err(format!("hacc has no command for this step. On {}, {}", task.host, task.what).into());
-            }
-        }
-        executor.switch_all(|_, _| true)?;
-        let Holder { operator, time, .. } = executor.lock.holder.clone();
-        journal.complete(Generation { number: plan.run.generation, time, operator });
-        journal.drained.retain(|host| self.target.files.of(host).next().is_some());
-        executor.save(&mut journal)?;
-        executor.wait_healthy(&self.wanted(plan))?;
-
-        for (id, deletion) in plan.deletions.iter().filter(|(id, _)| options.destroy.contains(id)) {
-            announce(&deletion.task);
-            let once = format!("{}-{}", deletion.generation, crate::digest::hex(&crate::digest::of([id])));
-            executor.run(&deletion.task, Some(&once), &mut || Ok(()))?;
-            journal.undecided.retain(|_, ids| !ids.remove(id) || !ids.is_empty());
-            executor.save(&mut journal)?;
-        }
+        let consent = plan.preview.consent(options.irreversible, console.timeout());
+        executor.reach(&plan.wanted, &consent, &mut journal)?;
         executor.prune(&journal)?;
-        let live = executor.settle(&plan.new.checked)?;
+        let live = executor.settle(&situation.new.checked)?;
+
         // A queue that was declared while a broker joined has no replica there.
-        let late = repair::replicas(&live, &self.wanted(plan), &plan.observer);
-        for task in late.iter().filter(|task| self.is_due(task, options)) {
-            executor.say(&format!("{}: {}", task.host, task.what));
-            executor.run(task, None, &mut || Ok(()))?;
+        let brokers = plan.wanted.nodes.iter().filter(|node| node.is_wanted).map(|node| (node.place, node.member));
+        let mut late = planner::replicas(&Findings::of(&live), brokers);
+        late.retain(|task| !options.skips(task));
+        if late.is_empty() {
+            return Ok(live);
         }
-        if late.is_empty() { Ok(live) } else { executor.settle(&plan.new.checked) }
+        let late = Wanted::maintenance(&situation.members, &situation.lost, late, &[].into(), false);
+        executor.reach(&late, &consent, &mut Journal::default())?;
+        executor.settle(&situation.new.checked)
     }
 }

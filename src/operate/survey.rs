@@ -103,16 +103,20 @@ impl Cluster<'_> {
             let next = run
                 .tasks
                 .get(run.done)
-                .map(|task| format!(" at step {} of {}: {}", run.done + 1, run.tasks.len(), task.what));
-            add(
-                DriftKind::Unfinished,
-                None,
-                format!(
-                    "a {} is unfinished{}",
-                    self.journal.rollback_to.map_or("change", |_| "rollback"),
-                    next.unwrap_or_default()
-                ),
-            );
+                .map(|task| format!("; next on {}: {}", task.host, task.what))
+                .unwrap_or_default();
+            let count = if run.tasks.is_empty() {
+                String::new()
+            } else {
+                format!(": it stopped after {} of {} steps", run.done, run.tasks.len())
+            };
+            let lost = if run.lost.is_empty() {
+                String::new()
+            } else {
+                format!("; it ran with `--lost {}`", run.lost.join(","))
+            };
+            let what = self.journal.rollback_to.map_or("change", |_| "rollback");
+            add(DriftKind::Unfinished, None, format!("a {what} is unfinished{count}{next}{lost}"));
         }
         let (old, new) = self.compare(self.base())?;
         let (edited, changes) = (self.edited(), effects(&old, &new).model);

@@ -75,13 +75,17 @@ container() {
     answer "$service" health "$@" </dev/null
 }
 
+# life /NAME RESTARTS START
+life() { printf '%s life %s\n%s life=0\n' "${1#"/$prefix"}" "$2 $3" "${1#"/$prefix"}"; }
+
 # containers PREFIX NAME…: lists all containers, and probes these. Docker writes the calls of `container`.
 containers() {
     prefix=$1
     shift
     answer - containers limited 10 docker ps --all --format '{{.Names}} {{.Label "com.docker.compose.project"}}' &
     word="'{{join (split . \"'\") \"'\\\\''\"}}'"
-    format="container {{.Name}} {{.State.Status}} {{if .State.OOMKilled}}oom{{else}}{{.State.ExitCode}}{{end}}"
+    format='life {{.Name}} {{.RestartCount}} "{{.State.StartedAt}}";'
+    format="$format container {{.Name}} {{.State.Status}} {{if .State.OOMKilled}}oom{{else}}{{.State.ExitCode}}{{end}}"
     format="$format {{with .State.Health}}'{{.Status}}'{{else}}none{{end}} {{with .Config.Image}}$word{{end}}"
     format="$format {{with .Config.Healthcheck}}{{json .Timeout}}{{range .Test}} $word{{end}}{{end}} &"
     eval "$(limited 10 docker container inspect --format "$format" -- "$@" 2>/dev/null)"
@@ -106,6 +110,11 @@ unit_state() {
     echo "$status $(property ExecMainStatus) $health"
 }
 
+unit_life() {
+    shown=$(limited 10 systemctl show -p NRestarts,ExecMainStartTimestampMonotonic "$1") || return
+    echo "$(property NRestarts) $(property ExecMainStartTimestampMonotonic)"
+}
+
 unit_health() {
     limited 10 "$1" || return
     [ -z "$2" ] || limited 10 systemctl --quiet is-active "$2" || { echo "$2 does not run"; return 1; }
@@ -115,6 +124,7 @@ unit_health() {
 package() {
     state=$(answer "$1" state unit_state "$2" "$3")
     printf '%s\n' "$state"
+    answer "$1" life unit_life "$2"
     case $state in *' state running '*) ;; *) return 0 ;; esac
     case $2 in
         # This probe runs a file that belongs to the broker's user.

@@ -142,7 +142,7 @@ run() {
     # shellcheck disable=SC2016
     timeout "$2" flock -o "$state/busy" sh -c '[ -f "$1" ] || { sh -c "$2" && touch "$1"; }' sh "$state/done/$1" "$3" \
         >"$state/done/output.$$" 2>&1 || code=$?
-    tail -n 25 "$state/done/output.$$" >&2
+    tail -n 25 "$state/done/output.$$" >&"$((code == 0 ? 1 : 2))"
     [ "$code" != 124 ] || echo "it did not end within $2 s" >&2
     return "$code"
 }

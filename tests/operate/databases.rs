@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use hacc::check::{Checked, check};
-use hacc::operate::live::{Live, Scope, State, probe, switchover_script};
+use hacc::operate::live::{Live, Scope, State, probe};
 use hacc::remote::{Fleet, Machine, Reply, Shell, Unreachable};
 use hacc::source::SourceMap;
 use hacc::system::Lock;
@@ -119,10 +119,12 @@ fn refusals_and_separate_clusters_name_their_members() {
 
 #[test]
 fn only_a_server_of_redis_needs_a_switchover() {
-    let redis = cluster("redis");
-    assert!(switchover_script(&redis, "db2").unwrap().ends_with("| docker exec -i 'shop-db2' sh\n"));
-    assert_eq!(switchover_script(&redis, "db-sentinel2"), None);
-    assert_eq!(switchover_script(&cluster("mongodb"), "db2"), None);
+    let with_switchover = |piece| {
+        let system = cluster(piece).system;
+        let components = system.components.iter().filter(|(id, _)| system.switchover(*id).is_some());
+        components.map(|(_, component)| component.name.value.clone()).collect::<Vec<_>>()
+    };
+    assert_eq!([with_switchover("redis"), with_switchover("mongodb")], [vec!["db".to_owned()], Vec::new()]);
 }
 
 /// Keeps the script that it gets.

@@ -7,64 +7,10 @@ use crate::derive::BrokerConf;
 use crate::diff::model::type_without;
 use crate::source::Spanned;
 use crate::system::{Component, Definitions, Fact, Program, SHOVEL, System};
-use crate::values::{BindingTarget, PolicyValue, encoded};
+use crate::values::{BindingTarget, PolicyValue};
 
 use super::Side;
-
-/// The kinds of things to delete in a broker, in the order of their deletion.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[allow(missing_docs, reason = "RabbitMQ's own terms")]
-pub enum Kind {
-    Shovel,
-    Upstream,
-    User,
-    Permissions,
-    /// The open connections of a user.
-    Connections,
-    /// The open connections of a user to one vhost.
-    VhostConnections,
-    Policy,
-    QueueBinding,
-    ExchangeBinding,
-    Exchange,
-    Queue,
-    Vhost,
-}
-
-/// One thing in a cluster of brokers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Resource<'a> {
-    /// What it is.
-    pub kind: Kind,
-    /// `None`: it belongs to the whole cluster.
-    pub vhost: Option<&'a str>,
-    /// Of permissions and connections the user, of a binding its source.
-    pub name: &'a str,
-    /// Destination and routing key of a binding.
-    pub route: Option<[&'a str; 2]>,
-}
-
-impl<'a> Resource<'a> {
-    pub(super) const fn new(kind: Kind, vhost: Option<&'a str>, name: &'a str) -> Self {
-        Self { kind, vhost, name, route: None }
-    }
-
-    /// Whether it stands for open connections.
-    pub(super) const fn is_connections(&self) -> bool {
-        matches!(self.kind, Kind::Connections | Kind::VhostConnections)
-    }
-
-    /// The [id](super::Destructive::id) of the deletion of a vhost, exchange or queue, and what is lost with it.
-    pub(super) fn loss(&self, cluster: &str) -> (String, &'static str) {
-        let (word, lost) = match self.kind {
-            Kind::Vhost => ("vhost", "all its queues and their messages"),
-            Kind::Exchange => ("exchange", "the bindings that clients declared, and messages that it has not routed"),
-            _ => ("queue", "its messages, and the bindings that clients declared"),
-        };
-        let parts = [word, cluster].into_iter().chain(self.vhost).chain([self.name]);
-        (parts.map(encoded).collect::<Vec<_>>().join("/"), lost)
-    }
-}
+pub(super) use crate::commands::{Kind, Resource};
 
 /// What a cluster that stays has beyond its new definitions. The lists are sorted.
 pub(super) struct Leftovers<'a> {

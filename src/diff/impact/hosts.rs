@@ -23,7 +23,8 @@ impl<'a> Services<'a> {
         actions: Vec<Action<'a>>,
     ) -> Step<'a> {
         let platform = self.platform(host);
-        Step { host, platform, services: services.to_vec(), purposes: vec![purpose], actions, waits: Vec::new() }
+        let (services, purposes) = (services.to_vec(), vec![purpose]);
+        Step { id: String::new(), host, platform, services, purposes, actions, waits: Vec::new() }
     }
 
     /// A step for a person.

@@ -37,17 +37,14 @@ mod volumes;
 
 pub use data::DataChange;
 pub(crate) use data::have_storage;
-pub use definitions::{Kind, Resource};
 pub(crate) use hosts::startup_seconds;
-pub(crate) use packages::systemd_units;
 pub(crate) use reach::ranks;
-pub(crate) use step::CHECK_IMPORT;
-pub use step::{
-    Action, Container, HEALTH_LIMIT_SECONDS, Kubectl, Manual, Platform, Precondition, Proxy, Purpose, Request, Step,
-    Storage, Wait,
-};
+pub use step::{HEALTH_LIMIT_SECONDS, Purpose, Step, Wait};
 pub(super) use upgrades::retyped;
 
+pub use crate::commands::{
+    Action, Container, Kind, Kubectl, Manual, Platform, Precondition, Proxy, Request, Resource, Storage,
+};
 use crate::emit::{Apply, Rule};
 use crate::inputs::Target;
 
@@ -62,6 +59,8 @@ pub struct Impact<'a> {
     pub effects: Vec<Effect>,
     /// What to do after the new files are written, step by step.
     pub steps: Vec<Step<'a>>,
+    /// The components whose nodes have to restart in the order of the steps, whatever their roles are.
+    pub fixed_order: Vec<&'a str>,
     /// What is left to do after the steps, and needs consent. It is listed also if they are refused.
     pub destructive: Vec<Destructive<'a>>,
     /// Whether no steps lead to the new side; `outages` says why.
@@ -131,9 +130,15 @@ pub struct Destructive<'a> {
 /// The effects of the change from one side to the other.
 #[must_use]
 pub fn impact<'a>(old: &'a Side, new: &'a Side) -> Impact<'a> {
-    if new.target == Target::Kubernetes {
-        return kubernetes::impact(old, new);
+    let mut impact = if new.target == Target::Kubernetes { kubernetes::impact(old, new) } else { on_hosts(old, new) };
+    step::assign_ids([&old.checked.system, &new.checked.system], &mut impact.steps);
+    for Destructive { id, step, .. } in &mut impact.destructive {
+        step.id.clone_from(id);
     }
+    impact
+}
+
+fn on_hosts<'a>(old: &'a Side, new: &'a Side) -> Impact<'a> {
     let mut services = services::services(old, new);
     places::places(old, new, &mut services);
     distributions::upgraded([&old.checked.system, &new.checked.system], &mut services);

@@ -114,6 +114,7 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     own_services::wait_together(&rollout, &mut plan);
     rollout.add_imports(&mut plan);
     own_services::add_hooks(&rollout, &mut plan);
+    own_services::add_switchovers(&rollout, &mut plan);
     let impossible = guard(&rollout, &circles, &mut plan, &mut outages);
     let refused = upgrades.iter().any(Upgrade::is_refused) || !impossible.is_empty();
     if refused {
@@ -141,7 +142,10 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     let destructive = rollout.destroy_leftovers(&leftovers).into_iter().chain(rollout.destroy_storage()).collect();
     let outages = if impossible.is_empty() { outages } else { impossible };
     let data = services.data.changes([&old.checked.system, system]);
-    Impact { data, effects: effects(services), steps: plan, destructive, refused, outages, packages }
+    let stopped = services.all.values().filter(|of| services.is_stopped(of.host, of.name)).filter_map(|of| of.unit);
+    let fixed = services.turns.keys().chain(moved.keys()).copied().chain(stopped.map(|unit| services.component(unit)));
+    let fixed_order = fixed.map(|id| system.components[id].name.value.as_str()).collect();
+    Impact { data, effects: effects(services), steps: plan, fixed_order, destructive, refused, outages, packages }
 }
 
 /// Puts the checks of data before all other steps. Returns why the steps cannot work, a sentence for each cause.

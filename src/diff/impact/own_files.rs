@@ -32,7 +32,15 @@ impl<'a> Rollout<'a, '_> {
             });
             let actions = vec![Action::Require(Precondition::FilesExist(find.collect()))];
             let purposes = groups.into_iter().map(|(files, into)| Purpose::CopyFiles { files, into }).collect();
-            Step { host, platform: self.services.platform(host), services, purposes, actions, waits: Vec::new() }
+            Step {
+                id: String::new(),
+                host,
+                platform: self.services.platform(host),
+                services,
+                purposes,
+                actions,
+                waits: Vec::new(),
+            }
         };
         hosts.into_iter().map(step).collect()
     }

@@ -144,6 +144,30 @@ pub(super) fn add_hooks<'a>(rollout: &Rollout<'a, '_>, plan: &mut Vec<Step<'a>>)
     plan.splice(0..0, first);
 }
 
+/// Lets a node hand its role over before it stops, if its service goes on with the others.
+pub(super) fn add_switchovers<'a>(rollout: &Rollout<'a, '_>, plan: &mut [Step<'a>]) {
+    let mut scripts = BTreeMap::new();
+    for (_, was, is) in staying(rollout.services).into_iter().filter(|(_, was, _)| was.component().units.len() > 1) {
+        let script = [is, was].into_iter().find_map(|of| of.system.switchover(of.claim.application));
+        scripts.extend(script.into_iter().flat_map(|script| was.nodes().map(move |node| (node, script))));
+    }
+    for step in plan {
+        let first = step.actions.iter().enumerate().find_map(|(n, action)| match action {
+            Action::Stop(nodes) | Action::Start { services: nodes, recreate: true, .. } => Some((n, nodes)),
+            _ => None,
+        });
+        let Some((n, nodes)) =
+            first.filter(|(_, nodes)| !nodes.iter().any(|node| rollout.services.is_stopped(step.host, node)))
+        else {
+            continue;
+        };
+        let mut stopping = nodes.iter().filter_map(|node| Some((*node, *scripts.get(&(step.host, *node))?)));
+        if let (Some((service, script)), None) = (stopping.next(), stopping.next()) {
+            step.actions.insert(n, Action::Switchover { service, script });
+        }
+    }
+}
+
 /// Runs a command in the nodes, in their order. Neighbours on one host share a step.
 fn hook_steps<'a>(
     rollout: &Rollout<'a, '_>,

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::system::{Program, System};
+use crate::commands::systemd_units;
+use crate::system::System;
 
 use super::step::Platform;
 
@@ -29,11 +30,6 @@ pub(super) fn switched([old, new]: [&System; 2]) -> Vec<String> {
         )
     };
     switches.map(say).collect()
-}
-
-/// The systemd units of a node, in the order in which they stop.
-pub(crate) fn systemd_units(program: Program, has_vip: bool) -> Vec<&'static str> {
-    std::iter::once(program.info().package.service).chain(has_vip.then_some("keepalived")).collect()
 }
 
 impl<'a> Packaged<'a> {

@@ -149,7 +149,11 @@ impl<'a, 's> Rollout<'a, 's> {
                 let update = (service.member_list && !self.updates_first(service)).then_some(Request::UpdateMembers);
                 copy.into_iter().chain(update).chain(renew.into_iter().filter(|_| service.certificates)).collect()
             }
-            _ => vec![Request::Reload(Proxy::Balancer)],
+            _ => {
+                let start = self.new.tree.get(format!("{}/{}/start", service.host, service.name).as_str().into());
+                let is_silent = start.is_some_and(|script| !script.text().contains("reloaded"));
+                vec![Request::Reload(if is_silent { Proxy::SilentBalancer } else { Proxy::Balancer })]
+            }
         };
         requests.into_iter().map(|request| Action::Exec(Container::New(service.name), request)).collect()
     }

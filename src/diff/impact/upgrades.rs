@@ -1,7 +1,7 @@
 //! Upgrades in place of RabbitMQ and Consul: whether one step is enough, and what is done before the first member and
 //! after the last one gets the new release.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::derive::BrokerConf;
 use crate::releases::{ConfKey, Stop, rabbitmq_conf_key, rabbitmq_has, rabbitmq_until};
@@ -50,7 +50,11 @@ pub(super) fn upgrades<'a>(old: &'a Side, new: &'a Side, services: &Services<'_>
     let upgrade = |members: Vec<[Id<Unit>; 2]>| {
         let first = members.iter().map(|[before, _]| *before).min()?;
         let last = members.iter().map(|[_, unit]| *unit).max()?;
-        Upgrade::of(old, new, [first, last])
+        // A change that has not reached the cluster can be undone.
+        let has_started = |started: &BTreeSet<String>| {
+            members.iter().any(|[before, _]| started.contains(&old.checked.system.units[*before].name.value))
+        };
+        Upgrade::of(old, new, [first, last]).filter(|_| old.unfinished.as_ref().is_none_or(has_started))
     };
     members.into_values().filter_map(upgrade).collect()
 }

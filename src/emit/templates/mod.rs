@@ -1,6 +1,7 @@
 //! hacc's templates, and those of the user that replace them.
 
 mod catalogue;
+mod command;
 mod write;
 
 use std::borrow::Cow;
@@ -219,6 +220,7 @@ fn engine() -> Environment<'static> {
     environment.set_debug(true);
     environment.set_auto_escape_callback(|_| minijinja::AutoEscape::None);
     environment.set_formatter(write::write);
+    environment.add_function("command", command::command);
     // Blocks on their own lines leave no empty lines.
     let syntax = SyntaxConfig::builder().trim_blocks(true).lstrip_blocks(true).keep_trailing_newline(true).build();
     // The builder refuses nothing but odd delimiters, and these are the usual ones.

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
+use std::sync::{MutexGuard, PoisonError};
 use std::time::Duration;
 
 use super::{COMMAND_SECONDS, Executor, Stop, run};
@@ -27,7 +28,7 @@ impl Executor<'_> {
     pub fn in_new_folders(&self, command: impl Fn(&Machine) -> Option<String> + Sync) -> Result<(), Stop> {
         self.on_all(Duration::from_secs(COMMAND_SECONDS) + LIMIT, |machine| {
             let Some(command) = command(machine) else { return String::new() };
-            let files: String = self.files.of(&machine.name).map(place).collect();
+            let files: String = self.target.files.of(&machine.name).map(place).collect();
             format!("folder=$state/next\nrm -rf \"$folder\"\n{files}{}", run("", &command))
         })
     }
@@ -47,18 +48,25 @@ impl Executor<'_> {
         })
     }
 
-    /// A script that gives services their new files, with those that no running container reads.
-    pub(super) fn switch(&self, host: &str, services: &[String]) -> String {
+    fn present(&self) -> MutexGuard<'_, Snapshot> {
+        self.present.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// A script that gives services the files of a generation, by default of the target, with those that no running
+    /// container reads.
+    pub(super) fn switch(&self, host: &str, services: &[String], generation: Option<u32>) -> String {
+        let files = &generation.and_then(|number| self.builds.get(&number)).unwrap_or(self.target).files;
+        let present: BTreeSet<String> = self.present().of(host).map(|(path, _)| path.to_owned()).collect();
         let is_packaged = self.fleet.machines.get(host).is_some_and(|machine| machine.packages);
         let is_due = |path: &str| {
-            let is_new = self.hosts.get(host).is_some_and(|state| state.files.get(host, path).is_none());
+            let is_new = !present.contains(path);
             // Compose refuses a project in which any service lacks its file of variables.
             let is_shared = !path.contains('/')
                 || matches!(top(path), "images" | COPIES)
                 || is_new && path.ends_with("/environment");
             !services.is_empty() && (is_packaged || is_shared) || services.iter().any(|name| name == top(path))
         };
-        self.update(host, is_due, |path| {
+        self.update(host, files, is_due, |path| {
             !is_packaged
                 && (matches!(top(path), "images" | COPIES) || services.iter().any(|name| name == top(path)))
                 && is_due(path)
@@ -68,25 +76,34 @@ impl Executor<'_> {
     /// Puts the files that `is_due` selects in place on all hosts, and deletes those of them that left the topology.
     pub fn switch_all(&self, is_due: impl Fn(&str, &str) -> bool + Sync) -> Result<(), Stop> {
         self.on_all(TRANSFER_LIMIT, |Machine { name, .. }| {
-            self.update(name, |path| is_due(name, path), |path| is_due(name, path))
+            self.update(name, &self.target.files, |path| is_due(name, path), |path| is_due(name, path))
         })
     }
 
-    fn update(&self, host: &str, replace: impl Fn(&str) -> bool, delete: impl Fn(&str) -> bool) -> String {
-        let Some(present) = self.hosts.get(host).map(|state| &state.files) else { return String::new() };
-        let mut script = String::new();
-        for (path, _) in present.of(host).filter(|(path, _)| delete(path) && self.is_obsolete(host, path)) {
+    fn update(
+        &self,
+        host: &str,
+        files: &Snapshot,
+        replace: impl Fn(&str) -> bool,
+        delete: impl Fn(&str) -> bool,
+    ) -> String {
+        let (mut present, mut script) = (self.present(), String::new());
+        let paths =
+            present.of(host).map(|(path, _)| path).filter(|path| delete(path) && files.get(host, path).is_none());
+        for path in &paths.filter(|path| self.is_own(host, path)).map(str::to_owned).collect::<Vec<_>>() {
+            present.0.remove(&format!("{host}/{path}"));
             let _ = writeln!(script, "rm -f \"$folder\"/{}", quoted(path));
             // A container that stays may have an empty folder mounted.
-            if self.files.of(&format!("{host}/{}", top(path))).next().is_none() && top(path) != COPIES {
+            if files.of(&format!("{host}/{}", top(path))).next().is_none() && top(path) != COPIES {
                 let _ =
                     writeln!(script, "find \"$folder\"/{} -type d -empty -delete 2>/dev/null || :", quoted(top(path)));
             }
         }
         let mut seeds: BTreeMap<&str, String> = BTreeMap::new();
-        for (path, file) in
-            self.files.of(host).filter(|(path, file)| replace(path) && present.get(host, path) != Some(file))
-        {
+        for (path, file) in files.of(host).filter(|(path, _)| replace(path)) {
+            if present.0.insert(format!("{host}/{path}"), file.clone()).as_ref() == Some(file) {
+                continue;
+            }
             match self.observer.seeded.around(&format!("{host}/{path}")) {
                 Some(seeded) => seeds
                     .entry(seeded)
@@ -103,11 +120,10 @@ impl Executor<'_> {
         script
     }
 
-    fn is_obsolete(&self, host: &str, path: &str) -> bool {
+    /// Whether hacc may delete a file that a generation lacks.
+    fn is_own(&self, host: &str, path: &str) -> bool {
         let whole = format!("{host}/{path}");
-        self.files.get(host, path).is_none()
-            && self.observer.written.contains(&whole)
-            && self.observer.seeded.around(&whole).is_none()
+        self.observer.written.contains(&whole) && self.observer.seeded.around(&whole).is_none()
     }
 
     /// Deletes the generations that the journal no longer needs, and the records of commands.

@@ -1,19 +1,21 @@
-//! Runs tasks on locked hosts.
+//! Changes locked hosts.
 
 mod files;
-mod rollout;
+mod hosts;
+mod usage;
 mod wait;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
-use std::time::{Duration, Instant};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
-use super::live::switchover_script;
-use super::member::Place;
+use super::build::Build;
 use super::observe::Observer;
-use super::state::{HostState, Journal, LIMIT, Lock, Objects, Snapshot, TRANSFER_LIMIT, put};
-use super::task::{Command, Kind, Task};
+use super::planner::{Consent, Health, Journal, Observed, Place, Stop, Wanted, WayOut, drive};
+use super::state::{HostState, LIMIT, Lock, Objects, Snapshot, TRANSFER_LIMIT, put};
 use super::{Cluster, Console, Failure};
+use crate::commands::Action;
 use crate::diagnostic::Diagnostic;
 use crate::redact::{KnownValues, without_secrets};
 use crate::remote::{Fleet, Machine, quoted};
@@ -28,29 +30,15 @@ pub struct Executor<'a> {
     fleet: &'a Fleet,
     hosts: &'a BTreeMap<String, HostState>,
     objects: &'a Objects,
-    /// The files that commands put in place.
-    files: &'a Snapshot,
+    target: &'a Build,
+    /// The generations that were read.
+    builds: &'a BTreeMap<u32, Build>,
+    /// The files in the folders of the hosts.
+    present: Mutex<Snapshot>,
     observer: &'a Observer,
     secrets: &'a KnownValues,
     console: &'a dyn Console,
-    /// The id of the task that an earlier run has begun.
-    interrupted: Option<String>,
-    /// When the proxies use each member again that has become healthy.
-    rising: Mutex<BTreeMap<Place, Instant>>,
-    rollout: rollout::Rollout<'a>,
-}
-
-/// Why a run stops.
-pub struct Stop {
-    pub cause: String,
-    /// The members whose logs may tell more.
-    pub logs: BTreeSet<Place>,
-}
-
-impl From<String> for Stop {
-    fn from(cause: String) -> Self {
-        Self { cause, logs: BTreeSet::new() }
-    }
+    has_run_commands: AtomicBool,
 }
 
 impl<'a> Executor<'a> {
@@ -61,7 +49,7 @@ impl<'a> Executor<'a> {
         secrets: &'a KnownValues,
         console: &'a dyn Console,
     ) -> Result<Self, Failure> {
-        let Cluster { fleet, hosts, reader, target, .. } = cluster;
+        let Cluster { fleet, hosts, reader, target, builds, .. } = cluster;
         console.catch_interrupts();
         let stale = hosts.iter().map(|(name, host)| (&fleet.machines[name], host.lock.as_deref().unwrap_or_default()));
         let lock = Lock::take(cluster.name(), stale)?;
@@ -71,21 +59,19 @@ impl<'a> Executor<'a> {
                 Diagnostic::new("changed-meanwhile", "another run has changed the cluster since hacc read it");
             return Err(refusal.note("nothing was changed").help("run the command again").into());
         }
-        let (objects, files) = (&reader.objects, &target.files);
-        let interrupted =
-            cluster.journal.runs.last().filter(|run| run.begun > run.done).map(|run| run.task_id(run.done));
+        let present = Mutex::new(Snapshot(hosts.values().flat_map(|host| host.files.0.clone()).collect()));
         Ok(Self {
-            interrupted,
             lock,
             fleet,
             hosts,
-            objects,
-            files,
+            objects: &reader.objects,
+            target,
+            builds,
+            present,
             observer,
             secrets,
             console,
-            rising: Mutex::default(),
-            rollout: rollout::Rollout::new(cluster),
+            has_run_commands: false.into(),
         })
     }
 
@@ -96,16 +82,16 @@ impl<'a> Executor<'a> {
 
     /// Runs a script on every host at once.
     fn on_all(&self, limit: Duration, script: impl Fn(&Machine) -> String + Sync) -> Result<(), Stop> {
-        let call = |machine: &&Machine| self.call(&machine.name, &script(machine), limit);
+        let call = |machine: &&Machine| self.call(&machine.name, &script(machine), limit).map(drop);
         map_waiting(&self.lock.machines, call).into_iter().collect()
     }
 
-    fn call(&self, host: &str, script: &str, limit: Duration) -> Result<(), Stop> {
+    fn call(&self, host: &str, script: &str, limit: Duration) -> Result<String, Stop> {
         let machine = self.fleet.machines.get(host).ok_or_else(|| format!("the topology has no way to {host}"))?;
-        if !script.is_empty() {
-            self.lock.call(machine, script, limit).map_err(|why| format!("on {host}: {why}"))?;
+        if script.is_empty() {
+            return Ok(String::new());
         }
-        Ok(())
+        Ok(self.lock.call(machine, script, limit).map_err(|why| format!("on {host}: {why}"))?)
     }
 
     /// Writes the journal to every host.
@@ -115,83 +101,22 @@ impl<'a> Executor<'a> {
         self.on_all(TRANSFER_LIMIT, |_| script.clone())
     }
 
-    /// Runs the commands of tasks on their hosts at once, without their waits.
-    pub fn start(&self, tasks: &[Task]) -> Result<(), Stop> {
-        map_waiting(tasks, |task| self.commands(task, None, &mut || Ok(()))).into_iter().collect()
+    /// Does what the planner decides, until the goal is reached.
+    pub fn reach(&self, wanted: &Wanted<'_>, consent: &Consent, journal: &mut Journal) -> Result<(), Stop> {
+        let mut hosts = hosts::Remote::new(self, wanted, journal);
+        drive(wanted, Observed::of(wanted, &Health::default()), consent, journal, &mut hosts)
     }
 
-    /// Runs a task. With an `id`, no command of it succeeds twice. `begin` is called before it changes anything.
-    pub fn run(&self, task: &Task, id: Option<&str>, begin: &mut dyn FnMut() -> Result<(), Stop>) -> Result<(), Stop> {
-        if matches!(task.kind, Kind::Complete | Kind::Upgrade) {
-            // A broker that has just started refuses commands.
-            let places = task.services.iter().map(|service| Place::new(&task.host, service));
-            self.wait_healthy(
-                &places
-                    .filter(|place| self.observer.members.get(place).is_some_and(|of| of.program.is_store()))
-                    .collect(),
-            )?;
-        }
-        self.commands(task, id, begin)?;
-        self.wait_healthy(&task.waits)
+    /// Whether it has run the command of a step.
+    pub fn has_run_commands(&self) -> bool {
+        self.has_run_commands.load(Ordering::Relaxed)
     }
 
-    fn commands(&self, task: &Task, id: Option<&str>, begin: &mut dyn FnMut() -> Result<(), Stop>) -> Result<(), Stop> {
-        let place = |service: &String| Place::new(&task.host, service);
-        let has_begun = id.is_some() && id == self.interrupted.as_deref();
-        let first_change = task.commands.iter().find(|command| command.check.is_none());
-        for (n, command) in task.commands.iter().enumerate() {
-            self.require_uninterrupted()?;
-            // Before a check too: a gate names the member that is missing, and RabbitMQ's own check does not.
-            for gate in &first_change.filter(|_| n == 0).unwrap_or(command).gates {
-                self.pass(gate)?;
-            }
-            let subject = command.only_if.iter().map(|(service, _)| service);
-            let asked = subject.chain(command.starts.iter().filter(|_| has_begun));
-            let health = self.observer.ask(self.fleet, &asked.map(place).collect::<Vec<_>>());
-            let is_down = |name: &String| health.is_down(&place(name));
-            if let Some((service, condition)) = &command.only_if {
-                if !condition.holds(health.state(&place(service)))
-                    || has_begun && command.check.is_some() && is_down(service)
-                {
-                    continue;
-                }
-                if let Some(check) = command.check.as_ref().filter(|_| is_down(service)) {
-                    let way = format!("start it, or give its data up with `docker rm` or `install --remove {service}`");
-                    return Err(format!("{service} does not run, so hacc cannot check that {check}: {way}").into());
-                }
-            }
-            match command.check.as_deref() {
-                None => begin()?,
-                Some("") => {}
-                Some(condition) => self.say(&format!("      checking that {condition}")),
-            }
-            let id = id.filter(|_| command.check.is_none()).map(|id| format!("{id}-{n}")).unwrap_or_default();
-            let mut script = self.switch(&task.host, &command.files);
-            if !id.is_empty() && command.starts.iter().any(is_down) {
-                // What an earlier run has started has stopped since.
-                script.extend(["rm -f \"$state/done/\"", &id, "\n"]);
-            }
-            self.hand_over(command);
-            script += &run(&id, &command.script);
-            let ran = self.call(&task.host, &script, Duration::from_secs(COMMAND_SECONDS) + LIMIT);
-            ran.map_err(|stop| Stop { logs: task.services.iter().map(place).collect(), ..stop })?;
-            self.rollout.record(&task.host, command);
-        }
-        Ok(())
-    }
-
-    /// Lets a primary that is about to stop pass its role on. If that fails, the database fails over.
-    fn hand_over(&self, command: &Command) {
-        for place in command.gates.iter().flat_map(|gate| &gate.stopping) {
-            let script = self.observer.topology(place).and_then(|running| switchover_script(running, &place.service));
-            let Some((script, machine)) = script.zip(self.fleet.machines.get(&place.host)) else { continue };
-            if self.lock.call(machine, &format!("set +eu\n{script}"), LIMIT * 3).is_err() {
-                self.say(&format!(
-                    "      {} did not hand its role over; another node takes it after the stop",
-                    place.service
-                ));
-            }
-        }
+    /// Waits until members are healthy.
+    pub fn wait_healthy(&self, places: &BTreeSet<Place>) -> Result<(), Stop> {
+        let lost = self.fleet.machines.keys().filter(|name| !self.hosts.contains_key(*name)).cloned().collect();
+        let wanted = Wanted::maintenance(&self.observer.members, &lost, Vec::new(), places, false);
+        self.reach(&wanted, &Consent { timeout: self.console.timeout(), ..Consent::default() }, &mut Journal::default())
     }
 
     fn require_uninterrupted(&self) -> Result<(), Stop> {
@@ -208,8 +133,10 @@ impl<'a> Executor<'a> {
             else {
                 continue;
             };
-            if let Some(reply) =
-                machine.run(&member.runner.log(), LIMIT).ok().filter(|of| of.code == 0 && !of.stdout.is_empty())
+            if let Some(reply) = machine
+                .run(&member.platform(place).log(&place.service), LIMIT)
+                .ok()
+                .filter(|of| of.code == 0 && !of.stdout.is_empty())
             {
                 self.say(&format!("LOG of {} on {}", place.service, place.host));
                 reply
@@ -220,7 +147,34 @@ impl<'a> Executor<'a> {
         }
         let error =
             Diagnostic::new("step-failed", "the run has stopped").note(self.secrets.hide(&stop.cause).into_owned());
-        Failure::Stopped(vec![error.help(help)])
+        Failure::Stopped(vec![error.help(way_out(&stop.way_out, self.observer, help))])
+    }
+}
+
+/// What the operator can do, in words. `again` is what helps in most cases.
+pub fn way_out(way: &WayOut, observer: &Observer, again: &str) -> String {
+    let command = |place: &Place, actions: &[Action<'_>]| {
+        let platform = observer.members.get(place).map(|member| member.platform(place));
+        let commands: Vec<String> = actions.iter().filter_map(|action| platform.as_ref()?.command(action)).collect();
+        format!("`{}` on {}", commands.join(" && "), place.host)
+    };
+    match way {
+        WayOut::Retry => again.to_owned(),
+        WayOut::Repair(place) => format!(
+            "{again}. If {} hangs, run {}. If its data are damaged, README.txt there says how to replace its disk",
+            place.service,
+            command(place, &[Action::Restart(&place.service)])
+        ),
+        WayOut::Remove(place) => format!(
+            "repair the members that fail, and run the command again. To go on without {}, first run {}",
+            place.service,
+            command(place, &[Action::Stop(vec![&place.service]), Action::Remove(vec![&place.service])])
+        ),
+        WayOut::Host(host) => {
+            format!("bring {host} back. If it is gone for good, move its nodes to another host in the topology")
+        }
+        WayOut::Hook(id) => format!("{again}. If no secret changes, `--skip {id}` leaves the hook out"),
+        WayOut::Consent => "run the command again: it shows the new plan, and asks".to_owned(),
     }
 }
 

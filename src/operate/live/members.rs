@@ -6,6 +6,9 @@ use crate::system::{Id, Program, System, Unit, register_name};
 use super::answers::{Answers, HOST};
 use super::{Live, Member, ProblemKind, Scope, State, consul, names, proxies, rabbitmq, services};
 
+/// What the health check of a broker prints while it waits to be forgotten.
+const EMPTIED: &str = "the disk is empty; the cluster still has";
+
 /// A member to probe.
 pub(super) struct Service {
     pub name: String,
@@ -42,6 +45,7 @@ pub(super) fn read(system: &System, services: &[Service], answers: &Answers, liv
             (Some(why), _) => (State::Unknown, why.to_string()),
             (_, Ok(line)) => {
                 let words: Vec<_> = line.split_whitespace().collect();
+                member.is_restarting = words.first() == Some(&"restarting");
                 member.release = words.get(3).copied().and_then(release);
                 state(&words, answers.get(host, name, "health"), answers.ran(host, name, "health"))
             }
@@ -50,6 +54,12 @@ pub(super) fn read(system: &System, services: &[Service], answers: &Answers, liv
             }
             (_, Err(why)) => (State::Unknown, why),
         };
+        if let Some((restarts, started)) =
+            answers.get(host, name, "life").ok().and_then(|line| line.trim().split_once(' '))
+        {
+            (member.restarts, member.started) = (restarts.parse().unwrap_or_default(), started.to_owned());
+        }
+        member.is_emptied = system.program(*unit) == Program::Rabbitmq && member.detail.contains(EMPTIED);
         member.is_unchecked = answers.ran(host, name, "unchecked");
         live.members.insert(name.clone(), member);
         if let (State::Healthy, Some(_), Err(why)) = (live.state(name), question, answers.get(host, name, "program")) {

@@ -21,6 +21,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use crate::check::Checked;
+use crate::diff::Turn;
 use crate::remote::{Fleet, Unreachable};
 use crate::system::{Component, Id, Program, System, Unit};
 
@@ -28,7 +29,6 @@ pub(super) use answers::Answers;
 pub use drift::Repair;
 pub(super) use proxies::claimants;
 pub(super) use script::parallel;
-pub use services::switchover_script;
 pub use serving::Server;
 
 /// For the script of one host: more than the limits in `probe.sh` add up to.
@@ -39,6 +39,8 @@ const LIMIT: Duration = Duration::from_mins(1);
 pub enum Scope<'a> {
     /// State, role and VIPs of the members of this component: cheap enough to repeat every few seconds.
     Component(&'a str),
+    /// The same, of all components.
+    Members,
     /// Everything, of all members.
     All,
 }
@@ -66,6 +68,7 @@ pub struct Live {
 
 /// A container, or the packages of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[allow(clippy::struct_excessive_bools, reason = "independent facts")]
 pub struct Member {
     /// The name of its host.
     pub host: String,
@@ -75,6 +78,14 @@ pub struct Member {
     pub state: State,
     /// Whether it runs without a health check.
     pub is_unchecked: bool,
+    /// Whether Docker or systemd is about to start it again after a crash.
+    pub is_restarting: bool,
+    /// Whether it is a broker with an empty disk, whose cluster still lists its name.
+    pub is_emptied: bool,
+    /// How often it was restarted after a crash, since an operator last started it.
+    pub restarts: u32,
+    /// When its process started, as its host writes that.
+    pub started: String,
     /// Why it is not healthy, in one line; not redacted.
     pub detail: String,
     /// The release that runs.
@@ -165,6 +176,16 @@ impl fmt::Display for State {
 }
 
 impl Member {
+    /// When it changes, among the nodes of its component.
+    pub const fn turn(&self) -> Turn {
+        match self.state {
+            State::Healthy if !self.is_primary && self.vips.is_empty() => Turn::Ordinary,
+            // One that does not answer may be the primary.
+            State::Healthy | State::Unknown => Turn::Primary,
+            _ => Turn::Unhealthy,
+        }
+    }
+
     /// Its state for people: without a check, it is only known to run.
     pub fn state_word(&self) -> String {
         if self.is_unchecked && self.state == State::Healthy { "running".to_owned() } else { self.state.to_string() }
@@ -188,7 +209,7 @@ impl ProblemKind {
 
 impl Scope<'_> {
     fn includes(self, component: &Component) -> bool {
-        self == Scope::All || self == Scope::Component(&component.name.value)
+        matches!(self, Scope::All | Scope::Members) || self == Scope::Component(&component.name.value)
     }
 }
 

@@ -5,7 +5,6 @@
 use std::collections::BTreeMap;
 
 use super::{Live, ProblemKind, Scope, State};
-use crate::check::Checked;
 use crate::remote::quoted;
 use crate::system::{ApplicationClaim, Component, Id, OperationKind, System, Unit};
 
@@ -16,19 +15,6 @@ const FULL_DISK: &str = r#"awk 'NR == 2 && $4 < 1024 { print "unavailable the di
 fn probe<'a>(system: &'a System, unit: &Unit) -> Option<(&'a str, &'a ApplicationClaim)> {
     let script = system.operations.get(&unit.component)?.text(OperationKind::Probe)?;
     Some((script, system.applications.values().find(|claim| claim.application == unit.component)?))
-}
-
-/// A script for the host of `member`, to run just before that stops. If it is the primary, another member takes over.
-/// `None`: a stop alone does as well. A stop is also safe after the script has failed.
-pub fn switchover_script(running: &Checked, member: &str) -> Option<String> {
-    let system = &running.system;
-    let unit = system.units.values().find(|unit| unit.name.value == member)?;
-    let script = quoted(system.switchover(unit.component)?);
-    let container = quoted(&format!("{}-{member}", system.name.value));
-    Some(format!(
-        "[ \"$(docker inspect -f '{{{{.State.Status}}}}' {container} 2>/dev/null)\" = running ] || exit 0\n\
-         printf %s {script} | docker exec -i {container} sh\n"
-    ))
 }
 
 /// The script for the container of a unit; `None`: it has no probe.

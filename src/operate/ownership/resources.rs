@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
+use crate::commands::systemd_units;
 use crate::diagnostic::Diagnostic;
-use crate::diff::impact::systemd_units;
 use crate::operate::build::Build;
 use crate::operate::{Cluster, Failure};
 use crate::readers::yaml;

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::operate::lost::LostHost;
 use crate::operate::ownership::{Applied, Identity};
-use crate::operate::task::Task;
+use crate::operate::planner::Task;
 
 /// How many complete generations the hosts keep.
 pub const KEPT: usize = 10;
@@ -74,20 +74,43 @@ pub struct Run {
     pub generation: u32,
     /// The `serial` of the journal at its start; a part of the ids of its commands.
     pub id: u64,
-
+    /// Those that have begun, in their order; then those that the plan has announced.
     pub tasks: Vec<Task>,
-    /// How many tasks are complete.
+    /// How many tasks have run all their commands.
     pub done: usize,
-    /// How many tasks may have changed something: `done`, or one more.
+    /// How many tasks may have changed something: at least `done`.
     pub begun: usize,
     /// The outages that were announced.
     pub outages: Vec<String>,
+    /// The hosts that `--lost` has named.
+    #[serde(default)]
+    pub lost: Vec<String>,
 }
 
 impl Run {
-    /// The name under which the hosts record the commands of its `n`th task.
-    pub fn task_id(&self, n: usize) -> String {
-        format!("{}-{n}", self.id)
+    /// The tasks that may have changed something.
+    pub fn begun(&self) -> &[Task] {
+        self.tasks.get(..self.begun).unwrap_or(&self.tasks)
+    }
+
+    /// Whether it can be continued. Without ids, as earlier releases wrote it, it is replaced by a run with the same target.
+    pub fn is_continuable(&self) -> bool {
+        !self.tasks.is_empty()
+            && self.tasks.iter().all(|task| !task.id.is_empty())
+            && self.done <= self.begun
+            && self.begun <= self.tasks.len()
+    }
+
+    /// Records that a task may change something from now on.
+    pub fn begin(&mut self, task: &Task) {
+        match (self.done..self.tasks.len()).find(|n| self.tasks[*n].is(task)) {
+            // What it did the first time still counts.
+            Some(n) if n < self.begun => return,
+            Some(n) => drop(self.tasks.remove(n)),
+            None => {}
+        }
+        self.tasks.insert(self.begun, task.clone());
+        self.begun += 1;
     }
 }
 
@@ -102,9 +125,38 @@ impl Journal {
         self.installed().into_iter().chain(self.runs.iter().map(|run| run.generation))
     }
 
+    /// The same, each once.
+    pub fn distinct_in_use(&self) -> Vec<u32> {
+        let mut seen = BTreeSet::new();
+        self.in_use().filter(|number| seen.insert(*number)).collect()
+    }
+
+    /// The number that a target already has: that of the last run, or of the generation from which all runs have started.
+    pub fn number_of(&self, is_target: impl Fn(u32) -> bool) -> Option<u32> {
+        self.in_use().last().into_iter().chain(self.in_use().next()).find(|number| is_target(*number))
+    }
+
     /// All generations that the hosts have to keep.
     pub fn kept(&self) -> impl Iterator<Item = u32> {
         self.generations.iter().map(|of| of.number).chain(self.in_use()).chain(self.undecided.keys().copied())
+    }
+
+    /// Records that the commands of a task have succeeded.
+    pub fn finish(&mut self, task: &Task) {
+        if task.generation.is_some() {
+            self.undecided.retain(|_, ids| !ids.remove(&task.id) || !ids.is_empty());
+        }
+        let Some(run) = self.runs.last_mut() else { return };
+        if let Some(n) = (run.done..run.begun).find(|n| run.tasks[*n].is(task)) {
+            run.tasks[n].waits.clone_from(&task.waits);
+            run.tasks[run.done..=n].rotate_right(1);
+            run.done += 1;
+        }
+    }
+
+    /// The generation to which `hacc rollback` returns by default: that before the last change, complete or not.
+    pub fn previous(&self) -> Option<u32> {
+        self.rollback_to.or(self.generations.iter().rev().nth(usize::from(self.runs.is_empty())).map(|of| of.number))
     }
 
     /// Records that the cluster runs a generation.

@@ -7,6 +7,6 @@ mod lock;
 
 pub(super) use files::{File, Objects, Snapshot};
 pub(super) use host::{HostState, LIMIT, TRANSFER_LIMIT, call, put};
-pub use journal::Generation;
-pub(super) use journal::{Journal, KEPT, Restore, Run};
+pub use journal::{Generation, Journal, Run};
+pub(super) use journal::{KEPT, Restore};
 pub(super) use lock::{Holder, Lock};

@@ -87,6 +87,7 @@ struct Cause<'a> {
 #[derive(Serialize)]
 #[allow(clippy::struct_excessive_bools, reason = "the fields of the format")]
 struct Step<'a> {
+    id: &'a str,
     host: &'a str,
     platform: &'static str,
     services: &'a [&'a str],
@@ -123,7 +124,6 @@ struct Wait<'a> {
 
 #[derive(Serialize)]
 struct Destructive<'a> {
-    id: &'a str,
     destroys: &'a str,
     #[serde(flatten)]
     step: Step<'a>,
@@ -193,11 +193,11 @@ pub fn json(compared: &Compared<'_>) -> String {
             })
             .collect(),
     });
-    let destructive = difference.impact.destructive.iter().map(|of| Destructive {
-        id: &of.id,
-        destroys: of.destroys,
-        step: step(compared, &of.step),
-    });
+    let destructive = difference
+        .impact
+        .destructive
+        .iter()
+        .map(|of| Destructive { destroys: of.destroys, step: step(compared, &of.step) });
     let files = difference.files.iter().map(|file| File {
         path: &file.path,
         planned: file.planned.word(),
@@ -271,6 +271,7 @@ fn step<'a>(compared: &Compared<'_>, step: &'a impact::Step<'a>) -> Step<'a> {
         limit_seconds: wait.limit_seconds,
     });
     Step {
+        id: &step.id,
         host: step.host,
         platform: step.platform.word(),
         services: &step.services,

@@ -169,7 +169,10 @@ impl Page {
         if !impact.steps.is_empty() {
             self.part(&format!("IN THIS ORDER, {}", first(compared)));
             for (n, step) in impact.steps.iter().enumerate() {
-                self.line(2, &format!("{}. on {}: {}", n + 1, step.host, step.description(compared.new)));
+                self.line(
+                    2,
+                    &format!("{}. on {}: {}  [{}]", n + 1, step.host, step.description(compared.new), step.id),
+                );
                 for command in &chained(step) {
                     self.line(6, command);
                 }

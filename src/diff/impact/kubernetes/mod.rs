@@ -170,6 +170,7 @@ fn file_differs(old: &Side, new: &Side, cluster: &str, file: &str) -> bool {
 
 fn step<'a>(namespace: &'a str, purpose: Purpose<'a>, actions: impl IntoIterator<Item = Action<'a>>) -> Step<'a> {
     Step {
+        id: String::new(),
         host: PLACE,
         platform: Platform::Kubernetes { namespace },
         services: Vec::new(),

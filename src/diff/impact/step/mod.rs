@@ -1,24 +1,24 @@
 //! Steps as data, for Docker, packages and Kubernetes. Sentences and shell commands are functions of a [`Step`].
 
-mod action;
-mod erlang;
+mod id;
 mod purpose;
-mod shell;
-mod storage;
 mod wait;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-pub use action::{Action, Container, Kubectl, Manual, Proxy, Request};
-pub(crate) use erlang::CHECK_IMPORT;
-pub(super) use erlang::batches;
+pub(super) use id::assign_ids;
 pub use purpose::Purpose;
-pub use storage::Storage;
-pub use wait::{HEALTH_LIMIT_SECONDS, Precondition, Wait};
+pub use wait::{HEALTH_LIMIT_SECONDS, Wait};
+
+pub(super) use crate::commands::{
+    Action, Container, Kubectl, Manual, Platform, Precondition, Proxy, Request, Storage, batches,
+};
 
 /// What is done on one host. To execute it, run its actions in order until one fails, then wait for all of `waits`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step<'a> {
+    /// Its name among the steps of a change, such as `restart/mq/mq2`. No wording is part of it.
+    pub id: String,
     /// The host in whose folder the commands run. `Kubernetes`: they run in the output folder.
     pub host: &'a str,
     /// What runs the services of that host.
@@ -33,40 +33,31 @@ pub struct Step<'a> {
     pub waits: Vec<Wait<'a>>,
 }
 
-/// What runs services, with the names that its commands need.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Platform<'a> {
-    /// Docker Compose. The names of containers and networks begin with that of the topology.
-    Docker {
-        /// The name of the old topology.
-        old: &'a str,
-        /// The name of the new topology.
-        new: &'a str,
-    },
-    /// systemd, with the script `install` in the host's folder.
-    Packages {
-        /// The systemd units of each node of the host, on both sides, in the order in which they stop.
-        units: BTreeMap<&'a str, Vec<&'static str>>,
-    },
-    /// RabbitMQ's operators. A service is a whole cluster there.
-    Kubernetes {
-        /// The namespace of all objects.
-        namespace: &'a str,
-    },
-}
+impl<'a> Step<'a> {
+    /// The commands for the folder of its host, in order, each after its action.
+    pub fn script(&self) -> Vec<(&Action<'a>, String)> {
+        let all = self.actions.iter().filter_map(|action| Some((action, self.platform.command(action)?)));
+        // One run of `install` does several actions.
+        let (is_packaged, mut seen) = (matches!(self.platform, Platform::Packages { .. }), BTreeSet::new());
+        all.filter(|(_, command)| !is_packaged || seen.insert(command.clone())).collect()
+    }
 
-impl Platform<'_> {
-    /// Its name in JSON.
-    pub const fn word(&self) -> &'static str {
-        match self {
-            Self::Docker { .. } => "docker",
-            Self::Packages { .. } => "packages",
-            Self::Kubernetes { .. } => "kubernetes",
+    /// The [script](Self::script) without its actions.
+    pub fn commands(&self) -> Vec<String> {
+        self.script().into_iter().map(|(_, command)| command).collect()
+    }
+
+    /// The command that shows a person the health of the services in `waits`, if all are on the step's host.
+    pub fn status_command(&self) -> String {
+        match self.platform {
+            Platform::Docker { .. } => "docker compose ps -a".to_owned(),
+            Platform::Packages { .. } => {
+                format!("./install --healthy {}", self.waits.iter().map(|of| of.service).collect::<Vec<_>>().join(" "))
+            }
+            Platform::Kubernetes { namespace } => format!("kubectl get rabbitmqcluster -n {namespace}"),
         }
     }
-}
 
-impl<'a> Step<'a> {
     /// The preconditions among its actions, in order.
     pub fn preconditions(&self) -> impl Iterator<Item = &Precondition<'a>> {
         self.actions.iter().filter_map(|action| match action {

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use crate::commands::quoted;
 use crate::diff::Side;
 use crate::diff::impact::outages::{listed, networks};
 use crate::diff::impact::{Kind, Resource};
 use crate::values::Version;
 
-use super::shell::quoted;
 use super::{Manual, Precondition, Step, Storage};
 
 /// Marks steps that are based on documentation and source alone (`docs/operating/upgrades.md`).

@@ -3,6 +3,7 @@
 use minijinja::value::{Serde, Value};
 use serde::Serialize;
 
+use crate::commands::{Action, Platform};
 use crate::diagnostic::Diagnostic;
 use crate::emit::{Emitter, templates};
 use crate::system::{Component, Id, OperationKind, Unit};
@@ -52,17 +53,20 @@ struct Node {
 }
 
 /// All commands of a runbook, for the folder of the host. Each member has its volumes beside it.
-fn commands<'a>(name: &'a str, members: &[(Member, Vec<String>)], has_switchover: bool) -> Runbook<'a> {
+fn commands<'a>(topology: &str, name: &'a str, members: &[(Member, Vec<String>)], has_switchover: bool) -> Runbook<'a> {
+    let platform = Platform::Docker { old: topology, new: topology };
+    let command = |action| platform.command(&action).unwrap_or_default();
     let node = |(Member { container, service, .. }, volumes): &(Member, Vec<String>)| {
         let mut rebuild = vec![format!("docker compose rm --stop --force {service}")];
         rebuild.extend(volumes.iter().map(|volume| format!("docker volume rm {volume}")));
-        rebuild.push(format!("docker compose up -d --no-deps {service}"));
+        let command = |action| platform.command(&action).unwrap_or_default();
+        rebuild.push(command(Action::Start { services: vec![service], build: false, recreate: false, upgrade: false }));
         Node {
             name: service.clone(),
             exec: format!("docker exec {container}"),
-            stop: format!("docker compose stop {service}"),
-            start: format!("docker compose start {service}"),
-            switchover: has_switchover.then(|| format!("docker exec -i {container} sh <{service}/switchover")),
+            stop: command(Action::Pause(vec![service])),
+            start: command(Action::Resume(vec![service])),
+            switchover: has_switchover.then(|| command(Action::Switchover { service, script: "" })),
             rebuild,
         }
     };
@@ -70,7 +74,7 @@ fn commands<'a>(name: &'a str, members: &[(Member, Vec<String>)], has_switchover
     Runbook {
         name,
         nodes: members.iter().map(node).collect(),
-        start_all: "docker compose up -d --no-recreate".to_owned(),
+        start_all: command(Action::Create { services: Vec::new(), with_dependencies: true }).trim_end().to_owned(),
         logs: format!("docker compose logs --tail 200 {}", services.join(" ")),
     }
 }
@@ -95,7 +99,8 @@ impl Emitter<'_> {
         };
         let members: Vec<_> = here.iter().map(member).collect();
         let has_switchover = operations.files.contains_key(&OperationKind::Switchover);
-        let variables = commands(&system.components[component].name.value, &members, has_switchover);
+        let variables =
+            commands(&system.name.value, &system.components[component].name.value, &members, has_switchover);
         let filled =
             file.text.as_deref().map(|text| templates::fill(&file.path, text, &Value::from(Serde(&variables))));
         let text = filled.and_then(|filled| filled.map_err(|problem| problems.push(*problem)).ok()).unwrap_or_default();

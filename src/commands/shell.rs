@@ -1,60 +1,19 @@
-//! The shell commands of steps: the same as in the README.txt of a host.
+//! The shell command of each action. Names in a topology are DNS labels, so they need no quotes.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+
+use percent_encoding::{NON_ALPHANUMERIC, percent_encode};
 
 use crate::releases::rabbitmq_has;
 use crate::values::Version;
 
-use super::wait::OPERATOR_LIMIT_MINUTES;
-use super::{Action, Container, Kubectl, Platform, Precondition, Proxy, Request, Step, Wait, erlang};
-
-impl<'a> Step<'a> {
-    /// The commands for the folder of its host, in order, each after its action.
-    pub fn script(&self) -> Vec<(&Action<'a>, String)> {
-        let all = self.actions.iter().filter_map(|action| Some((action, self.platform.command(action)?)));
-        // One run of `install` does several actions.
-        let (is_packaged, mut seen) = (matches!(self.platform, Platform::Packages { .. }), BTreeSet::new());
-        all.filter(|(_, command)| !is_packaged || seen.insert(command.clone())).collect()
-    }
-
-    /// The [script](Self::script) without its actions.
-    pub fn commands(&self) -> Vec<String> {
-        self.script().into_iter().map(|(_, command)| command).collect()
-    }
-
-    /// The command that shows a person the health of the services in `waits`, if all are on the step's host.
-    pub fn status_command(&self) -> String {
-        match self.platform {
-            Platform::Docker { .. } => "docker compose ps -a".to_owned(),
-            Platform::Packages { .. } => {
-                format!("./install --healthy {}", self.waits.iter().map(|of| of.service).collect::<Vec<_>>().join(" "))
-            }
-            Platform::Kubernetes { namespace } => format!("kubectl get rabbitmqcluster -n {namespace}"),
-        }
-    }
-}
-
-impl Wait<'_> {
-    /// A command for the folder of its host that succeeds if the service is healthy now.
-    pub fn command(&self) -> String {
-        let service = self.service;
-        match self.platform {
-            Platform::Docker { new, .. } => {
-                format!("docker ps -q -f 'name=^{new}-{service}$' -f health=healthy -f health=none | grep -q .")
-            }
-            Platform::Packages { .. } => format!("./install --healthy {service}"),
-            Platform::Kubernetes { namespace } => {
-                format!(
-                    "kubectl wait -n {namespace} rabbitmqcluster/{service} --for=condition=AllReplicasReady --timeout=0"
-                )
-            }
-        }
-    }
-}
+use super::{
+    Action, Container, Kubectl, OPERATOR_LIMIT_MINUTES, Platform, Precondition, Proxy, Request, UnitChange, erlang,
+};
 
 impl Platform<'_> {
-    /// The command for an action. `None`: a person does it, or there is nothing to do on this platform.
-    fn command(&self, action: &Action<'_>) -> Option<String> {
+    /// The command for an action, for the folder of its host. `None`: a person does it, or this platform needs none.
+    pub fn command(&self, action: &Action<'_>) -> Option<String> {
         Some(match action {
             Action::Require(Precondition::QuorumWithout(broker)) => {
                 self.exec(*broker, "rabbitmq-upgrade await_online_quorum_plus_one")
@@ -82,8 +41,25 @@ impl Platform<'_> {
                     command_line(*request).replacen("rabbitmq-streams", program, 1)
                 }
                 (Self::Packages { .. }, Request::UseGossipKey) => use_gossip_key("/etc/consul.d/hacc.json"),
+                // A signal has no result, so the log has to confirm it.
+                (Self::Docker { new, .. }, Request::Reload(Proxy::Balancer)) => format!(
+                    "t=$(date +%s.%N) && {} && timeout 60 sh -c \"until docker logs --since $t {new}-{} 2>&1 | grep -E '(:|not) \
+                     reloaded'; do sleep 0.2; done\" | awk '1; /not reloaded/ {{ no = 1 }} END {{ exit no || !NR }}'",
+                    self.exec(*container, &command_line(*request)),
+                    container.service()
+                ),
                 _ => self.exec(*container, &command_line(*request)),
             },
+            Action::Replicate { broker, vhost, queues } => {
+                let literal =
+                    |name: &&str| percent_encode(name.as_bytes(), NON_ALPHANUMERIC).to_string().replace('%', r"\x");
+                let (vhost, queues) = (literal(vhost), queues.iter().map(literal).collect::<Vec<_>>().join("|"));
+                let grow = command_line(Request::AddReplicas(broker));
+                self.exec(
+                    Container::New(broker),
+                    &format!("{grow} --vhost-pattern '^{vhost}$' --queue-pattern '^({queues})$'"),
+                )
+            }
             Action::Delete { broker, resources, .. } => self.exec(*broker, &erlang::delete(resources)),
             Action::Import(broker) => {
                 let folder = if matches!(self, Self::Packages { .. }) { "/etc/rabbitmq" } else { "/etc/hacc" };
@@ -92,11 +68,49 @@ impl Platform<'_> {
             }
             Action::DeleteStorage(storage) => storage.delete(),
             _ => match self {
-                Self::Docker { old, .. } => docker(old, action)?,
+                Self::Docker { old, new } => docker(old, new, action)?,
                 Self::Packages { units } => packages(units, action)?,
                 Self::Kubernetes { namespace } => kubernetes(namespace, action)?,
             },
         })
+    }
+
+    /// For an action whose command fails if its subject is gone: a command that succeeds if nothing is left to do.
+    pub fn is_done(&self, action: &Action<'_>) -> Option<String> {
+        let (list, prefix, names) = match (self, action) {
+            (Self::Docker { old, .. }, Action::Stop(names)) => {
+                ("docker ps --format '{{.Names}}'".to_owned(), format!("{old}-"), names.clone())
+            }
+            (Self::Docker { old, .. }, Action::Remove(names)) => {
+                ("docker ps -a --format '{{.Names}}'".to_owned(), format!("{old}-"), names.clone())
+            }
+            (Self::Docker { old, .. }, Action::RemoveNetworks(names)) => (
+                "docker network ls --format '{{.Name}}'".to_owned(),
+                format!("{old}-"),
+                names.iter().copied().collect(),
+            ),
+            (_, Action::Exec(member, Request::Forget(broker))) => {
+                (self.exec(*member, "rabbitmqctl cluster_status"), "rabbit@".to_owned(), vec![*broker])
+            }
+            _ => return None,
+        };
+        let patterns = words(names.iter().map(|name| format!("-e {prefix}{name}")));
+        Some(format!("all=$({list}) && ! echo \"$all\" | grep -qxF {patterns}"))
+    }
+
+    /// Prints the end of the log of a service, without colours.
+    pub fn log(&self, service: &str) -> String {
+        match self {
+            Self::Docker { new, .. } => {
+                format!(r"docker logs --tail 20 {new}-{service} 2>&1 | sed 's/\x1b\[[0-9;]*m//g'")
+            }
+            Self::Packages { units } => match units.get(service).map(Vec::as_slice).unwrap_or_default() {
+                // Debian's unit sends nothing of RabbitMQ to the journal.
+                ["rabbitmq-server"] => "tail -q -n 10 /var/log/rabbitmq/*.log".to_owned(),
+                units => format!("journalctl --no-pager -q -n 20 -u {}", units.join(" -u ")),
+            },
+            Self::Kubernetes { namespace } => format!("kubectl logs --tail 20 -n {namespace} {service}-server-0"),
+        }
     }
 
     /// Runs a command where a service runs.
@@ -114,7 +128,7 @@ impl Platform<'_> {
     }
 }
 
-fn docker(old_topology: &str, action: &Action<'_>) -> Option<String> {
+fn docker(old_topology: &str, new: &str, action: &Action<'_>) -> Option<String> {
     let old = |name: &&str| format!("{old_topology}-{name}");
     Some(match action {
         Action::Stop(services) => format!("docker stop {}", words(services.iter().map(old))),
@@ -124,6 +138,18 @@ fn docker(old_topology: &str, action: &Action<'_>) -> Option<String> {
         Action::Build(services) => format!("docker compose build {}", services.join(" ")),
         Action::Pause(services) => format!("docker compose stop {}", services.join(" ")),
         Action::Resume(services) => format!("docker compose start {}", services.join(" ")),
+        Action::StartAsItIs(service) => {
+            format!("docker unpause {new}-{service} 2>/dev/null || docker start {new}-{service}")
+        }
+        Action::Restart(service) => format!("docker restart {new}-{service}"),
+        Action::Create { services, with_dependencies } => {
+            let alone = if *with_dependencies { "" } else { " --no-deps" };
+            format!("docker compose up -d --no-recreate{alone} {}", services.join(" "))
+        }
+        Action::Switchover { service, .. } => format!(
+            "{{ docker exec -i {} sh <{service}/switchover || echo 'no switchover: the stop causes a failover'; }}",
+            old(service)
+        ),
         Action::Start { services, build, recreate, .. } => format!(
             "docker compose up -d --no-deps{}{} {}",
             if *recreate { " --force-recreate" } else { "" },
@@ -137,15 +163,27 @@ fn docker(old_topology: &str, action: &Action<'_>) -> Option<String> {
     })
 }
 
-fn packages(units: &BTreeMap<&str, Vec<&str>>, action: &Action<'_>) -> Option<String> {
-    let units = |nodes: &[&str]| words(nodes.iter().filter_map(|node| Some(units.get(node)?.join(" "))));
+fn packages(all: &BTreeMap<&str, Vec<&str>>, action: &Action<'_>) -> Option<String> {
+    let units = |nodes: &[&str]| words(nodes.iter().filter_map(|node| Some(all.get(node)?.join(" "))));
     Some(match action {
         // Like a container that is removed, it does not start with the machine.
         Action::Stop(nodes) => format!("systemctl disable --now {}", units(nodes)),
         Action::Remove(nodes) => format!("./install --remove {}", nodes.join(" ")),
         Action::Pause(nodes) => format!("systemctl stop {}", units(nodes)),
         Action::Resume(nodes) => format!("systemctl start {}", units(nodes)),
-        Action::Start { services, .. } => format!("./install {}", services.join(" ")),
+        Action::Start { services, .. } | Action::Create { services, .. } => format!("./install {}", services.join(" ")),
+        Action::StartAsItIs(node) => format!("systemctl enable {0} && systemctl --no-block start {0}", units(&[node])),
+        Action::Restart(node) => format!("systemctl restart {}", units(&[node])),
+        Action::Units(node, UnitChange::Enable) => format!("systemctl enable {}", units(&[node])),
+        Action::Units(node, UnitChange::Reload) => format!("systemctl reload {}", all.get(node)?.first()?),
+        Action::Units(_, UnitChange::ReadUnitFiles) => "systemctl daemon-reload".to_owned(),
+        Action::Units(node, UnitChange::ResetProperties) => format!(
+            "for unit in {}; do \
+             for key in $(sed -n 's/=.*//p' /etc/systemd/system/$unit.service.d/hacc.conf); do for top in etc run; do \
+             file=/$top/systemd/system.control/$unit.service.d/50-$key.conf; [ ! -f $file ] || mv $file $file.off; \
+             done; done; done",
+            units(&[node])
+        ),
         Action::Require(Precondition::FilesExist(files)) => {
             format!("ls {}", words(files.iter().map(|(_, file)| format!("/etc/rabbitmq/own-{file}"))))
         }
@@ -169,7 +207,7 @@ fn kubernetes(namespace: &str, action: &Action<'_>) -> Option<String> {
 
 impl Kubectl<'_> {
     /// Its command, for the output folder.
-    pub(in crate::diff::impact) fn command(&self, namespace: &str) -> String {
+    pub(crate) fn command(&self, namespace: &str) -> String {
         match self {
             Self::ApplyNamespace => format!("kubectl apply -f {namespace}/namespace.yaml"),
             Self::ApplySecrets(cluster) => format!("kubectl apply -f {namespace}/{cluster}/secrets.yaml"),
@@ -193,7 +231,7 @@ fn words(words: impl Iterator<Item = String>) -> String {
 }
 
 /// A name that stays text if it is pasted into a shell with the commands around it.
-pub(super) fn quoted(name: &str) -> String {
+pub(crate) fn quoted(name: &str) -> String {
     format!("'{}'", name.replace('\'', r"'\''"))
 }
 
@@ -222,7 +260,7 @@ fn command_line(request: Request<'_>) -> String {
     let plain = match request {
         Request::Reload(Proxy::Nginx) => "nginx -c /etc/hacc/nginx.conf -s reload",
         Request::Reload(Proxy::Follower) => "/etc/hacc/start reload",
-        Request::Reload(Proxy::Balancer) => "sh -c 'kill -HUP 1'",
+        Request::Reload(Proxy::Balancer | Proxy::SilentBalancer) => "sh -c 'kill -HUP 1'",
         Request::CopyDefinitions => "install -o rabbitmq -g rabbitmq -m 0400 /etc/hacc/definitions.json /etc/rabbitmq/",
         Request::CopyCertificates => "/etc/hacc/start files",
         Request::ClearCertificateCache => "rabbitmqctl eval 'ssl:clear_pem_cache().'",

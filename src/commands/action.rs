@@ -3,10 +3,9 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use crate::diff::impact::Resource;
 use crate::values::{Distribution, Version};
 
-use super::{Precondition, Storage};
+use super::{Precondition, Resource, Storage};
 
 /// One part of a step: at most one command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,6 +39,35 @@ pub enum Action<'a> {
         /// Whether a broker or Consul server among them converts its data to a newer release series.
         upgrade: bool,
     },
+    /// An existing service starts as it is, whatever the files of its host say.
+    StartAsItIs(&'a str),
+    /// An existing service restarts as it is.
+    Restart(&'a str),
+    /// Those of these services that do not exist are created, and start.
+    Create {
+        /// Their names.
+        services: Vec<&'a str>,
+        /// Whether the services on which they depend start too.
+        with_dependencies: bool,
+    },
+    /// The systemd units of a node change.
+    Units(&'a str, UnitChange),
+    /// A service of the old side passes its role on, if it is the primary. If that fails, its stop causes a failover.
+    Switchover {
+        /// Its name.
+        service: &'a str,
+        /// The text of the file `switchover` in its folder.
+        script: &'a str,
+    },
+    /// A broker gets replicas of some quorum queues.
+    Replicate {
+        /// Its name.
+        broker: &'a str,
+        /// The vhost of the queues.
+        vhost: &'a str,
+        /// Their names, which clients have chosen.
+        queues: Vec<&'a str>,
+    },
     /// A command for a running program.
     Exec(Container<'a>, Request<'a>),
     /// A broker deletes resources, for the whole cluster.
@@ -57,6 +85,19 @@ pub enum Action<'a> {
     DeleteStorage(Storage<'a>),
     /// Objects of Kubernetes change.
     Kubectl(Kubectl<'a>),
+}
+
+/// What systemd does with the units of a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum UnitChange {
+    /// They start with the machine.
+    Enable,
+    /// The program reads its files again.
+    Reload,
+    /// What `systemctl set-property` has put over hacc's settings is renamed, so that it has no effect.
+    ResetProperties,
+    /// systemd reads the files of all units again.
+    ReadUnitFiles,
 }
 
 /// Work for which hacc has no command.
@@ -150,6 +191,8 @@ pub enum Proxy {
     Follower,
     /// HAProxy, with keepalived.
     Balancer,
+    /// The same, with a start script of the user that does not log the result of a reload.
+    SilentBalancer,
 }
 
 impl<'a> Container<'a> {
@@ -182,17 +225,17 @@ impl Action<'_> {
         self.properties().0
     }
 
-    /// As [`Step::is_repeatable`](super::Step::is_repeatable), before the next action.
+    /// Whether it can run again before the next action: it succeeds, and loses no data.
     pub fn is_repeatable(&self) -> bool {
         self.properties().1
     }
 
-    /// As [`Step::is_destructive`](super::Step::is_destructive).
+    /// Whether it deletes messages or stored data.
     pub fn is_destructive(&self) -> bool {
         self.properties().2 == Risk::Destructive
     }
 
-    /// As [`Step::is_irreversible`](super::Step::is_irreversible).
+    /// Whether no other action undoes it.
     pub fn is_irreversible(&self) -> bool {
         self.properties().2 != Risk::Reversible
     }
@@ -214,6 +257,11 @@ impl Action<'_> {
             Self::RemoveNetworks(_) => Properties("remove-networks", ONCE, Reversible),
             Self::DisableRestart(_) => safe("disable-restart"),
             Self::Build(_) | Self::Resume(_) | Self::Start { upgrade: false, .. } => safe("start"),
+            Self::StartAsItIs(_) | Self::Create { .. } => safe("start"),
+            Self::Restart(_) => safe("restart"),
+            Self::Units(..) => safe("change-units"),
+            Self::Switchover { .. } => safe("switchover"),
+            Self::Replicate { .. } => safe("add-replicas"),
             Self::Start { upgrade: true, .. } => Properties("start", REPEATABLE, Irreversible),
             Self::Exec(_, Request::Reload(_) | Request::ClearCertificateCache | Request::UpdateMembers) => {
                 safe("reload")

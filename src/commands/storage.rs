@@ -13,7 +13,7 @@ pub enum Storage<'a> {
 
 impl Storage<'_> {
     /// Its name in a sentence.
-    pub(super) fn name(self) -> String {
+    pub(crate) fn name(self) -> String {
         match self {
             Self::Volume(name) => format!("the volume {name}"),
             Self::Broker(name) => format!("/var/lib/rabbitmq/mnesia/rabbit@{name}"),

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 
 use sha2::{Digest as _, Sha256};
 
-use crate::diff::impact::{Kind, Resource};
+use super::{Kind, Resource};
 use crate::digest::hex;
 
 /// Resources in one command. With four names of 255 escaped bytes each, it stays below Linux's 128 KiB for an argument.
@@ -22,7 +22,7 @@ pub(super) const CHECK_ONLY_COPIES: &str = "rabbitmqctl eval 'true = rabbit:is_r
     unicode:characters_to_binary(lists:join(\", \", L))])}) end.'";
 
 /// Fails unless the declared queues and bindings exist. Before 3.12, an import skips them while a broker is down, and succeeds.
-pub(crate) const CHECK_IMPORT: &str = "rabbitmqctl eval '{ok, T} = file:read_file(\"/etc/rabbitmq/definitions.json\"), D = rabbit_json:decode(T), case \
+pub(super) const CHECK_IMPORT: &str = "rabbitmqctl eval '{ok, T} = file:read_file(\"/etc/rabbitmq/definitions.json\"), D = rabbit_json:decode(T), case \
     lists:usort([{N, V} || #{<<\"name\">> := N, <<\"vhost\">> := V} <- maps:get(<<\"queues\">>, D, [])] ++ [{N, V, \
     S, K} || #{<<\"destination\">> := N, <<\"vhost\">> := V, <<\"source\">> := S, <<\"routing_key\">> := K} <- \
     maps:get(<<\"bindings\">>, D, [])]) -- ([{N, V} || {_, V, _, N} <- rabbit_amqqueue:list_names()] ++ [{N, V, S, \
@@ -31,9 +31,7 @@ pub(crate) const CHECK_IMPORT: &str = "rabbitmqctl eval '{ok, T} = file:read_fil
     brokers, and repeat this step\"])}) end.'";
 
 /// Splits sorted resources into those of one command each.
-pub(in crate::diff::impact) fn batches<'r, 'a>(
-    resources: &'r [Resource<'a>],
-) -> impl Iterator<Item = &'r [Resource<'a>]> {
+pub(crate) fn batches<'r, 'a>(resources: &'r [Resource<'a>]) -> impl Iterator<Item = &'r [Resource<'a>]> {
     resources.chunk_by(|a, b| a.kind == b.kind).flat_map(|kind| kind.chunks(BATCH))
 }
 

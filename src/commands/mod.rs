@@ -1,0 +1,61 @@
+//! The commands for running members, as data and as shell text.
+//!
+//! The steps of `hacc diff`, the repairs of `hacc apply`, maintenance and the `README.txt` of a host all consist of
+//! [`Action`]s, and [`Platform::command`] renders them.
+
+mod action;
+mod erlang;
+mod precondition;
+mod resource;
+mod shell;
+mod storage;
+
+use std::collections::BTreeMap;
+
+pub use action::{Action, Container, Kubectl, Manual, Proxy, Request, UnitChange};
+pub(crate) use erlang::batches;
+pub(crate) use precondition::OPERATOR_LIMIT_MINUTES;
+pub use precondition::Precondition;
+pub use resource::{Kind, Resource};
+pub(crate) use shell::quoted;
+pub use storage::Storage;
+
+use crate::system::Program;
+
+/// What runs services, with the names that its commands need.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Platform<'a> {
+    /// Docker Compose. The names of containers and networks begin with that of the topology.
+    Docker {
+        /// The name of the old topology.
+        old: &'a str,
+        /// The name of the new topology.
+        new: &'a str,
+    },
+    /// systemd, with the script `install` in the host's folder.
+    Packages {
+        /// The systemd units of each node of the host, on both sides, in the order in which they stop.
+        units: BTreeMap<&'a str, Vec<&'a str>>,
+    },
+    /// RabbitMQ's operators. A service is a whole cluster there.
+    Kubernetes {
+        /// The namespace of all objects.
+        namespace: &'a str,
+    },
+}
+
+impl Platform<'_> {
+    /// Its name in JSON.
+    pub const fn word(&self) -> &'static str {
+        match self {
+            Self::Docker { .. } => "docker",
+            Self::Packages { .. } => "packages",
+            Self::Kubernetes { .. } => "kubernetes",
+        }
+    }
+}
+
+/// The systemd units of a node, in the order in which they stop.
+pub(crate) fn systemd_units(program: Program, has_vip: bool) -> Vec<&'static str> {
+    std::iter::once(program.info().package.service).chain(has_vip.then_some("keepalived")).collect()
+}

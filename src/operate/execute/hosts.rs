@@ -1,0 +1,141 @@
+//! The real hosts, as the planner needs them.
+
+use std::fmt::Write as _;
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
+
+use super::usage::Rollout;
+use super::wait::Clock;
+use super::{COMMAND_SECONDS, Executor, run};
+use crate::digest;
+use crate::operate::live::{Member, State};
+use crate::operate::planner::{Command, Hosts, Job, Journal, Kind, Place, Stop, Usage, Wait, Wanted, WayOut, Work};
+use crate::operate::state::{Generation, Holder, LIMIT};
+use crate::redact::without_secrets;
+use crate::remote::quoted;
+use crate::threads::map_waiting;
+
+pub(super) struct Remote<'a> {
+    executor: &'a Executor<'a>,
+    rollout: Rollout<'a>,
+    clock: Clock,
+    /// The hosts of members that gave no answer at the last observation.
+    silent: Vec<String>,
+}
+
+impl<'a> Remote<'a> {
+    pub fn new(executor: &'a Executor<'a>, wanted: &Wanted<'_>, journal: &Journal) -> Self {
+        Self { executor, rollout: Rollout::new(executor, wanted, journal), clock: Clock::new(), silent: Vec::new() }
+    }
+}
+
+impl Hosts for Remote<'_> {
+    fn observe(&mut self, places: &[&Place]) -> Result<Vec<Member>, Stop> {
+        let mut health = self.executor.observer.ask(self.executor.fleet, places.iter().copied());
+        let members: Vec<Member> = places.iter().map(|place| health.0.remove(*place).unwrap_or_default()).collect();
+        self.silent.clear();
+        for (place, member) in places.iter().zip(&members) {
+            self.rollout.observe(place, member);
+            if member.state == State::Unknown && !self.silent.contains(&place.host) {
+                self.silent.push(place.host.clone());
+            }
+        }
+        Ok(members)
+    }
+
+    fn usage(&mut self, places: &[(&Place, bool)]) -> Result<Usage, Stop> {
+        Ok(self.rollout.usage(places))
+    }
+
+    fn announce(&mut self, work: &Work<'_>, number: Option<[usize; 2]>) {
+        let number = number.map(|[n, all]| format!("[{n}/{all}] ")).unwrap_or_default();
+        self.executor.say(&format!("{number}{}: {}", work.step.task.host, work.step.task.what));
+    }
+
+    fn run(&mut self, jobs: &[Job<'_>]) -> Result<(), Stop> {
+        let executor = self.executor;
+        let results =
+            map_waiting(jobs, |job| job.commands.iter().try_for_each(|command| executor.command(job, command)));
+        results.into_iter().collect::<Result<(), Stop>>()?;
+        jobs.iter().for_each(|job| self.rollout.record(job));
+        self.clock = Clock::new();
+        Ok(())
+    }
+
+    fn pause(&mut self, wait: &Wait, waited: u64) -> Result<u64, Stop> {
+        // A probe can be too slow on a busy host. Only a host that is cut off ends the wait.
+        for host in &self.silent {
+            self.executor.call(host, ":", LIMIT)?;
+        }
+        self.clock.pause(self.executor, &wait.cause, waited, wait.limit)
+    }
+
+    fn save(&mut self, journal: &mut Journal) -> Result<(), Stop> {
+        self.executor.save(journal)
+    }
+
+    fn commit(&mut self, journal: &mut Journal, generation: u32) -> Result<(), Stop> {
+        self.executor.switch_all(|_, _| true)?;
+        let Holder { operator, time, .. } = self.executor.lock.holder.clone();
+        journal.complete(Generation { number: generation, time, operator });
+        journal.drained.retain(|host| self.executor.target.files.of(host).next().is_some());
+        self.executor.save(journal)
+    }
+}
+
+impl Executor<'_> {
+    /// Gives the services of a command their files, and runs it.
+    fn command(&self, Job { task, once, .. }: &Job<'_>, command: &Command) -> Result<(), Stop> {
+        self.require_uninterrupted()?;
+        if let Some(condition) = command.check.as_ref().filter(|condition| !condition.is_empty()) {
+            self.say(&format!("      checking that {condition}"));
+        }
+        let mut script = self.switch(&task.host, &command.files, command.generation);
+        if let Some((path, text)) = &command.input {
+            let _ = writeln!(
+                script,
+                "[ -f \"$folder\"/{0} ] || printf %s {1} >\"$folder\"/{0} || :",
+                quoted(path),
+                quoted(text)
+            );
+        }
+        let once = once.as_ref().filter(|_| command.check.is_none());
+        let id = once.map(|once| digest::hex(&digest::of([once, &command.script]))).unwrap_or_default();
+        let line = command
+            .or_else
+            .as_ref()
+            .map_or_else(|| command.script.clone(), |other| format!("{{ {}\n}} || {{ {other}; }}", command.script));
+        script += &run(&id, &line);
+
+        let (is_verbose, start) = (self.console.is_verbose(), Instant::now());
+        if is_verbose {
+            self.say(&format!("      {}$ {}", task.host, command.script));
+        }
+        self.has_run_commands.store(true, Ordering::Relaxed);
+        let result = self.call(&task.host, &script, Duration::from_secs(COMMAND_SECONDS) + LIMIT);
+        if is_verbose {
+            for line in result.iter().flat_map(|output| output.lines()) {
+                self.say(&format!("      {}> {}", task.host, without_secrets(&self.secrets.hide(line))));
+            }
+            let word = if result.is_ok() { "done" } else { "failed" };
+            self.say(&format!("      {}: {word} after {:.1} s", task.host, start.elapsed().as_secs_f32()));
+        }
+        result.map(drop).map_err(|stop| {
+            let own = command.only_if.iter().map(|(service, _)| service).chain(&command.files).chain(&command.starts);
+            let services: Vec<&String> =
+                if own.clone().next().is_some() { own.collect() } else { task.services.iter().collect() };
+            let is_hook = task.kind == Kind::Prepare;
+            let subject = services.first().filter(|_| is_hook || task.services.len() > 1 && command.only_if.is_some());
+            Stop {
+                cause: format!(
+                    "`{}` has failed{} {}",
+                    task.id,
+                    subject.map(|name| format!(" in {name}")).unwrap_or_default(),
+                    stop.cause
+                ),
+                logs: services.iter().map(|service| Place::new(&task.host, service)).collect(),
+                way_out: if is_hook { WayOut::Hook(task.id.clone()) } else { WayOut::Retry },
+            }
+        })
+    }
+}

@@ -1,0 +1,183 @@
+//! When a member may stop, and how long a run waits for health.
+
+use super::next::{Block, LAUNCH_SECONDS, View};
+use super::{Step, Stop, Usage, Wait, WaitKind, WayOut};
+use crate::operate::live::State;
+use crate::operate::member::names;
+
+/// Seconds for other members to recover before a stop, and for proxies and VIPs to follow them.
+pub(in crate::operate) const SETTLE_SECONDS: u64 = 120;
+
+/// The nodes of one component when some of them stop.
+struct Gate {
+    stopping: Vec<usize>,
+    others: Vec<usize>,
+    /// How many nodes the component needs.
+    needs: usize,
+    /// How many others the route leaves running.
+    keeps: usize,
+}
+
+impl View<'_, '_> {
+    /// Whether a node counts among those of its component. A store counts a removed one until it has forgotten it.
+    pub(super) fn counts(&self, node: usize) -> bool {
+        let of = &self.wanted.nodes[node];
+        let is_gone = !self.progress.nodes[node].is_up || self.state(node) == State::Absent;
+        if of.is_leaving && is_gone {
+            let forgets = |step: &Step<'_>| step.task.irreversible && step.stops.is_empty() && step.subjects == [node];
+            return of.member.program.is_store() && self.steps().any(|(_, step)| forgets(step));
+        }
+        self.progress.nodes[node].is_up
+    }
+
+    /// Whether the other nodes of a member's component are enough for it.
+    pub(super) fn serves_without(&self, node: usize) -> bool {
+        let others = self.wanted.component_of(node).iter().filter(|other| **other != node && self.counts(**other));
+        others.clone().filter(|other| self.is_healthy(**other)).count()
+            >= self.wanted.nodes[node].member.needed(others.count() + 1)
+    }
+
+    fn gates(&self, step: &Step<'_>) -> Vec<Gate> {
+        let mut gates: Vec<Gate> = Vec::new();
+        for &node in step.stops.iter().filter(|node| self.progress.nodes[**node].is_up) {
+            let of = &self.wanted.nodes[node];
+            if of.member.is_register || gates.iter().any(|gate| gate.stopping.contains(&node)) {
+                continue;
+            }
+            let counted =
+                self.wanted.component_of(node).iter().copied().filter(|other| *other == node || self.counts(*other));
+            let (stopping, others): (Vec<usize>, Vec<usize>) = counted.partition(|other| step.stops.contains(other));
+            let keeps = step.task.keeps.get(&of.place.service).copied().unwrap_or(usize::MAX);
+            gates.push(Gate { needs: of.member.needed(stopping.len() + others.len()), stopping, others, keeps });
+        }
+        gates
+    }
+
+    /// What keeps a step from stopping its members.
+    pub(super) fn gate(&self, step: &Step<'_>) -> Option<Block> {
+        self.gates(step).iter().find_map(|gate| self.check(gate))
+    }
+
+    fn check(&self, Gate { stopping, others, needs, keeps }: &Gate) -> Option<Block> {
+        let needed = others.len().min(*needs).min(*keeps);
+        if needed == 0 || stopping.iter().all(|node| self.is_down(*node)) {
+            return None;
+        }
+        let member = self.wanted.nodes[stopping[0]].member;
+        let serves = stopping.iter().any(|node| !self.is_failing(*node));
+        // An unhealthy member can still count for the majority of a healthy one.
+        if !serves && (!member.may_vote() || others.iter().all(|node| self.is_failing(*node))) {
+            return None;
+        }
+        // A bad release stops at its first node.
+        let is_changed = |node: &usize| {
+            self.progress.nodes[*node].is_changed
+                && self.wanted.nodes[*node].is_wanted
+                && self.own_step(*node).is_none()
+        };
+        if let Some(block) =
+            self.await_health(others.iter().copied().filter(|node| serves && is_changed(node)).collect())
+        {
+            return Some(block);
+        }
+        let limit = self.consent.timeout.unwrap_or(SETTLE_SECONDS);
+        let failing: Vec<usize> = others.iter().copied().filter(|node| !self.is_healthy(*node)).collect();
+        if others.len() - failing.len() < needed {
+            let stopping = stopping.iter().map(|node| self.wanted.nodes[*node].place);
+            let cause =
+                format!("`{}` needs {}, because {}", member.component, names(stopping.clone()), self.faults(&failing));
+            let hopeless = failing.iter().filter(|node| self.is_hopeless(**node)).count();
+            let wait = Wait { kind: WaitKind::Gate, nodes: failing, cause, limit };
+            let is_over = others.len() - hopeless < needed || self.observed.waited[WaitKind::Gate as usize] >= limit;
+            let mut refusal = is_over.then(|| self.refusal(&wait, wait.cause.clone()));
+            if let Some((stop, place)) = refusal.as_mut().zip(stopping.into_iter().next()).filter(|_| !serves) {
+                stop.way_out = WayOut::Remove(place.clone());
+            }
+            return Some(Block { wait, refusal });
+        }
+        let is_new =
+            |node: &usize| self.is_healthy(*node) && (is_changed(node) || self.progress.nodes[*node].is_started);
+        let nodes: Vec<usize> = others.iter().copied().filter(|node| serves && is_new(node)).collect();
+        let cause = match &self.observed.usage {
+            Usage::Unknown if !nodes.is_empty() => String::new(),
+            Usage::Unused(place, why) if !nodes.is_empty() => {
+                format!("{} has not served since its change, so hacc changes no further node: {why}", place.service)
+            }
+            _ => return None,
+        };
+        Some(Block { wait: Wait { kind: WaitKind::Usage, nodes, cause, limit }, refusal: None })
+    }
+
+    /// The outage of a step whose component has fewer nodes than its route assumes.
+    pub(super) fn outage(&self, step: &Step<'_>) -> Option<String> {
+        let gate = self.gates(step).into_iter().find(|gate| {
+            gate.others.len() < gate.needs
+                && gate.needs <= gate.keeps
+                && gate.stopping.iter().any(|node| !self.is_failing(*node))
+        })?;
+        let node = &self.wanted.nodes[gate.stopping[0]];
+        Some(format!("`{}` is unavailable while `{}` is down", node.member.component, node.place.service))
+    }
+
+    /// Waits for those of some members that are not healthy.
+    pub(super) fn await_health(&self, mut nodes: Vec<usize>) -> Option<Block> {
+        nodes.retain(|node| !self.is_healthy(*node));
+        let limit = nodes.iter().map(|node| self.wanted.nodes[*node].member.start_seconds).max()?;
+        let hopeless = nodes.iter().find(|node| self.is_hopeless(**node)).copied();
+        let wait = Wait {
+            kind: WaitKind::Health,
+            cause: self.faults(&nodes),
+            nodes,
+            limit: self.consent.timeout.unwrap_or(limit),
+        };
+        let refusal = hopeless
+            .map(|node| self.refusal(&Wait { nodes: vec![node], cause: String::new(), ..wait }, self.faults(&[node])));
+        Some(Block { wait, refusal })
+    }
+
+    /// Whether no wait makes a member healthy. The planner has tried to start it.
+    fn is_hopeless(&self, node: usize) -> bool {
+        let has_ended = self.is_down(node) && !self.observed.members[node].is_restarting;
+        let has_launched =
+            !self.progress.nodes[node].is_started || self.observed.waited.iter().sum::<u64>() >= LAUNCH_SECONDS;
+        self.observed.is_crashing(node) || has_ended && has_launched
+    }
+
+    /// The end of a wait.
+    pub(super) fn refusal(&self, wait: &Wait, cause: String) -> Stop {
+        let nodes = || wait.nodes.iter().map(|node| (&self.wanted.nodes[*node], self.progress.nodes[*node]));
+        let mut logs = nodes().filter(|(node, _)| !node.is_lost).map(|(node, _)| node.place.clone()).collect();
+        if let (WaitKind::Usage, Usage::Unused(place, _)) = (wait.kind, &self.observed.usage) {
+            logs = [place.clone()].into();
+        }
+        let way_out = match nodes().min_by_key(|(node, progress)| (!progress.is_changed, node.is_lost)) {
+            Some((node, _)) if node.is_lost => WayOut::Host(node.place.host.clone()),
+            Some((node, progress)) if !progress.is_changed || self.wanted.is_last_resort => {
+                WayOut::Repair(node.place.clone())
+            }
+            _ => WayOut::Retry,
+        };
+        Stop { cause, logs, way_out }
+    }
+
+    /// The states of some members, and the cause for the first one.
+    pub(super) fn faults(&self, nodes: &[usize]) -> String {
+        let fault = |(n, node): (usize, &usize)| {
+            let (of, member) = (&self.wanted.nodes[*node], &self.observed.members[*node]);
+            if of.is_lost {
+                return format!("{} is on the lost host {}", of.place.service, of.place.host);
+            }
+            let state =
+                if self.observed.is_crashing(*node) { "in a crash loop".to_owned() } else { member.state.to_string() };
+            let restarts = (member.restarts > 0).then(|| format!("restarts: {}", member.restarts));
+            let details: Vec<String> = (n == 0 && !member.detail.is_empty())
+                .then(|| member.detail.clone())
+                .into_iter()
+                .chain(restarts)
+                .collect();
+            let details = if details.is_empty() { String::new() } else { format!(" ({})", details.join("; ")) };
+            format!("{} is {state}{details}", of.place.service)
+        };
+        nodes.iter().enumerate().map(fault).collect::<Vec<_>>().join(", ")
+    }
+}

@@ -1,0 +1,105 @@
+//! Which generation each member runs, after changes that were not completed.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{Health, Journal, Kind, Place, Run, Task};
+
+/// For each member, the generations that it may run. That includes those in which it does not exist.
+pub(super) struct Generations<'a> {
+    base: u32,
+    runs: &'a [Run],
+    /// Without the members that have only `base`.
+    changed: BTreeMap<Place, BTreeSet<u32>>,
+}
+
+/// The services that may have started with a generation. `None`: all, because the playbook has recorded no tasks.
+pub fn started_with(journal: &Journal, generation: u32) -> Option<BTreeSet<String>> {
+    let runs = || journal.runs.iter().filter(|run| run.generation == generation);
+    let commands = runs().flat_map(Run::begun).flat_map(|task| &task.commands);
+    let started = commands.filter(|of| of.generation.is_none() && !of.files.is_empty()).flat_map(|of| &of.starts);
+    runs().all(|run| !run.tasks.is_empty()).then(|| started.cloned().collect())
+}
+
+/// The members that a task takes towards the generation of its run.
+fn moved(task: &Task) -> impl Iterator<Item = Place> {
+    let commands = task
+        .commands
+        .iter()
+        .filter(|of| of.generation.is_none() && !matches!(task.kind, Kind::Prepare | Kind::Complete));
+    // Earlier releases do not tell a removal from a stop.
+    let is_bare = task.id.is_empty() && task.kind == Kind::Membership;
+    let services = commands.flat_map(move |of| of.files.iter().chain(if is_bare { &of.stops } else { &of.removes }));
+    let services = services.chain(task.services.iter().filter(|_| task.kind == Kind::Manual));
+    // A broker that is forgotten may be on a lost host, where no task has removed it.
+    let forgotten =
+        task.subjects.iter().filter(|_| task.kind == Kind::Membership && task.irreversible && !task.is_repair);
+    services.map(|name| Place::new(&task.host, name)).chain(forgotten.cloned())
+}
+
+impl<'a> Generations<'a> {
+    /// Follows `runs`, which began with the generation `base`.
+    pub fn after<'p>(
+        base: u32,
+        runs: &'a [Run],
+        all: &(impl Iterator<Item = &'p Place> + Clone),
+        health: &Health,
+    ) -> Self {
+        let mut found = Self { base, runs, changed: BTreeMap::new() };
+        for run in runs {
+            let left =
+                run.tasks.iter().skip(run.done).filter(|task| !matches!(task.kind, Kind::Prepare | Kind::Complete));
+            // Earlier releases do not record which broker a task forgets.
+            let is_vague =
+                left.clone().any(|task| task.id.is_empty() && task.kind == Kind::Membership && task.irreversible);
+            let partial: BTreeSet<Place> =
+                left.flat_map(|task| task.changed().chain(task.subjects.iter().cloned())).collect();
+            for place in run.begun().iter().flat_map(moved) {
+                if partial.contains(&place) || is_vague {
+                    found.add(place, run.generation);
+                } else {
+                    found.changed.insert(place, [run.generation].into());
+                }
+            }
+            // The playbook replaced all files before its first step.
+            for place in all.clone().filter(|_| run.tasks.is_empty()) {
+                found.add(place.clone(), run.generation);
+            }
+        }
+        // A hook brings the files of its generation, and a member reads them when it starts.
+        for (n, run) in runs.iter().enumerate() {
+            for task in run.begun().iter().filter(|task| task.kind == Kind::Prepare) {
+                for (service, time) in &task.start_times {
+                    let place = Place::new(&task.host, service);
+                    let has_started =
+                        health.is_down(&place) || health.0.get(&place).is_some_and(|now| now.started != *time);
+                    let mut later = runs[n..].iter().flat_map(|run| run.tasks.iter().take(run.done));
+                    if has_started && !later.any(|task| task.kind == Kind::Restart && moved(task).any(|of| of == place))
+                    {
+                        found.add(place, run.generation);
+                    }
+                }
+            }
+        }
+        found
+    }
+
+    fn add(&mut self, place: Place, generation: u32) {
+        self.changed.entry(place).or_insert_with(|| [self.base].into()).insert(generation);
+    }
+
+    /// Whether a member may run a generation.
+    pub fn has(&self, place: &Place, generation: u32) -> bool {
+        self.changed.get(place).map_or(generation == self.base, |all| all.contains(&generation))
+    }
+
+    /// Whether a member has begun to change.
+    pub fn is_changed(&self, place: &Place) -> bool {
+        self.changed.contains_key(place)
+    }
+
+    /// Whether a task that has begun with a generation meets a condition. The playbook may have done anything.
+    pub fn has_begun(&self, generation: u32, is_meant: impl Fn(&Task) -> bool) -> bool {
+        let mut runs = self.runs.iter().filter(|run| run.generation == generation);
+        runs.any(|run| run.tasks.is_empty() || run.begun().iter().any(&is_meant))
+    }
+}

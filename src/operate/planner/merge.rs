@@ -1,0 +1,126 @@
+//! One list of tasks for members that run different generations.
+//!
+//! Each route assumes that the whole cluster has its generation. Its tasks are due for the members that have it.
+
+use std::borrow::Cow;
+
+use super::generations::Generations;
+use super::{Condition, Kind, Place, Route, Task};
+
+/// Tasks in an order that keeps that of each route, each with whether it is due.
+#[derive(Default)]
+pub(super) struct Merged<'a>(Vec<(Cow<'a, Task>, bool)>);
+
+impl<'a> Merged<'a> {
+    /// Adds a route. Returns whether any of its tasks is due.
+    pub fn add_route(&mut self, generation: u32, route: &'a Route, at: &Generations<'_>, is_base: bool) -> bool {
+        let component = |place: &Place| route.members.get(place).map(|member| &member.component);
+        let is_touched = |task: &Task| {
+            let has_peer = |place: Place| {
+                component(&place).is_some_and(|name| task.subjects.iter().any(|of| component(of) == Some(name)))
+            };
+            at.has_begun(generation, |begun| {
+                begun.changed().any(has_peer) || task.subjects.is_empty() && begun.host == task.host
+            })
+        };
+        let is_due = |task: &Task| {
+            if matches!(task.kind, Kind::Prepare | Kind::Complete) || task.subjects.is_empty() {
+                return is_base || is_touched(task);
+            }
+            // The data of a removed node are in the way only after its cluster has forgotten it.
+            let forgets = |begun: &Task| {
+                let is_meant = begun.id.is_empty() || !begun.subjects.is_disjoint(&task.subjects);
+                begun.kind == Kind::Membership && begun.irreversible && is_meant
+            };
+            task.subjects.iter().any(|place| at.has(place, generation))
+                && (is_base
+                    || !task.is_check()
+                    || task.subjects.iter().any(|of| component(of).is_some())
+                    || at.has_begun(generation, forgets))
+        };
+        let mut has_due = false;
+        self.add(route.tasks.iter().map(|task| {
+            let (mut task, is_due) = (Cow::Borrowed(task), is_due(task));
+            has_due |= is_due;
+            // A member that an unfinished change has added may never have run.
+            let needs_process = |task: &Task, n: usize| {
+                task.commands[n].check.is_some() && matches!(task.commands[n].only_if, Some((_, Condition::Exists)))
+            };
+            for n in 0..task.commands.len() {
+                if !is_base
+                    && needs_process(&task, n)
+                    && let Some((_, condition)) = &mut task.to_mut().commands[n].only_if
+                {
+                    *condition = Condition::Healthy;
+                }
+            }
+            (task, is_due)
+        }));
+        has_due
+    }
+
+    /// Adds the tasks that a run has announced, and that no route has. Their cause, such as an edited file, may be half removed.
+    pub fn add_announced(&mut self, tasks: &'a [Task]) {
+        let is_new = |task: &Task| !self.0.iter().any(|(known, _)| known.is(task));
+        let tasks: Vec<_> =
+            tasks.iter().filter(|task| !task.is_repair).map(|task| (Cow::Borrowed(task), is_new(task))).collect();
+        self.add(tasks.into_iter());
+    }
+
+    /// A task that the list lacks goes behind those that precede it in its own list.
+    fn add(&mut self, tasks: impl Iterator<Item = (Cow<'a, Task>, bool)>) {
+        let (mut next, is_first) = (0, self.0.is_empty());
+        for (task, is_due) in tasks {
+            let Some(n) = (!is_first).then(|| self.0.iter().position(|(known, _)| known.is(&task))).flatten() else {
+                self.0.insert(next, (task, is_due));
+                next += 1;
+                continue;
+            };
+            next = next.max(n + 1);
+            match &mut self.0[n] {
+                (known, true) if is_due && *known != task => combine(known.to_mut(), &task),
+                known @ (_, false) if is_due => *known = (task, true),
+                _ => {}
+            }
+        }
+    }
+
+    /// The tasks that are due, with the hooks first.
+    pub fn due(self) -> Vec<Cow<'a, Task>> {
+        let mut due: Vec<Cow<'a, Task>> = Vec::new();
+        for (task, is_due) in self.0 {
+            if is_due {
+                due.push(task);
+                continue;
+            }
+            // The last of several starts waits for all of them.
+            for place in task.waits.iter().filter(|place| !task.subjects.contains(place)) {
+                if let Some(last) = due.iter().any(|of| of.subjects.contains(place)).then(|| due.last_mut()).flatten() {
+                    last.to_mut().waits.insert(place.clone());
+                }
+            }
+        }
+        due.sort_by_key(|task| task.kind != Kind::Prepare);
+        due
+    }
+}
+
+/// Makes a task do the work of another route too, for a member that may have either generation.
+fn combine(task: &mut Task, other: &Task) {
+    for command in &other.commands {
+        if task.commands.iter().all(|known| known.script != command.script) {
+            // Only what starts or changes a member comes last.
+            let is_early = command.starts.is_empty() && command.files.is_empty();
+            let first = task.commands.iter().position(|of| of.check.is_none()).filter(|_| is_early);
+            task.commands.insert(first.unwrap_or(task.commands.len()), command.clone());
+        }
+    }
+    task.services.extend(other.services.iter().cloned());
+    task.subjects.extend(other.subjects.iter().cloned());
+    task.waits.extend(other.waits.iter().cloned());
+    task.irreversible |= other.irreversible;
+    task.any_order &= other.any_order;
+    for (service, kept) in &other.keeps {
+        task.keeps.entry(service.clone()).and_modify(|known| *known = *kept.min(known)).or_insert(*kept);
+    }
+}

@@ -1,0 +1,45 @@
+//! Decides what a run does next. Nothing here contacts a host or reads a clock.
+//!
+//! ```text
+//!  generations ─► Route ─┐
+//!  journal ──────────────┴─► Wanted, Progress ─┐
+//!  Hosts::observe ─► Observed ─────────────────┼─► next ─► Do │ Wait │ Commit │ Refuse │ Done
+//!  Consent ────────────────────────────────────┘
+//! ```
+//!
+//! [`drive`] repeats that with real hosts, and [`preview`] with a model in which every step succeeds.
+//! `docs/internals/planner.md` has the rules and their reasons.
+
+mod decision;
+mod drift;
+mod drive;
+mod gate;
+mod generations;
+mod merge;
+mod next;
+mod observed;
+mod preview;
+mod progress;
+mod repair;
+mod route;
+mod start;
+mod task;
+mod wanted;
+
+pub use decision::{Consent, Decision, Stop, Wait, WaitKind, WayOut, Work};
+pub use drive::{Hosts, Job, drive};
+pub(super) use gate::SETTLE_SECONDS;
+pub use generations::started_with;
+pub use next::next;
+pub use observed::{Observed, Usage};
+pub use preview::{Preview, preview};
+pub use progress::Progress;
+pub use repair::Findings;
+pub(super) use repair::{replicas, stops};
+pub use route::Route;
+pub use task::{Command, Condition, Kind, Task};
+pub use wanted::{Change, Node, Step, Wanted};
+
+pub use super::member::{Member, Members, Place, members};
+pub use super::observe::Health;
+pub use super::state::{Journal, Run};

@@ -1,0 +1,179 @@
+//! Tasks for what is wrong in the running cluster, apart from any change; and the stops of maintenance.
+
+use std::borrow::Cow;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::drift::repair_drift;
+use super::route::count_kept;
+use super::{Change, Condition, Health, Kind, Member, Members, Node, Place, Task, Wanted};
+use crate::commands::{Action, Container, Precondition};
+use crate::operate::live::{Live, ProblemKind, Repair, State};
+use crate::system::Program;
+
+/// What is wrong besides the health of members.
+#[derive(Clone, Debug, Default)]
+pub struct Findings {
+    /// As [`Live::repairs`].
+    pub drift: BTreeMap<String, Vec<(Repair, String)>>,
+    /// As [`Live::missing_replicas`].
+    pub missing_replicas: BTreeMap<String, BTreeSet<(String, String)>>,
+    /// The clusters of brokers that lack definitions.
+    pub missing_definitions: BTreeSet<String>,
+    /// With packages: the members with an installed file that was edited.
+    pub edited: BTreeSet<Place>,
+    /// The hosts whose compose file is not the installed one. It says nothing about their containers.
+    pub other_compose: BTreeSet<String>,
+}
+
+impl Findings {
+    /// What the programs have reported.
+    pub fn of(live: &Live) -> Self {
+        let missing = live.problems.iter().filter(|problem| problem.kind == ProblemKind::MissingDefinition);
+        Self {
+            drift: live.repairs.clone(),
+            missing_replicas: live.missing_replicas.clone(),
+            missing_definitions: missing.map(|problem| problem.component.clone()).collect(),
+            ..Self::default()
+        }
+    }
+}
+
+/// Puts the repairs that the change may need before its tasks, and the others behind them.
+pub(super) fn add_repairs(tasks: &mut Vec<Cow<'_, Task>>, wanted: &Wanted<'_>, change: &Change<'_, '_>) {
+    let Change { journal, health, findings, routes, .. } = *change;
+    let staying: Vec<&Node<'_>> = wanted.nodes.iter().filter(|node| node.existed && node.is_wanted).collect();
+    let is_changed = |tasks: &[Cow<'_, Task>], place: &Place| {
+        tasks.iter().any(|task| !matches!(task.kind, Kind::Prepare | Kind::Complete) && task.subjects.contains(place))
+    };
+    let peers =
+        |node: &Node<'_>| wanted.components[node.component].iter().map(|of| &wanted.nodes[*of]).filter(|of| of.existed);
+
+    // With packages, files reach a node only through `install`: also edited ones, and those that need no step.
+    for node in staying.iter().filter(|node| node.member.is_packaged()) {
+        let has_files = findings.edited.contains(node.place)
+            || routes.iter().any(|(_, route)| route.unaffected.contains(node.place));
+        if has_files && !is_changed(tasks, node.place) {
+            let name = node.place.service.as_str();
+            let what = format!("install the files of {name}, with a restart if they need one");
+            let install = Action::Start { services: vec![name], build: false, recreate: true, upgrade: false };
+            let actions: Vec<_> =
+                spare_replica(node.place, node.member, peers(node).count()).into_iter().chain([install]).collect();
+            let mut task = Task::repair("repair-files", (node.place, node.member), Kind::Restart, what, &actions);
+            // Most of these need no restart, so they announce no outage.
+            task.keeps.insert(name.to_owned(), peers(node).count() - 1);
+            tasks.push(Cow::Owned(task));
+        }
+    }
+    // During a change, the folder of a host is ahead of its members.
+    if journal.runs.iter().all(|run| Some(run.generation) == journal.installed()) {
+        let mut differing: Vec<_> =
+            staying.iter().filter(|node| findings.drift.contains_key(&node.place.service)).collect();
+        differing.sort_by_key(|node| (node.member.rank, health.turn(node.place)));
+        for node in differing {
+            repair_drift(tasks, node, findings, peers(node).count());
+        }
+    }
+    for component in &findings.missing_definitions {
+        let is_broker =
+            |node: &&&Node<'_>| node.member.component == *component && node.member.program == Program::Rabbitmq;
+        if let Some(node) = staying.iter().filter(is_broker).find(|node| health.state(node.place) == State::Healthy) {
+            let (what, import) = (
+                format!("import the definitions that `{component}` lacks"),
+                Action::Import(Container::New(&node.place.service)),
+            );
+            tasks.push(Cow::Owned(Task::repair(
+                "repair-definitions",
+                (node.place, node.member),
+                Kind::Complete,
+                what,
+                &[import],
+            )));
+        }
+    }
+
+    let mut first = replicas(findings, staying.iter().map(|node| (node.place, node.member)));
+    for node in staying
+        .iter()
+        .filter(|node| health.0.get(node.place).is_some_and(|of| of.state == State::Unhealthy && !of.is_emptied))
+    {
+        let Node { place, member, .. } = **node;
+        // In a component that is down, members may only wait for each other.
+        let (all, healthy) =
+            (peers(node).count(), peers(node).filter(|of| health.state(of.place) == State::Healthy).count());
+        // A database can be unhealthy for hours while it copies data, and a restart would begin the copy again.
+        let may_copy = member.has_data && member.program.is_foreign();
+        if (healthy >= member.needed(all) || all <= 1) && !may_copy && !is_changed(tasks, place) {
+            let what = format!("restart {} if it is still unhealthy", place.service);
+            let mut task = Task::repair(
+                "repair-restart",
+                (place, member),
+                Kind::Restart,
+                what,
+                &[Action::Restart(&place.service)],
+            );
+            // One failed check can come from a busy host.
+            task.commands.iter_mut().for_each(|of| of.only_if = Some((place.service.clone(), Condition::NotHealthy)));
+            task.waits.clear();
+            task.keeps.insert(place.service.clone(), 0);
+            first.push(task);
+        }
+    }
+    tasks.splice(0..0, first.into_iter().map(Cow::Owned));
+}
+
+/// Adds members to quorum queues that have too few, on some brokers.
+pub(in crate::operate) fn replicas<'m>(
+    findings: &Findings,
+    brokers: impl Iterator<Item = (&'m Place, &'m Member)>,
+) -> Vec<Task> {
+    /// Queues for one command. Erlang limits a compiled pattern to 64 KiB.
+    const BATCH: usize = 50;
+    let grow = |(place, member): (&Place, &Member)| {
+        let queues: Vec<_> = findings.missing_replicas.get(&place.service)?.iter().collect();
+        let batches = queues.chunk_by(|a, b| a.0 == b.0).flat_map(|of| of.chunks(BATCH));
+        let actions = batches.map(|batch| {
+            let queues = batch.iter().map(|(_, name)| name.as_str()).collect();
+            Action::Replicate { broker: &place.service, vhost: &batch[0].0, queues }
+        });
+        let what = format!("add replicas on {} to the quorum queues that have too few", place.service);
+        Some(Task::repair("repair-replicas", (place, member), Kind::Complete, what, &actions.collect::<Vec<_>>()))
+    };
+    brokers.filter_map(grow).collect()
+}
+
+/// For one of at least three brokers, the wait until no quorum queue needs it.
+pub(super) fn spare_replica<'p>(place: &'p Place, member: &Member, nodes: usize) -> Option<Action<'p>> {
+    let wait = Action::Require(Precondition::QuorumWithout(Container::New(&place.service)));
+    (member.program == Program::Rabbitmq && nodes > 2).then_some(wait)
+}
+
+/// Stops the members of some hosts, one at a time: clients before their servers, data last, and primaries after their
+/// replicas. With `gently`, the cluster has to go on: a primary hands its role over, and each stop has its gate.
+pub(in crate::operate) fn stops(
+    members: &Members,
+    health: &Health,
+    is_meant: impl Fn(&str) -> bool,
+    gently: bool,
+) -> Vec<Task> {
+    // One that is stopped may only wait for its restart after a crash.
+    let mut stopping: Vec<_> =
+        members.iter().filter(|(place, _)| is_meant(&place.host) && health.state(place) != State::Absent).collect();
+    stopping.sort_by_key(|(place, of)| {
+        (!of.is_register, of.program.is_store(), of.has_data, Reverse(of.rank), health.turn(place), Reverse(*place))
+    });
+    let stop = |(place, member): (&Place, &Member)| {
+        let (service, nodes) = (place.service.as_str(), members.values().filter(|of| of.is_peer(member)).count());
+        let switchover =
+            member.switchover.as_deref().filter(|_| nodes > 1).map(|script| Action::Switchover { service, script });
+        let before = spare_replica(place, member, nodes).into_iter().chain(switchover).filter(|_| gently);
+        let actions: Vec<_> = before.chain([Action::Stop(vec![service])]).collect();
+        let task = Task::repair("stop", (place, member), Kind::Membership, format!("stop {service}"), &actions);
+        Task { keeps: [(service.to_owned(), 0)].into(), ..task }
+    };
+    let mut tasks: Vec<Task> = stopping.into_iter().map(stop).collect();
+    if gently {
+        count_kept(&mut tasks, members.keys().cloned().collect(), |place| members.get(place));
+    }
+    tasks
+}

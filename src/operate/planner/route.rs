@@ -1,0 +1,141 @@
+//! The steps of [`crate::diff`] from one generation to the target, for a cluster that runs only that generation.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{Command, Kind, Member, Members, Place, Task, members};
+use crate::commands::{Action, Request};
+use crate::diff::Side;
+use crate::diff::impact::{Class, DataChange, Impact, Purpose, Step};
+use crate::system::Program;
+
+/// The way from one generation to the target.
+#[derive(Clone, Debug, Default)]
+pub struct Route {
+    /// The members of that generation.
+    pub members: Members,
+    /// The hosts that have lost its files.
+    pub unknown_on: BTreeSet<String>,
+    /// Its steps, in order.
+    pub tasks: Vec<Task>,
+    /// The steps that destroy data, each with the data in words.
+    pub deletions: Vec<(Task, &'static str)>,
+    /// The members whose new files need no step.
+    pub unaffected: BTreeSet<Place>,
+    /// As [`Impact::data`].
+    pub data: Vec<DataChange>,
+    /// As [`Impact::outages`].
+    pub outages: Vec<String>,
+    /// As [`Impact::refused`].
+    pub refused: bool,
+}
+
+impl Route {
+    /// `impact` is that of the change from `old` to `new`.
+    pub fn of(old: &Side, new: &Side, impact: Impact<'_>) -> Self {
+        let (before, after) = (members(old), members(new));
+        let member = |place: &Place| before.get(place).or_else(|| after.get(place));
+        let mut tasks: Vec<Task> = impact.steps.iter().map(|step| task(step, &before, new)).collect();
+        for task in tasks.iter_mut().filter(|task| task.kind == Kind::Restart) {
+            let mut components = task.subjects.iter().filter_map(|place| after.get(place));
+            task.any_order = components.all(|of| !impact.fixed_order.contains(&of.component.as_str()));
+        }
+        count_kept(&mut tasks, before.keys().cloned().collect(), member);
+        let has_moves = impact.data.iter().any(|of| of.last_copy && of.is_move);
+        let mut unaffected = BTreeSet::new();
+        for effect in &impact.effects {
+            let place = Place::new(&effect.host, &effect.service);
+            unaffected.extend((effect.class == Class::Nothing).then(|| place.clone()));
+            let Some(of) = member(&place).filter(|member| member.has_data) else { continue };
+            let [from, to] =
+                [&before, &after].map(|all| all.values().find(|other| other.component == of.component)?.version);
+            let has_other_image = effect.class == Class::Recreate
+                && effect.because.iter().any(|of| ["image", "Dockerfile"].contains(&&*of.what));
+            // hacc does not know what the image of a service does to its data. RabbitMQ supports no downgrade at all.
+            let is_risky = effect.class == Class::DataLost && has_moves
+                || of.program == Program::Service && has_other_image
+                || of.program.is_store() && to.zip(from).is_some_and(|(to, from)| to < from);
+            for task in tasks.iter_mut().filter(|task| is_risky && task.places(|of| &of.starts).any(|of| of == place)) {
+                task.irreversible = true;
+            }
+        }
+        let deletions = impact.destructive.iter();
+        let deletions =
+            deletions.map(|of| (Task { kind: Kind::Destroy, ..task(&of.step, &before, new) }, of.destroys)).collect();
+        let Impact { data, outages, refused, .. } = impact;
+        Self { members: before, unknown_on: BTreeSet::new(), tasks, deletions, unaffected, data, outages, refused }
+    }
+}
+
+fn task(step: &Step<'_>, old: &Members, new: &Side) -> Task {
+    let kind = match step.purposes.first() {
+        _ if step.is_manual() => Kind::Manual,
+        Some(Purpose::Prepare(_)) => Kind::Prepare,
+        Some(Purpose::Reload(_)) => Kind::Reload,
+        Some(Purpose::Restart { .. } | Purpose::Recreate { .. }) => Kind::Restart,
+        Some(Purpose::EnableFlagsFor { .. }) => Kind::Upgrade,
+        Some(
+            Purpose::Complete(_)
+            | Purpose::Import
+            | Purpose::Delete { .. }
+            | Purpose::EnableFlags { .. }
+            | Purpose::Refill { .. },
+        ) => Kind::Complete,
+        _ => Kind::Membership,
+    };
+    let services = || step.services.iter().map(|service| Place::new(step.host, service));
+    let mut waits: BTreeSet<Place> = step.waits.iter().map(|wait| Place::new(wait.host, wait.service)).collect();
+    // One without a health check has to run, at least.
+    waits.extend(services().filter(|_| kind == Kind::Restart));
+    let command = |(action, script)| Command::of(&step.platform, action, script);
+    let mut task = Task {
+        id: step.id.clone(),
+        host: step.host.to_owned(),
+        what: step.description(new),
+        kind,
+        services: step.services.iter().map(|name| (*name).to_owned()).collect(),
+        commands: step.script().into_iter().map(command).collect(),
+        waits,
+        irreversible: step.is_irreversible(),
+        ..Task::default()
+    };
+    let forgotten = step.actions.iter().filter_map(|action| match action {
+        Action::Exec(_, Request::Forget(broker)) => old.keys().find(|place| place.service == *broker).cloned(),
+        _ => None,
+    });
+    task.subjects = task.changed().chain(task.places(|of| &of.removes)).chain(forgotten).collect();
+    if task.subjects.is_empty() {
+        task.subjects.extend(services());
+    }
+    task
+}
+
+/// Fills in [`Task::keeps`]. `up` are the members that run before the first task.
+///
+/// A gate asks for no more members than that: the route announces the outages that no order avoids.
+pub(super) fn count_kept<'m>(
+    tasks: &mut [Task],
+    mut up: BTreeSet<Place>,
+    member: impl Fn(&Place) -> Option<&'m Member>,
+) {
+    // The members that are stopped, each with the task that did so and the fewest other nodes since.
+    let mut stopped: BTreeMap<Place, (usize, usize)> = BTreeMap::new();
+    for n in 0..tasks.len() {
+        let stops: Vec<Place> = tasks[n].places(|of| &of.stops).filter(|place| up.remove(place)).collect();
+        let others = |place: &Place| {
+            up.iter().filter(|other| member(place).zip(member(other)).is_some_and(|(a, b)| a.is_peer(b))).count()
+        };
+        for (place, (_, fewest)) in &mut stopped {
+            *fewest = others(place).min(*fewest);
+        }
+        for place in stops {
+            tasks[n].keeps.insert(place.service.clone(), others(&place));
+            stopped.insert(place.clone(), (n, others(&place)));
+        }
+        for place in tasks[n].places(|of| &of.starts).collect::<Vec<_>>() {
+            if let Some((by, fewest)) = stopped.remove(&place) {
+                tasks[by].keeps.insert(place.service.clone(), fewest);
+            }
+            up.insert(place);
+        }
+    }
+}

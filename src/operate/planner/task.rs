@@ -1,0 +1,239 @@
+//! A step with its commands, as the journal stores it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use super::{Member, Place};
+use crate::commands::{Action, Container, Platform, Precondition, Request};
+
+/// What is done on one host. The journals of earlier releases lack the fields that have a default.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Task {
+    /// As [`Step::id`](crate::diff::impact::Step::id). With the host, it names a task within a run.
+    #[serde(default)]
+    pub id: String,
+    /// The host in whose folder its commands run.
+    pub host: String,
+    /// What it does, for people.
+    pub what: String,
+    /// Its part in a change.
+    pub kind: Kind,
+    /// The services that it is about.
+    pub services: BTreeSet<String>,
+    /// In order.
+    pub commands: Vec<Command>,
+    /// Members that have to be healthy afterwards.
+    pub waits: BTreeSet<Place>,
+    /// Whether no rollback undoes it.
+    pub irreversible: bool,
+    /// The members that need it, as long as they have the generation from which its route starts.
+    #[serde(default)]
+    pub subjects: BTreeSet<Place>,
+    /// For each service that it stops, the fewest other nodes that its route leaves running until that is back.
+    #[serde(default)]
+    pub keeps: BTreeMap<String, usize>,
+    /// Whether the nodes of its component may restart in any order.
+    #[serde(default)]
+    pub any_order: bool,
+    /// Whether it follows from an observation, and not from a change. Each run finds its own repairs.
+    #[serde(default)]
+    pub is_repair: bool,
+    /// Of a hook: when each of its services had last started. One that starts again reads the files that the hook brought.
+    #[serde(default)]
+    pub start_times: BTreeMap<String, String>,
+    /// Of a deletion: the generation that had the data.
+    #[serde(default)]
+    pub generation: Option<u32>,
+}
+
+/// The parts of a change.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Kind {
+    /// Members that should run start.
+    Start,
+    /// A `before-change` hook.
+    Prepare,
+    /// One member reads its files again.
+    Reload,
+    /// One member restarts.
+    Restart,
+    /// Members join, leave, or stop together.
+    #[default]
+    Membership,
+    /// What the old release does before an upgrade.
+    Upgrade,
+    /// Definitions, feature flags and `after-change` hooks, which need the change in all members.
+    Complete,
+    /// Work for a person.
+    Manual,
+    /// Data are deleted, after the change.
+    Destroy,
+}
+
+/// A shell command for the folder of a host. It holds no secret.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Command {
+    /// The command.
+    pub script: String,
+    /// If `script` fails, this one decides whether the run goes on.
+    #[serde(default)]
+    pub or_else: Option<String>,
+    /// What it checks, if it changes nothing.
+    pub check: Option<String>,
+    /// It is left out unless this service meets the condition.
+    pub only_if: Option<(String, Condition)>,
+    /// Services that get their files before it.
+    pub files: Vec<String>,
+    /// The generation of those files, unless it is that of the run.
+    #[serde(default)]
+    pub generation: Option<u32>,
+    /// The path and text of a file that it reads, and that the generations of earlier releases lack.
+    #[serde(default)]
+    pub input: Option<(String, String)>,
+    /// Services that it stops, if they run.
+    pub stops: Vec<String>,
+    /// Services that no longer exist after it.
+    #[serde(default)]
+    pub removes: Vec<String>,
+    /// Services that run after it.
+    pub starts: Vec<String>,
+}
+
+/// A condition on the state of a service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Condition {
+    /// It has a container, or is installed.
+    Exists,
+    /// It has a process, and is in no crash loop.
+    Runs,
+    /// It passes its check, or may do so.
+    Healthy,
+    /// It is not known to pass its check.
+    NotHealthy,
+}
+
+impl Task {
+    /// A repair of one member. `verb` begins its id.
+    pub(super) fn repair(
+        verb: &str,
+        (place, member): (&Place, &Member),
+        kind: Kind,
+        what: String,
+        actions: &[Action<'_>],
+    ) -> Self {
+        let commands = Command::all(&member.platform(place), actions);
+        let starts = commands.iter().flat_map(|command| &command.starts);
+        Self {
+            id: format!("{verb}/{}/{}", member.component, place.service),
+            host: place.host.clone(),
+            what,
+            kind,
+            services: [place.service.clone()].into(),
+            waits: starts.map(|service| Place::new(&place.host, service)).collect(),
+            commands,
+            subjects: [place.clone()].into(),
+            is_repair: true,
+            ..Self::default()
+        }
+    }
+
+    /// The services in one list of its commands.
+    pub fn places(&self, list: fn(&Command) -> &[String]) -> impl Iterator<Item = Place> {
+        self.commands.iter().flat_map(list).map(|service| Place::new(&self.host, service))
+    }
+
+    /// The services that it stops, starts or gives files.
+    pub fn changed(&self) -> impl Iterator<Item = Place> {
+        self.places(|of| &of.stops).chain(self.places(|of| &of.starts)).chain(self.places(|of| &of.files))
+    }
+
+    /// Whether it changes nothing.
+    pub fn is_check(&self) -> bool {
+        !self.commands.is_empty() && self.commands.iter().all(|command| command.check.is_some())
+    }
+
+    /// Whether both are the same step, perhaps with other commands.
+    pub fn is(&self, other: &Self) -> bool {
+        self.id == other.id && self.host == other.host
+    }
+
+    /// Marks the start of a member with data on a machine that has lost them.
+    pub(super) fn mark_wiped(&mut self) {
+        self.what += " on a machine that has nothing of this cluster: was it reinstalled, or is its `ssh=` wrong?";
+        self.irreversible = true;
+    }
+}
+
+impl Command {
+    pub(super) fn all(platform: &Platform<'_>, actions: &[Action<'_>]) -> Vec<Self> {
+        actions.iter().filter_map(|action| Some(Self::of(platform, action, platform.command(action)?))).collect()
+    }
+
+    /// Adds what the planner has to know of an action to its `script`.
+    pub(super) fn of(platform: &Platform<'_>, action: &Action<'_>, script: String) -> Self {
+        let owned = |names: &[&str]| -> Vec<String> { names.iter().map(|name| (*name).to_owned()).collect() };
+        let name = |container: &Container<'_>| container.service().to_owned();
+        let mut command = Self { script, or_else: platform.is_done(action), ..Self::default() };
+        match action {
+            Action::Require(precondition) => {
+                let (check, only_if) = match precondition {
+                    Precondition::MirrorsWithout(broker) => {
+                        ("every mirrored queue has a synchronised mirror", Some((broker, Condition::Healthy)))
+                    }
+                    Precondition::QuorumWithout(broker) => (
+                        "every quorum queue has enough replicas on the other brokers",
+                        Some((broker, Condition::Healthy)),
+                    ),
+                    Precondition::NoSoleCopies(broker) => {
+                        ("no message is only on this broker", Some((broker, Condition::Exists)))
+                    }
+                    Precondition::FeatureVersion(server) => ("", Some((server, Condition::Healthy))),
+                    _ => ("", None),
+                };
+                command.check = Some(check.to_owned());
+                command.only_if = only_if.map(|(member, condition)| (name(member), condition));
+            }
+            Action::Stop(services) | Action::Pause(services) => command.stops = owned(services),
+            Action::Remove(services) => command.removes = owned(services),
+            Action::Resume(services) => command.starts = owned(services),
+            Action::StartAsItIs(service) => command.starts = owned(&[service]),
+            Action::Restart(service) => (command.stops, command.starts) = (owned(&[service]), owned(&[service])),
+            Action::Build(services) => command.files = owned(services),
+            Action::Create { services, .. } => (command.files, command.starts) = (owned(services), owned(services)),
+            Action::Start { services, .. } => {
+                (command.files, command.stops, command.starts) = (owned(services), owned(services), owned(services));
+            }
+            Action::Switchover { service, script } => {
+                command.only_if = Some(((*service).to_owned(), Condition::Runs));
+                command.input = Some((format!("{service}/switchover"), (*script).to_owned()));
+            }
+            Action::DisableRestart(service) => command.only_if = Some(((*service).to_owned(), Condition::Exists)),
+            Action::Exec(member, Request::DropReplicas(_) | Request::DropStreams(_) | Request::Leave) => {
+                (command.only_if, command.stops) = (Some((name(member), Condition::Healthy)), vec![name(member)]);
+            }
+            Action::Exec(member, Request::Hook(_)) => {
+                (command.only_if, command.files) = (Some((name(member), Condition::Runs)), vec![name(member)]);
+            }
+            // The member only runs these for its cluster, perhaps before its own step.
+            Action::Exec(
+                _,
+                Request::Forget(_)
+                | Request::EnableFlags
+                | Request::AddLostReplicas(_)
+                | Request::AddReplicas(_)
+                | Request::AddStreams(..),
+            ) => {}
+            Action::Exec(member @ Container::New(_), _) => command.files = vec![name(member)],
+            _ => {}
+        }
+        command
+    }
+
+    /// Lets the run go on if it fails.
+    pub(super) fn tolerate(&mut self) {
+        self.or_else = Some(":".to_owned());
+    }
+}

@@ -1,0 +1,253 @@
+//! What a run has to reach: its members and its steps. Other types of the planner refer to both by their positions here.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::generations::Generations;
+use super::merge::Merged;
+use super::repair::{Findings, add_repairs};
+use super::{Health, Journal, Kind, Member, Members, Place, Route, Run, Task};
+use crate::diff::impact::DataChange;
+use crate::operate::live::State;
+
+/// A change, and what is known before it begins.
+pub struct Change<'a, 'c> {
+    /// What earlier runs have done.
+    pub journal: &'a Journal,
+    /// The number of the target.
+    pub generation: u32,
+    /// The members of the target.
+    pub members: &'a Members,
+    /// From each generation in use, the oldest first.
+    pub routes: &'c [(u32, &'a Route)],
+    /// The hosts that are not contacted. Their steps are left out.
+    pub lost: &'c BTreeSet<String>,
+    /// The hosts that had members, and have nothing of the cluster.
+    pub wiped: &'c BTreeSet<String>,
+    /// The states of the members of all those generations.
+    pub health: &'c Health,
+    /// What is wrong besides.
+    pub findings: &'c Findings,
+}
+
+/// A member of any generation in use, or of the target.
+#[derive(Clone, Copy, Debug)]
+#[allow(clippy::struct_excessive_bools, reason = "independent facts")]
+pub struct Node<'a> {
+    /// Its host and name.
+    pub place: &'a Place,
+    /// As the oldest generation that has it says.
+    pub member: &'a Member,
+    /// Its position in [`Wanted::components`].
+    pub component: usize,
+    /// Whether it has to be healthy at the end.
+    pub is_wanted: bool,
+    /// Whether its host is not contacted.
+    pub is_lost: bool,
+    /// Whether the run starts it when it is down.
+    pub(super) is_tended: bool,
+    /// Whether the target lacks it.
+    pub(super) is_leaving: bool,
+    /// Whether it was part of the cluster before the run.
+    pub(super) existed: bool,
+    /// The generation with which it can be created again before its own step.
+    pub(super) origin: Option<u32>,
+    /// Whether an earlier run has changed it, and this one does not.
+    pub(super) is_changed: bool,
+    /// Whether it had data on a machine that has lost them.
+    pub(super) is_wiped: bool,
+    /// Whether it has the last copy of data that the change takes out of service.
+    pub(super) has_last_copy: bool,
+}
+
+/// A task, with the positions of its members.
+#[derive(Clone, Debug)]
+pub struct Step<'a> {
+    /// What is done.
+    pub task: Cow<'a, Task>,
+    pub(super) stops: Vec<usize>,
+    pub(super) starts: Vec<usize>,
+    pub(super) subjects: Vec<usize>,
+    pub(super) services: Vec<usize>,
+}
+
+/// The goal of a run.
+#[derive(Debug, Default)]
+pub struct Wanted<'a> {
+    /// Sorted by place.
+    pub nodes: Vec<Node<'a>>,
+    /// The nodes of each component. A `register` container is alone.
+    pub components: Vec<Vec<usize>>,
+    /// In the order for a healthy cluster.
+    pub steps: Vec<Step<'a>>,
+    /// The generation that the run installs. `None`: it is maintenance, which the journal does not record.
+    pub generation: Option<u32>,
+    /// Whether there is no other generation to return to.
+    pub(super) is_last_resort: bool,
+    /// The unfinished run that this one continues.
+    pub resumed: Option<&'a Run>,
+    /// Who starts empty, and which data leave the service.
+    pub data: Vec<DataChange>,
+    /// The outages that the routes announce.
+    pub outages: Vec<String>,
+}
+
+impl<'a> Wanted<'a> {
+    /// The goal of a change.
+    ///
+    /// # Errors
+    /// Why no steps lead from a generation in use to the target, a sentence each.
+    pub fn change(change: &Change<'a, '_>) -> Result<Self, Vec<String>> {
+        let Change { journal, generation, members, routes, lost, wiped, health, .. } = *change;
+        let resumed = journal.runs.last().filter(|run| run.generation == generation && run.is_continuable());
+        let earlier = &journal.runs[..journal.runs.len() - usize::from(resumed.is_some())];
+        let mut wanted = Self::of(routes.iter().map(|(_, route)| &route.members).chain([members]));
+        let base = routes.first().map_or(generation, |(number, _)| *number);
+        let at = Generations::after(base, earlier, &wanted.nodes.iter().map(|node| node.place), health);
+
+        let mut merged = Merged::default();
+        for &(number, route) in routes {
+            let is_base = number == base;
+            if route.refused && (is_base || wanted.nodes.iter().any(|node| at.has(node.place, number))) {
+                return Err(route.outages.clone());
+            }
+            if merged.add_route(number, route, &at, is_base) || is_base {
+                // Clients may have written to the nodes that an unfinished change has started.
+                let has_run =
+                    |node: &String| route.members.keys().any(|place| place.service == *node && at.has(place, number));
+                let data = route.data.iter().filter(|of| is_base || of.last_copy && of.nodes.iter().any(has_run));
+                add_new(&mut wanted.data, data);
+                add_new(&mut wanted.outages, route.outages.iter());
+            }
+        }
+        merged.add_announced(resumed.map_or(&[], |run| &run.tasks));
+        let mut tasks = merged.due();
+
+        for node in &mut wanted.nodes {
+            let place = node.place;
+            let own = || routes.iter().filter(|(number, _)| at.has(place, *number));
+            let with = || own().filter(|(_, route)| route.members.contains_key(place));
+            // In doubt, its host knows whether it exists.
+            node.existed =
+                with().next().is_some() && (with().count() == own().count() || health.state(place) != State::Absent);
+            node.origin = with().rfind(|(_, route)| !route.unknown_on.contains(&place.host)).map(|(number, _)| *number);
+            node.is_lost = lost.contains(&place.host);
+            node.is_tended = !node.is_lost && !journal.drained.contains(&place.host);
+            node.is_leaving = !members.contains_key(place);
+            node.is_wanted = node.is_tended && !node.is_leaving;
+            node.is_changed = at.is_changed(place)
+                && node.existed
+                && !tasks.iter().any(|task| task.kind != Kind::Complete && task.subjects.contains(place));
+            node.is_wiped = wiped.contains(&place.host) && node.member.has_storage && node.existed;
+            node.has_last_copy = wanted.data.iter().any(|of| of.last_copy && of.nodes.contains(&place.service));
+        }
+        add_repairs(&mut tasks, &wanted, change);
+        (wanted.generation, wanted.resumed) = (Some(generation), resumed);
+        wanted.is_last_resort = journal.installed().is_none_or(|installed| installed == generation);
+        for task in tasks {
+            let mut step = wanted.step(task);
+            if step.starts.iter().any(|node| wanted.nodes[*node].is_wiped) {
+                step.task.to_mut().mark_wiped();
+            }
+            wanted.steps.push(step);
+        }
+        Ok(wanted)
+    }
+
+    /// The goal of maintenance: these tasks, and then the health of some members. With `start`, the run starts those.
+    pub fn maintenance(
+        members: &'a Members,
+        lost: &BTreeSet<String>,
+        tasks: Vec<Task>,
+        healthy: &BTreeSet<Place>,
+        start: bool,
+    ) -> Self {
+        let mut wanted = Self::of([members].into_iter());
+        for node in &mut wanted.nodes {
+            node.is_lost = lost.contains(&node.place.host);
+            node.is_wanted = healthy.contains(node.place) && !node.is_lost;
+            node.is_tended = node.is_wanted && start;
+        }
+        tasks.into_iter().for_each(|task| wanted.push(task));
+        wanted
+    }
+
+    fn of(generations: impl Iterator<Item = &'a Members>) -> Self {
+        let mut all: BTreeMap<&Place, &Member> = BTreeMap::new();
+        for (place, member) in generations.flatten() {
+            all.entry(place).or_insert(member);
+        }
+        let (mut wanted, mut components) = (Self::default(), BTreeMap::new());
+        for (place, member) in all {
+            let count = components.len();
+            let component =
+                *components.entry((&member.component, member.is_register.then_some(place))).or_insert(count);
+            wanted.components.resize_with(components.len(), Vec::new);
+            wanted.components[component].push(wanted.nodes.len());
+            wanted.nodes.push(Node {
+                place,
+                member,
+                component,
+                is_wanted: false,
+                is_lost: false,
+                is_tended: false,
+                is_leaving: false,
+                existed: true,
+                origin: None,
+                is_changed: false,
+                is_wiped: false,
+                has_last_copy: false,
+            });
+        }
+        wanted
+    }
+
+    /// Appends a step.
+    pub fn push(&mut self, task: Task) {
+        self.steps.push(self.step(Cow::Owned(task)));
+    }
+
+    /// Whether the run that this one continues has done a task.
+    pub fn is_done(&self, task: &Task) -> bool {
+        !task.is_repair && self.resumed.is_some_and(|run| run.tasks.iter().take(run.done).any(|done| done.is(task)))
+    }
+
+    /// The position of a member.
+    pub fn find(&self, host: &str, service: &str) -> Option<usize> {
+        self.nodes
+            .binary_search_by(|node| (node.place.host.as_str(), node.place.service.as_str()).cmp(&(host, service)))
+            .ok()
+    }
+
+    pub(super) fn step<'t>(&self, task: Cow<'t, Task>) -> Step<'t> {
+        let positions = |names: &mut dyn Iterator<Item = &String>| {
+            let mut found: Vec<usize> = names.filter_map(|name| self.find(&task.host, name)).collect();
+            found.sort_unstable();
+            found.dedup();
+            found
+        };
+        Step {
+            stops: positions(&mut task.commands.iter().flat_map(|of| &of.stops)),
+            starts: positions(&mut task.commands.iter().flat_map(|of| &of.starts)),
+            services: positions(&mut task.services.iter()),
+            subjects: task.subjects.iter().filter_map(|of| self.find(&of.host, &of.service)).collect(),
+            task,
+        }
+    }
+
+    /// All nodes of a node's component.
+    pub fn component_of(&self, node: usize) -> &[usize] {
+        &self.components[self.nodes[node].component]
+    }
+
+    /// The components whose last copy of data leaves the service. A move has its own question, unless `with_moves`.
+    pub fn abandoned(&self, with_moves: bool) -> BTreeSet<&str> {
+        let data = self.data.iter().filter(|of| of.last_copy && (with_moves || !of.is_move) && self.resumed.is_none());
+        data.map(|of| of.component.as_str()).collect()
+    }
+}
+
+fn add_new<'t, T: Clone + PartialEq + 't>(all: &mut Vec<T>, more: impl Iterator<Item = &'t T>) {
+    let new: Vec<T> = more.filter(|item| !all.contains(item)).cloned().collect();
+    all.extend(new);
+}

@@ -1,0 +1,162 @@
+//! The topologies between which the histories move. Their routes are those that hacc calculates.
+
+use std::collections::BTreeSet;
+use std::sync::{LazyLock, OnceLock};
+
+use hacc::diff::impact::impact;
+use hacc::diff::{Side, UnrenderedSide, sides};
+use hacc::operate::planner::{Members, Route, members};
+use hacc::source::SourceMap;
+use hacc::world::Memory;
+
+/// What stores the data, behind two balancers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum System {
+    /// A `service` with a primary, hooks and a switchover, as the pieces have them.
+    Database,
+    Brokers,
+}
+
+/// The facts of a topology. The model knows only these, and never what hacc has concluded from them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Config {
+    /// The image of the database; for brokers, the release.
+    pub image: u8,
+    /// A file of the database; for brokers, the memory limit.
+    pub setting: u8,
+    pub password: u8,
+    pub cookie: u8,
+    /// A setting of the balancers.
+    pub balance: u8,
+    pub has_fourth: bool,
+    /// Whether the third node is on host d, and not on c.
+    pub is_moved: bool,
+}
+
+/// With this image, the server ends at once.
+pub const CRASHING: u8 = 9;
+/// With this setting, it runs and never becomes healthy.
+pub const BROKEN: u8 = 9;
+
+impl Config {
+    pub const fn is_correct(self) -> bool {
+        self.image != CRASHING && self.setting != BROKEN
+    }
+
+    /// Host and name of each member.
+    pub fn places(self) -> Vec<(&'static str, &'static str)> {
+        let third = (if self.is_moved { "d" } else { "c" }, "n3");
+        let fourth = self.has_fourth.then_some(("e", "n4"));
+        [("a", "n1"), ("b", "n2"), third, ("a", "lb1"), ("b", "lb2")].into_iter().chain(fourth).collect()
+    }
+
+    fn text(self, system: System) -> String {
+        let Self { image, setting, password, cookie, balance, .. } = self;
+        let hosts = ["a", "b", "c", "d", "e"]
+            .iter()
+            .zip(1..)
+            .map(|(name, n)| format!("host \"{name}\" address=\"192.0.2.{n}\""));
+        let nodes = self.places().into_iter().filter(|(_, name)| name.starts_with('n'));
+        let nodes = nodes.map(|(host, name)| format!("node \"{name}\" on=\"{host}\";")).collect::<Vec<_>>().join(" ");
+        let store = match system {
+            System::Database => format!(
+                r#"service "store" image="shop/db:1.{image}" needs=2 {{
+                    attach "lan"; {nodes} port "client" 7000; volume "data" at="/data"; files "conf"
+                    env "PASSWORD" secret="password{password}"; env "MEMBERS" to="store/client"
+                    health "ping"; before-change "hook before"; after-change "hook after"; switchover "switchover.sh"
+                }}"#
+            ),
+            System::Brokers => format!(
+                r#"secret "cookie{cookie}" generate=32
+                rabbitmq "store" version="{}" cookie="cookie{cookie}" memory="{}MiB" {{
+                    attach "lan"; {nodes}
+                    vhost "/" {{ user "app" password="password{password}" configure=".*" write=".*" read=".*"; }}
+                }}"#,
+                ["4.2.5", "4.3.6"][usize::from(image)],
+                1024 + u32::from(setting)
+            ),
+        };
+        format!(
+            r#"topology "shop"
+            {}
+            network "lan" subnet="192.0.2.0/24"
+            secret "password{password}" generate=24
+            {store}
+            haproxy "lb" version="3.2.26" {{
+                attach "lan"; node "lb1" on="a"; node "lb2" on="b"
+                listen "in" port=5600 to="store/{}" {{ check every="{}s"; }}
+            }}"#,
+            hosts.collect::<Vec<_>>().join("\n"),
+            if system == System::Brokers { "amqp" } else { "client" },
+            1 + balance
+        )
+    }
+}
+
+/// One topology.
+pub struct Entry {
+    pub config: Config,
+    pub members: Members,
+    side: Side,
+    /// The same as an unfinished change that has started none of the nodes.
+    unreached: OnceLock<Side>,
+    /// To each entry: from the first side, and from the second.
+    routes: Vec<[OnceLock<Route>; 2]>,
+}
+
+pub struct Catalogue {
+    pub system: System,
+    pub entries: Vec<Entry>,
+}
+
+pub static CATALOGUES: LazyLock<[Catalogue; 2]> = LazyLock::new(|| {
+    let base = Config::default();
+    let shared = [
+        base,
+        Config { setting: 1, ..base },
+        Config { password: 1, ..base },
+        Config { image: 1, ..base },
+        Config { has_fourth: true, balance: 1, ..base },
+        Config { setting: BROKEN, password: 2, ..base },
+    ];
+    let database = [Config { image: CRASHING, has_fourth: true, ..base }, Config { password: 2, balance: 1, ..base }];
+    let brokers = [Config { cookie: 1, ..base }, Config { setting: BROKEN, cookie: 1, has_fourth: true, ..base }];
+    [(System::Database, database), (System::Brokers, brokers)].map(|(system, own)| {
+        let configs: Vec<Config> =
+            shared.iter().chain(&own).flat_map(|of| [*of, Config { is_moved: true, ..*of }]).collect();
+        let entry = |config: &Config| {
+            let (side, routes) = (side(system, *config), configs.iter().map(|_| Default::default()).collect());
+            Entry { config: *config, members: members(&side), side, unreached: OnceLock::new(), routes }
+        };
+        Catalogue { system, entries: configs.iter().map(entry).collect() }
+    })
+});
+
+fn side(system: System, config: Config) -> Side {
+    let world = Memory::new().file("topo.kdl", config.text(system)).file("switchover.sh", "hand-over\n");
+    let world = world.file("conf/db.conf", format!("setting {}\n", config.setting));
+    let side = UnrenderedSide::topology(&world, "topo.kdl".into(), &mut SourceMap::new()).unwrap();
+    sides(side.clone(), side).unwrap().1
+}
+
+impl Catalogue {
+    /// `started`: the services that have started with `from`, if that is an unfinished change.
+    pub fn route(&self, from: usize, to: usize, started: Option<&BTreeSet<String>>) -> &Route {
+        let (entry, new) = (&self.entries[from], &self.entries[to].side);
+        let is_unreached = entry.config.image != self.entries[to].config.image
+            && started.is_some_and(|names| names.iter().all(|name| name.starts_with("lb")));
+        entry.routes[to][usize::from(is_unreached)].get_or_init(|| {
+            let unreached = || {
+                let mut side = side(self.system, entry.config);
+                side.unfinished = Some(BTreeSet::new());
+                side
+            };
+            let old = if is_unreached { entry.unreached.get_or_init(unreached) } else { &entry.side };
+            Route::of(old, new, impact(old, new))
+        })
+    }
+
+    pub fn find(&self, config: Config) -> usize {
+        self.entries.iter().position(|entry| entry.config == config).unwrap()
+    }
+}

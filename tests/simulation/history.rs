@@ -1,0 +1,337 @@
+//! One history: operators and faults at random, and then an operator who follows hacc's advice until all is well.
+
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+
+use hacc::operate::planner::{
+    Change, Findings, Health, Journal, Kind, Observed, Route, Stop, Wanted, WayOut, drive, preview, started_with,
+};
+
+use super::catalogue::{CATALOGUES, CRASHING, Catalogue, Config, System};
+use super::cluster::{Cluster, STORE};
+use super::shell::Terms;
+use super::world::{Dice, KILLED, World};
+
+/// Runs of `hacc apply` within which a cluster without further faults has to be healthy.
+const ATTEMPTS: usize = 6;
+
+/// How a run ends.
+#[derive(Debug, PartialEq, Eq)]
+enum End {
+    Idle,
+    Applied,
+    /// The data do not allow the change.
+    NoSteps,
+    /// The topology has nodes with steps on the dead host.
+    LostHost,
+    Stopped(Stop),
+}
+
+/// How often each kind of event has occurred.
+pub type Counts = std::collections::BTreeMap<&'static str, usize>;
+
+pub struct History {
+    catalogue: &'static Catalogue,
+    pub world: World,
+    journal: Journal,
+    pub counts: Counts,
+}
+
+impl History {
+    pub fn new(seed: u64, is_logged: bool) -> Self {
+        let catalogue = &CATALOGUES[usize::from(seed % 2 == 1)];
+        let world = World {
+            cluster: Cluster::empty(catalogue.system),
+            dice: Dice(seed),
+            log: is_logged.then(Vec::new),
+            generations: Vec::new(),
+            terms: Terms {
+                target: Config::default(),
+                outage: false,
+                irreversible: false,
+                destroy: false,
+                untouched: Vec::new(),
+            },
+            irreversible: None,
+            kill_in: None,
+            fault_in: None,
+            touched: BTreeSet::new(),
+            wiped: BTreeSet::new(),
+            lost_files: BTreeSet::new(),
+            markers: BTreeSet::new(),
+            last_command: 0,
+            restarted: Vec::new(),
+        };
+        Self { catalogue, world, journal: Journal::default(), counts: Counts::new() }
+    }
+
+    fn count(&mut self, event: &'static str) {
+        *self.counts.entry(event).or_default() += 1;
+    }
+
+    fn config(&self, generation: u32) -> Config {
+        self.world.generations[generation as usize - 1]
+    }
+
+    /// Any topology; a correct one is not on a dead host.
+    fn choose(&mut self, is_correct: bool) -> Config {
+        loop {
+            let config = self.catalogue.entries[self.world.dice.below(self.catalogue.entries.len())].config;
+            // Most changes move no node.
+            let is_moved = self.world.cluster.is_dead
+                || self.world.generations.last().is_some_and(|of| of.is_moved) != self.world.dice.one_in(5);
+            if config.is_correct() || !is_correct {
+                return Config { is_moved, ..config };
+            }
+        }
+    }
+
+    pub fn play(&mut self) {
+        assert_eq!(self.apply(Config::default()), End::Applied);
+        let mut last = Config::default();
+        for _ in 0..=self.world.dice.below(4) {
+            let world = &mut self.world;
+            (0..world.dice.below(3)).for_each(|_| world.fault());
+            let seconds = world.dice.below(3) as u64 * 40;
+            world.cluster.pass(seconds);
+            // A second operator frees the lock, which ends a run as a kill does, and applies another topology.
+            world.kill_in = world.dice.one_in(2).then(|| world.dice.below(40));
+            world.fault_in = world.dice.one_in(3).then(|| world.dice.below(12));
+            last = match (self.world.dice.below(5), self.journal.previous()) {
+                (0, _) => last,
+                (1, Some(generation)) => self.config(generation),
+                _ => self.choose(false),
+            };
+            if matches!(self.apply(last), End::Stopped(stop) if stop.cause == KILLED) {
+                self.count("kill");
+            }
+            (self.world.kill_in, self.world.fault_in) = (None, None);
+        }
+        if self.world.dice.one_in(2) {
+            self.world.set_dead(false);
+        }
+        let target = match (self.world.dice.below(3), self.journal.installed().map(|number| self.config(number))) {
+            (0, _) if last.is_correct() => last,
+            (1, Some(installed)) => installed,
+            _ => self.choose(true),
+        };
+        self.recover(target);
+    }
+
+    /// Applies a correct topology, and does only what hacc advises.
+    fn recover(&mut self, mut target: Config) {
+        self.world.note(|| "NO MORE FAULTS".to_owned());
+        for _ in 0..ATTEMPTS {
+            let end = self.apply(target);
+            let cluster = &mut self.world.cluster;
+            match end {
+                End::Idle | End::Applied => return self.require_equal(target),
+                End::NoSteps => target = Config { image: 1, is_moved: target.is_moved, ..Config::default() },
+                End::LostHost | End::Stopped(Stop { way_out: WayOut::Host(_), .. }) if !target.is_moved => {
+                    target.is_moved = true
+                }
+                End::LostHost | End::Stopped(Stop { way_out: WayOut::Host(_), .. }) => {
+                    // Without that host, no majority has the data.
+                    assert!(
+                        STORE.filter(|n| cluster.is_reachable(*n) && cluster.has_data(*n)).count() < cluster.needed(),
+                        "a dead host is needed"
+                    );
+                    self.world.set_dead(false);
+                    self.count("way out: the host returns");
+                }
+                End::Stopped(Stop { way_out: WayOut::Repair(place), .. }) => {
+                    let n = Cluster::find(&place.host, &place.service);
+                    let is_stale =
+                        cluster.slots[n].disk.as_ref().is_some_and(|disk| disk.incarnation > 0) && !cluster.has_data(n);
+                    if is_stale {
+                        (cluster.slots[n].container, cluster.slots[n].disk) = (None, None);
+                    } else if cluster.slots[n].container.is_some_and(|of| of.hangs) {
+                        cluster.start(n);
+                    }
+                    self.world.touched.insert(n);
+                    self.count("way out: repair a member");
+                }
+                End::Stopped(Stop { way_out: WayOut::Remove(place), .. }) => {
+                    let n = Cluster::find(&place.host, &place.service);
+                    cluster.slots[n].container = None;
+                    self.world.touched.insert(n);
+                    self.count("way out: remove a member");
+                }
+                End::Stopped(Stop { cause, .. }) if cause.starts_with("stale volume on ") => {
+                    cluster
+                        .slots
+                        .iter_mut()
+                        .filter(|slot| cause.ends_with(slot.host) && slot.container.is_none())
+                        .for_each(|slot| slot.disk = None);
+                    self.count("way out: delete stale data");
+                }
+                End::Stopped(_) => self.count("way out: run it again"),
+            }
+        }
+        panic!("the cluster has not recovered in {ATTEMPTS} runs");
+    }
+
+    /// The cluster runs the topology, and the next run has nothing to do.
+    fn require_equal(&mut self, target: Config) {
+        let cluster = &self.world.cluster;
+        for (n, slot) in cluster.slots.iter().enumerate().filter(|(n, _)| cluster.is_reachable(*n)) {
+            if !target.places().contains(&(slot.host, slot.name)) {
+                assert!(slot.container.is_none(), "{} is left on {}", slot.name, slot.host);
+                continue;
+            }
+            assert!(
+                cluster.is_healthy(n) && cluster.runs(n, target),
+                "{} does not run the topology: {slot:?}",
+                slot.name
+            );
+            if cluster.system == System::Database && STORE.contains(&n) {
+                assert_eq!(cluster.passwords(n), [target.password], "the passwords of {}", slot.name);
+            }
+        }
+        if cluster.system == System::Brokers {
+            assert_eq!(
+                (cluster.imported, cluster.listed.len()),
+                (target.password, target.places().len() - 2),
+                "password and members"
+            );
+        }
+        assert_eq!(self.apply(target), End::Idle);
+    }
+
+    /// What `hacc apply` does around the planner. The operator agrees to all that the plan shows.
+    fn apply(&mut self, target: Config) -> End {
+        self.world.note(|| format!("APPLY {target:?}"));
+        let end = self.run(target);
+        self.world.note(|| format!("  {end:?}"));
+        self.count(match &end {
+            End::Idle => "idle",
+            End::Applied => "applied",
+            End::NoSteps => "no steps",
+            End::LostHost => "lost host",
+            End::Stopped(_) => "stopped",
+        });
+        end
+    }
+
+    fn routes(&self, generation: u32, target: Config) -> Vec<(u32, Cow<'static, Route>)> {
+        let numbers = self.journal.distinct_in_use();
+        let route = |(n, number): (usize, &u32)| {
+            let (from, to) = (self.catalogue.find(self.config(*number)), self.catalogue.find(target));
+            let started = (n > 0).then(|| started_with(&self.journal, *number)).flatten();
+            let mut route = Cow::Borrowed(self.catalogue.route(from, to, started.as_ref()));
+            for (_, host) in self.world.lost_files.iter().filter(|(of, _)| *of == *number as usize) {
+                route.to_mut().unknown_on.insert((*host).to_owned());
+            }
+            (*number, route)
+        };
+        if numbers.is_empty() { vec![route((0, &generation))] } else { numbers.iter().enumerate().map(route).collect() }
+    }
+
+    fn run(&mut self, target: Config) -> End {
+        let generation = self.journal.number_of(|number| self.config(number) == target).unwrap_or_else(|| {
+            self.world.generations.push(target);
+            u32::try_from(self.world.generations.len()).unwrap()
+        });
+        let (before, routes) = (self.journal.clone(), self.routes(generation, target));
+        let is_rollback =
+            before.installed() == Some(generation) && before.runs.iter().any(|run| run.generation != generation);
+        let world = &mut self.world;
+        // hacc removes the old members of a host that has left the cluster and returns.
+        if !world.cluster.is_dead
+            && !target.places().contains(&("c", "n3"))
+            && before.in_use().all(|number| world.generations[number as usize - 1].is_moved)
+            || !world.cluster.is_dead
+                && before.installed().is_some_and(|number| world.generations[number as usize - 1].is_moved)
+                && world.cluster.slots[2].container.is_some_and(|of| of.is_unlisted)
+        {
+            world.cluster.slots[2].container = None;
+        }
+        let members = &self.catalogue.entries[self.catalogue.find(target)].members;
+        let places =
+            routes.iter().flat_map(|(_, route)| route.members.keys()).chain(members.keys()).collect::<BTreeSet<_>>();
+        let health = Health(
+            places
+                .into_iter()
+                .map(|of| (of.clone(), world.cluster.probe(Cluster::find(&of.host, &of.service))))
+                .collect(),
+        );
+        let lost = if world.cluster.is_dead { ["c".to_owned()].into() } else { BTreeSet::new() };
+        let routes: Vec<(u32, &Route)> = routes.iter().map(|(number, route)| (*number, route.as_ref())).collect();
+        let change = Change {
+            journal: &before,
+            generation,
+            members,
+            routes: &routes,
+            lost: &lost,
+            wiped: &world.wiped,
+            health: &health,
+            findings: &Findings::default(),
+        };
+        let Ok(mut wanted) = Wanted::change(&change) else { return End::NoSteps };
+        if !target.is_moved
+            && wanted.steps.iter().any(|step| lost.contains(&step.task.host) && !wanted.is_done(&step.task))
+        {
+            return End::LostHost;
+        }
+        wanted.steps.retain(|step| !lost.contains(&step.task.host));
+        world.terms.destroy = world.dice.one_in(2);
+        for (task, _) in
+            routes[0].1.deletions.iter().filter(|(task, _)| world.terms.destroy && !lost.contains(&task.host))
+        {
+            wanted.push(task.clone());
+        }
+        assert!(wanted.abandoned(false).is_empty());
+        let observed = Observed::of(&wanted, &health);
+        let preview = match preview(&wanted, observed.clone()) {
+            Ok(preview) => preview,
+            Err(stop) => return End::Stopped(stop),
+        };
+        let consent = preview.consent(world.dice.one_in(2), None);
+
+        let is_calm = world.fault_in.is_none()
+            && before.runs.is_empty()
+            && health.0.iter().all(|(place, _)| {
+                !routes[0].1.members.contains_key(place)
+                    || world.cluster.is_healthy(Cluster::find(&place.host, &place.service))
+            });
+        world.terms.target = target;
+        world.terms.outage =
+            !preview.outages.is_empty() || wanted.outages.iter().any(|outage| outage.contains("cookie"));
+        world.terms.untouched = (0..world.cluster.slots.len())
+            .filter(|n| is_rollback && !world.terms.outage && !world.touched.contains(n))
+            .collect();
+        world.irreversible.clone_from(&consent.irreversible);
+        world.lost_files.retain(|(of, _)| *of != generation as usize);
+        world.wiped.clear();
+        world.restarted.clear();
+        self.journal.serial += 1;
+        preview.begin(&wanted, &mut self.journal);
+        let result = drive(&wanted, observed, &consent, &mut self.journal, world);
+
+        if is_calm && result.as_ref().is_err_and(|stop| stop.cause != KILLED) {
+            let is_stale = result.as_ref().is_err_and(|stop| stop.cause.starts_with("stale volume"));
+            assert!(!target.is_correct() || is_stale, "a correct change of a healthy cluster has failed: {result:?}");
+            assert!(
+                target.image != CRASHING || world.cluster.now - world.last_command <= 20,
+                "a crash loop is noticed late"
+            );
+        }
+        if is_calm && !target.is_moved && self.world.generations.iter().all(|of| !of.is_moved) {
+            let store: Vec<_> = self.world.restarted.iter().filter(|(n, _)| STORE.contains(n)).collect();
+            assert!(store.iter().rev().skip(1).all(|(_, is_primary)| !is_primary), "the primary does not restart last");
+        }
+        if let Err(stop) = result {
+            return End::Stopped(stop);
+        }
+        self.world.markers.clear();
+        for (event, has_occurred) in
+            [("rollback", is_rollback), ("mixed generations", routes.len() > 2), ("with a lost host", !lost.is_empty())]
+        {
+            if has_occurred {
+                self.count(event);
+            }
+        }
+        let is_idle = preview.tasks.iter().all(|task| task.kind == Kind::Destroy) && before.runs.is_empty();
+        if is_idle { End::Idle } else { End::Applied }
+    }
+}

@@ -1,0 +1,64 @@
+//! Plays seeded histories of changes, faults and kills against the planner of `hacc apply`: `docs/internals/planner.md`.
+//!
+//! `HACC_SEEDS=FROM-TO` chooses the seeds.
+
+mod catalogue;
+mod cluster;
+mod history;
+mod shell;
+mod world;
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use history::{Counts, History};
+
+/// Events that a thousand histories have to include, or they would prove little.
+const EVENTS: [&str; 9] = [
+    "kill",
+    "rollback",
+    "mixed generations",
+    "with a lost host",
+    "no steps",
+    "lost host",
+    "stopped",
+    "way out: repair a member",
+    "way out: delete stale data",
+];
+
+#[test]
+fn every_history_keeps_the_invariants_and_ends_healthy() {
+    let range = std::env::var("HACC_SEEDS").unwrap_or_else(|_| "1-1000".to_owned());
+    let (from, to) = range.split_once('-').unwrap_or((&range, &range));
+    let seeds: Vec<u64> = (from.parse().unwrap()..=to.parse().unwrap()).collect();
+    let play = |seed: u64, is_logged| {
+        let mut history = History::new(seed, is_logged);
+        (catch_unwind(AssertUnwindSafe(|| history.play())).is_ok(), history)
+    };
+    let outcome = |seed: &u64| {
+        let (has_passed, history) = play(*seed, false);
+        if has_passed { Ok(history.counts) } else { Err(*seed) }
+    };
+    // Not with rayon: a thread that waits for hacc's own jobs would begin a history that waits for the same route.
+    let results: Vec<Result<Counts, u64>> = std::thread::scope(|scope| {
+        let parts = seeds.chunks(seeds.len().div_ceil(std::thread::available_parallelism().map_or(1, usize::from)));
+        let threads: Vec<_> = parts.map(|part| scope.spawn(|| part.iter().map(outcome).collect::<Vec<_>>())).collect();
+        threads.into_iter().flat_map(|thread| thread.join().unwrap()).collect()
+    });
+    let failed: Vec<u64> = results.iter().filter_map(|result| result.as_ref().err().copied()).collect();
+    if let Some(seed) = failed.first() {
+        let log = play(*seed, true).1.world.log.unwrap().join("\n");
+        panic!(
+            "{} histories have failed: {:?}. HACC_SEEDS={seed} repeats this one:\n{log}",
+            failed.len(),
+            &failed[..failed.len().min(30)]
+        );
+    }
+    let mut counts = Counts::new();
+    for (event, count) in results.into_iter().flatten().flatten() {
+        *counts.entry(event).or_default() += count;
+    }
+    println!("{} histories: {counts:?}", seeds.len());
+    for event in EVENTS.iter().filter(|_| seeds.len() >= 1000) {
+        assert!(counts.get(event).is_some_and(|count| *count >= 5), "too few of `{event}`: {counts:?}");
+    }
+}
