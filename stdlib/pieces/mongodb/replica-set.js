@@ -35,7 +35,9 @@ function login(address) {
 function findPrimary() {
     for (const address of MEMBERS) {
         try {
-            if (open(address).runCommand({ hello: 1 }).isWritablePrimary) return address;
+            // During a move to another host, the primary can be a server that MEMBERS lacks.
+            const { primary } = open(address).runCommand({ hello: 1 });
+            if (primary && open(primary).runCommand({ hello: 1 }).isWritablePrimary) return primary;
         } catch (error) {
             // A majority can have a primary without this server.
         }
@@ -73,10 +75,41 @@ function loginToPrimary() {
     return login(address);
 }
 
+// The set admits one change of its voters at a time.
+function setMembers(primary, edit) {
+    const { config } = primary.runCommand({ replSetGetConfig: 1 });
+    const next = Object.assign({}, config, { members: edit(config.members), version: Number(config.version) + 1 });
+    primary.runCommand({ replSetReconfig: next, maxTimeMS: 8000 });
+}
+
+// Adds this server, which began with an empty disk. It replaces voters that are down and that the topology no longer has.
+function enlist(primary) {
+    const host = MEMBERS[Number(env.NUMBER) - 1];
+    const stored = primary.runCommand({ replSetGetConfig: 1 }).config.members;
+    if (stored.some(member => member.host === host)) return;
+    const down = primary.runCommand({ replSetGetStatus: 1 }).members.filter(member => member.health === 0).map(member => member.name);
+    for (const gone of stored.filter(member => member.votes > 0 && down.includes(member.host) && !MEMBERS.includes(member.host))) {
+        setMembers(primary, members => members.filter(member => member.host !== gone.host));
+    }
+    const _id = Math.max(...stored.map(member => Number(member._id))) + 1;
+    setMembers(primary, members => members.concat({ _id, host }));
+}
+
 // Each one throws unless it has reached its goal, and can be repeated.
 const actions = {
     allHealthy() {
         for (const address of MEMBERS) requireHealthy(address);
+    },
+
+    // Servers that do not answer get the next key without this one.
+    keyIsShared() {
+        for (const address of MEMBERS) {
+            try {
+                login(address);
+            } catch (error) {
+                if (error.message.endsWith("has another key")) throw error;
+            }
+        }
     },
 
     // An empty server can join if a majority without it has every confirmed write, or if there never was one.
@@ -93,6 +126,7 @@ const actions = {
             login(LOCAL).runCommand({ replSetInitiate: { _id: env.SET, members: MEMBERS.map((host, _id) => ({ _id, host })) } });
         }
         const primary = loginToPrimary();
+        enlist(primary);
         // A start never changes a password: its environment can be an old one.
         if (primary.runCommand({ usersInfo: { forAllDBs: true } }).users.length > 0) confirmWrites(primary);
         else writeToMajority(primary, { createUser: "admin", pwd: env.PASSWORD, roles: ["root"] });

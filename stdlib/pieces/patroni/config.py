@@ -42,6 +42,20 @@ def with_removals(new: dict[str, Any], old: dict[str, Any]) -> dict[str, Any]:
     return patch
 
 
+def in_use() -> dict[str, str]:
+    """The secrets of the file, which the first steps of a change replace. Empty while the start script waits for the first time."""
+    if not os.path.exists(FILE):
+        return {}
+    config = yaml.safe_load(Path(FILE).read_text())
+    roles = config["postgresql"]["authentication"]
+    return {
+        "DCS_PASSWORD": config["etcd3"]["password"],
+        "API_PASSWORD": config["restapi"]["authentication"]["password"],
+        "PATRONI_SUPERUSER_PASSWORD": roles["superuser"]["password"],
+        "PATRONI_REPLICATION_PASSWORD": roles["replication"]["password"],
+    }
+
+
 def write(secrets: dict[str, str], etcd_user: str) -> None:
     def login(user: str, variable: str) -> dict[str, str]:
         return {"username": user, "password": secrets[variable]}

@@ -4,12 +4,12 @@ from typing import Any
 
 from common import NotReady, probe, request
 
-# Patroni alternates between two users, so that the old and the new password both work during a change.
-USERS = ("patroni-a", "patroni-b")
+# Patroni gets another user with each password, so that all work until a change is complete, also those of changes that were given up.
+USERS = tuple(f"patroni-{letter}" for letter in "abcdefgh")
 
 
 class Etcd:
-    """A session as root, with a member that is part of a majority."""
+    """A session with the role root, with a member that is part of a majority."""
 
     def __init__(self, addresses: list[str], *passwords: str) -> None:
         self.address = next((address for address in addresses if (probe(address, "/health") or {}).get("health") == "true"), "")
@@ -17,14 +17,15 @@ class Etcd:
             raise NotReady(f"etcd has no majority at {', '.join(addresses)}")
         # Empty while authentication is off.
         self.token = ""
-        for password in dict.fromkeys(passwords):
-            if (token := self.authenticate("root", password)) is not None:
-                self.token = token
-                return
+        # The user root can have the password of a change that this container has not seen.
+        for user in ("root", *USERS):
+            for password in dict.fromkeys(passwords):
+                if (token := self.authenticate(user, password)) is not None:
+                    self.token = token
+                    return
         raise NotReady(
             "etcd refuses the secret NAME-etcd-root. If you changed it without the steps of `hacc diff`, "
-            "recreate the containers with the old value, and then follow the steps. "
-            "If you began the steps for another value, restore that one and complete them"
+            "recreate the containers with the old value, and then follow the steps"
         )
 
     def call(self, method: str, *tolerated: str, **fields: Any) -> Any:
@@ -48,6 +49,22 @@ class Etcd:
     def user_with(self, password: str) -> str:
         """The user of Patroni that can log in with a password; empty if there is none."""
         return next((user for user in USERS if self.authenticate(user, password) is not None), "")
+
+    def users(self) -> list[str]:
+        """Those of Patroni that exist."""
+        return [user for user in self.call("auth/user/list").get("users", []) if user in USERS]
+
+    def admit(self, password: str) -> str:
+        """Gives a password to root and to a user for Patroni, which it returns. Other users keep theirs."""
+        if not (user := self.user_with(password)):
+            taken = self.users()
+            if not (user := next((user for user in USERS if user not in taken), "")):
+                raise NotReady(f"etcd has the passwords of {len(USERS)} unfinished changes. Complete the change with one of them")
+            self.set_user(user, password)
+        if self.authenticate("root", password) is None:
+            self.set_user("root", password)
+            self.token = self.authenticate("root", password)
+        return user
 
     def set_user(self, user: str, password: str) -> None:
         self.call("auth/user/add", "already exists", name=user, password=password)

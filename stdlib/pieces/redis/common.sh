@@ -2,14 +2,14 @@
 # Functions for the scripts of the servers and of the Sentinels.
 
 export REDISCLI_AUTH="$PASSWORD"
-# Sentinels have neither list. A server of an earlier release lacks the first one until it is recreated.
+# Sentinels lack the first list. A container of an earlier release can lack either until it is recreated.
 servers=$(echo "${SERVERS:-}" | tr , ' ')
 sentinels=$(echo "${SENTINELS:-}" | tr , ' ')
 majority=$(($(echo "$sentinels" | wc -w) / 2 + 1))
 listen=$(echo "${LISTEN:-0.0.0.0}" | tr , ' ')
 # Exists once the other servers have listed this container, or have had no objection.
 was_member=/tmp/was-member
-# The hashes of both passwords, while one replaces the other.
+# The hashes of all passwords, while one replaces the others.
 rotation=/data/password-change
 
 log() { echo "redis: $*" >&2; }
@@ -43,6 +43,11 @@ server_state() {
             }
             print state, info["master_repl_offset"], (data ? "data" : "empty"), (rewriting ? "rewriting" : "stored")
         }'
+}
+
+# title TIME: Redis shows it to the other servers. It has the list of servers, and when this one last stored data.
+title() {
+    echo "{title} {listen-addr}${1:+ stored $1}${SERVERS:+ of $SERVERS}"
 }
 
 # The state of each, one a line, without the server in the variable `except`.
@@ -81,11 +86,11 @@ sentinel_settings() {
     printf '%s\n' "auth-pass $PASSWORD" 'down-after-milliseconds 3000' 'failover-timeout 15000' 'parallel-syncs 1'
 }
 
-# configure_empty_sentinels STATES: makes them monitor this server.
+# configure_empty_sentinels STATES MASTER
 configure_empty_sentinels() {
     for sentinel in $(echo "$1" | awk '$2 == "empty" { print $1 }'); do
-        log "the Sentinel $sentinel has no configuration: it will monitor this server"
-        printf '%s\n' "sentinel monitor $GROUP $ADDRESS 6379 $majority" "sentinel set $GROUP $(sentinel_settings | tr '\n' ' ')" |
+        log "the Sentinel $sentinel has no configuration: it will monitor $2"
+        printf '%s\n' "sentinel monitor $GROUP $2 6379 $majority" "sentinel set $GROUP $(sentinel_settings | tr '\n' ' ')" |
             patience=10 cli "$sentinel" 26379 >/dev/null
     done
 }
@@ -101,10 +106,19 @@ password_rule() {
     echo "#$(printf %s "$1" | sha256sum | cut -c 1-64)"
 }
 
+# password_rules PASSWORD: for this one, that of the container, and those of an unfinished change.
+password_rules() {
+    {
+        password_rule "$1"
+        password_rule "$PASSWORD"
+        # The limit of a day keeps a restored volume from bringing a password back.
+        find "$rotation" -mtime -1 -exec cat {} + 2>/dev/null || :
+    } | tr ' ' '\n' | sort -u | xargs
+}
+
 # The line of a configuration that sets the passwords.
 default_user() {
-    # The limit of a day keeps a restored volume from bringing a password back.
-    echo "user default on ~* &* +@all $(password_rule "$PASSWORD") $(find "$rotation" -mtime -1 -exec cat {} + 2>/dev/null)"
+    echo "user default on ~* &* +@all $(password_rules "$PASSWORD")"
 }
 
 # run_redis CONFIGURATION [OPTION…]: the image's entry point changes to the user redis, and loads the bundled modules.
