@@ -1,4 +1,4 @@
-# Three balancers in front of a web server on m4. They lose the way to it one by one; then m1 is removed while it is down, and boots.
+# Three balancers in front of a web server on m4. They lose the way to it one by one; an interface gets another name; then m1 is removed while it is down, and boots.
 # shellcheck shell=bash disable=SC2154
 net=172.30.170
 
@@ -46,7 +46,13 @@ scenario() {
 	sleep 5
 	verdict 'and stays' throughout 25 held_by "$(held_by 'm1|m3')"
 	way del m1 m3
-	on m2 systemctl start keepalived
+	on m2 sh -c 'ip link set eth0 down && ip link set eth0 name ens19 up'
+	verdict 'keepalived starts on m2, whose interface has another name' on m2 systemctl start keepalived
+	for host in m1 m3; do on "$host" systemctl stop keepalived; done
+	verdict 'it takes the VIP' within 30 held_by m2
+	verdict 'and serves' within 30 answers 200
+	for host in m1 m3; do on "$host" systemctl start keepalived; done
+	verdict 'its file does not count as edited' within 30 exits 0 'is healthy' status
 
 	machine_goes m1
 	sed -i '/"m1"/d' "$topology"
