@@ -4,6 +4,7 @@ import importlib
 import json
 import os
 import pkgutil
+import re
 import shutil
 import signal
 import sys
@@ -16,7 +17,8 @@ from . import pieces, scenarios, systems
 from .cluster import ROOT, Cluster
 from .compare import compare
 from .history import History
-from .plan import plan
+from .operating import Operator
+from .plan import Operation, operations, plan
 from .process import Failure, run
 from .status import NOTICE, Status
 from .system import System
@@ -48,11 +50,13 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--one-cluster", action="store_true", help="run all seeds on one cluster, which saves its starts")
     parser.add_argument("--faults", type=int, default=6, help="in each history, besides a change of the password (default: 6)")
     parser.add_argument("--same-password", dest="password", action="store_false", help="leave that change out")
+    parser.add_argument("--operator", action="store_true", help="changes, mistakes and lost machines instead of faults; implies --lan")
+    parser.add_argument("--only", metavar="PATTERN", default="", help="with --operator: only the operations that match, as --plan prints them")
     parser.add_argument("--scenario", nargs="+", metavar="NAME", help="run these on one cluster, instead of random faults")
     parser.add_argument("--prove", type=absolute, metavar="FILE", help="add the effect of each fault to FILE, and compare it with hacc prove")
     parser.add_argument("--status", action="store_true", help="check hacc status after each fault, and during each recovery")
     parser.add_argument("--by-hand", action="store_true", help="make changes with the steps of hacc diff, instead of hacc apply")
-    parser.add_argument("--lan", action="store_true", help="put galera or redis on several hosts, as the other pieces are")
+    parser.add_argument("--lan", action="store_true", help="put a cluster of one host on several")
     parser.add_argument("--plan", action="store_true", help="only print the events of each seed")
     parser.add_argument("--hacc", type=absolute, default=os.environ.get("HACC", str(ROOT / "target/debug/hacc")))
     parser.add_argument("--upgrade-from", type=absolute, metavar="HACC", help="start with the files of this hacc, then change to the new ones")
@@ -73,11 +77,16 @@ def log(text: str) -> None:
     print(f"     {time.strftime('%H:%M:%S')} {text}")
 
 
+def chosen(options: argparse.Namespace, seed: int) -> list[Operation]:
+    return [operation for operation in operations(seed) if re.search(options.only, str(operation))]
+
+
 def perform(history: History, options: argparse.Namespace, group: list[int]) -> None:
     cluster = history.cluster
     # A compiler may replace the program meanwhile.
     hacc = Path(shutil.copy(options.hacc, cluster.folder / "hacc"))
-    cluster.hacc, cluster.lan = options.upgrade_from or hacc, options.lan
+    cluster.hacc, cluster.lan = options.upgrade_from or hacc, options.lan or options.operator
+    cluster.installs = options.operator and not options.upgrade_from
     history.begin(None if options.upgrade_from else options.pieces)
     cluster.hacc, cluster.by_hand = hacc, options.by_hand
     cluster.allow_ssh()
@@ -95,13 +104,20 @@ def perform(history: History, options: argparse.Namespace, group: list[int]) -> 
         log(f"scenario {name}")
         scenarios.of(options.adapter)[name](history.system, history)
         history.recover()
+    operator = Operator(history)
     for seed in () if options.scenario else group:
         log(f"seed {seed}")
-        history.play(plan(seed, options.faults, options.password), observe=bool(options.prove))
+        if options.operator:
+            operator.play(chosen(options, seed))
+        else:
+            history.play(plan(seed, options.faults, options.password), observe=bool(options.prove))
+    if options.operator:
+        log(f"{operator.runs} runs of hacc: {operator.consents} asked for a flag, {operator.repetitions} failed and were repeated")
 
 
 def passes(options: argparse.Namespace, group: list[int]) -> bool:
-    what = " ".join(options.scenario or [f"seed {' '.join(map(str, group))}, {options.faults} faults"])
+    events = "operator" if options.operator else f"{options.faults} faults"
+    what = " ".join(options.scenario or [f"seed {' '.join(map(str, group))}, {events}"])
     title, began = f"{options.system}, {'upgraded, ' if options.upgrade_from else ''}{what}", time.monotonic()
     with ExitStack() as cleanup:
         cluster = Cluster(options.hacc, cleanup, log)
@@ -132,8 +148,8 @@ def main() -> int:
     options = arguments()
     if options.plan:
         for seed in options.seeds:
-            events = plan(seed, options.faults, options.password)
-            print(f"{seed}:", ", ".join(f"{event} +{event.seconds}s".removesuffix(" +0s") for event in events))
+            faults = [f"{event} +{event.seconds}s".removesuffix(" +0s") for event in plan(seed, options.faults, options.password)]
+            print(f"{seed}:", ", ".join(map(str, chosen(options, seed) if options.operator else faults)))
         return 0
     # The containers are removed on the way out.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(2))

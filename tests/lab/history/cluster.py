@@ -25,9 +25,11 @@ FIRST_SLOT = int(os.environ.get("HACC_HISTORY_SLOT", "1"))
 
 
 def on_lan(topology: str) -> str:
-    """The example of a piece for one host, with a host for each server and balancer."""
+    """A topology for one host, with a host for each server and balancer."""
     hosts = "\n".join(f'host "{name}" address="172.30.8.{number}"' for number, name in enumerate("abcde", 11))
-    for old, new in (('^host .*', hosts), (' on="vm"', ""), ("^use .*", r'\g<0> { on "a" "b" "c"; }'), ('"lb1"', r'\g<0> on="d"'), ('"lb2"', r'\g<0> on="e"')):
+    places = {"(mq|kv)1": "a", "(mq|kv)2": "b", "(mq|kv)3": "c", "lb1": "d", "lb2": "e"}
+    edits = [("^host .*", hosts), (' on="vm"', ""), ("^use .*", r'\g<0> { on "a" "b" "c"; }'), ('^nginx "edge"', r'\g<0> on="d"')]
+    for old, new in edits + [(f'node "{node}"', rf'\g<0> on="{host}"') for node, host in places.items()]:
         topology = re.sub(old, new, topology, flags=re.M)
     return topology.replace("172.30.8.", "192.168.10.")
 
@@ -47,6 +49,7 @@ class Cluster:
         self.recipes: dict[str, str] = {}  # the Dockerfile of each image that was built
         self.by_hand = False  # whether a change runs the steps of `hacc diff` instead of `hacc apply`
         self.lan = False  # whether a topology for one host is spread over several
+        self.installs = False  # whether `hacc apply` creates the first containers
         self._remove()
         cleanup.callback(self._remove)
 
@@ -64,7 +67,7 @@ class Cluster:
         """Everything with the name of this slot, also what a killed run has left."""
         network.block(self.name, set())
         for kind, listing, removal in (("container", "-aq", "-fv"), ("volume", "-q", "-f"), ("network", "-q", "-f")):
-            if names := run("docker", kind, "ls", listing, "--filter", f"name=^{self.name}-").split():
+            if names := run("docker", kind, "ls", listing, "--filter", f"name=^(old-)?{self.name}-").split():
                 run("docker", kind, "rm", removal, *names, codes=None)
 
     def create(self, topology: str, pieces: Path | None) -> None:
@@ -82,26 +85,32 @@ class Cluster:
         (self.folder / "topo.kdl").write_text(topology)
         if pieces:
             self.use_pieces(pieces)
-        bridge = f"{self.name}-front"
         if several:
             self.machines = dict(re.findall(r'^host "([^"]*)" +address="([^"]*)"', topology, re.M))
-            run("docker", "network", "create", "--subnet", self.prefix + "0/24", bridge)
+            run("docker", "network", "create", "--subnet", self.prefix + "0/24", f"{self.name}-front")
         self.build()
-        for host, address in self.machines.items():
-            run("docker", "run", "-d", "--name", self.container(f"host-{host}"), "--network", bridge, "--ip", address, *IDLE)
+        for host, address in list(self.machines.items()):
+            self.add_machine(host, address)
         for host in sorted(set(self.hosts.values())):
-            (home := self.folder / "home" / host).mkdir(parents=True)
-            if several:
-                (home / "net").symlink_to(self.namespace(f"host-{host}"))
-            self.shell(host, "docker compose up --no-start")
-        run("docker", "run", "-d", "--name", self.container("client"), "--network", bridge, "--ip", self.prefix + "250", *IDLE)
-        self.cleanup.enter_context(network.inside(self.namespace("client")))
-        # Whatever address a driver learns, nothing leaves the bridge.
-        run("ip", "route", "del", "default", "via", self.prefix + "1")
+            (self.folder / "home" / host).mkdir(parents=True, exist_ok=True)
+            if not self.installs:
+                self.shell(host, "docker compose up --no-start")
+        self.cleanup.enter_context(network.inside(self._add_namespace("client", self.prefix + "250")))
+
+    def _add_namespace(self, name: str, address: str) -> str:
+        run("docker", "run", "-d", "--name", self.container(name), "--network", f"{self.name}-front", "--ip", address, *IDLE)
+        # Whatever address a program learns, nothing leaves the bridge.
+        run("nsenter", f"--net={self.namespace(name)}", "ip", "route", "del", "default", "via", self.prefix + "1")
+        return self.namespace(name)
+
+    def add_machine(self, host: str, address: str) -> None:
+        self.machines[host] = address
+        (home := self.folder / "home" / host).mkdir(parents=True)
+        (home / "net").symlink_to(self._add_namespace(f"host-{host}", address))
 
     def allow_ssh(self) -> None:
         """Not part of `create`: an older hacc does not know `ssh=`."""
-        if self.machines:
+        if self.machines and " ssh=" not in (self.folder / "topo.kdl").read_text():
             self.edit(r'^host ("[^"]*")', r"\g<0> ssh=\1")
 
     def use_pieces(self, folder: Path) -> None:
@@ -113,13 +122,13 @@ class Cluster:
         """`hacc build`, and the images."""
         run(self.hacc, "build", cwd=self.folder)
         # Compose would build an image once for each of its services, at the same time.
-        for image, context in self._read_nodes().items():
+        for image, context in self.read_nodes().items():
             recipe = (context / "Dockerfile").read_text()
             if self.recipes.get(image) != recipe:
                 run("env", "DOCKER_BUILDKIT=0", "docker", "build", "-q", "-t", image, context)
                 self.recipes[image] = recipe
 
-    def _read_nodes(self) -> dict[str, Path]:
+    def read_nodes(self) -> dict[str, Path]:
         """Reads their hosts and addresses from the output; returns the folder of each image to build."""
         self.hosts, images = {}, {}
         for path in sorted(self.folder.glob("out/*/docker-compose.yml")):
@@ -135,7 +144,9 @@ class Cluster:
         path = self.folder / file
         text, found = re.subn(pattern, replacement, path.read_text(), count=count, flags=re.M)
         require(found, f"{file} has no {pattern}")
-        path.write_text(text)
+        # The writer reads the secrets meanwhile.
+        Path(shutil.copy(path, self.folder / "edited")).write_text(text)
+        (self.folder / "edited").replace(path)
 
     def secret(self, name: str) -> str:
         return str(json.loads(re.findall(rf'^secret "{name}" (".*")', (self.folder / "topo.secrets").read_text(), re.M)[0]))
@@ -162,7 +173,7 @@ class Cluster:
         for line in self.operate("apply", "--yes", *options).splitlines():
             if line.startswith("["):
                 self.log(f"  {line}")
-        self._read_nodes()
+        self.read_nodes()
         again = self.operate("apply", "--dry-run")
         require("nothing to do" in again or "NOT DONE" in again, f"hacc apply has left something to do: {again}")
 
@@ -175,11 +186,11 @@ class Cluster:
             file.write(output)
         return output
 
-    def spawn(self, *words: str) -> "subprocess.Popen[str]":
-        """Starts such a command, with all its output in one pipe."""
+    def spawn(self, *words: str, output: Any = subprocess.PIPE, checkout: Path | None = None) -> "subprocess.Popen[str]":
+        """Starts such a command, with all its output in one pipe or file."""
         command, env = (self.hacc, *words, *(() if self.machines else ("--local",))), self._environment(min(self.hosts.values()))
         with network.inside(network.HOST):
-            return subprocess.Popen(command, cwd=self.folder, env=env, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+            return subprocess.Popen(command, cwd=checkout or self.folder, env=env, text=True, stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT)
 
     def _environment(self, host: str) -> dict[str, str]:
         """With the `docker` and the `ssh` of `bin/`."""

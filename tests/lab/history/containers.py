@@ -12,16 +12,21 @@ from .process import require
 SOCKET = os.environ.get("DOCKER_HOST", "unix:///var/run/docker.sock").removeprefix("unix://")
 
 
-def inspect(name: str) -> Any:
-    """As `docker inspect`."""
+def request(method: str, path: str, body: Any = None) -> Any:
     with closing(http.client.HTTPConnection("docker")) as daemon:
         daemon.sock = socket.socket(socket.AF_UNIX)
         daemon.sock.settimeout(300)
         daemon.sock.connect(SOCKET)
-        daemon.request("GET", f"/containers/{name}/json")
+        daemon.request(method, path, body and json.dumps(body), {"Content-Type": "application/json"})
         answer = daemon.getresponse()
-        require(answer.status == 200, f"Docker has no container {name}")
-        return json.load(answer)
+        content = json.load(answer)
+        require(answer.status < 300, f"Docker refuses {path}: {content}")
+        return content
+
+
+def inspect(name: str) -> Any:
+    """As `docker inspect`."""
+    return request("GET", f"/containers/{name}/json")
 
 
 def is_healthy(name: str) -> bool:

@@ -36,9 +36,13 @@ class History:
         self.interventions = 0
 
     def begin(self, pieces: Path | None) -> None:
-        """Starts the containers in a random order, and then the writer."""
+        """Starts the containers, by hand in a random order or with hacc, and then the writer."""
         self.cluster.create(self.system.topology(), pieces)
-        self.cluster.docker("start", *self.rng.sample(list(self.cluster.hosts), len(self.cluster.hosts)))
+        if self.cluster.installs:
+            self.cluster.allow_ssh()
+            self.cluster.operate("apply", "--yes")
+        else:
+            self.cluster.docker("start", *self.rng.sample(list(self.cluster.hosts), len(self.cluster.hosts)))
         self.cluster.wait_healthy()
 
         def prepared() -> bool:
@@ -138,7 +142,7 @@ class History:
 
         wait_for("the members reach each other before the partition", connected, 90)
         with self.recorded("partition", nodes):
-            self._cut([*self.cuts, side])
+            self.cut([*self.cuts, side])
         wait_for("the partition takes effect", lambda: not connected(), 90)
 
     def disconnect(self, node: str) -> None:
@@ -148,7 +152,7 @@ class History:
             network.isolate(cluster.name, cluster.namespace(node))
         require(not network.reaches(cluster.namespace("client"), cluster.namespace(node), cluster.addresses[node]), f"{node} is connected")
 
-    def _cut(self, cuts: list[set[str]]) -> None:
+    def cut(self, cuts: list[set[str]]) -> None:
         self.cuts = cuts
         addresses = {self.cluster.addresses[node] for node in self.nodes}
         network.block(self.cluster.name, {(a, b) for side in cuts for a in side for b in addresses - side})
@@ -156,13 +160,16 @@ class History:
     def heal(self, *nodes: str) -> None:
         """Reconnects, resumes and starts the nodes."""
         with self.recorded("heal", nodes):
-            self._cut([side for side in self.cuts if not any(self.cluster.addresses[node] in side for node in nodes)])
+            self.cut([side for side in self.cuts if not any(self.cluster.addresses[node] in side for node in nodes)])
             self.cluster.docker("unpause", *self.cluster.having("paused", *nodes))
             self.cluster.docker("start", *self.rng.sample(nodes, len(nodes)))
 
+    def new_password(self) -> str:
+        return "".join(self.rng.choices(string.ascii_letters + string.digits, k=24))
+
     def password(self) -> None:
         """Changes or revokes a password in the topology, and applies that."""
-        self.revoked += self.system.revoke("".join(self.rng.choices(string.ascii_letters + string.digits, k=24)))
+        self.revoked += self.system.revoke(self.new_password())
         self.change()
 
     def change(self, destroy: bool = False) -> dict[str, Any]:

@@ -74,3 +74,53 @@ def targets(kind: str, state: dict[str, str], before: list[Event]) -> list[str]:
     if kind == "partition":
         return up if len(up) > 1 else []
     return up
+
+
+@dataclass(frozen=True)
+class Operation:
+    """What an operator meets or does. `action` is a method of `Operator`, and `variant` tells it how."""
+
+    action: str
+    variant: str = ""
+    # What happens during the first `hacc apply`, and after which share of its commands.
+    disturbance: str = ""
+    moment: float = 0
+    role: str = ""
+
+    def __str__(self) -> str:
+        during = f", with {self.disturbance} at {self.moment:.0%}" if self.disturbance else ""
+        return f"{self.action} {self.variant}".strip() + f" ({self.role}{during})"
+
+
+# Action, variant and disturbance. `fault` is a kill, a pause or a partition.
+OPERATIONS = (
+    ("setting", "", "kill-hacc"),
+    ("setting", "", "moving-primary"),
+    ("setting", "", "fault"),
+    ("setting", "rollback", "second-operator"),
+    ("mistake", "rollback", ""),
+    ("mistake", "corrected", ""),
+    ("rotation", "", "fault"),
+    ("rotation", "rollback", "kill-hacc"),
+    ("rotation", "third", "kill-hacc"),
+    ("removal", "member", ""),
+    ("removal", "all", ""),
+    ("reinstallation", "", ""),
+    ("reinstallation", "full-stop", ""),
+    ("replacement", "", ""),
+)
+SEEDS_FOR_ALL = 5
+
+
+def operations(seed: int) -> list[Operation]:
+    """Two or three. Seeds 1 to 5 have each of `OPERATIONS` once, and so do 6 to 10, in another order and with other details."""
+    block, share = divmod(seed - 1, SEEDS_FOR_ALL)
+    rng = random.Random(block)
+    faults = rng.sample(("kill", "pause", "partition"), 2)
+    deck = []
+    for action, variant, disturbance in rng.sample(OPERATIONS, len(OPERATIONS)):
+        # A change that was killed or disturbed has to be far from its end.
+        moment = round(rng.uniform(0.1, 0.65), 2)
+        role = rng.choices(ROLES, (4, 1, 1))[0]
+        deck.append(Operation(action, variant, faults.pop() if disturbance == "fault" else disturbance, moment, role))
+    return deck[share::SEEDS_FOR_ALL]

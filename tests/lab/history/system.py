@@ -6,6 +6,7 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 
 from .cluster import ROOT, Cluster
+from .process import run
 
 
 @dataclass(frozen=True)
@@ -100,6 +101,26 @@ class System(ABC):
         self.cluster.set_secret(self.secret, password)
         return [old]
 
+    def logins(self) -> list[Login]:
+        """All that `rotate` changes."""
+        return [self.login]
+
+    def rotate(self, password: str) -> None:
+        """Changes only secrets, as many as a rolling change can."""
+        self.revoke(password)
+
+    @abstractmethod
+    def mistakes(self) -> list[tuple[str, str]]:
+        """Edits of the topology that hacc accepts, and with which a member does not start."""
+
+    @abstractmethod
+    def stored_members(self) -> dict[str, list[str]]:
+        """The addresses of the members, by each place that has a list of them."""
+
+    def decide(self, error: str) -> str | None:
+        """If an error of hacc asks for a decision about data: makes it, and returns what it was."""
+        return None
+
     def may_lose(self, write: Write, faults: list[Fault]) -> bool:
         """Whether the loss of a write is within the bound that the docs state."""
         return False
@@ -110,6 +131,13 @@ class System(ABC):
 
     def verify(self) -> None:
         """Raises unless a healthy cluster has the settings that it should have. Called after an upgrade and after a random history."""
+
+
+def broken(image: str, program: str) -> str:
+    """Builds an image in which a program ends at once, and returns its name."""
+    recipe = f"""FROM {image}\nRUN f=$(command -v {program}) && rm "$f" && printf '#!/bin/sh\\nexit 1\\n' >"$f" && chmod +x "$f\""""
+    run("env", "DOCKER_BUILDKIT=0", "docker", "build", "-q", "-t", f"{image}-broken", "-", stdin=recipe)
+    return f"{image}-broken"
 
 
 def example(name: str, **parameters: str) -> str:

@@ -1,7 +1,7 @@
 """The plans are what docs/internals/histories.md says."""
 import unittest
 
-from .plan import ROLES, plan
+from .plan import OPERATIONS, ROLES, operations, plan
 
 
 class Plans(unittest.TestCase):
@@ -28,3 +28,11 @@ class Plans(unittest.TestCase):
                     wiped += event.action == "wipe"
                     self.assertLessEqual(wiped, 1)
             self.assertEqual(event.action, "recover")
+
+    def test_five_seeds_have_every_operation(self) -> None:
+        for first in range(1, 500, 5):
+            histories = [operations(seed) for seed in range(first, first + 5)]
+            self.assertEqual({len(history) for history in histories}, {2, 3})
+            faults = dict.fromkeys(("kill", "pause", "partition"), "fault")
+            found = [(of.action, of.variant, faults.get(of.disturbance, of.disturbance)) for history in histories for of in history]
+            self.assertCountEqual(found, OPERATIONS)

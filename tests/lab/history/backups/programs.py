@@ -1,16 +1,14 @@
 """The adapters of the histories, with data that a backup could get wrong."""
-import http.client
 import json
 import os
 from abc import abstractmethod
-from contextlib import closing
 from typing import Any
 
 import redis
 
-from ..process import require, wait_for
+from ..process import wait_for
 from ..system import Login, System
-from ..systems import galera, mongodb, patroni, rabbitmq
+from ..systems import consul, galera, mongodb, patroni, rabbitmq
 from ..systems import redis as sentinel
 from .objects.server import HERE as OBJECTS
 
@@ -232,40 +230,8 @@ class RabbitMQ(rabbitmq.Khepri, Program):
         return System.revoke(self, "AnotherPasswordOfTheLab1")
 
 
-class Consul(Program):
-    name, component, images = "consul", "kv", ("consul",)
-    members = (("kv1",), ("kv2",), ("kv3",))
-    user, secret = "", "gossip"
-
-    def topology(self) -> str:
-        return (
-            'topology "shop"\nhost "vm" address="192.168.10.10"\nnetwork "front" on="vm" subnet="172.30.8.0/24"\n'
-            'secret "gossip" generate=32 as="base64"\n'
-            'consul "kv" version="1.8.7" encrypt="gossip" { attach "front"; node "kv1"; node "kv2"; node "kv3"; }\n'
-        )
-
-    def api(self, path: str, body: bytes | None = None, node: str = "kv1") -> Any:
-        with closing(http.client.HTTPConnection(self.cluster.addresses[node], 8500, timeout=10)) as server:
-            server.request("GET" if body is None else "PUT", f"/v1/{path}", body)
-            answer = server.getresponse()
-            require(answer.status == 200, f"{path}: {answer.status}")
-            return json.load(answer)
-
-    def prepare(self) -> None:
-        self.leader()
-
-    def write(self, value: int) -> None:
-        require(self.api(f"kv/history/{value}", b""), "not stored")
-
-    def read(self) -> dict[str, set[int]]:
-        return {node: {int(key.split("/")[1]) for key in self.api("kv/history/?keys&stale", node=node)} for node, in self.members}
-
-    def leader(self) -> str:
-        return next(server["Node"] for server in self.api("operator/raft/configuration")["Servers"] if server["Leader"])
-
-    def accepts(self, node: str, login: Login) -> bool:
-        """There are no logins. Instead, the catalog has to know the server by its present ID."""
-        return bool(self.api(f"catalog/node/{node}")["Node"]["ID"] == self.api("agent/self", node=node)["Config"]["NodeID"])
+class Consul(consul.Consul, Program):
+    component = "kv"
 
     def furnish(self) -> None:
         self.api("kv/binary", BINARY)

@@ -10,7 +10,7 @@ import pymysql
 from ..history import History
 from ..pieces import crowd
 from ..process import require, wait_for
-from ..system import Fault, Login, System, Write, example
+from ..system import Fault, Login, System, Write, broken, example
 
 DATA = "/var/lib/mysql"
 ACCESS_DENIED = 1045
@@ -95,6 +95,12 @@ class Galera(System):
             require(all(part in options for part in ("gcache.size = 20M", "gcs.fc_limit = 99", "pc.recovery = false")), options)
 
         return check
+
+    def mistakes(self) -> list[tuple[str, str]]:
+        return [("lab/mariadb:1.0", broken("lab/mariadb:1.0", "mariadbd")), ('name="db"', r'\g<0> options="--innodb-bufer-pool-size=1G"')]
+
+    def stored_members(self) -> dict[str, list[str]]:
+        return {server: re.findall(r"(?:\d+\.){3}\d+", self.status(server, "incoming_addresses")) for server in self.servers}
 
     def may_lose(self, write: Write, faults: list[Fault]) -> bool:
         """Only with the disk of one server, and only around the moment at which the last of the others failed."""

@@ -13,7 +13,7 @@ from pymongo.errors import OperationFailure
 
 from ..history import History
 from ..process import Failure, require, run, wait_for
-from ..system import Login, System, example
+from ..system import Login, System, broken, example
 
 IMAGE = "lab/mongodb:1.0"
 # The user as which members log in, with the key as its password.
@@ -114,6 +114,20 @@ class MongoDB(System):
     def revoke(self, password: str) -> list[Login]:
         """The password keeps its length, and gets characters that mean something in a shell, a URI and JavaScript."""
         return super().revoke(password[:12] + ' "$x`;#%@:/é')
+
+    def logins(self) -> list[Login]:
+        return [self.login, Login(INTERNAL, self.cluster.secret("docs-key"))]
+
+    def rotate(self, password: str) -> None:
+        self.revoke(password)
+        self.cluster.set_secret("docs-key", (password[::-1] * 3)[:64])
+
+    def mistakes(self) -> list[tuple[str, str]]:
+        return [(IMAGE, broken(IMAGE, "mongod"))]
+
+    def stored_members(self) -> dict[str, list[str]]:
+        """`hosts` lacks a member that may not become the primary."""
+        return {server: [host.split(":")[0] for host in self.hello(server)["hosts"]] for server in self.servers}
 
     def verify(self) -> None:
         secrets = [self.login.password, self.cluster.secret("docs-key")]

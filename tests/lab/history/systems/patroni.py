@@ -7,6 +7,7 @@ import time
 from collections.abc import Callable
 from contextlib import ExitStack, closing
 from typing import Any
+from urllib.parse import urlsplit
 
 import psycopg2
 from psycopg2.extensions import POLL_OK, POLL_READ, connection
@@ -14,8 +15,8 @@ from psycopg2.extensions import POLL_OK, POLL_READ, connection
 from ..cluster import ROOT
 from ..history import History
 from ..pieces import crowd
-from ..process import Failure, require, wait_for
-from ..system import Login, System, example
+from ..process import require, wait_for
+from ..system import Login, System, broken, example
 
 SERVERS = ("pg1", "pg2", "pg3")
 ETCD = ("pg-etcd1", "pg-etcd2", "pg-etcd3")
@@ -58,8 +59,6 @@ class Patroni(System):
         "cannot log in": (ALTER_ROLE.format("PASSWORD 'other'"), "/etc/hacc/files/apply after"),
     }
     session: connection | None = None
-    # When `intervene` first and last saw that the servers wait for an operator.
-    asked = (0.0, 0.0)
 
     def topology(self) -> str:
         return example("patroni", base="lab/postgres:1.0", etcd="lab/etcd:1.0")
@@ -102,7 +101,7 @@ class Patroni(System):
             require(status in (200, 401), text)
             return status == 200
         if login.user == "root":
-            bodies = [{"name": user, "password": login.password} for user in ("root", "patroni-a", "patroni-b")]
+            bodies = [{"name": user, "password": login.password} for user in ("root", "patroni-a", "patroni-b", "patroni-c")]
             answers = [self.http(node, 2379, "POST /v3/auth/authenticate", body) for body in bodies]
             require(all(status == 200 or "authentication failed" in text for status, text in answers), str(answers))
             return any(status == 200 for status, _ in answers)
@@ -142,25 +141,15 @@ class Patroni(System):
             self.cluster.set_secret(secret, f'{password[:10]}: "$x" #%s;`{user[:2]}')
         return old
 
-    def intervene(self) -> str | None:
-        asking = [node for node in self.cluster.unhealthy(*SERVERS) if "patronictl failover" in self.cluster.logs(node, "15s")]
-        if not asking:
-            return None
-        now = time.monotonic()
-        self.asked = (self.asked[0] if now - self.asked[1] < 30 else now, now)
-        # Patroni gets the time for an election of its own.
-        if now - self.asked[0] < 45:
-            return None
-        try:
-            positions = self.cluster.exec(asking[0], "/etc/hacc/files/positions")
-            if "no data" not in positions:
-                return None
-            self.cluster.exec(asking[0], "patronictl", "failover", "--force", "--candidate", positions.split(":")[0])
-        except Failure as error:
-            self.cluster.log(str(error))
-            return None
-        self.asked = (0.0, 0.0)
-        return f"patronictl failover to the first of {positions.splitlines()}"
+    def mistakes(self) -> list[tuple[str, str]]:
+        """With the second, Patroni keeps running, and PostgreSQL fails at each start."""
+        return [("lab/etcd:1.0", broken("lab/etcd:1.0", "etcd")), ('name="pg"', r'\g<0> shm-size="4KiB"')]
+
+    def stored_members(self) -> dict[str, list[str]]:
+        lists = {node: [of["host"] for of in json.loads(self.http(node, 8008, "GET /cluster")[1])["members"]] for node in SERVERS}
+        for node in ETCD:
+            lists[node] = [urlsplit(of["peerURLs"][0]).hostname for of in json.loads(self.http(node, 2380, "GET /members")[1])]
+        return lists
 
     def verify(self) -> None:
         for node in SERVERS:

@@ -14,7 +14,7 @@ from ..cluster import ROOT, Cluster
 from ..history import History
 from ..process import require, run, wait_for
 from ..scenarios import check_downtime
-from ..system import Login, System
+from ..system import Login, System, broken
 
 BROKERS = ("mq1", "mq2", "mq3")
 QUEUE = "orders"
@@ -137,6 +137,30 @@ class RabbitMQ(System):
         self.cluster.edit(f'"{removed.user}"', f'"visitor{self.visitor}"')
         return [*super().revoke(password), removed]
 
+    def rotate(self, password: str) -> None:
+        super().revoke(password)
+
+    def mistakes(self) -> list[tuple[str, str]]:
+        image = broken(f"rabbitmq:{self.version}-management", "rabbitmq-server")
+        return [('^rabbitmq "mq"', rf'\g<0> image="{image}"'), ('^rabbitmq "mq".*', r'\g<0>\n    env "ERL_FLAGS" "+nonsense"')]
+
+    def stored_members(self) -> dict[str, list[str]]:
+        def addresses(nodes: list[str]) -> list[str]:
+            return [self.cluster.addresses[node.removeprefix("rabbit@")] for node in nodes]
+
+        lists = {broker: addresses(self.get(broker, 15693, "/members").split()[1:]) for broker in BROKERS}
+        return lists | {QUEUE: addresses(self.api(f"queues/%2F/{QUEUE}")["online"])}
+
+    def decide(self, error: str) -> str | None:
+        """Which broker's users and declarations count, after all were killed."""
+        if "force_boot" not in error and ALL_STOPPED not in error:
+            return None
+        for broker in filter(self.waits_for_tables, BROKERS):
+            self.cluster.exec(broker, "rabbitmqctl", "force_boot")
+            self.cluster.docker("restart", broker)
+            return f"force_boot on {broker}"
+        return None
+
     def verify(self) -> None:
         wait_for("each broker has a replica of the queue", self.is_replicated, 120)
         for broker in BROKERS:
@@ -149,7 +173,7 @@ class RabbitMQ(System):
         require(not missing, f"feature flags are not enabled: {missing}")
 
     def compare_definitions(self, broker: str) -> None:
-        built = self.cluster.folder / "out/vm" / broker / "definitions.json"
+        built = self.cluster.folder / "out" / self.cluster.hosts[broker] / broker / "definitions.json"
         run(sys.executable, ROOT / "tests/lab/lib/definitions.py", built, stdin=self.get(broker, 15672, "/api/definitions"))
 
     def log_since_start(self, broker: str) -> str:

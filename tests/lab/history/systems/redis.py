@@ -1,6 +1,5 @@
 """Redis with Sentinel, behind HAProxy."""
 import math
-import re
 import time
 from collections.abc import Callable
 from contextlib import ExitStack
@@ -13,7 +12,7 @@ from ..cluster import Cluster
 from ..history import History
 from ..pieces import crowd
 from ..process import require, run, wait_for
-from ..system import Fault, Login, System, Write, example
+from ..system import Fault, Login, System, Write, broken, example
 
 # Seconds, from "What can be lost" in docs/guides/databases/redis.md.
 LAG = 1
@@ -79,7 +78,7 @@ class Redis(System):
     def write(self, value: int) -> None:
         client, self.client = self.client or self.connect(), None
         _, config = client.pipeline(transaction=False).sadd("history", value).config_get("replica-announce-ip").execute()
-        self.masters[value] = {address: node for node, address in self.cluster.addresses.items()}[config["replica-announce-ip"]]
+        self.masters[value] = {self.cluster.addresses[server]: server for server in self.servers}[config["replica-announce-ip"]]
         self.client = client
 
     def read(self) -> dict[str, set[int]]:
@@ -144,17 +143,16 @@ class Redis(System):
             for fault, healed in outages(replica, faults)
         )
 
-    def intervene(self) -> str | None:
-        """Decides only if all servers keep waiting, and a disk was emptied: otherwise the cluster has to recover alone."""
-        reports = {server: re.findall(r"redis: waiting for .*", self.cluster.logs(server, "50s")) for server in self.servers}
-        if any(len(lines) < 3 for lines in reports.values()) or any(map(self.is_master, self.servers)):
-            return None
-        emptied = any("to become the master. This server is empty" in lines[-1] for lines in reports.values())
-        if not emptied and any(self.connect(node).sentinel_masters() for node in self.sentinels):
-            return None
-        _, newest = max((re.findall(rf"stored data at (\S+Z).*{PROMOTE}", lines[-1]), server) for server, lines in reports.items())
-        self.cluster.exec(newest, PROMOTE)
-        return f"promote {newest}"
+    def mistakes(self) -> list[tuple[str, str]]:
+        return [("lab/redis:1.0", broken("lab/redis:1.0", "redis-server"))]
+
+    def stored_members(self) -> dict[str, list[str]]:
+        lists = {}
+        for node in self.sentinels:
+            client = self.connect(node)
+            lists[f"{node}, of Sentinels,"] = [self.cluster.addresses[node], *(of["ip"] for of in client.sentinel_sentinels("cache"))]
+            lists[f"{node}, of servers,"] = [of["ip"] for of in (client.sentinel_master("cache"), *client.sentinel_slaves("cache"))]
+        return lists
 
     def verify(self) -> None:
         for node in self.servers + self.sentinels:
@@ -186,6 +184,16 @@ class Redis(System):
         wait_for(f"{master} answers", lambda: self.connect(master).ping())
         self.cluster.refuses(master, PROMOTE, because="may have data")
         history.heal(*history.nodes)
+
+    def scenario_two_disks(self, history: History) -> None:
+        """Only a replica keeps its data. The servers wait until an operator promotes it."""
+        (master, _), (other, _), (last, _) = history.ranked()
+        history.stop_all()
+        history.wipe(master, other)
+        history.heal(*history.nodes)
+        require(not history.writer.advances(40, 1), "the servers have chosen the only copy")
+        require(PROMOTE in self.cluster.logs(last), f"{last} names no way out")
+        self.cluster.exec(last, PROMOTE)
 
     def scenario_stale_master(self, history: History) -> None:
         """The master returns with an old copy of its disk, before the Sentinels can replace it."""
