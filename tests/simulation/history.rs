@@ -122,34 +122,44 @@ impl History {
     fn recover(&mut self, mut target: Config) {
         self.world.note(|| "NO MORE FAULTS".to_owned());
         for _ in 0..ATTEMPTS {
+            self.world.cluster.pass(30);
             let end = self.apply(target);
             let cluster = &mut self.world.cluster;
             match end {
                 End::Idle | End::Applied => return self.require_equal(target),
                 End::NoSteps => target = Config { image: 1, is_moved: target.is_moved, ..Config::default() },
-                End::LostHost | End::Stopped(Stop { way_out: WayOut::Host(_), .. }) if !target.is_moved => {
-                    target.is_moved = true
-                }
-                End::LostHost | End::Stopped(Stop { way_out: WayOut::Host(_), .. }) => {
-                    // Without that host, no majority has the data.
-                    assert!(
-                        STORE.filter(|n| cluster.is_reachable(*n) && cluster.has_data(*n)).count() < cluster.needed(),
-                        "a dead host is needed"
-                    );
-                    self.world.set_dead(false);
-                    self.count("way out: the host returns");
-                }
-                End::Stopped(Stop { way_out: WayOut::Repair(place), .. }) => {
-                    let n = Cluster::find(&place.host, &place.service);
-                    let is_stale =
-                        cluster.slots[n].disk.as_ref().is_some_and(|disk| disk.incarnation > 0) && !cluster.has_data(n);
-                    if is_stale {
-                        (cluster.slots[n].container, cluster.slots[n].disk) = (None, None);
-                    } else if cluster.slots[n].container.is_some_and(|of| of.hangs) {
-                        cluster.start(n);
+                End::LostHost => target.is_moved = true,
+                End::Stopped(Stop { way_out: WayOut::Repair { members, lost }, .. }) => {
+                    let mut has_repaired = false;
+                    for n in members.iter().map(|place| Cluster::find(&place.host, &place.service)) {
+                        if cluster.slots[n].disk.as_ref().is_some_and(|disk| disk.incarnation > 0)
+                            && !cluster.has_data(n)
+                            && STORE.contains(&n)
+                        {
+                            (cluster.slots[n].container, cluster.slots[n].disk) = (None, None);
+                        } else if cluster.slots[n].container.is_some_and(|of| of.is_unlisted) {
+                            cluster.slots[n].container = None;
+                        } else if cluster.slots[n].container.is_some_and(|of| of.hangs) {
+                            cluster.start(n);
+                        } else {
+                            continue;
+                        }
+                        has_repaired = true;
+                        self.world.touched.insert(n);
                     }
-                    self.world.touched.insert(n);
-                    self.count("way out: repair a member");
+                    let with_data = STORE.filter(|n| cluster.is_reachable(*n) && cluster.has_data(*n)).count();
+                    if has_repaired {
+                        self.count("way out: repair a member");
+                    } else if !lost.is_empty() && with_data < cluster.needed() {
+                        self.world.set_dead(false);
+                        self.count("way out: the host returns");
+                    } else {
+                        target.is_moved |= !lost.is_empty();
+                    }
+                }
+                End::Stopped(Stop { way_out: WayOut::KeepRelease, .. }) => {
+                    self.recover(Config { image: 0, ..target });
+                    self.count("way out: upgrade afterwards");
                 }
                 End::Stopped(Stop { way_out: WayOut::Remove(place), .. }) => {
                     let n = Cluster::find(&place.host, &place.service);

@@ -127,7 +127,7 @@ impl Cluster {
             Some(old) => {
                 assert!(!terms.untouched.contains(&n), "the rollback restarts {name}, which has not changed");
                 assert!(
-                    terms.irreversible || !STORE.contains(&n) || old.spec.image == spec.image,
+                    terms.irreversible || !self.has_data(n) || old.spec.image == spec.image,
                     "{name} gets another image without consent"
                 );
                 let is_failed = |other: usize| {
@@ -163,7 +163,7 @@ impl Cluster {
             self.answering(n).is_some(),
             self.is_healthy(n),
         );
-        let (others, needed) = (self.healthy() - usize::from(is_healthy), self.needed());
+        let (others, needed) = (self.healthy().saturating_sub(usize::from(is_healthy)), self.needed());
         let require = |condition: bool| if condition { Ok(()) } else { Err(format!("{name} refuses the command")) };
         let slot = &mut self.slots[n];
         let (container, disk) = (slot.container.as_mut().unwrap(), slot.disk.as_mut().unwrap());

@@ -143,8 +143,8 @@ impl World {
     }
 
     pub fn set_dead(&mut self, is_dead: bool) {
-        self.cluster.is_dead = is_dead;
-        if !is_dead && self.cluster.slots[2].container.is_some_and(|of| of.since.is_some()) {
+        let was_dead = std::mem::replace(&mut self.cluster.is_dead, is_dead);
+        if was_dead && !is_dead && self.cluster.slots[2].container.is_some_and(|of| of.since.is_some()) {
             self.cluster.start(2);
         }
     }
@@ -245,7 +245,7 @@ impl Hosts for World {
             self.place_files(host, &[name.to_owned()], target);
         }
         self.may_be_killed()?;
-        journal.complete(Generation { number, time: String::new(), operator: String::new() });
+        journal.complete(Generation { number, time: String::new(), operator: String::new(), summary: String::new() });
         self.touched.clear();
         self.note(|| format!("  generation {number} is installed"));
         self.save(journal)

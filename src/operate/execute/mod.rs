@@ -24,6 +24,9 @@ use crate::threads::map_waiting;
 /// Seconds for one command. It may build an image, install packages or copy queues.
 const COMMAND_SECONDS: u64 = 3600;
 
+/// More logs would push the first one off the screen.
+const LOGS: usize = 3;
+
 /// Holds the lock of a cluster.
 pub struct Executor<'a> {
     pub lock: Lock<'a>,
@@ -125,8 +128,6 @@ impl<'a> Executor<'a> {
 
     /// The error of a run that stopped, after the logs of its members.
     pub fn failure(&self, stop: Stop, help: &'static str) -> Failure {
-        /// More logs would push the first one off the screen.
-        const LOGS: usize = 3;
         let stop = self.require_uninterrupted().err().unwrap_or(stop);
         for place in stop.logs.iter().take(LOGS) {
             let Some((member, machine)) = self.observer.members.get(place).zip(self.fleet.machines.get(&place.host))
@@ -160,19 +161,23 @@ pub fn way_out(way: &WayOut, observer: &Observer, again: &str) -> String {
     };
     match way {
         WayOut::Retry => again.to_owned(),
-        WayOut::Repair(place) => format!(
-            "{again}. If {} hangs, run {}. If its data are damaged, README.txt there says how to replace its disk",
-            place.service,
-            command(place, &[Action::Restart(&place.service)])
-        ),
+        WayOut::Repair { members, lost } => {
+            let restarts: Vec<String> = members.iter().take(LOGS).map(|place| command(place, &[Action::Restart(&place.service)])).collect();
+            let members = (!members.is_empty()).then(|| {
+                format!(
+                    "If a member hangs, restart it: {}. If its data are damaged, README.txt there says how to replace its disk",
+                    restarts.join(", ")
+                )
+            });
+            let hosts = lost.iter().map(|host| format!("Bring {host} back, or move its nodes while the others have a majority"));
+            [again.to_owned()].into_iter().chain(members).chain(hosts).collect::<Vec<_>>().join(". ")
+        }
         WayOut::Remove(place) => format!(
-            "repair the members that fail, and run the command again. To go on without {}, first run {}",
+            "remove the cause, and run the command again. To go on without {} and what only it has, first run {}",
             place.service,
             command(place, &[Action::Stop(vec![&place.service]), Action::Remove(vec![&place.service])])
         ),
-        WayOut::Host(host) => {
-            format!("bring {host} back. If it is gone for good, move its nodes to another host in the topology")
-        }
+        WayOut::KeepRelease => "an upgrade needs healthy members. Run `hacc rollback`, or apply the topology with the present release; then upgrade".to_owned(),
         WayOut::Hook(id) => format!("{again}. If no secret changes, `--skip {id}` leaves the hook out"),
         WayOut::Consent => "run the command again: it shows the new plan, and asks".to_owned(),
     }

@@ -73,12 +73,17 @@ pub enum WayOut {
     /// Remove the cause and run it again, or roll back.
     #[default]
     Retry,
-    /// The same, unless it is a fault of this member, which the change has not touched.
-    Repair(Place),
-    /// Remove this unhealthy member, which may count for the majority.
+    /// The same; or repair these members, or bring these hosts back.
+    Repair {
+        /// They fail, and the awaited members may need them.
+        members: Vec<Place>,
+        /// They have such members, and are not contacted.
+        lost: BTreeSet<String>,
+    },
+    /// Remove this member, which may count for the majority or have the only copy of messages.
     Remove(Place),
-    /// Bring this host back, or move its nodes.
-    Host(String),
+    /// Make the cluster healthy with its present release, and upgrade it afterwards.
+    KeepRelease,
     /// Repair the hook of the step with this id, or leave it out.
     Hook(String),
     /// Run it again, and consent to the new plan.

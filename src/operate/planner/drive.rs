@@ -1,8 +1,8 @@
 //! Observes, decides and acts, until the goal is reached. It makes no choice of its own.
 
 use super::{
-    Command, Consent, Decision, Journal, Kind, Observed, Place, Progress, Stop, Task, Usage, Wait, WaitKind, Wanted,
-    Work, next,
+    Command, Condition, Consent, Decision, Journal, Kind, Observed, Place, Progress, Stop, Task, Usage, Wait, WaitKind,
+    Wanted, WayOut, Work, next,
 };
 use crate::operate::live::Member;
 
@@ -141,7 +141,13 @@ fn perform(work: &[Work<'_>], is_recorded: bool, journal: &mut Journal, hosts: &
         let (checks, commands) =
             task.commands.split_at(task.commands.iter().take_while(|of| of.check.is_some()).count());
         if !checks.is_empty() {
-            hosts.run(&[Job { task, commands: checks, once: None }])?;
+            // A member that is about to be removed may be too broken to answer.
+            let leaving = checks
+                .iter()
+                .filter_map(|check| check.only_if.as_ref())
+                .find(|(_, condition)| *condition == Condition::Exists);
+            let way_out = leaving.map_or(WayOut::Retry, |(service, _)| WayOut::Remove(Place::new(&task.host, service)));
+            hosts.run(&[Job { task, commands: checks, once: None }]).map_err(|stop| Stop { way_out, ..stop })?;
         }
         let owner = task.generation.map(u64::from).or_else(|| journal.runs.last().map(|run| run.id));
         let owner = owner.filter(|_| !task.is_repair && task.kind != Kind::Prepare);

@@ -1,5 +1,7 @@
 //! When a member may stop, and how long a run waits for health.
 
+use std::collections::BTreeSet;
+
 use super::next::{Block, LAUNCH_SECONDS, View};
 use super::{Step, Stop, Usage, Wait, WaitKind, WayOut};
 use crate::operate::live::State;
@@ -145,17 +147,25 @@ impl View<'_, '_> {
 
     /// The end of a wait.
     pub(super) fn refusal(&self, wait: &Wait, cause: String) -> Stop {
-        let nodes = || wait.nodes.iter().map(|node| (&self.wanted.nodes[*node], self.progress.nodes[*node]));
-        let mut logs = nodes().filter(|(node, _)| !node.is_lost).map(|(node, _)| node.place.clone()).collect();
-        if let (WaitKind::Usage, Usage::Unused(place, _)) = (wait.kind, &self.observed.usage) {
-            logs = [place.clone()].into();
-        }
-        let way_out = match nodes().min_by_key(|(node, progress)| (!progress.is_changed, node.is_lost)) {
-            Some((node, _)) if node.is_lost => WayOut::Host(node.place.host.clone()),
-            Some((node, progress)) if !progress.is_changed || self.wanted.is_last_resort => {
-                WayOut::Repair(node.place.clone())
+        let place = |node: &usize| self.wanted.nodes[*node].place.clone();
+        let is_lost = |node: &usize| self.wanted.nodes[*node].is_lost;
+        let logs = match &self.observed.usage {
+            Usage::Unused(place, _) if wait.kind == WaitKind::Usage => [place.clone()].into(),
+            _ => wait.nodes.iter().filter(|node| !is_lost(node)).map(place).collect(),
+        };
+        let peers: BTreeSet<usize> =
+            wait.nodes.iter().flat_map(|node| self.wanted.component_of(*node)).copied().collect();
+        // A member that crashes with its new files needs other files.
+        let is_bad = |node: &usize| self.progress.nodes[*node].is_changed && self.observed.is_crashing(*node);
+        let failing = peers.into_iter().filter(|node| self.counts(*node) && self.is_failing(*node) && !is_bad(node));
+        let (lost, members): (Vec<usize>, Vec<usize>) = failing.partition(is_lost);
+        let way_out = if lost.is_empty() && members.is_empty() {
+            WayOut::Retry
+        } else {
+            WayOut::Repair {
+                members: members.iter().map(place).collect(),
+                lost: lost.iter().map(|node| place(node).host).collect(),
             }
-            _ => WayOut::Retry,
         };
         Stop { cause, logs, way_out }
     }

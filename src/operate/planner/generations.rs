@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Health, Journal, Kind, Place, Run, Task};
+use super::{Health, Journal, Kind, Place, Route, Run, Task};
+use crate::operate::live::State;
 
 /// For each member, the generations that it may run. That includes those in which it does not exist.
 pub(super) struct Generations<'a> {
@@ -70,8 +71,8 @@ impl<'a> Generations<'a> {
             for task in run.begun().iter().filter(|task| task.kind == Kind::Prepare) {
                 for (service, time) in &task.start_times {
                     let place = Place::new(&task.host, service);
-                    let has_started =
-                        health.is_down(&place) || health.0.get(&place).is_some_and(|now| now.started != *time);
+                    let now = health.0.get(&place).filter(|now| now.state != State::Absent);
+                    let has_started = now.is_some_and(|now| now.state == State::Stopped || now.started != *time);
                     let mut later = runs[n..].iter().flat_map(|run| run.tasks.iter().take(run.done));
                     if has_started && !later.any(|task| task.kind == Kind::Restart && moved(task).any(|of| of == place))
                     {
@@ -81,6 +82,20 @@ impl<'a> Generations<'a> {
             }
         }
         found
+    }
+
+    /// Where it is in doubt whether a member exists, its host knows.
+    pub fn settle(&mut self, routes: &[(u32, &Route)], health: &Health) {
+        for (place, all) in
+            self.changed.iter_mut().filter(|(place, _)| !matches!(health.state(place), State::Absent | State::Unknown))
+        {
+            let has_it = |generation: &u32| {
+                routes.iter().any(|(of, route)| of == generation && route.members.contains_key(place))
+            };
+            if all.iter().any(has_it) {
+                all.retain(has_it);
+            }
+        }
     }
 
     fn add(&mut self, place: Place, generation: u32) {

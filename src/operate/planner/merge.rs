@@ -85,8 +85,8 @@ impl<'a> Merged<'a> {
         }
     }
 
-    /// The tasks that are due, with the hooks first.
-    pub fn due(self) -> Vec<Cow<'a, Task>> {
+    /// The tasks that are due, with the hooks first. What completes one of several routes needs the tasks of all.
+    pub fn due(self, is_mixed: bool) -> Vec<Cow<'a, Task>> {
         let mut due: Vec<Cow<'a, Task>> = Vec::new();
         for (task, is_due) in self.0 {
             if is_due {
@@ -100,7 +100,7 @@ impl<'a> Merged<'a> {
                 }
             }
         }
-        due.sort_by_key(|task| task.kind != Kind::Prepare);
+        due.sort_by_key(|task| (task.kind != Kind::Prepare, is_mixed && task.kind == Kind::Complete));
         due
     }
 }

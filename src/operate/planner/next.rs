@@ -15,7 +15,8 @@ pub(super) const LAUNCH_SECONDS: u64 = 10;
 pub fn next<'w>(observed: &Observed, wanted: &'w Wanted<'_>, progress: &Progress, consent: &Consent) -> Decision<'w> {
     let is_pending = |n: &usize| progress.steps[*n] != Stage::Done && wanted.steps[*n].task.kind != Kind::Destroy;
     let pending = (0..wanted.steps.len()).filter(is_pending).collect();
-    let view = View { observed, wanted, progress, consent, pending };
+    let mut view = View { observed, wanted, progress, consent, pending };
+    view.postpone();
     let decision = (view.start_members().or_else(|| view.rejoin()))
         .or_else(|| view.replace_down())
         .or_else(|| view.await_started())
@@ -42,6 +43,15 @@ pub(super) struct Block {
     pub wait: Wait,
     /// `Some`: waiting does not help.
     pub refusal: Option<Stop>,
+}
+
+/// Whether a step is a command that a member runs for its cluster.
+fn executes(step: &Step<'_>) -> bool {
+    match step.task.kind {
+        Kind::Complete | Kind::Upgrade => true,
+        Kind::Membership => step.stops.is_empty() && step.starts.is_empty() && !step.task.is_check(),
+        _ => false,
+    }
 }
 
 impl<'w> View<'_, 'w> {
@@ -91,6 +101,32 @@ impl<'w> View<'_, 'w> {
         step.task.kind == Kind::Restart && nodes.all(|node| self.progress.nodes[*node].is_up && condition(*node))
     }
 
+    /// A member that has to run a command for its cluster may need its own change first. So that command comes after
+    /// the restarts of its component, together with the steps of the nodes that it is about.
+    fn postpone(&mut self) {
+        let is_stuck =
+            |node: &usize| self.is_failing(*node) && self.steps().any(|(_, step)| step.starts.contains(node));
+        let stuck = self
+            .steps()
+            .filter(|(_, step)| step.task.kind == Kind::Membership && executes(step))
+            .find(|(_, step)| step.services.iter().any(is_stuck));
+        let Some((first, step)) = stuck else { return };
+        let nodes = &self.wanted.nodes;
+        let is_subject = |node: &usize| {
+            !step.services.contains(node)
+                && step.subjects.iter().any(|of| nodes[*of].place.service == nodes[*node].place.service)
+        };
+        let is_held = |n: &usize| *n == first || *n > first && self.wanted.steps[*n].subjects.iter().any(is_subject);
+        let (held, mut rest): (Vec<usize>, Vec<usize>) = self.pending.iter().copied().partition(is_held);
+        let is_peer = |node: &usize| {
+            nodes[*node].existed && step.services.iter().any(|of| nodes[*of].component == nodes[*node].component)
+        };
+        if let Some(last) = rest.iter().rposition(|n| *n > first && self.wanted.steps[*n].starts.iter().any(is_peer)) {
+            rest.splice(last + 1..last + 1, held);
+            self.pending = rest;
+        }
+    }
+
     /// Members that are down get their new files first: they can only gain, and the others may need them.
     fn replace_down(&self) -> Option<Decision<'w>> {
         let mut rolling = self.steps().take_while(|(_, step)| matches!(step.task.kind, Kind::Restart | Kind::Reload));
@@ -113,7 +149,12 @@ impl<'w> View<'_, 'w> {
         };
         let may_pass = block.wait.kind != WaitKind::Usage && self.awaited(Some(Awaited::Restarted)).is_empty();
         let other = may_pass.then(|| self.overtaking(&block.wait)).flatten();
-        Some(other.map_or_else(|| self.wait(block), |n| self.work(n)))
+        Some(match other.map_or_else(|| self.wait(block), |n| self.work(n)) {
+            Decision::Refuse(stop) if step.task.kind == Kind::Upgrade => {
+                Decision::Refuse(Stop { way_out: WayOut::KeepRelease, ..stop })
+            }
+            decision => decision,
+        })
     }
 
     /// The first pending step. Among the restarts of one component: unhealthy members first, and the primary last.
@@ -144,9 +185,18 @@ impl<'w> View<'_, 'w> {
             let leaves = step.task.kind == Kind::Membership
                 && !step.subjects.is_empty()
                 && step.subjects.iter().all(is_obstacle);
+            // It has stopped together with the awaited members, which may need it for their majority.
+            let is_held = |node: &usize| {
+                let is_peer = wait.nodes.iter().any(|of| self.wanted.component_of(*of).contains(node));
+                self.wanted.nodes[*node].existed && !self.progress.nodes[*node].is_up && is_peer
+            };
+            let returns =
+                step.task.kind == Kind::Membership && !step.starts.is_empty() && step.subjects.iter().all(is_held);
             let mut earlier =
-                self.steps().take_while(|(other, _)| other < n).filter(|(_, other)| other.task.kind != Kind::Complete);
-            (leaves && self.await_executors(step).is_none() || self.restarts_only(step, |node| self.is_failing(node)))
+                self.steps().take_while(|(other, _)| other != n).filter(|(_, other)| other.task.kind != Kind::Complete);
+            (leaves && self.await_executors(step).is_none()
+                || returns
+                || self.restarts_only(step, |node| self.is_failing(node)))
                 && !earlier.any(|(_, other)| {
                     other.task.kind != Kind::Reload && other.subjects.iter().any(|node| step.subjects.contains(node))
                 })
@@ -157,12 +207,7 @@ impl<'w> View<'_, 'w> {
 
     /// A member that runs a command for its cluster has to be healthy. What completes a change needs all changed ones.
     fn await_executors(&self, step: &Step<'_>) -> Option<Block> {
-        let executes = match step.task.kind {
-            Kind::Complete | Kind::Upgrade => true,
-            Kind::Membership => step.stops.is_empty() && step.starts.is_empty() && !step.task.is_check(),
-            _ => false,
-        };
-        let first = *step.services.first().filter(|_| executes)?;
+        let first = *step.services.first().filter(|_| executes(step))?;
         let is_needed = |node: &usize| {
             let of = &self.progress.nodes[*node];
             of.is_up

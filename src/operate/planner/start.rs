@@ -48,7 +48,7 @@ impl<'w> View<'_, 'w> {
             return false;
         }
         // Its own step can come first, unless the others need it before: for hooks, or to stop a bad release.
-        let earlier = || self.steps().take_while(|(n, _)| *n <= position).map(|(_, step)| &step.task);
+        let earlier = || self.steps().take_while(|(n, _)| *n != position).map(|(_, step)| &step.task);
         let is_near = step.task.any_order
             && earlier().all(|task| matches!(task.kind, Kind::Restart | Kind::Reload | Kind::Prepare))
             && self.awaited(Some(Awaited::Restarted)).is_empty();

@@ -103,7 +103,8 @@ impl<'a> Wanted<'a> {
         let earlier = &journal.runs[..journal.runs.len() - usize::from(resumed.is_some())];
         let mut wanted = Self::of(routes.iter().map(|(_, route)| &route.members).chain([members]));
         let base = routes.first().map_or(generation, |(number, _)| *number);
-        let at = Generations::after(base, earlier, &wanted.nodes.iter().map(|node| node.place), health);
+        let mut at = Generations::after(base, earlier, &wanted.nodes.iter().map(|node| node.place), health);
+        at.settle(routes, health);
 
         let mut merged = Merged::default();
         for &(number, route) in routes {
@@ -121,7 +122,7 @@ impl<'a> Wanted<'a> {
             }
         }
         merged.add_announced(resumed.map_or(&[], |run| &run.tasks));
-        let mut tasks = merged.due();
+        let mut tasks = merged.due(!earlier.is_empty());
 
         for node in &mut wanted.nodes {
             let place = node.place;
