@@ -35,6 +35,7 @@ mod watchdog;
 
 use camino::{Utf8Path, Utf8PathBuf};
 use clap::builder::{NonEmptyStringValueParser, TypedValueParser};
+use clap::error::ContextKind;
 use clap::{CommandFactory as _, Parser, Subcommand, ValueEnum};
 use clap_complete::env::{CompleteEnv, Elvish, Fish, Powershell, Shells, Zsh};
 
@@ -239,7 +240,12 @@ pub fn run() -> Exit {
     CompleteEnv::with_factory(Arguments::command).shells(shells).complete();
     let arguments = match Arguments::try_parse() {
         Ok(arguments) => arguments,
-        Err(error) => {
+        Err(mut error) => {
+            // A user who types `restart` or `destroy` must not be led to the command that replaces data.
+            let has = |kind, text: &str| error.get(kind).is_some_and(|value| value.to_string().contains(text));
+            if has(ContextKind::SuggestedSubcommand, "restore") && !has(ContextKind::InvalidSubcommand, "resto") {
+                error.remove(ContextKind::SuggestedSubcommand);
+            }
             // From clap: help and version are successful, everything else is a wrong call.
             let _ = error.print();
             return if error.use_stderr() { Exit::Failed } else { Exit::Fine };

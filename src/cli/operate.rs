@@ -191,8 +191,9 @@ fn list(cluster: &mut Cluster<'_>, terminal: &Terminal) -> Result<(), Failure> {
         terminal.say("the hosts have no generation");
     }
     for (n, of) in generations.iter().rev().enumerate() {
+        let summary = if of.summary.is_empty() { String::new() } else { format!("  {}", of.summary) };
         terminal.say(&format!(
-            "{:>4}  {}  {}{}",
+            "{:>4}  {}  {}{}{summary}",
             of.number,
             of.time,
             of.operator,

@@ -72,6 +72,28 @@ impl Cluster<'_> {
         executor.register(&generations, &self.edited())
     }
 
+    /// What a run changes, for the list of generations.
+    fn summary(&self, plan: &Plan<'_>, console: &dyn Console) -> String {
+        /// The most changes that it names.
+        const NAMED: usize = 2;
+        let changes = &plan.situation.changes;
+        match self.journal.rollback_to {
+            Some(number) => format!("rollback to generation {number}"),
+            None if self.journal.installed().is_none() => "first installation".to_owned(),
+            None if changes.is_empty() => "other files".to_owned(),
+            None => {
+                let more = (changes.len() > NAMED).then(|| format!("and {} more", changes.len() - NAMED));
+                changes
+                    .iter()
+                    .take(NAMED)
+                    .map(|change| console.describe(change))
+                    .chain(more)
+                    .collect::<Vec<_>>()
+                    .join("; ")
+            }
+        }
+    }
+
     fn run(
         &self,
         executor: &Executor<'_>,
@@ -81,7 +103,9 @@ impl Cluster<'_> {
     ) -> Result<Live, Stop> {
         let (situation, mut journal) = (plan.situation, plan.journal.clone());
         plan.preview.begin(&plan.wanted, &mut journal);
-        journal.runs.last_mut().into_iter().for_each(|run| run.lost = self.request.lost.to_vec());
+        if let Some(run) = journal.runs.last_mut() {
+            (run.lost, run.summary) = (self.request.lost.to_vec(), self.summary(plan, console));
+        }
         executor.save(&mut journal)?;
         // No step brings deleted files back, or the user's own ones.
         let edited = self.edited();

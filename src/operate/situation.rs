@@ -31,7 +31,7 @@ pub struct Situation {
     pub findings: Findings,
     /// The hosts that are not contacted.
     pub lost: BTreeSet<String>,
-    /// The hosts that have neither the journal that the others have, nor services.
+    /// As [`Cluster::wiped`].
     pub wiped: BTreeSet<String>,
 }
 
@@ -78,10 +78,7 @@ impl Cluster<'_> {
                 |host: &&String| self.builds.get(number).is_none_or(|build| build.files.of(host).next().is_none());
             route.unknown_on = self.hosts.keys().filter(lacks).cloned().collect();
         }
-        let is_installed = self.journal.serial > 0 && self.journal.installed().is_some();
-        let wiped =
-            self.hosts.iter().filter(|(_, host)| is_installed && host.journal.is_none() && host.found.is_none());
-        let (wiped, lost) = (wiped.map(|(name, _)| name.clone()).collect(), self.lost());
+        let (wiped, lost) = (self.wiped(), self.lost());
         let (changes, members, findings, deletions) =
             (difference.model, members(&new), self.findings(&live), self.deletions(&routes)?);
         Ok(Situation {

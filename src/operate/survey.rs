@@ -120,14 +120,27 @@ impl Cluster<'_> {
         }
         let (old, new) = self.compare(self.base())?;
         let (edited, changes) = (self.edited(), effects(&old, &new).model);
-        for (host, path) in edited.iter().filter_map(|path| path.split_once('/')).chain(self.edited_in_etc()) {
+        let wiped = self.wiped();
+        for host in &wiped {
+            add(
+                DriftKind::NotApplied,
+                Some(host),
+                "the host has nothing of this cluster: was it reinstalled?".to_owned(),
+            );
+        }
+        let is_kept = |(host, _): &(&str, &str)| !wiped.contains(*host);
+        for (host, path) in
+            edited.iter().filter_map(|path| path.split_once('/')).chain(self.edited_in_etc()).filter(is_kept)
+        {
             add(DriftKind::EditedFile, Some(host), format!("{path} was edited or deleted"));
         }
         for change in &changes {
             add(differs, None, describe(change));
         }
         if changes.is_empty() && self.journal.installed().is_some() {
-            for (host, path) in (&self.outdated() - &edited).iter().filter_map(|path| path.split_once('/')) {
+            for (host, path) in
+                (&self.outdated() - &edited).iter().filter_map(|path| path.split_once('/')).filter(is_kept)
+            {
                 add(differs, Some(host), format!("{path} has another text or mode than the built one"));
             }
         }

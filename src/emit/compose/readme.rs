@@ -17,7 +17,7 @@ use super::super::rabbitmq::OwnFile;
 use super::Service;
 use super::outside::Outside;
 use databases::Database;
-use ports::Open;
+use ports::{Entry, Open};
 
 /// The variables of a host's README.txt.
 #[derive(Serialize)]
@@ -39,6 +39,8 @@ struct Readme {
     servers: Vec<Server>,
     /// Ports with host networking that other machines need.
     open: Vec<Open>,
+    /// The ports of balancers with host networking and without a VIP, on all their hosts.
+    entries: Vec<Entry>,
     /// Ports that Docker publishes for other machines.
     published: Vec<Open>,
     /// Servers that run elsewhere.
@@ -168,6 +170,7 @@ impl Emitter<'_> {
             by_hand: Vec::new(),
             servers: Vec::new(),
             open: self.open(host),
+            entries: self.entries_without_vip(host),
             published: self.published(host),
             outside: self.outside(host),
             bridges: self.bridges(host),

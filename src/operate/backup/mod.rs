@@ -14,6 +14,7 @@ use std::time::Duration;
 use camino::Utf8Path;
 
 use super::execute::Executor;
+use super::live::{self, ProblemKind, Scope};
 use super::observe::Observer;
 use super::state::LIMIT;
 use super::{Cluster, Console, Failure};
@@ -61,6 +62,12 @@ impl Cluster<'_> {
         let jobs = jobs.collect::<Result<Vec<_>, _>>()?;
         for job in &jobs {
             console.say(&describe(job, "from"));
+        }
+        // A database that its clients cannot use may lack what they have stored.
+        for problem in live::probe(&self.fleet, &side.checked, Scope::All).problems {
+            if problem.kind == ProblemKind::Unavailable && jobs.iter().any(|job| job.component == problem.component) {
+                console.say(&side.shown(&format!("warning: {}: {}", problem.component, problem.message)));
+            }
         }
         for claim in system.applications.values().filter(|claim| only.is_empty() && !claim.own.volumes.is_empty()) {
             let name = &system.components[claim.application].name.value;

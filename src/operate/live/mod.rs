@@ -62,6 +62,8 @@ pub struct Live {
     pub repairs: BTreeMap<String, Vec<(Repair, String)>>,
     /// The servers of the proxies, without those that an operator has taken out of service.
     pub servers: Vec<Server>,
+    /// What the probes of members advise against their problems; not redacted.
+    pub advice: BTreeMap<String, String>,
     /// What is worth knowing, and no fault; not redacted.
     pub notes: BTreeSet<String>,
 }

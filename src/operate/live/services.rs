@@ -87,6 +87,7 @@ impl<'a> Reading<'a, '_> {
             member.release = value("release").or(member.release.take());
             member.role = value("role");
             member.is_primary = value("primary").is_some();
+            self.live.advice.extend(value("advice").map(|advice| (name.clone(), advice)));
             if let Some(reason) = value("unhealthy") {
                 // Most health checks of the pieces print no reason.
                 member.detail.clone_from(&reason);

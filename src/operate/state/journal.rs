@@ -65,6 +65,9 @@ pub struct Generation {
     pub time: String,
     /// Who applied it: `USER@MACHINE`.
     pub operator: String,
+    /// What it has changed, in one line without secrets. Empty: that was not recorded.
+    #[serde(default)]
+    pub summary: String,
 }
 
 /// A change that has begun.
@@ -82,6 +85,9 @@ pub struct Run {
     pub begun: usize,
     /// The outages that were announced.
     pub outages: Vec<String>,
+    /// As [`Generation::summary`].
+    #[serde(default)]
+    pub summary: String,
     /// The hosts that `--lost` has named.
     #[serde(default)]
     pub lost: Vec<String>,

@@ -7,7 +7,7 @@ use std::net::IpAddr;
 
 pub use observed::without;
 
-use super::live::{Live, Member, ProblemKind, State};
+use super::live::{Live, Member, Problem, ProblemKind, State};
 use super::{DriftKind, Survey};
 use crate::prove::{Forecast, Thing};
 use crate::system::register_name;
@@ -73,6 +73,9 @@ pub struct Issue {
     pub members: Vec<String>,
     /// One line for people.
     pub message: String,
+    /// What its probe advises.
+    #[serde(skip)]
+    pub advice: Option<String>,
 }
 
 /// The kinds of issues.
@@ -153,7 +156,7 @@ impl Status {
         );
         for issue in &mut issues {
             let undeclared = issue.members.iter_mut().filter(|name| !live.members.contains_key(*name));
-            undeclared.chain([&mut issue.message]).for_each(|text| redact(survey, text));
+            undeclared.chain([&mut issue.message]).chain(&mut issue.advice).for_each(|text| redact(survey, text));
         }
         issues.sort_by_key(|issue| issue.kind.rank());
         let is_drift = |issue: &Issue| match issue.kind {
@@ -205,7 +208,7 @@ impl Status {
 
 impl Issue {
     const fn new(kind: Kind, message: String) -> Self {
-        Self { kind, host: None, component: None, members: Vec::new(), message }
+        Self { kind, host: None, component: None, members: Vec::new(), message, advice: None }
     }
 }
 
@@ -243,18 +246,21 @@ fn problems(survey: &Survey, live: &Live, members: &[MemberStatus]) -> Vec<Issue
                 component: Some(component.clone()),
                 members: vec![name.clone()],
                 message: format!("`{name}` on `{host}` is {state}{colon}{detail}"),
+                advice: None,
             });
         }
     }
-    // During a change, the folder of a host is ahead of its members.
+    // During a change, the folder of a host is ahead of its members, and new members are in no installed topology.
     let is_changing = survey.drift.iter().any(|of| of.kind == DriftKind::Unfinished);
-    let found = live
-        .problems
-        .iter()
-        .filter(|of| !is_changing || !matches!(of.kind, ProblemKind::ChangedMember | ProblemKind::Overridden));
+    let is_ahead = |of: &Problem| {
+        matches!(of.kind, ProblemKind::ChangedMember | ProblemKind::Overridden)
+            || of.kind == ProblemKind::Undeclared && of.component.is_empty()
+    };
+    let found = live.problems.iter().filter(|of| !is_changing || !is_ahead(of));
     issues.extend(found.map(|problem| Issue {
         component: Some(problem.component.clone()).filter(|name| !name.is_empty()),
         members: problem.members.clone(),
+        advice: problem.members.iter().find_map(|name| live.advice.get(name)).cloned(),
         ..Issue::new(Kind::Live(problem.kind), problem.message.clone())
     }));
     issues

@@ -46,6 +46,11 @@ impl StatusReport<'_> {
                 ProblemKind::Unavailable if let Some(host) = self.spare_holder(issue) => {
                     format!("check its servers and its network; to move the VIP, {}", run(&format!("drain {host}")))
                 }
+                ProblemKind::Unavailable if let Some(advice) = &issue.advice => advice.clone(),
+                ProblemKind::Unavailable if self.status.generation > Some(1) => format!(
+                    "start the members that are down; if all run, read their logs. If the last change is the cause, {}",
+                    run("rollback")
+                ),
                 ProblemKind::Unavailable | ProblemKind::Primary => {
                     "start the members that are down; if all run, read their logs".into()
                 }

@@ -3,7 +3,7 @@ use std::fmt::Write as _;
 
 use super::StatusReport;
 use crate::operate::DriftKind;
-use crate::operate::live::State;
+use crate::operate::live::{ProblemKind, State};
 use crate::operate::status::{Issue, Kind, MemberStatus};
 use crate::prove::Verdict;
 use crate::report::text::wrap;
@@ -102,6 +102,10 @@ impl StatusReport<'_> {
         let mut groups: BTreeMap<Verdict, BTreeMap<&str, Vec<String>>> = BTreeMap::new();
         for (name, answer) in hosts.chain(healthy().map(|member| (member.name.clone(), &member.may_fail))) {
             groups.entry(answer.verdict).or_default().entry(&answer.reason).or_default().push(name);
+        }
+        // Beside an outage, that would read like room for a failure.
+        if self.status.problems.iter().any(|issue| issue.kind == Kind::Live(ProblemKind::Unavailable)) {
+            groups.remove(&Verdict::Yes);
         }
         for (verdict, reasons) in groups {
             page.heading(match verdict {

@@ -1,11 +1,12 @@
 //! The ports of a host that other machines can reach.
 
+use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use serde::Serialize;
 
 use crate::emit::Emitter;
-use crate::system::{Host, Id, ListenClaim, Role, Transport, Unit};
+use crate::system::{Host, Id, ListenClaim, Program, Role, Transport, Unit};
 
 /// A port that is not only local.
 #[derive(Serialize)]
@@ -21,7 +22,35 @@ pub(super) struct Open {
     on: String,
 }
 
+/// A port of all balancers of a component.
+#[derive(Serialize)]
+pub(super) struct Entry {
+    name: String,
+    /// Each with its port, with blanks between them.
+    addresses: String,
+}
+
 impl Emitter<'_> {
+    /// Where clients connect if the balancers of a host use its network, and share no VIP.
+    pub(super) fn entries_without_vip(&self, host: Id<Host>) -> Vec<Entry> {
+        let system = self.system;
+        let mut entries: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        for id in self.units_on[host.index()].keys().filter(|id| system.components[**id].program == Program::Haproxy) {
+            let units = system.components[*id].units.iter().map(|unit| &system.units[*unit]);
+            let has_vip = system.vips.values().any(|vip| vip.component == *id);
+            for listen in units.filter(|unit| unit.on_host_network && !has_vip).flat_map(|unit| &unit.listens) {
+                let (claim, addresses) = (&system.listens[*listen], self.listen_addresses(*listen));
+                let Some(open) = self.listed_port(claim, claim.port.known(), &addresses) else { continue };
+                let own = addresses.iter().find(|ip| !ip.is_loopback()).map(|ip| format!("{ip}:{}", open.port));
+                entries
+                    .entry(format!("{}/{}", system.components[*id].name.value, claim.name))
+                    .or_default()
+                    .push(own.unwrap_or(open.at));
+            }
+        }
+        entries.into_iter().map(|(name, addresses)| Entry { name, addresses: addresses.join(" ") }).collect()
+    }
+
     /// The ports with host networking, by number.
     pub(super) fn open(&self, host: Id<Host>) -> Vec<Open> {
         let mut open = Vec::new();

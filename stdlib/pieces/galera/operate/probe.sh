@@ -6,7 +6,7 @@ sql() { timeout 5 mariadb --skip-ssl -NB "$@" 2>&1; }
 sql -e "SHOW GLOBAL VARIABLES LIKE 'version'; SHOW GLOBAL STATUS LIKE 'wsrep%';
     SELECT 'clients', COUNT(*) FROM information_schema.processlist WHERE host LIKE '%:%' AND host NOT RLIKE '^(127[.]|localhost)'" |
     awk -F '\t' '
-    /^ERROR.*(1040|Too many connections)/ { print "unavailable MariaDB is at its limit of connections" }
+    /^ERROR.*(1040|Too many connections)/ { print "unavailable MariaDB is at its limit of connections\nadvice close idle clients, or raise connections= of the piece" }
     { status[$1] = $2 }
     END {
         if (!("wsrep_cluster_status" in status)) exit 1
@@ -24,6 +24,8 @@ export MYSQL_PWD="$APP_PASSWORD"
 reply=$(sql -h 127.0.0.1 -u "$DATABASE" -D "$DATABASE" -e 'SET wsrep_sync_wait = 1; SELECT @@read_only' | tail -n 1)
 case $reply in
 0 | OFF) ;;
+ERROR\ 1040*) printf '%s\n' "unavailable a query of the user $DATABASE fails: $reply" 'advice close idle clients, or raise connections= of the piece' ;;
+ERROR\ 104[459]*) printf '%s\n' "unavailable a query of the user $DATABASE fails: $reply" 'advice the login or its database was changed outside the topology: undo that, or load a backup with hacc restore' ;;
 '' | ERROR*) echo "unavailable a query of the user $DATABASE fails: ${reply:-no reply within 5 s}" ;;
 *) echo 'unavailable read_only is set' ;;
 esac

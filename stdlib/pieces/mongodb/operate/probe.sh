@@ -29,6 +29,7 @@ if (admin.runCommand({ currentOp: 1, opid: 0 }).fsyncLock) {
         if (users.length === 0 || users.some(user => user._id === "admin.admin")) login("admin", "admin", process.env.PASSWORD);
     } catch (error) {
         print("unavailable the user admin cannot log in: " + error.message);
+        if (error.code === 18) print("advice the login was changed outside the topology: undo that");
     }
 }
 quit(0);'

@@ -30,6 +30,10 @@ if os.environ["HACC_AS_CLIENT"]:
         session = psycopg2.connect(host="127.0.0.1", user=user, dbname=user, password=os.environ["APP_PASSWORD"], connect_timeout=6)
     except psycopg2.Error as error:
         print(f"unavailable the user {user} cannot log in:", str(error).split("FATAL:")[-1].strip())
+        if "too many" in str(error) or "connection slots" in str(error):
+            print("advice close idle clients, or raise connections= of the piece")
+        elif "FATAL:" in str(error):
+            print("advice the login or its database was changed outside the topology: undo that, or load a backup with hacc restore")
         raise SystemExit
     cursor = session.cursor()
     cursor.execute("SELECT current_setting('transaction_read_only')::bool, current_setting('synchronous_standby_names')")

@@ -5,7 +5,7 @@ info=$(timeout 5 redis-cli info 2>&1)
 # A replica acknowledges once a second.
 printf '%s\n' "$info" | awk -F '[:,=\r]' '
     /^NOAUTH/ { print "unavailable Redis refuses the password" }
-    /max number of clients/ { print "unavailable Redis is at its limit of clients" }
+    /max number of clients/ { print "unavailable Redis is at its limit of clients\nadvice close idle clients, or raise connections= of the piece" }
     /^redis_version:/ { print "release", $2 }
     /^role:master/ { print "role master\nprimary" }
     /^role:slave/ { print "role replica" }
