@@ -10,6 +10,7 @@ mod consul;
 mod docker;
 mod edges;
 mod elsewhere;
+mod emitted;
 mod fix;
 mod fmt;
 mod forms;

@@ -75,14 +75,15 @@ fn cases(text: &str) -> impl Iterator<Item = (&str, String)> {
 
 #[test]
 fn one_change_each() {
-    let mut out = String::new();
     let text = std::fs::read_to_string("tests/diff_model/pairs.txt").unwrap();
-    for (title, new) in cases(&text) {
+    let case = |(title, new): (&str, String)| {
         let said = between(BASE, &new).unwrap_or_else(|errors| format!("cannot be compared:\n{errors}"));
-        writeln!(out, "{title}\n{said}").unwrap();
+        assert!(!said.contains("hunter"), "what may be a secret is not shown");
+        format!("{title}\n{said}")
+    };
+    for some in cases(&text).map(case).collect::<Vec<_>>().chunks(50) {
+        insta::assert_snapshot!(some.join("\n"));
     }
-    assert!(!out.contains("hunter"), "what may be a secret is not shown");
-    insta::assert_snapshot!(out);
 }
 
 /// The same cluster in other words: formatted, commented and ordered otherwise, parts of it in another file, and what holds

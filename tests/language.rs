@@ -2,6 +2,7 @@
 
 mod random;
 
+use crate::common::snapshots::in_parts;
 use crate::common::{errors, load};
 use hacc::system::Scope;
 use hacc::topology::{Topology, Via};
@@ -48,7 +49,20 @@ fn the_cluster_of_the_notes_can_be_said() {
 
 #[test]
 fn everything_that_can_be_said_arrives() {
-    insta::assert_snapshot!(tree(&topology(EVERYTHING)));
+    // A part for each component, and for the long lists in it.
+    let mut applications = 0;
+    in_parts("everything", &tree(&topology(EVERYTHING)), |line| {
+        let indented = |depth: usize| line.strip_prefix(&"    ".repeat(depth)).filter(|rest| !rest.starts_with(' '));
+        if let Some(list) = indented(1).and_then(|rest| rest.strip_suffix(": [")) {
+            return Some(list.to_owned());
+        }
+        if indented(2) == Some("Application {") {
+            applications += 1;
+            return Some(format!("application-{applications}"));
+        }
+        let list = indented(3)?.strip_suffix(": [")?;
+        (applications == 0 && ["vhosts", "listens", "vips"].contains(&list)).then(|| list.to_owned())
+    });
 }
 
 /// The tree without spans, one line a value.

@@ -34,6 +34,7 @@ mod report;
 mod revision;
 mod secret;
 mod shell;
+mod snapshots;
 mod syntax;
 mod vrrp;
 

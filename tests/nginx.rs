@@ -5,8 +5,6 @@ mod emitted;
 mod reader;
 mod upsync;
 
-use std::fmt::Write as _;
-
 use emitted::{Tree, planned};
 use reader::{Directive, read};
 
@@ -24,16 +22,10 @@ fn conf(tree: &Tree, path: &str) -> Vec<Directive> {
 }
 
 #[test]
-fn every_file_of_those_who_follow() {
-    let tree = planned(TOPOLOGY).unwrap();
-    let mut out = String::new();
-    for (path, file) in &tree {
-        let own = ["web/web/", "web/named/", "web/web2/"].iter().any(|folder| path.starts_with(folder));
-        if own && !path.ends_with("/health") {
-            writeln!(out, "──── {:04o} {} {path}\n{}", file.mode, file.keep, file.text).unwrap();
-        }
+fn only_the_dumps_are_left_to_nginx() {
+    for (path, file) in planned(TOPOLOGY).unwrap() {
+        assert_eq!(file.keep, if path.ends_with(".servers") { "seeded" } else { "managed" }, "{path}");
     }
-    insta::assert_snapshot!(out);
 }
 
 /// The modules accept what is written, ask for the folder in which the application registers, and find a server in the

@@ -7,6 +7,8 @@ use std::process::Command;
 
 use camino::Utf8Path;
 
+use crate::common::snapshots::in_parts;
+
 /// The folder with the topologies.
 const FOLDER: &str = "tests/data/notes";
 /// How many mistakes the notes have.
@@ -31,19 +33,30 @@ fn printed(arguments: &[&str]) -> String {
     out
 }
 
-#[test]
-fn findings() {
-    insta::assert_snapshot!(printed(&["topo.kdl"]));
+/// The rule in the first line of a finding; the last two lines of a report are its summary.
+fn title(line: &str) -> Option<String> {
+    let rule =
+        || ["error[", "warning[", "advice["].iter().find_map(|level| line.strip_prefix(level))?.split(']').next();
+    if line.starts_with(|c: char| c.is_ascii_digit()) { Some("summary") } else { rule() }.map(String::from)
 }
 
 #[test]
 fn findings_and_what_is_only_possible() {
-    insta::assert_snapshot!(printed(&["topo.kdl", "--pedantic"]));
+    let all = printed(&["topo.kdl", "--pedantic"]);
+    in_parts("notes", &all, title);
+    // Without `--pedantic`, fewer findings have the same text.
+    let likely = printed(&["topo.kdl"]);
+    let (findings, summary) = likely.rsplit_once("\n\n").unwrap();
+    for paragraph in findings.split("\n\n") {
+        assert!(all.contains(&format!("{paragraph}\n\n")), "{paragraph}");
+    }
+    let rules: Vec<_> = findings.lines().filter(|line| title(line).is_some()).collect();
+    insta::assert_snapshot!("findings", format!("{}\n\n{summary}", rules.join("\n")));
 }
 
 #[test]
 fn findings_on_the_first_balancers() {
-    insta::assert_snapshot!(printed(&["first.kdl", "--pedantic"]));
+    in_parts("notes-first", &printed(&["first.kdl", "--pedantic"]), title);
 }
 
 /// The rule of each finding, and everything that it says.

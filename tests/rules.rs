@@ -318,6 +318,9 @@ fn what_the_bad_examples_say() {
 
 #[test]
 fn the_list_of_rules_and_a_page_as_text() {
-    insta::assert_snapshot!("list-of-rules", rule_list());
+    let list = rule_list();
+    let (first, second) = list.split_at(list.find("\nm").unwrap() + 1);
+    insta::assert_snapshot!("list-of-rules-a-l", first);
+    insta::assert_snapshot!("list-of-rules-m-z", second);
     insta::assert_snapshot!("explain-vrid-mismatch", explain(lint::rule("vrid-mismatch").unwrap()));
 }

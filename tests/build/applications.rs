@@ -6,26 +6,9 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::{Command, Output};
 
-use super::forms::listing;
 use super::hostile::{HOSTILE, kdl, planned};
 use super::readers;
 use crate::common::site::{Said, Site, Tree};
-
-/// A tree without what belongs to others.
-fn of(site: &Site, wanted: impl Fn(&str) -> bool) -> Tree {
-    site.build().into_iter().filter(|(path, _)| wanted(path)).collect()
-}
-
-#[test]
-fn on_one_host() {
-    let tree = of(&Site::registered(), |path| path.starts_with("app/swoft") || path.starts_with("app/plain"));
-    insta::assert_snapshot!(listing(&tree));
-}
-
-#[test]
-fn across_hosts() {
-    insta::assert_snapshot!(listing(&of(&Site::apart(), |path| path.starts_with("app/") && !path.contains("README"))));
-}
 
 /// What the operator of the machine reads about them.
 #[test]

@@ -2,7 +2,6 @@
 
 use serde_json::Value;
 
-use super::forms::listing;
 use super::hostile::{HOSTILE, kdl, planned};
 use crate::common::site::{Said, Site, Tree};
 
@@ -21,7 +20,7 @@ consul "kv" version="1.20.6" on="web" encrypt="gossip" datacenter="berlin" {
 "#;
 
 /// One server on its host's own network, without a key.
-const ONE: &str = r#"topology "shop"
+pub const ONE: &str = r#"topology "shop"
 host "web" address="192.168.10.10"
 network "lan" subnet="192.168.10.0/24"
 consul "kv" version="1.8.7" on="web" open-files=4096 {
@@ -37,7 +36,7 @@ secret "gossip" "ICEiIyQlJicoKSorLC0uLzAxMjM0NTY3ODk6Ozw9Pj8="
 
 const LOCK: &str = "hacc-lock 1\nsecret \"gossip\"\n";
 
-fn three() -> Site {
+pub fn three() -> Site {
     let site = Site::of(THREE);
     site.write("topo.secrets", SECRETS);
     site.chmod("topo.secrets", 0o600);
@@ -47,16 +46,6 @@ fn three() -> Site {
 
 fn conf(tree: &Tree, path: &str) -> Value {
     serde_json::from_str(&tree[path].text).unwrap()
-}
-
-#[test]
-fn three_servers_on_a_bridge() {
-    insta::assert_snapshot!(listing(&three().build()));
-}
-
-#[test]
-fn one_server_on_its_hosts_own_network() {
-    insta::assert_snapshot!(listing(&Site::of(ONE).build()));
 }
 
 #[test]

@@ -1,54 +1,8 @@
-//! What is emitted, byte by byte, and the rules of form that hold for every file.
-
-use std::collections::BTreeMap;
-use std::fmt::Write as _;
+//! The rules of form that hold for every emitted file.
 
 use serde_json::Value;
 
-use crate::common::site::{MONITOR, Said, Site, Tree};
-
-/// Every file with its mode; a body that came before is only named.
-pub fn listing(tree: &Tree) -> String {
-    let mut out = String::new();
-    let mut seen: BTreeMap<&str, &str> = BTreeMap::new();
-    for (path, file) in tree {
-        if let Some(first) = seen.get(file.text.as_str()) {
-            writeln!(out, "──── {:04o} {path} = {first}", file.mode).unwrap();
-            continue;
-        }
-        seen.insert(&file.text, path);
-        let text = if path == "manifest.json" { without_generator(&file.text) } else { file.text.clone() };
-        writeln!(out, "──── {:04o} {path}\n{text}", file.mode).unwrap();
-    }
-    out
-}
-
-/// The name of the build of hacc is another one after every commit.
-fn without_generator(manifest: &str) -> String {
-    let line = |line: &str| line.trim_start().starts_with("\"generator\": \"hacc ");
-    assert_eq!(manifest.lines().filter(|text| line(text)).count(), 1);
-    manifest.lines().filter(|text| !line(text)).flat_map(|text| [text, "\n"]).collect()
-}
-
-#[test]
-fn the_example() {
-    insta::assert_snapshot!(listing(&Site::srm().build()));
-}
-
-#[test]
-fn the_example_with_quorum_queues() {
-    insta::assert_snapshot!(listing(&Site::quorum().build()));
-}
-
-#[test]
-fn the_example_with_three_hosts() {
-    insta::assert_snapshot!(listing(&Site::three_hosts().build()));
-}
-
-#[test]
-fn nearly_everything_that_can_be_said() {
-    insta::assert_snapshot!(listing(&Site::wide().build()));
-}
+use crate::common::site::{MONITOR, Said, Site};
 
 #[test]
 fn the_examples_and_the_wide_one_have_no_findings() {

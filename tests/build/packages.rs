@@ -11,7 +11,7 @@ secret "cookie" "COOKIEthatNobodyShouldSee2345678"
 salt "mq/app" "AQIDBA=="
 "#;
 
-fn site() -> Site {
+pub fn site() -> Site {
     let site = Site::of(include_str!("../../examples/packages/topo.kdl"));
     site.write("topo.secrets", SECRETS);
     site.chmod("topo.secrets", 0o600);
@@ -32,15 +32,6 @@ fn the_folder_of_a_host_is_a_tree_like_the_machines() {
         .collect();
     insta::assert_snapshot!(paths.join("\n"));
     assert!(!tree.keys().any(|path| path.contains("docker") || path.contains("Dockerfile")));
-}
-
-#[test]
-fn what_a_machine_gets_besides_the_files_for_containers() {
-    let tree = site().build();
-    let new = ["install", "README.txt", "hacc.conf", "rabbitmq-env.conf", "leave-vips", "rabbitmq-start"];
-    let files = tree.iter().filter(|(path, _)| path.starts_with("m2/") && new.iter().any(|name| path.ends_with(name)));
-    let shown: String = files.fold(String::new(), |shown, (path, file)| shown + &format!("== {path}\n{}\n", file.text));
-    insta::assert_snapshot!(shown);
 }
 
 /// The configuration is the one of a container with host networking, but for the places of other files.

@@ -3,6 +3,7 @@
 pub mod folder;
 pub mod on_cpu;
 pub mod site;
+pub mod snapshots;
 
 use std::fmt::Write as _;
 

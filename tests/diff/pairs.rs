@@ -145,27 +145,42 @@ fn without_hunks(json: &str) -> String {
     json.lines().filter(keep).collect::<Vec<_>>().join("\n")
 }
 
+/// The pairs whose snapshots have every format in full. Together they have each section of a report.
+const IN_ALL_FORMATS: [&str; 4] = ["Consul server renamed", "nginx moved", "queue removed", "source of a secret"];
+
+/// A pair's snapshot has its effects and steps: the text up to the files. The other formats are checked for secrets and
+/// against their schema.
 #[test]
 fn one_change_each() {
     let mut settings = insta::Settings::clone_current();
     settings.set_snapshot_path("snapshots");
     settings.set_prepend_module_to_snapshot(false);
     settings.set_omit_expression(true);
+    let _bound = settings.bind_to_scope();
     let (values, form) = (values(), Form::read());
-    assert!(!CHANGES.is_empty());
+    let mut in_all_formats = 0;
     for Change { title, compared, .. } in CHANGES.iter().filter(|change| !change.is_back) {
         let name: String = title.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
-        let said = compared.as_ref().map(formats).map_err(String::clone);
-        holds_none(title, said.as_ref().map_or_else(std::slice::from_ref, <[String; 3]>::as_slice), &values);
-        let said = said.map_or_else(
-            |errors| errors,
-            |[text, markdown, json]| {
-                form.holds(title, &json);
-                format!("{text}\n\n{markdown}\n\n{}", without_hunks(&json))
-            },
-        );
-        settings.bind(|| insta::assert_snapshot!(name, said));
+        let said = compared.as_ref().map(formats);
+        holds_none(title, said.as_ref().map_or_else(|errors| std::slice::from_ref(*errors), |said| said), &values);
+        let [text, markdown, json] = match said {
+            Ok(said) => said,
+            Err(errors) => {
+                insta::assert_snapshot!(name, errors);
+                continue;
+            }
+        };
+        form.holds(title, &json);
+        let (steps, files) = text.split_at(text.find("\nFILES\n").unwrap_or(text.len()));
+        insta::assert_snapshot!(name.as_str(), steps);
+        if IN_ALL_FORMATS.contains(title) {
+            in_all_formats += 1;
+            for (format, said) in [("files", files), ("markdown", &markdown), ("json", &without_hunks(&json))] {
+                insta::assert_snapshot!(format!("format-{format}-{name}"), said);
+            }
+        }
     }
+    assert_eq!(in_all_formats, IN_ALL_FORMATS.len());
 }
 
 /// GitHub takes 65536 characters.

@@ -36,7 +36,11 @@ fn sarif() {
         assert_eq!(rule["help"]["text"], hacc::report::explain(page));
         rule["help"] = "the page".into();
     }
-    insta::assert_snapshot!(serde_json::to_string_pretty(&log).unwrap());
+    let tool = log["runs"][0]["tool"].take();
+    insta::assert_snapshot!("sarif_tool", format!("{tool:#}"));
+    let results = log["runs"][0]["results"].take();
+    insta::assert_snapshot!("sarif_results", format!("{results:#}"));
+    insta::assert_snapshot!(format!("{log:#}"));
 }
 
 #[test]

@@ -14,7 +14,6 @@ use hacc::world::Memory;
 
 /// An emitted file.
 pub struct File {
-    pub mode: u32,
     pub keep: &'static str,
     pub text: String,
 }
@@ -54,7 +53,7 @@ fn tree(text: &str, sources: &mut SourceMap) -> Result<Tree, Vec<Diagnostic>> {
     })?;
     let files = tree.iter().map(|artifact| {
         let text = String::from_utf8(artifact.body.bytes().into_owned()).unwrap();
-        (artifact.path().to_string(), File { mode: artifact.mode, keep: artifact.keep.word(), text })
+        (artifact.path().to_string(), File { keep: artifact.keep.word(), text })
     });
     Ok(files.collect())
 }
