@@ -25,7 +25,7 @@ impl Lowering<'_> {
         let key = PublicKey::parse(&text.value).map_err(|what| {
             self.found.push(
                 Diagnostic::new("recipient-key", format!("the key of `{}` {what}", name.value))
-                    .label(text.span, "")
+                    .label(text.span, "not a usable public key")
                     .note("hacc cannot encrypt secrets for it")
                     .help("write the line of `id_ed25519.pub` or `id_rsa.pub`, or the output of `age-keygen -y FILE`"),
             );
