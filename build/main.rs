@@ -24,6 +24,10 @@ fn main() -> io::Result<()> {
     let made = if env::var("PROFILE").is_ok_and(|profile| profile == "release") {
         commit(&root).map_or_else(String::new, |commit| format!(" ({commit})"))
     } else {
+        if env::var("TARGET").is_ok_and(|target| target == "x86_64-unknown-linux-gnu") {
+            // The tests start hacc thousands of times, and an unoptimised program has 350,000 addresses to relocate.
+            println!("cargo::rustc-link-arg-bins=-no-pie");
+        }
         // A commit alone must not compile everything again.
         " (debug build)".to_owned()
     };

@@ -20,11 +20,15 @@ pub fn closest_within<'a>(word: &str, candidates: impl IntoIterator<Item = &'a s
     let (word, letters) = (word.to_lowercase(), letters(word));
     let mut best: Option<(usize, &str)> = None;
     for candidate in candidates {
-        let longer = candidate.chars().take(LONGEST + 1).count().max(length);
+        let own = candidate[..candidate.floor_char_boundary(4 * LONGEST + 4)].chars().count();
+        if own.abs_diff(length) > most {
+            continue;
+        }
+        let longer = own.max(length);
         let allowed = (longer / 3).max(1).min(most).min(best.map_or(LONGEST, |(distance, _)| distance - 1));
         // One step changes the set of letters by two at most, and comparing sets costs far less than counting steps.
         if longer > LONGEST
-            || candidate.chars().count().abs_diff(length) > allowed
+            || own.abs_diff(length) > allowed
             || (self::letters(candidate) ^ letters).count_ones() as usize > 2 * allowed
         {
             continue;
@@ -65,6 +69,9 @@ fn letters(word: &str) -> u64 {
         '0'..='9' => u32::from(c) - u32::from('0') + 26,
         _ => 36 + u32::from(c) % 28,
     };
+    if word.is_ascii() {
+        return word.bytes().fold(0, |set, c| set | 1 << bit(c.to_ascii_lowercase().into()));
+    }
     word.chars().flat_map(char::to_lowercase).fold(0, |set, c| set | 1 << bit(c))
 }
 
