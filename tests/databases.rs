@@ -10,6 +10,7 @@ use hacc::world::Memory;
 use serde_json::Value;
 
 use crate::common::folder::Folder;
+use crate::common::sweep::scaled;
 
 const CLUSTERS: [&str; 6] = ["bitnami", "galera", "mongodb", "official", "patroni", "redis"];
 
@@ -233,7 +234,7 @@ fn damaged_files_cause_no_panic() {
         seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         usize::try_from(seed >> 33).unwrap() % end
     };
-    for name in CLUSTERS.repeat(40) {
+    for name in CLUSTERS.repeat(scaled(40, 10)) {
         let mut files = cluster(name);
         for text in files.values_mut() {
             let start = below(text.len());

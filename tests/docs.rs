@@ -131,7 +131,7 @@ struct Folder {
 
 impl Folder {
     fn new() -> Self {
-        let dir = tempfile::tempdir().unwrap();
+        let dir = crate::common::scratch();
         for shipped in ["examples", "stdlib"] {
             copy(&Path::new(env!("CARGO_MANIFEST_DIR")).join(shipped), &dir.path().join(shipped));
         }
@@ -148,7 +148,7 @@ impl Folder {
     fn run(&self, script: &str) -> String {
         let programs = Path::new(env!("CARGO_BIN_EXE_hacc")).parent().unwrap().to_owned();
         // A command that is missing from `REACH_HOSTS` must fail, and not contact a host.
-        let stubs = tempfile::tempdir().unwrap();
+        let stubs = crate::common::scratch();
         for name in ["ssh", "docker"] {
             std::os::unix::fs::symlink("/usr/bin/false", stubs.path().join(name)).unwrap();
         }

@@ -14,6 +14,8 @@ use hacc::report::{Item, Style, Summary, Text};
 use hacc::source::SourceMap;
 use hacc::world::{Disk, Memory, World as _};
 
+use crate::common::sweep::scaled;
+
 const FOLDERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/folders");
 
 /// What is found in a folder, in the form of `findings`.
@@ -59,7 +61,7 @@ fn no_damage_stops_the_run() {
         let z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
         usize::try_from((z ^ (z >> 31)) % limit as u64).unwrap()
     };
-    for n in 0..VARIANTS {
+    for n in 0..scaled(VARIANTS, 10) {
         let files = &folders[n % folders.len()];
         let damaged = below(files.len());
         let world = files.iter().enumerate().fold(Memory::new(), |world, (at, (path, bytes))| {

@@ -18,6 +18,8 @@ use hacc::source::SourceMap;
 use hacc::system::Lock;
 use hacc::world::{Disk, Memory, World};
 
+use crate::common::sweep::sample;
+
 fn checked(text: &str, lock: &Lock) -> Result<Checked, String> {
     let world = Memory::new().file("topo.kdl", text);
     check(&world, Utf8Path::new("topo.kdl"), lock, &mut SourceMap::new())
@@ -82,7 +84,7 @@ fn every_topology_comes_back() {
         "tests/diff_model/base.kdl",
     ];
     let (mut wrong, mut count, mut all) = (String::new(), 0, 0);
-    for (name, text) in files.into_iter().map(file).chain(pages()) {
+    for (name, text) in files.into_iter().map(file).chain(sample(pages(), 10)) {
         all += 1;
         if let Some(complaint) = back(&text) {
             count += 1;
@@ -136,8 +138,9 @@ haproxy "lb" version="3.0.11" {
 fn every_folder_becomes_a_topology() {
     let mut wrong = String::new();
     let folders = std::fs::read_dir("tests/data/folders").unwrap().map(|entry| entry.unwrap().path());
-    let folders: Vec<Utf8PathBuf> = folders.map(|path| Utf8PathBuf::from_path_buf(path).unwrap()).collect();
-    for folder in folders.iter().map(|folder| folder.join("files")) {
+    let mut folders: Vec<Utf8PathBuf> = folders.map(|path| Utf8PathBuf::from_path_buf(path).unwrap()).collect();
+    folders.sort();
+    for folder in sample(&folders, 20).map(|folder| folder.join("files")) {
         let Outcome { imported, changes, .. } = outcome(&Disk, folder.as_str());
         if let Err(errors) = changes {
             writeln!(wrong, "── {folder}\n{errors:?}\n{}", imported.text).unwrap();
@@ -187,7 +190,7 @@ fn the_page_is_true() {
 #[test]
 fn the_command_replaces_no_file() {
     use std::os::unix::fs::PermissionsExt as _;
-    let dir = tempfile::tempdir().unwrap();
+    let dir = crate::common::scratch();
     let (folder, out) = (dir.path().join("cluster"), dir.path().join("new.kdl"));
     std::fs::create_dir(&folder).unwrap();
     std::fs::write(folder.join("rabbitmq.conf"), "default_user = shop\ndefault_pass = wJ6mTq9ZsEr4KpVx\n").unwrap();
@@ -227,7 +230,7 @@ fn hacc(dir: &std::path::Path, arguments: &[&str]) -> (Option<i32>, String) {
 
 /// A folder with a copy of one of `tests/data/imports` as `old`, and its topology; what the import has printed.
 fn imported(name: &str) -> (tempfile::TempDir, String) {
-    let (dir, from) = (tempfile::tempdir().unwrap(), Utf8Path::new("tests/data/imports").join(name));
+    let (dir, from) = (crate::common::scratch(), Utf8Path::new("tests/data/imports").join(name));
     for file in Disk.list(&from).unwrap() {
         let to = dir.path().join("old").join(&file);
         std::fs::create_dir_all(to.parent().unwrap()).unwrap();
@@ -241,7 +244,7 @@ fn imported(name: &str) -> (tempfile::TempDir, String) {
 /// Folders as people have them: the report and the topology are as expected, and `hacc diff` lists the same statements.
 #[test]
 fn folders_as_people_have_them() {
-    for entry in Disk.entries(Utf8Path::new("tests/data/imports"), usize::MAX).unwrap() {
+    for entry in sample(Disk.entries(Utf8Path::new("tests/data/imports"), usize::MAX).unwrap(), 3) {
         let name = entry.name;
         let (dir, said) = imported(&name);
         let read = |path: &str| std::fs::read_to_string(dir.path().join(path)).unwrap();

@@ -12,6 +12,8 @@ use hacc::syntax;
 use hacc::system::Lock;
 use hacc::world::Memory;
 
+use crate::common::sweep::{sample, scaled};
+
 fn run(files: &[(&str, &str)]) -> (LintResult, SourceMap) {
     let world = files.iter().fold(Memory::new(), |world, (path, text)| world.file(path, *text));
     let mut sources = SourceMap::new();
@@ -65,7 +67,7 @@ fn broken(text: &str) -> Vec<String> {
 fn no_rule_fires_because_a_part_is_broken() {
     let mut wrong = String::new();
     let (mut cases, mut kept) = (0, 0);
-    for (name, text) in texts() {
+    for (name, text) in sample(texts(), 10) {
         let (whole, sources) = run(&[("topo.kdl", &text)]);
         let whole = said(&whole, &sources);
         for text in broken(&text) {
@@ -80,7 +82,7 @@ fn no_rule_fires_because_a_part_is_broken() {
         }
     }
     eprintln!("{cases} broken texts, {kept} findings");
-    assert!(cases > 1000 && kept > 150, "only {cases} texts, {kept} findings");
+    assert!(cases > scaled(1000, 10) && kept > scaled(150, 30), "only {cases} texts, {kept} findings");
     assert!(wrong.is_empty(), "{wrong}");
 }
 

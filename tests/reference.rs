@@ -17,6 +17,8 @@ use hacc::store::LockFile;
 use hacc::syntax;
 use hacc::world::Memory;
 
+use crate::common::sweep::{is_full, sample};
+
 /// What the examples refer to, and the example of `include` includes.
 const COMMON: &str = r#"
 network "back" on="vm" subnet="172.30.9.0/24"
@@ -115,7 +117,7 @@ fn the_pages_are_up_to_date() {
 #[test]
 fn every_example_builds() {
     let schema = Schema::builtin();
-    let wrong: Vec<String> = (schema.shapes().filter(|shape| !shape.is_document()))
+    let wrong: Vec<String> = sample(schema.shapes().filter(|shape| !shape.is_document()), 7)
         .filter_map(|shape| {
             let text = complete(schema, shape, &shape.example);
             let why =
@@ -131,7 +133,8 @@ fn every_example_builds() {
 fn a_default_that_is_written_changes_no_file() {
     let schema = Schema::builtin();
     let mut other = BTreeMap::new();
-    for shape in schema.shapes().filter(|shape| shape.props.iter().any(|slot| fixed_default(slot).is_some())) {
+    let shapes = schema.shapes().filter(|shape| shape.props.iter().any(|slot| fixed_default(slot).is_some()));
+    for shape in sample(shapes, 7) {
         let files = |name: &str, value: Option<&str>| {
             let text = complete(schema, shape, &with_property(&shape.example, name, value));
             let (_, tree) = built(&text, Need::None, &mut SourceMap::new()).map_err(|errors| errors[0].code)?;
@@ -149,7 +152,7 @@ fn a_default_that_is_written_changes_no_file() {
         }
     }
     for known in NOT_THE_SAME {
-        assert!(other.remove(*known).is_some(), "{known} is the same");
+        assert!(other.remove(*known).is_some() || !is_full(), "{known} is the same");
     }
     assert!(other.is_empty(), "{other:#?}");
 }

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::fs;
+use std::sync::LazyLock;
 
 use camino::{Utf8Path, Utf8PathBuf};
 use hacc::autofix::{Limits, fix_all};
@@ -21,6 +22,7 @@ use hacc::source::SourceMap;
 use hacc::system::{Form, Lock};
 use hacc::topology::build;
 use hacc::world::{Memory, Overlay};
+use rayon::prelude::*;
 
 /// All rules, or the one that the variable `HACC_RULE` names.
 fn selected() -> Vec<&'static Rule> {
@@ -75,6 +77,23 @@ fn lint(rule: &Rule, example: Example<'_>) -> Result<Run, String> {
         Form::Topology => lint_topology(rule, example.text),
         Form::Files => Ok(lint_files(rule, &example.files())),
     }
+}
+
+/// An example with what is found in it.
+type Linted = (Example<'static>, Result<Run, String>);
+
+/// The examples of a rule's page. They are linted once for all tests.
+fn linted(rule: &Rule) -> &'static [Linted] {
+    static ALL: LazyLock<BTreeMap<&str, Vec<Linted>>> = LazyLock::new(|| {
+        let page = |rule: &'static Rule| examples(rule.page).into_iter().map(|of| (of, lint(rule, of))).collect();
+        selected().into_par_iter().map(|rule| (rule.name, page(rule))).collect()
+    });
+    &ALL[rule.name]
+}
+
+/// The same for the bad examples.
+fn bad(rule: &Rule) -> impl Iterator<Item = (Example<'static>, &'static Run)> {
+    linted(rule).iter().filter(|(example, _)| example.bad).map(|(example, run)| (*example, run.as_ref().unwrap()))
 }
 
 fn lint_files(rule: &Rule, files: &[File<'_>]) -> Run {
@@ -149,9 +168,9 @@ impl Run {
 }
 
 /// What is wrong with one example; empty where nothing is.
-fn judge(rule: &Rule, example: Example<'_>) -> String {
+fn judge(rule: &Rule, (example, run): &Linted) -> String {
     let mut out = String::new();
-    let run = match lint(rule, example) {
+    let run = match run {
         Ok(run) => run,
         Err(errors) => return format!("does not build:\n{errors}"),
     };
@@ -188,14 +207,14 @@ fn judge(rule: &Rule, example: Example<'_>) -> String {
 fn every_page_is_true() {
     let mut wrong = String::new();
     for rule in selected() {
-        let examples = examples(rule.page);
+        let examples = linted(rule);
         let needed: &[(Form, bool)] = match rule.check {
             Check::Claims(_) | Check::Proof(_) | Check::Allows(_) => &[(Form::Topology, true), (Form::Topology, false)],
             Check::Both(_) => &[(Form::Topology, true), (Form::Topology, false), (Form::Files, true)],
             Check::Files(_) => &[(Form::Files, true), (Form::Files, false)],
         };
         for (form, bad) in needed {
-            if !examples.iter().any(|example| (example.form, example.bad) == (*form, *bad)) {
+            if !examples.iter().any(|(example, _)| (example.form, example.bad) == (*form, *bad)) {
                 let _ = writeln!(
                     wrong,
                     "── {}: no example of {form:?} that is {}",
@@ -204,8 +223,8 @@ fn every_page_is_true() {
                 );
             }
         }
-        for example in examples {
-            let complaint = judge(rule, example);
+        for linted @ (example, _) in examples {
+            let complaint = judge(rule, linted);
             if !complaint.is_empty() {
                 let kind = if example.bad { "bad" } else { "good" };
                 let _ = writeln!(wrong, "── docs/rules/{}.md:{} ({kind}) {complaint}", rule.name, example.line);
@@ -245,13 +264,12 @@ fn every_fix_of_a_bad_example_mends_it() {
     let mut wrong = String::new();
     let mut rules = BTreeSet::new();
     for rule in selected() {
-        for example in examples(rule.page).into_iter().filter(|example| example.bad) {
-            let run = lint(rule, example).unwrap();
+        for (example, run) in bad(rule) {
             let before = counts(&run.findings);
             for finding in &run.findings {
                 let Some(fix) = &finding.fix else { continue };
                 rules.insert(finding.diagnostic.code);
-                let complaint = match fixed(rule, example, &run, fix) {
+                let complaint = match fixed(rule, example, run, fix) {
                     Err(errors) => errors,
                     Ok(again) => {
                         let after = counts(&again.findings);
@@ -308,10 +326,7 @@ fn every_rule_has_its_page_and_every_page_its_rule() {
 #[test]
 fn what_the_bad_examples_say() {
     for rule in selected() {
-        let mut out = String::new();
-        for example in examples(rule.page).into_iter().filter(|example| example.bad) {
-            out.push_str(&lint(rule, example).unwrap().text());
-        }
+        let out: String = bad(rule).map(|(_, run)| run.text()).collect();
         insta::assert_snapshot!(rule.name, out);
     }
 }

@@ -146,7 +146,7 @@ impl Case {
 impl Staged {
     /// An empty folder.
     pub fn new() -> Self {
-        Self { folder: tempfile::tempdir().unwrap() }
+        Self { folder: crate::common::scratch() }
     }
 
     /// Adds a file.

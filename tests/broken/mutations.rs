@@ -12,6 +12,7 @@ use hacc::world::Memory;
 
 use super::case::Staged;
 use super::place::diagnostics;
+use crate::common::sweep::scaled;
 
 const EXAMPLE: &str = include_str!("../../examples/srm/topo.kdl");
 
@@ -85,7 +86,7 @@ fn edited(numbers: &mut Numbers) -> String {
 fn an_edited_example_is_checked_and_planned_without_panic() {
     let mut numbers = Numbers(0x9e37_79b9_7f4a_7c15);
     let (mut errors, mut plans) = (0, 0);
-    for round in 0..600 {
+    for round in 0..scaled(600, 6) {
         let text = edited(&mut numbers);
         let path = Utf8Path::new("topo.kdl");
         let world = Memory::new().file("topo.kdl", text.as_str());
@@ -127,13 +128,13 @@ fn an_edited_example_is_checked_and_planned_without_panic() {
             }
         }
     }
-    assert!(errors > 100 && plans > 60, "both ends are met: {errors} errors, {plans} plans");
+    assert!(errors > scaled(100, 6) && plans > scaled(60, 10), "both ends are met: {errors} errors, {plans} plans");
 }
 
 #[test]
 fn the_program_answers_every_edit_with_one_of_its_codes() {
     let mut numbers = Numbers(0x1234_5678_9abc_def1);
-    for _ in 0..40 {
+    for _ in 0..scaled(40, 5) {
         let text = edited(&mut numbers);
         let staged = Staged::new();
         staged.put("topo.kdl", text.as_bytes(), 0o644);

@@ -8,6 +8,7 @@ use std::process::{Command, Stdio};
 use serde_json::Value;
 
 use crate::common::site::{Site, hacc, said};
+use crate::common::sweep::scaled;
 
 const WARNS: &str =
     "topology \"t\"\nhost \"a\" address=\"10.0.0.1\"\nnetwork \"n\" on=\"a\" subnet=\"173.200.7.0/24\"\n";
@@ -343,9 +344,9 @@ fn parse_refuses_what_is_no_kdl() {
         ("an ELF header", b"\x7fELF\x02\x01\x01\0\0".to_vec()),
         ("half a character of UTF-16", b"\xff\xfea".to_vec()),
         ("a direction mark", "a \u{202e}".as_bytes().to_vec()),
-        ("open blocks without end", "a {".repeat(200_000).into_bytes()),
-        ("open comments without end", "/*".repeat(200_000).into_bytes()),
-        ("ends without end", "}".repeat(100_000).into_bytes()),
+        ("open blocks without end", "a {".repeat(scaled(200_000, 10)).into_bytes()),
+        ("open comments without end", "/*".repeat(scaled(200_000, 10)).into_bytes()),
+        ("ends without end", "}".repeat(scaled(100_000, 10)).into_bytes()),
     ];
     let site = Site::of("");
     for (what, bytes) in refused {

@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use super::hostile::{HOSTILE, kdl, planned};
 use crate::common::site::{Said, Site, Tree};
+use crate::common::sweep::sample;
 
 /// Three servers on a bridge of one host, of a release whose servers open another port by themselves.
 const THREE: &str = r#"topology "shop"
@@ -211,7 +212,7 @@ fn a_key_from_outside_is_measured_when_the_cluster_is_built() {
 fn a_key_does_not_break_out_of_its_place() {
     let base = planned(&THREE.replace("generate=32 as=\"base64\"", "literal=\"x\"")).ok().unwrap();
     // KDL itself has no NUL.
-    for hostile in HOSTILE.iter().filter(|text| !text.contains('\0')) {
+    for hostile in sample(HOSTILE, 5).filter(|text| !text.contains('\0')) {
         let text = THREE.replace("generate=32 as=\"base64\"", &format!("literal={}", kdl(hostile)));
         let Ok(tree) = planned(&text) else { panic!("{hostile:?}: JSON holds every text") };
         for (path, file) in &tree {

@@ -13,6 +13,7 @@ use serde_json::Value;
 
 use super::readers;
 use crate::common::site::{File, Site, Tree};
+use crate::common::sweep::{sample, scaled};
 
 /// A topology with a place for every text that reaches a file and is not bound to a narrow form.
 const BASE: &str = r#"topology "t"
@@ -336,41 +337,39 @@ fn values_are_refused_where_they_stand_or_read_back_as_they_were() {
     }
     let (mut held, mut refused) = (0, 0);
     let mut wrong = Vec::new();
-    for place in &places {
-        for hostile in HOSTILE {
-            let what = format!("{}: {hostile:?}", place.name);
-            match planned(&with(&places, place.name, hostile)) {
-                Ok(tree) => {
-                    let read = (place.read)(&tree);
-                    let parts = hostile.split(',').map(str::trim).filter(|tag| !tag.is_empty());
-                    let expected =
-                        if place.name == "tags" { parts.collect::<Vec<_>>().join(",") } else { (*hostile).to_owned() };
-                    if !read.iter().all(|value| *value == expected) {
-                        wrong.push(format!("{what} is read as {read:?}"));
-                    }
-                    held += 1;
+    let cases = places.iter().flat_map(|place| HOSTILE.iter().map(move |hostile| (place, hostile)));
+    for (place, hostile) in sample(cases, 16) {
+        let what = format!("{}: {hostile:?}", place.name);
+        match planned(&with(&places, place.name, hostile)) {
+            Ok(tree) => {
+                let read = (place.read)(&tree);
+                let parts = hostile.split(',').map(str::trim).filter(|tag| !tag.is_empty());
+                let expected =
+                    if place.name == "tags" { parts.collect::<Vec<_>>().join(",") } else { (*hostile).to_owned() };
+                if !read.iter().all(|value| *value == expected) {
+                    wrong.push(format!("{what} is read as {read:?}"));
                 }
-                Err((errors, sources)) => {
-                    let there =
-                        errors.iter().flat_map(|error| &error.labels).filter_map(|label| sources.text_of(label.span));
-                    let mut there = there
-                        .filter(|text| *text == kdl(hostile) || place.instead.is_some_and(|name| *text == kdl(name)));
-                    if there.next().is_none() {
-                        wrong.push(format!("{what} is refused elsewhere: {}", errors[0].message));
-                    }
-                    let world = Memory::new().file("topo.kdl", with(&places, place.name, hostile));
-                    let linted =
-                        lint_topology(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut SourceMap::new());
-                    if !errors.iter().all(|error| linted.errors.contains(error)) {
-                        wrong.push(format!("{what} is refused by a build only"));
-                    }
-                    refused += 1;
+                held += 1;
+            }
+            Err((errors, sources)) => {
+                let there =
+                    errors.iter().flat_map(|error| &error.labels).filter_map(|label| sources.text_of(label.span));
+                let mut there =
+                    there.filter(|text| *text == kdl(hostile) || place.instead.is_some_and(|name| *text == kdl(name)));
+                if there.next().is_none() {
+                    wrong.push(format!("{what} is refused elsewhere: {}", errors[0].message));
                 }
+                let world = Memory::new().file("topo.kdl", with(&places, place.name, hostile));
+                let linted = lint_topology(&world, Utf8Path::new("topo.kdl"), &Lock::default(), &mut SourceMap::new());
+                if !errors.iter().all(|error| linted.errors.contains(error)) {
+                    wrong.push(format!("{what} is refused by a build only"));
+                }
+                refused += 1;
             }
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    assert!(held > 500 && refused > 200, "{held} held, {refused} refused");
+    assert!(held > scaled(500, 16) && refused > scaled(200, 16), "{held} held, {refused} refused");
 }
 
 /// Texts of a narrow form cannot be written at all: nothing is built, and the place is shown.
@@ -392,10 +391,11 @@ fn names_and_images_that_would_break_out_are_no_names_and_images() {
         ("every=\"5s\"", "every=@"),
         ("secret \"cookie\"", "secret @"),
     ] {
-        for hostile in [
+        let hostile = [
             "a\"b", "a;b", "a\nb", "$(id)", "${HOME}", "a b", "../../x", "..", "a/../b", "a}b", "#", "a\\", "", "ü",
             "A!",
-        ] {
+        ];
+        for hostile in sample(hostile, 5) {
             let site = Site::of(&base.replacen(from, &form.replace('@', &kdl(hostile)), 1));
             let said = site.run(&["build", "topo.kdl", "-o", "out", "--force", "--format", "json"]);
             assert_eq!(said.code, Some(2), "{form} {hostile:?}: {}", said.out);

@@ -7,8 +7,14 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use crate::common::site::{Site, Tree, changed, tree, without_retired};
+use crate::common::sweep::scaled;
 
-/// Clusters of five, on ten hosts: 200 brokers.
+/// 200 brokers, or 40 in the short form.
+fn brokers() -> usize {
+    scaled(200, 5)
+}
+
+/// Clusters of five, on ten hosts.
 fn large(balance: &str) -> String {
     let mut text = "topology \"large\"\nsecret \"cookie\" generate=20\n".to_owned();
     for rule in ["spof-host", "spof-entry", "cookie-shared", "port-unused", "user-locked-out"] {
@@ -18,7 +24,7 @@ fn large(balance: &str) -> String {
         writeln!(text, "host \"h{host}\" address=\"192.168.1.{}\"", host + 1).unwrap();
         writeln!(text, "network \"n{host}\" on=\"h{host}\" subnet=\"10.{host}.0.0/22\"").unwrap();
     }
-    for cluster in 0..40 {
+    for cluster in 0..brokers() / 5 {
         let host = cluster % 10;
         writeln!(text, "rabbitmq \"mq{cluster}\" version=\"4.1.4\" on=\"h{host}\" cookie=\"cookie\" {{").unwrap();
         writeln!(text, "    attach \"n{host}\"").unwrap();
@@ -45,7 +51,7 @@ fn the_next_build_repairs_the_tree() {
     let start = Instant::now();
     let first = site.build();
     let whole = start.elapsed();
-    assert!(first.len() > 2_000);
+    assert!(first.len() > 10 * brokers());
     site.write("topo.kdl", &large("source").replace("-4\"\n", "-9\"\n"));
     let second = without_retired(site.build());
     site.write("topo.kdl", &large("leastconn"));
@@ -100,5 +106,5 @@ fn a_first_build_that_is_killed_makes_no_second_secret() {
     let cookie =
         cookie.lines().find_map(|line| line.strip_prefix("secret \"cookie\" ")).unwrap().trim_matches('"').to_owned();
     let cookies = tree.iter().filter(|(path, _)| path.ends_with("/.erlang.cookie"));
-    assert_eq!(cookies.filter(|(_, file)| file.text == format!("{cookie}\n")).count(), 200);
+    assert_eq!(cookies.filter(|(_, file)| file.text == format!("{cookie}\n")).count(), brokers());
 }

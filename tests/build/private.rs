@@ -4,6 +4,7 @@ use std::fs;
 use std::process::Command;
 
 use crate::common::site::{Site, copy, inodes, said, tree};
+use crate::common::sweep::sample;
 
 const TOPOLOGY: &str = r#"topology "shop"
 host "vm" address="192.168.10.10"
@@ -130,7 +131,7 @@ fn a_comparison_notices_exactly_the_changed_password_and_shows_none() {
         .into_iter()
         .enumerate();
     let cases = cases.map(|(n, node)| ("docker", n, node)).chain([0, 1].map(|n| ("kubernetes", n, "rollout restart")));
-    for (target, n, affected) in cases {
+    for (target, n, affected) in sample(cases, 6) {
         let site = Site::of(&format!("{TOPOLOGY}{SERVICES}"));
         let build = |out: &str| shown(&site, &format!("build --target {target} -o {out}"), 0);
         build("old");

@@ -4,14 +4,29 @@ pub mod folder;
 pub mod on_cpu;
 pub mod site;
 pub mod snapshots;
+pub mod sweep;
 
 use std::fmt::Write as _;
+use std::sync::LazyLock;
 
 use camino::Utf8Path;
 use hacc::diagnostic::Diagnostic;
 use hacc::source::SourceMap;
 use hacc::topology::Topology;
 use hacc::world::Memory;
+use rustix::fs::StatVfs;
+use tempfile::TempDir;
+
+/// A temporary folder. It is in memory if there is room, since hacc waits for the disk after each write. `TMPDIR` overrides that.
+pub fn scratch() -> TempDir {
+    const MEMORY: &str = "/dev/shm";
+    static FITS: LazyLock<bool> = LazyLock::new(|| {
+        // `ST_NOEXEC` of Linux: mocks could not be started.
+        let fits = |of: StatVfs| of.f_bavail * of.f_frsize > 1 << 30 && of.f_flag.bits() & 8 == 0;
+        std::env::var_os("TMPDIR").is_none() && rustix::fs::statvfs(MEMORY).is_ok_and(fits)
+    });
+    if *FITS { tempfile::tempdir_in(MEMORY) } else { tempfile::tempdir() }.unwrap()
+}
 
 /// Plain text of diagnostics: every label with its place and the text that it covers.
 pub fn plain(diagnostics: &[Diagnostic], sources: &SourceMap) -> String {

@@ -78,7 +78,7 @@ impl Site {
     }
 
     fn copy_of(name: &str) -> Self {
-        let site = Self { dir: tempfile::tempdir().unwrap() };
+        let site = Self { dir: super::scratch() };
         copy(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/build").join(name), site.dir.path());
         site.chmod("topo.secrets", 0o600);
         site
@@ -86,7 +86,7 @@ impl Site {
 
     /// A topology of this text, and nothing beside it.
     pub fn of(text: &str) -> Self {
-        let site = Self { dir: tempfile::tempdir().unwrap() };
+        let site = Self { dir: super::scratch() };
         site.write("topo.kdl", text);
         site
     }

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use super::pairs::{CHANGES, Change};
 use super::schema::Form;
 use crate::common::site::Site;
+use crate::common::sweep::scaled;
 
 const HOSTS: &str = include_str!("../../examples/three-hosts/topo.kdl");
 const PACKAGES: &str = include_str!("../../examples/packages/topo.kdl");
@@ -80,7 +81,10 @@ fn flags_and_waits_agree_with_the_commands_of_all_pairs() {
         manual += impact.steps.iter().filter(|step| step.is_manual()).count();
         destructive += impact.destructive.len();
     }
-    assert!(waits > 300 && manual > 5 && destructive > 30, "{waits} {manual} {destructive}");
+    assert!(
+        waits > scaled(300, 2) && manual > scaled(5, 2) && destructive > scaled(30, 3),
+        "{waits} {manual} {destructive}"
+    );
 }
 
 /// The JSON of a change after a build with these options.

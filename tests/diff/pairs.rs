@@ -13,6 +13,7 @@ use rayon::prelude::*;
 use super::schema::Form;
 use super::secrets::{holds_none, values};
 use crate::common;
+use crate::common::sweep::is_full;
 
 pub const BASE: &str = include_str!("../diff_model/base.kdl");
 
@@ -94,7 +95,7 @@ pub struct Change {
     pub compared: Result<Compared<'static>, String>,
 }
 
-/// All pairs, there and back. They are compared once for all tests.
+/// All pairs, there and back; the short form goes back for one in six. They are compared once for all tests.
 pub static CHANGES: LazyLock<Vec<Change>> = LazyLock::new(|| {
     let change = |title, is_back, old: &str, new: &str| {
         let compared = read(Place::of(old), Place::of(new)).map(|sides| {
@@ -104,8 +105,12 @@ pub static CHANGES: LazyLock<Vec<Change>> = LazyLock::new(|| {
         Change { title, is_back, compared }
     };
     // Few jobs: a thread that waits for hacc's own pool runs further ones on its stack.
-    let pairs = pairs().into_par_iter().with_min_len(32);
-    pairs.flat_map_iter(|(title, old, new)| [change(title, false, old, &new), change(title, true, &new, old)]).collect()
+    let pairs = pairs().into_par_iter().enumerate().with_min_len(32);
+    let both = pairs.flat_map_iter(|(n, (title, old, new))| {
+        let back = (is_full() || n % 6 == 0).then(|| change(title, true, &new, old));
+        [change(title, false, old, &new)].into_iter().chain(back)
+    });
+    both.collect()
 });
 
 /// All pairs: a title, the old text and the new one. Of each case, `tests/diff_model/pairs.txt` and the lists beside this file have
@@ -149,7 +154,7 @@ fn without_hunks(json: &str) -> String {
 const IN_ALL_FORMATS: [&str; 4] = ["Consul server renamed", "nginx moved", "queue removed", "source of a secret"];
 
 /// A pair's snapshot has its effects and steps: the text up to the files. The other formats are checked for secrets and
-/// against their schema.
+/// against their schema, in the short form for one pair in six.
 #[test]
 fn one_change_each() {
     let mut settings = insta::Settings::clone_current();
@@ -159,20 +164,27 @@ fn one_change_each() {
     let _bound = settings.bind_to_scope();
     let (values, form) = (values(), Form::read());
     let mut in_all_formats = 0;
-    for Change { title, compared, .. } in CHANGES.iter().filter(|change| !change.is_back) {
+    for (n, Change { title, compared, .. }) in CHANGES.iter().filter(|change| !change.is_back).enumerate() {
         let name: String = title.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
-        let said = compared.as_ref().map(formats);
-        holds_none(title, said.as_ref().map_or_else(|errors| std::slice::from_ref(*errors), |said| said), &values);
-        let [text, markdown, json] = match said {
-            Ok(said) => said,
+        let compared = match compared {
+            Ok(compared) => compared,
             Err(errors) => {
+                holds_none(title, std::slice::from_ref(errors), &values);
                 insta::assert_snapshot!(name, errors);
                 continue;
             }
         };
-        form.holds(title, &json);
+        let text = difference_text(compared, Style::default());
         let (steps, files) = text.split_at(text.find("\nFILES\n").unwrap_or(text.len()));
         insta::assert_snapshot!(name.as_str(), steps);
+        if !(is_full() || n % 6 == 0 || IN_ALL_FORMATS.contains(title)) {
+            holds_none(title, &[text], &values);
+            continue;
+        }
+        let said = [text.clone(), difference_markdown(compared), difference_json(compared)];
+        holds_none(title, &said, &values);
+        let [_, markdown, json] = said;
+        form.holds(title, &json);
         if IN_ALL_FORMATS.contains(title) {
             in_all_formats += 1;
             for (format, said) in [("files", files), ("markdown", &markdown), ("json", &without_hunks(&json))] {

@@ -1,6 +1,7 @@
 //! No value of a secret is shown, whatever differs and however it is shown.
 
 use super::pairs::{BASE, Place, STORE, pairs, said};
+use crate::common::sweep::{sample, scaled};
 
 /// Another store: every value in it is another one.
 const OTHER: &str = r#"hacc-secrets 1
@@ -49,14 +50,14 @@ pub fn holds_none(title: &str, said: &[String], values: &[String]) {
 fn no_pair_shows_one() {
     let values = values();
     let mut compared = 0;
-    for (title, old, new) in pairs() {
+    for (title, old, new) in sample(pairs(), 12) {
         let (a, b) = (Place::of(old), Place::of(&new));
         let others = Place { store: OTHER, variable: "ENVIRONMENTpassword8", file: "FILEpassword8", ..b };
         let said = said(others, a);
         compared += usize::from(said.is_ok());
         holds_none(title, &said.map_or_else(|errors| vec![errors], Vec::from), &values);
     }
-    assert!(compared > 80, "{compared}");
+    assert!(compared > scaled(80, 12), "{compared}");
 }
 
 #[test]

@@ -7,6 +7,7 @@ use hacc::diff::Side;
 use hacc::diff::impact::{Class, Step};
 
 use super::pairs::{CHANGES, Change, Place, compared, pairs};
+use crate::common::sweep::scaled;
 
 /// A container or a network, by its host and name.
 type Name = (String, String);
@@ -271,7 +272,7 @@ fn every_step_can_be_done() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    assert!(done > 500, "{done}");
+    assert!(done > scaled(500, 2), "{done}");
 }
 
 /// What is done for a pair, there or back, and who is cut off.

@@ -16,6 +16,8 @@ use hacc::system::Lock;
 use hacc::world::Memory;
 use rayon::prelude::*;
 
+use crate::common::sweep::{is_full, sample};
+
 /// The file can be checked as a language; a few of its lines say what no cluster can be.
 const REPAIRS: &[(&str, &str)] = &[
     ("\"some-rule\"", "\"single-server\""),
@@ -195,7 +197,8 @@ fn nothing_that_can_be_said_is_forgotten() {
     let (document, _) = syntax::read(sources.get(id));
 
     // The last one: whether files change, and nothing is said.
-    let tried = places(&document).into_par_iter().map(|Place { name, span, instead, declares }| {
+    let places: Vec<_> = sample(places(&document), 20).collect();
+    let tried = places.into_par_iter().map(|Place { name, span, instead, declares }| {
         let here = instead.iter().map(|other| {
             let mut new = text.clone();
             new.replace_range(span.start as usize..span.end as usize, other);
@@ -226,6 +229,10 @@ fn nothing_that_can_be_said_is_forgotten() {
         tried.iter().filter(|(.., forgotten)| *forgotten).map(|(name, ..)| name).collect();
     let told = of(Heard::Told);
     assert_eq!(forgotten, BTreeSet::new(), "files change, and nothing is said");
+    assert!(!told.is_empty());
+    if !is_full() {
+        return;
+    }
     // What says nothing to a machine, and what holds anyway where it is not written.
     insta::assert_snapshot!("says_nothing_to_a_machine", lines(of(Heard::Silent).difference(&told)));
     // What has to be there.

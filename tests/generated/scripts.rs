@@ -6,6 +6,7 @@ use hacc::world::Memory;
 
 use super::{has, places};
 use crate::common::folder::Folder;
+use crate::common::sweep::scaled;
 
 const PROXY: &str = "defaults\n timeout connect 5s\nfrontend f\n bind :80\n default_backend $POOL\nbackend app\n server a 10.0.0.1:80\n";
 const SITE: &str =
@@ -129,7 +130,7 @@ fn damaged_scripts_have_findings_only_in_written_files() {
         seed % below
     };
     let mut generated = 0;
-    for _ in 0..300 {
+    for _ in 0..scaled(300, 10) {
         let mut texts = [script("cat >FILE <<-E\nTEXTE\nenvsubst </in/lb.tpl >>FILE"), PROXY.to_owned()];
         for _ in 0..4 {
             let text = &mut texts[next(2)];
@@ -147,5 +148,5 @@ fn damaged_scripts_have_findings_only_in_written_files() {
         }
         generated += sources.iter().filter(|(_, source)| source.generated().is_some()).count();
     }
-    assert!(generated > 150, "{generated}");
+    assert!(generated > scaled(150, 10), "{generated}");
 }

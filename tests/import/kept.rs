@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use super::lost::{DEFAULTS, SERVERS, left, of};
+use crate::common::sweep::scaled;
 
 /// The topology of files of which nothing is left out. It has these parts, in this order.
 fn whole(files: &[(&str, &str)], parts: &[&str]) -> String {
@@ -107,7 +108,7 @@ fn random_rules_are_kept() {
         ("http-request redirect location https://ops:Hunter2pw@a.example/ if", "@a.example"),
     ];
     let mut seed: usize = 7;
-    for _ in 0..12 {
+    for _ in 0..scaled(12, 6) {
         let (mut text, mut parts) = (format!("{DEFAULTS}listen web\n bind :80\n"), Vec::new());
         for n in 0..4 {
             seed = seed * 75 % 65_537;

@@ -6,6 +6,7 @@ use jsonschema::Validator;
 use serde_json::{Value, json};
 
 use crate::common::folder::{CLEAN, Folder, Said, TOPO, WARNS, WRONG, said};
+use crate::common::sweep::{sample, scaled};
 
 fn read(path: &str) -> Value {
     serde_json::from_str(&fs::read_to_string(path).unwrap()).unwrap()
@@ -82,7 +83,7 @@ fn outputs(format: &str) -> Vec<(String, Value)> {
     }
     files.sort();
     files.dedup_by(|a, b| a.0 == b.0);
-    let files: Vec<(&str, &str)> = files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
+    let files: Vec<(&str, &str)> = sample(&files, 10).map(|(name, text)| (name.as_str(), text.as_str())).collect();
     let mut arguments: Vec<&str> = files.iter().map(|(name, _)| *name).collect();
     arguments.extend(["--pedantic", "--format", format]);
     add("everything", Folder::new(&files).lint(&arguments));
@@ -98,7 +99,7 @@ fn json_has_the_form_that_its_schema_says() {
         holds(&closed, value, of);
     }
     let (_, everything) = outputs.last().unwrap();
-    assert!(everything["diagnostics"].as_array().unwrap().len() > 200);
+    assert!(everything["diagnostics"].as_array().unwrap().len() > scaled(200, 10));
     // It would notice.
     for (pointer, wrong) in [
         ("/version", Value::from(2)),
@@ -119,15 +120,16 @@ fn json_has_the_form_that_its_schema_says() {
 #[test]
 fn sarif_is_the_part_of_the_standard_that_hacc_uses() {
     let schema = validator(&read("tests/data/sarif-of-hacc.schema.json"));
-    for (of, log) in outputs("sarif") {
-        holds(&schema, &log, &of);
+    let mut outputs = outputs("sarif");
+    for (of, log) in &outputs {
+        holds(&schema, log, of);
         let run = &log["runs"][0];
         for result in run["results"].as_array().unwrap() {
             let index = usize::try_from(result["ruleIndex"].as_u64().unwrap()).unwrap();
             assert_eq!(run["tool"]["driver"]["rules"][index]["id"], result["ruleId"], "{of}");
         }
     }
-    let mut mutated = outputs("sarif").swap_remove(0).1;
+    let mut mutated = outputs.swap_remove(0).1;
     mutated["runs"][0]["results"][0]["level"] = "advice".into();
     assert!(!schema.is_valid(&mutated));
 }
@@ -163,7 +165,7 @@ fn gitlab_gets_the_fields_that_it_requires() {
         prints.dedup();
         assert_eq!(prints.len(), all, "{of}: GitLab shows one of those with the same fingerprint");
     }
-    assert!(outputs.last().unwrap().1.as_array().unwrap().len() > 200);
+    assert!(outputs.last().unwrap().1.as_array().unwrap().len() > scaled(200, 10));
     let mut mutated = outputs[0].1.clone();
     mutated[0]["location"]["path"] = "./topo.kdl".into();
     assert!(!schema.is_valid(&mutated));

@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 use hacc::values::FailureKind;
 
 use super::{answer, entry, written};
+use crate::common::sweep::scaled;
 
 /// Numbers that are the same in every run (splitmix64).
 struct Random(u64);
@@ -134,7 +135,7 @@ fn no_pair_of_failures_breaks_what_survives_two() {
 fn routes_and_dependencies_survive_as_many_hosts_as_their_weakest_part() {
     let mut random = Random(38);
     let mut seen = [0; 4];
-    for _ in 0..150 {
+    for _ in 0..scaled(150, 6) {
         let mut text = String::from("topology \"t\"\nnetwork \"lan\" subnet=\"10.0.0.0/24\"\n");
         for host in 0..6 {
             let _ = writeln!(text, "host \"h{host}\" address=\"10.0.0.1{host}\"");
@@ -172,5 +173,5 @@ fn routes_and_dependencies_survive_as_many_hosts_as_their_weakest_part() {
         );
         seen[expected] += 1;
     }
-    assert!(seen.iter().all(|count| *count > 0), "{seen:?}");
+    assert!(seen.iter().filter(|count| **count > 0).count() >= scaled(seen.len(), 2), "{seen:?}");
 }

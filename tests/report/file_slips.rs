@@ -9,6 +9,7 @@ use hacc::world::Memory;
 use rayon::prelude::*;
 
 use super::slips::{Random, leaks, slip};
+use crate::common::sweep::scaled;
 
 const FILES: [(&str, &str); 6] = [
     ("lb1/keepalived.conf", include_str!("files/lb1/keepalived.conf")),
@@ -60,7 +61,7 @@ fn shown(path: &str, text: &str, judged: bool) -> Vec<(&'static str, String)> {
 fn no_slip_in_a_file_shows_a_secret() {
     let mut random = Random(7);
     let variants: Vec<(&str, (String, String))> =
-        FILES.iter().cycle().take(VARIANTS).map(|(path, text)| (*path, slip(text, &mut random))).collect();
+        FILES.iter().cycle().take(scaled(VARIANTS, 15)).map(|(path, text)| (*path, slip(text, &mut random))).collect();
     let mut found: Vec<String> = variants
         .par_iter()
         .enumerate()

@@ -18,6 +18,8 @@ use hacc::system::Lock;
 use hacc::world::{Memory, Overlay};
 use rayon::prelude::*;
 
+use crate::common::sweep::scaled;
+
 /// Small ones: there are thousands of variants.
 const TOPOLOGIES: [&str; 3] =
     [include_str!("slips/brokers.kdl"), include_str!("slips/balancers.kdl"), include_str!("slips/application.kdl")];
@@ -249,8 +251,12 @@ fn no_slip_of_the_pen_shows_a_secret() {
         }
     }
     let mut random = Random(12);
-    let variants: Vec<(&str, (String, String))> =
-        TOPOLOGIES.iter().cycle().take(VARIANTS).map(|topology| (*topology, slip(topology, &mut random))).collect();
+    let variants: Vec<(&str, (String, String))> = TOPOLOGIES
+        .iter()
+        .cycle()
+        .take(scaled(VARIANTS, 15))
+        .map(|topology| (*topology, slip(topology, &mut random)))
+        .collect();
     let found: Mutex<BTreeMap<String, String>> = Mutex::default();
     variants.par_iter().enumerate().for_each(|(n, (topology, (text, slip)))| {
         for (output, said) in outputs(text, (n % COMPARED == 0).then_some(*topology)) {
@@ -262,7 +268,7 @@ fn no_slip_of_the_pen_shows_a_secret() {
     });
     let found = found.into_inner().unwrap();
     let shown: Vec<String> = found.iter().take(60).map(|(slip, line)| format!("{slip}\n    {line}")).collect();
-    assert!(found.is_empty(), "{} of {VARIANTS} variants show a secret:\n{}", found.len(), shown.join("\n"));
+    assert!(found.is_empty(), "{} of {} variants show a secret:\n{}", found.len(), variants.len(), shown.join("\n"));
 }
 
 /// What people write with a secret in it, as it is meant or with one slip, and what it stands instead of.

@@ -6,6 +6,7 @@ use hacc::syntax::{MAX_DEPTH, print};
 
 use super::support::read;
 use crate::common::on_cpu::on_cpu;
+use crate::common::sweep::scaled;
 
 /// Reads and prints `text` in a thread with a stack of 2 MiB; returns how many nodes and errors there were.
 fn survive(name: &str, text: String) -> (usize, usize) {
@@ -24,16 +25,26 @@ fn survive(name: &str, text: String) -> (usize, usize) {
     thread.unwrap().join().expect("no panic, no overflow")
 }
 
-const N: usize = 100_000;
-const MB: usize = 1_000_000;
+/// Repeats of a node or a line.
+fn many() -> usize {
+    scaled(100_000, 10)
+}
+
+/// Repeats of a few characters.
+fn most() -> usize {
+    10 * many()
+}
 
 #[test]
 fn deep_nesting_is_an_error_and_what_is_not_too_deep_is_read() {
-    assert_eq!(survive("open and close", format!("{}{}", "n { ".repeat(N), "}".repeat(N))), (MAX_DEPTH + 1, 1));
-    assert_eq!(survive("open", "n { ".repeat(N)), (MAX_DEPTH + 1, 2));
-    assert_eq!(survive("commented out", format!("{}{}", "n /-{ ".repeat(N), "}".repeat(N))), (1, 1));
-    assert_eq!(survive("nodes commented out", format!("{}{}", "/-n { ".repeat(N), "}".repeat(N))), (0, 1));
-    assert_eq!(survive("no names", "{".repeat(N)).0, 0);
+    assert_eq!(
+        survive("open and close", format!("{}{}", "n { ".repeat(many()), "}".repeat(many()))),
+        (MAX_DEPTH + 1, 1)
+    );
+    assert_eq!(survive("open", "n { ".repeat(many())), (MAX_DEPTH + 1, 2));
+    assert_eq!(survive("commented out", format!("{}{}", "n /-{ ".repeat(many()), "}".repeat(many()))), (1, 1));
+    assert_eq!(survive("nodes commented out", format!("{}{}", "/-n { ".repeat(many()), "}".repeat(many()))), (0, 1));
+    assert_eq!(survive("no names", "{".repeat(many())).0, 0);
 }
 
 #[test]
@@ -53,26 +64,26 @@ fn the_greatest_depth_is_no_error() {
 
 #[test]
 fn long_runs_of_one_thing() {
-    assert_eq!(survive("stars", format!("/*{}", "*".repeat(MB))), (0, 1));
-    assert_eq!(survive("stars and slashes", format!("/*{}", "/*".repeat(MB))), (0, 1));
-    assert_eq!(survive("nested comments", format!("{}{}", "/*".repeat(MB), "*/".repeat(MB))), (0, 0));
-    assert_eq!(survive("hashes", "#".repeat(MB)), (0, 1));
-    assert_eq!(survive("hashes in a raw string", format!("n #\"{}", "\"".repeat(MB))).1, 1);
-    assert_eq!(survive("almost closed", format!("n ##\"{}\"##", "\"#".repeat(MB))), (1, 0));
-    assert_eq!(survive("raw strings that never close", "n ####\"\n".repeat(N)).1, 101);
-    assert_eq!(survive("backslashes", format!("n \"{}\"", "\\\\".repeat(MB))), (1, 0));
-    assert_eq!(survive("escaped spaces", format!("n \"\\{}\"", " ".repeat(MB))), (1, 0));
-    assert_eq!(survive("continuations", format!("n{}", " \\\n".repeat(MB))), (1, 0));
-    assert_eq!(survive("closing braces", "}".repeat(MB)), (0, 101));
-    assert_eq!(survive("semicolons", ";".repeat(MB)), (0, 101));
-    assert_eq!(survive("parentheses", format!("n {}", "(".repeat(MB))).1, 101);
-    assert_eq!(survive("types", format!("n {}", "(t)".repeat(MB))).1, 101);
-    assert_eq!(survive("slashdashes", "/-".repeat(MB)).1, 2);
-    assert_eq!(survive("equals", format!("n {}", "=".repeat(MB))).1, 101);
-    assert_eq!(survive("digits", format!("n {}", "9".repeat(MB))), (1, 0));
-    assert_eq!(survive("hexadecimal digits", format!("n 0x{}", "f".repeat(MB))), (1, 0));
-    assert_eq!(survive("quotes", format!("n {}", "\"".repeat(MB))).0, 1);
-    assert_eq!(survive("NUL", "\0".repeat(MB)).1, 101);
+    assert_eq!(survive("stars", format!("/*{}", "*".repeat(most()))), (0, 1));
+    assert_eq!(survive("stars and slashes", format!("/*{}", "/*".repeat(most()))), (0, 1));
+    assert_eq!(survive("nested comments", format!("{}{}", "/*".repeat(most()), "*/".repeat(most()))), (0, 0));
+    assert_eq!(survive("hashes", "#".repeat(most())), (0, 1));
+    assert_eq!(survive("hashes in a raw string", format!("n #\"{}", "\"".repeat(most()))).1, 1);
+    assert_eq!(survive("almost closed", format!("n ##\"{}\"##", "\"#".repeat(most()))), (1, 0));
+    assert_eq!(survive("raw strings that never close", "n ####\"\n".repeat(many())).1, 101);
+    assert_eq!(survive("backslashes", format!("n \"{}\"", "\\\\".repeat(most()))), (1, 0));
+    assert_eq!(survive("escaped spaces", format!("n \"\\{}\"", " ".repeat(most()))), (1, 0));
+    assert_eq!(survive("continuations", format!("n{}", " \\\n".repeat(most()))), (1, 0));
+    assert_eq!(survive("closing braces", "}".repeat(most())), (0, 101));
+    assert_eq!(survive("semicolons", ";".repeat(most())), (0, 101));
+    assert_eq!(survive("parentheses", format!("n {}", "(".repeat(most()))).1, 101);
+    assert_eq!(survive("types", format!("n {}", "(t)".repeat(most()))).1, 101);
+    assert_eq!(survive("slashdashes", "/-".repeat(most())).1, 2);
+    assert_eq!(survive("equals", format!("n {}", "=".repeat(most()))).1, 101);
+    assert_eq!(survive("digits", format!("n {}", "9".repeat(most()))), (1, 0));
+    assert_eq!(survive("hexadecimal digits", format!("n 0x{}", "f".repeat(most()))), (1, 0));
+    assert_eq!(survive("quotes", format!("n {}", "\"".repeat(most()))).0, 1);
+    assert_eq!(survive("NUL", "\0".repeat(most())).1, 101);
     assert_eq!(
         survive("one line of blocks", format!("{}\n{}", "n { ".repeat(200), "}\n".repeat(200)).repeat(50)),
         (10_000, 0)
@@ -81,11 +92,11 @@ fn long_runs_of_one_thing() {
 
 #[test]
 fn long_lines_and_long_strings() {
-    assert_eq!(survive("one line", format!("n{}", " é=\"ü\" 1".repeat(N))), (1, 0));
-    assert_eq!(survive("lines in a string", format!("n \"\"\"\n{}  \"\"\"", "  é \\\n x\n".repeat(N))), (1, 0));
-    assert_eq!(survive("bad lines in a string", format!("n \"\"\"\n{}  \"\"\"", "x\n".repeat(N))), (1, 1));
-    assert_eq!(survive("open multi-line strings", "n \"\"\"x\n".repeat(N)).1, 101);
-    assert_eq!(survive("one line of errors", "n\"".repeat(N)).1, 1);
+    assert_eq!(survive("one line", format!("n{}", " é=\"ü\" 1".repeat(many()))), (1, 0));
+    assert_eq!(survive("lines in a string", format!("n \"\"\"\n{}  \"\"\"", "  é \\\n x\n".repeat(many()))), (1, 0));
+    assert_eq!(survive("bad lines in a string", format!("n \"\"\"\n{}  \"\"\"", "x\n".repeat(many()))), (1, 1));
+    assert_eq!(survive("open multi-line strings", "n \"\"\"x\n".repeat(many())).1, 101);
+    assert_eq!(survive("one line of errors", "n\"".repeat(many())).1, 1);
 }
 
 #[test]

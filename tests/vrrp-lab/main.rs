@@ -9,6 +9,9 @@ mod random;
 mod real;
 mod rows;
 mod simulator;
+#[allow(dead_code)] // the main program uses all of it
+#[path = "../common/sweep.rs"]
+mod sweep;
 
 use std::fmt::Write as _;
 use std::path::PathBuf;
@@ -56,7 +59,7 @@ fn story(case: &Case, release: Version, told: &[(&str, &[String])]) -> String {
 #[test]
 fn predictions_and_the_simulator_agree_on_random_clusters() {
     let mut wrong = Vec::new();
-    for case in (0..400).map(random::case) {
+    for case in sweep::sample(0..400, 10).map(random::case) {
         for release in RELEASES {
             let (predicted, simulated) = (predict::predict(&case, release), simulator::simulate(&case, release, None));
             if predicted != simulated {
