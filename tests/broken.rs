@@ -15,6 +15,7 @@ mod place;
 
 use std::collections::BTreeSet;
 
+use crate::common::sweep::is_full;
 use case::{Case, Expected, Side};
 
 /// Cases whose main label stands elsewhere with good reason; another label of theirs marks the place.
@@ -102,11 +103,13 @@ fn every_class_is_tested() {
     assert_eq!(case::classes(), CLASSES);
 }
 
-/// Checks every case of a class, and tells of all that fail.
+/// Checks every case of a class, and tells of all that fail. The short form compares all texts, and checks the rest for one case.
 fn class(name: &str) {
     let mut wrong = Vec::new();
-    for case in case::of_class(name) {
-        wrong.extend(broken(&case).into_iter().chain(fixed(&case)).map(|what| format!("{}: {what}", case.name)));
+    for (n, case) in case::of_class(name).into_iter().enumerate() {
+        if n == 0 || is_full() {
+            wrong.extend(broken(&case).into_iter().chain(fixed(&case)).map(|what| format!("{}: {what}", case.name)));
+        }
         snapshot(&case);
     }
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));

@@ -13,6 +13,8 @@ use hacc::report::{Item, Style, Summary, Text, json};
 use hacc::source::{SourceMap, Span};
 use proptest::prelude::*;
 
+use crate::common::sweep::random_cases;
+
 fn plain(map: &SourceMap, hidden: &[Span], diagnostic: &Diagnostic) -> String {
     styled(map, hidden, diagnostic, Style { color: false, unicode: true, width: 80 })
 }
@@ -263,6 +265,8 @@ fn ten_thousand_diagnostics_take_a_moment() {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig::with_cases(random_cases(256)))]
+
     #[test]
     fn no_text_and_no_place_stops_the_renderer(
         text in r"([ -~\t\r\n]|\PC|[\x00-\x1f]|é|漢|\u{1F600}|\u{200d}|\r\n|\n){0,200}",

@@ -9,6 +9,7 @@ use std::process::{Command, Output};
 use super::hostile::{HOSTILE, kdl, planned};
 use super::readers;
 use crate::common::site::{Said, Site, Tree};
+use crate::common::sweep::{sample, scaled};
 
 /// What the operator of the machine reads about them.
 #[test]
@@ -171,7 +172,7 @@ fn init_refuses_what_is_missing_unknown_or_malformed_and_then_writes_nothing() {
             (2, &["0", "080", "65536", "99999999999999999999", "8o", "-1", "+80", "0x50"]),
         ];
         for (which, values) in bad {
-            for value in values.iter().chain(HOSTILE).filter(|value| !value.contains('\0')) {
+            for value in values.iter().chain(sample(HOSTILE, 6)).filter(|value| !value.contains('\0')) {
                 if which == 1
                     && value.chars().all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_')
                     && !value.is_empty()
@@ -370,7 +371,7 @@ fn no_value_of_an_application_breaks_out_of_its_place() {
     }
     let (mut held, mut refused) = (0, 0);
     for (place, _) in PLACES {
-        for hostile in HOSTILE {
+        for hostile in sample(HOSTILE, 6) {
             let what = format!("{place}: {hostile:?}");
             match planned(&with(place, hostile)) {
                 Ok(tree) => {
@@ -397,5 +398,5 @@ fn no_value_of_an_application_breaks_out_of_its_place() {
             }
         }
     }
-    assert!(held > 250 && refused > 100, "{held} held, {refused} refused");
+    assert!(held > scaled(250, 8) && refused > scaled(100, 8), "{held} held, {refused} refused");
 }

@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 use serde_json::Value;
 
 use crate::common::site::{Site, hacc, said};
-use crate::common::sweep::scaled;
+use crate::common::sweep::{sample, scaled};
 
 const WARNS: &str =
     "topology \"t\"\nhost \"a\" address=\"10.0.0.1\"\nnetwork \"n\" on=\"a\" subnet=\"173.200.7.0/24\"\n";
@@ -272,11 +272,12 @@ fn the_starter_writes_over_nothing() {
 fn every_rule_is_explained() {
     let site = Site::of("");
     let list = site.run(&["explain"]).out;
-    let names: Vec<String> = (fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/rules")).unwrap())
+    let mut names: Vec<String> = (fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/rules")).unwrap())
         .map(|entry| entry.unwrap().path().file_stem().unwrap().to_str().unwrap().to_owned())
         .collect();
     assert!(names.len() > 20);
-    for name in names {
+    names.sort();
+    for name in sample(names, 30) {
         assert!(list.contains(&name), "{name} is listed");
         let said = site.run(&["explain", &name]);
         assert_eq!((said.code, said.err.as_str()), (Some(0), ""), "{name}");

@@ -3,6 +3,7 @@
 use std::process::Command;
 
 use crate::common::site::{Site, Tree};
+use crate::common::sweep::is_full;
 
 const SECRETS: &str = r#"hacc-secrets 1
 fingerprint-key "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8="
@@ -64,8 +65,10 @@ fn every_script_is_read_by_a_shell() {
     for (path, _) in tree.iter().filter(|(_, file)| file.mode == 0o755) {
         let script = site.path("out").join(path);
         assert!(Command::new("sh").arg("-n").arg(&script).status().unwrap().success(), "{path}");
-        // Not everyone has it.
-        if let Ok(said) = Command::new("shellcheck").arg(&script).output() {
+        // Not everyone has it. The hosts' scripts are alike.
+        if (is_full() || path.starts_with("m1/"))
+            && let Ok(said) = Command::new("shellcheck").arg(&script).output()
+        {
             assert!(said.status.success(), "{path}: {}", String::from_utf8_lossy(&said.stdout));
         }
     }

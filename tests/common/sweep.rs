@@ -1,6 +1,6 @@
 //! Long sweeps have a short form for `cargo test`. With `HACC_TESTS=full` they run whole, as in `.ci/run`.
 //!
-//! The short form is the same in every run, and a part of the whole one.
+//! The short form is a fixed part of the whole one.
 
 /// Whether every case is tried.
 pub fn is_full() -> bool {
@@ -12,6 +12,11 @@ pub fn is_full() -> bool {
 /// `all`, or in the short form that divided by `by`: for numbers of cases, and for the counts that they must reach.
 pub fn scaled(all: usize, by: usize) -> usize {
     if is_full() { all } else { all / by }
+}
+
+/// The number of cases of a property test. Unlike those of other sweeps, its cases differ from run to run.
+pub fn random_cases(all: u32) -> u32 {
+    if is_full() { all } else { all / 4 }
 }
 
 /// All cases, or in the short form one in `by`.

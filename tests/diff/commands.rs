@@ -426,7 +426,9 @@ fn what_cannot_be_compared() {
     check("a broken lock", &|site| site.write("topo.lock", "hacc-lock 1\n<<<<<<< ours\n"), &["topo.kdl"]);
     check("a link to nowhere", &|site| symlink("nowhere", site.path("link")).unwrap(), &["topo.kdl", "link"]);
     check("no repository", &nothing, &["topo.kdl", "--ref", "main"]);
-    insta::assert_snapshot!(all);
+    // The rest of git's message depends on the file system.
+    let (before, after) = all.split_once("not a git repository (").unwrap();
+    insta::assert_snapshot!(format!("{before}not a git repository\n{}", after.split_once('\n').unwrap().1));
 }
 
 #[test]

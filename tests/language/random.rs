@@ -4,6 +4,7 @@ use hacc::world::Memory;
 use proptest::prelude::*;
 
 use super::{BROKERS, EVERYTHING};
+use crate::common::sweep::random_cases;
 use crate::common::{load, plain};
 
 /// One change of a text; numbers are taken modulo what there is.
@@ -103,7 +104,7 @@ fn changed(text: &str, changes: &[Change]) -> String {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(400))]
+    #![proptest_config(ProptestConfig::with_cases(random_cases(400)))]
 
     /// Whatever is written, the answer is a topology or errors, and each error shows where. (That the labels lie in a
     /// text is seen by `plain`.)

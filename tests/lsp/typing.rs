@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::editor::{Editor, plain, pulling};
+use crate::common::sweep::{sample, scaled};
 
 const EXAMPLES: [&str; 2] =
     [include_str!("../../examples/quorum/topo.kdl"), include_str!("../../examples/three-hosts/topo.kdl")];
@@ -71,7 +72,7 @@ fn ask(editor: &mut Editor, text: &str, n: usize, step: usize) {
 #[test]
 fn examples_are_typed_and_deleted() {
     std::thread::scope(|scope| {
-        for text in EXAMPLES {
+        for text in sample(EXAMPLES, 2) {
             scope.spawn(move || type_and_delete(text, 17));
         }
     });
@@ -92,7 +93,8 @@ fn requests_that_are_cancelled_or_late_do_not_pile_up() {
     let mut editor = Editor::new(pulling(), &[]);
     editor.open("topo.kdl", text);
     let mut asked = Vec::new();
-    for n in 0..200 {
+    let pairs = scaled(100, 5);
+    for n in 0..2 * pairs {
         editor.change("topo.kdl", Some([0, 0, 0, 0]), if n % 2 == 0 { "/" } else { " " });
         let document = json!({ "textDocument": { "uri": editor.uri("topo.kdl") } });
         asked.push(editor.send("textDocument/diagnostic", document));
@@ -107,7 +109,7 @@ fn requests_that_are_cancelled_or_late_do_not_pile_up() {
             assert!([-32800, -32802].contains(&error["code"].as_i64().unwrap()), "{error}");
         }
     }
-    let typed = "/ ".repeat(100).chars().rev().collect::<String>();
+    let typed = "/ ".repeat(pairs).chars().rev().collect::<String>();
     assert_eq!(found(&mut editor), afresh(&format!("{typed}{text}")));
     editor.close();
 }

@@ -17,6 +17,7 @@ use hacc::topology;
 use hacc::world::Memory;
 
 use super::json_of;
+use crate::common::sweep::sample;
 
 /// Errors that concern neither availability nor data.
 const HARMLESS: [&str; 5] =
@@ -79,7 +80,7 @@ fn has_yes(proved: &Proved) -> bool {
 #[test]
 fn every_bad_example_with_an_error_rules_out_yes_and_names_its_rule() {
     let mut wrong = BTreeSet::new();
-    for rule in lint::rules::all() {
+    for rule in sample(lint::rules::all(), 6) {
         let mut is_tested = false;
         for example in examples(rule.page).unwrap() {
             if !example.marks().iter().any(|(_, mark)| *mark == "error") {

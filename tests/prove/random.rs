@@ -109,7 +109,7 @@ impl Cluster {
 fn no_pair_of_failures_breaks_what_survives_two() {
     let mut random = Random(18);
     let mut seen = [0; 3];
-    for _ in 0..100 {
+    for _ in 0..scaled(100, 5) {
         let cluster = Cluster::of(&mut random);
         let text = cluster.topology();
         let parts = cluster.parts();
@@ -127,7 +127,7 @@ fn no_pair_of_failures_breaks_what_survives_two() {
             assert!(proved.complete);
         }
     }
-    assert!(seen.iter().all(|count| *count > 0), "{seen:?}");
+    assert!(seen.iter().filter(|count| **count > 0).count() >= scaled(seen.len(), 2), "{seen:?}");
 }
 
 /// Two routes with unused and backup servers, and a dependency: here the answer has to be exact.

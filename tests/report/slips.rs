@@ -18,7 +18,7 @@ use hacc::system::Lock;
 use hacc::world::{Memory, Overlay};
 use rayon::prelude::*;
 
-use crate::common::sweep::scaled;
+use crate::common::sweep::{sample, scaled};
 
 /// Small ones: there are thousands of variants.
 const TOPOLOGIES: [&str; 3] =
@@ -254,7 +254,7 @@ fn no_slip_of_the_pen_shows_a_secret() {
     let variants: Vec<(&str, (String, String))> = TOPOLOGIES
         .iter()
         .cycle()
-        .take(scaled(VARIANTS, 15))
+        .take(scaled(VARIANTS, 25))
         .map(|topology| (*topology, slip(topology, &mut random)))
         .collect();
     let found: Mutex<BTreeMap<String, String>> = Mutex::default();
@@ -295,7 +295,7 @@ const WRITTEN: [(&str, &str); 17] = [
 #[test]
 fn no_way_to_write_a_secret_shows_it() {
     let mut found = Vec::new();
-    for (instead, written) in WRITTEN {
+    for (instead, written) in sample(WRITTEN, 3) {
         let topologies: Vec<&str> = TOPOLOGIES.into_iter().filter(|topology| topology.contains(instead)).collect();
         assert!(!topologies.is_empty(), "{instead}");
         for topology in topologies {

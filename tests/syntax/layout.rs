@@ -7,6 +7,7 @@ use proptest::prelude::*;
 
 use super::oracle;
 use super::support::{plain, read};
+use crate::common::sweep::random_cases;
 
 fn laid_out(text: &str) -> String {
     let mut map = SourceMap::new();
@@ -235,7 +236,7 @@ pub fn commented() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, cases: 512, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, cases: random_cases(512), ..ProptestConfig::default() })]
 
     #[test]
     fn comments_anywhere_stay(text in commented()) {

@@ -7,6 +7,7 @@ use proptest::prelude::*;
 
 use super::layout::{commented, ink};
 use super::support::{plain, read};
+use crate::common::sweep::random_cases;
 
 /// The text without one part of it; `None` where that cannot be.
 fn without(document: &Document, part: Range<usize>) -> Option<String> {
@@ -84,7 +85,7 @@ fn an_argument_or_property_goes_with_the_space_before_it() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, cases: 512, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, cases: random_cases(512), ..ProptestConfig::default() })]
 
     #[test]
     fn whatever_is_taken_out_the_rest_stays(text in commented()) {
