@@ -10,7 +10,7 @@
 //! * `<!-- file: NAME -->` on the line before a fence of any language makes its text a file;
 //! * in `console` fences a shell runs the lines that begin with `$` and a program of [`RUN`], in `yaml` fences those with `run: hacc`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -319,7 +319,7 @@ fn every_sample_works() {
 #[test]
 fn every_link_leads_to_a_file() {
     let mut all = pages("docs", &[]);
-    all.extend(["README.md".into(), "CONTRIBUTING.md".into()]);
+    all.extend(["README.md".into(), "CONTRIBUTING.md".into(), "tests/README.md".into()]);
     let mut wrong = String::new();
     for path in all {
         let page = fs::read_to_string(&path).unwrap();
@@ -401,14 +401,19 @@ fn texts_name_who_does_what() {
     let mut vague = String::new();
     for path in all {
         let text = fs::read_to_string(&path).unwrap().to_lowercase();
-        for (n, line) in text.lines().enumerate() {
+        // Few lines have the longest part of a vague word, and only those are taken apart.
+        let parts = VAGUE.map(|word| word.split(' ').max_by_key(|part| part.len()).unwrap());
+        let places = parts.iter().flat_map(|part| memchr::memmem::find_iter(text.as_bytes(), part));
+        let starts: BTreeSet<_> = places.map(|at| text[..at].rfind('\n').map_or(0, |end| end + 1)).collect();
+        for start in starts {
+            let line = text[start..].lines().next().unwrap();
             let line = NAMES.iter().fold(line.to_owned(), |line, name| line.replace(name, ""));
             // Names of functions are one word.
             let words = line.split(|c: char| !c.is_alphabetic() && c != '_').filter(|word| !word.is_empty());
             let words: Vec<&str> = words.collect();
             let line = format!(" {} ", words.join(" "));
             for word in VAGUE.iter().filter(|word| line.contains(&format!(" {word} "))) {
-                let _ = writeln!(vague, "{}:{}: {word}", path.display(), n + 1);
+                let _ = writeln!(vague, "{}:{}: {word}", path.display(), text[..start].lines().count() + 1);
             }
         }
     }
