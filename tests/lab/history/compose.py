@@ -14,7 +14,8 @@ for service in compose["services"].values():
         service["cgroup_parent"] = parent
     if service.get("network_mode") == "host":
         service["network_mode"] = f"container:{os.environ['HISTORY_NAME']}-host-{host}"
-        # Docker refuses both with this mode. A broker's start script writes the names too.
-        del service["hostname"]
-        service.pop("extra_hosts", None)
+        # Docker refuses both keys with this mode. A broker's start script writes the names of the others too.
+        name = service.pop("hostname")
+        if service.pop("extra_hosts", None):
+            service.setdefault("environment", {})["RABBITMQ_NODENAME"] = f"rabbit@{name}"
 json.dump(compose, sys.stdout)

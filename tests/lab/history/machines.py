@@ -62,7 +62,9 @@ class Machine:
             mounts = [mount for mount in found["Mounts"] if mount["Type"] != "tmpfs"]
             binds = [f"{mount['Source']}:{mount['Destination']}:{'rw' if mount['RW'] else 'ro'}" for mount in mounts]
             host = found["HostConfig"] | {"Binds": binds, "Mounts": None}
-            containers.request("POST", f"/containers/create?name={name}", found["Config"] | {"Hostname": "", "HostConfig": host})
+            # Docker has filled in both, and refuses them for a container in the network of another.
+            config = found["Config"] | {"Hostname": "", "ExposedPorts": None, "HostConfig": host}
+            containers.request("POST", f"/containers/create?name={name}", config)
             for number, path in enumerate(MEMORIES):
                 if (memory := self.home / "disk" / node / str(number)).exists():
                     (copy := memory.parent / "root" / path[1:]).parent.mkdir(parents=True, exist_ok=True)

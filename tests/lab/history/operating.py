@@ -27,6 +27,7 @@ class Operator:
         self.memory = 1024  # MiB of each server
         self.logins: list[Login] = []  # all that the topology has had during this operation
         self.runs = self.repetitions = self.consents = 0
+        self.primary = ""  # at the beginning of the operation
         self.member: tuple[str, ...] = ()  # that of the operation's role
         self.faulty: tuple[str, ...] = ()  # what hacc has to bring back
 
@@ -38,7 +39,8 @@ class Operator:
     def perform(self, operation: Operation) -> None:
         self.log(f"OPERATION {operation}")
         history, began = self.history, time.monotonic()
-        self.member, self.logins = dict(zip(ROLES, history.ranked()))[operation.role], self.system.logins()
+        members, self.logins = history.ranked(), self.system.logins()
+        self.primary, self.member = members[0][0], members[ROLES.index(operation.role)]
         getattr(self, operation.action)(operation)
         self.check()
         self.log(f"done in {time.monotonic() - began:.0f} s, downtime {history.writer.downtime(began):.1f} s")
@@ -99,7 +101,7 @@ class Operator:
         """Applies the edited topology, and disturbs the run; returns whether it has succeeded anyway."""
         commands = self.cluster.folder / "commands.log"
         planned = sum(len(step["commands"]) for step in self.cluster.diff()["steps"])
-        goal, primary = 1 + int(operation.moment * planned), self.history.ranked()[0][0]
+        goal = 1 + int(operation.moment * planned)
         commands.write_text("")
         process, path = self.start("apply")
         while len(commands.read_text().splitlines()) < goal:
@@ -111,9 +113,9 @@ class Operator:
         elif operation.disturbance == "second-operator":
             self.require_refusal("locked|behind|later change")
         elif operation.disturbance == "moving-primary":
-            self.strike("stop", (primary,))
+            self.strike("stop", (self.primary,))
             self.history.writer.advances(60)
-            run("docker", "start", self.cluster.container(primary), codes=None)
+            run("docker", "start", self.cluster.container(self.primary), codes=None)
         elif operation.disturbance == "partition":
             with self.history.recorded("partition", self.member):
                 self.history.cut([{self.cluster.addresses[self.member[0]]}])

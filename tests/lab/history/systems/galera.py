@@ -100,7 +100,8 @@ class Galera(System):
         return [("lab/mariadb:1.0", broken("lab/mariadb:1.0", "mariadbd")), ('name="db"', r'\g<0> options="--innodb-bufer-pool-size=1G"')]
 
     def stored_members(self) -> dict[str, list[str]]:
-        return {server: re.findall(r"(?:\d+\.){3}\d+", self.status(server, "incoming_addresses")) for server in self.servers}
+        lists = {server: re.findall(r"(?:\d+\.){3}\d+", self.status(server, "incoming_addresses")) for server in self.servers}
+        return {server: [address for address in found if address != "127.0.0.1"] for server, found in lists.items()}
 
     def may_lose(self, write: Write, faults: list[Fault]) -> bool:
         """Only with the disk of one server, and only around the moment at which the last of the others failed."""

@@ -55,6 +55,9 @@ class RabbitMQ(System):
         versions = {"rabbitmq": self.version, "haproxy": "3.2.26", "nginx": "1.30.6"}
         text = re.sub(r'^((\w+) "\w+" version=)"[^"]*"', lambda found: f'{found[1]}"{versions[found[2]]}"', text, flags=re.M)
         text = text.replace('password="app"', 'password="app" tags="administrator"')
+        if self.cluster.lan:
+            # Otherwise the API listens only on 127.0.0.1.
+            text = text.replace('    vip "entry"', '    listen "api" port=15673 to="mq/management"\n    vip "entry"')
         # Each check reads all messages and returns them, which counts as a delivery.
         queue = f'queue "{QUEUE}" type="quorum" {{ x-delivery-limit 100000; }}'
         visitor = 'user "visitor1" password="visitor" configure="" write="" read=".*"'
