@@ -5,6 +5,7 @@ mod data;
 mod deletions;
 mod execution;
 mod pairs;
+mod plan;
 mod schema;
 mod secrets;
 mod services;

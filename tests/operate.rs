@@ -11,6 +11,7 @@ mod own_database;
 mod owners;
 mod preflight;
 mod probes;
+mod recovery;
 mod restores;
 mod status;
 mod waiting;

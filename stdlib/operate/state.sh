@@ -94,8 +94,8 @@ fetch() {
 
 # lock OLD NEW: replaces the holder OLD, or none, by NEW, or none. Prints the holder if it is another one.
 lock() {
-    mkdir -p "${state%/*}"
-    (umask 077 && mkdir -p "$state/objects" "$state/generations" "$state/done")
+    [ -d "${state%/*}" ] || mkdir -p "${state%/*}"
+    for part in objects generations 'done'; do [ -d "$state/$part" ] || (umask 077 && mkdir -p "$state/$part"); done
     cd "$state"
     exec 9>mutex
     flock -w 20 9
@@ -119,9 +119,8 @@ put() {
 # place MODE DIGEST PATH: gives a file of the folder this content. Running programs see the old file or the new one.
 place() {
     file=$folder/$3
-    (umask 022 && mkdir -p "${file%/*}")
-    (umask 077 && cat "$state/objects/$2" >"${file%/*}/.hacc-new")
-    chmod "$1" "${file%/*}/.hacc-new"
+    [ -d "${file%/*}" ] || (umask 022 && mkdir -p "${file%/*}")
+    install -m "$1" "$state/objects/$2" "${file%/*}/.hacc-new"
     mv -fT "${file%/*}/.hacc-new" "$file"
 }
 

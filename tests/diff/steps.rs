@@ -121,7 +121,7 @@ impl Docker {
                 self.networks.remove(&at(name)).map(drop).ok_or(format!("there is no network {name}"))
             }),
             ["docker", "update", "--restart=no", name] => self.running(&at(name)).map(drop),
-            ["docker", "exec", name, ..] => {
+            ["docker", "exec", name, ..] | ["t=$(date", _, "&&", "docker", "exec", name, ..] => {
                 let container = self.running(&at(name))?;
                 if command.contains("-HUP")
                     || command.contains("reload")

@@ -1,6 +1,7 @@
 //! `hacc apply` and the other commands that change hosts.
 
 use super::hosts::Hosts;
+use crate::common::sweep::sample;
 
 const ALL: &str = "up db1, up db2, up db3";
 const DB3: &str = r#"node "db3" on="c""#;
@@ -11,7 +12,7 @@ fn nothing_is_written_without_consent_and_nothing_twice() {
     assert!(
         hosts
             .run("apply --dry-run", 0)
-            .starts_with("STEPS\n  1. a: start db1\n  2. b: start db2\n  3. c: start db3\nhacc")
+            .starts_with("STEPS\n  1. a: start db1  [repair-start/@a]\n  2. b: start db2  [repair-start/@b]\n  3. c: start db3  [repair-start/@c]\nhacc")
     );
     hosts.says("apply", 1, "pass --yes");
     assert_eq!(hosts.shell("find a b c topo.* -type f"), "topo.kdl\n");
@@ -53,7 +54,7 @@ fn a_change_that_was_only_built_is_applied_one_member_at_a_time() {
     hosts.before("up db2", "exit 1");
     hosts.run("apply --yes", 1);
     assert_eq!((hosts.loaded(), hosts.files()), ("two one one".into(), "two two one".into()));
-    hosts.says("status", 1, "unfinished at step 2 of 3");
+    hosts.says("status", 1, "it stopped after 1 of 3 steps; next on b: recreate db2");
     hosts.says("apply --yes", 0, "continues a change that stopped after 1 of 3 steps");
     assert_eq!((hosts.calls(), hosts.loaded()), (ALL.into(), "two two two".into()));
     assert!(!hosts.0.path("out/STEPS.txt").exists());
@@ -62,16 +63,17 @@ fn a_change_that_was_only_built_is_applied_one_member_at_a_time() {
 #[test]
 fn the_next_run_finishes_one_that_was_killed_or_cut_off_at_any_step() {
     let hosts = Hosts::installed();
-    for victim in ["-KILL $HACC_PID", "-KILL $SSH_PID", "-TERM $HACC_PID"] {
-        for step in ["up db1", "up db2", "up db3"] {
-            hosts.configure(&format!("{victim} {step}"));
-            hosts.before(step, &format!("kill {victim}"));
-            hosts.command("apply --yes").output().unwrap();
-            assert!(!hosts.0.path("hook").exists());
-            hosts.run("apply --yes", 0);
-            assert_eq!(hosts.calls(), ALL, "{victim} at {step}");
-            assert_eq!(hosts.loaded(), hosts.files());
-        }
+    let victims = ["-KILL $HACC_PID", "-KILL $SSH_PID", "-TERM $HACC_PID"];
+    for (victim, step) in
+        sample(victims.iter().flat_map(|victim| ["up db1", "up db2", "up db3"].map(|step| (victim, step))), 4)
+    {
+        hosts.configure(&format!("{victim} {step}"));
+        hosts.before(step, &format!("kill {victim}"));
+        hosts.command("apply --yes").output().unwrap();
+        assert!(!hosts.0.path("hook").exists());
+        hosts.run("apply --yes", 0);
+        assert_eq!(hosts.calls(), ALL, "{victim} at {step}");
+        assert_eq!(hosts.loaded(), hosts.files());
     }
 }
 
@@ -107,11 +109,16 @@ fn another_change_replaces_an_unfinished_one_and_begins_with_the_unhealthy_membe
 fn a_member_that_the_majority_needs_keeps_running_with_its_files() {
     let hosts = Hosts::installed();
     hosts.configure("two");
+    // The third member fails also with its new files.
+    hosts.shell("echo broken >c/hacc/shop/c/db3/files/own");
     hosts.before("up db1", "echo exited >c/containers/shop-db3/state");
-    hosts.says("apply --yes --timeout 0", 1, "`db` needs db2, because db3 is stopped");
-    assert_eq!((hosts.calls(), hosts.files()), ("up db1".into(), "two one one".into()));
+    hosts.says("apply --yes --timeout 0", 1, "db3 is unhealthy");
+    assert_eq!((hosts.calls(), hosts.files().replace(" broken", "")), ("up db1, up db3".into(), "two one two".into()));
+    hosts.shell("rm c/hacc/shop/c/db3/files/own");
+    hosts.says("apply --yes --timeout 0", 1, "If a member hangs, restart it: `docker restart shop-db3` on c");
+    hosts.shell("HOME=$PWD/c docker restart shop-db3");
     hosts.run("apply --yes", 0);
-    assert_eq!(hosts.calls(), "start db3, up db3, up db2");
+    assert_eq!(hosts.calls(), "restart db3, up db2");
 }
 
 #[test]

@@ -34,7 +34,6 @@ case $* in
 "exec -i ${3-} sh") exec sh ;;
 'inspect --format --memory='*) echo image; exit ;;
 'run --rm '*' --network none '*) set -- exec -i trial env "$@" ;;
-'inspect -f {{.State.Status}} '*) echo running; exit ;;
 esac
 "#;
 
