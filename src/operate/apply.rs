@@ -51,11 +51,14 @@ impl FromStr for Skip {
 }
 
 impl Options {
+    /// Whether `--skip` has the id of a task.
+    pub(super) fn names(&self, task: &Task) -> bool {
+        let mut rests = self.skip.iter().filter_map(|Skip(id, _)| task.id.strip_prefix(id.as_str()));
+        rests.any(|rest| rest.is_empty() || rest.starts_with('/'))
+    }
+
     pub(super) fn skips(&self, task: &Task) -> bool {
-        self.skip.iter().any(|Skip(id, pattern)| {
-            task.id.strip_prefix(id.as_str()).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-                || pattern.is_match(&task.what).unwrap_or(false)
-        })
+        self.names(task) || self.skip.iter().any(|Skip(_, pattern)| pattern.is_match(&task.what).unwrap_or(false))
     }
 }
 

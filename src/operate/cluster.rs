@@ -284,16 +284,15 @@ impl<'a> Cluster<'a> {
         self.silent.keys().cloned().collect()
     }
 
-    /// The hosts that have neither the journal that the others have, nor services.
+    /// The hosts that had members, and have neither a generation nor services.
     pub(super) fn wiped(&self) -> BTreeSet<String> {
         let is_installed = self.journal.serial > 0 && self.journal.installed().is_some();
         let is_used = |name: &String| {
             self.base().system().units.values().any(|unit| self.base().system().hosts[unit.host].name.value == *name)
         };
-        let empty = self
-            .hosts
-            .iter()
-            .filter(|(name, host)| is_installed && host.journal.is_none() && host.found.is_none() && is_used(name));
+        let empty = self.hosts.iter().filter(|(name, host)| {
+            is_installed && host.generations.is_empty() && host.found.is_none() && is_used(name)
+        });
         empty.map(|(name, _)| name.clone()).collect()
     }
 

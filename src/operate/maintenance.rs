@@ -1,6 +1,7 @@
 //! `hacc drain`, `undrain`, `stop` and `unlock`. They use the installed generation, and apply no change of the topology.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use super::cluster::unusable;
 use super::execute::{Executor, way_out};
@@ -40,7 +41,11 @@ impl Cluster<'_> {
                 let sides = self.builds.values().map(|build| Ok(self.compare(build)?.0));
                 let mut sides = sides.collect::<Result<Vec<Side>, Failure>>()?;
                 let observer = Observer::new(&sides);
-                return Ok((sides.remove(0), observer));
+                let mut side = sides.remove(0);
+                for other in &sides {
+                    Arc::make_mut(&mut side.secrets.known).include(&other.secrets.known);
+                }
+                return Ok((side, observer));
             }
         };
         Err(refusal.into())
@@ -87,7 +92,8 @@ impl Cluster<'_> {
         journal.drained.remove(host);
         self.maintain((&side, &observer), &wanted, &health, console, |executor, steps| {
             executor.save(&mut journal)?;
-            steps()?;
+            steps()
+                .map_err(|stop| Stop { cause: format!("{host} is no longer drained, but {}", stop.cause), ..stop })?;
             let live = executor.settle(&side.checked)?;
             let is_well = live.problems.is_empty() && live.members.values().all(|of| of.state == live::State::Healthy);
             Ok(format!("{host} is back{}", if is_well { "" } else { "; `hacc status` shows what is still wrong" }))

@@ -95,6 +95,12 @@ impl Cluster<'_> {
         let preview = preview(&wanted, Observed::of(&wanted, health))
             .map_err(|stop| hopeless(&stop, &situation.new, &situation.observer))?;
 
+        // A pattern may match them by chance, but an id is meant.
+        if let Some(task) = preview.tasks.iter().find(|task| task.is_repair && options.names(task)) {
+            let refusal = Diagnostic::new("needed-step", format!("--skip cannot leave out `{}`", task.what));
+            return Err(refusal.help("to keep the members of a host stopped, run `hacc drain`").into());
+        }
+
         let mut returned = self.returned();
         let mut journal = Journal {
             identity: Some(self.identity()?),
@@ -145,7 +151,7 @@ impl Cluster<'_> {
             );
         }
         let has_steps = |host: &&String| left().any(|task| task.host == **host);
-        let stays = |host: &&String| self.target.files.of(host).next().is_some();
+        let stays = |host: &&String| situation.members.keys().any(|place| place.host == **host);
         for host in self.request.lost.iter().filter(stays).filter(has_steps) {
             let refusal =
                 Diagnostic::new("lost-host", format!("{host} is lost, and the topology still has nodes there"));

@@ -8,6 +8,7 @@ use super::plan::Plan;
 use super::planner::{Kind, Task};
 use super::{Cluster, Console};
 use crate::check::Checked;
+use crate::diff::Turn;
 use crate::prove::{Observed, Thing, forecast, seconds};
 
 /// The most lines of a list, other than that of the steps.
@@ -104,7 +105,10 @@ impl Cluster<'_> {
         }
         let mut downtime = resumed.map_or(&plan.wanted.outages, |run| &run.outages).clone();
         downtime.extend(plan.preview.outages.iter().cloned());
-        add_failovers(&mut downtime, &situation.old.checked, tasks);
+        let is_serving =
+            |task: &&Task| task.places(|of| &of.stops).any(|place| situation.health.turn(&place) != Turn::Unhealthy);
+        let done = resumed.iter().flat_map(|run| run.tasks.iter().take(run.done));
+        add_failovers(&mut downtime, &situation.old.checked, done.chain(tasks.iter().filter(is_serving)));
         if downtime.is_empty() && tasks.iter().any(|task| !matches!(task.kind, Kind::Start | Kind::Destroy)) {
             downtime.push("none".to_owned());
         }
@@ -129,11 +133,10 @@ impl Cluster<'_> {
 }
 
 /// For each component whose nodes stop in turn, adds how long `hacc prove` lets its clients wait.
-fn add_failovers(downtime: &mut Vec<String>, running: &Checked, tasks: &[Task]) {
+fn add_failovers<'t>(downtime: &mut Vec<String>, running: &Checked, tasks: impl Iterator<Item = &'t Task>) {
     let Checked { system, derived, findings, .. } = running;
     let is_rolling = |task: &Task, service: &String| task.keeps.get(service).is_none_or(|kept| *kept > 0);
     let stopping: BTreeSet<&String> = tasks
-        .iter()
         .flat_map(|task| task.commands.iter().flat_map(|of| &of.stops).filter(move |of| is_rolling(task, of)))
         .collect();
     for (id, component) in system.components.iter().filter(|(_, component)| component.units.len() > 1) {
@@ -142,24 +145,18 @@ fn add_failovers(downtime: &mut Vec<String>, running: &Checked, tasks: &[Task]) 
         if sets.is_empty() {
             continue;
         }
-        let answers = forecast(system, derived, &findings.defects(), &Observed::default(), &sets);
         let own = system.applications.values().find(|claim| claim.application == id).map(|claim| &claim.own);
-        let time = answers.iter().map(|answer| answer.downtime).reduce(|a, b| Some(a?.with(b?))).flatten();
-        let time = time
-            .map(|of| (of.typical, of.worst))
-            .or_else(|| own?.failover.as_ref().map(|of| (of.value.typical, of.value.worst)));
-        let name = &component.name.value;
-        match time {
-            Some((typical, worst)) => downtime.push(format!(
-                "`{name}`, for the clients of each node that stops: typical {}, worst case {}",
-                seconds(typical),
-                seconds(worst)
-            )),
-            // With roles, the route has said as much.
-            None if own.is_some_and(|own| !own.roles.is_empty()) => {}
-            None => {
-                downtime.push(format!("`{name}`, for the clients of each node that stops: until they have reconnected"))
-            }
+        // With roles, the route has a sentence.
+        if own.is_some_and(|own| !own.roles.is_empty()) {
+            continue;
         }
+        let answers = forecast(system, derived, &findings.defects(), &Observed::default(), &sets);
+        let time = answers.iter().map(|answer| answer.downtime).reduce(|a, b| Some(a?.with(b?))).flatten();
+        let declared = || own?.failover.as_ref().map(|of| (of.value.typical, of.value.worst));
+        let time = time.map(|of| (of.typical, of.worst)).or_else(declared).map_or_else(
+            || "until they have reconnected".to_owned(),
+            |(typical, worst)| format!("typical {}, worst case {}", seconds(typical), seconds(worst)),
+        );
+        downtime.push(format!("`{}`, for the clients of each node that stops: {time}", component.name.value));
     }
 }

@@ -3,6 +3,7 @@
 use super::build::used_hosts;
 use super::{Cluster, Console, Failure, Generation, Options};
 use crate::diagnostic::Diagnostic;
+use crate::emit::top;
 
 impl Cluster<'_> {
     /// The complete generations that the hosts keep. The last one is installed.
@@ -50,8 +51,11 @@ impl Cluster<'_> {
         let absent = hosts
             .filter(|host| files.of(host).next().is_none())
             .chain(secret.filter(|path| !files.0.contains_key(*path)));
-        if let Some(missing) = absent.chain(damaged).next() {
-            return Err(refuse(format!("generation {number} is incomplete: the hosts lack `{missing}`")));
+        // A lost host keeps its own files, and can have no step.
+        if let Some(missing) = absent.filter(|path| self.hosts.contains_key(top(path))).chain(damaged).next() {
+            let message = format!("generation {number} is incomplete: the hosts lack `{missing}`");
+            let help = "if that host was reinstalled, revert the topology and its secrets, and run `hacc apply`";
+            return Err(Diagnostic::new("generation-missing", message).help(help).into());
         }
         self.read_files(None)?;
         console.say(&format!(

@@ -1,7 +1,9 @@
 //! Collects all that the planner needs before a change: what runs, and the routes from there to the target.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
+use super::build::used_hosts;
 use super::live::{self, Live, Scope};
 use super::observe::Observer;
 use super::planner::{Findings, Health, Members, Place, Route, Task, members, started_with};
@@ -50,9 +52,13 @@ impl Cluster<'_> {
             .journal
             .number_of(|number| self.is_target(&self.builds[&number]))
             .unwrap_or_else(|| self.next_number());
-        let (mut old, new) = self.compare(self.base())?;
+        let (mut old, mut new) = self.compare(self.base())?;
         let unfinished = numbers.iter().skip(1).map(|number| Ok((*number, self.compare(&self.builds[number])?)));
         let mut unfinished = unfinished.collect::<Result<Vec<_>, Failure>>()?;
+        // Members can have the secrets of any of them.
+        for (_, (side, _)) in &unfinished {
+            Arc::make_mut(&mut new.secrets.known).include(&side.secrets.known);
+        }
         let observer = Observer::new([&old, &new].into_iter().chain(unfinished.iter().map(|(_, (side, _))| side)));
 
         let live = live::probe(&self.fleet, &old.checked, Scope::All);
@@ -117,7 +123,9 @@ impl Cluster<'_> {
             for (task, destroys) in
                 route.deletions.iter().filter(|(task, _)| ids.is_none_or(|ids| ids.contains(&task.id)))
             {
-                if !self.request.lost.contains(&task.host) || self.target.files.of(&task.host).next().is_some() {
+                if !self.request.lost.contains(&task.host)
+                    || used_hosts(self.target.system()).iter().any(|host| host.name.value == task.host)
+                {
                     all.insert(
                         task.id.clone(),
                         Deletion { destroys, task: Task { generation: Some(generation), ..task.clone() } },

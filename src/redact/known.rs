@@ -60,6 +60,14 @@ impl KnownValues {
         self.insert(coded, mask, Among::Anything);
     }
 
+    /// Adds the values that only `other` has.
+    pub fn include(&mut self, other: &Self) {
+        for (value, known) in &other.values {
+            self.values.entry(value.clone()).or_insert_with(|| known.clone());
+        }
+        self.starts.extend(&other.starts);
+    }
+
     /// Adds a value that messages may repeat: as a whole, or a part of it that is not a word.
     pub(super) fn add_words(&mut self, value: &str) {
         self.insert(value.to_owned(), NOT_SHOWN, if is_plain(value) { Among::Quotes } else { Among::Anything });

@@ -98,6 +98,8 @@ impl Machine {
             (">/run/", ">$ROOT/run/"),
             ("$(\"$6\" ", "$(false "),
             ("=/var/", "=$ROOT/var/"),
+            ("conf=/etc/", "conf=$ROOT/etc/"),
+            ("\" /var/lib/hacc/", "\" $ROOT/var/lib/hacc/"),
             ("/etc/hosts", "$ROOT/etc/hosts"),
             (" /etc/os-release", " $ROOT/etc/os-release"),
             ("PATH=/usr/sbin", "PATH=$ROOT/../bin:/usr/sbin"),

@@ -204,5 +204,5 @@ fn a_copy_of_a_piece_can_rename_its_variables() {
     site.write("mine/redis.kdl", &site.read("mine/redis.kdl").replace("GROUP", "MASTER_NAME"));
     let files = site.build();
     assert!(["probe", "switchover", "backup"].iter().all(|name| files.contains_key(&format!("vm/db1/{name}"))));
-    assert!(site.read("out/vm/README.txt").contains("    docker exec -i shop-db1 sh <db1/switchover\n"));
+    assert!(site.read("out/vm/README.txt").contains("    { docker exec -i shop-db1 sh <db1/switchover || echo "));
 }

@@ -284,6 +284,7 @@ fn an_upgrade_on_a_new_volume_may_keep_the_one_with_the_dump() {
 fn services_of_one_image_do_not_decide_each_others_order() {
     let old = piece("redis", "");
     let [text, ..] = said(Place::of(&old), Place::of(&piece("redis", "listen-on=\"all\""))).unwrap();
-    let order: Vec<&str> = text.lines().filter_map(|line| Some(line.split_once(": recreate ")?.1)).collect();
+    let order: Vec<&str> =
+        text.lines().filter_map(|line| line.split_once(": recreate ")?.1.split(' ').next()).collect();
     assert_eq!(order, ["db-sentinel1", "db-sentinel2", "db-sentinel3", "db1", "db2", "db3"]);
 }

@@ -115,7 +115,7 @@ fn a_member_that_the_majority_needs_keeps_running_with_its_files() {
     hosts.says("apply --yes --timeout 0", 1, "db3 is unhealthy");
     assert_eq!((hosts.calls(), hosts.files().replace(" broken", "")), ("up db1, up db3".into(), "two one two".into()));
     hosts.shell("rm c/hacc/shop/c/db3/files/own");
-    hosts.says("apply --yes --timeout 0", 1, "If a member hangs, restart it: `docker restart shop-db3` on c");
+    hosts.says("apply --yes --timeout 0", 1, "restart it: `docker restart shop-db3` on c");
     hosts.shell("HOME=$PWD/c docker restart shop-db3");
     hosts.run("apply --yes", 0);
     assert_eq!(hosts.calls(), "restart db3, up db2");

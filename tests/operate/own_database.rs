@@ -107,7 +107,9 @@ fn its_writer_hands_over_by_the_runbook_and_before_a_restart() {
     let readme = hosts.0.read("out/b/README.txt");
     let (_, section) = readme.split_once("\n\nLEDGER db: ANOTHER WRITER\n").unwrap();
     let commands: Vec<&str> = section.lines().take(4).filter_map(|line| line.strip_prefix("    ")).collect();
-    assert_eq!(commands, ["docker exec shop-db2 ledgerctl is-writer", "docker exec -i shop-db2 sh <db2/switchover"]);
+    let switchover =
+        "{ docker exec -i shop-db2 sh <db2/switchover || echo 'no switchover: the stop causes a failover'; }";
+    assert_eq!(commands, ["docker exec shop-db2 ledgerctl is-writer", switchover]);
     hosts.shell(&format!("cd b/hacc/shop/b; {}", commands[1]));
     assert_eq!((hosts.calls(), hosts.0.read("writer")), ("handover db2".to_owned(), "db1\n".to_owned()));
 
@@ -132,7 +134,7 @@ fn a_change_of_its_scripts_is_shown_and_installed_without_a_restart() {
     }
     hosts.run("apply --yes --timeout 5", 0);
     assert_eq!(hosts.calls(), "");
-    assert!(hosts.0.read("c/hacc/shop/c/README.txt").contains("/switchover\n  Tell the accountants.\n\n"));
+    assert!(hosts.0.read("c/hacc/shop/c/README.txt").contains("failover'; }\n  Tell the accountants.\n\n"));
     assert!(row(&hosts.run("status", 0), "db1").contains("reader"));
 }
 

@@ -81,6 +81,42 @@ fn an_unfinished_run_of_an_earlier_release_is_finished_or_rolled_back() {
 }
 
 #[test]
+fn a_rollback_needs_no_lost_host_that_the_change_has_not_reached() {
+    let hosts = Hosts::installed();
+    hosts.configure("crashing");
+    hosts.run("apply --yes", 1);
+    hosts.shell("rm -r c calls");
+    hosts.run("rollback --yes --lost c", 0);
+    assert_eq!((hosts.calls(), hosts.loaded()), ("up db1".into(), "one one".into()));
+    hosts.shell("echo exited >b/containers/shop-db2/state");
+    hosts.says("apply --yes --lost c --skip repair-start", 2, "--skip cannot leave out `start db2`");
+}
+
+#[test]
+fn the_secret_of_an_unfinished_change_is_redacted() {
+    let hosts = with_hooks();
+    hosts.run("secret rotate token", 0);
+    let second = hosts.run("secret get token", 0).split_whitespace().next().unwrap().to_owned();
+    hosts.before("up db2", "exit 1");
+    hosts.run("apply --yes", 1);
+    hosts.run("secret rotate token", 0);
+    hosts.before("up db1", &format!("echo saw {second}"));
+    let text = hosts.run("apply --yes --verbose", 0);
+    assert!(second.len() == 24 && text.contains("a> saw ") && !text.contains(&second), "{text}");
+}
+
+#[test]
+fn maintenance_keeps_the_question_about_a_reinstalled_host_and_is_named_as_an_obstacle() {
+    let hosts = Hosts::installed();
+    hosts.run("drain c --yes", 0);
+    hosts.shell("echo mine >>a/hacc/shop/a/db1/environment");
+    hosts.says("apply --yes", 1, "db3 is on the drained host c help: run `hacc undrain c` first");
+    hosts.shell("rm -r c/*");
+    hosts.run("undrain c --yes", 0);
+    hosts.says("apply --yes", 1, "was it reinstalled");
+}
+
+#[test]
 fn a_mistyped_restart_is_not_led_to_restore() {
     let hosts = Hosts::new();
     assert!(!hosts.run("restart", 2).contains("restore"));

@@ -13,7 +13,7 @@ use super::shell::Terms;
 use super::world::{Dice, KILLED, World};
 
 /// Runs of `hacc apply` within which a cluster without further faults has to be healthy.
-const ATTEMPTS: usize = 6;
+const ATTEMPTS: usize = 8;
 
 /// How a run ends.
 #[derive(Debug, PartialEq, Eq)]
@@ -59,6 +59,7 @@ impl History {
             wiped: BTreeSet::new(),
             lost_files: BTreeSet::new(),
             markers: BTreeSet::new(),
+            has_left: false,
             last_command: 0,
             restarted: Vec::new(),
         };
@@ -124,6 +125,7 @@ impl History {
         for _ in 0..ATTEMPTS {
             self.world.cluster.pass(30);
             let end = self.apply(target);
+            let installed = self.journal.installed().map(|number| self.config(number));
             let cluster = &mut self.world.cluster;
             match end {
                 End::Idle | End::Applied => return self.require_equal(target),
@@ -148,11 +150,17 @@ impl History {
                         self.world.touched.insert(n);
                     }
                     let with_data = STORE.filter(|n| cluster.is_reachable(*n) && cluster.has_data(*n)).count();
+                    let stays = |n: &usize| target.places().contains(&(cluster.slots[*n].host, cluster.slots[*n].name));
+                    let staying = STORE.filter(|n| stays(n) && cluster.has_data(*n)).count();
                     if has_repaired {
                         self.count("way out: repair a member");
                     } else if !lost.is_empty() && with_data < cluster.needed() {
                         self.world.set_dead(false);
                         self.count("way out: the host returns");
+                    } else if let Some(installed) = installed.filter(|of| *of != target && staying < cluster.needed()) {
+                        // The change removes a node that the others need until they have their data again.
+                        self.recover(installed);
+                        self.count("way out: roll back first");
                     } else {
                         target.is_moved |= !lost.is_empty();
                     }
@@ -246,16 +254,11 @@ impl History {
         let is_rollback =
             before.installed() == Some(generation) && before.runs.iter().any(|run| run.generation != generation);
         let world = &mut self.world;
-        // hacc removes the old members of a host that has left the cluster and returns.
-        if !world.cluster.is_dead
-            && !target.places().contains(&("c", "n3"))
-            && before.in_use().all(|number| world.generations[number as usize - 1].is_moved)
-            || !world.cluster.is_dead
-                && before.installed().is_some_and(|number| world.generations[number as usize - 1].is_moved)
-                && world.cluster.slots[2].container.is_some_and(|of| of.is_unlisted)
-        {
+        // hacc removes the old members of a host that has left the cluster while it was lost.
+        if !world.cluster.is_dead && std::mem::take(&mut world.has_left) && target.is_moved {
             world.cluster.slots[2].container = None;
         }
+        world.has_left |= world.cluster.is_dead && target.is_moved;
         let members = &self.catalogue.entries[self.catalogue.find(target)].members;
         let places =
             routes.iter().flat_map(|(_, route)| route.members.keys()).chain(members.keys()).collect::<BTreeSet<_>>();
@@ -298,7 +301,11 @@ impl History {
         };
         let consent = preview.consent(world.dice.one_in(2), None);
 
-        let is_calm = world.fault_in.is_none()
+        // A host that returns to the topology can have the container of a member that was replaced.
+        let has_stray =
+            world.cluster.slots[2].container.is_some() && routes[0].1.members.keys().all(|place| place.host != "c");
+        let is_calm = !has_stray
+            && world.fault_in.is_none()
             && before.runs.is_empty()
             && health.0.iter().all(|(place, _)| {
                 !routes[0].1.members.contains_key(place)

@@ -127,7 +127,7 @@ impl Cluster {
             Some(old) => {
                 assert!(!terms.untouched.contains(&n), "the rollback restarts {name}, which has not changed");
                 assert!(
-                    terms.irreversible || !self.has_data(n) || old.spec.image == spec.image,
+                    terms.irreversible || !self.has_data(n) || old.is_unlisted || old.spec.image == spec.image,
                     "{name} gets another image without consent"
                 );
                 let is_failed = |other: usize| {

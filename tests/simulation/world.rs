@@ -50,6 +50,8 @@ pub struct World {
     pub lost_files: BTreeSet<(usize, &'static str)>,
     /// The commands that have succeeded, each after its host and the name of its marker.
     pub markers: BTreeSet<(String, String, String)>,
+    /// Whether a topology without host c was applied while that was down.
+    pub has_left: bool,
     /// When the last command ran.
     pub last_command: u64,
     /// The members that the present run has restarted, each with whether it was the primary.

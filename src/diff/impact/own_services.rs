@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
+use crate::prove::seconds;
 use crate::redact::has_or_had_password;
 use crate::system::{ApplicationClaim, Component, Id, Program, System, Unit};
 
@@ -234,9 +235,14 @@ fn restarts(rollout: &Rollout<'_, '_>, done: &Done<'_>, name: &str, [was, is]: [
         ));
     }
     if !is.claim.own.roles.is_empty() {
+        let times = is.claim.own.failover.iter().map(|of| [of.value.typical, of.value.worst].map(seconds));
+        let time = times
+            .map(|[typical, worst]| format!(" (typical {typical}, worst case {worst})"))
+            .next()
+            .unwrap_or_default();
         outages.push(format!(
             "clients of `{name}` are cut off when the node that serves them restarts, until it is back or another one \
-             has taken over: {names}"
+             has taken over{time}: {names}"
         ));
     }
     outages

@@ -9,7 +9,9 @@ use super::wait::Clock;
 use super::{COMMAND_SECONDS, Executor, run};
 use crate::digest;
 use crate::operate::live::{Member, State};
-use crate::operate::planner::{Command, Hosts, Job, Journal, Kind, Place, Stop, Usage, Wait, Wanted, WayOut, Work};
+use crate::operate::planner::{
+    Command, Condition, Hosts, Job, Journal, Kind, Place, Stop, Usage, Wait, Wanted, WayOut, Work,
+};
 use crate::operate::state::{Generation, Holder, LIMIT};
 use crate::redact::without_secrets;
 use crate::remote::quoted;
@@ -125,7 +127,8 @@ impl Executor<'_> {
             let own = command.only_if.iter().map(|(service, _)| service).chain(&command.files).chain(&command.starts);
             let services: Vec<&String> =
                 if own.clone().next().is_some() { own.collect() } else { task.services.iter().collect() };
-            let is_hook = task.kind == Kind::Prepare;
+            let is_hook = matches!(task.kind, Kind::Prepare | Kind::Complete)
+                && matches!(command.only_if, Some((_, Condition::Runs)));
             let subject = services.first().filter(|_| is_hook || task.services.len() > 1 && command.only_if.is_some());
             Stop {
                 cause: format!(

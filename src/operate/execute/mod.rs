@@ -165,7 +165,7 @@ pub fn way_out(way: &WayOut, observer: &Observer, again: &str) -> String {
             let restarts: Vec<String> = members.iter().take(LOGS).map(|place| command(place, &[Action::Restart(&place.service)])).collect();
             let members = (!members.is_empty()).then(|| {
                 format!(
-                    "If a member hangs, restart it: {}. If its data are damaged, README.txt there says how to replace its disk",
+                    "If a member hangs, and is in no crash loop, restart it: {}. If its data are damaged, README.txt there says how to replace its disk",
                     restarts.join(", ")
                 )
             });
@@ -177,6 +177,7 @@ pub fn way_out(way: &WayOut, observer: &Observer, again: &str) -> String {
             place.service,
             command(place, &[Action::Stop(vec![&place.service]), Action::Remove(vec![&place.service])])
         ),
+        WayOut::Undrain(host) => format!("run `hacc undrain {host}` first"),
         WayOut::KeepRelease => "an upgrade needs healthy members. Run `hacc rollback`, or apply the topology with the present release; then upgrade".to_owned(),
         WayOut::Hook(id) => format!("{again}. If no secret changes, `--skip {id}` leaves the hook out"),
         WayOut::Consent => "run the command again: it shows the new plan, and asks".to_owned(),

@@ -59,6 +59,9 @@ pub(super) fn read(system: &System, services: &[Service], answers: &Answers, liv
         {
             (member.restarts, member.started) = (restarts.parse().unwrap_or_default(), started.to_owned());
         }
+        if member.restarts > 0 && member.state != State::Healthy {
+            member.detail = format!("{}; restarts: {}", member.detail, member.restarts);
+        }
         member.is_emptied = system.program(*unit) == Program::Rabbitmq && member.detail.contains(EMPTIED);
         member.is_unchecked = answers.ran(host, name, "unchecked");
         live.members.insert(name.clone(), member);

@@ -82,6 +82,8 @@ pub enum WayOut {
     },
     /// Remove this member, which may count for the majority or have the only copy of messages.
     Remove(Place),
+    /// End the maintenance of this host.
+    Undrain(String),
     /// Make the cluster healthy with its present release, and upgrade it afterwards.
     KeepRelease,
     /// Repair the hook of the step with this id, or leave it out.

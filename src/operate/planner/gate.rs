@@ -118,6 +118,8 @@ impl View<'_, '_> {
                 && gate.stopping.iter().any(|node| !self.is_failing(*node))
         })?;
         let node = &self.wanted.nodes[gate.stopping[0]];
+        // The end of a component is the change itself.
+        self.wanted.components[node.component].iter().find(|of| !self.wanted.nodes[**of].is_leaving)?;
         Some(format!("`{}` is unavailable while `{}` is down", node.member.component, node.place.service))
     }
 
@@ -157,7 +159,11 @@ impl View<'_, '_> {
             wait.nodes.iter().flat_map(|node| self.wanted.component_of(*node)).copied().collect();
         // A member that crashes with its new files needs other files.
         let is_bad = |node: &usize| self.progress.nodes[*node].is_changed && self.observed.is_crashing(*node);
-        let failing = peers.into_iter().filter(|node| self.counts(*node) && self.is_failing(*node) && !is_bad(node));
+        let failing =
+            peers.iter().copied().filter(|node| self.counts(*node) && self.is_failing(*node) && !is_bad(node));
+        if let Some(node) = failing.clone().find(|node| self.is_drained(*node)) {
+            return Stop { cause, logs: BTreeSet::new(), way_out: WayOut::Undrain(place(&node).host) };
+        }
         let (lost, members): (Vec<usize>, Vec<usize>) = failing.partition(is_lost);
         let way_out = if lost.is_empty() && members.is_empty() {
             WayOut::Retry
@@ -170,22 +176,26 @@ impl View<'_, '_> {
         Stop { cause, logs, way_out }
     }
 
+    fn is_drained(&self, node: usize) -> bool {
+        self.wanted.generation.is_some() && !self.wanted.nodes[node].is_tended && !self.wanted.nodes[node].is_lost
+    }
+
     /// The states of some members, and the cause for the first one.
     pub(super) fn faults(&self, nodes: &[usize]) -> String {
         let fault = |(n, node): (usize, &usize)| {
             let (of, member) = (&self.wanted.nodes[*node], &self.observed.members[*node]);
-            if of.is_lost {
-                return format!("{} is on the lost host {}", of.place.service, of.place.host);
+            if of.is_lost || self.is_drained(*node) {
+                return format!(
+                    "{} is on the {} host {}",
+                    of.place.service,
+                    if of.is_lost { "lost" } else { "drained" },
+                    of.place.host
+                );
             }
             let state =
                 if self.observed.is_crashing(*node) { "in a crash loop".to_owned() } else { member.state.to_string() };
-            let restarts = (member.restarts > 0).then(|| format!("restarts: {}", member.restarts));
-            let details: Vec<String> = (n == 0 && !member.detail.is_empty())
-                .then(|| member.detail.clone())
-                .into_iter()
-                .chain(restarts)
-                .collect();
-            let details = if details.is_empty() { String::new() } else { format!(" ({})", details.join("; ")) };
+            let details =
+                if n == 0 && !member.detail.is_empty() { format!(" ({})", member.detail) } else { String::new() };
             format!("{} is {state}{details}", of.place.service)
         };
         nodes.iter().enumerate().map(fault).collect::<Vec<_>>().join(", ")

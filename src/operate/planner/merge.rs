@@ -3,6 +3,7 @@
 //! Each route assumes that the whole cluster has its generation. Its tasks are due for the members that have it.
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 
 use super::generations::Generations;
 use super::{Condition, Kind, Place, Route, Task};
@@ -12,8 +13,14 @@ use super::{Condition, Kind, Place, Route, Task};
 pub(super) struct Merged<'a>(Vec<(Cow<'a, Task>, bool)>);
 
 impl<'a> Merged<'a> {
-    /// Adds a route. Returns whether any of its tasks is due.
-    pub fn add_route(&mut self, generation: u32, route: &'a Route, at: &Generations<'_>, is_base: bool) -> bool {
+    /// Adds a route. Returns the components of which a due task changes a member.
+    pub fn add_route(
+        &mut self,
+        generation: u32,
+        route: &'a Route,
+        at: &Generations<'_>,
+        is_base: bool,
+    ) -> BTreeSet<&'a String> {
         let component = |place: &Place| route.members.get(place).map(|member| &member.component);
         let is_touched = |task: &Task| {
             let has_peer = |place: Place| {
@@ -38,10 +45,12 @@ impl<'a> Merged<'a> {
                     || task.subjects.iter().any(|of| component(of).is_some())
                     || at.has_begun(generation, forgets))
         };
-        let mut has_due = false;
+        let mut changed = BTreeSet::new();
         self.add(route.tasks.iter().map(|task| {
             let (mut task, is_due) = (Cow::Borrowed(task), is_due(task));
-            has_due |= is_due;
+            if is_due && !matches!(task.kind, Kind::Prepare | Kind::Complete) {
+                changed.extend(task.subjects.iter().filter_map(component));
+            }
             // A member that an unfinished change has added may never have run.
             let needs_process = |task: &Task, n: usize| {
                 task.commands[n].check.is_some() && matches!(task.commands[n].only_if, Some((_, Condition::Exists)))
@@ -56,7 +65,7 @@ impl<'a> Merged<'a> {
             }
             (task, is_due)
         }));
-        has_due
+        changed
     }
 
     /// Adds the tasks that a run has announced, and that no route has. Their cause, such as an edited file, may be half removed.

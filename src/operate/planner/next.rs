@@ -106,11 +106,13 @@ impl<'w> View<'_, 'w> {
     fn postpone(&mut self) {
         let is_stuck =
             |node: &usize| self.is_failing(*node) && self.steps().any(|(_, step)| step.starts.contains(node));
-        let stuck = self
-            .steps()
-            .filter(|(_, step)| step.task.kind == Kind::Membership && executes(step))
-            .find(|(_, step)| step.services.iter().any(is_stuck));
-        let Some((first, step)) = stuck else { return };
+        let commands = self.steps().filter(|(_, step)| step.task.kind == Kind::Membership && executes(step));
+        for (n, step) in commands.filter(|(_, step)| step.services.iter().any(is_stuck)).collect::<Vec<_>>() {
+            self.put_behind_restarts(n, step);
+        }
+    }
+
+    fn put_behind_restarts(&mut self, first: usize, step: &Step<'_>) {
         let nodes = &self.wanted.nodes;
         let is_subject = |node: &usize| {
             !step.services.contains(node)
@@ -174,32 +176,42 @@ impl<'w> View<'_, 'w> {
 
     /// A later step that takes nothing from the cluster, and may give it what it waits for.
     fn overtaking(&self, wait: &Wait) -> Option<usize> {
-        let is_barrier = |step: &Step<'_>| matches!(step.task.kind, Kind::Prepare | Kind::Upgrade | Kind::Manual);
+        let nodes = &self.wanted.nodes;
+        // A failing member that leaves counts until it is removed and forgotten.
         let is_obstacle = |node: &usize| {
-            self.wanted.nodes[*node].is_leaving
-                && self.is_failing(*node)
-                && wait.kind == WaitKind::Gate
-                && wait.nodes.contains(node)
+            let is_peer = wait.nodes.iter().any(|awaited| self.wanted.component_of(*node).contains(awaited));
+            nodes[*node].is_leaving
+                && is_peer
+                && if wait.kind == WaitKind::Gate { self.is_failing(*node) } else { self.state(*node) == State::Absent }
         };
-        let found = self.steps().take_while(|(_, step)| !is_barrier(step)).find(|(n, step)| {
-            let leaves = step.task.kind == Kind::Membership
-                && !step.subjects.is_empty()
-                && step.subjects.iter().all(is_obstacle);
-            // It has stopped together with the awaited members, which may need it for their majority.
-            let is_held = |node: &usize| {
-                let is_peer = wait.nodes.iter().any(|of| self.wanted.component_of(*of).contains(node));
-                self.wanted.nodes[*node].existed && !self.progress.nodes[*node].is_up && is_peer
-            };
-            let returns =
-                step.task.kind == Kind::Membership && !step.starts.is_empty() && step.subjects.iter().all(is_held);
-            let mut earlier =
-                self.steps().take_while(|(other, _)| other != n).filter(|(_, other)| other.task.kind != Kind::Complete);
-            (leaves && self.await_executors(step).is_none()
-                || returns
-                || self.restarts_only(step, |node| self.is_failing(node)))
-                && !earlier.any(|(_, other)| {
-                    other.task.kind != Kind::Reload && other.subjects.iter().any(|node| step.subjects.contains(node))
-                })
+        // The awaited members may need it for their majority.
+        let is_missing = |node: &usize| {
+            let peers = self.wanted.component_of(*node);
+            let is_down = nodes[*node].existed || peers.iter().all(|peer| !self.is_healthy(*peer));
+            !self.progress.nodes[*node].is_up && is_down && wait.nodes.iter().any(|awaited| peers.contains(awaited))
+        };
+        let helps = |step: &Step<'_>| match step.task.kind {
+            Kind::Membership if step.starts.is_empty() => {
+                !step.subjects.is_empty()
+                    && step.subjects.iter().all(is_obstacle)
+                    && self.await_executors(step).is_none()
+            }
+            Kind::Membership => step.subjects.iter().all(is_missing),
+            _ => self.restarts_only(step, |node| self.is_failing(node)),
+        };
+        // Also on different hosts, two nodes of one name have their order.
+        let precedes = |earlier: &Step<'_>, step: &Step<'_>| {
+            let is_same = |a: &usize| step.subjects.iter().any(|b| nodes[*a].place.service == nodes[*b].place.service);
+            let is_needless = matches!(earlier.task.kind, Kind::Complete | Kind::Reload)
+                || earlier.task.is_check() && step.starts.is_empty();
+            !is_needless && earlier.subjects.iter().any(is_same)
+        };
+        let mut reachable = self
+            .steps()
+            .take_while(|(_, step)| !matches!(step.task.kind, Kind::Prepare | Kind::Upgrade | Kind::Manual));
+        let found = reachable.find(|(n, step)| {
+            helps(step)
+                && !self.steps().take_while(|(other, _)| other != n).any(|(_, other)| precedes(other, step))
                 && self.gate(step).is_none()
         });
         found.map(|(n, _)| n)

@@ -27,6 +27,10 @@ impl<'w> View<'_, 'w> {
         if !of.is_tended || !matches!(state, State::Stopped | State::Paused | State::Absent) {
             return false;
         }
+        // Maintenance installs no files: the topology may have changes that are not applied.
+        if self.wanted.generation.is_none() && (state == State::Absent || progress.attempts > 0) {
+            return false;
+        }
         let is_restarting = self.observed.members[node].is_restarting;
         let Some((position, step)) = self.own_step(node) else {
             // `install` repairs more than systemd does.
@@ -44,7 +48,7 @@ impl<'w> View<'_, 'w> {
         {
             return false;
         }
-        if state == State::Absent && (of.is_leaving || of.origin.is_none()) {
+        if state == State::Absent && (of.is_leaving || of.origin.is_none() && step.task.kind == Kind::Restart) {
             return false;
         }
         // Its own step can come first, unless the others need it before: for hooks, or to stop a bad release.
@@ -73,7 +77,9 @@ impl<'w> View<'_, 'w> {
                 step.subjects.contains(&node) && !matches!(step.task.kind, Kind::Prepare | Kind::Complete)
             });
             if self.state(node) == State::Absent {
-                absent.entry(origin.filter(|_| is_changing)).or_default().push(&place.service);
+                // After its own start, its data can have the format of the target.
+                let has_old_data = !self.progress.nodes[node].is_changed;
+                absent.entry(origin.filter(|_| is_changing && has_old_data)).or_default().push(&place.service);
                 continue;
             }
             let name = place.service.as_str();
@@ -94,10 +100,7 @@ impl<'w> View<'_, 'w> {
             }
         }
         for (generation, services) in absent.into_iter().rev() {
-            let create = Action::Create {
-                services,
-                with_dependencies: self.pending.is_empty() && self.wanted.generation.is_some(),
-            };
+            let create = Action::Create { services, with_dependencies: self.pending.is_empty() };
             for mut command in Command::all(&member.platform(first), &[create]) {
                 command.generation = generation;
                 if generation.is_some() {

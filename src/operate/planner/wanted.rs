@@ -112,13 +112,17 @@ impl<'a> Wanted<'a> {
             if route.refused && (is_base || wanted.nodes.iter().any(|node| at.has(node.place, number))) {
                 return Err(route.outages.clone());
             }
-            if merged.add_route(number, route, &at, is_base) || is_base {
+            let changed = merged.add_route(number, route, &at, is_base);
+            if is_base || !changed.is_empty() {
                 // Clients may have written to the nodes that an unfinished change has started.
                 let has_run =
                     |node: &String| route.members.keys().any(|place| place.service == *node && at.has(place, number));
                 let data = route.data.iter().filter(|of| is_base || of.last_copy && of.nodes.iter().any(has_run));
                 add_new(&mut wanted.data, data);
-                add_new(&mut wanted.outages, route.outages.iter());
+                // The others are about components that the unfinished change has not reached.
+                let is_news =
+                    |outage: &&String| is_base || changed.iter().any(|name| outage.contains(&format!("`{name}`")));
+                add_new(&mut wanted.outages, route.outages.iter().filter(is_news));
             }
         }
         merged.add_announced(resumed.map_or(&[], |run| &run.tasks));

@@ -35,7 +35,7 @@ impl StatusReport<'_> {
         match issue.kind {
             Kind::NotInstalled => format!("{apply} to install and start the cluster"),
             Kind::Unreachable => "check that the host runs, and that `ssh` reaches it without a prompt".into(),
-            Kind::Member => format!("read the member's log on its host; {apply} to start what is down"),
+            Kind::Member => format!("{apply}: it starts what is down, and shows the log of what stays unhealthy"),
             Kind::Drained => {
                 format!(
                     "after the maintenance, {}",
