@@ -17,7 +17,7 @@ from .system import Login
 CHECKOUT = ("topo.kdl", "topo.secrets", "topo.lock")
 # `--timeout`: for a run that has to succeed, and for one that has to fail.
 PATIENCE, IMPATIENCE = 300, 75
-# Seconds until a partition heals, and for which a returned machine runs.
+# Seconds until a partition or a pause ends, and for which a returned machine runs.
 FAULT_SECONDS = 20
 
 
@@ -122,6 +122,8 @@ class Operator:
             time.sleep(FAULT_SECONDS)
             with self.history.recorded("heal", self.member):
                 self.history.cut([])
+        elif operation.disturbance == "pause":
+            self.suspend(self.member)
         else:
             self.strike(operation.disturbance, self.member)
         return not self.outcome(process, path)
@@ -131,6 +133,19 @@ class Operator:
         with self.history.recorded(command, nodes):
             for node in nodes:
                 wait_for(f"{command} of {node}", lambda: self.cluster.docker(command, node), 120)
+        self.faulty = nodes
+
+    def suspend(self, nodes: tuple[str, ...]) -> None:
+        """With signals: after a `docker pause` that meets a `docker exec`, even `docker unpause` can hang."""
+        stopped: list[str] = []
+        try:
+            with self.history.recorded("pause", nodes):
+                for name in map(self.cluster.container, nodes):
+                    stopped += wait_for(f"{name} runs", lambda: run("docker", "top", name, "-o", "pid").split()[1:], 120)
+                    run("sh", "-c", 'kill -STOP "$@"', "sh", *stopped, codes=None)
+            time.sleep(FAULT_SECONDS)
+        finally:
+            run("sh", "-c", 'kill -CONT "$@"', "sh", *stopped, codes=None)
         self.faulty = nodes
 
     def apply_disturbed(self, operation: Operation) -> None:
