@@ -89,7 +89,9 @@ impl Cluster<'_> {
         let mut wanted = Wanted::change(&change).map_err(|causes| self.no_steps(&causes))?;
         self.check(situation, &wanted, options)?;
         wanted.steps.retain(|step| !lost.contains(&step.task.host) && !options.skips(&step.task));
-        for (_, deletion) in situation.deletions.iter().filter(|(id, _)| options.destroy.contains(id)) {
+        for (_, deletion) in
+            situation.deletions.iter().filter(|(id, of)| options.destroy.contains(id) && !options.skips(&of.task))
+        {
             wanted.push(deletion.task.clone());
         }
         let preview = preview(&wanted, Observed::of(&wanted, health))

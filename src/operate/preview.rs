@@ -152,6 +152,9 @@ fn add_failovers<'t>(downtime: &mut Vec<String>, running: &Checked, tasks: impl 
         }
         let answers = forecast(system, derived, &findings.defects(), &Observed::default(), &sets);
         let time = answers.iter().map(|answer| answer.downtime).reduce(|a, b| Some(a?.with(b?))).flatten();
+        if time.is_some_and(|of| of.worst == 0) {
+            continue;
+        }
         let declared = || own?.failover.as_ref().map(|of| (of.value.typical, of.value.worst));
         let time = time.map(|of| (of.typical, of.worst)).or_else(declared).map_or_else(
             || "until they have reconnected".to_owned(),

@@ -76,21 +76,16 @@ impl Cluster<'_> {
     fn summary(&self, plan: &Plan<'_>, console: &dyn Console) -> String {
         /// The most changes that it names.
         const NAMED: usize = 2;
-        let changes = &plan.situation.changes;
+        let mut changes: Vec<String> = plan.situation.changes.iter().map(|change| console.describe(change)).collect();
+        if changes.is_empty() {
+            changes = self.outdated().into_iter().map(str::to_owned).collect();
+        }
+        let more = changes.split_off(NAMED.min(changes.len())).len();
+        changes.extend((more > 0).then(|| format!("and {more} more")));
         match self.journal.rollback_to {
             Some(number) => format!("rollback to generation {number}"),
             None if self.journal.installed().is_none() => "first installation".to_owned(),
-            None if changes.is_empty() => "other files".to_owned(),
-            None => {
-                let more = (changes.len() > NAMED).then(|| format!("and {} more", changes.len() - NAMED));
-                changes
-                    .iter()
-                    .take(NAMED)
-                    .map(|change| console.describe(change))
-                    .chain(more)
-                    .collect::<Vec<_>>()
-                    .join("; ")
-            }
+            None => changes.join("; "),
         }
     }
 

@@ -98,8 +98,6 @@ impl Machine {
             (">/run/", ">$ROOT/run/"),
             ("$(\"$6\" ", "$(false "),
             ("=/var/", "=$ROOT/var/"),
-            ("conf=/etc/", "conf=$ROOT/etc/"),
-            ("\" /var/lib/hacc/", "\" $ROOT/var/lib/hacc/"),
             ("/etc/hosts", "$ROOT/etc/hosts"),
             (" /etc/os-release", " $ROOT/etc/os-release"),
             ("PATH=/usr/sbin", "PATH=$ROOT/../bin:/usr/sbin"),
@@ -107,6 +105,8 @@ impl Machine {
             assert!(script.contains(from), "{from}");
             script = script.replace(from, to);
         }
+        // Only with a VIP.
+        script = script.replace("conf=/etc/", "conf=$ROOT/etc/").replace("\" /var/lib/hacc/", "\" $ROOT/var/lib/hacc/");
         // The test must not write to the machine on which it runs.
         let code = script.lines().filter(|line| !line.trim_start().starts_with('#'));
         for line in code.filter(|line| !line.contains("import_definitions")) {

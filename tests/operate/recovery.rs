@@ -56,7 +56,7 @@ fn a_failed_hook_names_its_member_and_the_id_that_skips_it() {
     let text = hosts.run("apply --yes --skip prepare/db/db2 --skip complete --verbose", 0);
     assert_eq!(calls(&hosts), "db1:begin, db3:begin, up db1, up db2, up db3");
     assert!(text.contains("b$ docker compose up -d --no-deps --force-recreate db2\n      b: done after "), "{text}");
-    assert!(hosts.run("rollback --list", 0).contains("installed  service db"));
+    assert!(hosts.run("rollback --list", 0).contains("installed  a/db1/files/"));
 }
 
 #[test]

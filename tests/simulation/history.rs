@@ -13,7 +13,7 @@ use super::shell::Terms;
 use super::world::{Dice, KILLED, World};
 
 /// Runs of `hacc apply` within which a cluster without further faults has to be healthy.
-const ATTEMPTS: usize = 8;
+const ATTEMPTS: usize = 12;
 
 /// How a run ends.
 #[derive(Debug, PartialEq, Eq)]
@@ -34,6 +34,8 @@ pub struct History {
     catalogue: &'static Catalogue,
     pub world: World,
     journal: Journal,
+    /// The runs since the last fault.
+    attempts: usize,
     pub counts: Counts,
 }
 
@@ -63,7 +65,7 @@ impl History {
             last_command: 0,
             restarted: Vec::new(),
         };
-        Self { catalogue, world, journal: Journal::default(), counts: Counts::new() }
+        Self { catalogue, world, journal: Journal::default(), attempts: 0, counts: Counts::new() }
     }
 
     fn count(&mut self, event: &'static str) {
@@ -122,7 +124,9 @@ impl History {
     /// Applies a correct topology, and does only what hacc advises.
     fn recover(&mut self, mut target: Config) {
         self.world.note(|| "NO MORE FAULTS".to_owned());
-        for _ in 0..ATTEMPTS {
+        loop {
+            self.attempts += 1;
+            assert!(self.attempts <= ATTEMPTS, "the cluster has not recovered in {ATTEMPTS} runs");
             self.world.cluster.pass(30);
             let end = self.apply(target);
             let installed = self.journal.installed().map(|number| self.config(number));
@@ -131,7 +135,7 @@ impl History {
                 End::Idle | End::Applied => return self.require_equal(target),
                 End::NoSteps => target = Config { image: 1, is_moved: target.is_moved, ..Config::default() },
                 End::LostHost => target.is_moved = true,
-                End::Stopped(Stop { way_out: WayOut::Repair { members, lost }, .. }) => {
+                End::Stopped(Stop { way_out: WayOut::Repair { members, lost, removed, is_upgrade }, .. }) => {
                     let mut has_repaired = false;
                     for n in members.iter().map(|place| Cluster::find(&place.host, &place.service)) {
                         if cluster.slots[n].disk.as_ref().is_some_and(|disk| disk.incarnation > 0)
@@ -157,6 +161,15 @@ impl History {
                     } else if !lost.is_empty() && with_data < cluster.needed() {
                         self.world.set_dead(false);
                         self.count("way out: the host returns");
+                    } else if is_upgrade {
+                        self.recover(Config { image: 0, ..target });
+                        self.count("way out: upgrade afterwards");
+                    } else if !removed.is_empty() {
+                        let has = |host: &str| removed.iter().any(|place| place.host == host);
+                        let is_moved = has("d") || target.is_moved && !has("c");
+                        let has_fourth = has("e") || target.has_fourth;
+                        self.recover(Config { has_fourth, balance: has_fourth.into(), is_moved, ..Config::default() });
+                        self.count("way out: keep the nodes");
                     } else if let Some(installed) = installed.filter(|of| *of != target && staying < cluster.needed()) {
                         // The change removes a node that the others need until they have their data again.
                         self.recover(installed);
@@ -164,10 +177,6 @@ impl History {
                     } else {
                         target.is_moved |= !lost.is_empty();
                     }
-                }
-                End::Stopped(Stop { way_out: WayOut::KeepRelease, .. }) => {
-                    self.recover(Config { image: 0, ..target });
-                    self.count("way out: upgrade afterwards");
                 }
                 End::Stopped(Stop { way_out: WayOut::Remove(place), .. }) => {
                     let n = Cluster::find(&place.host, &place.service);
@@ -186,7 +195,6 @@ impl History {
                 End::Stopped(_) => self.count("way out: run it again"),
             }
         }
-        panic!("the cluster has not recovered in {ATTEMPTS} runs");
     }
 
     /// The cluster runs the topology, and the next run has nothing to do.
@@ -255,7 +263,8 @@ impl History {
             before.installed() == Some(generation) && before.runs.iter().any(|run| run.generation != generation);
         let world = &mut self.world;
         // hacc removes the old members of a host that has left the cluster while it was lost.
-        if !world.cluster.is_dead && std::mem::take(&mut world.has_left) && target.is_moved {
+        // It forgets a host that a topology takes back, but the model does not: see the limits in `planner.md`.
+        if !world.cluster.is_dead && target.is_moved && std::mem::take(&mut world.has_left) {
             world.cluster.slots[2].container = None;
         }
         world.has_left |= world.cluster.is_dead && target.is_moved;

@@ -193,7 +193,10 @@ impl Hosts for World {
                     command.generation.map_or(self.terms.target, |number| self.generations[number as usize - 1]);
                 self.place_files(&task.host, &command.files, config);
                 self.may_be_killed()?;
-                let marker = once.clone().map(|once| (task.host.clone(), once, command.script.clone()));
+                let marker = once
+                    .clone()
+                    .filter(|_| !command.is_repeated())
+                    .map(|once| (task.host.clone(), once, command.script.clone()));
                 if marker.as_ref().is_some_and(|marker| self.markers.contains(marker)) {
                     continue;
                 }

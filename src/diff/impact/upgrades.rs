@@ -54,7 +54,8 @@ pub(super) fn upgrades<'a>(old: &'a Side, new: &'a Side, services: &Services<'_>
         let has_started = |started: &BTreeSet<String>| {
             members.iter().any(|[before, _]| started.contains(&old.checked.system.units[*before].name.value))
         };
-        Upgrade::of(old, new, [first, last]).filter(|_| old.unfinished.as_ref().is_none_or(has_started))
+        Upgrade::of(old, new, [first, last])
+            .filter(|upgrade| !upgrade.is_refused() || old.unfinished.as_ref().is_none_or(has_started))
     };
     members.into_values().filter_map(upgrade).collect()
 }

@@ -196,7 +196,7 @@ fn failure(Unloaded { cause, is_untouched }: Unloaded, record: &Restore, left: &
         let allowed = std::iter::once(name).chain(allowed).collect::<Vec<_>>().join(",");
         let others = record.other_ways(name);
         (
-            format!("the restore of `{name}` has not completed, so its data may be incomplete"),
+            format!("the restore of `{name}` has not completed, so its data may be gone or incomplete"),
             format!("{repeat} --overwrite {allowed}. That also replaces what clients have written since. {others}"),
         )
     };

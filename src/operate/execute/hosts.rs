@@ -102,7 +102,7 @@ impl Executor<'_> {
                 quoted(text)
             );
         }
-        let once = once.as_ref().filter(|_| command.check.is_none());
+        let once = once.as_ref().filter(|_| !command.is_repeated());
         let id = once.map(|once| digest::hex(&digest::of([once, &command.script]))).unwrap_or_default();
         let line = command
             .or_else

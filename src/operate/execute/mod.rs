@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use super::build::Build;
+use super::member::names;
 use super::observe::Observer;
 use super::planner::{Consent, Health, Journal, Observed, Place, Stop, Wanted, WayOut, drive};
 use super::state::{HostState, LIMIT, Lock, Objects, Snapshot, TRANSFER_LIMIT, put};
@@ -161,16 +162,32 @@ pub fn way_out(way: &WayOut, observer: &Observer, again: &str) -> String {
     };
     match way {
         WayOut::Retry => again.to_owned(),
-        WayOut::Repair { members, lost } => {
-            let restarts: Vec<String> = members.iter().take(LOGS).map(|place| command(place, &[Action::Restart(&place.service)])).collect();
+        WayOut::Repair { members, lost, removed, is_upgrade } => {
+            let restarts: Vec<String> =
+                members.iter().take(LOGS).map(|place| command(place, &[Action::Restart(&place.service)])).collect();
             let members = (!members.is_empty()).then(|| {
                 format!(
                     "If a member hangs, and is in no crash loop, restart it: {}. If its data are damaged, README.txt there says how to replace its disk",
                     restarts.join(", ")
                 )
             });
-            let hosts = lost.iter().map(|host| format!("Bring {host} back, or move its nodes while the others have a majority"));
-            [again.to_owned()].into_iter().chain(members).chain(hosts).collect::<Vec<_>>().join(". ")
+            let hosts = lost
+                .iter()
+                .map(|host| format!("Bring {host} back, or move its nodes while the others have a majority"));
+            let removed = (!removed.is_empty()).then(|| {
+                format!("If the others have no majority, keep {} in the topology until all are healthy", names(removed))
+            });
+            let upgrade = is_upgrade.then(|| {
+                "If they need a change, apply that with the present release, and upgrade afterwards".to_owned()
+            });
+            [again.to_owned()]
+                .into_iter()
+                .chain(members)
+                .chain(hosts)
+                .chain(removed)
+                .chain(upgrade)
+                .collect::<Vec<_>>()
+                .join(". ")
         }
         WayOut::Remove(place) => format!(
             "remove the cause, and run the command again. To go on without {} and what only it has, first run {}",
@@ -178,7 +195,6 @@ pub fn way_out(way: &WayOut, observer: &Observer, again: &str) -> String {
             command(place, &[Action::Stop(vec![&place.service]), Action::Remove(vec![&place.service])])
         ),
         WayOut::Undrain(host) => format!("run `hacc undrain {host}` first"),
-        WayOut::KeepRelease => "an upgrade needs healthy members. Run `hacc rollback`, or apply the topology with the present release; then upgrade".to_owned(),
         WayOut::Hook(id) => format!("{again}. If no secret changes, `--skip {id}` leaves the hook out"),
         WayOut::Consent => "run the command again: it shows the new plan, and asks".to_owned(),
     }

@@ -79,13 +79,15 @@ pub enum WayOut {
         members: Vec<Place>,
         /// They have such members, and are not contacted.
         lost: BTreeSet<String>,
+        /// The change has removed them, and they still count for the majority. They can return with their data.
+        removed: Vec<Place>,
+        /// Whether an upgrade waits for them. A change without it can repair them first.
+        is_upgrade: bool,
     },
     /// Remove this member, which may count for the majority or have the only copy of messages.
     Remove(Place),
     /// End the maintenance of this host.
     Undrain(String),
-    /// Make the cluster healthy with its present release, and upgrade it afterwards.
-    KeepRelease,
     /// Repair the hook of the step with this id, or leave it out.
     Hook(String),
     /// Run it again, and consent to the new plan.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::next::{Block, LAUNCH_SECONDS, View};
-use super::{Step, Stop, Usage, Wait, WaitKind, WayOut};
+use super::{Kind, Step, Stop, Usage, Wait, WaitKind, WayOut};
 use crate::operate::live::State;
 use crate::operate::member::names;
 
@@ -29,7 +29,7 @@ impl View<'_, '_> {
             let forgets = |step: &Step<'_>| step.task.irreversible && step.stops.is_empty() && step.subjects == [node];
             return of.member.program.is_store() && self.steps().any(|(_, step)| forgets(step));
         }
-        self.progress.nodes[node].is_up
+        self.progress.nodes[node].is_up || of.existed && self.steps().any(|(_, step)| step.starts.contains(&node))
     }
 
     /// Whether the other nodes of a member's component are enough for it.
@@ -165,12 +165,16 @@ impl View<'_, '_> {
             return Stop { cause, logs: BTreeSet::new(), way_out: WayOut::Undrain(place(&node).host) };
         }
         let (lost, members): (Vec<usize>, Vec<usize>) = failing.partition(is_lost);
-        let way_out = if lost.is_empty() && members.is_empty() {
+        let is_removed = |node: &usize| self.wanted.nodes[*node].is_leaving && self.state(*node) == State::Absent;
+        let (removed, members): (Vec<usize>, Vec<usize>) = members.into_iter().partition(is_removed);
+        let way_out = if lost.is_empty() && members.is_empty() && removed.is_empty() {
             WayOut::Retry
         } else {
             WayOut::Repair {
                 members: members.iter().map(place).collect(),
                 lost: lost.iter().map(|node| place(node).host).collect(),
+                removed: removed.iter().map(place).collect(),
+                is_upgrade: self.steps().any(|(_, step)| step.task.kind == Kind::Upgrade),
             }
         };
         Stop { cause, logs, way_out }

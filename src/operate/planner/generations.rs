@@ -107,11 +107,6 @@ impl<'a> Generations<'a> {
         self.changed.get(place).map_or(generation == self.base, |all| all.contains(&generation))
     }
 
-    /// Whether a member has begun to change.
-    pub fn is_changed(&self, place: &Place) -> bool {
-        self.changed.contains_key(place)
-    }
-
     /// Whether a task that has begun with a generation meets a condition. The playbook may have done anything.
     pub fn has_begun(&self, generation: u32, is_meant: impl Fn(&Task) -> bool) -> bool {
         let mut runs = self.runs.iter().filter(|run| run.generation == generation);

@@ -109,8 +109,30 @@ impl<'a> Merged<'a> {
                 }
             }
         }
+        if is_mixed {
+            drop_covered(&mut due);
+        }
         due.sort_by_key(|task| (task.kind != Kind::Prepare, is_mixed && task.kind == Kind::Complete));
         due
+    }
+}
+
+/// Leaves out the restart of a member that another route stops and starts together with its cluster.
+fn drop_covered(tasks: &mut Vec<Cow<'_, Task>>) {
+    let is_stop = |task: &Task| {
+        task.kind == Kind::Membership && task.commands.iter().all(|of| of.starts.is_empty() && of.removes.is_empty())
+    };
+    let stopped: BTreeSet<Place> =
+        tasks.iter().filter(|task| is_stop(task)).flat_map(|task| task.places(|of| &of.stops)).collect();
+    for place in stopped {
+        let starts = |task: &Task, kind| task.kind == kind && task.places(|of| &of.starts).any(|of| of == place);
+        let [start, restart] =
+            [Kind::Membership, Kind::Restart].map(|kind| tasks.iter().position(|task| starts(task, kind)));
+        if let Some((start, restart)) = start.zip(restart) {
+            let irreversible = tasks[restart].irreversible;
+            tasks[start].to_mut().irreversible |= irreversible;
+            tasks.remove(restart);
+        }
     }
 }
 

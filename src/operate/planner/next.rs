@@ -151,12 +151,7 @@ impl<'w> View<'_, 'w> {
         };
         let may_pass = block.wait.kind != WaitKind::Usage && self.awaited(Some(Awaited::Restarted)).is_empty();
         let other = may_pass.then(|| self.overtaking(&block.wait)).flatten();
-        Some(match other.map_or_else(|| self.wait(block), |n| self.work(n)) {
-            Decision::Refuse(stop) if step.task.kind == Kind::Upgrade => {
-                Decision::Refuse(Stop { way_out: WayOut::KeepRelease, ..stop })
-            }
-            decision => decision,
-        })
+        Some(other.map_or_else(|| self.wait(block), |n| self.work(n)))
     }
 
     /// The first pending step. Among the restarts of one component: unhealthy members first, and the primary last.
@@ -191,6 +186,15 @@ impl<'w> View<'_, 'w> {
             !self.progress.nodes[*node].is_up && is_down && wait.nodes.iter().any(|awaited| peers.contains(awaited))
         };
         let helps = |step: &Step<'_>| match step.task.kind {
+            // Its own start follows, as that of a missing one.
+            Kind::Membership
+                if step.starts.is_empty()
+                    && !step.stops.is_empty()
+                    && step.stops.iter().all(|node| !nodes[*node].is_leaving) =>
+            {
+                wait.kind == WaitKind::Gate
+                    && step.stops.iter().all(|node| wait.nodes.contains(node) && self.is_failing(*node))
+            }
             Kind::Membership if step.starts.is_empty() => {
                 !step.subjects.is_empty()
                     && step.subjects.iter().all(is_obstacle)

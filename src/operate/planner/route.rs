@@ -40,6 +40,13 @@ impl Route {
             task.any_order = components.all(|of| !impact.fixed_order.contains(&of.component.as_str()));
         }
         count_kept(&mut tasks, before.keys().cloned().collect(), member);
+        // Members that stop together are an announced outage, also while one that leaves still runs.
+        for (task, step) in tasks.iter_mut().zip(&impact.steps) {
+            if matches!((step.purposes.first(), step.actions.first()), (Some(Purpose::Stop(_)), Some(Action::Pause(_))))
+            {
+                task.keeps.values_mut().for_each(|kept| *kept = 0);
+            }
+        }
         let has_moves = impact.data.iter().any(|of| of.last_copy && of.is_move);
         let mut unaffected = BTreeSet::new();
         for effect in &impact.effects {

@@ -147,13 +147,15 @@ impl<'w> View<'_, 'w> {
             let Node { place, member, .. } = self.wanted.nodes[node];
             let broker = place.service.as_str();
             let mut task = match self.progress.nodes[node].rejoin {
-                Rejoin::NotBegun if is_emptied(node) && self.serves_without(node) => {
+                Rejoin::NotBegun if is_emptied(node) => {
+                    let is_gone =
+                        |other: usize| self.wanted.nodes[other].is_leaving && self.state(other) == State::Absent;
                     // Mnesia forgets a broker only while all others run.
                     let others = self
                         .wanted
                         .component_of(node)
                         .iter()
-                        .filter(|other| self.counts(**other) && !is_emptied(**other));
+                        .filter(|other| self.counts(**other) && !is_emptied(**other) && !is_gone(**other));
                     let other =
                         others.clone().next().filter(|_| others.clone().all(|other| self.is_healthy(*other)))?;
                     let Node { place: at, member: executor, .. } = self.wanted.nodes[*other];

@@ -232,6 +232,11 @@ impl Command {
         command
     }
 
+    /// Whether it runs again when its task does: what it finds may have changed since.
+    pub const fn is_repeated(&self) -> bool {
+        self.check.is_some() || self.input.is_some()
+    }
+
     /// Lets the run go on if it fails.
     pub(super) fn tolerate(&mut self) {
         self.or_else = Some(":".to_owned());

@@ -24,8 +24,8 @@ scenario() {
 	changed balancers 5 lb{1,2,3}
 	verdict 'balancers: the holder of the VIP was last' last_step_names "$active"
 	raise 'vrid='
-	# The package of keepalived reloads the one balancer that keeps running.
-	if packaged m1; then changed vrid 90 lb{2,3}; else changed vrid 90 lb{1,2,3}; fi
+	# The one balancer that keeps running only reloads.
+	changed vrid 90 lb{2,3}
 	cp "${topology%.kdl}.secrets" "$work/$current.secrets"
 	raise '"cookie-'
 	changed cookie 90 mq{1,2,3}

@@ -65,11 +65,11 @@ limit_memory() {
 
 start_loader() {
     # shellcheck disable=SC2046  # options
-    redis-server --port 0 --unixsocket "$work/socket" --dir "$work" --dbfilename backup --save '' --loglevel warning $(settings) --maxmemory 0 &
+    redis-server --port 0 --unixsocket "$work/socket" --dir "$work" --dbfilename backup --save '' --loglevel warning --logfile "$work/loader.log" $(settings) --maxmemory 0 &
     process=$!
     trap 'kill -KILL "$process" 2>/dev/null || :; limit_memory' EXIT
     until loader dbsize >/dev/null 2>&1; do
-        kill -0 "$process" || die 'Redis cannot load the file'
+        kill -0 "$process" || die "Redis cannot load the file: $(grep -v overcommit "$work/loader.log" | tail -n 3)"
         sleep 0.2
     done
 }
