@@ -32,6 +32,7 @@ impl<'a> Writer<'a> {
                 claim.own.roles.iter().any(|role| role.single && role.port.value == listen.name)
             };
             port.maybe("single", claim.is_some_and(single).then_some(true));
+            port.maybe("protocol", system.declared_protocol(listen).map(|protocol| protocol.value.word()));
             node.add(port);
         }
         for unit in units {

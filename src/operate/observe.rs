@@ -67,11 +67,6 @@ impl Health {
         self.0.get(place).map_or(State::Unknown, |member| member.state)
     }
 
-    /// Whether it is known that no process of a member runs.
-    pub fn is_down(&self, place: &Place) -> bool {
-        matches!(self.state(place), State::Absent | State::Stopped)
-    }
-
     /// As [`live::Member::turn`].
     pub fn turn(&self, place: &Place) -> Turn {
         self.0.get(place).map_or(Turn::Primary, live::Member::turn)

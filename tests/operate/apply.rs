@@ -54,7 +54,7 @@ fn a_change_that_was_only_built_is_applied_one_member_at_a_time() {
     hosts.before("up db2", "exit 1");
     hosts.run("apply --yes", 1);
     assert_eq!((hosts.loaded(), hosts.files()), ("two one one".into(), "two two one".into()));
-    hosts.says("status", 1, "it stopped after 1 of 3 steps; next on b: recreate db2");
+    hosts.says("status", 1, "it stopped after 1 of 3 steps; next on b: restart db2");
     hosts.says("apply --yes", 0, "continues a change that stopped after 1 of 3 steps");
     assert_eq!((hosts.calls(), hosts.loaded()), (ALL.into(), "two two two".into()));
     assert!(!hosts.0.path("out/STEPS.txt").exists());

@@ -51,9 +51,9 @@ pub fn drive(
 ) -> Result<(), Stop> {
     let mut progress = Progress::of(wanted);
     let all: Vec<usize> = (0..wanted.nodes.len()).collect();
-    let mut eyes = Eyes { wanted, is_current: vec![false; wanted.components.len()] };
+    let mut observations = Observations { wanted, is_current: vec![false; wanted.components.len()] };
     // The operator may have taken long to answer.
-    eyes.refresh(&all, &mut observed, hosts)?;
+    observations.refresh(&all, &mut observed, hosts)?;
     let mut pauses = 0;
     loop {
         let decision = next(&observed, wanted, &progress, consent);
@@ -65,7 +65,7 @@ pub fn drive(
             _ => all.clone(),
         };
         // A decision counts only if what it is about was observed since the last step or pause.
-        if eyes.refresh(&concerned, &mut observed, hosts)? {
+        if observations.refresh(&concerned, &mut observed, hosts)? {
             continue;
         }
         match decision {
@@ -84,8 +84,8 @@ pub fn drive(
                 let waited = &mut observed.waited[wait.kind as usize];
                 *waited = waited.saturating_add(hosts.pause(&wait, *waited)?);
                 (observed.usage, pauses) = (Usage::Unknown, pauses + 1);
-                eyes.is_current.fill(false);
-                eyes.refresh(&wait.nodes, &mut observed, hosts)?;
+                observations.is_current.fill(false);
+                observations.refresh(&wait.nodes, &mut observed, hosts)?;
             }
             Decision::Do(work) => {
                 perform(&work, wanted.generation.is_some(), journal, hosts)?;
@@ -96,20 +96,20 @@ pub fn drive(
                     // Docker and systemd count from the start.
                     of.step.starts.iter().for_each(|node| observed.earlier_restarts[*node] = 0);
                 }
-                eyes.is_current.fill(false);
-                eyes.refresh(&concerned, &mut observed, hosts)?;
+                observations.is_current.fill(false);
+                observations.refresh(&concerned, &mut observed, hosts)?;
             }
         }
     }
 }
 
 /// Which components were observed since the last step or pause.
-struct Eyes<'e> {
+struct Observations<'e> {
     wanted: &'e Wanted<'e>,
     is_current: Vec<bool>,
 }
 
-impl Eyes<'_> {
+impl Observations<'_> {
     /// Observes the components of some members, unless they are current. Returns whether one was not.
     fn refresh(&mut self, nodes: &[usize], observed: &mut Observed, hosts: &mut dyn Hosts) -> Result<bool, Stop> {
         let mut asked = Vec::new();

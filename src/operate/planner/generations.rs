@@ -23,10 +23,7 @@ pub fn started_with(journal: &Journal, generation: u32) -> Option<BTreeSet<Strin
 
 /// The members that a task takes towards the generation of its run.
 fn moved(task: &Task) -> impl Iterator<Item = Place> {
-    let commands = task
-        .commands
-        .iter()
-        .filter(|of| of.generation.is_none() && !matches!(task.kind, Kind::Prepare | Kind::Complete));
+    let commands = task.commands.iter().filter(|of| of.generation.is_none() && !task.surrounds_change());
     // Earlier releases do not tell a removal from a stop.
     let is_bare = task.id.is_empty() && task.kind == Kind::Membership;
     let services = commands.flat_map(move |of| of.files.iter().chain(if is_bare { &of.stops } else { &of.removes }));
@@ -47,8 +44,7 @@ impl<'a> Generations<'a> {
     ) -> Self {
         let mut found = Self { base, runs, changed: BTreeMap::new() };
         for run in runs {
-            let left =
-                run.tasks.iter().skip(run.done).filter(|task| !matches!(task.kind, Kind::Prepare | Kind::Complete));
+            let left = run.tasks.iter().skip(run.done).filter(|task| !task.surrounds_change());
             // Earlier releases do not record which broker a task forgets.
             let is_vague =
                 left.clone().any(|task| task.id.is_empty() && task.kind == Kind::Membership && task.irreversible);

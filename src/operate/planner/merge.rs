@@ -31,7 +31,7 @@ impl<'a> Merged<'a> {
             })
         };
         let is_due = |task: &Task| {
-            if matches!(task.kind, Kind::Prepare | Kind::Complete) || task.subjects.is_empty() {
+            if task.surrounds_change() || task.subjects.is_empty() {
                 return is_base || is_touched(task);
             }
             // The data of a removed node are in the way only after its cluster has forgotten it.
@@ -48,7 +48,7 @@ impl<'a> Merged<'a> {
         let mut changed = BTreeSet::new();
         self.add(route.tasks.iter().map(|task| {
             let (mut task, is_due) = (Cow::Borrowed(task), is_due(task));
-            if is_due && !matches!(task.kind, Kind::Prepare | Kind::Complete) {
+            if is_due && !task.surrounds_change() {
                 changed.extend(task.subjects.iter().filter_map(component));
             }
             // A member that an unfinished change has added may never have run.

@@ -129,7 +129,7 @@ impl<'w> View<'_, 'w> {
         }
     }
 
-    /// Members that are down get their new files first: they can only gain, and the others may need them.
+    /// Members that are down get their new files first: that interrupts nothing, and the others may need them.
     fn replace_down(&self) -> Option<Decision<'w>> {
         let mut rolling = self.steps().take_while(|(_, step)| matches!(step.task.kind, Kind::Restart | Kind::Reload));
         let (n, _) =
@@ -186,7 +186,7 @@ impl<'w> View<'_, 'w> {
             !self.progress.nodes[*node].is_up && is_down && wait.nodes.iter().any(|awaited| peers.contains(awaited))
         };
         let helps = |step: &Step<'_>| match step.task.kind {
-            // Its own start follows, as that of a missing one.
+            // A later step starts this member again.
             Kind::Membership
                 if step.starts.is_empty()
                     && !step.stops.is_empty()

@@ -44,7 +44,7 @@ pub(super) fn add_repairs(tasks: &mut Vec<Cow<'_, Task>>, wanted: &Wanted<'_>, c
     let Change { journal, health, findings, routes, .. } = *change;
     let staying: Vec<&Node<'_>> = wanted.nodes.iter().filter(|node| node.existed && node.is_wanted).collect();
     let is_changed = |tasks: &[Cow<'_, Task>], place: &Place| {
-        tasks.iter().any(|task| !matches!(task.kind, Kind::Prepare | Kind::Complete) && task.subjects.contains(place))
+        tasks.iter().any(|task| !task.surrounds_change() && task.subjects.contains(place))
     };
     let peers =
         |node: &Node<'_>| wanted.components[node.component].iter().map(|of| &wanted.nodes[*of]).filter(|of| of.existed);

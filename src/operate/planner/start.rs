@@ -73,9 +73,8 @@ impl<'w> View<'_, 'w> {
         let mut absent: BTreeMap<Option<u32>, Vec<&str>> = BTreeMap::new();
         for &node in &nodes {
             let Node { place, member, origin, .. } = self.wanted.nodes[node];
-            let is_changing = self.steps().any(|(_, step)| {
-                step.subjects.contains(&node) && !matches!(step.task.kind, Kind::Prepare | Kind::Complete)
-            });
+            let is_changing =
+                self.steps().any(|(_, step)| step.subjects.contains(&node) && !step.task.surrounds_change());
             if self.state(node) == State::Absent {
                 // After its own start, its data can have the format of the target.
                 let has_old_data = !self.progress.nodes[node].is_changed;

@@ -150,6 +150,11 @@ impl Task {
         self.places(|of| &of.stops).chain(self.places(|of| &of.starts)).chain(self.places(|of| &of.files))
     }
 
+    /// Whether it comes before or after the change of members, as hooks and imports do. Those are safe to repeat.
+    pub const fn surrounds_change(&self) -> bool {
+        matches!(self.kind, Kind::Prepare | Kind::Complete)
+    }
+
     /// Whether it changes nothing.
     pub fn is_check(&self) -> bool {
         !self.commands.is_empty() && self.commands.iter().all(|command| command.check.is_some())

@@ -142,9 +142,7 @@ impl<'a> Wanted<'a> {
             node.is_wanted = node.is_tended && !node.is_leaving;
             node.is_changed = routes.iter().skip(1).any(|(number, _)| at.has(place, *number))
                 && node.existed
-                && !tasks
-                    .iter()
-                    .any(|task| !matches!(task.kind, Kind::Prepare | Kind::Complete) && task.subjects.contains(place));
+                && !tasks.iter().any(|task| !task.surrounds_change() && task.subjects.contains(place));
             node.is_wiped = wiped.contains(&place.host) && node.member.has_storage && node.existed;
             node.has_last_copy = wanted.data.iter().any(|of| of.last_copy && of.nodes.contains(&place.service));
         }

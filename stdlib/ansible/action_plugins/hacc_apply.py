@@ -80,7 +80,7 @@ class ActionModule(ActionBase):
         self.folder = Path(task_vars["playbook_dir"])
         options = [f"--{name}={given[name]}" for name in ("abandon", "destroy", "forget", "keep", "lost", "revert", "timeout") if given.get(name)]
         options += [f"--{name.replace('_', '-')}" for name in ("irreversible", "force", "take_over") if given.get(name)]
-        options += [f"--skip=^(?:{given['skip']})"] if given["skip"] else []
+        options += [f"--skip={given['skip']}"] if given["skip"] else []
         options += ["--dry-run" if check else "--yes"]
 
         # Earlier playbooks kept their state in deployed/. hacc reads it while the hosts have no journal.
