@@ -256,8 +256,11 @@ impl Action<'_> {
             Self::Remove(_) => Properties("remove", ONCE, Reversible),
             Self::RemoveNetworks(_) => Properties("remove-networks", ONCE, Reversible),
             Self::DisableRestart(_) => safe("disable-restart"),
-            Self::Build(_) | Self::Resume(_) | Self::Start { upgrade: false, .. } => safe("start"),
-            Self::StartAsItIs(_) | Self::Create { .. } => safe("start"),
+            Self::Build(_)
+            | Self::Resume(_)
+            | Self::StartAsItIs(_)
+            | Self::Create { .. }
+            | Self::Start { upgrade: false, .. } => safe("start"),
             Self::Restart(_) => safe("restart"),
             Self::Units(..) => safe("change-units"),
             Self::Switchover { .. } => safe("switchover"),

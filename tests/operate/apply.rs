@@ -250,16 +250,18 @@ fn a_drained_host_stays_down_and_no_second_one_follows() {
 }
 
 #[test]
-fn a_continued_run_begins_with_the_member_that_blocked_it_and_hides_replaced_secrets() {
+fn a_member_that_fails_during_a_run_comes_next_and_its_log_hides_replaced_secrets() {
     let hosts = Hosts::installed();
     let old = hosts.shell(r#"sed -n 's/^secret "token" "\(.*\)"/\1/p' topo.secrets"#);
     hosts.shell(r#"sed -i 's/^secret "token" .*/secret "token" "Zq3vB7nR1xT9kLm2Wp5sYd8H"/' topo.secrets"#);
     hosts.says("apply --yes --skip recreate", 2, "--skip cannot leave out");
-    hosts.before("up db1", &format!("echo broken by {} >c/containers/shop-db3/loaded", old.trim()));
+    hosts.before(
+        "up db1",
+        &format!("echo broken by {} | tee c/hacc/shop/c/db3/files/own >c/containers/shop-db3/loaded", old.trim()),
+    );
     let text = hosts.run("apply --yes --timeout 0", 1);
     assert!(text.contains("it has read broken by") && !text.contains(old.trim()), "{text}");
-    hosts.run("apply --yes --timeout 0", 0);
-    assert_eq!(hosts.calls(), "up db1, up db3, up db2");
+    assert_eq!(hosts.calls(), "up db1, up db3");
 }
 
 #[test]

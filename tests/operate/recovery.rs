@@ -88,6 +88,7 @@ fn a_rollback_needs_no_lost_host_that_the_change_has_not_reached() {
     hosts.shell("rm -r c calls");
     hosts.run("rollback --yes --lost c", 0);
     assert_eq!((hosts.calls(), hosts.loaded()), ("up db1".into(), "one one".into()));
+    hosts.configure("one");
     hosts.shell("echo exited >b/containers/shop-db2/state");
     hosts.says("apply --yes --lost c --skip repair-start", 2, "--skip cannot leave out `start db2`");
 }

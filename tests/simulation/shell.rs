@@ -32,7 +32,9 @@ impl Cluster {
                 })
             }
             ["docker", "compose", "stop", names @ ..] => {
-                names.iter().for_each(|name| drop(self.stop(container(name), terms)));
+                for name in names {
+                    drop(self.stop(container(name), terms));
+                }
                 Ok(())
             }
             ["docker", "stop", names @ ..] => names.iter().try_for_each(|name| self.stop(container(name), terms)),
@@ -180,7 +182,7 @@ impl Cluster {
                 disk.passwords.clear();
             }
             _ if script.ends_with("update-members") => {
-                (container.loaded.has_fourth, container.loaded.is_moved) = (files.has_fourth, files.is_moved)
+                (container.loaded.has_fourth, container.loaded.is_moved) = (files.has_fourth, files.is_moved);
             }
             _ if script.contains("install -o rabbitmq") => container.copied = files,
             _ if script.contains("import_definitions") => {
@@ -206,7 +208,7 @@ impl Cluster {
             _ if self.system == System::Brokers
                 && ["rabbitmq-queues", "rabbitmq-streams", "rabbitmqctl"].iter().any(|tool| script.contains(tool)) =>
             {
-                require(answers)?
+                require(answers)?;
             }
             _ => panic!("the model does not know `{script}`"),
         }

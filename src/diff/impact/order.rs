@@ -142,10 +142,16 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     let destructive = rollout.destroy_leftovers(&leftovers).into_iter().chain(rollout.destroy_storage()).collect();
     let outages = if impossible.is_empty() { outages } else { impossible };
     let data = services.data.changes([&old.checked.system, system]);
+    let fixed_order = fixed_order(&services, &moved);
+    Impact { data, effects: effects(services), steps: plan, fixed_order, destructive, refused, outages, packages }
+}
+
+/// As [`Impact::fixed_order`]: balancers with other VRRP settings, and nodes that get other addresses.
+fn fixed_order<'a>(services: &Services<'a>, moved: &BTreeMap<Id<Component>, bool>) -> Vec<&'a str> {
+    let system = &services.sides[1].checked.system;
     let stopped = services.all.values().filter(|of| services.is_stopped(of.host, of.name)).filter_map(|of| of.unit);
     let fixed = services.turns.keys().chain(moved.keys()).copied().chain(stopped.map(|unit| services.component(unit)));
-    let fixed_order = fixed.map(|id| system.components[id].name.value.as_str()).collect();
-    Impact { data, effects: effects(services), steps: plan, fixed_order, destructive, refused, outages, packages }
+    fixed.map(|id| system.components[id].name.value.as_str()).collect()
 }
 
 /// Puts the checks of data before all other steps. Returns why the steps cannot work, a sentence for each cause.

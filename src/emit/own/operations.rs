@@ -24,7 +24,7 @@ pub(crate) fn read_operations(system: &mut System, base: &Utf8Path, world: &dyn 
             match read(&file.path.value, base, world) {
                 // The shell reads a block to its end before it runs it, so no command takes the rest as its input.
                 Ok(text) if *kind == OperationKind::Switchover => {
-                    file.text = Some(format!("{{\n{text}}} </dev/null\n"))
+                    file.text = Some(format!("{{\n{text}}} </dev/null\n"));
                 }
                 Ok(text) => file.text = Some(text),
                 Err(error) => operations.unreadable.push(

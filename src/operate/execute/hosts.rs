@@ -59,7 +59,9 @@ impl Hosts for Remote<'_> {
         let results =
             map_waiting(jobs, |job| job.commands.iter().try_for_each(|command| executor.command(job, command)));
         results.into_iter().collect::<Result<(), Stop>>()?;
-        jobs.iter().for_each(|job| self.rollout.record(job));
+        for job in jobs {
+            self.rollout.record(job);
+        }
         self.clock = Clock::new();
         Ok(())
     }

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use super::Executor;
 use crate::operate::build::Build;
 use crate::operate::live::{Member, State, serving};
-use crate::operate::planner::{Job, Journal, Kind, Place, SETTLE_SECONDS, Usage, Wanted};
+use crate::operate::planner::{Job, Journal, Kind, Place, SETTLE_SECONDS, Task, Usage, Wanted};
 
 /// What a run has done to the servers of proxies, and to the proxies.
 pub(super) struct Rollout<'a> {
@@ -26,7 +26,7 @@ impl<'a> Rollout<'a> {
         let done = journal.runs.iter().flat_map(|run| run.tasks.iter().take(run.done));
         let mut changed: BTreeSet<Place> = done.flat_map(|task| task.places(|of| &of.files)).collect();
         let tasks = wanted.steps.iter().map(|step| &*step.task).filter(|task| task.kind != Kind::Complete);
-        for place in tasks.filter(|task| !wanted.is_done(task)).flat_map(|task| task.changed()) {
+        for place in tasks.filter(|task| !wanted.is_done(task)).flat_map(Task::changed) {
             changed.remove(&place);
         }
         let earlier = journal.in_use().filter_map(|number| executor.builds.get(&number)).collect();

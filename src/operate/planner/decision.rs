@@ -76,11 +76,11 @@ pub enum WayOut {
     /// The same; or repair these members, or bring these hosts back.
     Repair {
         /// They fail, and the awaited members may need them.
-        members: Vec<Place>,
+        members: Box<[Place]>,
         /// They have such members, and are not contacted.
         lost: BTreeSet<String>,
         /// The change has removed them, and they still count for the majority. They can return with their data.
-        removed: Vec<Place>,
+        removed: Box<[Place]>,
         /// Whether an upgrade waits for them. A change without it can repair them first.
         is_upgrade: bool,
     },

@@ -124,7 +124,8 @@ impl<'w> View<'_, 'w> {
             nodes[*node].existed && step.services.iter().any(|of| nodes[*of].component == nodes[*node].component)
         };
         if let Some(last) = rest.iter().rposition(|n| *n > first && self.wanted.steps[*n].starts.iter().any(is_peer)) {
-            rest.splice(last + 1..last + 1, held);
+            let after = rest.split_off(last + 1);
+            rest.extend(held.into_iter().chain(after));
             self.pending = rest;
         }
     }
@@ -177,7 +178,11 @@ impl<'w> View<'_, 'w> {
             let is_peer = wait.nodes.iter().any(|awaited| self.wanted.component_of(*node).contains(awaited));
             nodes[*node].is_leaving
                 && is_peer
-                && if wait.kind == WaitKind::Gate { self.is_failing(*node) } else { self.state(*node) == State::Absent }
+                && if wait.kind == WaitKind::Gate || wait.nodes.iter().any(|of| self.observed.members[*of].is_emptied) {
+                    self.is_failing(*node)
+                } else {
+                    self.state(*node) == State::Absent
+                }
         };
         // The awaited members may need it for their majority.
         let is_missing = |node: &usize| {

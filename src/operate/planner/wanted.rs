@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::generations::Generations;
 use super::merge::Merged;
 use super::repair::{Findings, add_repairs};
-use super::{Health, Journal, Kind, Member, Members, Place, Route, Run, Task};
+use super::{Health, Journal, Member, Members, Place, Route, Run, Task};
 use crate::diff::impact::DataChange;
 use crate::operate::live::State;
 
@@ -173,7 +173,9 @@ impl<'a> Wanted<'a> {
             node.is_wanted = healthy.contains(node.place) && !node.is_lost;
             node.is_tended = node.is_wanted && start;
         }
-        tasks.into_iter().for_each(|task| wanted.push(task));
+        for task in tasks {
+            wanted.push(task);
+        }
         wanted
     }
 
