@@ -100,8 +100,12 @@ class Galera(System):
         return [("lab/mariadb:1.0", broken("lab/mariadb:1.0", "mariadbd")), ('name="db"', r'\g<0> options="--innodb-bufer-pool-size=1G"')]
 
     def stored_members(self) -> dict[str, list[str]]:
-        lists = {server: re.findall(r"(?:\d+\.){3}\d+", self.status(server, "incoming_addresses")) for server in self.servers}
-        return {server: [address for address in found if address != "127.0.0.1"] for server, found in lists.items()}
+        """From the port `state`. After a state transfer, `wsrep_incoming_addresses` can lack a member."""
+        lists = {}
+        for server in self.servers:
+            require(self.status(server, "cluster_size") == str(len(self.servers)), f"{server} is in a cluster of another size")
+            lists[server] = re.findall(r"^members (.*)", self.cluster.exec(server, "cat", "/run/galera/response"), re.M)[0].split(",")
+        return lists
 
     def may_lose(self, write: Write, faults: list[Fault]) -> bool:
         """Only with the disk of one server, and only around the moment at which the last of the others failed."""
