@@ -205,15 +205,14 @@ class Operator:
         mistakes = self.system.mistakes()
         cluster.edit(*mistakes[(operation.variant == "corrected") % len(mistakes)])
         error = self.outcome(*self.start("apply", "--irreversible", patience=IMPATIENCE))
-        broken = cluster.unhealthy(*self.history.nodes)
-        require(error and len(broken) == 1, f"the mistake has broken {broken}: {error}")
+        # Not by their health: the donor for a server of Galera that keeps crashing is unhealthy too.
+        changed = [node for node, state in cluster.states(*before).items() if state["StartedAt"] != before[node]["StartedAt"]]
+        require(error and len(changed) == 1, f"the mistake has reached {changed}: {error}")
         self.history.write()
-        failed = cluster.states(*self.history.nodes)
         if operation.variant == "rollback":
             self.roll_back(revert)
             for node, state in cluster.states(*self.history.nodes).items():
-                is_untouched = failed[node]["StartedAt"] == before[node]["StartedAt"]
-                require(not is_untouched or state["StartedAt"] == before[node]["StartedAt"], f"the rollback has restarted {node}")
+                require(node in changed or state["StartedAt"] == before[node]["StartedAt"], f"the rollback has restarted {node}")
         else:
             revert()
             self.edit_setting()
