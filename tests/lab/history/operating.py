@@ -73,14 +73,15 @@ class Operator:
         return process, path
 
     def outcome(self, process: "subprocess.Popen[str]", path: Path) -> str:
-        """The error of a run; empty if it succeeds."""
+        """The error of a run, in one line; empty if it succeeds."""
         code, output = process.wait(3000), path.read_text()
         require(not any(login.password in output for login in self.logins), f"{path.name} shows a password")
         require(code in (0, 1, 2, -9), f"hacc ends with {code}: {output[-2000:]}")
-        error = output[max(output.rfind("\nerror"), 0):].strip() or "killed" if code else ""
-        if code:
-            self.log("    killed" if code < 0 else "    " + " ".join(error.split())[:400])
-        return error
+        if not code:
+            return ""
+        error = "killed" if code < 0 else " ".join(output[max(output.rfind("\nerror"), 0):].split())
+        self.log(f"    {error[:400]}")
+        return error or f"exit code {code}"
 
     def converge(self, *words: str, repetitions: int = 0) -> None:
         """Runs a command until it succeeds. Only a question of hacc, or an earlier disturbance, justifies another run."""
