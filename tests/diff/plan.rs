@@ -6,6 +6,7 @@ use hacc::operate::live::{Member, State};
 use hacc::operate::planner::{Change, Findings, Health, Journal, Observed, Route, Wanted, members, preview};
 
 use super::pairs::CHANGES;
+use crate::common::sweep::scaled;
 
 #[test]
 fn the_plan_has_the_ids_and_commands_of_the_steps() {
@@ -42,5 +43,5 @@ fn the_plan_has_the_ids_and_commands_of_the_steps() {
         assert_eq!(plan.outages, none, "{}, back: {}", change.title, change.is_back);
         steps += planned.len();
     }
-    assert!(steps > 1000, "{steps}");
+    assert!(steps > scaled(1000, 2), "{steps}");
 }

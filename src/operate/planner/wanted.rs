@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::generations::Generations;
+use super::generations::{Generations, started_with};
 use super::merge::Merged;
 use super::repair::{Findings, add_repairs};
 use super::{Health, Journal, Member, Members, Place, Route, Run, Task};
@@ -115,8 +115,8 @@ impl<'a> Wanted<'a> {
             let changed = merged.add_route(number, route, &at, is_base);
             if is_base || !changed.is_empty() {
                 // Clients may have written to the nodes that an unfinished change has started.
-                let has_run =
-                    |node: &String| route.members.keys().any(|place| place.service == *node && at.has(place, number));
+                let started = started_with(journal, number).unwrap_or_default();
+                let has_run = |node: &String| started.contains(node);
                 let data = route.data.iter().filter(|of| is_base || of.last_copy && of.nodes.iter().any(has_run));
                 add_new(&mut wanted.data, data);
                 // The others are about components that the unfinished change has not reached.
