@@ -235,7 +235,7 @@ impl<'a> Cluster<'a> {
         let replies = self.ask(|name, _| {
             let builds = self.builds.values().chain([&self.target]).chain(more);
             let paths: BTreeSet<&str> = builds.flat_map(|build| build.files.of(name)).map(|(path, _)| path).collect();
-            format!("printf %s {} | list_files", quoted(&Vec::from_iter(paths).join("\n")))
+            format!("list_files {}", paths.into_iter().map(quoted).collect::<Vec<_>>().join(" "))
         })?;
         for (name, host) in &mut self.hosts {
             host.add_files(name, replies.get(name).map_or("", String::as_str));

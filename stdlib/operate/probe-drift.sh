@@ -14,6 +14,7 @@ spellings() { cd "$folder" && pwd && pwd -P; }
 inspected() {
     said=$(limited 10 docker inspect --type container --format '{{.Image}} {{json .}}' -- "$@" 2>/dev/null) ||
         [ $? -eq 1 ] || return
+    [ -n "$said" ] || return 0
     {
         printf '%s\n' "$said" | cut -d ' ' -f 2-
         printf '%s\n' "$said" | cut -d ' ' -f 1 | sort -u |

@@ -2,15 +2,17 @@
 # Functions for the probes of one host. They write no file, so they work on a full disk.
 # The caller defines `question SERVICE`, which prints the script for the program of a member, if it has one.
 
-# answer SUBJECT TOPIC COMMAND…: prints `SUBJECT TOPIC LINE` for each line of output, then `SUBJECT TOPIC=CODE`.
+# answer SUBJECT TOPIC COMMAND…: prints `SUBJECT TOPIC LINE` for each line of output that is not empty, then `SUBJECT TOPIC=CODE`.
 # Probes share one pipe, which keeps a write of up to 4096 bytes together.
 answer() (
     label="$1 $2"
     shift 2
     output=$("$@" 2>&1)
     code=$?
-    [ -z "$output" ] || printf '%s\n' "$output" |
-        LABEL=$label LC_ALL=C awk '{ print ENVIRON["LABEL"], substr($0, 1, 3500); fflush() }' || code=1
+    set -f
+    IFS='
+'
+    for line in $output; do printf '%s %.3500s\n' "$label" "$line"; done
     printf '%s=%s\n' "$label" "$code"
 )
 

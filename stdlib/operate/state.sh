@@ -2,8 +2,16 @@
 # The state of a cluster on one host; docs/reference/state.md has its format. The caller sets $topology and $folder, and calls one function.
 set -eu
 state=$HOME/hacc/$topology/.state
+newline='
+'
 
 fail() { printf '%s\n' "$1" >&2; exit 1; }
+
+# field NAME: prints the name and the one line of a file of the state.
+field() {
+    { IFS= read -r value || :; } <"$state/$1"
+    printf '%s %s\n' "$1" "$value"
+}
 
 # read_state HOST docker|packages: prints lines of a word and its value.
 read_state() {
@@ -13,7 +21,8 @@ read_state() {
     found=
     if [ "$2" = docker ]; then
         found=$(timeout 20 docker ps -a --filter "label=com.docker.compose.project=$topology-$1" \
-            --format '{{.Label "com.docker.compose.project.working_dir"}}' 2>/dev/null | head -n 1)
+            --format '{{.Label "com.docker.compose.project.working_dir"}}' 2>/dev/null) || :
+        found=${found%%"$newline"*}
         [ -n "$found" ] || ! grep -qsx "COMPOSE_PROJECT_NAME=$topology-$1" "$HOME/$1/.env" || found=$HOME/$1
     elif grep -qs "^$topology " /var/lib/hacc/installed; then
         found=$HOME/$1
@@ -26,31 +35,29 @@ read_state() {
     printf 'home %s\n' "$HOME"
     [ -z "$found" ] || printf 'found %s\n' "$found"
     if [ -f "$state/folder" ]; then
-        printf 'folder %s\n' "$(cat "$state/folder")"
+        field folder
     elif [ "$2" = docker ] && [ -n "$found" ]; then
         # Another user has another lock and journal.
         other=$(readlink "$found/.state") || other=$state
         [ "$other" = "$state" ] && [ -w "$found" ] || echo 'foreign yes'
     fi
     cd "$state" 2>/dev/null || return 0
-    [ ! -f format ] || printf 'format %s\n' "$(cat format)"
-    [ ! -f host ] || printf 'host %s\n' "$(cat host)"
+    [ ! -f format ] || field format
+    [ ! -f host ] || field host
     [ ! -L lock ] || printf 'lock %s\n' "$(readlink lock)"
-    [ ! -f journal.json ] || printf 'journal %s\n' "$(tr -d '\n' <journal.json)"
-    for file in generations/*; do
-        [ ! -f "$file" ] || sed "s/^/generation ${file#*/} /" "$file"
-    done
+    [ ! -f journal.json ] || { printf 'journal ' && tr -d '\n' <journal.json && echo; } || exit
+    set -- generations/*
+    [ ! -f "$1" ] || awk '{ print "generation", substr(FILENAME, 13), $0 }' "$@"
     for file in objects/*; do
         [ ! -f "$file" ] || printf 'object %s\n' "${file#*/}"
     done
 }
 
-# list_files: for the paths on standard input, prints digests, modes and times of change. Then the nodes with edited files in /etc.
+# list_files PATH…: prints digests, modes and times of change. Then the nodes with edited files in /etc.
 list_files() {
-    paths=$(tr '\n' '\0' | base64)
     if cd "$folder" 2>/dev/null; then
-        printf %s "$paths" | base64 -d | xargs -0r sha256sum -- 2>/dev/null | sed 's/^/digest /'
-        printf %s "$paths" | base64 -d | xargs -0r stat -L -c 'stat %a %Y %n' -- 2>/dev/null || :
+        # shellcheck disable=SC2016  # for the inner shell
+        printf '%s\0' "$@" | xargs -0r sh -c 'sha256sum -- "$@"; exec stat -L -c "stat %a %Y %n" -- "$@"' sh 2>/dev/null || :
     fi
     list=/var/lib/hacc/installed
     [ -r "$list" ] || return 0
@@ -115,6 +122,19 @@ put() {
     sync "$state/new.$$"
     mv -f "$state/new.$$" "$state/$1"
 }
+
+# store DIGEST BASE64…: the same for the contents of many files.
+store() (
+    umask 077
+    [ ! -e "$state/new.$$.objects" ] || rm -r "$state/new.$$.objects"
+    mkdir "$state/new.$$.objects"
+    cd "$state/new.$$.objects"
+    while [ $# -gt 0 ]; do
+        printf %s "$2" | base64 -d >"$1"
+        shift 2
+    done
+    printf '%s\n' * | xargs sh -c 'sync "$@" && exec mv -f "$@" ../objects' sh
+)
 
 # place MODE DIGEST PATH: gives a file of the folder this content. Running programs see the old file or the new one.
 place() {

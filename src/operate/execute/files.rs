@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::{COMMAND_SECONDS, Executor, Stop, run};
 use crate::emit::top;
-use crate::operate::state::{File, Journal, LIMIT, Snapshot, TRANSFER_LIMIT, put};
+use crate::operate::state::{File, Journal, LIMIT, Snapshot, TRANSFER_LIMIT, put, store};
 use crate::remote::{Machine, quoted};
 use crate::system::native::COPIES;
 
@@ -18,9 +18,7 @@ impl Executor<'_> {
             let mut has: BTreeSet<&String> = self.hosts[&machine.name].objects.iter().collect();
             let files = generations.iter().flat_map(|(_, files)| files.stored_on(&machine.name));
             let missing = files.filter(|(_, file)| has.insert(&file.digest));
-            missing
-                .filter_map(|(_, file)| Some(put(&format!("objects/{}", file.digest), self.objects.get(file)?)))
-                .collect()
+            store(missing.filter_map(|(_, file)| Some((file.digest.as_str(), self.objects.get(file)?))))
         })
     }
 

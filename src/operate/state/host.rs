@@ -35,6 +35,13 @@ pub fn put(path: &str, bytes: &[u8]) -> String {
     format!("put {} '{}'\n", quoted(path), STANDARD.encode(bytes))
 }
 
+/// The line of a script that stores contents, each under its digest.
+pub fn store<'c>(contents: impl Iterator<Item = (&'c str, &'c [u8])>) -> String {
+    let words: String =
+        contents.flat_map(|(digest, bytes)| [format!(" {digest} '"), STANDARD.encode(bytes), "'".to_owned()]).collect();
+    if words.is_empty() { words } else { format!("store{words}\n") }
+}
+
 /// What one host has.
 #[derive(Debug, Default)]
 pub struct HostState {
@@ -99,7 +106,7 @@ impl HostState {
     /// Takes the output of `list_files`.
     pub fn add_files(&mut self, host: &str, text: &str) {
         let lines = |word: &'static str| text.lines().filter_map(move |line| line.strip_prefix(word));
-        let digests = lines("digest ").filter_map(|line| line.split_once("  "));
+        let digests = text.lines().filter(|line| !line.starts_with("stat ")).filter_map(|line| line.split_once("  "));
         let digests: BTreeMap<&str, &str> = digests.map(|(digest, path)| (path, digest)).collect();
         for line in lines("stat ") {
             if let [mode, time, path] = line.splitn(3, ' ').collect::<Vec<_>>()[..]
