@@ -178,6 +178,8 @@ pub enum Request<'a> {
     Hook(&'a str),
     /// Leave the Consul cluster for good.
     Leave,
+    /// Remove a node from the catalog of Consul, through this HTTP port. An agent of that name registers again.
+    Deregister(&'a str, i64),
     /// Have all servers of Consul use the gossip key that the files have now.
     UseGossipKey,
 }
@@ -280,6 +282,7 @@ impl Action<'_> {
             Self::Exec(_, Request::EnableFlags) => Properties("enable-feature-flags", REPEATABLE, Irreversible),
             // The agent exits.
             Self::Exec(_, Request::Leave) => Properties("leave-cluster", ONCE, Reversible),
+            Self::Exec(_, Request::Deregister(..)) => safe("deregister"),
             Self::Exec(_, Request::UseGossipKey) => safe("install-gossip-key"),
             Self::Delete { with_data: false, .. } => safe("delete-definitions"),
             // A second run would delete what was declared again, with its new messages.

@@ -50,15 +50,30 @@ impl FromStr for Skip {
     }
 }
 
+impl Skip {
+    fn names(&self, task: &Task) -> bool {
+        task.id.strip_prefix(self.0.as_str()).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+    }
+
+    fn matches(&self, task: &Task) -> bool {
+        self.names(task) || self.1.is_match(&task.what).unwrap_or(false)
+    }
+}
+
 impl Options {
     /// Whether `--skip` has the id of a task.
     pub(super) fn names(&self, task: &Task) -> bool {
-        let mut rests = self.skip.iter().filter_map(|Skip(id, _)| task.id.strip_prefix(id.as_str()));
-        rests.any(|rest| rest.is_empty() || rest.starts_with('/'))
+        self.skip.iter().any(|skip| skip.names(task))
     }
 
     pub(super) fn skips(&self, task: &Task) -> bool {
-        self.names(task) || self.skip.iter().any(|Skip(_, pattern)| pattern.is_match(&task.what).unwrap_or(false))
+        self.skip.iter().any(|skip| skip.matches(task))
+    }
+
+    /// The values of `--skip` that match none of these tasks.
+    pub(super) fn unmatched_skips<'t>(&self, tasks: &(impl Iterator<Item = &'t Task> + Clone)) -> Vec<String> {
+        let unmatched = self.skip.iter().filter(|skip| !tasks.clone().any(|task| skip.matches(task)));
+        unmatched.map(|skip| skip.0.clone()).collect()
     }
 }
 
@@ -102,6 +117,10 @@ impl Cluster<'_> {
         let situation = self.observe()?;
         let plan = self.plan(&situation, taken, options)?;
         self.check_hosts(&plan, options, console)?;
+        // No error: a repeated command has to work, and a playbook keeps its variables.
+        for skip in plan.unmatched_skips.iter().filter(|_| !plan.is_idle) {
+            console.say(&format!("warning: `--skip {skip}` matches no step; `hacc diff` prints their ids"));
+        }
         self.preview(&plan, console);
         if console.is_dry_run() {
             let unknown = Live::default();

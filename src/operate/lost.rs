@@ -58,7 +58,9 @@ impl Cluster<'_> {
         let builds = self.journal.in_use().filter_map(|number| self.builds.get(&number));
         for host in builds.flat_map(|of| used_hosts(of.system())).map(way) {
             let is_replaced = host.serial > 0 && self.hosts.get(&host.name).is_some_and(|now| now.journal.is_none());
-            if (is_replaced || self.request.lost.contains(&host.name)) && !has(&all, &host) {
+            if is_replaced || self.request.lost.contains(&host.name) {
+                // It may have returned in between, and got a later journal.
+                all.retain(|known| !has(std::slice::from_ref(known), &host));
                 all.push(host);
             }
         }
@@ -67,12 +69,19 @@ impl Cluster<'_> {
         all
     }
 
-    /// Asks the lost hosts, but not those that `--lost` names or that the topology has again.
+    /// Asks the lost hosts, but not those that `--lost` names, or whose members an unfinished change may still need.
     pub(super) fn returned(&self) -> Vec<Returned> {
-        let is_added = |host: &LostHost| {
-            self.hosts.get(&host.name).and_then(|of| of.journal.as_ref()).is_some_and(|of| of.serial <= host.serial)
+        let in_use = || self.journal.in_use().filter_map(|number| self.builds.get(&number));
+        let is_used = |host: &LostHost| {
+            in_use().flat_map(|of| used_hosts(of.system())).any(|of| of.name.value == host.name)
+                && !self.journal.has_forgotten(&host.name)
+                && self
+                    .hosts
+                    .get(&host.name)
+                    .and_then(|of| of.journal.as_ref())
+                    .is_some_and(|of| of.serial <= host.serial)
         };
-        let lost = self.journal.lost.iter().filter(|host| !self.request.lost.contains(&host.name) && !is_added(host));
+        let lost = self.journal.lost.iter().filter(|host| !self.request.lost.contains(&host.name) && !is_used(host));
         let machines: Vec<(&LostHost, Machine)> =
             lost.filter_map(|host| Some((host, self.request.access.lost(host)?))).collect();
         let (topology, journal) = (self.name(), &self.journal);

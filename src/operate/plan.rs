@@ -21,6 +21,8 @@ pub struct Plan<'a> {
     pub taken: BTreeSet<Foreign>,
     /// The lost hosts whose old members it removes.
     pub returned: Vec<Returned>,
+    /// The values of `--skip` that leave nothing out.
+    pub unmatched_skips: Vec<String>,
     /// Whether it changes no member and no file.
     pub is_idle: bool,
 }
@@ -88,6 +90,8 @@ impl Cluster<'_> {
         };
         let mut wanted = Wanted::change(&change).map_err(|causes| self.no_steps(&causes))?;
         self.check(situation, &wanted, options)?;
+        let deletions = situation.deletions.values().map(|of| &of.task);
+        let unmatched_skips = options.unmatched_skips(&wanted.steps.iter().map(|step| &*step.task).chain(deletions));
         wanted.steps.retain(|step| !lost.contains(&step.task.host) && !options.skips(&step.task));
         for (_, deletion) in
             situation.deletions.iter().filter(|(id, of)| options.destroy.contains(id) && !options.skips(&of.task))
@@ -116,7 +120,7 @@ impl Cluster<'_> {
         returned.retain(|host| !host.remains.is_empty());
         let is_installed = journal.installed() == Some(*generation) && journal.runs.is_empty();
         let is_idle = preview.tasks.is_empty() && returned.is_empty() && is_installed && self.outdated().is_empty();
-        Ok(Plan { situation, wanted, preview, journal, taken, returned, is_idle })
+        Ok(Plan { situation, wanted, preview, journal, taken, returned, unmatched_skips, is_idle })
     }
 
     fn no_steps(&self, causes: &[String]) -> Diagnostic {

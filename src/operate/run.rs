@@ -114,9 +114,9 @@ impl Cluster<'_> {
         executor.prune(&journal)?;
         let live = executor.settle(&situation.new.checked)?;
 
-        // A queue that was declared while a broker joined has no replica there.
-        let brokers = plan.wanted.nodes.iter().filter(|node| node.is_wanted).map(|node| (node.place, node.member));
-        let mut late = planner::replicas(&Findings::of(&live), brokers);
+        // Only a member that has joined shows what it lacks, such as a queue that was declared meanwhile.
+        let members = plan.wanted.nodes.iter().filter(|node| node.is_wanted).map(|node| (node.place, node.member));
+        let mut late = planner::after_joins(&Findings::of(&live), members);
         late.retain(|task| !options.skips(task));
         if late.is_empty() {
             return Ok(live);

@@ -153,6 +153,18 @@ fn a_lost_host_that_returns_is_reported_and_cleaned() {
 }
 
 #[test]
+fn a_lost_host_that_the_topology_takes_back_loses_its_old_members_first() {
+    let hosts = Hosts::installed();
+    hosts.shell("mv c off; cp topo.kdl three.kdl; sed -i '/\"c\"/d' topo.kdl");
+    hosts.run("apply --yes --irreversible --lost c", 0);
+    hosts.shell("mv off c; mv three.kdl topo.kdl");
+    hosts.calls();
+    hosts.before("up db3", "exit 1");
+    hosts.run("apply --yes --irreversible", 1);
+    assert_eq!(hosts.calls(), "stop db3, rm db3");
+}
+
+#[test]
 fn a_machine_that_another_one_has_replaced_is_lost_too() {
     let hosts = Hosts::installed();
     hosts.shell("mv c off; mkdir d");

@@ -62,6 +62,14 @@ fn after_a_kill_the_others_must_not_stop() {
 }
 
 #[test]
+fn a_consul_server_whose_name_is_reserved_for_its_earlier_disk_needs_a_repair() {
+    let live = replay("4.3.6", "killed", &[("c2 program=", "c2 program reserved\nc2 program=")]);
+    let problem = "Undeclared [c2] the catalog has `c2` with the node ID of an earlier disk";
+    assert!(problems(&live).iter().any(|line| line == problem), "{:?}", live.problems);
+    assert_eq!(live.reserved_names, [("c2".to_owned(), 8500)].into());
+}
+
+#[test]
 fn a_certificate_of_ten_days_is_a_fault_only_on_its_last_day() {
     for (days, expected) in [(0, (0, 0)), (6, (0, 0)), (8, (1, 0)), (9, (0, 1)), (11, (0, 1)), (-1, (0, 1))] {
         let now = format!("b1 certificates {}", 1_798_506_868 + days * 86_400);

@@ -53,10 +53,22 @@ fn a_failed_hook_names_its_member_and_the_id_that_skips_it() {
     let text = hosts.run("apply --yes", 1);
     assert!(text.contains("has failed in db2 on b: refused") && text.contains("`--skip prepare/db/db2`"), "{text}");
     hosts.calls();
-    let text = hosts.run("apply --yes --skip prepare/db/db2 --skip complete --verbose", 0);
+    let text = hosts.run("apply --yes --skip prepare/db/db2 --skip complete --skip prepare/bd --verbose", 0);
+    assert!(text.matches("matches no step").count() == 1 && text.contains("`--skip prepare/bd` matches"), "{text}");
     assert_eq!(calls(&hosts), "db1:begin, db3:begin, up db1, up db2, up db3");
     assert!(text.contains("b$ docker compose up -d --no-deps --force-recreate db2\n      b: done after "), "{text}");
     assert!(hosts.run("rollback --list", 0).contains("installed  a/db1/files/"));
+}
+
+#[test]
+fn a_hook_that_hangs_is_named_with_its_command() {
+    let hosts = with_hooks();
+    hosts.configure("two");
+    hosts.before("exec shop-db2 sh -c begin", "until grep -q 'if it hangs' said; do sleep 0.1; done");
+    hosts.shell(r#"timeout 60 "$HACC" apply --yes --timeout 1 >said"#);
+    let text = hosts.0.read("said");
+    assert!(text.contains("`prepare/db/db2` has run for 1 of 3600 s"), "{text}");
+    assert!(text.contains("end its process on b: docker exec shop-db2 sh -c 'begin'"), "{text}");
 }
 
 #[test]

@@ -117,6 +117,7 @@ pub static CATALOGUES: LazyLock<[Catalogue; 2]> = LazyLock::new(|| {
         Config { password: 1, ..base },
         Config { image: 1, ..base },
         Config { has_fourth: true, balance: 1, ..base },
+        Config { image: 1, has_fourth: true, balance: 1, ..base },
         Config { setting: BROKEN, password: 2, ..base },
     ];
     let database = [Config { image: CRASHING, has_fourth: true, ..base }, Config { password: 2, balance: 1, ..base }];

@@ -4,6 +4,7 @@
 //! passwords overlap. Brokers have a list of members, need a majority of it, and convert their data in an upgrade.
 
 use std::collections::BTreeSet;
+use std::fmt;
 
 use hacc::operate::live::{Member, State};
 
@@ -137,6 +138,11 @@ impl Cluster {
             .collect()
     }
 
+    /// Whether a broker has the newer release, or its format.
+    pub fn is_converted(&self) -> bool {
+        self.slots.iter().any(|slot| slot.disk.as_ref().is_some_and(|disk| disk.format > 0))
+    }
+
     /// How many healthy nodes the store needs.
     pub fn needed(&self) -> usize {
         if self.system == System::Database { 2 } else { self.listed.len() / 2 + 1 }
@@ -259,5 +265,22 @@ impl Cluster {
                     == (wanted.image, wanted.setting, wanted.cookie, nodes(wanted))
             }
         }
+    }
+}
+
+/// The nodes of the store, for the report of a failure.
+impl fmt::Display for Cluster {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for (n, Slot { host, name, container, disk, .. }) in self.slots[STORE].iter().enumerate() {
+            if container.is_none() && disk.is_none() {
+                continue;
+            }
+            write!(f, "{name}@{host} {}{}", self.probe(n).state, if self.has_data(n) { "" } else { " empty" })?;
+            if let Some(Container { spec, loaded, .. }) = container {
+                write!(f, " i{} s{} p{} c{}", spec.image, spec.setting, spec.password, loaded.cookie)?;
+            }
+            f.write_str(", ")?;
+        }
+        write!(f, "listed: {}", self.listed.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(" "))
     }
 }

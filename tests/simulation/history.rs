@@ -1,4 +1,4 @@
-//! One history: operators and faults at random, and then an operator who follows hacc's advice until all is well.
+//! One history: operators and faults at random, and then an operator who follows hacc's advice until the cluster is healthy.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -76,6 +76,11 @@ impl History {
         self.world.generations[generation as usize - 1]
     }
 
+    /// The last topology in use that has the newer release.
+    fn upgrade(&self) -> Option<Config> {
+        self.journal.in_use().map(|number| self.config(number)).filter(|of| of.image == 1).last()
+    }
+
     /// Any topology; a correct one is not on a dead host.
     fn choose(&mut self, is_correct: bool) -> Config {
         loop {
@@ -133,7 +138,8 @@ impl History {
             let cluster = &mut self.world.cluster;
             match end {
                 End::Idle | End::Applied => return self.require_equal(target),
-                End::NoSteps => target = Config { image: 1, is_moved: target.is_moved, ..Config::default() },
+                // An upgrade is complete, or has to be completed first.
+                End::NoSteps => target = self.upgrade().unwrap(),
                 End::LostHost => target.is_moved = true,
                 End::Stopped(Stop { way_out: WayOut::Repair { members, lost, removed, is_upgrade }, .. }) => {
                     let mut has_repaired = false;
@@ -161,14 +167,16 @@ impl History {
                     } else if !lost.is_empty() && with_data < cluster.needed() {
                         self.world.set_dead(false);
                         self.count("way out: the host returns");
-                    } else if is_upgrade {
+                    } else if is_upgrade && !cluster.is_converted() {
                         self.recover(Config { image: 0, ..target });
                         self.count("way out: upgrade afterwards");
                     } else if !removed.is_empty() {
                         let has = |host: &str| removed.iter().any(|place| place.host == host);
                         let is_moved = has("d") || target.is_moved && !has("c");
                         let has_fourth = has("e") || target.has_fourth;
-                        self.recover(Config { has_fourth, balance: has_fourth.into(), is_moved, ..Config::default() });
+                        let image = cluster.is_converted().into();
+                        let balance = has_fourth.into();
+                        self.recover(Config { image, balance, has_fourth, is_moved, ..Config::default() });
                         self.count("way out: keep the nodes");
                     } else if let Some(installed) = installed.filter(|of| *of != target && staying < cluster.needed()) {
                         // The change removes a node that the others need until they have their data again.
@@ -226,7 +234,8 @@ impl History {
 
     /// What `hacc apply` does around the planner. The operator agrees to all that the plan shows.
     fn apply(&mut self, target: Config) -> End {
-        self.world.note(|| format!("APPLY {target:?}"));
+        let state = self.world.log.is_some().then(|| self.world.cluster.to_string());
+        self.world.note(|| format!("APPLY {target:?} to {}", state.unwrap_or_default()));
         let end = self.run(target);
         self.world.note(|| format!("  {end:?}"));
         self.count(match &end {
@@ -263,11 +272,8 @@ impl History {
             before.installed() == Some(generation) && before.runs.iter().any(|run| run.generation != generation);
         let world = &mut self.world;
         // hacc removes the old members of a host that has left the cluster while it was lost.
-        // It forgets a host that a topology takes back, but the model does not: see the limits in `planner.md`.
-        if !world.cluster.is_dead && target.is_moved && std::mem::take(&mut world.has_left) {
-            world.cluster.slots[2].container = None;
-        }
-        world.has_left |= world.cluster.is_dead && target.is_moved;
+        let uses_c = routes.iter().any(|(_, route)| route.members.keys().any(|place| place.host == "c"));
+        let has_returned = world.has_left && !world.cluster.is_dead && (!uses_c || before.has_forgotten("c"));
         let members = &self.catalogue.entries[self.catalogue.find(target)].members;
         let places =
             routes.iter().flat_map(|(_, route)| route.members.keys()).chain(members.keys()).collect::<BTreeSet<_>>();
@@ -303,6 +309,8 @@ impl History {
             wanted.push(task.clone());
         }
         assert!(wanted.abandoned(false).is_empty());
+        let left = wanted.steps.iter().filter(|step| !wanted.is_done(&step.task));
+        world.note(|| left.fold("PLAN".to_owned(), |all, step| format!("{all} {}@{}", step.task.id, step.task.host)));
         let observed = Observed::of(&wanted, &health);
         let preview = match preview(&wanted, observed.clone()) {
             Ok(preview) => preview,
@@ -310,11 +318,11 @@ impl History {
         };
         let consent = preview.consent(world.dice.one_in(2), None);
 
-        // A host that returns to the topology can have the container of a member that was replaced.
-        let has_stray =
-            world.cluster.slots[2].container.is_some() && routes[0].1.members.keys().all(|place| place.host != "c");
-        let is_calm = !has_stray
-            && world.fault_in.is_none()
+        if has_returned {
+            world.cluster.slots[2].container = None;
+        }
+        world.has_left = world.cluster.is_dead && target.is_moved && (uses_c || world.has_left);
+        let is_calm = world.fault_in.is_none()
             && before.runs.is_empty()
             && health.0.iter().all(|(place, _)| {
                 !routes[0].1.members.contains_key(place)

@@ -1,6 +1,6 @@
 //! Plays seeded histories of changes, faults and kills against the planner of `hacc apply`: `docs/internals/planner.md`.
 //!
-//! `HACC_SEEDS=FROM-TO` chooses the seeds.
+//! `HACC_SEEDS=7,100-200` chooses the seeds.
 
 mod catalogue;
 mod cluster;
@@ -25,11 +25,14 @@ const EVENTS: [&str; 9] = [
     "way out: delete stale data",
 ];
 
+/// Histories with rare cases that have shown a bug. After a change of the catalogue or the dice, only the full run has them.
+const RARE: &str = "2101,3485,3573,4509,13078,17672,18935,33139,41033,42457,43157,45034,49924,73145";
+
 #[test]
 fn every_history_keeps_the_invariants_and_ends_healthy() {
-    let range = std::env::var("HACC_SEEDS").unwrap_or_else(|_| "1-1000".to_owned());
-    let (from, to) = range.split_once('-').unwrap_or((&range, &range));
-    let seeds: Vec<u64> = (from.parse().unwrap()..=to.parse().unwrap()).collect();
+    let chosen = std::env::var("HACC_SEEDS").unwrap_or_else(|_| format!("1-1000,{RARE}"));
+    let ranges = chosen.split(',').map(|range| range.split_once('-').unwrap_or((range, range)));
+    let seeds: Vec<u64> = ranges.flat_map(|(from, to)| from.parse().unwrap()..=to.parse().unwrap()).collect();
     let play = |seed: u64, is_logged| {
         let mut history = History::new(seed, is_logged);
         (catch_unwind(AssertUnwindSafe(|| history.play())).is_ok(), history)
@@ -47,11 +50,7 @@ fn every_history_keeps_the_invariants_and_ends_healthy() {
     let failed: Vec<u64> = results.iter().filter_map(|result| result.as_ref().err().copied()).collect();
     if let Some(seed) = failed.first() {
         let log = play(*seed, true).1.world.log.unwrap().join("\n");
-        panic!(
-            "{} histories have failed: {:?}. HACC_SEEDS={seed} repeats this one:\n{log}",
-            failed.len(),
-            &failed[..failed.len().min(30)]
-        );
+        panic!("{} histories have failed: {failed:?}. HACC_SEEDS={seed} repeats this one:\n{log}", failed.len());
     }
     let mut counts = Counts::new();
     for (event, count) in results.into_iter().flatten().flatten() {

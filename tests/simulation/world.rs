@@ -236,7 +236,9 @@ impl Hosts for World {
         // From here on, hacc has to assume that the commands have run.
         for task in journal.runs.last().map(|run| &run.tasks[run.done..run.begun]).unwrap_or_default() {
             let services = task.commands.iter().flat_map(|command| command.starts.iter().chain(&command.stops));
-            let begun: Vec<usize> = services.map(|name| Cluster::find(&task.host, name)).collect();
+            let mut begun: Vec<usize> = services.map(|name| Cluster::find(&task.host, name)).collect();
+            begun
+                .extend(task.subjects.iter().filter(|_| task.forgets()).map(|of| Cluster::find(&of.host, &of.service)));
             self.touched.extend(begun.into_iter().filter(|n| !self.terms.untouched.contains(n)));
         }
         self.may_be_killed()

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 use std::sync::atomic::Ordering;
+use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::{Duration, Instant};
 
 use super::usage::Rollout;
@@ -10,12 +11,15 @@ use super::{COMMAND_SECONDS, Executor, run};
 use crate::digest;
 use crate::operate::live::{Member, State};
 use crate::operate::planner::{
-    Command, Condition, Hosts, Job, Journal, Kind, Place, Stop, Usage, Wait, Wanted, WayOut, Work,
+    Command, Condition, Hosts, Job, Journal, Kind, Place, Stop, Task, Usage, Wait, Wanted, WayOut, Work,
 };
 use crate::operate::state::{Generation, Holder, LIMIT};
 use crate::redact::without_secrets;
 use crate::remote::quoted;
 use crate::threads::map_waiting;
+
+/// Seconds between two lines about a command that still runs. Docker may take a minute to stop a container.
+const REMINDER_SECONDS: u64 = 90;
 
 pub(super) struct Remote<'a> {
     executor: &'a Executor<'a>,
@@ -89,6 +93,28 @@ impl Hosts for Remote<'_> {
 }
 
 impl Executor<'_> {
+    /// Names a slow command while `work` runs it. `--timeout` does not end it: half a hook may be worse than a late one.
+    fn with_reminders<R>(&self, task: &Task, command: &Command, work: impl FnOnce() -> R) -> R {
+        let every = self.console.timeout().unwrap_or(u64::MAX).clamp(1, REMINDER_SECONDS);
+        let (running, ended) = channel::<()>();
+        let remind = move || {
+            let is_running = |_: &u64| ended.recv_timeout(Duration::from_secs(every)) == Err(RecvTimeoutError::Timeout);
+            for round in (1..).take_while(is_running) {
+                self.say(&format!("      `{}` has run for {} of {COMMAND_SECONDS} s", task.id, round * every));
+                if round == 1 {
+                    self.say(&format!("      if it hangs, end its process on {}: {}", task.host, command.script));
+                }
+            }
+        };
+        std::thread::scope(|scope| {
+            // Without a thread, the command runs silently.
+            let _ = std::thread::Builder::new().spawn_scoped(scope, remind);
+            let result = work();
+            drop(running);
+            result
+        })
+    }
+
     /// Gives the services of a command their files, and runs it.
     fn command(&self, Job { task, once, .. }: &Job<'_>, command: &Command) -> Result<(), Stop> {
         self.require_uninterrupted()?;
@@ -117,7 +143,9 @@ impl Executor<'_> {
             self.say(&format!("      {}$ {}", task.host, command.script));
         }
         self.has_run_commands.store(true, Ordering::Relaxed);
-        let result = self.call(&task.host, &script, Duration::from_secs(COMMAND_SECONDS) + LIMIT);
+        let result = self.with_reminders(task, command, || {
+            self.call(&task.host, &script, Duration::from_secs(COMMAND_SECONDS) + LIMIT)
+        });
         if is_verbose {
             for line in result.iter().flat_map(|output| output.lines()) {
                 self.say(&format!("      {}> {}", task.host, without_secrets(&self.secrets.hide(line))));

@@ -6,9 +6,13 @@ use crate::system::{Component, Id, System, Unit};
 
 use super::{Live, ProblemKind, State, names};
 
-pub(super) fn question(system: &System, unit: Id<Unit>) -> Option<String> {
+fn http_port(system: &System, unit: Id<Unit>) -> Option<i64> {
     let mut listens = system.units[unit].listens.iter().map(|listen| &system.listens[*listen]);
-    let port = listens.find(|listen| listen.name == "http")?.port.known()?;
+    listens.find(|listen| listen.name == "http")?.port.known().copied()
+}
+
+pub(super) fn question(system: &System, unit: Id<Unit>) -> Option<String> {
+    let port = http_port(system, unit)?;
     Some(format!("set -- {port}\n{}", include_str!("../../../stdlib/operate/probe-consul.sh")))
 }
 
@@ -24,6 +28,11 @@ pub(super) fn read(system: &System, component: &Component, outputs: &BTreeMap<Id
                 (member.release, member.role) = (Some(release.to_owned()), Some(role.to_lowercase()));
                 member.is_primary = role == "Leader";
                 leaders.extend(member.is_primary.then(|| name.to_owned()));
+            }
+            ["reserved"] if live.state(name) == State::Healthy => {
+                live.reserved_names.extend(http_port(system, unit).map(|port| (name.to_owned(), port)));
+                let message = format!("the catalog has `{name}` with the node ID of an earlier disk");
+                live.report_member(ProblemKind::Undeclared, name, message);
             }
             ["tolerance", "0"] if servers.len() > 2 => {
                 let needed = servers.iter().copied().filter(|server| live.state(server) == State::Healthy);

@@ -58,6 +58,8 @@ pub struct Live {
     pub indispensable: BTreeSet<String>,
     /// Quorum queues with too few members, as vhost and name, by a healthy broker that can take another replica.
     pub missing_replicas: BTreeMap<String, BTreeSet<(String, String)>>,
+    /// Consul servers whose name the catalog reserves for another node ID, each with its HTTP port.
+    pub reserved_names: BTreeMap<String, i64>,
     /// The differences between members and their files that hacc can repair.
     pub repairs: BTreeMap<String, Vec<(Repair, String)>>,
     /// The servers of the proxies, without those that an operator has taken out of service.

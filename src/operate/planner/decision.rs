@@ -79,7 +79,7 @@ pub enum WayOut {
         members: Box<[Place]>,
         /// They have such members, and are not contacted.
         lost: BTreeSet<String>,
-        /// The change has removed them, and they still count for the majority. They can return with their data.
+        /// The change removes them, and they still count for the majority. They can stay, or return with their data.
         removed: Box<[Place]>,
         /// Whether an upgrade waits for them. A change without it can repair them first.
         is_upgrade: bool,

@@ -16,7 +16,7 @@ struct Gate {
     others: Vec<usize>,
     /// How many nodes the component needs.
     needs: usize,
-    /// How many others the route leaves running.
+    /// How many others the route leaves running, if those are too few.
     keeps: usize,
 }
 
@@ -29,7 +29,7 @@ impl View<'_, '_> {
             let forgets = |step: &Step<'_>| step.task.irreversible && step.stops.is_empty() && step.subjects == [node];
             return of.member.program.is_store() && self.steps().any(|(_, step)| forgets(step));
         }
-        self.progress.nodes[node].is_up || of.existed && self.steps().any(|(_, step)| step.starts.contains(&node))
+        self.progress.nodes[node].is_up || of.is_listed && self.steps().any(|(_, step)| step.starts.contains(&node))
     }
 
     /// Whether the other nodes of a member's component are enough for it.
@@ -49,7 +49,9 @@ impl View<'_, '_> {
             let counted =
                 self.wanted.component_of(node).iter().copied().filter(|other| *other == node || self.counts(*other));
             let (stopping, others): (Vec<usize>, Vec<usize>) = counted.partition(|other| step.stops.contains(other));
-            let keeps = step.task.keeps.get(&of.place.service).copied().unwrap_or(usize::MAX);
+            // Otherwise the route announces no outage, and may count fewer nodes than an unfinished change has left.
+            let is_outage = |kept: &usize| *kept < of.member.needed(kept + 1);
+            let keeps = step.task.keeps.get(&of.place.service).copied().filter(is_outage).unwrap_or(usize::MAX);
             gates.push(Gate { needs: of.member.needed(stopping.len() + others.len()), stopping, others, keeps });
         }
         gates
@@ -68,14 +70,17 @@ impl View<'_, '_> {
         let member = self.wanted.nodes[stopping[0]].member;
         let serves = stopping.iter().any(|node| !self.is_failing(*node));
         // An unhealthy member can still count for the majority of a healthy one.
-        if !serves && (!member.may_vote() || others.iter().all(|node| self.is_failing(*node))) {
+        // In a store that is down, one that leaves may be what the others need to come back.
+        let is_leaving = |node: &usize| self.wanted.nodes[*node].is_leaving;
+        let is_final = member.program.is_store() && stopping.iter().all(is_leaving) && !others.iter().all(is_leaving);
+        if !serves && (!member.may_vote() || !is_final && others.iter().all(|node| self.is_failing(*node))) {
             return None;
         }
         // A bad release stops at its first node.
         let is_changed = |node: &usize| {
             self.progress.nodes[*node].is_changed
                 && self.wanted.nodes[*node].is_wanted
-                && self.own_step(*node).is_none()
+                && (self.own_step(*node).is_none() || self.progress.nodes[*node].is_started)
         };
         if let Some(block) =
             self.await_health(others.iter().copied().filter(|node| serves && is_changed(node)).collect())
@@ -92,7 +97,8 @@ impl View<'_, '_> {
             let wait = Wait { kind: WaitKind::Gate, nodes: failing, cause, limit };
             let is_over = others.len() - hopeless < needed || self.observed.waited[WaitKind::Gate as usize] >= limit;
             let mut refusal = is_over.then(|| self.refusal(&wait, wait.cause.clone()));
-            if let Some((stop, place)) = refusal.as_mut().zip(stopping.into_iter().next()).filter(|_| !serves) {
+            let is_spare = !serves && others.iter().any(|node| self.is_healthy(*node));
+            if let Some((stop, place)) = refusal.as_mut().zip(stopping.into_iter().next()).filter(|_| is_spare) {
                 stop.way_out = WayOut::Remove(place.clone());
             }
             return Some(Block { wait, refusal });
@@ -164,9 +170,10 @@ impl View<'_, '_> {
         if let Some(node) = failing.clone().find(|node| self.is_drained(*node)) {
             return Stop { cause, logs: BTreeSet::new(), way_out: WayOut::Undrain(place(&node).host) };
         }
-        let (lost, members): (Vec<usize>, Vec<usize>) = failing.partition(is_lost);
-        let is_removed = |node: &usize| self.wanted.nodes[*node].is_leaving && self.state(*node) == State::Absent;
-        let (removed, members): (Vec<usize>, Vec<usize>) = members.into_iter().partition(is_removed);
+        let (lost, mut members): (Vec<usize>, Vec<usize>) = failing.partition(is_lost);
+        let is_leaving = |node: &usize| self.wanted.nodes[*node].is_leaving && !is_lost(node);
+        let removed: Vec<usize> = peers.iter().copied().filter(|node| self.counts(*node) && is_leaving(node)).collect();
+        members.retain(|node| !is_leaving(node) || self.state(*node) != State::Absent);
         let way_out = if lost.is_empty() && members.is_empty() && removed.is_empty() {
             WayOut::Retry
         } else {

@@ -13,12 +13,32 @@ pub(super) struct Generations<'a> {
     changed: BTreeMap<Place, BTreeSet<u32>>,
 }
 
+/// What an unfinished change has done to the membership of a node.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Membership {
+    /// It may have joined, so its data are those of the cluster.
+    Started,
+    /// Its cluster may have forgotten it.
+    InDoubt,
+    Forgotten,
+}
+
 /// The services that may have started with a generation. `None`: all, because the playbook has recorded no tasks.
 pub fn started_with(journal: &Journal, generation: u32) -> Option<BTreeSet<String>> {
-    let runs = || journal.runs.iter().filter(|run| run.generation == generation);
-    let commands = runs().flat_map(Run::begun).flat_map(|task| &task.commands);
-    let started = commands.filter(|of| of.generation.is_none() && !of.files.is_empty()).flat_map(|of| &of.starts);
-    runs().all(|run| !run.tasks.is_empty()).then(|| started.cloned().collect())
+    let (mut earlier, mut started) = (BTreeSet::new(), BTreeSet::new());
+    for run in &journal.runs {
+        if run.generation == generation && run.tasks.is_empty() {
+            return None;
+        }
+        let commands = run.begun().iter().filter(|task| !task.surrounds_change()).flat_map(|task| &task.commands);
+        for command in commands.filter(|of| of.generation.is_none() && !of.files.is_empty()) {
+            earlier.extend(&command.starts);
+            // A reload completes the generation of a member that an earlier run has started with the same image.
+            let own = command.files.iter().filter(|name| run.generation == generation && earlier.contains(name));
+            started.extend(own.cloned());
+        }
+    }
+    Some(started)
 }
 
 /// The members that a task takes towards the generation of its run.
@@ -101,6 +121,30 @@ impl<'a> Generations<'a> {
     /// Whether a member may run a generation.
     pub fn has(&self, place: &Place, generation: u32) -> bool {
         self.changed.get(place).map_or(generation == self.base, |all| all.contains(&generation))
+    }
+
+    /// What the runs have last done to the membership of a node. `None`: nothing.
+    pub fn membership(&self, place: &Place) -> Option<Membership> {
+        let tasks =
+            self.runs.iter().flat_map(|run| run.begun().iter().enumerate().map(|(n, task)| (task, n < run.done)));
+        let mut own =
+            tasks.filter(|(task, _)| task.kind == Kind::Membership && !task.is_repair && task.subjects.contains(place));
+        let mut last = None;
+        for (task, is_done) in &mut own {
+            if task.places(|of| &of.starts).next().is_some() {
+                last = Some(Membership::Started);
+            } else if task.forgets() {
+                last = Some(if is_done { Membership::Forgotten } else { Membership::InDoubt });
+            }
+        }
+        last
+    }
+
+    /// Whether a run away from a generation has done a task.
+    pub fn has_done(&self, generation: u32, task: &Task) -> bool {
+        let mut later =
+            self.runs.iter().rev().take_while(|run| generation == self.base || run.generation != generation);
+        later.any(|run| run.tasks.iter().take(run.done).any(|done| done.is(task)))
     }
 
     /// Whether a task that has begun with a generation meets a condition. The playbook may have done anything.

@@ -5,7 +5,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use super::generations::Generations;
+use super::generations::{Generations, Membership};
 use super::{Condition, Kind, Place, Route, Task};
 
 /// Tasks in an order that keeps that of each route, each with whether it is due.
@@ -34,16 +34,23 @@ impl<'a> Merged<'a> {
             if task.surrounds_change() || task.subjects.is_empty() {
                 return is_base || is_touched(task);
             }
+            // Its broker may have the newer release by now, or need its own step.
+            if task.kind == Kind::Upgrade && at.has_done(generation, task) {
+                return false;
+            }
             // The data of a removed node are in the way only after its cluster has forgotten it.
             let forgets = |begun: &Task| {
                 let is_meant = begun.id.is_empty() || !begun.subjects.is_disjoint(&task.subjects);
                 begun.kind == Kind::Membership && begun.irreversible && is_meant
             };
+            let is = |membership| task.subjects.iter().all(|place| at.membership(place) == Some(membership));
+            let is_new = task.subjects.iter().all(|of| component(of).is_none());
+            // Another broker may have its name by now.
+            if task.forgets() && is(Membership::Forgotten) || task.is_check() && is_new && is(Membership::Started) {
+                return false;
+            }
             task.subjects.iter().any(|place| at.has(place, generation))
-                && (is_base
-                    || !task.is_check()
-                    || task.subjects.iter().any(|of| component(of).is_some())
-                    || at.has_begun(generation, forgets))
+                && (is_base || !task.is_check() || !is_new || at.has_begun(generation, forgets))
         };
         let mut changed = BTreeSet::new();
         self.add(route.tasks.iter().map(|task| {
@@ -111,6 +118,7 @@ impl<'a> Merged<'a> {
         }
         if is_mixed {
             drop_covered(&mut due);
+            start_after_forgetting(&mut due);
         }
         due.sort_by_key(|task| (task.kind != Kind::Prepare, is_mixed && task.kind == Kind::Complete));
         due
@@ -124,14 +132,30 @@ fn drop_covered(tasks: &mut Vec<Cow<'_, Task>>) {
     };
     let stopped: BTreeSet<Place> =
         tasks.iter().filter(|task| is_stop(task)).flat_map(|task| task.places(|of| &of.stops)).collect();
-    for place in stopped {
+    let joins = tasks.iter().filter(|task| task.kind == Kind::Membership);
+    for place in joins.flat_map(|task| task.places(|of| &of.starts)).collect::<Vec<_>>() {
         let starts = |task: &Task, kind| task.kind == kind && task.places(|of| &of.starts).any(|of| of == place);
         let [start, restart] =
             [Kind::Membership, Kind::Restart].map(|kind| tasks.iter().position(|task| starts(task, kind)));
         if let Some((start, restart)) = start.zip(restart) {
+            // If the member exists, its start does what the restart would.
             let irreversible = tasks[restart].irreversible;
             tasks[start].to_mut().irreversible |= irreversible;
-            tasks.remove(restart);
+            if stopped.contains(&place) {
+                tasks.remove(restart);
+            }
+        }
+    }
+}
+
+/// A broker starts after its cluster has forgotten the one of that name on another host.
+fn start_after_forgetting(tasks: &mut [Cow<'_, Task>]) {
+    for forget in 0..tasks.len() {
+        let is_namesake =
+            |place: Place| tasks[forget].subjects.iter().any(|of| of.service == place.service && *of != place);
+        let start = tasks[..forget].iter().position(|task| task.places(|of| &of.starts).any(is_namesake));
+        if let Some(start) = start.filter(|_| tasks[forget].forgets()) {
+            tasks[start..=forget].rotate_left(1);
         }
     }
 }

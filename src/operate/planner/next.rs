@@ -95,7 +95,7 @@ impl<'w> View<'_, 'w> {
     }
 
     /// Whether a step restarts only members that should run, and that meet a condition.
-    fn restarts_only(&self, step: &Step<'_>, condition: impl Fn(usize) -> bool) -> bool {
+    pub fn restarts_only(&self, step: &Step<'_>, condition: impl Fn(usize) -> bool) -> bool {
         let mut nodes =
             step.stops.iter().filter(|node| step.stops.len() == 1 || !self.wanted.nodes[**node].member.is_register);
         step.task.kind == Kind::Restart && nodes.all(|node| self.progress.nodes[*node].is_up && condition(*node))
@@ -133,26 +133,29 @@ impl<'w> View<'_, 'w> {
     /// Members that are down get their new files first: that interrupts nothing, and the others may need them.
     fn replace_down(&self) -> Option<Decision<'w>> {
         let mut rolling = self.steps().take_while(|(_, step)| matches!(step.task.kind, Kind::Restart | Kind::Reload));
-        let (n, _) =
-            rolling.find(|(_, step)| step.task.any_order && self.restarts_only(step, |node| self.is_down(node)))?;
-        self.awaited(Some(Awaited::Restarted)).is_empty().then(|| self.work(n))
+        // A bad release stops at its first node, but a step that has begun may have replaced its container already.
+        let is_trusted = self.awaited(Some(Awaited::Restarted)).is_empty();
+        let is_free =
+            |n: usize, step: &Step<'_>| step.task.any_order && is_trusted || self.progress.steps[n] == Stage::Begun;
+        let found = rolling.find(|(n, step)| is_free(*n, step) && self.restarts_only(step, |node| self.is_down(node)));
+        found.map(|(n, _)| self.work(n))
     }
 
     /// Runs the next step of the change, or one that can remove what blocks that.
     fn advance(&self) -> Option<Decision<'w>> {
-        let begun = self.pending.iter().copied().find(|n| self.progress.steps[*n] == Stage::Begun);
         let head = self.head()?;
-        let head = begun.filter(|_| self.wanted.steps[head].task.kind != Kind::Prepare).unwrap_or(head);
+        // A host that has returned has steps that the interrupted run left out.
+        let is_next = |n: &usize| self.wanted.steps[head].task.kind != Kind::Prepare && !self.is_preceded(*n);
+        let begun = self.pending.iter().copied().find(|n| self.progress.steps[*n] == Stage::Begun);
+        let head = begun.filter(is_next).unwrap_or(head);
         let step = &self.wanted.steps[head];
         // A hook stops no member, and one that waits may need it.
         let awaited = if step.task.kind == Kind::Prepare { Vec::new() } else { self.awaited(None) };
         let Some(block) = self.await_health(awaited).or_else(|| self.await_executors(step)).or_else(|| self.gate(step))
         else {
-            return Some(self.work(head));
+            return Some(self.work(self.safer_first(step).unwrap_or(head)));
         };
-        let may_pass = block.wait.kind != WaitKind::Usage && self.awaited(Some(Awaited::Restarted)).is_empty();
-        let other = may_pass.then(|| self.overtaking(&block.wait)).flatten();
-        Some(other.map_or_else(|| self.wait(block), |n| self.work(n)))
+        Some(self.unblocking(&block.wait).map_or_else(|| self.wait(block), |n| self.work(n)))
     }
 
     /// The first pending step. Among the restarts of one component: unhealthy members first, and the primary last.
@@ -170,64 +173,8 @@ impl<'w> View<'_, 'w> {
         alike.min_by_key(|(_, step)| step.stops.iter().map(turn).max()).map(|(n, _)| n)
     }
 
-    /// A later step that takes nothing from the cluster, and may give it what it waits for.
-    fn overtaking(&self, wait: &Wait) -> Option<usize> {
-        let nodes = &self.wanted.nodes;
-        // A failing member that leaves counts until it is removed and forgotten.
-        let is_obstacle = |node: &usize| {
-            let is_peer = wait.nodes.iter().any(|awaited| self.wanted.component_of(*node).contains(awaited));
-            nodes[*node].is_leaving
-                && is_peer
-                && if wait.kind == WaitKind::Gate || wait.nodes.iter().any(|of| self.observed.members[*of].is_emptied) {
-                    self.is_failing(*node)
-                } else {
-                    self.state(*node) == State::Absent
-                }
-        };
-        // The awaited members may need it for their majority.
-        let is_missing = |node: &usize| {
-            let peers = self.wanted.component_of(*node);
-            let is_down = nodes[*node].existed || peers.iter().all(|peer| !self.is_healthy(*peer));
-            !self.progress.nodes[*node].is_up && is_down && wait.nodes.iter().any(|awaited| peers.contains(awaited))
-        };
-        let helps = |step: &Step<'_>| match step.task.kind {
-            // A later step starts this member again.
-            Kind::Membership
-                if step.starts.is_empty()
-                    && !step.stops.is_empty()
-                    && step.stops.iter().all(|node| !nodes[*node].is_leaving) =>
-            {
-                wait.kind == WaitKind::Gate
-                    && step.stops.iter().all(|node| wait.nodes.contains(node) && self.is_failing(*node))
-            }
-            Kind::Membership if step.starts.is_empty() => {
-                !step.subjects.is_empty()
-                    && step.subjects.iter().all(is_obstacle)
-                    && self.await_executors(step).is_none()
-            }
-            Kind::Membership => step.subjects.iter().all(is_missing),
-            _ => self.restarts_only(step, |node| self.is_failing(node)),
-        };
-        // Also on different hosts, two nodes of one name have their order.
-        let precedes = |earlier: &Step<'_>, step: &Step<'_>| {
-            let is_same = |a: &usize| step.subjects.iter().any(|b| nodes[*a].place.service == nodes[*b].place.service);
-            let is_needless = matches!(earlier.task.kind, Kind::Complete | Kind::Reload)
-                || earlier.task.is_check() && step.starts.is_empty();
-            !is_needless && earlier.subjects.iter().any(is_same)
-        };
-        let mut reachable = self
-            .steps()
-            .take_while(|(_, step)| !matches!(step.task.kind, Kind::Prepare | Kind::Upgrade | Kind::Manual));
-        let found = reachable.find(|(n, step)| {
-            helps(step)
-                && !self.steps().take_while(|(other, _)| other != n).any(|(_, other)| precedes(other, step))
-                && self.gate(step).is_none()
-        });
-        found.map(|(n, _)| n)
-    }
-
     /// A member that runs a command for its cluster has to be healthy. What completes a change needs all changed ones.
-    fn await_executors(&self, step: &Step<'_>) -> Option<Block> {
+    pub fn await_executors(&self, step: &Step<'_>) -> Option<Block> {
         let first = *step.services.first().filter(|_| executes(step))?;
         let is_needed = |node: &usize| {
             let of = &self.progress.nodes[*node];

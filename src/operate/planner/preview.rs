@@ -31,7 +31,15 @@ pub fn preview(wanted: &Wanted<'_>, mut observed: Observed) -> Result<Preview, S
     loop {
         match next(&observed, wanted, &progress, &consent) {
             Decision::Done => return Ok(preview),
-            Decision::Refuse(stop) => return Err(stop),
+            Decision::Refuse(stop) => {
+                // They may only lack a member that a step has started.
+                let mut failing =
+                    observed.members.iter_mut().filter(|of| matches!(of.state, State::Starting | State::Unhealthy));
+                match failing.next() {
+                    Some(member) => *member = healthy(member),
+                    None => return Err(stop),
+                }
+            }
             Decision::Commit => progress.is_committed = true,
             Decision::Wait(wait) => {
                 let waited = &mut observed.waited[wait.kind as usize];

@@ -33,6 +33,8 @@ pub(super) struct NodeProgress {
     pub awaited: Option<Awaited>,
     /// How often this process has started it since its own step.
     pub attempts: u8,
+    /// Whether it failed at the time of its `before-change` hook, or had to be started since.
+    pub has_missed_hook: bool,
     pub rejoin: Rejoin,
 }
 
@@ -92,6 +94,10 @@ impl Progress {
         for &node in &step.starts {
             let of = &mut self.nodes[node];
             (of.is_started, of.attempts) = (true, if step.task.kind == Kind::Start { of.attempts + 1 } else { 0 });
+        }
+        if matches!(step.task.kind, Kind::Prepare | Kind::Start) {
+            let has_run = step.task.kind == Kind::Prepare && step.task.commands.iter().any(|of| of.or_else.is_none());
+            step.services.iter().for_each(|node| self.nodes[*node].has_missed_hook = !has_run);
         }
         match position {
             Some(position) => self.steps[*position] = Stage::Done,

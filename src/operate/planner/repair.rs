@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::drift::repair_drift;
 use super::route::count_kept;
 use super::{Change, Condition, Health, Kind, Member, Members, Node, Place, Task, Wanted};
-use crate::commands::{Action, Container, Precondition};
+use crate::commands::{Action, Container, Precondition, Request};
 use crate::operate::live::{Live, ProblemKind, Repair, State};
 use crate::system::Program;
 
@@ -18,6 +18,8 @@ pub struct Findings {
     pub drift: BTreeMap<String, Vec<(Repair, String)>>,
     /// As [`Live::missing_replicas`].
     pub missing_replicas: BTreeMap<String, BTreeSet<(String, String)>>,
+    /// As [`Live::reserved_names`].
+    pub reserved_names: BTreeMap<String, i64>,
     /// The clusters of brokers that lack definitions.
     pub missing_definitions: BTreeSet<String>,
     /// With packages: the members with an installed file that was edited.
@@ -33,6 +35,7 @@ impl Findings {
         Self {
             drift: live.repairs.clone(),
             missing_replicas: live.missing_replicas.clone(),
+            reserved_names: live.reserved_names.clone(),
             missing_definitions: missing.map(|problem| problem.component.clone()).collect(),
             ..Self::default()
         }
@@ -92,7 +95,7 @@ pub(super) fn add_repairs(tasks: &mut Vec<Cow<'_, Task>>, wanted: &Wanted<'_>, c
         }
     }
 
-    let mut first = replicas(findings, staying.iter().map(|node| (node.place, node.member)));
+    let mut first = after_joins(findings, staying.iter().map(|node| (node.place, node.member)));
     for node in staying
         .iter()
         .filter(|node| health.0.get(node.place).is_some_and(|of| of.state == State::Unhealthy && !of.is_emptied))
@@ -122,24 +125,34 @@ pub(super) fn add_repairs(tasks: &mut Vec<Cow<'_, Task>>, wanted: &Wanted<'_>, c
     tasks.splice(0..0, first.into_iter().map(Cow::Owned));
 }
 
-/// Adds members to quorum queues that have too few, on some brokers.
-pub(in crate::operate) fn replicas<'m>(
+/// What some members still lack after they have joined their clusters.
+pub(in crate::operate) fn after_joins<'m>(
     findings: &Findings,
-    brokers: impl Iterator<Item = (&'m Place, &'m Member)>,
+    members: impl Iterator<Item = (&'m Place, &'m Member)>,
 ) -> Vec<Task> {
+    members.filter_map(|member| add_replicas(findings, member).or_else(|| free_name(findings, member))).collect()
+}
+
+/// Makes a broker a member of the quorum queues that have too few.
+fn add_replicas(findings: &Findings, (place, member): (&Place, &Member)) -> Option<Task> {
     /// Queues for one command. Erlang limits a compiled pattern to 64 KiB.
     const BATCH: usize = 50;
-    let grow = |(place, member): (&Place, &Member)| {
-        let queues: Vec<_> = findings.missing_replicas.get(&place.service)?.iter().collect();
-        let batches = queues.chunk_by(|a, b| a.0 == b.0).flat_map(|of| of.chunks(BATCH));
-        let actions = batches.map(|batch| {
-            let queues = batch.iter().map(|(_, name)| name.as_str()).collect();
-            Action::Replicate { broker: &place.service, vhost: &batch[0].0, queues }
-        });
-        let what = format!("add replicas on {} to the quorum queues that have too few", place.service);
-        Some(Task::repair("repair-replicas", (place, member), Kind::Complete, what, &actions.collect::<Vec<_>>()))
-    };
-    brokers.filter_map(grow).collect()
+    let queues: Vec<_> = findings.missing_replicas.get(&place.service)?.iter().collect();
+    let batches = queues.chunk_by(|a, b| a.0 == b.0).flat_map(|of| of.chunks(BATCH));
+    let actions = batches.map(|batch| {
+        let queues = batch.iter().map(|(_, name)| name.as_str()).collect();
+        Action::Replicate { broker: &place.service, vhost: &batch[0].0, queues }
+    });
+    let what = format!("add replicas on {} to the quorum queues that have too few", place.service);
+    Some(Task::repair("repair-replicas", (place, member), Kind::Complete, what, &actions.collect::<Vec<_>>()))
+}
+
+/// Lets a Consul server with a new disk register under its name.
+fn free_name(findings: &Findings, (place, member): (&Place, &Member)) -> Option<Task> {
+    let (server, port) = findings.reserved_names.get_key_value(&place.service)?;
+    let what = format!("remove the earlier {server} from the catalog, so that the present one registers");
+    let deregister = Action::Exec(Container::New(server), Request::Deregister(server, *port));
+    Some(Task::repair("repair-catalog", (place, member), Kind::Complete, what, &[deregister]))
 }
 
 /// For one of at least three brokers, the wait until no quorum queue needs it.

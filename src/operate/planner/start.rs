@@ -39,7 +39,11 @@ impl<'w> View<'_, 'w> {
             let is_first = progress.attempts == 0 && !(is_restarting && progress.is_started);
             return of.is_wanted && (is_first || progress.attempts == 1 && may_install);
         };
-        if !progress.is_up || progress.attempts > 0 || is_restarting || self.progress.steps[position] == Stage::Begun {
+        // A store that is down needs all that it counts, also one that leaves, or whose start or removal was interrupted.
+        let has_healthy_peer = self.wanted.component_of(node).iter().any(|other| self.is_healthy(*other));
+        let is_needed = of.member.program.is_store() && of.is_listed && of.origin.is_some() && !has_healthy_peer;
+        let should_run = progress.is_up || is_needed && !of.existed;
+        if !should_run || progress.attempts > 0 || is_restarting || self.progress.steps[position] == Stage::Begun {
             return false;
         }
         // An operator may have stopped it to copy its data. It must not accept further writes.
@@ -48,7 +52,9 @@ impl<'w> View<'_, 'w> {
         {
             return false;
         }
-        if state == State::Absent && (of.is_leaving || of.origin.is_none() && step.task.kind == Kind::Restart) {
+        // Without its old files, it would get the new ones before its turn.
+        let is_early = step.task.kind == Kind::Restart || self.is_joint_stop(step);
+        if state == State::Absent && (of.is_leaving && !is_needed || of.origin.is_none() && is_early) {
             return false;
         }
         // Its own step can come first, unless the others need it before: for hooks, or to stop a bad release.
@@ -56,7 +62,6 @@ impl<'w> View<'_, 'w> {
         let is_near = step.task.any_order
             && earlier().all(|task| matches!(task.kind, Kind::Restart | Kind::Reload | Kind::Prepare))
             && self.awaited(Some(Awaited::Restarted)).is_empty();
-        let has_healthy_peer = self.wanted.component_of(node).iter().any(|other| self.is_healthy(*other));
         let is_dispensable = match state {
             State::Absent => has_healthy_peer || earlier().all(|task| task.kind != Kind::Prepare),
             State::Stopped => self.serves_without(node),
@@ -76,9 +81,9 @@ impl<'w> View<'_, 'w> {
             let is_changing =
                 self.steps().any(|(_, step)| step.subjects.contains(&node) && !step.task.surrounds_change());
             if self.state(node) == State::Absent {
-                // After its own start, its data can have the format of the target.
-                let has_old_data = !self.progress.nodes[node].is_changed;
-                absent.entry(origin.filter(|_| is_changing && has_old_data)).or_default().push(&place.service);
+                // After its own start, its data can have the format of the target. A reload that is done would not be repeated.
+                let is_old = self.own_step(node).is_some() && !self.progress.nodes[node].is_changed;
+                absent.entry(origin.filter(|_| is_old)).or_default().push(&place.service);
                 continue;
             }
             let name = place.service.as_str();
@@ -146,7 +151,7 @@ impl<'w> View<'_, 'w> {
             let Node { place, member, .. } = self.wanted.nodes[node];
             let broker = place.service.as_str();
             let mut task = match self.progress.nodes[node].rejoin {
-                Rejoin::NotBegun if is_emptied(node) => {
+                Rejoin::NotBegun if is_emptied(node) && !self.is_replacement(node) => {
                     let is_gone =
                         |other: usize| self.wanted.nodes[other].is_leaving && self.state(other) == State::Absent;
                     // Mnesia forgets a broker only while all others run.
@@ -190,6 +195,13 @@ impl<'w> View<'_, 'w> {
             task.subjects = [place.clone()].into();
             Some(Decision::Do(vec![self.added(task)]))
         })
+    }
+
+    /// Whether a pending step forgets the broker of the same name on another host.
+    fn is_replacement(&self, node: usize) -> bool {
+        let is_namesake =
+            |of: &usize| *of != node && self.wanted.nodes[*of].place.service == self.wanted.nodes[node].place.service;
+        self.steps().any(|(_, step)| step.task.forgets() && step.subjects.iter().any(is_namesake))
     }
 
     fn added(&self, task: Task) -> Work<'w> {

@@ -160,6 +160,11 @@ impl Task {
         !self.commands.is_empty() && self.commands.iter().all(|command| command.check.is_some())
     }
 
+    /// Whether it makes a cluster forget a removed member.
+    pub fn forgets(&self) -> bool {
+        self.kind == Kind::Membership && self.irreversible && self.changed().next().is_none()
+    }
+
     /// Whether both are the same step, perhaps with other commands.
     pub fn is(&self, other: &Self) -> bool {
         self.id == other.id && self.host == other.host
@@ -226,6 +231,7 @@ impl Command {
             Action::Exec(
                 _,
                 Request::Forget(_)
+                | Request::Deregister(..)
                 | Request::EnableFlags
                 | Request::AddLostReplicas(_)
                 | Request::AddReplicas(_)

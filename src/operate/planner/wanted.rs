@@ -3,10 +3,10 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::generations::{Generations, started_with};
+use super::generations::{Generations, Membership, started_with};
 use super::merge::Merged;
 use super::repair::{Findings, add_repairs};
-use super::{Health, Journal, Member, Members, Place, Route, Run, Task};
+use super::{Health, Journal, Kind, Member, Members, Place, Route, Run, Task};
 use crate::diff::impact::DataChange;
 use crate::operate::live::State;
 
@@ -50,6 +50,8 @@ pub struct Node<'a> {
     pub(super) is_leaving: bool,
     /// Whether it was part of the cluster before the run.
     pub(super) existed: bool,
+    /// The same, or its store may still count it, although an unfinished change has removed it.
+    pub(super) is_listed: bool,
     /// The generation with which it can be created again before its own step.
     pub(super) origin: Option<u32>,
     /// Whether an earlier run has changed it, and this one does not.
@@ -135,6 +137,8 @@ impl<'a> Wanted<'a> {
             // In doubt, its host knows whether it exists.
             node.existed =
                 with().next().is_some() && (with().count() == own().count() || health.state(place) != State::Absent);
+            let may_count = node.member.program.is_store() && at.membership(place) != Some(Membership::Forgotten);
+            node.is_listed = node.existed || may_count && with().next().is_some();
             node.origin = with().rfind(|(_, route)| !route.unknown_on.contains(&place.host)).map(|(number, _)| *number);
             node.is_lost = lost.contains(&place.host);
             node.is_tended = !node.is_lost && !journal.drained.contains(&place.host);
@@ -200,6 +204,7 @@ impl<'a> Wanted<'a> {
                 is_tended: false,
                 is_leaving: false,
                 existed: true,
+                is_listed: true,
                 origin: None,
                 is_changed: false,
                 is_wiped: false,
@@ -240,6 +245,11 @@ impl<'a> Wanted<'a> {
             subjects: task.subjects.iter().filter_map(|of| self.find(&of.host, &of.service)).collect(),
             task,
         }
+    }
+
+    /// The position of a node's `before-change` hook.
+    pub(super) fn hook_of(&self, node: usize) -> Option<usize> {
+        self.steps.iter().position(|step| step.task.kind == Kind::Prepare && step.services.contains(&node))
     }
 
     /// All nodes of a node's component.

@@ -110,8 +110,13 @@ impl Run {
     /// Records that a task may change something from now on.
     pub fn begin(&mut self, task: &Task) {
         match (self.done..self.tasks.len()).find(|n| self.tasks[*n].is(task)) {
-            // What it did the first time still counts.
-            Some(n) if n < self.begun => return,
+            // What it did the first time still counts. A repair can have other commands this time.
+            Some(n) if n < self.begun => {
+                let known = &mut self.tasks[n].commands;
+                let new: Vec<_> =
+                    task.commands.iter().filter(|of| task.is_repair && !known.contains(of)).cloned().collect();
+                return known.extend(new);
+            }
             Some(n) => drop(self.tasks.remove(n)),
             None => {}
         }
@@ -135,6 +140,12 @@ impl Journal {
     pub fn distinct_in_use(&self) -> Vec<u32> {
         let mut seen = BTreeSet::new();
         self.in_use().filter(|number| seen.insert(*number)).collect()
+    }
+
+    /// Whether an unfinished change has made a cluster forget a broker of this host.
+    pub fn has_forgotten(&self, host: &str) -> bool {
+        let mut done = self.runs.iter().flat_map(|run| run.tasks.iter().take(run.done));
+        done.any(|task| task.forgets() && !task.is_repair && task.subjects.iter().any(|place| place.host == host))
     }
 
     /// The number that a target already has: that of the last run, or of the generation from which all runs have started.
