@@ -271,7 +271,7 @@ fn command_line(request: Request<'_>) -> String {
         Request::UseGossipKey => return use_gossip_key("/etc/hacc/consul.json"),
         Request::Deregister(node, port) => {
             let url = format!("http://127.0.0.1:{port}/v1/catalog/deregister");
-            return format!(r#"curl -fsS --noproxy '*' -X PUT -d '{{"Node": "{node}"}}' {url}"#);
+            return format!(r#"curl -fsS --noproxy '*' --max-time 30 -X PUT -d '{{"Node": "{node}"}}' {url}"#);
         }
         Request::DropReplicas(broker) => return format!("rabbitmq-queues shrink rabbit@{broker}"),
         Request::DropStreams(broker) => return each_stream("delete_replica", broker),

@@ -72,7 +72,11 @@ impl Options {
 
     /// The values of `--skip` that match none of these tasks.
     pub(super) fn unmatched_skips<'t>(&self, tasks: &(impl Iterator<Item = &'t Task> + Clone)) -> Vec<String> {
-        let unmatched = self.skip.iter().filter(|skip| !tasks.clone().any(|task| skip.matches(task)));
+        // Repairs can appear during the run.
+        let unmatched = self
+            .skip
+            .iter()
+            .filter(|skip| !skip.0.starts_with("repair-") && !tasks.clone().any(|task| skip.matches(task)));
         unmatched.map(|skip| skip.0.clone()).collect()
     }
 }

@@ -10,7 +10,7 @@ use super::state::{HostState, LIMIT, call};
 use super::{Cluster, Console, Failure};
 use crate::diagnostic::Diagnostic;
 use crate::remote::{Machine, quoted};
-use crate::system::Host;
+use crate::system::{Host, Program};
 use crate::threads::map_waiting;
 
 /// How long a command waits for a lost host. Most never answer.
@@ -59,7 +59,7 @@ impl Cluster<'_> {
         for host in builds.flat_map(|of| used_hosts(of.system())).map(way) {
             let is_replaced = host.serial > 0 && self.hosts.get(&host.name).is_some_and(|now| now.journal.is_none());
             if is_replaced || self.request.lost.contains(&host.name) {
-                // It may have returned in between, and got a later journal.
+                // A new entry has the present serial: the host may have returned in between, and got a later journal.
                 all.retain(|known| !has(std::slice::from_ref(known), &host));
                 all.push(host);
             }
@@ -69,19 +69,22 @@ impl Cluster<'_> {
         all
     }
 
-    /// Asks the lost hosts, but not those that `--lost` names, or whose members an unfinished change may still need.
+    /// Asks the lost hosts, but not those that `--lost` names. Where an unfinished change still has members, it decides
+    /// about all but the brokers that it has forgotten.
     pub(super) fn returned(&self) -> Vec<Returned> {
         let in_use = || self.journal.in_use().filter_map(|number| self.builds.get(&number));
         let is_used = |host: &LostHost| {
-            in_use().flat_map(|of| used_hosts(of.system())).any(|of| of.name.value == host.name)
-                && !self.journal.has_forgotten(&host.name)
-                && self
-                    .hosts
-                    .get(&host.name)
-                    .and_then(|of| of.journal.as_ref())
-                    .is_some_and(|of| of.serial <= host.serial)
+            let journal = self.hosts.get(&host.name).and_then(|of| of.journal.as_ref());
+            journal.is_some_and(|of| of.serial <= host.serial)
+                && in_use().flat_map(|of| used_hosts(of.system())).any(|of| of.name.value == host.name)
         };
-        let lost = self.journal.lost.iter().filter(|host| !self.request.lost.contains(&host.name) && !is_used(host));
+        let is_forgotten = |host: &LostHost, remain: &str| {
+            let unit = Program::Rabbitmq.info().package.service;
+            let mut brokers = self.journal.forgotten_on(&host.name).into_iter();
+            brokers.any(|broker| remain == unit || remain == format!("{}-{broker}", self.name()))
+        };
+        let lost = self.journal.lost.iter().filter(|host| !self.request.lost.contains(&host.name));
+        let lost = lost.filter(|host| !is_used(host) || !self.journal.forgotten_on(&host.name).is_empty());
         let machines: Vec<(&LostHost, Machine)> =
             lost.filter_map(|host| Some((host, self.request.access.lost(host)?))).collect();
         let (topology, journal) = (self.name(), &self.journal);
@@ -94,7 +97,10 @@ impl Cluster<'_> {
         });
         let answered = machines.into_iter().zip(answers);
         answered
-            .filter_map(|((host, machine), remains)| Some(Returned { host: host.clone(), machine, remains: remains? }))
+            .filter_map(|((host, machine), remains)| {
+                let remains = remains?.into_iter().filter(|name| !is_used(host) || is_forgotten(host, name)).collect();
+                Some(Returned { host: host.clone(), machine, remains })
+            })
             .collect()
     }
 

@@ -64,7 +64,7 @@ fn after_a_kill_the_others_must_not_stop() {
 #[test]
 fn a_consul_server_whose_name_is_reserved_for_its_earlier_disk_needs_a_repair() {
     let live = replay("4.3.6", "killed", &[("c2 program=", "c2 program reserved\nc2 program=")]);
-    let problem = "Undeclared [c2] the catalog has `c2` with the node ID of an earlier disk";
+    let problem = "Undeclared [c2] `c2` cannot register: the catalog has its name with an old node ID";
     assert!(problems(&live).iter().any(|line| line == problem), "{:?}", live.problems);
     assert_eq!(live.reserved_names, [("c2".to_owned(), 8500)].into());
 }

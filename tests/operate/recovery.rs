@@ -67,8 +67,8 @@ fn a_hook_that_hangs_is_named_with_its_command() {
     hosts.before("exec shop-db2 sh -c begin", "until grep -q 'if it hangs' said; do sleep 0.1; done");
     hosts.shell(r#"timeout 60 "$HACC" apply --yes --timeout 1 >said"#);
     let text = hosts.0.read("said");
-    assert!(text.contains("`prepare/db/db2` has run for 1 of 3600 s"), "{text}");
-    assert!(text.contains("end its process on b: docker exec shop-db2 sh -c 'begin'"), "{text}");
+    assert!(text.contains("`prepare/db/db2` still runs after 1 s (limit: 3600 s)"), "{text}");
+    assert!(text.contains("it runs on b as `docker exec shop-db2 sh -c 'begin'`"), "{text}");
 }
 
 #[test]

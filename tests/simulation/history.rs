@@ -273,7 +273,8 @@ impl History {
         let world = &mut self.world;
         // hacc removes the old members of a host that has left the cluster while it was lost.
         let uses_c = routes.iter().any(|(_, route)| route.members.keys().any(|place| place.host == "c"));
-        let has_returned = world.has_left && !world.cluster.is_dead && (!uses_c || before.has_forgotten("c"));
+        let has_returned =
+            world.has_left && !world.cluster.is_dead && (!uses_c || !before.forgotten_on("c").is_empty());
         let members = &self.catalogue.entries[self.catalogue.find(target)].members;
         let places =
             routes.iter().flat_map(|(_, route)| route.members.keys()).chain(members.keys()).collect::<BTreeSet<_>>();

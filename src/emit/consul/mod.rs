@@ -70,7 +70,7 @@ impl Emitter<'_> {
         service.healthcheck = Some(Healthcheck {
             test: vec!["CMD".into(), "/etc/hacc/health".into()],
             interval: "10s".into(),
-            // Without a leader, Consul holds the request for 7 s; the script stops after 4 s.
+            // Without a leader, Consul holds the request for 7 s; the script stops it after 4 s.
             timeout: "6s".into(),
             retries: 3,
             start_period: "60s".into(),

@@ -93,16 +93,23 @@ impl Hosts for Remote<'_> {
 }
 
 impl Executor<'_> {
-    /// Names a slow command while `work` runs it. `--timeout` does not end it: half a hook may be worse than a late one.
+    /// Names a slow command while `work` runs it. `--timeout` limits waits only: a hook may need longer.
     fn with_reminders<R>(&self, task: &Task, command: &Command, work: impl FnOnce() -> R) -> R {
         let every = self.console.timeout().unwrap_or(u64::MAX).clamp(1, REMINDER_SECONDS);
         let (running, ended) = channel::<()>();
         let remind = move || {
             let is_running = |_: &u64| ended.recv_timeout(Duration::from_secs(every)) == Err(RecvTimeoutError::Timeout);
             for round in (1..).take_while(is_running) {
-                self.say(&format!("      `{}` has run for {} of {COMMAND_SECONDS} s", task.id, round * every));
+                self.say(&format!(
+                    "      `{}` still runs after {} s (limit: {COMMAND_SECONDS} s)",
+                    task.id,
+                    round * every
+                ));
                 if round == 1 {
-                    self.say(&format!("      if it hangs, end its process on {}: {}", task.host, command.script));
+                    self.say(&format!(
+                        "      it runs on {} as `{}`; if it hangs, end that process",
+                        task.host, command.script
+                    ));
                 }
             }
         };

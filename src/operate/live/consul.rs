@@ -31,7 +31,7 @@ pub(super) fn read(system: &System, component: &Component, outputs: &BTreeMap<Id
             }
             ["reserved"] if live.state(name) == State::Healthy => {
                 live.reserved_names.extend(http_port(system, unit).map(|port| (name.to_owned(), port)));
-                let message = format!("the catalog has `{name}` with the node ID of an earlier disk");
+                let message = format!("`{name}` cannot register: the catalog has its name with an old node ID");
                 live.report_member(ProblemKind::Undeclared, name, message);
             }
             ["tolerance", "0"] if servers.len() > 2 => {

@@ -16,7 +16,7 @@ struct Gate {
     others: Vec<usize>,
     /// How many nodes the component needs.
     needs: usize,
-    /// How many others the route leaves running, if those are too few.
+    /// How many others run during an outage that the route announces; `usize::MAX` without one.
     keeps: usize,
 }
 
@@ -49,7 +49,7 @@ impl View<'_, '_> {
             let counted =
                 self.wanted.component_of(node).iter().copied().filter(|other| *other == node || self.counts(*other));
             let (stopping, others): (Vec<usize>, Vec<usize>) = counted.partition(|other| step.stops.contains(other));
-            // Otherwise the route announces no outage, and may count fewer nodes than an unfinished change has left.
+            // Only an outage counts: a route may assume fewer nodes than an unfinished change has left.
             let is_outage = |kept: &usize| *kept < of.member.needed(kept + 1);
             let keeps = step.task.keeps.get(&of.place.service).copied().filter(is_outage).unwrap_or(usize::MAX);
             gates.push(Gate { needs: of.member.needed(stopping.len() + others.len()), stopping, others, keeps });
@@ -72,8 +72,8 @@ impl View<'_, '_> {
         // An unhealthy member can still count for the majority of a healthy one.
         // In a store that is down, one that leaves may be what the others need to come back.
         let is_leaving = |node: &usize| self.wanted.nodes[*node].is_leaving;
-        let is_final = member.program.is_store() && stopping.iter().all(is_leaving) && !others.iter().all(is_leaving);
-        if !serves && (!member.may_vote() || !is_final && others.iter().all(|node| self.is_failing(*node))) {
+        let is_removal = member.program.is_store() && stopping.iter().all(is_leaving) && !others.iter().all(is_leaving);
+        if !serves && (!member.may_vote() || !is_removal && others.iter().all(|node| self.is_failing(*node))) {
             return None;
         }
         // A bad release stops at its first node.
@@ -97,8 +97,9 @@ impl View<'_, '_> {
             let wait = Wait { kind: WaitKind::Gate, nodes: failing, cause, limit };
             let is_over = others.len() - hopeless < needed || self.observed.waited[WaitKind::Gate as usize] >= limit;
             let mut refusal = is_over.then(|| self.refusal(&wait, wait.cause.clone()));
-            let is_spare = !serves && others.iter().any(|node| self.is_healthy(*node));
-            if let Some((stop, place)) = refusal.as_mut().zip(stopping.into_iter().next()).filter(|_| is_spare) {
+            let has_healthy_peer = !serves && others.iter().any(|node| self.is_healthy(*node));
+            if let Some((stop, place)) = refusal.as_mut().zip(stopping.into_iter().next()).filter(|_| has_healthy_peer)
+            {
                 stop.way_out = WayOut::Remove(place.clone());
             }
             return Some(Block { wait, refusal });
@@ -191,9 +192,10 @@ impl View<'_, '_> {
         self.wanted.generation.is_some() && !self.wanted.nodes[node].is_tended && !self.wanted.nodes[node].is_lost
     }
 
-    /// The states of some members, and the cause for the first one.
+    /// The states of some members, and their first two causes: one may only wait for the other.
     pub(super) fn faults(&self, nodes: &[usize]) -> String {
-        let fault = |(n, node): (usize, &usize)| {
+        let mut causes = BTreeSet::new();
+        let fault = |node: &usize| {
             let (of, member) = (&self.wanted.nodes[*node], &self.observed.members[*node]);
             if of.is_lost || self.is_drained(*node) {
                 return format!(
@@ -205,10 +207,10 @@ impl View<'_, '_> {
             }
             let state =
                 if self.observed.is_crashing(*node) { "in a crash loop".to_owned() } else { member.state.to_string() };
-            let details =
-                if n == 0 && !member.detail.is_empty() { format!(" ({})", member.detail) } else { String::new() };
+            let is_new = causes.len() < 2 && !member.detail.is_empty() && causes.insert(&member.detail);
+            let details = if is_new { format!(" ({})", member.detail) } else { String::new() };
             format!("{} is {state}{details}", of.place.service)
         };
-        nodes.iter().enumerate().map(fault).collect::<Vec<_>>().join(", ")
+        nodes.iter().map(fault).collect::<Vec<_>>().join(", ")
     }
 }

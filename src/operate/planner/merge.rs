@@ -34,7 +34,7 @@ impl<'a> Merged<'a> {
             if task.surrounds_change() || task.subjects.is_empty() {
                 return is_base || is_touched(task);
             }
-            // Its broker may have the newer release by now, or need its own step.
+            // The broker that would repeat it may be down until its own step.
             if task.kind == Kind::Upgrade && at.has_done(generation, task) {
                 return false;
             }
@@ -45,7 +45,7 @@ impl<'a> Merged<'a> {
             };
             let is = |membership| task.subjects.iter().all(|place| at.membership(place) == Some(membership));
             let is_new = task.subjects.iter().all(|of| component(of).is_none());
-            // Another broker may have its name by now.
+            // A new broker may have the name of the forgotten one. The data of a node that has joined are not stale.
             if task.forgets() && is(Membership::Forgotten) || task.is_check() && is_new && is(Membership::Started) {
                 return false;
             }

@@ -134,9 +134,10 @@ impl<'w> View<'_, 'w> {
     fn replace_down(&self) -> Option<Decision<'w>> {
         let mut rolling = self.steps().take_while(|(_, step)| matches!(step.task.kind, Kind::Restart | Kind::Reload));
         // A bad release stops at its first node, but a step that has begun may have replaced its container already.
-        let is_trusted = self.awaited(Some(Awaited::Restarted)).is_empty();
-        let is_free =
-            |n: usize, step: &Step<'_>| step.task.any_order && is_trusted || self.progress.steps[n] == Stage::Begun;
+        let is_release_good = self.awaited(Some(Awaited::Restarted)).is_empty();
+        let is_free = |n: usize, step: &Step<'_>| {
+            step.task.any_order && is_release_good || self.progress.steps[n] == Stage::Begun
+        };
         let found = rolling.find(|(n, step)| is_free(*n, step) && self.restarts_only(step, |node| self.is_down(node)));
         found.map(|(n, _)| self.work(n))
     }
@@ -219,6 +220,8 @@ impl<'w> View<'_, 'w> {
         let step = &self.wanted.steps[position];
         let mut task = step.task.as_ref().clone();
         let is_begun = self.progress.steps[position] == Stage::Begun;
+        // A hook, for the members that have missed it.
+        let is_repeated = self.progress.steps[position] == Stage::Done;
         let mut commands = Vec::new();
         for mut command in std::mem::take(&mut task.commands) {
             let subject = command
@@ -237,7 +240,7 @@ impl<'w> View<'_, 'w> {
             };
             let place = self.wanted.nodes[node].place;
             match &command.check {
-                _ if !holds => continue,
+                _ if !holds || is_repeated && !self.progress.nodes[node].has_missed_hook => continue,
                 Some(_) if is_begun && self.is_down(node) => continue,
                 Some(check) if self.is_down(node) => {
                     let cause = format!("{} does not run, so hacc cannot check that {check}", place.service);

@@ -10,8 +10,12 @@ impl View<'_, '_> {
     pub(super) fn safer_first(&self, next: &Step<'_>) -> Option<usize> {
         let serving = *next.stops.iter().find(|node| self.is_healthy(**node))?;
         let is_peer = |node: &usize| self.wanted.component_of(serving).contains(node);
+        // Balancers with other VRRP settings keep their order.
+        let may_vote = self.wanted.nodes[serving].member.may_vote();
         let restart_of = |is_meant: &dyn Fn(usize) -> bool| {
-            self.first_free(|step| self.restarts_only(step, |node| is_peer(&node) && is_meant(node)))
+            self.first_free(|step| {
+                (step.task.any_order || may_vote) && self.restarts_only(step, |node| is_peer(&node) && is_meant(node))
+            })
         };
         let join = || {
             self.outage(next)?;
@@ -48,24 +52,24 @@ impl View<'_, '_> {
         let nodes = &self.wanted.nodes;
         let is_peer = |node: &usize| wait.nodes.iter().any(|awaited| self.wanted.component_of(*node).contains(awaited));
         // A failing member that leaves counts until it is removed and forgotten.
-        let is_any_failing =
+        let needs_majority =
             wait.kind == WaitKind::Gate || wait.nodes.iter().any(|of| self.observed.members[*of].is_emptied);
         let is_obstacle = |node: &usize| {
             nodes[*node].is_leaving
                 && is_peer(node)
-                && if is_any_failing { self.is_failing(*node) } else { self.state(*node) == State::Absent }
+                && if needs_majority { self.is_failing(*node) } else { self.state(*node) == State::Absent }
         };
         // The awaited members may need it for their majority.
         let is_missing = |node: &usize| {
-            let is_down = self.wanted.component_of(*node).iter().all(|peer| !self.is_healthy(*peer));
-            !self.progress.nodes[*node].is_up && (nodes[*node].is_listed || is_down) && is_peer(node)
+            let is_all_down = self.wanted.component_of(*node).iter().all(|peer| !self.is_healthy(*peer));
+            !self.progress.nodes[*node].is_up && (nodes[*node].is_listed || is_all_down) && is_peer(node)
         };
         // If a member served before its restart, the change is the likely cause: no other member gets it.
         let is_suspect = !self.awaited(Some(Awaited::Restarted)).is_empty();
         self.first_free(|step| match step.task.kind {
             Kind::Membership if !step.starts.is_empty() => step.subjects.iter().all(is_missing),
             Kind::Membership if self.is_joint_stop(step) => {
-                step.stops.iter().all(|node| is_peer(node) && self.stays_a_majority(*node))
+                step.stops.iter().all(|node| is_peer(node) && self.may_stop_early(*node))
             }
             _ if is_suspect => false,
             Kind::Membership => {
@@ -86,7 +90,11 @@ impl View<'_, '_> {
     }
 
     /// Whether the nodes that stay in a member's component can serve before those that leave are forgotten.
-    fn stays_a_majority(&self, node: usize) -> bool {
+    fn may_stop_early(&self, node: usize) -> bool {
+        // Maintenance announces no outage.
+        if self.wanted.generation.is_none() {
+            return self.is_failing(node);
+        }
         let counted = self.wanted.component_of(node).iter().filter(|of| self.counts(**of));
         counted.clone().filter(|of| self.wanted.nodes[**of].is_wanted).count()
             >= self.wanted.nodes[node].member.needed(counted.count())

@@ -28,17 +28,22 @@ pub fn preview(wanted: &Wanted<'_>, mut observed: Observed) -> Result<Preview, S
         ..Member::default()
     };
     observed.usage = Usage::Used;
+    // The cause as the hosts have reported it.
+    let mut first_stop = None;
     loop {
         match next(&observed, wanted, &progress, &consent) {
             Decision::Done => return Ok(preview),
             Decision::Refuse(stop) => {
-                // They may only lack a member that a step has started.
-                let mut failing =
-                    observed.members.iter_mut().filter(|of| matches!(of.state, State::Starting | State::Unhealthy));
-                match failing.next() {
-                    Some(member) => *member = healthy(member),
-                    None => return Err(stop),
-                }
+                // A member that fails its check may only have lacked a peer that a step has started.
+                let may_recover = |node: &usize| {
+                    let member = &observed.members[*node];
+                    matches!(member.state, State::Starting | State::Unhealthy)
+                        && !member.is_emptied
+                        && wanted.component_of(*node).iter().any(|peer| progress.nodes[*peer].is_started)
+                };
+                let stop = first_stop.take().unwrap_or(stop);
+                let Some(node) = (0..wanted.nodes.len()).find(may_recover) else { return Err(stop) };
+                (observed.members[node], first_stop) = (healthy(&observed.members[node]), Some(stop));
             }
             Decision::Commit => progress.is_committed = true,
             Decision::Wait(wait) => {

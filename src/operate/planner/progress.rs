@@ -96,8 +96,12 @@ impl Progress {
             (of.is_started, of.attempts) = (true, if step.task.kind == Kind::Start { of.attempts + 1 } else { 0 });
         }
         if matches!(step.task.kind, Kind::Prepare | Kind::Start) {
-            let has_run = step.task.kind == Kind::Prepare && step.task.commands.iter().any(|of| of.or_else.is_none());
-            step.services.iter().for_each(|node| self.nodes[*node].has_missed_hook = !has_run);
+            let is_repeated = position.is_some_and(|n| self.steps[n] == Stage::Done);
+            let strict = step.task.commands.iter().filter(|of| step.task.kind == Kind::Prepare && of.or_else.is_none());
+            for &node in &step.services {
+                let has_run = strict.clone().any(|of| of.files.contains(&wanted.nodes[node].place.service));
+                self.nodes[node].has_missed_hook = !has_run && !is_repeated;
+            }
         }
         match position {
             Some(position) => self.steps[*position] = Stage::Done,

@@ -150,7 +150,7 @@ fn add_replicas(findings: &Findings, (place, member): (&Place, &Member)) -> Opti
 /// Lets a Consul server with a new disk register under its name.
 fn free_name(findings: &Findings, (place, member): (&Place, &Member)) -> Option<Task> {
     let (server, port) = findings.reserved_names.get_key_value(&place.service)?;
-    let what = format!("remove the earlier {server} from the catalog, so that the present one registers");
+    let what = format!("remove the stale catalog entry of {server}");
     let deregister = Action::Exec(Container::New(server), Request::Deregister(server, *port));
     Some(Task::repair("repair-catalog", (place, member), Kind::Complete, what, &[deregister]))
 }

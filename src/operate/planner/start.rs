@@ -39,7 +39,7 @@ impl<'w> View<'_, 'w> {
             let is_first = progress.attempts == 0 && !(is_restarting && progress.is_started);
             return of.is_wanted && (is_first || progress.attempts == 1 && may_install);
         };
-        // A store that is down needs all that it counts, also one that leaves, or whose start or removal was interrupted.
+        // A store that is down needs every listed member: also one that leaves, or whose start or removal was interrupted.
         let has_healthy_peer = self.wanted.component_of(node).iter().any(|other| self.is_healthy(*other));
         let is_needed = of.member.program.is_store() && of.is_listed && of.origin.is_some() && !has_healthy_peer;
         let should_run = progress.is_up || is_needed && !of.existed;
@@ -53,8 +53,8 @@ impl<'w> View<'_, 'w> {
             return false;
         }
         // Without its old files, it would get the new ones before its turn.
-        let is_early = step.task.kind == Kind::Restart || self.is_joint_stop(step);
-        if state == State::Absent && (of.is_leaving && !is_needed || of.origin.is_none() && is_early) {
+        let has_own_turn = step.task.kind == Kind::Restart || self.is_joint_stop(step);
+        if state == State::Absent && (of.is_leaving && !is_needed || of.origin.is_none() && has_own_turn) {
             return false;
         }
         // Its own step can come first, unless the others need it before: for hooks, or to stop a bad release.

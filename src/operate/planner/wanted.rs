@@ -50,7 +50,7 @@ pub struct Node<'a> {
     pub(super) is_leaving: bool,
     /// Whether it was part of the cluster before the run.
     pub(super) existed: bool,
-    /// The same, or its store may still count it, although an unfinished change has removed it.
+    /// Whether it existed, or is a member of a store that an unfinished change has removed and not yet forgotten.
     pub(super) is_listed: bool,
     /// The generation with which it can be created again before its own step.
     pub(super) origin: Option<u32>,

@@ -142,10 +142,11 @@ impl Journal {
         self.in_use().filter(|number| seen.insert(*number)).collect()
     }
 
-    /// Whether an unfinished change has made a cluster forget a broker of this host.
-    pub fn has_forgotten(&self, host: &str) -> bool {
-        let mut done = self.runs.iter().flat_map(|run| run.tasks.iter().take(run.done));
-        done.any(|task| task.forgets() && !task.is_repair && task.subjects.iter().any(|place| place.host == host))
+    /// The brokers of a host that an unfinished change has made their cluster forget.
+    pub fn forgotten_on(&self, host: &str) -> Vec<&str> {
+        let done = self.runs.iter().flat_map(|run| run.tasks.iter().take(run.done));
+        let forgotten = done.filter(|task| task.forgets() && !task.is_repair).flat_map(|task| &task.subjects);
+        forgotten.filter(|place| place.host == host).map(|place| place.service.as_str()).collect()
     }
 
     /// The number that a target already has: that of the last run, or of the generation from which all runs have started.
