@@ -343,17 +343,8 @@ impl History {
         preview.begin(&wanted, &mut self.journal);
         let result = drive(&wanted, observed, &consent, &mut self.journal, world);
 
-        if is_calm && result.as_ref().is_err_and(|stop| stop.cause != KILLED) {
-            let is_stale = result.as_ref().is_err_and(|stop| stop.cause.starts_with("stale volume"));
-            assert!(!target.is_correct() || is_stale, "a correct change of a healthy cluster has failed: {result:?}");
-            assert!(
-                target.image != CRASHING || world.cluster.now - world.last_command <= 20,
-                "a crash loop is noticed late"
-            );
-        }
-        if is_calm && !target.is_moved && self.world.generations.iter().all(|of| !of.is_moved) {
-            let store: Vec<_> = self.world.restarted.iter().filter(|(n, _)| STORE.contains(n)).collect();
-            assert!(store.iter().rev().skip(1).all(|(_, is_primary)| !is_primary), "the primary does not restart last");
+        if is_calm {
+            self.require_orderly(target, &result);
         }
         if let Err(stop) = result {
             return End::Stopped(stop);
@@ -368,5 +359,22 @@ impl History {
         }
         let is_idle = preview.tasks.iter().all(|task| task.kind == Kind::Destroy) && before.runs.is_empty();
         if is_idle { End::Idle } else { End::Applied }
+    }
+
+    /// What holds for a run without a fault, on a healthy cluster.
+    fn require_orderly(&self, target: Config, result: &Result<(), Stop>) {
+        let world = &self.world;
+        if result.as_ref().is_err_and(|stop| stop.cause != KILLED) {
+            let is_stale = result.as_ref().is_err_and(|stop| stop.cause.starts_with("stale volume"));
+            assert!(!target.is_correct() || is_stale, "a correct change of a healthy cluster has failed: {result:?}");
+            assert!(
+                target.image != CRASHING || world.cluster.now - world.last_command <= 20,
+                "a crash loop is noticed late"
+            );
+        }
+        if !target.is_moved && world.generations.iter().all(|of| !of.is_moved) {
+            let store: Vec<_> = world.restarted.iter().filter(|(n, _)| STORE.contains(n)).collect();
+            assert!(store.iter().rev().skip(1).all(|(_, is_primary)| !is_primary), "the primary does not restart last");
+        }
     }
 }
