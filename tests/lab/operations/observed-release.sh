@@ -25,12 +25,13 @@ release() {
 
 one_runs() { on m1 docker ps -a --format '{{.Image}}' | grep -cx "site:$1" | grep -x 1; }
 
-# stops TAG PROXY REASON
+# stops TAG PROXY REASON [OTHER-CAUSE]
 stops() {
+	local cause="web1 .* since its change${4:+|$4}"
 	release "$1" "$2"
-	verdict "release $1 stops" exits 1 'web1 .* since its change' apply --yes --timeout 20
-	verdict 'for its reason' grep -Em 1 "$3" "$work/said"
-	verdict 'a second run stops too' exits 1 'web1 .* since its change' apply --yes --timeout 3
+	verdict "release $1 stops" exits 1 "$cause" apply --yes --timeout 20
+	verdict 'for its reason' grep -Em 1 "$3${4:+|$4}" "$work/said"
+	verdict 'a second run stops too' exits 1 "$cause" apply --yes --timeout 3
 	verdict 'at the first instance' one_runs "$1"
 	verdict 'rollback' exits 0 '^applied' rollback --yes
 }
@@ -59,6 +60,7 @@ scenario() {
 	is_well
 	release 1.1 ''
 	verdict 'without a proxy' applies
-	stops 2.2 '' 'has not run for 10 s|is stopped'
+	# A slow run sees three of its restarts.
+	stops 2.2 '' 'has not run for 10 s|is stopped' 'web1 is in a crash loop'
 	verdict 'stop' exits 0 '^stopped' stop --yes
 }
