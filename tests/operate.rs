@@ -6,6 +6,7 @@ mod brokers;
 mod data;
 mod databases;
 mod hosts;
+mod image;
 mod observed;
 mod own_database;
 mod owners;

@@ -4,6 +4,7 @@
 use std::fs;
 
 use super::hosts::Hosts;
+use super::image::Image;
 
 const TOPOLOGY: &str = r#"topology "shop"
 host "a" address="192.0.2.1" ssh="a"
@@ -41,16 +42,19 @@ fn data() -> Vec<u8> {
 }
 
 pub fn cluster() -> Hosts {
-    let hosts = Hosts::new();
-    hosts.0.write("topo.kdl", TOPOLOGY);
-    hosts.shell("mkdir data answers; for n in db1 db2 db3 docs1 docs3; do echo 'role any' >answers/shop-$n; done");
-    hosts.0.write("answers/shop-docs2", PRIMARY);
-    hosts.0.write("data/mariadb", "rows");
-    fs::write(hosts.0.path("data/mongodb"), data()).unwrap();
-    hosts.0.write("more-docker", TRIALS);
-    tool(&hosts, "");
-    hosts.run("apply --yes --timeout 5", 0);
-    hosts
+    static IMAGE: Image = Image::new();
+    IMAGE.hosts(|| {
+        let hosts = Hosts::new();
+        hosts.0.write("topo.kdl", TOPOLOGY);
+        hosts.shell("mkdir data answers; for n in db1 db2 db3 docs1 docs3; do echo 'role any' >answers/shop-$n; done");
+        hosts.0.write("answers/shop-docs2", PRIMARY);
+        hosts.0.write("data/mariadb", "rows");
+        fs::write(hosts.0.path("data/mongodb"), data()).unwrap();
+        hosts.0.write("more-docker", TRIALS);
+        tool(&hosts, "");
+        hosts.run("apply --yes --timeout 5", 0);
+        hosts
+    })
 }
 
 /// Gives the second database other functions.

@@ -3,6 +3,7 @@
 use std::fs;
 use std::process::Command;
 
+use super::image::Image;
 use crate::common::site::{Said, Site, said};
 
 const TOPOLOGY: &str = r#"topology "shop"
@@ -35,10 +36,13 @@ impl Hosts {
     }
 
     pub fn installed() -> Self {
-        let hosts = Self::new();
-        hosts.run("apply --yes", 0);
-        hosts.calls();
-        hosts
+        static IMAGE: Image = Image::new();
+        IMAGE.hosts(|| {
+            let hosts = Self::new();
+            hosts.run("apply --yes", 0);
+            hosts.calls();
+            hosts
+        })
     }
 
     /// Changes the file that all nodes read at their start.

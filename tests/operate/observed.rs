@@ -5,6 +5,7 @@ use base64::engine::general_purpose::STANDARD;
 use hacc::operate::live::Scope;
 
 use super::hosts::Hosts;
+use super::image::Image;
 use super::probes::{Mock, ask, data, problems};
 
 /// The problems after a change of the container.
@@ -70,6 +71,8 @@ fn first_is(hosts: &Hosts, status: &str) {
 
 /// Nodes behind HAProxy, with a change that is not applied yet.
 fn before_a_release() -> Hosts {
+    static IMAGE: Image = Image::new();
+    IMAGE.hosts(|| {
     let hosts = Hosts::new();
     let proxy = r#"network "lan" subnet="192.0.2.0/24"
         haproxy "lb" version="3.2.26" { attach "lan"; node "lb1" on="a"; listen "db" port=7001 to="db/sql" { check every="500ms" rise=1; }; }
@@ -83,6 +86,7 @@ fn before_a_release() -> Hosts {
     hosts.calls();
     hosts.configure("two");
     hosts
+})
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use super::hosts::Hosts;
+use super::image::Image;
 use crate::common::site::copy;
 
 const TOPOLOGY: &str = r#"topology "shop"
@@ -45,14 +46,17 @@ fn site() -> Hosts {
 }
 
 fn cluster() -> Hosts {
-    let hosts = site();
-    hosts.shell("mkdir bin; touch tool entries; echo db2 >writer; echo 3.1.4 >version");
-    hosts.0.write("bin/ledgerctl", CLIENT);
-    hosts.0.write("more-docker", DOCKER);
-    hosts.shell("chmod +x bin/ledgerctl");
-    hosts.run("apply --yes --timeout 5", 0);
-    hosts.calls();
-    hosts
+    static IMAGE: Image = Image::new();
+    IMAGE.hosts(|| {
+        let hosts = site();
+        hosts.shell("mkdir bin; touch tool entries; echo db2 >writer; echo 3.1.4 >version");
+        hosts.0.write("bin/ledgerctl", CLIENT);
+        hosts.0.write("more-docker", DOCKER);
+        hosts.shell("chmod +x bin/ledgerctl");
+        hosts.run("apply --yes --timeout 5", 0);
+        hosts.calls();
+        hosts
+    })
 }
 
 /// The line of `hacc status` for a node, with single blanks.

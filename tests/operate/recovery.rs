@@ -1,15 +1,19 @@
 //! The way back from members that crash or are gone. `tests/simulation` has the combinations; here the scripts run.
 
 use super::hosts::Hosts;
+use super::image::Image;
 
 const HOOKS: &str = "health \"dbctl ping\"; before-change \"begin\"; after-change \"finish\"";
 
 fn with_hooks() -> Hosts {
-    let hosts = Hosts::new();
-    hosts.0.edit("health \"dbctl ping\"", HOOKS);
-    hosts.run("apply --yes", 0);
-    hosts.calls();
-    hosts
+    static IMAGE: Image = Image::new();
+    IMAGE.hosts(|| {
+        let hosts = Hosts::new();
+        hosts.0.edit("health \"dbctl ping\"", HOOKS);
+        hosts.run("apply --yes", 0);
+        hosts.calls();
+        hosts
+    })
 }
 
 /// The changes since the last call, with each hook as its word and node.

@@ -2,16 +2,20 @@
 
 use super::backups::{cluster, tool};
 use super::hosts::Hosts;
+use super::image::Image;
 
 const RESTORE: &str = "restore one --yes --only docs --overwrite docs";
 
 /// The backup `one` has "saved", and the database has "newer".
 fn changed() -> Hosts {
-    let hosts = cluster();
-    hosts.0.write("data/mongodb", "saved");
-    hosts.run("backup one", 0);
-    hosts.0.write("data/mongodb", "newer");
-    hosts
+    static IMAGE: Image = Image::new();
+    IMAGE.hosts(|| {
+        let hosts = cluster();
+        hosts.0.write("data/mongodb", "saved");
+        hosts.run("backup one", 0);
+        hosts.0.write("data/mongodb", "newer");
+        hosts
+    })
 }
 
 /// Runs the command that a text has after these words.
