@@ -38,7 +38,7 @@ impl Image {
             match entry {
                 Entry::Link(to) => symlink(moved(to.to_str().unwrap()), path).unwrap(),
                 Entry::Folder(mode) => {
-                    fs::create_dir(&path).and_then(|()| fs::set_permissions(path, mode.clone())).unwrap()
+                    fs::create_dir(&path).and_then(|()| fs::set_permissions(path, mode.clone())).unwrap();
                 }
                 Entry::File(mode, bytes) => {
                     fs::write(&path, str::from_utf8(bytes).map_or_else(|_| bytes.clone(), |text| moved(text).into()))
