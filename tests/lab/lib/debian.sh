@@ -9,7 +9,9 @@ offered='haproxy keepalived rabbitmq-server nginx libnginx-mod-stream socat curl
 machine_image() {
 	local tar="$cache/$1/machine.tar" image
 	image="hacc-pkg/machine:$1-$({ declare -f machine_image && echo "$offered"; } | sha256sum | cut -c1-12)"
-	if ! docker image inspect "$image" >/dev/null 2>&1; then
+	mkdir -p "$cache/$1"
+	# Another lab may be making it.
+	if flock 9 && ! docker image inspect "$image" >/dev/null 2>&1; then
 		# shellcheck disable=SC2016 # the hooks' own $1 is the root
 		make_root "$1" "$tar" minbase systemd,systemd-sysv,dbus,iproute2,procps,python3,sudo,openssh-server \
 			--customize-hook='chroot "$1" useradd --create-home --password "*" deploy' \
@@ -25,7 +27,7 @@ machine_image() {
 			--customize-hook='echo "deb [trusted=yes] file:/srv/packages ./" >"$1/etc/apt/sources.list"'
 		docker import "$tar" "$image" >/dev/null
 		rm -f "$tar"
-	fi
+	fi 9>"$tar.lock"
 	printf '%s\n' "$image"
 }
 
