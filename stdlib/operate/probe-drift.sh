@@ -10,10 +10,9 @@ composed() {
 # spellings: the paths by which Compose may know the folder.
 spellings() { cd "$folder" && pwd && pwd -P; }
 
-# inspected CONTAINER…: those that exist, then their images.
+# inspected: a job for `containers`. Prints those that exist, then their images.
 inspected() {
-    said=$(limited 10 docker inspect --type container --format '{{.Image}} {{json .}}' -- "$@" 2>/dev/null) ||
-        [ $? -eq 1 ] || return
+    said=$(printf '%s\n' "$described" | sed -n 's/^#inspected //p')
     [ -n "$said" ] || return 0
     {
         printf '%s\n' "$said" | cut -d ' ' -f 2-

@@ -80,17 +80,21 @@ container() {
 # life /NAME RESTARTS START
 life() { printf '%s life %s\n%s life=0\n' "${1#"/$prefix"}" "$2 $3" "${1#"/$prefix"}"; }
 
-# containers PREFIX NAME…: lists all containers, and probes these. Docker writes the calls of `container`.
+# containers PREFIX JOB NAME…: lists all containers, and probes these. Docker writes the calls of `container`.
+# The JOB runs beside the probes, and finds the JSON of each container in a comment of $described.
 containers() {
-    prefix=$1
-    shift
+    prefix=$1 job=$2
+    shift 2
     answer - containers limited 10 docker ps --all --format '{{.Names}} {{.Label "com.docker.compose.project"}}' &
     word="'{{join (split . \"'\") \"'\\\\''\"}}'"
     format='life {{.Name}} {{.RestartCount}} "{{.State.StartedAt}}";'
     format="$format container {{.Name}} {{.State.Status}} {{if .State.OOMKilled}}oom{{else}}{{.State.ExitCode}}{{end}}"
     format="$format {{with .State.Health}}'{{.Status}}'{{else}}none{{end}} {{with .Config.Image}}$word{{end}}"
-    format="$format {{with .Config.Healthcheck}}{{json .Timeout}}{{range .Test}} $word{{end}}{{end}} &"
-    eval "$(limited 10 docker container inspect --format "$format" -- "$@" 2>/dev/null)"
+    format="$format {{with .Config.Healthcheck}}{{json .Timeout}}{{range .Test}} $word{{end}}{{end}} &
+#inspected {{.Image}} {{json .}}"
+    described=$(limited 10 docker container inspect --format "$format" -- "$@" 2>/dev/null)
+    eval "$described"
+    $job
     wait
 }
 

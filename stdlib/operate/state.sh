@@ -19,7 +19,10 @@ read_state() {
         command -v "$program" >/dev/null || fail "it has no $program: hacc needs Linux with coreutils and util-linux"
     done
     found=
-    if [ "$2" = docker ]; then
+    for file in "$state"/generations/*; do break; done
+    if [ -f "$state/folder" ] && [ -f "$state/journal.json" ] && [ -f "$file" ]; then
+        : # The state says where the cluster is, so nobody has to wait for Docker.
+    elif [ "$2" = docker ]; then
         found=$(timeout 20 docker ps -a --filter "label=com.docker.compose.project=$topology-$1" \
             --format '{{.Label "com.docker.compose.project.working_dir"}}' 2>/dev/null) || :
         found=${found%%"$newline"*}

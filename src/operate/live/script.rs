@@ -36,9 +36,10 @@ pub(super) fn of(
     if !machine.packages {
         let prefix = quoted(&format!("{}-", system.name.value));
         let all: Vec<_> = services.iter().map(|service| format!("{prefix}{}", quoted(&service.name))).collect();
-        jobs.push(format!("containers {prefix} {}", all.join(" ")));
-        if scope == Scope::All && !all.is_empty() {
-            jobs.push(format!("answer - inspected inspected {}", all.join(" ")));
+        let compares = scope == Scope::All && !all.is_empty();
+        let job = if compares { "'answer - inspected inspected'" } else { "true" };
+        jobs.push(format!("containers {prefix} {job} {}", all.join(" ")));
+        if compares {
             jobs.extend(["answer - composed composed", "answer - folder spellings"].map(str::to_owned));
         }
     }
