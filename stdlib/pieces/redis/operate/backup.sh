@@ -51,10 +51,11 @@ temporary() {
 
 answers() { cli dbsize; }
 
-# inventory CLIENT: the sum of all keys includes those that have expired. A hash ends unnoticed with the TTL of its last field.
+# inventory CLIENT: the sum of all keys includes those that have expired.
+# Hashes with a TTL on a field ($9) are left out: Redis does not count those that end with their last field.
 inventory() {
-    "$1" info | awk -F '[:=,\r]' -v client="$1" '/^db[0-9]+:/ && client == "loader" { $3 -= $9 }
-        /^db[0-9]+:/ { printf "%.0f keys without a TTL in %s\n", $3 - $5, $1; all += $3 } /^expired_keys:/ { all += $2 }
+    "$1" info | awk -F '[:=,\r]' '
+        /^db[0-9]+:/ { $3 -= $9; printf "%.0f keys without a TTL in %s\n", $3 - $5, $1; all += $3 } /^expired_keys:/ { all += $2 }
         /^number_of_functions:/ { print $2, "functions" } END { printf "%.0f keys\n", all }'
 }
 

@@ -128,6 +128,9 @@ class Redis(Server):
         # Keys expire before, during and after the load.
         self.cli('''flushall; eval "for n = 1, 50000 do redis.call('set', n, n, 'px', 1 + n % 9000) end" 0''')
         self.restore(self.call("dump"))
+        # So do hashes with their last field.
+        self.cli('''flushall; eval "for n = 1, 50000 do redis.call('hset', n, 'a', n) redis.call('hpexpire', n, 1 + n % 9000, 'fields', 1, 'a') end" 0''')
+        self.restore(self.call("dump"))
 
 
 class MongoDB(Server):
