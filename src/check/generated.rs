@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::LintResult;
 use crate::diagnostic::{Diagnostic, Label};
+use crate::lint::rules::{HOST_PORT_DUPLICATE, UNUSED_ALLOW};
 use crate::lint::{Confidence, Finding, Level, Outcome};
 use crate::readers::generated::Unknowns;
 use crate::redact::Cover;
@@ -27,11 +28,11 @@ pub(super) fn sift(outcome: &mut Outcome, unknowns: &Unknowns, sources: &SourceM
         let Diagnostic { code, message, labels, .. } = &finding.diagnostic;
         let is_guessed = finding.before_guess.is_some() && finding.confidence == Confidence::Possible;
         let level = finding.before_guess.map_or(finding.level, |(level, _)| level);
-        let is_allow = *code == "unused-allow";
+        let is_allow = *code == UNUSED_ALLOW.name;
         let is_void = |Label { span, text }: &Label| {
             unknowns.touch(*span)
                 || text.contains(UNKNOWN)
-                || ((level < Level::Error || *code == "host-port-duplicate") && unknowns.is_incomplete(*span))
+                || ((level < Level::Error || *code == HOST_PORT_DUPLICATE.name) && unknowns.is_incomplete(*span))
                 || ((is_guessed && !is_edited(*span) || is_allow) && unknowns.is_open(*span))
                 || (is_allow && is_generated(sources, *span) && needed.contains(&line(*span)))
         };

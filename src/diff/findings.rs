@@ -5,6 +5,7 @@ use rustc_hash::FxHashSet;
 
 use crate::check::Checked;
 use crate::diagnostic::Label;
+use crate::lint::rules::QUEUE_NOT_REPLICATED;
 use crate::lint::{self, Finding, Outcome};
 use crate::redact::NOT_SHOWN;
 use crate::source::Span;
@@ -33,7 +34,7 @@ pub(super) fn findings<'a>(old: &'a Side, new: &'a Side) -> Findings<'a> {
     let clusters = old.checked.system.components.values().filter(|of| retyped.contains(of.name.value.as_str()));
     let kept: Vec<Span> = clusters.map(|of| of.release.version.span()).collect();
     findings.gone.retain(|Finding { diagnostic, .. }| {
-        diagnostic.code != "queue-not-replicated" || !diagnostic.labels.iter().any(|label| kept.contains(&label.span))
+        !QUEUE_NOT_REPLICATED.has_found(diagnostic) || !diagnostic.labels.iter().any(|label| kept.contains(&label.span))
     });
     // A stored topology is checked without the files that it mounts, and without its passwords.
     for (side, list) in [(new, &mut findings.new), (old, &mut findings.gone)] {

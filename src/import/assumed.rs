@@ -26,7 +26,7 @@ pub(super) fn releases(
     let errors = |releases: &BTreeMap<Program, Version>| {
         let Imported { text, mut secrets, .. } = written(system, &derived, releases, kept);
         let mut rules = fit::refused(&fit::fit(text, &mut secrets).made.ok()?.0);
-        rules.retain(|rule| !weak::RULES.contains(rule));
+        rules.retain(|rule| !weak::is_accepted(rule));
         Some(rules)
     };
     let open = system.components.values().filter(|of| !of.program.is_foreign() && of.release.version.known().is_none());

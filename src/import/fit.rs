@@ -11,6 +11,7 @@ use crate::diagnostic::Diagnostic;
 use crate::emit::Tree;
 use crate::inputs::{BuildInputs, SecretOptions, Target};
 use crate::lint::Level;
+use crate::lint::rules::{SCRIPT_MISSING, SECRET_LITERAL, SETTING_CONFLICT};
 use crate::redact::{passwords_in, secrets_in, without_secrets};
 use crate::secrets::Need;
 use crate::source::{SourceMap, Span};
@@ -49,7 +50,9 @@ pub(super) fn fit(mut text: String, secrets: &mut BTreeMap<String, String>) -> F
         let errors: Vec<&Diagnostic> = match &made {
             Ok((checked, _)) => {
                 let findings = checked.findings.findings.iter().map(|finding| &finding.diagnostic);
-                findings.filter(|finding| matches!(finding.code, "setting-conflict" | "script-missing")).collect()
+                findings
+                    .filter(|finding| SETTING_CONFLICT.has_found(finding) || SCRIPT_MISSING.has_found(finding))
+                    .collect()
             }
             Err(errors) => errors.iter().collect(),
         };
@@ -75,7 +78,7 @@ pub(super) fn fit(mut text: String, secrets: &mut BTreeMap<String, String>) -> F
             {
                 let said = sources.text_of(place).and_then(|part| part.lines().next()).unwrap_or_default();
                 // What hacc writes anyway is no loss: how brokers find each other, for example.
-                if error.code != "setting-conflict" {
+                if !SETTING_CONFLICT.has_found(error) {
                     let said = without_secrets(said.trim_end_matches(" {"));
                     remarks.push(format!("`{said}` is left out: {}", error.message));
                 }
@@ -104,7 +107,7 @@ fn in_clear(document: &Document) -> Vec<Diagnostic> {
             || secrets_in(&format!("header {text}")).iter().any(|range| !range.is_empty())
     };
     let open = open.chain(sends.flat_map(Node::args).filter(|value| value.as_str().is_some_and(has_login)));
-    open.map(|value| Diagnostic::new("secret-literal", "it has a password in plain text").label(value.span(), ""))
+    open.map(|value| Diagnostic::new(SECRET_LITERAL.name, "it has a password in plain text").label(value.span(), ""))
         .collect()
 }
 

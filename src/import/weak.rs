@@ -4,14 +4,16 @@ use std::collections::BTreeSet;
 
 use super::fit::{checked, innermost};
 use super::node::laid_out;
-use crate::lint::Level;
+use crate::lint::{Category, Level, category};
 use crate::source::SourceMap;
 use crate::syntax;
 
-pub(super) const RULES: [&str; 5] =
-    ["auth-weak", "cookie-guessable", "guest-over-network", "password-guessable", "stats-password-weak"];
-
 const REASON: &str = "imported from the existing cluster: change it after the move";
+
+/// Whether an import accepts the findings of a rule.
+pub(super) fn is_accepted(rule: &str) -> bool {
+    category(rule) == Some(Category::WeakLogin)
+}
 
 /// The text with an `allow` in each node whose password would stop a build.
 pub(super) fn allowed(text: String, remarks: &mut Vec<String>) -> String {
@@ -21,7 +23,7 @@ pub(super) fn allowed(text: String, remarks: &mut Vec<String>) -> String {
     let nodes: Vec<_> = document.all_nodes().collect();
     let mut places = BTreeSet::new();
     for finding in
-        checked.findings.findings.iter().filter(|of| of.level == Level::Error && RULES.contains(&of.diagnostic.code))
+        checked.findings.findings.iter().filter(|of| of.level == Level::Error && is_accepted(of.diagnostic.code))
     {
         let Some(node) = finding.diagnostic.labels.first().and_then(|label| innermost(&nodes, label.span)) else {
             continue;

@@ -7,8 +7,8 @@ use crate::system::{Allow, Coverage, Form, System};
 
 use super::allow::Allows;
 use super::context::{Context, Tables};
-use super::rule::{Check, Rule, Sink};
-use super::{Confidence, Finding, Level, guesses, hygiene, rules, similar_rule};
+use super::rule::{Category, Check, Sink};
+use super::{Confidence, Finding, Level, category, guesses, hygiene, rule, rules, similar_rule};
 
 /// The result of linting.
 #[derive(Clone, Debug, Default)]
@@ -44,9 +44,6 @@ impl Outcome {
     }
 }
 
-/// Rules whose findings depend on the date, or on files that only some checkouts have. Their `allow` is never unused.
-const DEPEND_ON_CHECKOUT: &[&str] = &["certificate-expired", "certificate-unchecked", "tls-file-unusable"];
-
 /// Runs every rule.
 #[must_use]
 pub fn run(system: &System, derived: &Derived) -> Outcome {
@@ -76,7 +73,7 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
         }
     }
     let mut unused = accepted.unused();
-    unused.retain(|allow| !DEPEND_ON_CHECKOUT.contains(&allow.rule.value.as_str()));
+    unused.retain(|allow| category(&allow.rule.value) != Some(Category::Checkout));
     let all_read = match &system.coverage {
         Coverage::Closed => true,
         Coverage::Open { missing } => system.form == Form::Files && missing.is_empty(),
@@ -133,8 +130,7 @@ fn sort<T>(list: &mut [T], finding: fn(&T) -> &Finding) {
 }
 
 fn unknown_rules(allows: &[Allow]) -> Vec<Diagnostic> {
-    let known = |name: &str| rules::all().iter().any(|rule: &&Rule| rule.name == name);
-    let unknown = allows.iter().filter(|allow| !known(&allow.rule.value));
+    let unknown = allows.iter().filter(|allow| rule(&allow.rule.value).is_none());
     unknown
         .map(|allow| {
             let name = &allow.rule.value;

@@ -5,58 +5,9 @@ use std::net::IpAddr;
 
 use rustc_hash::FxHashMap;
 
-use super::{Confidence, Finding, Level, hygiene};
+use super::rules::{CONFIGURATION_NOT_MOUNTED, FILE_REFUSED, HOST_PORT_DUPLICATE, VRID_DUPLICATE};
+use super::{Category, Confidence, Finding, Level, category, rule};
 use crate::system::{GuessKind, System};
-
-/// Rules that conclude from what a configuration lacks.
-pub(super) const FROM_ABSENCE: &[&str] = &[
-    "backend-missing",
-    "bootstrap-expect-mismatch",
-    "bound-address-missing",
-    "broker-without-hostname",
-    "brokers-apart",
-    "brokers-not-joined",
-    "configuration-not-mounted",
-    "consul-without-leader",
-    "database-address-unusable",
-    "database-does-not-start",
-    "database-login-refused",
-    "database-quorum",
-    "definitions-not-loaded",
-    "disk-limit-low",
-    "even-brokers",
-    "even-servers",
-    "health-check-missing",
-    "host-name-unknown",
-    "image-shadows-official",
-    "include-missing",
-    "login-refused",
-    "module-not-loaded",
-    "mounted-file-missing",
-    "name-undefined",
-    "nginx-starts-too-early",
-    "parameter-without-plugin",
-    "partition-handling-ignore",
-    "peer-unknown",
-    "plugin-not-enabled",
-    "port-missing-on-balancer",
-    "port-not-published",
-    "published-port-closed",
-    "resolver-missing",
-    "restart-off",
-    "section-serves-nothing",
-    "server-address-unusable",
-    "server-port-closed",
-    "servers-differ",
-    "single-member-vip",
-    "static-address-without-subnet",
-    "timeouts-missing",
-    "tracked-script-undefined",
-    "unicast-without-peers",
-    "unreachable-target",
-    "vip-bound-on-backup",
-    "vip-unchecked",
-];
 
 /// Lowers the findings whose places are those of a guess.
 pub(super) fn apply(system: &System, findings: &mut [Finding]) {
@@ -64,7 +15,7 @@ pub(super) fn apply(system: &System, findings: &mut [Finding]) {
     let mut labels: Vec<(u32, usize, bool)> = Vec::new();
     let reached = reached(system);
     for (n, finding) in findings.iter().enumerate() {
-        let port = finding.diagnostic.labels.first().filter(|_| FROM_ABSENCE.contains(&finding.diagnostic.code));
+        let port = finding.diagnostic.labels.first().filter(|_| is_from_absence(finding));
         labels.extend(port.and_then(|port| reached.get(&port.span.start)).map(|machine| (*machine, n, false)));
         labels.extend(finding.diagnostic.labels.iter().enumerate().map(|(at, label)| (label.span.start, n, at == 0)));
     }
@@ -75,14 +26,17 @@ pub(super) fn apply(system: &System, findings: &mut [Finding]) {
         for (place, side) in &guess.places {
             let inside = labels[labels.partition_point(|label| label.0 < place.start)..].iter();
             for &(_, n, is_main) in inside.take_while(|label| label.0 <= place.end) {
-                let rule = findings[n].diagnostic.code;
+                let (finding, diagnostic) = (&findings[n], &findings[n].diagnostic);
                 let rests = match guess.kind {
                     // Advice with several places holds for each of them alone.
-                    kind if kind.is_grouping() => sides.entry(n).or_insert(*side) != side && !hygiene::has(rule),
-                    GuessKind::NothingElse => FROM_ABSENCE.contains(&rule),
-                    GuessKind::CurrentRelease => rule == "file-refused" && findings[n].level < Level::Error,
-                    GuessKind::AllStarted => rule == "host-port-duplicate",
-                    GuessKind::InUse => is_main && rule != "configuration-not-mounted",
+                    kind if kind.is_grouping() => {
+                        sides.entry(n).or_insert(*side) != side
+                            && !category(diagnostic.code).is_some_and(Category::is_general)
+                    }
+                    GuessKind::NothingElse => is_from_absence(finding),
+                    GuessKind::CurrentRelease => FILE_REFUSED.has_found(diagnostic) && finding.level < Level::Error,
+                    GuessKind::AllStarted => HOST_PORT_DUPLICATE.has_found(diagnostic),
+                    GuessKind::InUse => is_main && !CONFIGURATION_NOT_MOUNTED.has_found(diagnostic),
                     _ => true,
                 };
                 if rests {
@@ -96,6 +50,10 @@ pub(super) fn apply(system: &System, findings: &mut [Finding]) {
             lower(finding, kind);
         }
     }
+}
+
+fn is_from_absence(finding: &Finding) -> bool {
+    rule(finding.diagnostic.code).is_some_and(|rule| rule.from_absence)
 }
 
 /// For the port of each server, the nearest place that gives its address to a machine. A finding rests on it without a label there.
@@ -119,7 +77,7 @@ fn lower(finding: &mut Finding, kind: GuessKind) {
         GuessKind::Together | GuessKind::AllStarted => ("these parts run together and are no alternatives", false),
         // Staging and production often share a LAN.
         GuessKind::OneEnvironment => {
-            ("these environments share a network", finding.diagnostic.code == "vrid-duplicate")
+            ("these environments share a network", VRID_DUPLICATE.has_found(&finding.diagnostic))
         }
         GuessKind::Joined => ("these brokers are one cluster", true),
         GuessKind::OneCluster => ("these files are for one cluster", true),

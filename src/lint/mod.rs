@@ -43,12 +43,18 @@ pub use crate::system::{Confidence, Finding, Fix, Level};
 pub use context::Context;
 pub use engine::{Allowed, Outcome, run};
 pub(crate) use proxies::{connecting, time, unnoticed};
-pub use rule::{Check, FindingBuilder, Rule, Sink};
+pub use rule::{Category, Check, Extent, FindingBuilder, Proof, Rule, Sink};
 
 /// The rule with this name.
 #[must_use]
 pub fn rule(name: &str) -> Option<&'static Rule> {
-    rules::all().iter().copied().find(|rule| rule.name == name)
+    rules::all().binary_search_by_key(&name, |rule| rule.name).ok().map(|at| rules::all()[at])
+}
+
+/// The category of the rule with this name.
+#[must_use]
+pub fn category(name: &str) -> Option<Category> {
+    rule(name).map(|rule| rule.category)
 }
 
 /// The name of the rule that was probably meant by `name`.

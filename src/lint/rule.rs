@@ -12,10 +12,69 @@ pub struct Rule {
     pub name: &'static str,
     /// The level of its findings, unless a finding has its own.
     pub level: Level,
+    /// The kind of its findings.
+    pub category: Category,
+    /// What its findings mean for `hacc prove`.
+    pub proof: Proof,
+    /// Whether it concludes from what a configuration lacks. A script or overlay could then add that.
+    pub from_absence: bool,
     /// `docs/rules/NAME.md`: documentation, text of `hacc explain`, and tests.
     pub page: &'static str,
     /// Its check.
     pub check: Check,
+}
+
+impl Rule {
+    /// Whether this is one of its findings.
+    #[must_use]
+    pub fn has_found(&self, diagnostic: &Diagnostic) -> bool {
+        diagnostic.code == self.name
+    }
+}
+
+/// The kinds of findings.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Category {
+    /// Something does not work as it is meant to, as written or after a failure.
+    Mistake,
+    /// The same, depending on the date or on files that only some checkouts have. Its `allow` is never unused.
+    Checkout,
+    /// General advice: a single server works all the same. Hand-written files get it if they describe something redundant.
+    Hygiene,
+    /// General advice about a login. `hacc import` accepts it, because the clients would not know a new one.
+    WeakLogin,
+}
+
+impl Category {
+    /// Whether it is general advice.
+    #[must_use]
+    pub const fn is_general(self) -> bool {
+        matches!(self, Self::Hygiene | Self::WeakLogin)
+    }
+}
+
+/// What the findings of a rule mean for a proof. Advice never counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Proof {
+    /// Nothing, even as an error: it concerns security, or is the result of a proof.
+    Harmless,
+    /// Errors rule out "yes". With a warning, the cluster works.
+    OnlyErrors(Extent),
+    /// Warnings rule it out too: something breaks as written or after a failure, and is not modelled.
+    Breaks(Extent),
+    /// The same, and an error is evidence for "no": a program refuses its files, or a cluster or port serves no client.
+    Fatal(Extent),
+    /// The entry works, but the data of its section can be lost.
+    LosesData,
+}
+
+/// What a finding affects.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Extent {
+    /// Only its section or service.
+    Section,
+    /// All that its file or component configures.
+    File,
 }
 
 /// What a rule checks.

@@ -20,6 +20,7 @@ use super::names::Names;
 use super::setup::Paths;
 use super::{Imported, fit, shaped, written};
 use crate::derive::Derived;
+use crate::lint::rules::RELEASE_TOO_OLD;
 use crate::readers::statements::{Concern, Keys, Native, Owner, Reading, Statement};
 use crate::source::{Span, UNKNOWN};
 use crate::system::{Id, System, Unit};
@@ -108,7 +109,7 @@ pub(super) fn keep(files: &Existing, paths: &Paths<'_>) -> (Kept, Rest) {
         }
         let findings =
             made.iter().flat_map(|(checked, _)| checked.findings.findings.iter().map(move |of| (checked, of)));
-        for (checked, finding) in findings.filter(|(_, of)| of.diagnostic.code == "release-too-old") {
+        for (checked, finding) in findings.filter(|(_, of)| RELEASE_TOO_OLD.has_found(&of.diagnostic)) {
             let places = || finding.diagnostic.labels.iter().map(|label| label.span);
             let old = checked.system.components.values().filter(|of| places().any(|at| of.span.covers(at)));
             for unit in old.flat_map(|of| &of.units) {

@@ -17,6 +17,18 @@ use std::sync::LazyLock;
 
 use super::Rule;
 
+// The rules that other code treats in a way of their own.
+pub(crate) use docker::configuration_not_mounted::RULE as CONFIGURATION_NOT_MOUNTED;
+pub(crate) use docker::host_port_duplicate::RULE as HOST_PORT_DUPLICATE;
+pub(crate) use general::file_refused::RULE as FILE_REFUSED;
+pub(crate) use general::release_too_old::RULE as RELEASE_TOO_OLD;
+pub(crate) use general::secret_literal::RULE as SECRET_LITERAL;
+pub(crate) use general::unused_allow::RULE as UNUSED_ALLOW;
+pub(crate) use keepalived::script_missing::RULE as SCRIPT_MISSING;
+pub(crate) use keepalived::vrid_duplicate::RULE as VRID_DUPLICATE;
+pub(crate) use rabbitmq::queue_not_replicated::RULE as QUEUE_NOT_REPLICATED;
+pub(crate) use rabbitmq::setting_conflict::RULE as SETTING_CONFLICT;
+
 const GROUPS: &[&[Rule]] = &[
     application::RULES,
     consul::RULES,

@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 
 /// A server of Galera starts a new cluster at every start.
 pub const RULE: Rule = Rule {
     name: "bootstrap-stays",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/bootstrap-stays.md"),
     check: Check::Claims(check),
 };

@@ -1,9 +1,12 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// A file of an instance needs an absolute path.
 pub const RULE: Rule = Rule {
     name: "env-path-relative",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/env-path-relative.md"),
     check: Check::Claims(check),
 };

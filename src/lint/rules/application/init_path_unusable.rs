@@ -1,4 +1,4 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::InitClaim;
 
 /// The start script has to write two files before an instance starts. So the paths must be those of two different
@@ -6,6 +6,9 @@ use crate::system::InitClaim;
 pub const RULE: Rule = Rule {
     name: "init-path-unusable",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/init-path-unusable.md"),
     check: Check::Claims(check),
 };

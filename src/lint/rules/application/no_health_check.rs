@@ -1,9 +1,12 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// An application that hacc does not start itself has the health check of its image, or none.
 pub const RULE: Rule = Rule {
     name: "no-health-check",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/no-health-check.md"),
     check: Check::Claims(check),
 };

@@ -1,10 +1,13 @@
 use crate::derive::availability::majority;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// The number of nodes of a service does not fit the number that it needs.
 pub const RULE: Rule = Rule {
     name: "service-quorum",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/service-quorum.md"),
     check: Check::Claims(check),
 };

@@ -1,7 +1,7 @@
 use rustc_hash::FxHashSet;
 
 use crate::lint::rules::docker::effects::{Line, lines};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::Form;
 use crate::system::line::docker::{DockerEffect, Ending};
@@ -10,6 +10,9 @@ use crate::system::line::docker::{DockerEffect, Ending};
 pub const RULE: Rule = Rule {
     name: "start-does-not-stay",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/start-does-not-stay.md"),
     check: Check::Both(check),
 };

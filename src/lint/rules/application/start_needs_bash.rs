@@ -1,5 +1,5 @@
 use crate::lint::rules::docker::effects::{Line, lines};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::docker::DockerEffect;
 
 /// hacc gives start= to `/bin/sh -c`: in Debian's and Alpine's images this is dash or busybox, which do not support
@@ -7,6 +7,9 @@ use crate::system::line::docker::DockerEffect;
 pub const RULE: Rule = Rule {
     name: "start-needs-bash",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/start-needs-bash.md"),
     check: Check::Both(check),
 };

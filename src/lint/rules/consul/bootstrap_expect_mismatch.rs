@@ -1,7 +1,7 @@
 use crate::derive::availability::majority;
 use crate::lint::members::{Disagreement, How, MemberValue, Places};
 use crate::lint::servers::said;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::Form;
 
@@ -9,6 +9,9 @@ use crate::system::Form;
 pub const RULE: Rule = Rule {
     name: "bootstrap-expect-mismatch",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/bootstrap-expect-mismatch.md"),
     check: Check::Both(check),
 };

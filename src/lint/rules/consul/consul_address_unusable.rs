@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::consul::{AddressFlaw, ConsulEffect};
 
 /// An address of a Consul agent does not fit its container or its peers.
 pub const RULE: Rule = Rule {
     name: "consul-address-unusable",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/consul-address-unusable.md"),
     check: Check::Files(check),
 };

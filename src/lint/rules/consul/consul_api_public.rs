@@ -1,13 +1,16 @@
 use rustc_hash::FxHashSet;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::{Form, Program};
 
 /// Consul's data, which anyone who can reach the host can change.
 pub const RULE: Rule = Rule {
     name: "consul-api-public",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/consul-api-public.md"),
     check: Check::Both(check),
 };

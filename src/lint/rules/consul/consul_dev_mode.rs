@@ -1,10 +1,13 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::consul::ConsulEffect;
 
 /// Consul runs with `-dev`, although it has a data volume or the settings of a cluster.
 pub const RULE: Rule = Rule {
     name: "consul-dev-mode",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/consul-dev-mode.md"),
     check: Check::Files(check),
 };

@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::consul::ConsulEffect;
 
 /// Consul agents cannot elect one leader: they do not join, wait for too many servers, or each elects itself.
 pub const RULE: Rule = Rule {
     name: "consul-without-leader",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/consul-without-leader.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::members::Disagreement;
 use crate::lint::servers::{agents, said};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Consul servers of one cluster have to be in one datacenter.
 pub const RULE: Rule = Rule {
     name: "datacenter-mismatch",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/datacenter-mismatch.md"),
     check: Check::Both(check),
 };

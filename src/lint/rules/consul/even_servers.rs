@@ -1,13 +1,16 @@
 use crate::derive::availability::majority;
 use crate::lint::members::{How, few};
 use crate::lint::servers::said;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Form;
 
 /// An even number of Consul servers tolerates no more failures than one server less.
 pub const RULE: Rule = Rule {
     name: "even-servers",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/even-servers.md"),
     check: Check::Both(check),
 };

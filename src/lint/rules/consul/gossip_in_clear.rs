@@ -2,13 +2,16 @@ use std::net::IpAddr;
 
 use rustc_hash::FxHashSet;
 
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Value;
 
 /// Consul servers whose gossip traffic is not encrypted.
 pub const RULE: Rule = Rule {
     name: "gossip-in-clear",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/gossip-in-clear.md"),
     check: Check::Claims(check),
 };

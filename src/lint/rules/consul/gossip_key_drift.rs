@@ -3,7 +3,7 @@ use std::collections::BTreeMap;
 use crate::lint::members::{names, place};
 use crate::lint::secrets::{Identity, certainly_differ};
 use crate::lint::servers::agents;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{ConsulClaim, Value};
 
@@ -11,6 +11,9 @@ use crate::system::{ConsulClaim, Value};
 pub const RULE: Rule = Rule {
     name: "gossip-key-drift",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/gossip-key-drift.md"),
     check: Check::Both(check),
 };

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::{Places, names};
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::secrets::{GOSSIP_KEY_BYTES, gossip_key_bytes};
 use crate::source::Span;
 use crate::system::{Form, Secret, SecretId};
@@ -11,6 +11,9 @@ use crate::values::{SecretForm, SecretSource};
 pub const RULE: Rule = Rule {
     name: "gossip-key-form",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/gossip-key-form.md"),
     check: Check::Both(check),
 };

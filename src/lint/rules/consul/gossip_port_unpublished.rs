@@ -1,11 +1,14 @@
 use crate::lint::members::names;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::consul::ConsulEffect;
 
 /// A Consul agent advertises the address of its host, but a port for the cluster is not published there.
 pub const RULE: Rule = Rule {
     name: "gossip-port-unpublished",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/gossip-port-unpublished.md"),
     check: Check::Files(check),
 };

@@ -1,12 +1,15 @@
 use rustc_hash::FxHashSet;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, Id};
 
 /// The weight of an instance is a part of its registration, and of nothing else.
 pub const RULE: Rule = Rule {
     name: "instance-weight-ignored",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/instance-weight-ignored.md"),
     check: Check::Claims(check),
 };

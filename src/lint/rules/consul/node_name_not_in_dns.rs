@@ -1,10 +1,13 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::consul::ConsulEffect;
 
 /// The name of a Consul node has other characters than letters, digits and `-`.
 pub const RULE: Rule = Rule {
     name: "node-name-not-in-dns",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/node-name-not-in-dns.md"),
     check: Check::Files(check),
 };

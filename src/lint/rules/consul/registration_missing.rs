@@ -1,11 +1,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// nginx can follow an application only through the Consul cluster in which its instances register.
 pub const RULE: Rule = Rule {
     name: "registration-missing",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/registration-missing.md"),
     check: Check::Claims(check),
 };

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema::{self, Range};
 use crate::source::Span;
 
@@ -10,6 +10,9 @@ use crate::source::Span;
 pub const RULE: Rule = Rule {
     name: "registration-out-of-range",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/registration-out-of-range.md"),
     check: Check::Claims(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::proxies::time;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema;
 
 /// The TTL of a registration is so long that the instances of a dead machine keep getting requests.
 pub const RULE: Rule = Rule {
     name: "registration-outlives-machine",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/registration-outlives-machine.md"),
     check: Check::Claims(check),
 };

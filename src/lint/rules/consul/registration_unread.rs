@@ -1,11 +1,14 @@
 use std::collections::BTreeSet;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// A registration is useful only if a component reads it.
 pub const RULE: Rule = Rule {
     name: "registration-unread",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/registration-unread.md"),
     check: Check::Claims(check),
 };

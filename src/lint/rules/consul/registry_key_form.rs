@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use crate::lint::keys::{Does, matched, registered, uses};
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::releases::consul_has;
 use crate::source::Span;
 use crate::system::{Fact, Form, key_folder};
@@ -12,6 +12,9 @@ use crate::values::Follow;
 pub const RULE: Rule = Rule {
     name: "registry-key-form",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/registry-key-form.md"),
     check: Check::Both(check),
 };

@@ -4,7 +4,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::keys::{Does, KeyUse, traces, uses};
 use crate::lint::members::{few, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, RegisterClaim, key_folder};
 use crate::values::Follow;
 
@@ -12,6 +12,9 @@ use crate::values::Follow;
 pub const RULE: Rule = Rule {
     name: "registry-key-mismatch",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/registry-key-mismatch.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::keys::{Does, matched, registered, uses};
 use crate::lint::members::{few, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, Form, Id, RegisterClaim, key_folder};
 use crate::values::Follow;
 
@@ -11,6 +11,9 @@ use crate::values::Follow;
 pub const RULE: Rule = Rule {
     name: "registry-key-shared",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/registry-key-shared.md"),
     check: Check::Both(check),
 };

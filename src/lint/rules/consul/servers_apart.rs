@@ -1,11 +1,14 @@
 use crate::lint::apart::apart;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Id, Unit};
 
 /// Consul servers of one cluster have to share a network.
 pub const RULE: Rule = Rule {
     name: "servers-apart",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/servers-apart.md"),
     check: Check::Claims(check),
 };

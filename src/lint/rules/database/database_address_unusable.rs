@@ -1,11 +1,14 @@
 use super::{clusters, error_if, upstream};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{DatabaseAddress, DatabaseMember, Engine};
 
 /// A member of a database announces, binds or uses an address at which the members do not reach each other.
 pub const RULE: Rule = Rule {
     name: "database-address-unusable",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/database-address-unusable.md"),
     check: Check::Files(check),
 };

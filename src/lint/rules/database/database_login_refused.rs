@@ -3,7 +3,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use ipnet::IpNet;
 
 use super::{clusters, error_if, running, upstream};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Spanned;
 use crate::system::{DatabaseAddress, DatabaseMember, Engine};
 
@@ -11,6 +11,9 @@ use crate::system::{DatabaseAddress, DatabaseMember, Engine};
 pub const RULE: Rule = Rule {
     name: "database-login-refused",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/database-login-refused.md"),
     check: Check::Files(check),
 };

@@ -1,13 +1,16 @@
 use std::collections::BTreeSet;
 
 use super::{clusters, error_if, upstream};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{DatabaseAddress, DatabaseMember, Engine};
 
 /// The members that a database lists are not those of its cluster.
 pub const RULE: Rule = Rule {
     name: "database-member-list",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/database-member-list.md"),
     check: Check::Files(check),
 };

@@ -1,5 +1,5 @@
 use super::{clusters, error_if, running, upstream};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{DatabaseMember, Engine};
 
@@ -7,6 +7,9 @@ use crate::system::{DatabaseMember, Engine};
 pub const RULE: Rule = Rule {
     name: "database-quorum",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/database-quorum.md"),
     check: Check::Files(check),
 };

@@ -1,7 +1,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::proxies::proxies;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Admits, DatabaseMember, Engine, ProxyClaim, StepClaim};
 use crate::values::CheckPort;
 
@@ -9,6 +9,9 @@ use crate::values::CheckPort;
 pub const RULE: Rule = Rule {
     name: "database-role-unchecked",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/database-role-unchecked.md"),
     check: Check::Files(check),
 };

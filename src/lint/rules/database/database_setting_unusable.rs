@@ -1,5 +1,5 @@
 use super::upstream;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Consequence, DatabaseMember, DatabaseSettings, Engine};
 
@@ -7,6 +7,9 @@ use crate::system::{Consequence, DatabaseMember, DatabaseSettings, Engine};
 pub const RULE: Rule = Rule {
     name: "database-setting-unusable",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/database-setting-unusable.md"),
     check: Check::Files(check),
 };

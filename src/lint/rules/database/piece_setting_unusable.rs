@@ -1,5 +1,5 @@
 use crate::lint::proxies::containers;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema::{Type, value::amount};
 use crate::system::{ApplicationClaim, ContainerClaim, PortProtocol};
 
@@ -7,6 +7,9 @@ use crate::system::{ApplicationClaim, ContainerClaim, PortProtocol};
 pub const RULE: Rule = Rule {
     name: "piece-setting-unusable",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/piece-setting-unusable.md"),
     check: Check::Claims(check),
 };

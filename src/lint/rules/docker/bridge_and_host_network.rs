@@ -2,13 +2,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::{Places, list, names};
 use crate::lint::proxies::forward_instead;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, Form, Id, ListenClaim, Segment, Unit};
 
 /// A container uses host networking or bridges, never both.
 pub const RULE: Rule = Rule {
     name: "bridge-and-host-network",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/bridge-and-host-network.md"),
     check: Check::Both(check),
 };

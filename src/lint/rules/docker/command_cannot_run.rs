@@ -1,11 +1,14 @@
 use super::effects::{Line, lines};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::docker::{DockerEffect, Obstacle};
 
 /// The start or the health check of a container names a program that cannot run there.
 pub const RULE: Rule = Rule {
     name: "command-cannot-run",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/command-cannot-run.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use std::collections::BTreeSet;
 
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Docker Compose 2 ignores `version`, and warns at every command.
 pub const RULE: Rule = Rule {
     name: "compose-version-ignored",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/compose-version-ignored.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use super::effects::{Line, lines};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::docker::DockerEffect;
 
 /// A container does not get the configuration of its program.
 pub const RULE: Rule = Rule {
     name: "configuration-not-mounted",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/configuration-not-mounted.md"),
     check: Check::Files(check),
 };

@@ -1,9 +1,12 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// A container can change the configuration that it reads.
 pub const RULE: Rule = Rule {
     name: "configuration-writable",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/configuration-writable.md"),
     check: Check::Files(check),
 };

@@ -1,12 +1,15 @@
 use rustc_hash::FxHashSet;
 
 use crate::lint::members::few;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Limits that depend on the Docker host unless a service sets them.
 pub const RULE: Rule = Rule {
     name: "container-limit-missing",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/container-limit-missing.md"),
     check: Check::Files(check),
 };

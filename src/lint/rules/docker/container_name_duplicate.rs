@@ -1,13 +1,16 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::few;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Host, Id, ServiceClaim};
 
 /// Docker has each name once on a host, also for containers of different projects.
 pub const RULE: Rule = Rule {
     name: "container-name-duplicate",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/container-name-duplicate.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use super::effects::{Line, lines};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::docker::{DockerEffect, StartCondition};
 
 /// The official image of a database refuses its first start.
 pub const RULE: Rule = Rule {
     name: "database-does-not-start",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/database-does-not-start.md"),
     check: Check::Files(check),
 };

@@ -1,13 +1,16 @@
 use rustc_hash::FxHashMap;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Id, ServiceClaim, Unit};
 
 /// A container waits until another one is healthy, and Docker never checks that.
 pub const RULE: Rule = Rule {
     name: "health-check-missing",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/health-check-missing.md"),
     check: Check::Files(check),
 };

@@ -6,7 +6,7 @@ use rustc_hash::FxHashSet;
 use crate::derive::PortUse;
 use crate::lint::members::{Places, few, list, names, place};
 use crate::lint::proxies::program;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Host, Id, SegmentKind, System, Unit};
 use crate::values::ANY_ADDRESS;
 
@@ -14,6 +14,9 @@ use crate::values::ANY_ADDRESS;
 pub const RULE: Rule = Rule {
     name: "host-port-duplicate",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/host-port-duplicate.md"),
     check: Check::Both(check),
 };

@@ -2,13 +2,16 @@ use std::collections::BTreeMap;
 
 use crate::lint::images::{Image, is_gone};
 use crate::lint::members::{few, names};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 
 /// An image that Docker Hub has no more.
 pub const RULE: Rule = Rule {
     name: "image-gone",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/image-gone.md"),
     check: Check::Files(check),
 };

@@ -1,10 +1,13 @@
 use crate::lint::images::Image;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// An image whose tag names a release candidate, a beta or a development snapshot.
 pub const RULE: Rule = Rule {
     name: "image-prerelease",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/image-prerelease.md"),
     check: Check::Both(check),
 };

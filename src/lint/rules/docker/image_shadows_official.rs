@@ -1,4 +1,4 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, Program};
 
 /// Every HAProxy is built as TOPOLOGY/COMPONENT:VERSION, with keepalived or without; `library/…` is Docker Hub's own name
@@ -6,6 +6,9 @@ use crate::system::{Form, Program};
 pub const RULE: Rule = Rule {
     name: "image-shadows-official",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/image-shadows-official.md"),
     check: Check::Both(check),
 };

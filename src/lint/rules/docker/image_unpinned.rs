@@ -1,13 +1,16 @@
 use rustc_hash::FxHashSet;
 
 use crate::lint::images::{Image, is_gone};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Form;
 
 /// An image that is not pinned to one release.
 pub const RULE: Rule = Rule {
     name: "image-unpinned",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/image-unpinned.md"),
     check: Check::Both(check),
 };

@@ -1,12 +1,15 @@
 use crate::lint::images::Image;
 use crate::lint::members::place;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// The tag names one release, `version=` another: hacc writes the files for `version=`, and the release of the tag
 /// reads them.
 pub const RULE: Rule = Rule {
     name: "image-version-mismatch",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/image-version-mismatch.md"),
     check: Check::Claims(check),
 };

@@ -1,5 +1,5 @@
 use crate::lint::proxies::{containers, processes, program, proxies};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema;
 use crate::system::{Fact, Program};
 
@@ -8,6 +8,9 @@ use crate::system::{Fact, Program};
 pub const RULE: Rule = Rule {
     name: "limit-out-of-range",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/limit-out-of-range.md"),
     check: Check::Claims(check),
 };

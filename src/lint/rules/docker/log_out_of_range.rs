@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use crate::lint::proxies::containers;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema;
 
 /// Docker's json-file driver needs a positive size and at least one file ("max-size must be a positive number",
@@ -9,6 +9,9 @@ use crate::schema;
 pub const RULE: Rule = Rule {
     name: "log-out-of-range",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/log-out-of-range.md"),
     check: Check::Both(check),
 };

@@ -3,14 +3,14 @@
 mod bridge_and_host_network;
 mod command_cannot_run;
 mod compose_version_ignored;
-mod configuration_not_mounted;
+pub(super) mod configuration_not_mounted;
 mod configuration_writable;
 mod container_limit_missing;
 mod container_name_duplicate;
 mod database_does_not_start;
 pub(super) mod effects;
 mod health_check_missing;
-mod host_port_duplicate;
+pub(super) mod host_port_duplicate;
 mod image_gone;
 mod image_prerelease;
 mod image_shadows_official;

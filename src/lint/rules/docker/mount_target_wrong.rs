@@ -1,11 +1,14 @@
 use super::effects::{Line, lines};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::docker::DockerEffect;
 
 /// A file or a volume is at a path of the container where it cannot work.
 pub const RULE: Rule = Rule {
     name: "mount-target-wrong",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/mount-target-wrong.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use super::effects::{Line, lines};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::docker::DockerEffect;
 
 /// The source of a mount does not exist, and no setup creates it.
 pub const RULE: Rule = Rule {
     name: "mounted-file-missing",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/mounted-file-missing.md"),
     check: Check::Files(check),
 };

@@ -1,13 +1,16 @@
 use rustc_hash::FxHashSet;
 
 use crate::lint::proxies::{component, containers, processes};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::{OPEN_FILES, Program};
 
 /// Fewer open files than Linux gives a process by default.
 pub const RULE: Rule = Rule {
     name: "open-files-too-few",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/open-files-too-few.md"),
     check: Check::Both(check),
 };

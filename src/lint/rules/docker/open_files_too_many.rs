@@ -1,11 +1,14 @@
 use crate::lint::proxies::{component, containers};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema;
 
 /// The kernel's own limit for one process is 1048576 (`fs.nr_open`); Docker cannot give a container more.
 pub const RULE: Rule = Rule {
     name: "open-files-too-many",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/open-files-too-many.md"),
     check: Check::Both(check),
 };

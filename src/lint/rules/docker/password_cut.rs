@@ -1,9 +1,12 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Compose replaces `$word` in a password with a variable that does not exist, and only warns.
 pub const RULE: Rule = Rule {
     name: "password-cut",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/password-cut.md"),
     check: Check::Files(check),
 };

@@ -1,9 +1,12 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// YAML 1.1 reads `22:22` as a number to the base 60.
 pub const RULE: Rule = Rule {
     name: "port-read-as-number",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/port-read-as-number.md"),
     check: Check::Files(check),
 };

@@ -2,13 +2,16 @@ use std::collections::BTreeMap;
 
 use crate::lint::members::{few, names};
 use crate::lint::proxies::program;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Host, Id, ServiceClaim};
 
 /// All rights of the host, for a program that needs one or two.
 pub const RULE: Rule = Rule {
     name: "privileged-container",
     level: Level::Advice,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/privileged-container.md"),
     check: Check::Files(check),
 };

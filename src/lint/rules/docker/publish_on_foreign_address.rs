@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use rustc_hash::FxHashMap;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Host, Id, Segment, System, Unit};
 use crate::values::is_in;
@@ -13,6 +13,9 @@ use crate::values::is_in;
 pub const RULE: Rule = Rule {
     name: "publish-on-foreign-address",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/publish-on-foreign-address.md"),
     check: Check::Both(check),
 };

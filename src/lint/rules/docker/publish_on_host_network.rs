@@ -3,7 +3,7 @@ use std::net::IpAddr;
 
 use crate::lint::members::{list, names};
 use crate::lint::proxies::forward_instead;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, PublishClaim};
 use crate::values::ANY_ADDRESS;
@@ -12,6 +12,9 @@ use crate::values::ANY_ADDRESS;
 pub const RULE: Rule = Rule {
     name: "publish-on-host-network",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/publish-on-host-network.md"),
     check: Check::Both(check),
 };

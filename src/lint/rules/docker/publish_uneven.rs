@@ -1,13 +1,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::{Places, names};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, Host, Id};
 
 /// A port for clients that is open on one host and closed on another.
 pub const RULE: Rule = Rule {
     name: "publish-uneven",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/publish-uneven.md"),
     check: Check::Both(check),
 };

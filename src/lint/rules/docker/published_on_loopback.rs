@@ -3,13 +3,16 @@ use rustc_hash::FxHashSet;
 use crate::lint::clients::WayIn;
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, program, proxies};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, Id, Program, Role};
 
 /// A component whose ports for clients are published only on 127.0.0.1.
 pub const RULE: Rule = Rule {
     name: "published-on-loopback",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/published-on-loopback.md"),
     check: Check::Claims(check),
 };

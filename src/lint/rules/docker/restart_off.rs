@@ -4,7 +4,7 @@ use rustc_hash::FxHashSet;
 
 use crate::lint::members::{few, names, place};
 use crate::lint::proxies::{component, containers};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::{ContainerClaim, Form, Host, Id};
 use crate::values::Restart;
 
@@ -13,6 +13,9 @@ use crate::values::Restart;
 pub const RULE: Rule = Rule {
     name: "restart-off",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/restart-off.md"),
     check: Check::Both(check),
 };

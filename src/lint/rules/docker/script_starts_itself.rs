@@ -1,13 +1,16 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::{few, names};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 
 /// A script that is mounted over the program that it calls.
 pub const RULE: Rule = Rule {
     name: "script-starts-itself",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/script-starts-itself.md"),
     check: Check::Files(check),
 };

@@ -1,9 +1,12 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Compose 2.24 to 2.39 refuse what an included file and the including one both define.
 pub const RULE: Rule = Rule {
     name: "service-defined-twice",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/service-defined-twice.md"),
     check: Check::Files(check),
 };

@@ -1,9 +1,12 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// A name with `_` is not a host name (RFC 952, RFC 1123), and some clients refuse it.
 pub const RULE: Rule = Rule {
     name: "service-name-underscore",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/service-name-underscore.md"),
     check: Check::Files(check),
 };

@@ -1,12 +1,15 @@
 use rustc_hash::FxHashSet;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, Host, Id};
 
 /// Docker cannot start containers of one host after those of another.
 pub const RULE: Rule = Rule {
     name: "start-order-elsewhere",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/start-order-elsewhere.md"),
     check: Check::Claims(check),
 };

@@ -1,13 +1,16 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{AddressClaim, Fact};
 
 /// Docker gives the lowest free address to a container without a static one, and reserves none for those that start later.
 pub const RULE: Rule = Rule {
     name: "static-address-in-pool",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/static-address-in-pool.md"),
     check: Check::Files(check),
 };

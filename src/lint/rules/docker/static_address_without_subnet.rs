@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::few;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Id, Segment, Value};
 
@@ -10,6 +10,9 @@ use crate::system::{Id, Segment, Value};
 pub const RULE: Rule = Rule {
     name: "static-address-without-subnet",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/static-address-without-subnet.md"),
     check: Check::Files(check),
 };

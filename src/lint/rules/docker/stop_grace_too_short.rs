@@ -1,7 +1,7 @@
 use rustc_hash::FxHashSet;
 
 use crate::lint::proxies::{component, containers, time};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::{Component, Form, Id};
 
 /// Docker kills a container that has not ended in time. A broker transfers its queue leaders and closes files; a
@@ -9,6 +9,9 @@ use crate::system::{Component, Form, Id};
 pub const RULE: Rule = Rule {
     name: "stop-grace-too-short",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/stop-grace-too-short.md"),
     check: Check::Both(check),
 };

@@ -1,7 +1,7 @@
 use ipnet::Ipv4Net;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, SegmentKind};
 
 /// A subnet among those that Docker assigns first to networks without one: 172.17.0.0/16 is its own bridge's, and
@@ -10,6 +10,9 @@ use crate::system::{Form, SegmentKind};
 pub const RULE: Rule = Rule {
     name: "subnet-in-docker-pools",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/subnet-in-docker-pools.md"),
     check: Check::Both(check),
 };

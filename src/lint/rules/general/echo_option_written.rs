@@ -1,9 +1,12 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// `echo -e` is an addition of bash. In dash, which is `/bin/sh` of Debian and Ubuntu, `-e` is a part of the text.
 pub const RULE: Rule = Rule {
     name: "echo-option-written",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/echo-option-written.md"),
     check: Check::Files(check),
 };

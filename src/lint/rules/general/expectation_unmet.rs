@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Level, Proof, Rule, Sink};
 use crate::prove::{Defect, Inputs, missed};
 
 /// An `expect` that the cluster does not meet.
 pub const RULE: Rule = Rule {
     name: "expectation-unmet",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Harmless,
+    from_absence: false,
     page: include_str!("../../../../docs/rules/expectation-unmet.md"),
     check: Check::Proof(check),
 };

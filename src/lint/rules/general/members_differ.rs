@@ -1,12 +1,15 @@
 use crate::lint::member_values::{Comparable, lists};
 use crate::lint::members::Disagreement;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Agreement;
 
 /// Members of a cluster with different values of something that has to be equal.
 pub const RULE: Rule = Rule {
     name: "members-differ",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/members-differ.md"),
     check: Check::Files(check),
 };

@@ -1,13 +1,16 @@
 use std::collections::BTreeMap;
 
 use crate::lint::member_values::{Comparable, lists};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Agreement;
 
 /// Members of a cluster with one value of something that each needs for itself.
 pub const RULE: Rule = Rule {
     name: "members-share-value",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/members-share-value.md"),
     check: Check::Files(check),
 };

@@ -2,7 +2,7 @@
 
 mod echo_option_written;
 mod expectation_unmet;
-mod file_refused;
+pub(super) mod file_refused;
 mod members_differ;
 mod members_share_value;
 mod name_undefined;
@@ -12,16 +12,16 @@ mod pages_during_failover;
 mod part_ignored;
 mod release_drift;
 mod release_not_packaged;
-mod release_too_old;
+pub(super) mod release_too_old;
 mod release_unknown;
 mod release_unmaintained;
 mod release_vulnerable;
 mod releases_differ;
-mod secret_literal;
+pub(super) mod secret_literal;
 mod spof_entry;
 mod spof_host;
 mod time_never_over;
-mod unused_allow;
+pub(super) mod unused_allow;
 mod upgrade_skips_release;
 mod value_too_long;
 

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashSet;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::suggest::closest;
 
@@ -10,6 +10,9 @@ use crate::suggest::closest;
 pub const RULE: Rule = Rule {
     name: "name-undefined",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/name-undefined.md"),
     check: Check::Files(check),
 };

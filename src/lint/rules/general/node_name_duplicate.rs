@@ -2,7 +2,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::few;
 use crate::lint::servers::said;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Id, System};
 
@@ -10,6 +10,9 @@ use crate::system::{Component, Id, System};
 pub const RULE: Rule = Rule {
     name: "node-name-duplicate",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/node-name-duplicate.md"),
     check: Check::Files(check),
 };

@@ -1,9 +1,12 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// `monitoring` writes no alert for a part of the cluster.
 pub const RULE: Rule = Rule {
     name: "not-monitored",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/not-monitored.md"),
     check: Check::Claims(check),
 };

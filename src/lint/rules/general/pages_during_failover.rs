@@ -1,9 +1,12 @@
-use crate::lint::{Check, Context, Level, Rule, Sink, time};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink, time};
 
 /// `page-after=` is shorter than a failover.
 pub const RULE: Rule = Rule {
     name: "pages-during-failover",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/pages-during-failover.md"),
     check: Check::Claims(check),
 };

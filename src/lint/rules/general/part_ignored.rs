@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Happens;
 
 /// A part of a file that its program ignores.
 pub const RULE: Rule = Rule {
     name: "part-ignored",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/part-ignored.md"),
     check: Check::Files(check),
 };

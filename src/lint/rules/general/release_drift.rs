@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, Form, Program};
 use crate::values::Version;
 
@@ -9,6 +9,9 @@ use crate::values::Version;
 pub const RULE: Rule = Rule {
     name: "release-drift",
     level: Level::Advice,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/release-drift.md"),
     check: Check::Both(check),
 };

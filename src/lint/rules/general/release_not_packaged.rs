@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{packaged, packages_as_of};
 use crate::system::{Component, Program, Unit};
 use crate::values::Distribution;
@@ -10,6 +10,9 @@ use crate::values::Distribution;
 pub const RULE: Rule = Rule {
     name: "release-not-packaged",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/release-not-packaged.md"),
     check: Check::Claims(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::stops_hint;
 
 /// A release that cannot read the files that hacc writes for it.
 pub const RULE: Rule = Rule {
     name: "release-too-old",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/release-too-old.md"),
     check: Check::Claims(check),
 };

@@ -1,5 +1,5 @@
 use crate::lint::members::place;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{Published, published, series_as_of};
 use crate::system::Form;
 
@@ -7,6 +7,9 @@ use crate::system::Form;
 pub const RULE: Rule = Rule {
     name: "release-unknown",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/release-unknown.md"),
     check: Check::Both(check),
 };

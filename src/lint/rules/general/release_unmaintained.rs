@@ -1,6 +1,6 @@
 use crate::lint::databases::databases;
 use crate::lint::members::place;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{Series, first_maintained, series_as_of, series_of, stops_hint};
 use crate::source::Span;
 
@@ -8,6 +8,9 @@ use crate::source::Span;
 pub const RULE: Rule = Rule {
     name: "release-unmaintained",
     level: Level::Advice,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/release-unmaintained.md"),
     check: Check::Both(check),
 };

@@ -1,6 +1,6 @@
 use crate::lint::databases::{Database, databases};
 use crate::lint::images::Image;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::vulnerabilities;
 use crate::values::Version;
 
@@ -8,6 +8,9 @@ use crate::values::Version;
 pub const RULE: Rule = Rule {
     name: "release-vulnerable",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/release-vulnerable.md"),
     check: Check::Both(check),
 };

@@ -1,13 +1,16 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::{Places, list, names};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, Id};
 
 /// Brokers of one cluster run different series of RabbitMQ.
 pub const RULE: Rule = Rule {
     name: "releases-differ",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/releases-differ.md"),
     check: Check::Files(check),
 };

@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::redact::{
     check_requests, has_password, in_commands, is_secret_itself, is_secret_setting, metrics_requests, names_secret,
     passwords_in,
@@ -13,6 +13,9 @@ use crate::values::SecretSource;
 pub const RULE: Rule = Rule {
     name: "secret-literal",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/secret-literal.md"),
     check: Check::Claims(check),
 };

@@ -2,7 +2,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rustc_hash::FxHashSet;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, Id, Program, Unit};
 
 /// A single proxy, or a single Consul server, on which several nodes depend. Not reported for a topology with one host,
@@ -10,6 +10,9 @@ use crate::system::{Component, Id, Program, Unit};
 pub const RULE: Rule = Rule {
     name: "spof-entry",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/spof-entry.md"),
     check: Check::Claims(check),
 };

@@ -5,7 +5,7 @@ use rustc_hash::FxHashSet;
 
 use crate::lint::allow::Allows;
 use crate::lint::members::{Places, list, name_of, names, vip_words};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Host, Id, System, Unit};
 
@@ -14,6 +14,9 @@ use crate::system::{Component, Host, Id, System, Unit};
 pub const RULE: Rule = Rule {
     name: "spof-host",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/spof-host.md"),
     check: Check::Claims(check),
 };

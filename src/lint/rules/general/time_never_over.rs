@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use crate::lint::proxies::{containers, program, proxies, time, written};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Fact, Program};
 
@@ -9,6 +9,9 @@ use crate::system::{Fact, Program};
 pub const RULE: Rule = Rule {
     name: "time-never-over",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/time-never-over.md"),
     check: Check::Both(check),
 };

@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::{Allow, Form, Scope};
 
 /// An `allow` that accepts nothing.
 pub const RULE: Rule = Rule {
     name: "unused-allow",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/unused-allow.md"),
     check: Check::Allows(check),
 };

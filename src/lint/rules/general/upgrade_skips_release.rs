@@ -1,11 +1,14 @@
 use crate::lint::members::list;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{rabbitmq_has, rabbitmq_stops};
 
 /// An upgrade in place that skips a required release, or a downgrade.
 pub const RULE: Rule = Rule {
     name: "upgrade-skips-release",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/upgrade-skips-release.md"),
     check: Check::Claims(check),
 };

@@ -1,4 +1,4 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::System;
 
@@ -6,6 +6,9 @@ use crate::system::System;
 pub const RULE: Rule = Rule {
     name: "value-too-long",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/value-too-long.md"),
     check: Check::Claims(check),
 };

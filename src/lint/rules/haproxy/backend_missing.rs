@@ -1,10 +1,13 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Effect;
 
 /// HAProxy does not start if a `use_backend` or `default_backend` names a section that no file has.
 pub const RULE: Rule = Rule {
     name: "backend-missing",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/backend-missing.md"),
     check: Check::Files(check),
 };

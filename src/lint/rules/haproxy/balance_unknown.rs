@@ -1,5 +1,5 @@
 use crate::lint::proxies::{program, proxies, written};
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::suggest::closest;
 use crate::system::{Form, Program};
 use crate::values::{Mode, STANDBY};
@@ -9,6 +9,9 @@ use crate::values::{Mode, STANDBY};
 pub const RULE: Rule = Rule {
     name: "balance-unknown",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/balance-unknown.md"),
     check: Check::Both(check),
 };

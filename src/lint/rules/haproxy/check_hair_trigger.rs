@@ -1,13 +1,16 @@
 use std::collections::BTreeSet;
 
 use crate::lint::proxies::{proxies, written};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 
 /// A single failure marks a server as down, and hacc writes `on-marked-down shutdown-sessions`, which ends its
 /// sessions.
 pub const RULE: Rule = Rule {
     name: "check-hair-trigger",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-hair-trigger.md"),
     check: Check::Claims(check),
 };

@@ -2,7 +2,7 @@ use rustc_hash::FxHashMap;
 
 use crate::lint::members::{names, place};
 use crate::lint::proxies::{next, program, proxies};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Id, Program, ProxyClaim, Unit};
 use crate::values::{CheckKind, Mode};
 
@@ -10,6 +10,9 @@ use crate::values::{CheckKind, Mode};
 pub const RULE: Rule = Rule {
     name: "check-host-unknown",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-host-unknown.md"),
     check: Check::Claims(check),
 };

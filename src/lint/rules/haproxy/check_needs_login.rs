@@ -1,6 +1,6 @@
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, component, program, proxies};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::system::{Program, System, UserClaim};
 use crate::values::{CheckKind, Version};
@@ -9,6 +9,9 @@ use crate::values::{CheckKind, Version};
 pub const RULE: Rule = Rule {
     name: "check-needs-login",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-needs-login.md"),
     check: Check::Both(check),
 };

@@ -1,7 +1,7 @@
 use crate::lint::haproxy::{effects, others};
 use crate::lint::members::place;
 use crate::lint::proxies::{component, next, proxies};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::Program;
 use crate::system::line::haproxy::HaproxyEffect;
 use crate::values::{CheckKind, Mode};
@@ -11,6 +11,9 @@ use crate::values::{CheckKind, Mode};
 pub const RULE: Rule = Rule {
     name: "check-never-passes",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-never-passes.md"),
     check: Check::Both(check),
 };

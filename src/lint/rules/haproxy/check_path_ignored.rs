@@ -1,7 +1,7 @@
 use crate::lint::haproxy::effects;
 use crate::lint::members::place;
 use crate::lint::proxies::{proxies, written};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::haproxy::HaproxyEffect;
 use crate::system::{Form, StepClaim};
 use crate::values::CheckKind;
@@ -10,6 +10,9 @@ use crate::values::CheckKind;
 pub const RULE: Rule = Rule {
     name: "check-path-ignored",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-path-ignored.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::few;
 use crate::lint::proxies::{component, proxies, written};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, Unit};
 
@@ -11,6 +11,9 @@ use crate::system::{Form, Id, Unit};
 pub const RULE: Rule = Rule {
     name: "check-too-frequent",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-too-frequent.md"),
     check: Check::Both(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::haproxy::effects;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::haproxy::{Blind, HaproxyEffect};
 
 /// A fetch that has no value when HAProxy evaluates its condition.
 pub const RULE: Rule = Rule {
     name: "condition-has-no-data",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/condition-has-no-data.md"),
     check: Check::Files(check),
 };

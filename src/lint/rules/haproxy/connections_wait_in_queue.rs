@@ -1,5 +1,5 @@
 use crate::lint::proxies::{Hops, is_amqp, limit, proxies};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Form;
 use crate::values::Mode;
 
@@ -8,6 +8,9 @@ use crate::values::Mode;
 pub const RULE: Rule = Rule {
     name: "connections-wait-in-queue",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/connections-wait-in-queue.md"),
     check: Check::Both(check),
 };

@@ -1,10 +1,13 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Effect;
 
 /// `daemon` lets HAProxy continue in the background. In a container, its first process then ends, and so does the container.
 pub const RULE: Rule = Rule {
     name: "daemon-in-container",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/daemon-in-container.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::proxies::{proxies, written};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// `balance first` fills the first server before it uses the second; without a limit it is never full (HAProxy's
 /// manual, "balance").
 pub const RULE: Rule = Rule {
     name: "first-without-limit",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/first-without-limit.md"),
     check: Check::Both(check),
 };

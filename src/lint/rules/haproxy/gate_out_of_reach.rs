@@ -5,7 +5,7 @@ use rustc_hash::FxHashMap;
 use crate::derive::Way;
 use crate::lint::members::{Places, few, names};
 use crate::lint::proxies::{carries_messages, next, proxies};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{ForwardClaim, Id, PublishClaim, Unit};
 use crate::values::CheckKind;
 
@@ -14,6 +14,9 @@ use crate::values::CheckKind;
 pub const RULE: Rule = Rule {
     name: "gate-out-of-reach",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/gate-out-of-reach.md"),
     check: Check::Claims(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::haproxy::{effects, others};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::haproxy::{HaproxyEffect, Obstacle};
 
 /// What the official image lacks or forbids. Since 2.4, it runs as the user `haproxy`.
 pub const RULE: Rule = Rule {
     name: "haproxy-cannot-start",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/haproxy-cannot-start.md"),
     check: Check::Files(check),
 };

@@ -1,10 +1,13 @@
 use crate::lint::proxies::{proxies, written};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// HAProxy's own limit is reached first (seen: `haproxy -c` accepts it without a warning).
 pub const RULE: Rule = Rule {
     name: "listen-maxconn-without-effect",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/listen-maxconn-without-effect.md"),
     check: Check::Both(check),
 };

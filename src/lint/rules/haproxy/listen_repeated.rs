@@ -1,13 +1,16 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::proxies::{component, program, proxies};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Program, ProxyClaim};
 
 /// Two ports of one balancer that forward in the same way, each with its own checks.
 pub const RULE: Rule = Rule {
     name: "listen-repeated",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/listen-repeated.md"),
     check: Check::Claims(check),
 };

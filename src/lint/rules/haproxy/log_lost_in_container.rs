@@ -1,4 +1,4 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Effect;
 
 /// Messages to the syslog of a container that has none. `stdout` as a target came with HAProxy 1.9; before, HAProxy takes
@@ -6,6 +6,9 @@ use crate::system::Effect;
 pub const RULE: Rule = Rule {
     name: "log-lost-in-container",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/log-lost-in-container.md"),
     check: Check::Files(check),
 };

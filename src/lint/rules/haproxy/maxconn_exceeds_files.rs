@@ -1,6 +1,6 @@
 use crate::lint::members::place;
 use crate::lint::proxies::{containers, processes, program};
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::{ContainerClaim, Id, Program, Unit};
 
 /// HAProxy needs two open files per connection and some of its own: 2 * maxconn + 29 with one port and one server (seen
@@ -8,6 +8,9 @@ use crate::system::{ContainerClaim, Id, Program, Unit};
 pub const RULE: Rule = Rule {
     name: "maxconn-exceeds-files",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/maxconn-exceeds-files.md"),
     check: Check::Both(check),
 };

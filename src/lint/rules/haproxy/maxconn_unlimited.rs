@@ -1,11 +1,14 @@
 use crate::lint::haproxy::effects;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::haproxy::HaproxyEffect;
 
 /// Without `maxconn`, HAProxy 2 sizes its tables by the hard limit of open files.
 pub const RULE: Rule = Rule {
     name: "maxconn-unlimited",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/maxconn-unlimited.md"),
     check: Check::Files(check),
 };

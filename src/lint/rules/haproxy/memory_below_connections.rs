@@ -2,13 +2,16 @@ use rustc_hash::FxHashMap;
 
 use crate::lint::members::place;
 use crate::lint::proxies::{containers, processes, program};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, ContainerClaim, Id, Program};
 
 /// HAProxy has two buffers of 16 KiB for each session that transfers data (its manual, `tune.bufsize`).
 pub const RULE: Rule = Rule {
     name: "memory-below-connections",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/memory-below-connections.md"),
     check: Check::Both(check),
 };

@@ -1,7 +1,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::lint::proxies::{component, program, proxies, written};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Id, Program, Unit};
 use crate::values::Version;
@@ -11,6 +11,9 @@ use crate::values::Version;
 pub const RULE: Rule = Rule {
     name: "port-limit-of-old-release",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/port-limit-of-old-release.md"),
     check: Check::Files(check),
 };

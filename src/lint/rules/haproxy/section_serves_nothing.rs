@@ -1,11 +1,14 @@
 use crate::lint::haproxy::{effects, others};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::haproxy::{DeadEnd, HaproxyEffect};
 
 /// A section that `haproxy -c` accepts, but that gives no client an answer.
 pub const RULE: Rule = Rule {
     name: "section-serves-nothing",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/section-serves-nothing.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::members::few;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Effect;
 
 /// HAProxy checks only servers that have `check`.
 pub const RULE: Rule = Rule {
     name: "server-unchecked",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/server-unchecked.md"),
     check: Check::Files(check),
 };

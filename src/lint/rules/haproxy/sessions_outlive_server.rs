@@ -1,10 +1,13 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Effect;
 
 /// Without `on-marked-down shutdown-sessions`, HAProxy keeps the sessions of a server that has failed its checks.
 pub const RULE: Rule = Rule {
     name: "sessions-outlive-server",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/sessions-outlive-server.md"),
     check: Check::Files(check),
 };

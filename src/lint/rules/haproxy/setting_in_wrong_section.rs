@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Effect;
 
 /// Settings of servers in a `frontend`, and settings of ports in a `backend`: HAProxy ignores them, with a warning when it starts.
 pub const RULE: Rule = Rule {
     name: "setting-in-wrong-section",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/setting-in-wrong-section.md"),
     check: Check::Files(check),
 };

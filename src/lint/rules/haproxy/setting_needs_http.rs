@@ -1,11 +1,14 @@
 use crate::lint::haproxy::{effects, others};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::haproxy::HaproxyEffect;
 
 /// Settings that HAProxy ignores in `mode tcp`, with a warning when it starts.
 pub const RULE: Rule = Rule {
     name: "setting-needs-http",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/setting-needs-http.md"),
     check: Check::Files(check),
 };

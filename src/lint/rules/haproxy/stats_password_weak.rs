@@ -1,6 +1,6 @@
 use rustc_hash::FxHashSet;
 
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::redact::looks_generated;
 use crate::system::Form;
 use crate::values::SecretSource;
@@ -9,6 +9,9 @@ use crate::values::SecretSource;
 pub const RULE: Rule = Rule {
     name: "stats-password-weak",
     level: Level::Warning,
+    category: Category::WeakLogin,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/stats-password-weak.md"),
     check: Check::Both(check),
 };

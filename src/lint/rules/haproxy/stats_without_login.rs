@@ -3,7 +3,7 @@ use std::net::IpAddr;
 use rustc_hash::FxHashSet;
 
 use crate::lint::haproxy::effects;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Level, Proof, Rule, Sink};
 use crate::system::Form;
 use crate::system::line::haproxy::HaproxyEffect;
 
@@ -11,6 +11,9 @@ use crate::system::line::haproxy::HaproxyEffect;
 pub const RULE: Rule = Rule {
     name: "stats-without-login",
     level: Level::Error,
+    category: Category::Hygiene,
+    proof: Proof::Harmless,
+    from_absence: false,
     page: include_str!("../../../../docs/rules/stats-without-login.md"),
     check: Check::Both(check),
 };

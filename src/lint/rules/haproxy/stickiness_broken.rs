@@ -1,11 +1,14 @@
 use crate::lint::haproxy::{effects, others};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::haproxy::{HaproxyEffect, Stickiness};
 
 /// Cookies and shared stick tables that do not lead a client back to its server.
 pub const RULE: Rule = Rule {
     name: "stickiness-broken",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/stickiness-broken.md"),
     check: Check::Files(check),
 };

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use crate::lint::proxies::{processes, program, proxies, time};
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::schema;
 use crate::source::Span;
 use crate::system::{Fact, Program};
@@ -11,6 +11,9 @@ use crate::system::{Fact, Program};
 pub const RULE: Rule = Rule {
     name: "timeout-too-long",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/timeout-too-long.md"),
     check: Check::Both(check),
 };

@@ -3,7 +3,7 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashSet;
 
 use crate::lint::proxies::{proxies, time, written};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::values::Mode;
 
@@ -12,6 +12,9 @@ use crate::values::Mode;
 pub const RULE: Rule = Rule {
     name: "timeout-without-effect",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/timeout-without-effect.md"),
     check: Check::Claims(check),
 };

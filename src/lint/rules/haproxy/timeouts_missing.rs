@@ -1,7 +1,7 @@
 use crate::lint::haproxy::{effects, others};
 use crate::lint::members::{few, names};
 use crate::lint::proxies::time;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Effect;
 use crate::system::line::haproxy::HaproxyEffect;
 
@@ -9,6 +9,9 @@ use crate::system::line::haproxy::HaproxyEffect;
 pub const RULE: Rule = Rule {
     name: "timeouts-missing",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/timeouts-missing.md"),
     check: Check::Files(check),
 };

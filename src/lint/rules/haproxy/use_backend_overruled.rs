@@ -1,5 +1,5 @@
 use crate::lint::haproxy::{effects, others};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Effect;
 use crate::system::line::haproxy::HaproxyEffect;
 
@@ -7,6 +7,9 @@ use crate::system::line::haproxy::HaproxyEffect;
 pub const RULE: Rule = Rule {
     name: "use-backend-overruled",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/use-backend-overruled.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::members::{Disagreement, known, said, vip_words};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, keepalived};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, keepalived};
 use crate::system::VrrpClaim;
 
 /// Members of a VIP have to send adverts at the same interval; under VRRPv2 they drop those of the others otherwise.
 pub const RULE: Rule = Rule {
     name: "advert-mismatch",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/advert-mismatch.md"),
     check: Check::Both(check),
 };

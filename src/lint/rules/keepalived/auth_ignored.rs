@@ -1,6 +1,6 @@
 use std::collections::BTreeMap;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::VrrpClaim;
 
@@ -9,6 +9,9 @@ use crate::system::VrrpClaim;
 pub const RULE: Rule = Rule {
     name: "auth-ignored",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/auth-ignored.md"),
     check: Check::Both(check),
 };

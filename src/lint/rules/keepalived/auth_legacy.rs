@@ -1,5 +1,5 @@
 use crate::lint::members::{by_place, names};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::SegmentKind;
 use crate::values::AuthType;
 
@@ -8,6 +8,9 @@ use crate::values::AuthType;
 pub const RULE: Rule = Rule {
     name: "auth-legacy",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/auth-legacy.md"),
     check: Check::Both(check),
 };

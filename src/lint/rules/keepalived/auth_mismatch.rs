@@ -3,7 +3,7 @@ use std::collections::BTreeMap;
 use crate::derive::Group;
 use crate::lint::members::{Disagreement, How, known, name_of, names, place, said, vip_words};
 use crate::lint::secrets::{Identity, certainly_differ};
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::VrrpClaim;
 use crate::values::AuthType;
@@ -12,6 +12,9 @@ use crate::values::AuthType;
 pub const RULE: Rule = Rule {
     name: "auth-mismatch",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/auth-mismatch.md"),
     check: Check::Both(check),
 };

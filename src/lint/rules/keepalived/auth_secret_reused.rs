@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Fact, SecretId, System};
 
@@ -10,6 +10,9 @@ use crate::system::{Fact, SecretId, System};
 pub const RULE: Rule = Rule {
     name: "auth-secret-reused",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/auth-secret-reused.md"),
     check: Check::Claims(check),
 };

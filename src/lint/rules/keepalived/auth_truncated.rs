@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Secret, SecretId};
 use crate::values::{SecretForm, SecretSource};
@@ -9,6 +9,9 @@ use crate::values::{SecretForm, SecretSource};
 pub const RULE: Rule = Rule {
     name: "auth-truncated",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/auth-truncated.md"),
     check: Check::Both(check),
 };

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::{name_of, names};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Secret, SecretId, VrrpClaim};
 use crate::values::SecretSource;
@@ -10,6 +10,9 @@ use crate::values::SecretSource;
 pub const RULE: Rule = Rule {
     name: "auth-weak",
     level: Level::Warning,
+    category: Category::WeakLogin,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/auth-weak.md"),
     check: Check::Both(check),
 };

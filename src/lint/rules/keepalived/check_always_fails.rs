@@ -1,11 +1,14 @@
 use crate::lint::keepalived::{ALWAYS_FAILS, cause, effects};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::keepalived::{Failing, KeepalivedEffect};
 
 /// A check of keepalived that fails while its service works.
 pub const RULE: Rule = Rule {
     name: "check-always-fails",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-always-fails.md"),
     check: Check::Files(check),
 };

@@ -4,7 +4,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::keepalived::{cause, effects};
 use crate::lint::members::name_of;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::keepalived::{Impact, KeepalivedEffect};
 use crate::system::{Fact, System, VrrpClaim};
 
@@ -12,6 +12,9 @@ use crate::system::{Fact, System, VrrpClaim};
 pub const RULE: Rule = Rule {
     name: "check-asks-elsewhere",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-asks-elsewhere.md"),
     check: Check::Files(check),
 };

@@ -1,12 +1,15 @@
 use crate::derive::Group;
 use crate::lint::members::{Disagreement, How, known, place, said, vip_words};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, VrrpClaim};
 
 /// Members of a VIP check their HAProxy in different ways.
 pub const RULE: Rule = Rule {
     name: "check-mismatch",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-mismatch.md"),
     check: Check::Both(check),
 };

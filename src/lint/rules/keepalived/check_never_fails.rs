@@ -1,11 +1,14 @@
 use crate::lint::keepalived::{cause, effects};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::keepalived::{FalseMatch, KeepalivedEffect, Passing};
 
 /// A check of keepalived that passes while its service is dead.
 pub const RULE: Rule = Rule {
     name: "check-never-fails",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-never-fails.md"),
     check: Check::Files(check),
 };

@@ -3,7 +3,7 @@ use rustc_hash::FxHashSet;
 use crate::lint::keepalived::effects;
 use crate::lint::members::{by_place, names};
 use crate::lint::scripts::program;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::line::keepalived::KeepalivedEffect;
 use crate::system::{Form, VrrpClaim};
@@ -13,6 +13,9 @@ use crate::values::{Tracked, file_name};
 pub const RULE: Rule = Rule {
     name: "check-only-process",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-only-process.md"),
     check: Check::Both(check),
 };

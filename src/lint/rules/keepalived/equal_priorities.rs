@@ -1,13 +1,16 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::{Places, known, said, vip_words};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Form;
 
 /// Two members of a VIP with the same priority: the files do not decide between them.
 pub const RULE: Rule = Rule {
     name: "equal-priorities",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/equal-priorities.md"),
     check: Check::Both(check),
 };

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use crate::lint::members::{name_of, place};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Form;
 
 /// How long no member serves before the VIP moves: `fall` checks if HAProxy dies, three adverts and a skew if the
@@ -9,6 +9,9 @@ use crate::system::Form;
 pub const RULE: Rule = Rule {
     name: "failover-slow",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/failover-slow.md"),
     check: Check::Both(check),
 };

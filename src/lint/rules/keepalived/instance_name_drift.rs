@@ -1,11 +1,14 @@
 use crate::lint::members::{Disagreement, known, said, vip_words};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Members of one VIP have different names for its instance. The VIP works, but scripts and operators look for one
 /// name.
 pub const RULE: Rule = Rule {
     name: "instance-name-drift",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/instance-name-drift.md"),
     check: Check::Both(check),
 };

@@ -1,13 +1,16 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::{names, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 
 /// Two VIPs of one member whose instances have the same name: keepalived uses the first and skips the second.
 pub const RULE: Rule = Rule {
     name: "instance-name-duplicate",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/instance-name-duplicate.md"),
     check: Check::Both(check),
 };

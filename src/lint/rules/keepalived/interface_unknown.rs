@@ -2,7 +2,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::keepalived::{cause, effects};
 use crate::lint::members::{name_of, names, place};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::suggest::is_one_step;
 use crate::system::line::keepalived::KeepalivedEffect;
@@ -13,6 +13,9 @@ use crate::values::Tracked;
 pub const RULE: Rule = Rule {
     name: "interface-unknown",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/interface-unknown.md"),
     check: Check::Both(check),
 };

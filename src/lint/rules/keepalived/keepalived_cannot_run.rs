@@ -1,11 +1,14 @@
 use crate::lint::keepalived::{cause, effects};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::keepalived::{KeepalivedEffect, StartProblem};
 
 /// A container in which keepalived does not start, or cannot do its work.
 pub const RULE: Rule = Rule {
     name: "keepalived-cannot-run",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/keepalived-cannot-run.md"),
     check: Check::Files(check),
 };

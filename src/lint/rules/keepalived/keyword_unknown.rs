@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::{Ignored, KeywordHint};
 
 /// A word that keepalived does not know at its place. It ignores the line or the whole block.
 pub const RULE: Rule = Rule {
     name: "keyword-unknown",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/keyword-unknown.md"),
     check: Check::Files(check),
 };

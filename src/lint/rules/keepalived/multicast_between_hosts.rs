@@ -1,11 +1,14 @@
 use crate::lint::members::{Places, name_of, names, vip_words};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, SegmentKind};
 
 /// Multicast on the LAN between the hosts, which routers, overlays and most clouds do not forward.
 pub const RULE: Rule = Rule {
     name: "multicast-between-hosts",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/multicast-between-hosts.md"),
     check: Check::Both(check),
 };

@@ -1,5 +1,5 @@
 use crate::lint::members::{by_place, names, place};
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Fact, Form};
 
@@ -7,6 +7,9 @@ use crate::system::{Fact, Form};
 pub const RULE: Rule = Rule {
     name: "nopreempt-cleared",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/nopreempt-cleared.md"),
     check: Check::Both(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::members::{Disagreement, known, said, vip_words};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Form;
 
 /// Only some members of a VIP take it back after a recovery.
 pub const RULE: Rule = Rule {
     name: "nopreempt-mismatch",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/nopreempt-mismatch.md"),
     check: Check::Both(check),
 };

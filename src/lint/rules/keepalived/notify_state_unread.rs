@@ -1,11 +1,14 @@
 use crate::lint::keepalived::{cause, effects};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::keepalived::KeepalivedEffect;
 
 /// A notify script that looks for the state where keepalived does not pass it (seen with 2.1.5 to 2.3.3).
 pub const RULE: Rule = Rule {
     name: "notify-state-unread",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/notify-state-unread.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::keepalived::{cause, effects};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::keepalived::KeepalivedEffect;
 
 /// A notify script that stops the service which the same instance tracks.
 pub const RULE: Rule = Rule {
     name: "notify-stops-service",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/notify-stops-service.md"),
     check: Check::Files(check),
 };

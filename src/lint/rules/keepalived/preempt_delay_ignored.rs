@@ -1,5 +1,5 @@
 use crate::lint::members::{by_place, names, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema;
 
 /// A delay that keepalived ignores: longer than 1000 s, or together with nopreempt, state MASTER or strict mode (seen
@@ -7,6 +7,9 @@ use crate::schema;
 pub const RULE: Rule = Rule {
     name: "preempt-delay-ignored",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/preempt-delay-ignored.md"),
     check: Check::Both(check),
 };

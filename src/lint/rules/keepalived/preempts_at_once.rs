@@ -1,10 +1,13 @@
 use crate::lint::members::{Places, name_of, names, place, vip_words};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// A recovered member takes the VIP back at once.
 pub const RULE: Rule = Rule {
     name: "preempts-at-once",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/preempts-at-once.md"),
     check: Check::Both(check),
 };

@@ -2,13 +2,16 @@ use rustc_hash::FxHashMap;
 
 use crate::derive::availability::Member;
 use crate::lint::members::{name_of, place, priority_words};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Id, Vip, VrrpClaim};
 
 /// `prefer` names one member, but the written priorities prefer another.
 pub const RULE: Rule = Rule {
     name: "prefer-overruled",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/prefer-overruled.md"),
     check: Check::Claims(check),
 };

@@ -1,7 +1,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::{name_of, names, place};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema;
 use crate::system::{Form, System, VrrpClaim};
 
@@ -9,6 +9,9 @@ use crate::system::{Form, System, VrrpClaim};
 pub const RULE: Rule = Rule {
     name: "priority-out-of-range",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/priority-out-of-range.md"),
     check: Check::Both(check),
 };

@@ -1,7 +1,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::lint::keepalived::{cause, effects};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::keepalived::{Impact, KeepalivedEffect};
 use crate::values::file_name;
 
@@ -11,6 +11,9 @@ use crate::system::{Id, ServiceClaim, Unit};
 pub const RULE: Rule = Rule {
     name: "process-unseen",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/process-unseen.md"),
     check: Check::Files(check),
 };

@@ -3,7 +3,7 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashMap;
 
 use crate::lint::members::name_of;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, Unit};
 
@@ -11,6 +11,9 @@ use crate::system::{Form, Id, Unit};
 pub const RULE: Rule = Rule {
     name: "router-id-duplicate",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/router-id-duplicate.md"),
     check: Check::Both(check),
 };

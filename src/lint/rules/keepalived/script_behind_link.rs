@@ -3,7 +3,7 @@ use std::collections::BTreeSet;
 use crate::lint::members::name_of;
 use crate::lint::proxies::component;
 use crate::lint::scripts::{commands, program};
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::Form;
 
@@ -12,6 +12,9 @@ use crate::system::Form;
 pub const RULE: Rule = Rule {
     name: "script-behind-link",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/script-behind-link.md"),
     check: Check::Both(check),
 };

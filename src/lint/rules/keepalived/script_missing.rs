@@ -3,7 +3,7 @@ use std::collections::BTreeSet;
 use crate::lint::keepalived::effects;
 use crate::lint::members::name_of;
 use crate::lint::scripts::{commands, program};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Form;
 use crate::system::line::keepalived::{Impact, KeepalivedEffect};
 use crate::values::file_name;
@@ -13,6 +13,9 @@ use crate::values::file_name;
 pub const RULE: Rule = Rule {
     name: "script-missing",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/script-missing.md"),
     check: Check::Both(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::keepalived::{cause, effects};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::keepalived::{KeepalivedEffect, NotRun};
 
 /// A command that keepalived does not run as it is written (seen with 2.2.7).
 pub const RULE: Rule = Rule {
     name: "script-not-run",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/script-not-run.md"),
     check: Check::Files(check),
 };

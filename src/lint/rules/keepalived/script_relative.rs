@@ -2,13 +2,16 @@ use std::collections::BTreeSet;
 
 use crate::lint::members::name_of;
 use crate::lint::scripts::{commands, program};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Form;
 
 /// keepalived runs commands by their path; a command without one depends on the PATH with which keepalived was started.
 pub const RULE: Rule = Rule {
     name: "script-relative",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/script-relative.md"),
     check: Check::Both(check),
 };

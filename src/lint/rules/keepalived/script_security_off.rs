@@ -1,13 +1,16 @@
 use rustc_hash::FxHashSet;
 
 use crate::lint::keepalived::effects;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::keepalived::{Impact, KeepalivedEffect};
 
 /// Scripts without `enable_script_security`: they run, but `keepalived -t` refuses the file.
 pub const RULE: Rule = Rule {
     name: "script-security-off",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/script-security-off.md"),
     check: Check::Files(check),
 };

@@ -1,4 +1,4 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Ignored;
 
 /// Script security without a user for the scripts: keepalived 1.3 or newer removes them, unless the machine has its default user
@@ -6,6 +6,9 @@ use crate::system::Ignored;
 pub const RULE: Rule = Rule {
     name: "script-user-missing",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/script-user-missing.md"),
     check: Check::Files(check),
 };

@@ -3,13 +3,16 @@ use std::net::IpAddr;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::members::{name_of, place, vip_words};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Coverage, Fact, Form, Id, Segment, Unit, VrrpClaim};
 
 /// A VIP that no other member can take over.
 pub const RULE: Rule = Rule {
     name: "single-member-vip",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/single-member-vip.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use std::cmp::Reverse;
 
 use crate::derive::availability::Member;
 use crate::lint::members::{Places, name_of, names, place, priority_words, vip_words};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::schema::clipped;
 use crate::system::VrrpClaim;
 
@@ -12,6 +12,9 @@ use crate::system::VrrpClaim;
 pub const RULE: Rule = Rule {
     name: "state-misleads",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/state-misleads.md"),
     check: Check::Both(check),
 };

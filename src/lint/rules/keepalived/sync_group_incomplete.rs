@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Ignored;
 
 /// A sync group that names an instance which does not exist (`vrrp_sync_set_group` in `vrrp_sync.c`; seen with 2.2.7).
 pub const RULE: Rule = Rule {
     name: "sync-group-incomplete",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/sync-group-incomplete.md"),
     check: Check::Files(check),
 };

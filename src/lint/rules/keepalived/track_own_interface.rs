@@ -1,6 +1,6 @@
 use crate::derive::availability::own_interface;
 use crate::lint::members::{by_place, names};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Form;
 use crate::values::Tracked;
 
@@ -9,6 +9,9 @@ use crate::values::Tracked;
 pub const RULE: Rule = Rule {
     name: "track-own-interface",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/track-own-interface.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use rustc_hash::FxHashSet;
 
 use crate::lint::keepalived::effects;
 use crate::lint::members::{by_place, names};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Form;
 use crate::system::line::keepalived::KeepalivedEffect;
 use crate::values::Tracked;
@@ -12,6 +12,9 @@ use crate::values::Tracked;
 pub const RULE: Rule = Rule {
     name: "track-process-in-container",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/track-process-in-container.md"),
     check: Check::Both(check),
 };

@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Ignored;
 
 /// A `track_script` that names no script that is defined before it (`alloc_track_script` in `vrrp_track.c`; seen with 2.2.7).
 pub const RULE: Rule = Rule {
     name: "tracked-script-undefined",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/tracked-script-undefined.md"),
     check: Check::Files(check),
 };

@@ -6,7 +6,7 @@ use rustc_hash::FxHashSet;
 use crate::derive::Group;
 use crate::derive::availability::Member;
 use crate::lint::members::{Places, TAKES_BACK, is_outranked, name_of, names, place, vip_words};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Fact, Form, System, VrrpClaim};
 
@@ -14,6 +14,9 @@ use crate::system::{Fact, Form, System, VrrpClaim};
 pub const RULE: Rule = Rule {
     name: "unicast-mismatch",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/unicast-mismatch.md"),
     check: Check::Both(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::members::{by_place, names, place};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Form;
 
 /// A member that has its own address among its peers: this does no harm (measured), but often the list was copied.
 pub const RULE: Rule = Rule {
     name: "unicast-self",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/unicast-self.md"),
     check: Check::Both(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::members::{by_place, names, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Form;
 
 /// A member with unicast settings, but without peers: it sends its adverts by multicast.
 pub const RULE: Rule = Rule {
     name: "unicast-without-peers",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/unicast-without-peers.md"),
     check: Check::Both(check),
 };

@@ -3,13 +3,16 @@ use std::net::IpAddr;
 use rustc_hash::FxHashMap;
 
 use crate::lint::members::{name_of, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 
 /// A script that adds an address which keepalived manages.
 pub const RULE: Rule = Rule {
     name: "vip-added-by-script",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vip-added-by-script.md"),
     check: Check::Files(check),
 };

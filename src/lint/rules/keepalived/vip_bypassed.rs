@@ -4,7 +4,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::derive::Way;
 use crate::lint::members::{VipWords, names, place, vip_words};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Id, ListenClaim, PublishClaim, Unit};
 
@@ -12,6 +12,9 @@ use crate::system::{Id, ListenClaim, PublishClaim, Unit};
 pub const RULE: Rule = Rule {
     name: "vip-bypassed",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vip-bypassed.md"),
     check: Check::Claims(check),
 };

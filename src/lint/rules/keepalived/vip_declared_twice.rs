@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Id, Segment, Unit};
 
@@ -10,6 +10,9 @@ use crate::system::{Id, Segment, Unit};
 pub const RULE: Rule = Rule {
     name: "vip-declared-twice",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vip-declared-twice.md"),
     check: Check::Both(check),
 };

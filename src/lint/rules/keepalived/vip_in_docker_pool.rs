@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use rustc_hash::FxHashMap;
 
 use crate::lint::members::{few, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, Segment, Unit, Value};
 
@@ -12,6 +12,9 @@ use crate::system::{Form, Id, Segment, Unit, Value};
 pub const RULE: Rule = Rule {
     name: "vip-in-docker-pool",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vip-in-docker-pool.md"),
     check: Check::Both(check),
 };

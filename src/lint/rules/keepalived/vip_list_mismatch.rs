@@ -5,7 +5,7 @@ use rustc_hash::FxHashSet;
 
 use crate::derive::Group;
 use crate::lint::members::{Places, list, name_of, names, place, vip_words};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Fact, VrrpClaim};
 
@@ -13,6 +13,9 @@ use crate::system::{Fact, VrrpClaim};
 pub const RULE: Rule = Rule {
     name: "vip-list-mismatch",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vip-list-mismatch.md"),
     check: Check::Both(check),
 };

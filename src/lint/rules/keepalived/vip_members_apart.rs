@@ -1,7 +1,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::lint::members::{Places, VipWords, name_of, names, vip_words};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Host, Id, Segment, System, VrrpClaim};
 
@@ -9,6 +9,9 @@ use crate::system::{Host, Id, Segment, System, VrrpClaim};
 pub const RULE: Rule = Rule {
     name: "vip-members-apart",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vip-members-apart.md"),
     check: Check::Claims(check),
 };

@@ -5,13 +5,16 @@ use rustc_hash::FxHashSet;
 use crate::derive::Group;
 use crate::derive::availability::{Election, Member};
 use crate::lint::members::{How, list, name_of, place, priority_words, vip_words};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::{Fact, Form, Id, Ignored, Unit, VrrpClaim};
 
 /// A failed check does not move the VIP.
 pub const RULE: Rule = Rule {
     name: "vip-never-moves",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vip-never-moves.md"),
     check: Check::Both(check),
 };

@@ -3,7 +3,7 @@ use std::net::IpAddr;
 use rustc_hash::FxHashSet;
 
 use crate::lint::members::{place, vip_words};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Id, ListenClaim, PublishClaim, Segment, SegmentKind, Unit, VrrpClaim};
 use crate::values::is_outside;
 
@@ -12,6 +12,9 @@ use crate::values::is_outside;
 pub const RULE: Rule = Rule {
     name: "vip-on-bridge",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vip-on-bridge.md"),
     check: Check::Claims(check),
 };

@@ -6,7 +6,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::derive::{Route, Way};
 use crate::lint::apart::ways_to_vip;
 use crate::lint::members::{names, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Id, Segment, Unit};
 
@@ -15,6 +15,9 @@ use crate::system::{Id, Segment, Unit};
 pub const RULE: Rule = Rule {
     name: "vip-out-of-reach",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vip-out-of-reach.md"),
     check: Check::Claims(check),
 };

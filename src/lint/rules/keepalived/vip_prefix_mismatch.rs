@@ -1,11 +1,14 @@
 use crate::lint::members::{Disagreement, by_place, known, names, place, said, vip_words};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 
 /// The prefix of a VIP is that of its network, or 32 on the LAN. A shorter one includes other networks. Prefixes that
 /// differ between the members do not split the VIP (measured), but routes can differ after a failover.
 pub const RULE: Rule = Rule {
     name: "vip-prefix-mismatch",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vip-prefix-mismatch.md"),
     check: Check::Both(check),
 };

@@ -1,7 +1,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::members::{by_place, names, place};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, Ignored, Unit};
 
@@ -9,6 +9,9 @@ use crate::system::{Form, Id, Ignored, Unit};
 pub const RULE: Rule = Rule {
     name: "vip-unchecked",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/vip-unchecked.md"),
     check: Check::Both(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::keepalived::{cause, effects};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::keepalived::{KeepalivedEffect, VirtualServerProblem};
 
 /// A virtual server of keepalived that sends connections or checks to the wrong place.
 pub const RULE: Rule = Rule {
     name: "virtual-server-misdirected",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/virtual-server-misdirected.md"),
     check: Check::Files(check),
 };

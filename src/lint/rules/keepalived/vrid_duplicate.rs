@@ -3,7 +3,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use rustc_hash::FxHashMap;
 
 use crate::lint::members::{How, Places, has_all_members, name_of, names, place};
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, Segment, VrrpClaim};
 
@@ -11,6 +11,9 @@ use crate::system::{Form, Id, Segment, VrrpClaim};
 pub const RULE: Rule = Rule {
     name: "vrid-duplicate",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vrid-duplicate.md"),
     check: Check::Both(check),
 };

@@ -3,13 +3,16 @@ use std::collections::BTreeSet;
 use rustc_hash::FxHashSet;
 
 use crate::lint::members::{Disagreement, has_all_members, known, said, vip_words};
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::Form;
 
 /// Members of one VIP must have the same VRID.
 pub const RULE: Rule = Rule {
     name: "vrid-mismatch",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vrid-mismatch.md"),
     check: Check::Both(check),
 };

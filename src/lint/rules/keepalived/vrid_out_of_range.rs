@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::{by_place, name_of, names, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema;
 use crate::system::Form;
 
@@ -9,6 +9,9 @@ use crate::system::Form;
 pub const RULE: Rule = Rule {
     name: "vrid-out-of-range",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vrid-out-of-range.md"),
     check: Check::Both(check),
 };

@@ -4,7 +4,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::keepalived::{cause, effects};
 use crate::lint::members::{TAKES_BACK, is_outranked, list, name_of, place, vip_words};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::keepalived::{Impact, KeepalivedEffect};
 use crate::system::{Coverage, Fact, Form, Id, System, Unit, VrrpClaim};
 
@@ -12,6 +12,9 @@ use crate::system::{Coverage, Fact, Form, Id, System, Unit, VrrpClaim};
 pub const RULE: Rule = Rule {
     name: "vrrp-address-of-nobody",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vrrp-address-of-nobody.md"),
     check: Check::Both(check),
 };

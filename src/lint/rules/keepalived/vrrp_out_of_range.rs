@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema::{self, Range};
 use crate::source::Span;
 use crate::system::{Fact, Form, VrrpClaim};
@@ -12,6 +12,9 @@ use crate::system::{Fact, Form, VrrpClaim};
 pub const RULE: Rule = Rule {
     name: "vrrp-out-of-range",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vrrp-out-of-range.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use crate::lint::members::{name_of, names, vip_words};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::VrrpClaim;
 
 /// Two members of a VIP that send from one address, usually because a file was copied. Both hold the VIP if the one without the address
@@ -10,6 +10,9 @@ use crate::system::VrrpClaim;
 pub const RULE: Rule = Rule {
     name: "vrrp-source-shared",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vrrp-source-shared.md"),
     check: Check::Files(check),
 };

@@ -1,10 +1,13 @@
 use crate::lint::members::{by_place, names, place};
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 
 /// Strict mode drops all packets to the VIP except VRRP (seen with keepalived's own firewall rules).
 pub const RULE: Rule = Rule {
     name: "vrrp-strict",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vrrp-strict.md"),
     check: Check::Both(check),
 };

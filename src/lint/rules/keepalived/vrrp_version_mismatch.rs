@@ -1,10 +1,13 @@
 use crate::lint::members::{Disagreement, known, said, vip_words};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Members of a VIP must use the same version of VRRP.
 pub const RULE: Rule = Rule {
     name: "vrrp-version-mismatch",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vrrp-version-mismatch.md"),
     check: Check::Both(check),
 };

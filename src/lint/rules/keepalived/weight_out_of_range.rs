@@ -1,13 +1,16 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::{name_of, names, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema;
 
 /// The weight of a check must be between -253 and 253.
 pub const RULE: Rule = Rule {
     name: "weight-out-of-range",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/weight-out-of-range.md"),
     check: Check::Both(check),
 };

@@ -3,7 +3,7 @@ use std::collections::BTreeMap;
 use crate::derive::Group;
 use crate::derive::availability::Member;
 use crate::lint::members::{name_of, place, vip_words};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{System, VrrpClaim};
 
@@ -11,6 +11,9 @@ use crate::system::{System, VrrpClaim};
 pub const RULE: Rule = Rule {
     name: "weights-clamped",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/weights-clamped.md"),
     check: Check::Both(check),
 };

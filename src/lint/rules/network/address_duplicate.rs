@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::members::{list, name_of, place};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Effect, Form, Host, Id, Segment, SegmentKind, System};
 use crate::values::ANY_ADDRESS;
@@ -15,6 +15,9 @@ use crate::values::ANY_ADDRESS;
 pub const RULE: Rule = Rule {
     name: "address-duplicate",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/address-duplicate.md"),
     check: Check::Both(check),
 };

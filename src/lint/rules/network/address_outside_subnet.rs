@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use crate::lint::members::{few, name_of, names, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, Segment, VrrpClaim};
 use crate::values::is_outside;
@@ -11,6 +11,9 @@ use crate::values::is_outside;
 pub const RULE: Rule = Rule {
     name: "address-outside-subnet",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/address-outside-subnet.md"),
     check: Check::Both(check),
 };

@@ -7,7 +7,7 @@ use crate::derive::Way;
 use crate::lint::guarded::for_operators;
 use crate::lint::members::{Places, names, place};
 use crate::lint::proxies::Hops;
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, ListenClaim, ProxyClaim};
 use crate::values::ANY_ADDRESS;
@@ -17,6 +17,9 @@ use crate::values::ANY_ADDRESS;
 pub const RULE: Rule = Rule {
     name: "admin-port-public",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/admin-port-public.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Host, SegmentKind, System};
 use crate::values::is_shared;
 
@@ -11,6 +11,9 @@ use crate::values::is_shared;
 pub const RULE: Rule = Rule {
     name: "host-address-unusable",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/host-address-unusable.md"),
     check: Check::Claims(check),
 };

@@ -1,9 +1,12 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// A bridge network ends at its host; a container elsewhere gets another network of the same name.
 pub const RULE: Rule = Rule {
     name: "network-on-another-host",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/network-on-another-host.md"),
     check: Check::Claims(check),
 };

@@ -2,7 +2,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::few;
 use crate::lint::proxies::written;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Host, Id, Unit};
 
@@ -10,6 +10,9 @@ use crate::system::{Form, Host, Id, Unit};
 pub const RULE: Rule = Rule {
     name: "port-in-ephemeral-range",
     level: Level::Advice,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/port-in-ephemeral-range.md"),
     check: Check::Both(check),
 };

@@ -4,7 +4,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::members::{Places, names, place};
 use crate::lint::proxies::program;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, Id, ListenClaim, Program, ProxyClaim, Unit};
 use crate::values::Mode;
 
@@ -13,6 +13,9 @@ use crate::values::Mode;
 pub const RULE: Rule = Rule {
     name: "port-listened-twice",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/port-listened-twice.md"),
     check: Check::Both(check),
 };

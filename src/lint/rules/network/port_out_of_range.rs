@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::{names, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema;
 use crate::system::Fact;
 
@@ -9,6 +9,9 @@ use crate::system::Fact;
 pub const RULE: Rule = Rule {
     name: "port-out-of-range",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/port-out-of-range.md"),
     check: Check::Claims(check),
 };

@@ -5,13 +5,16 @@ use rustc_hash::FxHashSet;
 use crate::lint::clients::{WayIn, bridges};
 use crate::lint::members::{few, list, names};
 use crate::lint::proxies::proxies;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, Id, Program, ProxyClaim};
 
 /// A port of a proxy, or a whole cluster, to which only containers on its own bridge can connect, and none there is declared.
 pub const RULE: Rule = Rule {
     name: "port-unused",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/port-unused.md"),
     check: Check::Claims(check),
 };

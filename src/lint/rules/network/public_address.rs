@@ -2,13 +2,16 @@ use std::net::{IpAddr, Ipv4Addr};
 
 use super::public_subnet::is_public;
 use crate::lint::members::place;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// A public host address. A machine may have one; together with private ones, and almost in a private range, it is a
 /// typing error.
 pub const RULE: Rule = Rule {
     name: "public-address",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/public-address.md"),
     check: Check::Claims(check),
 };

@@ -1,13 +1,16 @@
 use ipnet::Ipv4Net;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::SegmentKind;
 
 /// A bridge network with public addresses.
 pub const RULE: Rule = Rule {
     name: "public-subnet",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/public-subnet.md"),
     check: Check::Both(check),
 };

@@ -5,13 +5,16 @@ use ipnet::Ipv4Net;
 use rustc_hash::FxHashMap;
 
 use crate::lint::members::{names, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, Host, Id, Segment, System};
 
 /// A bridge with addresses that its host needs for something else: another bridge, the LAN, a host.
 pub const RULE: Rule = Rule {
     name: "subnet-overlap",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/subnet-overlap.md"),
     check: Check::Both(check),
 };

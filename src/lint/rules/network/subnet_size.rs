@@ -1,11 +1,14 @@
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::SegmentKind;
 
 /// A subnet that is too small for its network, or larger than any private range.
 pub const RULE: Rule = Rule {
     name: "subnet-size",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/subnet-size.md"),
     check: Check::Both(check),
 };

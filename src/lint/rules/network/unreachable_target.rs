@@ -7,7 +7,7 @@ use crate::lint::apart::ways_to_vip;
 use crate::lint::guarded::{between_brokers, for_operators};
 use crate::lint::members::{Places, few, list, names};
 use crate::lint::proxies::component;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Id, ListenClaim, PublishClaim, Segment, SegmentKind, System, Target, Unit};
 
@@ -15,6 +15,9 @@ use crate::system::{Id, ListenClaim, PublishClaim, Segment, SegmentKind, System,
 pub const RULE: Rule = Rule {
     name: "unreachable-target",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/unreachable-target.md"),
     check: Check::Both(check),
 };

@@ -1,5 +1,5 @@
 use crate::lint::proxies::{program, proxies};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, Program};
 
 /// nginx supports no backup servers with `hash`, `ip_hash` and `random` (seen with 1.18 and 1.30: "balancing method does not
@@ -7,6 +7,9 @@ use crate::system::{Form, Program};
 pub const RULE: Rule = Rule {
     name: "backup-with-hash",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/backup-with-hash.md"),
     check: Check::Both(check),
 };

@@ -1,10 +1,13 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::nginx::NginxEffect;
 
 /// The welcome page of the nginx image gets the requests for a site.
 pub const RULE: Rule = Rule {
     name: "default-site-answers",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/default-site-answers.md"),
     check: Check::Files(check),
 };

@@ -1,12 +1,15 @@
 use std::collections::BTreeSet;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Failures are counted during a time, or not at all (nginx, `ngx_http_upstream_round_robin.c`).
 pub const RULE: Rule = Rule {
     name: "fail-timeout-ignored",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/fail-timeout-ignored.md"),
     check: Check::Claims(check),
 };

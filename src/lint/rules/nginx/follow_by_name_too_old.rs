@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::values::{Follow, Version};
 
 /// Following a name of Consul's DNS needs `resolve` and `resolver` in an upstream, which nginx has had since 1.27.3
@@ -9,6 +9,9 @@ use crate::values::{Follow, Version};
 pub const RULE: Rule = Rule {
     name: "follow-by-name-too-old",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/follow-by-name-too-old.md"),
     check: Check::Both(check),
 };

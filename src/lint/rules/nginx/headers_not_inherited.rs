@@ -1,11 +1,14 @@
 use crate::lint::members::names;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::nginx::NginxEffect;
 
 /// A block of nginx sets a header, and so loses all headers of the blocks around it.
 pub const RULE: Rule = Rule {
     name: "headers-not-inherited",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/headers-not-inherited.md"),
     check: Check::Files(check),
 };

@@ -1,10 +1,13 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::nginx::NginxEffect;
 
 /// The servers behind nginx get the name of an upstream as `Host`, or two `Host` headers.
 pub const RULE: Rule = Rule {
     name: "host-header-invalid",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/host-header-invalid.md"),
     check: Check::Files(check),
 };

@@ -1,9 +1,12 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// nginx does not start if a file is missing that it includes by its full name, or a certificate. A pattern such as `*.conf` may find nothing.
 pub const RULE: Rule = Rule {
     name: "include-missing",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/include-missing.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::members::names;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::nginx::NginxEffect;
 
 /// An upstream has `keepalive`, but nginx closes each connection after one request.
 pub const RULE: Rule = Rule {
     name: "keepalive-unused",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/keepalive-unused.md"),
     check: Check::Files(check),
 };

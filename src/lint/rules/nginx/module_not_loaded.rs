@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::NginxBuild;
 
 /// The packages of Debian, Ubuntu and Alpine have the module for `stream` in a file of its own, which the configuration has to load.
 pub const RULE: Rule = Rule {
     name: "module-not-loaded",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/module-not-loaded.md"),
     check: Check::Files(check),
 };

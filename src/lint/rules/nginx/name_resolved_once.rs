@@ -5,7 +5,7 @@ use rustc_hash::FxHashMap;
 use crate::lint::haproxy::{effects, others};
 use crate::lint::members::{few, names};
 use crate::lint::proxies::program;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::line::haproxy::HaproxyEffect;
 use crate::system::{Id, LookupClaim, Named, Program, ServiceClaim, Unit};
@@ -16,6 +16,9 @@ use crate::system::{Id, LookupClaim, Named, Program, ServiceClaim, Unit};
 pub const RULE: Rule = Rule {
     name: "name-resolved-once",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/name-resolved-once.md"),
     check: Check::Files(check),
 };

@@ -1,10 +1,13 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::nginx::NginxEffect;
 
 /// nginx can start before the containers whose names it needs, and nothing restarts it.
 pub const RULE: Rule = Rule {
     name: "nginx-starts-too-early",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/nginx-starts-too-early.md"),
     check: Check::Files(check),
 };

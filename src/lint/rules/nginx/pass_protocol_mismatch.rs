@@ -1,10 +1,13 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::nginx::{NginxEffect, WrongProtocol};
 
 /// nginx uses another protocol than its server or its clients.
 pub const RULE: Rule = Rule {
     name: "pass-protocol-mismatch",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/pass-protocol-mismatch.md"),
     check: Check::Files(check),
 };

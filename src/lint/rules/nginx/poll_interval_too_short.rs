@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::schema;
 use crate::values::Follow;
 
@@ -9,6 +9,9 @@ use crate::values::Follow;
 pub const RULE: Rule = Rule {
     name: "poll-interval-too-short",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/poll-interval-too-short.md"),
     check: Check::Both(check),
 };

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::{Form, POLL_GIVE_UP};
 use crate::values::Follow;
 
@@ -9,6 +9,9 @@ use crate::values::Follow;
 pub const RULE: Rule = Rule {
     name: "poll-timeout-too-short",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/poll-timeout-too-short.md"),
     check: Check::Both(check),
 };

@@ -1,10 +1,13 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::nginx::{NginxEffect, PathChange};
 
 /// The path in `proxy_pass` changes that of the request in another way than it seems.
 pub const RULE: Rule = Rule {
     name: "request-path-changed",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/request-path-changed.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::members::few;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// nginx-upsync-module writes the servers of Consul into a file (`upsync_dump_path`). An upstream that includes the file and also has one of
 /// these servers itself has it twice after each reload.
 pub const RULE: Rule = Rule {
     name: "server-beside-dump",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/server-beside-dump.md"),
     check: Check::Files(check),
 };

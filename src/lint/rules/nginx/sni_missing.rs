@@ -1,10 +1,13 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::nginx::NginxEffect;
 
 /// nginx connects to a public host with TLS, and does not send its name in the handshake.
 pub const RULE: Rule = Rule {
     name: "sni-missing",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/sni-missing.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::proxies::time;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::nginx::NginxEffect;
 
 /// A `stream` of nginx waits a minute for a dead server, or closes idle connections to a database.
 pub const RULE: Rule = Rule {
     name: "stream-timeout-unsuitable",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/stream-timeout-unsuitable.md"),
     check: Check::Files(check),
 };

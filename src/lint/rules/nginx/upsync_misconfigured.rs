@@ -1,10 +1,13 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::nginx::{NginxEffect, UpsyncFlaw};
 
 /// The upsync module starts with this setting, but reads or keeps other servers than intended.
 pub const RULE: Rule = Rule {
     name: "upsync-misconfigured",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/upsync-misconfigured.md"),
     check: Check::Files(check),
 };

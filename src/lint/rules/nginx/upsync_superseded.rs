@@ -3,7 +3,7 @@ use std::collections::BTreeSet;
 use crate::lint::images::Image;
 use crate::lint::members::place;
 use crate::lint::proxies::component;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::nginx_has;
 use crate::values::Follow;
 
@@ -12,6 +12,9 @@ use crate::values::Follow;
 pub const RULE: Rule = Rule {
     name: "upsync-superseded",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/upsync-superseded.md"),
     check: Check::Claims(check),
 };

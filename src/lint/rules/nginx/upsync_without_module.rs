@@ -1,7 +1,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, NginxBuild, Unit};
 use crate::values::Follow;
@@ -10,6 +10,9 @@ use crate::values::Follow;
 pub const RULE: Rule = Rule {
     name: "upsync-without-module",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/upsync-without-module.md"),
     check: Check::Both(check),
 };

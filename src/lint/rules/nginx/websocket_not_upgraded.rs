@@ -1,11 +1,14 @@
 use crate::lint::members::names;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink, effects};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink, effects};
 use crate::system::line::nginx::NginxEffect;
 
 /// A location is for WebSocket, but nginx does not forward the handshake.
 pub const RULE: Rule = Rule {
     name: "websocket-not-upgraded",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/websocket-not-upgraded.md"),
     check: Check::Files(check),
 };

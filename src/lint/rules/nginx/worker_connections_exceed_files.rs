@@ -1,7 +1,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::lint::proxies::{containers, processes, program};
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::{Component, ContainerClaim, Form, Id, Program, Unit};
 
 /// A worker of nginx can have only as many connections as open files. With fewer files, nginx writes a warning and
@@ -9,6 +9,9 @@ use crate::system::{Component, ContainerClaim, Form, Id, Program, Unit};
 pub const RULE: Rule = Rule {
     name: "worker-connections-exceed-files",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/worker-connections-exceed-files.md"),
     check: Check::Both(check),
 };

@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::NginxBuild;
 
 /// The user that runs the workers has to exist. Users of `nginx:1.29` and `nginx:1.29-alpine`, and those that the packages add.
 pub const RULE: Rule = Rule {
     name: "worker-user-missing",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/worker-user-missing.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::proxies::{Hops, is_amqp, proxies, written};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 
 /// Round robin distributes requests evenly, but not sessions that last for weeks.
 pub const RULE: Rule = Rule {
     name: "balance-for-long-connections",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/balance-for-long-connections.md"),
     check: Check::Both(check),
 };

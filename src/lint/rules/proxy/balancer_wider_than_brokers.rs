@@ -2,13 +2,16 @@ use rustc_hash::FxHashMap;
 
 use crate::lint::members::place;
 use crate::lint::proxies::{is_amqp, limit, next, program, proxies};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{ContainerClaim, Id, Program, Target, Unit};
 
 /// Each connection is an open file of a broker.
 pub const RULE: Rule = Rule {
     name: "balancer-wider-than-brokers",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/balancer-wider-than-brokers.md"),
     check: Check::Both(check),
 };

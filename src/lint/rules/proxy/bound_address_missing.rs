@@ -4,13 +4,16 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::balancers::{Team, teams};
 use crate::lint::members::few;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Effect, Fact};
 
 /// A container binds an address that it does not have, or several balancers bind one that no VIP has.
 pub const RULE: Rule = Rule {
     name: "bound-address-missing",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/bound-address-missing.md"),
     check: Check::Files(check),
 };

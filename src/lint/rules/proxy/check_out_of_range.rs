@@ -3,7 +3,7 @@ use std::sync::LazyLock;
 
 use crate::lint::members::place;
 use crate::lint::proxies::proxies;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema::{self, Range};
 use crate::source::Span;
 use crate::system::{Form, ProbeClaim};
@@ -13,6 +13,9 @@ use crate::system::{Form, ProbeClaim};
 pub const RULE: Rule = Rule {
     name: "check-out-of-range",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-out-of-range.md"),
     check: Check::Both(check),
 };

@@ -1,12 +1,15 @@
 use std::collections::BTreeSet;
 
 use crate::lint::members::{name_of, place};
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink, keepalived};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink, keepalived};
 
 /// A check that can take longer than the time between two.
 pub const RULE: Rule = Rule {
     name: "check-overlaps",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-overlaps.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use crate::lint::members::{names, place};
 use crate::lint::proxies::{connecting, proxies, time, unnoticed, written};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, ProxyClaim, Unit};
 use crate::values::CheckKind;
@@ -11,6 +11,9 @@ use crate::values::CheckKind;
 pub const RULE: Rule = Rule {
     name: "check-too-slow",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/check-too-slow.md"),
     check: Check::Both(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::proxies::{is_amqp, next, proxies};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::values::Mode;
 
 /// Behind proxies that forward bytes, brokers see the proxies' addresses.
 pub const RULE: Rule = Rule {
     name: "client-address-lost",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/client-address-lost.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use crate::lint::members::few;
 use crate::lint::proxies::{proxies, time, written};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Id, Unit};
 
@@ -11,6 +11,9 @@ use crate::system::{Form, Id, Unit};
 pub const RULE: Rule = Rule {
     name: "connect-timeout-too-long",
     level: Level::Advice,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/connect-timeout-too-long.md"),
     check: Check::Both(check),
 };

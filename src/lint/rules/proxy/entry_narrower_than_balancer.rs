@@ -2,7 +2,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::place;
 use crate::lint::widths::{Widths, widths};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 
 /// A session needs two connections of nginx, so the number of the balancer is enough for only half as many sessions
@@ -10,6 +10,9 @@ use crate::source::Span;
 pub const RULE: Rule = Rule {
     name: "entry-narrower-than-balancer",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/entry-narrower-than-balancer.md"),
     check: Check::Claims(check),
 };

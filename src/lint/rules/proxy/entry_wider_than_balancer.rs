@@ -2,13 +2,16 @@ use rustc_hash::FxHashSet;
 
 use crate::lint::members::place;
 use crate::lint::widths::{Widths, widths};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Connections that nginx accepts, but not the balancer behind it, wait in the kernel without an answer. The reverse is
 /// `entry-narrower-than-balancer`, which has another effect and another fix.
 pub const RULE: Rule = Rule {
     name: "entry-wider-than-balancer",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/entry-wider-than-balancer.md"),
     check: Check::Both(check),
 };

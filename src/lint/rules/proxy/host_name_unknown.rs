@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use crate::derive::Way;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Unreachable, UnreachableClaim};
 
@@ -10,6 +10,9 @@ use crate::system::{Unreachable, UnreachableClaim};
 pub const RULE: Rule = Rule {
     name: "host-name-unknown",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/host-name-unknown.md"),
     check: Check::Files(check),
 };

@@ -1,7 +1,7 @@
 use crate::lint::haproxy::{effects, others};
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, program, proxies, written};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::releases::Protocol;
 use crate::system::Program;
 use crate::system::line::haproxy::HaproxyEffect;
@@ -11,6 +11,9 @@ use crate::values::Mode;
 pub const RULE: Rule = Rule {
     name: "mode-mismatch",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/mode-mismatch.md"),
     check: Check::Both(check),
 };

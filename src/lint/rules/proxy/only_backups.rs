@@ -1,5 +1,5 @@
 use crate::lint::proxies::{program, proxies};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, Program};
 
 /// Servers that serve only while no other one can, but there is no other: nginx refuses its configuration (seen with
@@ -7,6 +7,9 @@ use crate::system::{Form, Program};
 pub const RULE: Rule = Rule {
     name: "only-backups",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/only-backups.md"),
     check: Check::Both(check),
 };

@@ -1,12 +1,15 @@
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, proxies, time};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::values::Mode;
 
 /// The outer proxy closes a request while the inner one still waits for the answer.
 pub const RULE: Rule = Rule {
     name: "outer-timeout-shorter",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/outer-timeout-shorter.md"),
     check: Check::Both(check),
 };

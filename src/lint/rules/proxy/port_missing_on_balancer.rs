@@ -2,12 +2,15 @@ use std::collections::BTreeMap;
 
 use crate::lint::balancers::{Balancer, teams};
 use crate::lint::members::{few, names};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Balancers that share a VIP forward different ports.
 pub const RULE: Rule = Rule {
     name: "port-missing-on-balancer",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/port-missing-on-balancer.md"),
     check: Check::Files(check),
 };

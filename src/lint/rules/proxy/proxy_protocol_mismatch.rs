@@ -2,7 +2,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, component, is_amqp, program, proxies};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Form, Id, Program, System};
 
@@ -18,6 +18,9 @@ struct Reader {
 pub const RULE: Rule = Rule {
     name: "proxy-protocol-mismatch",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/proxy-protocol-mismatch.md"),
     check: Check::Both(check),
 };

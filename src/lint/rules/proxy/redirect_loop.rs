@@ -1,7 +1,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::lint::proxies::proxies;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Id, ListenClaim, ProxyClaim};
 
@@ -9,6 +9,9 @@ use crate::system::{Id, ListenClaim, ProxyClaim};
 pub const RULE: Rule = Rule {
     name: "redirect-loop",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/redirect-loop.md"),
     check: Check::Claims(check),
 };

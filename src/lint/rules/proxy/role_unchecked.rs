@@ -1,7 +1,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::lint::proxies::proxies;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, Id, RoleClaim};
 use crate::values::{CheckKind, STANDBY};
 
@@ -9,6 +9,9 @@ use crate::values::{CheckKind, STANDBY};
 pub const RULE: Rule = Rule {
     name: "role-unchecked",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/role-unchecked.md"),
     check: Check::Claims(check),
 };

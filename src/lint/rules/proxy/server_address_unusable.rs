@@ -1,5 +1,5 @@
 use crate::lint::proxies::proxies;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, Id, System, Unit, Unreachable, UnreachableClaim};
 use crate::values::is_shared;
 
@@ -7,6 +7,9 @@ use crate::values::is_shared;
 pub const RULE: Rule = Rule {
     name: "server-address-unusable",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/server-address-unusable.md"),
     check: Check::Both(check),
 };

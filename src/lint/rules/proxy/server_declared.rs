@@ -1,10 +1,13 @@
 use crate::lint::proxies::{component, proxies};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// A server that is written with its address, although the topology declares it.
 pub const RULE: Rule = Rule {
     name: "server-declared",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/server-declared.md"),
     check: Check::Claims(check),
 };

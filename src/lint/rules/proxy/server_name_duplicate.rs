@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use crate::lint::proxies::proxies;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Id, Program, ProxyClaim};
 use crate::values::Mode;
@@ -10,6 +10,9 @@ use crate::values::Mode;
 pub const RULE: Rule = Rule {
     name: "server-name-duplicate",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/server-name-duplicate.md"),
     check: Check::Claims(check),
 };

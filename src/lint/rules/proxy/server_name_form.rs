@@ -1,12 +1,15 @@
 use crate::lint::patterns::fault;
 use crate::lint::proxies::proxies;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Each server name must be a host name. nginx accepts nearly every text (seen with 1.22.1: `a b`, `a*b` and `é.x`
 /// pass its own test) and compares it with the name that the browser sends.
 pub const RULE: Rule = Rule {
     name: "server-name-form",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/server-name-form.md"),
     check: Check::Claims(check),
 };

@@ -1,13 +1,16 @@
 use rustc_hash::FxHashSet;
 
 use crate::lint::proxies::program;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Host, Id, PortEvidence, Program, System, Unit, Unreachable, UnreachableClaim};
 
 /// A server of a proxy, or a check of keepalived, with a port on which its member does not listen.
 pub const RULE: Rule = Rule {
     name: "server-port-closed",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/server-port-closed.md"),
     check: Check::Files(check),
 };

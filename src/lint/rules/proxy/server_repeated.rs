@@ -3,13 +3,16 @@ use std::collections::BTreeMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::members::few;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Id, ServerAddressClaim, Unit};
 
 /// Two servers of one port with the same address: usually a copied line.
 pub const RULE: Rule = Rule {
     name: "server-repeated",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/server-repeated.md"),
     check: Check::Files(check),
 };

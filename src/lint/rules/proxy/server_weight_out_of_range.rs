@@ -1,5 +1,5 @@
 use crate::lint::proxies::{program, proxies, written};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema;
 use crate::system::Program;
 
@@ -7,6 +7,9 @@ use crate::system::Program;
 pub const RULE: Rule = Rule {
     name: "server-weight-out-of-range",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/server-weight-out-of-range.md"),
     check: Check::Both(check),
 };

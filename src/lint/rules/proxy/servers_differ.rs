@@ -3,7 +3,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::lint::balancers::{Balancer, Forwarded, teams};
 use crate::lint::members::VipWords;
 use crate::lint::proxies::is_amqp;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Effect, ForwardClaim, Id, System, Unit};
 use crate::values::NodeKind;
@@ -12,6 +12,9 @@ use crate::values::NodeKind;
 pub const RULE: Rule = Rule {
     name: "servers-differ",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/servers-differ.md"),
     check: Check::Files(check),
 };

@@ -1,10 +1,13 @@
 use crate::lint::proxies::{component, next, proxies};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// One server behind a balancer.
 pub const RULE: Rule = Rule {
     name: "single-server",
     level: Level::Advice,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/single-server.md"),
     check: Check::Claims(check),
 };

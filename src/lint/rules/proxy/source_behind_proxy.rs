@@ -3,7 +3,7 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashMap;
 
 use crate::lint::proxies::{next, program, proxies};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Id, Program};
 use crate::values::Mode;
@@ -12,6 +12,9 @@ use crate::values::Mode;
 pub const RULE: Rule = Rule {
     name: "source-behind-proxy",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/source-behind-proxy.md"),
     check: Check::Both(check),
 };

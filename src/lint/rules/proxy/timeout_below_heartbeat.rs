@@ -1,7 +1,7 @@
 use crate::derive::OWN_HEARTBEAT;
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, heartbeats, idle, is_amqp, only, proxies, time, written};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::values::Mode;
 
 /// A proxy that closes idle connections before the next heartbeat. Every half heartbeat, each side looks whether it has sent
@@ -12,6 +12,9 @@ use crate::values::Mode;
 pub const RULE: Rule = Rule {
     name: "timeout-below-heartbeat",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/timeout-below-heartbeat.md"),
     check: Check::Both(check),
 };

@@ -1,5 +1,5 @@
 use crate::lint::proxies::{component, processes, program, proxies};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Fact, Form, Program};
 
@@ -9,6 +9,9 @@ use crate::system::{Fact, Form, Program};
 pub const RULE: Rule = Rule {
     name: "timeout-zero",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/timeout-zero.md"),
     check: Check::Both(check),
 };

@@ -1,10 +1,13 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Effect;
 
 /// Linux refuses to bind an address that the machine does not have, unless `ip_nonlocal_bind` is set (ip(7)).
 pub const RULE: Rule = Rule {
     name: "vip-bound-on-backup",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/vip-bound-on-backup.md"),
     check: Check::Files(check),
 };

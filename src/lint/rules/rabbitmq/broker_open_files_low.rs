@@ -1,11 +1,14 @@
 use crate::lint::proxies::{component, containers, program};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::Program;
 
 /// A broker that runs out of open files before it runs out of memory.
 pub const RULE: Rule = Rule {
     name: "broker-open-files-low",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/broker-open-files-low.md"),
     check: Check::Both(check),
 };

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::few;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Id, Unit};
 
@@ -9,6 +9,9 @@ use crate::system::{Component, Id, Unit};
 pub const RULE: Rule = Rule {
     name: "broker-settings-differ",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/broker-settings-differ.md"),
     check: Check::Files(check),
 };

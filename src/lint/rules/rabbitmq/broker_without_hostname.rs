@@ -1,7 +1,7 @@
 use rustc_hash::FxHashSet;
 
 use crate::lint::brokers::effects;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Level, Proof, Rule, Sink};
 use crate::system::Leads;
 use crate::system::line::rabbitmq::RabbitmqEffect;
 
@@ -9,6 +9,9 @@ use crate::system::line::rabbitmq::RabbitmqEffect;
 pub const RULE: Rule = Rule {
     name: "broker-without-hostname",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::LosesData,
+    from_absence: true,
     page: include_str!("../../../../docs/rules/broker-without-hostname.md"),
     check: Check::Files(check),
 };

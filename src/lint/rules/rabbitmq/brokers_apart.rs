@@ -4,7 +4,7 @@ use rustc_hash::FxHashSet;
 
 use crate::lint::apart::apart;
 use crate::lint::members::{few, list};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::Protocol;
 use crate::system::{Component, Form, Id, ListenClaim, System, Unit};
 
@@ -12,6 +12,9 @@ use crate::system::{Component, Form, Id, ListenClaim, System, Unit};
 pub const RULE: Rule = Rule {
     name: "brokers-apart",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/brokers-apart.md"),
     check: Check::Both(check),
 };

@@ -3,7 +3,7 @@ use std::collections::BTreeSet;
 use crate::lint::brokers::effects;
 use crate::lint::members::{few, names};
 use crate::lint::proxies::carries_messages;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::line::rabbitmq::RabbitmqEffect;
 
@@ -11,6 +11,9 @@ use crate::system::line::rabbitmq::RabbitmqEffect;
 pub const RULE: Rule = Rule {
     name: "brokers-not-joined",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/brokers-not-joined.md"),
     check: Check::Files(check),
 };

@@ -4,13 +4,16 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::members::few;
 use crate::lint::proxies::{Hops, is_amqp, proxies};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{ForwardClaim, Id, ServerAddressClaim};
 
 /// Brokers behind one address, which differ only in their ports.
 pub const RULE: Rule = Rule {
     name: "brokers-on-one-machine",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/brokers-on-one-machine.md"),
     check: Check::Files(check),
 };

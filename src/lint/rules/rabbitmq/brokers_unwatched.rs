@@ -1,5 +1,5 @@
 use crate::lint::proxies::{carries_messages, next, program, proxies};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Program;
 
 /// nginx has no health checks of its own. It notices only failed connections, and a broker outside of its cluster
@@ -7,6 +7,9 @@ use crate::system::Program;
 pub const RULE: Rule = Rule {
     name: "brokers-unwatched",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/brokers-unwatched.md"),
     check: Check::Both(check),
 };

@@ -1,6 +1,6 @@
 use crate::derive::availability::majority;
 use crate::lint::brokers::effects;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::Form;
 use crate::system::line::rabbitmq::RabbitmqEffect;
 
@@ -8,6 +8,9 @@ use crate::system::line::rabbitmq::RabbitmqEffect;
 pub const RULE: Rule = Rule {
     name: "cluster-size-hint",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/cluster-size-hint.md"),
     check: Check::Both(check),
 };

@@ -1,5 +1,5 @@
 use crate::lint::brokers::release;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 
 /// A release whose channels send their first message to the previous leader of a quorum queue, once
@@ -8,6 +8,9 @@ use crate::releases::rabbitmq_has;
 pub const RULE: Rule = Rule {
     name: "confirm-never-comes",
     level: Level::Advice,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/confirm-never-comes.md"),
     check: Check::Both(check),
 };

@@ -1,5 +1,5 @@
 use crate::lint::brokers::release;
-use crate::lint::{Check, Confidence, Context, FindingBuilder, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, FindingBuilder, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::source::Spanned;
 use crate::system::{Component, Id};
@@ -9,6 +9,9 @@ use crate::values::PolicyValue;
 pub const RULE: Rule = Rule {
     name: "consumer-timeout-low",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/consumer-timeout-low.md"),
     check: Check::Both(check),
 };

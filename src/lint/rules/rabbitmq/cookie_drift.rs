@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use crate::lint::members::{How, few, names, place};
 use crate::lint::secrets::{Identity, certainly_differ};
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, CookieClaim, Effect, Id, System};
 
@@ -10,6 +10,9 @@ use crate::system::{Component, CookieClaim, Effect, Id, System};
 pub const RULE: Rule = Rule {
     name: "cookie-drift",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/cookie-drift.md"),
     check: Check::Both(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::brokers::effects;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::rabbitmq::{CookieFault, RabbitmqEffect};
 
 /// A file with the Erlang cookie whose mode or owner stops the broker.
 pub const RULE: Rule = Rule {
     name: "cookie-file-unusable",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/cookie-file-unusable.md"),
     check: Check::Files(check),
 };

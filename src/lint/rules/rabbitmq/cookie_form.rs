@@ -1,12 +1,15 @@
 use crate::lint::members::names;
 use crate::lint::secrets::used_as_cookie;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::values::SecretSource;
 
 /// A cookie that Erlang refuses: it needs 1 to 255 characters from blank to tilde (measured with OTP 23 and 29).
 pub const RULE: Rule = Rule {
     name: "cookie-form",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/cookie-form.md"),
     check: Check::Claims(check),
 };

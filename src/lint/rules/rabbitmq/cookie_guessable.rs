@@ -1,7 +1,7 @@
 use crate::lint::brokers::weak_login;
 use crate::lint::members::{few, names};
 use crate::lint::secrets::used_as_cookie;
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Fix, Level, Proof, Rule, Sink};
 use crate::redact::looks_generated;
 use crate::system::Form;
 use crate::values::SecretSource;
@@ -10,6 +10,9 @@ use crate::values::SecretSource;
 pub const RULE: Rule = Rule {
     name: "cookie-guessable",
     level: Level::Error,
+    category: Category::WeakLogin,
+    proof: Proof::Harmless,
+    from_absence: false,
     page: include_str!("../../../../docs/rules/cookie-guessable.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use crate::lint::members::{list, place};
 use crate::lint::secrets::Identity;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Form, Id, System};
 
@@ -10,6 +10,9 @@ use crate::system::{Component, Form, Id, System};
 pub const RULE: Rule = Rule {
     name: "cookie-shared",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/cookie-shared.md"),
     check: Check::Both(check),
 };

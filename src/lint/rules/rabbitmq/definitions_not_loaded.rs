@@ -1,9 +1,12 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// A broker has definitions that it does not load, or loads a file that it does not have.
 pub const RULE: Rule = Rule {
     name: "definitions-not-loaded",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/definitions-not-loaded.md"),
     check: Check::Files(check),
 };

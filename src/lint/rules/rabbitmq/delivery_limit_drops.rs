@@ -1,13 +1,16 @@
 use std::collections::BTreeSet;
 
 use crate::lint::brokers::release;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 
 /// Messages that RabbitMQ drops after some deliveries.
 pub const RULE: Rule = Rule {
     name: "delivery-limit-drops",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/delivery-limit-drops.md"),
     check: Check::Both(check),
 };

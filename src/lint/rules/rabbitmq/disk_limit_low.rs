@@ -1,12 +1,15 @@
 use crate::lint::brokers::Cluster;
 use crate::lint::settings::Settings;
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::Form;
 
 /// The disk can be full before the broker blocks publishers.
 pub const RULE: Rule = Rule {
     name: "disk-limit-low",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/disk-limit-low.md"),
     check: Check::Both(check),
 };

@@ -2,13 +2,16 @@ use std::collections::BTreeSet;
 
 use crate::derive::availability::{Minority, majority};
 use crate::lint::brokers::release;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, GuessKind};
 
 /// An even number of brokers tolerates no more failures than one broker less.
 pub const RULE: Rule = Rule {
     name: "even-brokers",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/even-brokers.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use rustc_hash::FxHashSet;
 
 use crate::lint::brokers::{has_own_image, is_newer, release};
 use crate::lint::policies::REFUSED;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{rabbitmq_has, stops_hint};
 use crate::system::Form;
 use crate::values::Version;
@@ -11,6 +11,9 @@ use crate::values::Version;
 pub const RULE: Rule = Rule {
     name: "exchange-type-unknown",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/exchange-type-unknown.md"),
     check: Check::Both(check),
 };

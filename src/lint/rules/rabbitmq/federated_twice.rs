@@ -3,12 +3,15 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashMap;
 
 use crate::lint::links::{VhostName, federations};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Messages that reach a cluster directly, and again through a third one.
 pub const RULE: Rule = Rule {
     name: "federated-twice",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/federated-twice.md"),
     check: Check::Claims(check),
 };

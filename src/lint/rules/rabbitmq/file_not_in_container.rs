@@ -1,5 +1,5 @@
 use crate::lint::brokers::effects;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::names_file;
 use crate::system::Form;
 use crate::system::line::rabbitmq::RabbitmqEffect;
@@ -9,6 +9,9 @@ use crate::system::line::rabbitmq::RabbitmqEffect;
 pub const RULE: Rule = Rule {
     name: "file-not-in-container",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/file-not-in-container.md"),
     check: Check::Both(check),
 };

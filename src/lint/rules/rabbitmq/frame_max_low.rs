@@ -1,11 +1,14 @@
 use crate::lint::brokers::release;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 
 /// Frames that are too small for clients to connect. The broker boots with any number (measured with 4.0.5 and 4.3.6).
 pub const RULE: Rule = Rule {
     name: "frame-max-low",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/frame-max-low.md"),
     check: Check::Both(check),
 };

@@ -5,7 +5,7 @@ use rustc_hash::FxHashSet;
 use crate::lint::brokers::{Cluster, weak_login};
 use crate::lint::members::{few, names};
 use crate::lint::settings::Settings;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Form, Id, SettingClaim};
 
@@ -13,6 +13,9 @@ use crate::system::{Component, Form, Id, SettingClaim};
 pub const RULE: Rule = Rule {
     name: "guest-over-network",
     level: Level::Error,
+    category: Category::WeakLogin,
+    proof: Proof::Harmless,
+    from_absence: false,
     page: include_str!("../../../../docs/rules/guest-over-network.md"),
     check: Check::Both(check),
 };

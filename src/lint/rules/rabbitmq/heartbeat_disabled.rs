@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, heartbeats, is_amqp, proxies, time};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Id};
 
@@ -11,6 +11,9 @@ use crate::system::{Component, Id};
 pub const RULE: Rule = Rule {
     name: "heartbeat-disabled",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/heartbeat-disabled.md"),
     check: Check::Both(check),
 };

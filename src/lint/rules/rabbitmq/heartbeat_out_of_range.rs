@@ -1,4 +1,4 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::schema;
 
 /// A heartbeat with which brokers close healthy connections, or notice dead ones late. `heartbeat-disabled` reports
@@ -6,6 +6,9 @@ use crate::schema;
 pub const RULE: Rule = Rule {
     name: "heartbeat-out-of-range",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/heartbeat-out-of-range.md"),
     check: Check::Both(check),
 };

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::members::few;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Spanned;
 use crate::system::{Component, HostsClaim, Id, System, Unit};
 
@@ -12,6 +12,9 @@ use crate::system::{Component, HostsClaim, Id, System, Unit};
 pub const RULE: Rule = Rule {
     name: "hosts-differ",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/hosts-differ.md"),
     check: Check::Files(check),
 };

@@ -3,13 +3,16 @@ use std::collections::BTreeMap;
 use crate::lint::guarded::between_brokers;
 use crate::lint::members::{few, list, names};
 use crate::lint::proxies::{component, next, proxies};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, Id, ProxyClaim};
 
 /// Ports by which brokers reach each other by name, balanced over all of them.
 pub const RULE: Rule = Rule {
     name: "inter-node-port-balanced",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/inter-node-port-balanced.md"),
     check: Check::Both(check),
 };

@@ -3,13 +3,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::lint::guarded::between_brokers;
 use crate::lint::members::{Places, few, names, place};
 use crate::lint::proxies::Hops;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, Id, ListenClaim, ProxyClaim};
 
 /// Ports by which brokers connect to each other, open to other machines.
 pub const RULE: Rule = Rule {
     name: "inter-node-port-published",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/inter-node-port-published.md"),
     check: Check::Both(check),
 };

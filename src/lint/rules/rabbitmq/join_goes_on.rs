@@ -1,11 +1,14 @@
 use crate::lint::brokers::release;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 
 /// A script starts a broker although it did not join its cluster.
 pub const RULE: Rule = Rule {
     name: "join-goes-on",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/join-goes-on.md"),
     check: Check::Files(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::brokers::effects;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::line::rabbitmq::{JoinFault, RabbitmqEffect};
 
 /// A script joins a broker without stopping it before, or without starting it again.
 pub const RULE: Rule = Rule {
     name: "join-incomplete",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/join-incomplete.md"),
     check: Check::Files(check),
 };

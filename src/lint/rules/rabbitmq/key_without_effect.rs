@@ -1,5 +1,5 @@
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::values::Version;
 
@@ -7,6 +7,9 @@ use crate::values::Version;
 pub const RULE: Rule = Rule {
     name: "key-without-effect",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/key-without-effect.md"),
     check: Check::Both(check),
 };

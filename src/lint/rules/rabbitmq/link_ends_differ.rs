@@ -2,13 +2,16 @@ use rustc_hash::FxHashMap;
 
 use crate::derive::{BrokerConf, QUEUE_TYPE};
 use crate::lint::links::{Federation, VhostName, federations};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Level, Proof, Rule, Sink};
 use crate::system::{Component, ExchangeClaim, Id, QueueClaim, QueuePlace, System};
 
 /// The exchange or queue at the other end of a shovel or a federation is missing, or has another type.
 pub const RULE: Rule = Rule {
     name: "link-ends-differ",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::LosesData,
+    from_absence: false,
     page: include_str!("../../../../docs/rules/link-ends-differ.md"),
     check: Check::Claims(check),
 };

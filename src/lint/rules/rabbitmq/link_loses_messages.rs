@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::SHOVEL;
 
 /// A shovel or an upstream that acknowledges messages before the other cluster has them.
 pub const RULE: Rule = Rule {
     name: "link-loses-messages",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/link-loses-messages.md"),
     check: Check::Files(check),
 };

@@ -2,7 +2,7 @@ use rustc_hash::FxHashMap;
 
 use crate::lint::brokers::release;
 use crate::lint::patterns::NameSet;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Level, Proof, Rule, Sink};
 use crate::releases::{rabbitmq_has, stops_hint};
 use crate::system::UPSTREAM;
 use crate::values::Version;
@@ -11,6 +11,9 @@ use crate::values::Version;
 pub const RULE: Rule = Rule {
     name: "link-queue-not-replicated",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::LosesData,
+    from_absence: false,
     page: include_str!("../../../../docs/rules/link-queue-not-replicated.md"),
     check: Check::Claims(check),
 };

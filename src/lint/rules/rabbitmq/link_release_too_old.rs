@@ -1,5 +1,5 @@
 use crate::lint::brokers::release;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{rabbitmq_has, stops_hint};
 use crate::system::SHOVEL;
 use crate::values::Version;
@@ -8,6 +8,9 @@ use crate::values::Version;
 pub const RULE: Rule = Rule {
     name: "link-release-too-old",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/link-release-too-old.md"),
     check: Check::Claims(check),
 };

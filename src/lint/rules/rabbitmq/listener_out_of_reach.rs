@@ -4,7 +4,7 @@ use rustc_hash::FxHashSet;
 
 use crate::lint::members::{few, names};
 use crate::lint::proxies::program;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::{Span, Spanned};
 use crate::system::{Form, Id, ListenClaim, Program, System};
 
@@ -12,6 +12,9 @@ use crate::system::{Form, Id, ListenClaim, Program, System};
 pub const RULE: Rule = Rule {
     name: "listener-out-of-reach",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/listener-out-of-reach.md"),
     check: Check::Both(check),
 };

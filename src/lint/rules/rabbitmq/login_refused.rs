@@ -3,13 +3,16 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashMap;
 
 use crate::lint::secrets::Identity;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Component, Fact, Id, LoginClaim, Origin, UserClaim};
 
 /// A program logs in with a user, a password or a vhost that the brokers do not have.
 pub const RULE: Rule = Rule {
     name: "login-refused",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/login-refused.md"),
     check: Check::Files(check),
 };

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use crate::lint::members::{few, names};
 use crate::lint::proxies::{proxies, written};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Effect, Form, Id, Unit};
 use crate::values::PolicyValue;
@@ -11,6 +11,9 @@ use crate::values::PolicyValue;
 pub const RULE: Rule = Rule {
     name: "milliseconds-too-few",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/milliseconds-too-few.md"),
     check: Check::Both(check),
 };

@@ -4,7 +4,7 @@ use crate::derive::availability::majority;
 use crate::lint::brokers::{Cluster, release_for_values};
 use crate::lint::members::list;
 use crate::lint::policies::rejected;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::source::Span;
 use crate::system::{Component, Form, Id, PolicyClaim};
@@ -14,6 +14,9 @@ use crate::values::PolicyValue;
 pub const RULE: Rule = Rule {
     name: "mirror-parameters",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/mirror-parameters.md"),
     check: Check::Both(check),
 };

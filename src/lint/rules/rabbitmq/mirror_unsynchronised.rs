@@ -1,5 +1,5 @@
 use crate::lint::brokers::release;
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::system::PolicyClaim;
 use crate::values::PolicyValue;
@@ -8,6 +8,9 @@ use crate::values::PolicyValue;
 pub const RULE: Rule = Rule {
     name: "mirror-unsynchronised",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/mirror-unsynchronised.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use rustc_hash::FxHashMap;
 
 use crate::derive::availability::majority;
 use crate::lint::brokers::release;
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::values::PolicyValue;
 
@@ -10,6 +10,9 @@ use crate::values::PolicyValue;
 pub const RULE: Rule = Rule {
     name: "mirrored-everywhere",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/mirrored-everywhere.md"),
     check: Check::Both(check),
 };

@@ -1,12 +1,15 @@
 use crate::lint::brokers::release;
 use crate::lint::deprecated::MIRRORING;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 
 /// Mirrored queues on a release in which they are deprecated.
 pub const RULE: Rule = Rule {
     name: "mirrored-queues-deprecated",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/mirrored-queues-deprecated.md"),
     check: Check::Both(check),
 };

@@ -1,9 +1,12 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Brokers that declare each other down too early, or too late.
 pub const RULE: Rule = Rule {
     name: "net-ticktime-out-of-range",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/net-ticktime-out-of-range.md"),
     check: Check::Both(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::proxies::{component, containers};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, Program};
 
 /// Without a limit, a broker calculates its watermark from the memory of the machine.
 pub const RULE: Rule = Rule {
     name: "no-memory-limit",
     level: Level::Advice,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/no-memory-limit.md"),
     check: Check::Both(check),
 };

@@ -1,11 +1,14 @@
 use rustc_hash::FxHashSet;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// A shovel or an upstream without the plugin that knows it.
 pub const RULE: Rule = Rule {
     name: "parameter-without-plugin",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/parameter-without-plugin.md"),
     check: Check::Files(check),
 };

@@ -1,12 +1,15 @@
 use crate::derive::availability::{Minority, heeds_partitions};
 use crate::lint::brokers::{Cluster, release};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::{Form, System};
 
 /// Brokers that remain separate clusters after a partition.
 pub const RULE: Rule = Rule {
     name: "partition-handling-ignore",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/partition-handling-ignore.md"),
     check: Check::Both(check),
 };

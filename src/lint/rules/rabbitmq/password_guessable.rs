@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use crate::lint::brokers::weak_login;
 use crate::lint::members::{Places, few, names};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Fix, Level, Proof, Rule, Sink};
 use crate::redact::is_tried_first;
 use crate::system::{Form, SecretId};
 use crate::values::SecretSource;
@@ -11,6 +11,9 @@ use crate::values::SecretSource;
 pub const RULE: Rule = Rule {
     name: "password-guessable",
     level: Level::Error,
+    category: Category::WeakLogin,
+    proof: Proof::Harmless,
+    from_absence: false,
     page: include_str!("../../../../docs/rules/password-guessable.md"),
     check: Check::Both(check),
 };

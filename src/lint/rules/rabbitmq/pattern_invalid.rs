@@ -4,7 +4,7 @@ use crate::lint::members::place;
 use crate::lint::patterns::{fault, is_glob};
 use crate::lint::policies::rejected;
 use crate::lint::proxies::proxies;
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, StepClaim};
 
@@ -12,6 +12,9 @@ use crate::system::{Form, StepClaim};
 pub const RULE: Rule = Rule {
     name: "pattern-invalid",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/pattern-invalid.md"),
     check: Check::Both(check),
 };

@@ -1,11 +1,14 @@
 use crate::derive::availability::Minority;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::Form;
 
 /// Each of two brokers alone is a minority.
 pub const RULE: Rule = Rule {
     name: "pause-minority-of-two",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/pause-minority-of-two.md"),
     check: Check::Both(check),
 };

@@ -1,7 +1,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::few;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::{Span, Spanned};
 use crate::system::{BrokerClaim, Component, Id, Leads, Peer, Unit};
 
@@ -9,6 +9,9 @@ use crate::system::{BrokerClaim, Component, Id, Leads, Peer, Unit};
 pub const RULE: Rule = Rule {
     name: "peer-unknown",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/peer-unknown.md"),
     check: Check::Files(check),
 };

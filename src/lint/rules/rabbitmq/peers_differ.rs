@@ -2,7 +2,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::brokers::effects;
 use crate::lint::members::{list, names};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::line::rabbitmq::RabbitmqEffect;
 use crate::system::{BrokerClaim, Component, Id, Unit};
@@ -11,6 +11,9 @@ use crate::system::{BrokerClaim, Component, Id, Unit};
 pub const RULE: Rule = Rule {
     name: "peers-differ",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/peers-differ.md"),
     check: Check::Files(check),
 };

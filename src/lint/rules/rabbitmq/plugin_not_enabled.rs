@@ -1,7 +1,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::policies::rejected;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_conf_plugin;
 use crate::source::Span;
 use crate::system::Form;
@@ -10,6 +10,9 @@ use crate::system::Form;
 pub const RULE: Rule = Rule {
     name: "plugin-not-enabled",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: true,
     page: include_str!("../../../../docs/rules/plugin-not-enabled.md"),
     check: Check::Both(check),
 };

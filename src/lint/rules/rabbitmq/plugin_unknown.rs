@@ -1,5 +1,5 @@
 use crate::lint::brokers::{ANY_RELEASE, has_own_image, is_newer, release};
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::releases::{Plugin, near_plugin, rabbitmq_plugin, stops_hint};
 use crate::system::Form;
 
@@ -7,6 +7,9 @@ use crate::system::Form;
 pub const RULE: Rule = Rule {
     name: "plugin-unknown",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/plugin-unknown.md"),
     check: Check::Both(check),
 };

@@ -1,7 +1,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lint::members::names;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Id, Unit};
 
@@ -9,6 +9,9 @@ use crate::system::{Component, Id, Unit};
 pub const RULE: Rule = Rule {
     name: "plugins-differ",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/plugins-differ.md"),
     check: Check::Files(check),
 };

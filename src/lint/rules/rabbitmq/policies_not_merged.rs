@@ -1,12 +1,15 @@
 use crate::lint::brokers::release;
 use crate::lint::policies::{Plain, nested, plain};
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{Key, rabbitmq_policy_keys};
 
 /// A policy replaces a wider one, but lacks its keys.
 pub const RULE: Rule = Rule {
     name: "policies-not-merged",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/policies-not-merged.md"),
     check: Check::Both(check),
 };

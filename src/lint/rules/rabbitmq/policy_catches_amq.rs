@@ -1,11 +1,14 @@
 use crate::lint::members::place;
 use crate::lint::patterns::Names;
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 
 /// A policy for all names, also for those that RabbitMQ gives itself.
 pub const RULE: Rule = Rule {
     name: "policy-catches-amq",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/policy-catches-amq.md"),
     check: Check::Both(check),
 };

@@ -1,4 +1,4 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::PolicyClaim;
 use crate::values::PolicyValue;
 
@@ -6,6 +6,9 @@ use crate::values::PolicyValue;
 pub const RULE: Rule = Rule {
     name: "policy-half-said",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/policy-half-said.md"),
     check: Check::Both(check),
 };

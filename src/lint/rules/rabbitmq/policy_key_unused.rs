@@ -1,6 +1,6 @@
 use crate::lint::brokers::release;
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{Key, Kinds, rabbitmq_has, rabbitmq_policy_keys};
 
 /// A key of a policy that has no effect on what the policy applies to. The broker accepts it (measured with 4.0.5 and
@@ -8,6 +8,9 @@ use crate::releases::{Key, Kinds, rabbitmq_has, rabbitmq_policy_keys};
 pub const RULE: Rule = Rule {
     name: "policy-key-unused",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/policy-key-unused.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use crate::lint::brokers::ANY_RELEASE;
 use crate::lint::deprecated::{Denied, MASTER_LOCATOR, MIRRORING};
 use crate::lint::members::place;
 use crate::lint::policies::rejected;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::releases::{Key, rabbitmq_has, rabbitmq_policy_keys};
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Form, PolicyClaim};
@@ -12,6 +12,9 @@ use crate::values::Version;
 pub const RULE: Rule = Rule {
     name: "policy-rejected-by-version",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/policy-rejected-by-version.md"),
     check: Check::Both(check),
 };

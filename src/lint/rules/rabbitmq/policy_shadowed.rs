@@ -1,10 +1,13 @@
 use crate::lint::policies::{Plain, nested, plain};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Two policies for the same names: one never applies, or the choice between them is not defined.
 pub const RULE: Rule = Rule {
     name: "policy-shadowed",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/policy-shadowed.md"),
     check: Check::Both(check),
 };

@@ -1,12 +1,15 @@
 use crate::lint::brokers::release_for_values;
 use crate::lint::policies::rejected;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{Key, rabbitmq_policy_keys};
 
 /// A value in a policy that the broker rejects.
 pub const RULE: Rule = Rule {
     name: "policy-value-invalid",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/policy-value-invalid.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use crate::derive::BrokerConf;
 use crate::lint::brokers::{release, release_for_values};
 use crate::lint::deprecated::{Denied, MASTER_LOCATOR};
 use crate::lint::policies::REFUSED;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{Key, Kinds, rabbitmq_has, rabbitmq_queue_arguments};
 use crate::system::{Form, QueueClaim};
 use crate::values::{QueueKind, Version};
@@ -11,6 +11,9 @@ use crate::values::{QueueKind, Version};
 pub const RULE: Rule = Rule {
     name: "queue-argument-refused",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/queue-argument-refused.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use rustc_hash::FxHashMap;
 
 use crate::lint::brokers::release;
 use crate::lint::patterns::NameSet;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::system::{Form, QueueClaim};
 use crate::values::QueueKind;
@@ -12,6 +12,9 @@ use crate::values::QueueKind;
 pub const RULE: Rule = Rule {
     name: "queue-not-replicated",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/queue-not-replicated.md"),
     check: Check::Both(check),
 };

@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_stops;
 
 /// An upgrade after which a queue without a type gets another type than before.
 pub const RULE: Rule = Rule {
     name: "queue-type-changes",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/queue-type-changes.md"),
     check: Check::Claims(check),
 };

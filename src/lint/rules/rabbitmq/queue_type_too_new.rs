@@ -1,5 +1,5 @@
 use crate::lint::brokers::release;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{rabbitmq_has, stops_hint};
 use crate::system::Form;
 use crate::values::{QueueKind, Version};
@@ -8,6 +8,9 @@ use crate::values::{QueueKind, Version};
 pub const RULE: Rule = Rule {
     name: "queue-type-too-new",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/queue-type-too-new.md"),
     check: Check::Both(check),
 };

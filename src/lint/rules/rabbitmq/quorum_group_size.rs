@@ -1,13 +1,16 @@
 use rustc_hash::FxHashMap;
 
 use crate::lint::brokers::Cluster;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 
 /// Quorum queues with a number of replicas that tolerates no failure, or that is higher than the number of brokers.
 pub const RULE: Rule = Rule {
     name: "quorum-group-size",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/quorum-group-size.md"),
     check: Check::Both(check),
 };

@@ -1,11 +1,14 @@
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::values::QueueKind;
 
 /// A temporary quorum queue or stream. An import silently drops it (measured with 3.10.8, 4.0.5 and 4.3.6).
 pub const RULE: Rule = Rule {
     name: "quorum-queue-not-durable",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/quorum-queue-not-durable.md"),
     check: Check::Both(check),
 };

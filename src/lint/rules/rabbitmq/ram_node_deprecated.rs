@@ -1,6 +1,6 @@
 use crate::lint::brokers::release;
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::system::Form;
 use crate::values::NodeKind;
@@ -9,6 +9,9 @@ use crate::values::NodeKind;
 pub const RULE: Rule = Rule {
     name: "ram-node-deprecated",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/ram-node-deprecated.md"),
     check: Check::Both(check),
 };

@@ -1,5 +1,5 @@
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::Form;
 use crate::values::NodeKind;
 
@@ -7,6 +7,9 @@ use crate::values::NodeKind;
 pub const RULE: Rule = Rule {
     name: "ram-node-removed",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/ram-node-removed.md"),
     check: Check::Both(check),
 };

@@ -1,6 +1,6 @@
 use rustc_hash::FxHashMap;
 
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Id, SettingClaim};
 
@@ -8,6 +8,9 @@ use crate::system::{Component, Id, SettingClaim};
 pub const RULE: Rule = Rule {
     name: "setting-conflict",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/setting-conflict.md"),
     check: Check::Claims(check),
 };

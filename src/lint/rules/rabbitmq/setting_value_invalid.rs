@@ -1,5 +1,5 @@
 use crate::lint::brokers::{is_newer, release};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{ConfKey, rabbitmq_conf_key, rabbitmq_conf_value};
 use crate::suggest::closest;
 use crate::system::SettingClaim;
@@ -8,6 +8,9 @@ use crate::system::SettingClaim;
 pub const RULE: Rule = Rule {
     name: "setting-value-invalid",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/setting-value-invalid.md"),
     check: Check::Both(check),
 };

@@ -1,4 +1,4 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::ParameterClaim;
 use crate::values::PolicyValue;
@@ -7,6 +7,9 @@ use crate::values::PolicyValue;
 pub const RULE: Rule = Rule {
     name: "shovel-invalid",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/shovel-invalid.md"),
     check: Check::Files(check),
 };

@@ -1,7 +1,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::lint::patterns::Names;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::{Span, Spanned};
 use crate::system::{Component, Id, ParameterClaim, QueuePlace, SHOVEL, System};
 use crate::values::PolicyValue;
@@ -10,6 +10,9 @@ use crate::values::PolicyValue;
 pub const RULE: Rule = Rule {
     name: "shovel-loop",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/shovel-loop.md"),
     check: Check::Both(check),
 };

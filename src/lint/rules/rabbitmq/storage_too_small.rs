@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::values::size;
 
 /// A volume on Kubernetes that never has as much free space as its broker demands.
 pub const RULE: Rule = Rule {
     name: "storage-too-small",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/storage-too-small.md"),
     check: Check::Claims(check),
 };

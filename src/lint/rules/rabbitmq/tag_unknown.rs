@@ -1,9 +1,12 @@
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 
 /// A tag of a user that RabbitMQ does not know.
 pub const RULE: Rule = Rule {
     name: "tag-unknown",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/tag-unknown.md"),
     check: Check::Both(check),
 };

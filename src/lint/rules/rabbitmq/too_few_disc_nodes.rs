@@ -1,6 +1,6 @@
 use crate::lint::brokers::release;
 use crate::lint::members::{names, place};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::values::NodeKind;
 
@@ -8,6 +8,9 @@ use crate::values::NodeKind;
 pub const RULE: Rule = Rule {
     name: "too-few-disc-nodes",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/too-few-disc-nodes.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use crate::lint::brokers::release;
 use crate::lint::deprecated::{Denied, TRANSIENT_QUEUES};
 use crate::lint::members::place;
 use crate::lint::settings::Settings;
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::values::QueueKind;
 
@@ -10,6 +10,9 @@ use crate::values::QueueKind;
 pub const RULE: Rule = Rule {
     name: "transient-queue",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/transient-queue.md"),
     check: Check::Both(check),
 };

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use crate::lint::brokers::{ANY_RELEASE, has_own_image};
 use crate::lint::members::place;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{ConfKey, Takers, near_conf_keys, rabbitmq_conf_key, stops_hint};
 use crate::system::{Component, Form, SettingClaim};
 use crate::values::Version;
@@ -11,6 +11,9 @@ use crate::values::Version;
 pub const RULE: Rule = Rule {
     name: "unknown-rabbitmq-key",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/unknown-rabbitmq-key.md"),
     check: Check::Both(check),
 };

@@ -1,6 +1,6 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::ALL_UPSTREAMS;
 use crate::values::PolicyValue;
 
@@ -8,6 +8,9 @@ use crate::values::PolicyValue;
 pub const RULE: Rule = Rule {
     name: "upstream-unknown",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/upstream-unknown.md"),
     check: Check::Both(check),
 };

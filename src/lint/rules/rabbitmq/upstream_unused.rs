@@ -1,11 +1,14 @@
 use crate::lint::links::{federated, is_used};
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{Form, UPSTREAM};
 
 /// An upstream from which nothing is federated.
 pub const RULE: Rule = Rule {
     name: "upstream-unused",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/upstream-unused.md"),
     check: Check::Both(check),
 };

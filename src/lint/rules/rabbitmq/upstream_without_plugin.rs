@@ -1,6 +1,6 @@
 use rustc_hash::FxHashSet;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::system::UPSTREAM;
 
@@ -8,6 +8,9 @@ use crate::system::UPSTREAM;
 pub const RULE: Rule = Rule {
     name: "upstream-without-plugin",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/upstream-without-plugin.md"),
     check: Check::Claims(check),
 };

@@ -4,7 +4,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::brokers::{Cluster, release};
 use crate::lint::members::few;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::system::{Component, Form, Id, System, UserClaim, VhostClaim};
 use crate::values::Permission;
@@ -13,6 +13,9 @@ use crate::values::Permission;
 pub const RULE: Rule = Rule {
     name: "user-locked-out",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/user-locked-out.md"),
     check: Check::Both(check),
 };

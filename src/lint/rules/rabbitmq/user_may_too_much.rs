@@ -1,13 +1,16 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::lint::patterns::Names;
-use crate::lint::{Check, Confidence, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::system::UserClaim;
 
 /// A user with more rights than an application needs.
 pub const RULE: Rule = Rule {
     name: "user-may-too-much",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/user-may-too-much.md"),
     check: Check::Both(check),
 };

@@ -1,11 +1,14 @@
 use rustc_hash::FxHashSet;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// A user whose name contains a colon: HTTP does not support this, and usually it is `NAME:PASSWORD`.
 pub const RULE: Rule = Rule {
     name: "user-name-colon",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/user-name-colon.md"),
     check: Check::Both(check),
 };

@@ -1,9 +1,12 @@
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 
 /// A name of a virtual host that clients often write incorrectly.
 pub const RULE: Rule = Rule {
     name: "vhost-name-awkward",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/vhost-name-awkward.md"),
     check: Check::Both(check),
 };

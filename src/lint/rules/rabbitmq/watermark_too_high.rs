@@ -1,5 +1,5 @@
 use crate::lint::settings::Settings;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_conf_value;
 use crate::source::Spanned;
 use crate::system::SettingClaim;
@@ -8,6 +8,9 @@ use crate::system::SettingClaim;
 pub const RULE: Rule = Rule {
     name: "watermark-too-high",
     level: Level::Warning,
+    category: Category::Mistake,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/watermark-too-high.md"),
     check: Check::Both(check),
 };

@@ -1,12 +1,15 @@
 use std::collections::BTreeSet;
 
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::values::x509::Certificate;
 
 /// A certificate is not valid today, or expires soon. Never an error: the date must not decide what a build writes.
 pub const RULE: Rule = Rule {
     name: "certificate-expired",
     level: Level::Warning,
+    category: Category::Checkout,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/certificate-expired.md"),
     check: Check::Claims(check),
 };

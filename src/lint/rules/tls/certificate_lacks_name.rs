@@ -1,12 +1,15 @@
 use std::collections::BTreeSet;
 
 use crate::lint::proxies::proxies;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// The certificate of a port is not for one of its host names.
 pub const RULE: Rule = Rule {
     name: "certificate-lacks-name",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/certificate-lacks-name.md"),
     check: Check::Claims(check),
 };

@@ -1,10 +1,13 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::values::x509::Trust;
 
 /// hacc cannot check a certificate or its key.
 pub const RULE: Rule = Rule {
     name: "certificate-unchecked",
     level: Level::Advice,
+    category: Category::Checkout,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/certificate-unchecked.md"),
     check: Check::Claims(check),
 };

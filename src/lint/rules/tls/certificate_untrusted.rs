@@ -1,11 +1,14 @@
 use crate::lint::chains::Chain;
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::values::x509::{Certificate, Purpose, Trust};
 
 /// A program of the topology refuses the certificate of another one.
 pub const RULE: Rule = Rule {
     name: "certificate-untrusted",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/certificate-untrusted.md"),
     check: Check::Claims(check),
 };

@@ -1,9 +1,12 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// A file of `tls` is missing, or lacks its part.
 pub const RULE: Rule = Rule {
     name: "tls-file-unusable",
     level: Level::Warning,
+    category: Category::Checkout,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/tls-file-unusable.md"),
     check: Check::Claims(check),
 };

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::list;
-use crate::lint::{Check, Context, Fix, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Component, Id};
 
@@ -9,6 +9,9 @@ use crate::system::{Component, Id};
 pub const RULE: Rule = Rule {
     name: "tls-incomplete",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Breaks(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/tls-incomplete.md"),
     check: Check::Both(check),
 };

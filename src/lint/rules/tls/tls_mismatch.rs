@@ -3,7 +3,7 @@ use rustc_hash::FxHashMap;
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, component, program, proxies};
 use crate::lint::settings::Settings;
-use crate::lint::{Check, Confidence, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{Protocol, SERVICES, Service};
 use crate::source::Span;
 use crate::system::{Form, Id, ListenClaim, Program, ProxyClaim, System, TlsClaim};
@@ -13,6 +13,9 @@ use crate::values::Mode;
 pub const RULE: Rule = Rule {
     name: "tls-mismatch",
     level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Fatal(Extent::Section),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/tls-mismatch.md"),
     check: Check::Both(check),
 };

@@ -1,9 +1,12 @@
-use crate::lint::{Check, Context, Level, Rule, Sink};
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Versions of TLS that current clients refuse and attackers can break.
 pub const RULE: Rule = Rule {
     name: "tls-version-old",
     level: Level::Warning,
+    category: Category::Hygiene,
+    proof: Proof::OnlyErrors(Extent::File),
+    from_absence: false,
     page: include_str!("../../../../docs/rules/tls-version-old.md"),
     check: Check::Both(check),
 };
