@@ -1,11 +1,9 @@
-//! What follows from the claims: ways, groups, ports, and the graph.
+//! What follows from the claims: ways, groups and ports.
 
 use std::fmt::Write as _;
 
 use camino::Utf8Path;
-use hacc::derive::graph::{Edge, Graph, Vertex};
 use hacc::derive::{Derived, Evidence, Way};
-use hacc::report::dot;
 use hacc::source::SourceMap;
 use hacc::system::{Lock, System};
 use hacc::topology::build;
@@ -189,80 +187,6 @@ fn ports_of_the_hosts_own_network() {
     let asked = shown(asked);
     for line in ["mq1 management 10.0.0.1\n", "mq1 prometheus 10.0.0.1\n", "lb1 stats 127.0.0.1 10.0.0.1\n"] {
         assert!(asked.contains(line), "{asked}");
-    }
-}
-
-#[test]
-fn the_graph_has_every_thing_once() {
-    let rest = r#"
-        haproxy "lb" version="2.6.12" on="vm" {
-            attach "front"; attach "mq"; node "lb1"; node "lb2"
-            listen "amqp" port=5600 to="mq/amqp" { publish bind="0.0.0.0" }
-            vip "entry" "172.30.8.100"
-        }
-        nginx "edge" version="1.26.3" on="vm" { attach "front"; stream "amqp" port=5600 to="lb/amqp" }"#;
-    let system = with("node \"mq1\"; node \"mq2\"", rest);
-    let graph = Graph::of(&system);
-    let vips = graph.graph.node_weights().filter(|vertex| matches!(vertex, Vertex::Vip(..))).count();
-    assert_eq!(vips, 1);
-    let things = system.hosts.len() + system.segments.len() + system.units.len() + system.listens.len();
-    assert_eq!(graph.graph.node_count(), things + 1);
-    let count = |wanted: fn(&Edge) -> bool| graph.graph.edge_weights().filter(|edge| wanted(edge)).count();
-    assert_eq!(
-        count(|edge| matches!(edge, Edge::Forward(_))),
-        2 * 2 + 1,
-        "each balancer to each broker, nginx to the VIP"
-    );
-    assert_eq!(count(|edge| matches!(edge, Edge::Held(_))), 2);
-    assert_eq!(count(|edge| matches!(edge, Edge::Publish(_))), 2);
-    insta::assert_snapshot!(dot(&system, &graph));
-}
-
-#[test]
-fn dot_is_well_formed_whatever_things_are_called() {
-    let odd = r#"a"b\\c]>{}&lt;\u{e9}\n\u{1b}"#;
-    let text = format!(
-        "topology \"t\"\nhost \"vm\" address=\"10.0.0.1\"\nnetwork \"n\" on=\"vm\" subnet=\"172.30.8.0/24\"\n\
-         haproxy \"lb\" version=\"2.6.12\" on=\"vm\" {{ attach \"n\"; node \"lb1\" }}\n// {odd}"
-    );
-    let mut system = system(&text);
-    let evil = "a\"b\\c]>{}&lt;é\n\u{1b}\0-> x;";
-    system.name.value = evil.to_owned();
-    let ids: Vec<_> = system.units.iter().map(|(id, _)| id).collect();
-    for id in ids {
-        evil.clone_into(&mut system.units[id].name.value);
-    }
-    let ids: Vec<_> = system.segments.iter().map(|(id, _)| id).collect();
-    for id in ids {
-        evil.clone_into(&mut system.segments[id].name.value);
-    }
-    let text = dot(&system, &Graph::of(&system));
-    // Outside of quoted strings nothing of the names is left, and every string is closed on its line.
-    for line in text.lines() {
-        let mut outside = String::new();
-        let (mut quoted, mut escaped) = (false, false);
-        for c in line.chars() {
-            match (quoted, escaped, c) {
-                (true, false, '\\') => escaped = true,
-                (true, true, _) => escaped = false,
-                (_, false, '"') => quoted = !quoted,
-                (false, ..) => outside.push(c),
-                _ => {}
-            }
-        }
-        assert!(!quoted, "{line}");
-        assert!(outside.chars().all(|c| c.is_ascii_alphanumeric() || " _=,;[]{}->".contains(c)), "{outside}");
-        assert!(!line.contains(|c: char| c.is_control()), "{line:?}");
-    }
-    if let Ok(mut child) = std::process::Command::new("dot")
-        .arg("-Tplain")
-        .stdin(std::process::Stdio::piped())
-        .stdout(std::process::Stdio::null())
-        .spawn()
-    {
-        use std::io::Write as _;
-        child.stdin.take().unwrap().write_all(text.as_bytes()).unwrap();
-        assert!(child.wait().unwrap().success(), "{text}");
     }
 }
 

@@ -1,4 +1,7 @@
-//! Pictures of a cluster: as Mermaid and as SVG. (DOT is in `derive`.)
+//! Pictures of a cluster: as DOT, as Mermaid and as SVG.
+
+mod graphviz;
+mod layout;
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -97,34 +100,56 @@ fn everything_that_is_drawn_is_told() {
     let has = |text: &str| texts.iter().any(|(_, content)| content == text);
     for text in [
         "shop",
-        "gate",
+        "host gate",
         "192.168.1.30",
-        "dmz",
-        "172.30.4.0/24",
+        "mq 172.30.4.0/24",
         "orders",
         "rabbitmq 3.13.7",
         "registry.local/mq:3.13.7",
         "o3",
         "172.30.4.4",
         "VIP 172.30.2.100",
-        "lb3: priority 248, VRID 118",
+        "front, VRID 118",
+        "priority 248",
         "amqp :5600 · logs :5601",
-        "0.0.0.0:5673",
-        "→ o3 amqp",
-        "127.0.0.1:15671",
-        "this host only",
+        "0.0.0.0:5673 → amqp",
+        "127.0.0.1:15671 → management",
         "amqp :5700 → :5600",
-        "amqp :5600 → :5671",
+        "amqp :5600 → :5671, :5672, :5673",
         "logs :5601 → g2 :5672",
         "unreachable",
-        "forwards connections",
-        "can be held by",
+        "held by",
     ] {
         assert!(has(text), "{text:?} is missing");
     }
     let titles: Vec<&str> = texts.iter().filter(|(name, _)| name == "title").map(|(_, text)| text.as_str()).collect();
-    assert!(titles.contains(&"orders: rabbitmq 3.13.7, image registry.local/mq:3.13.7"), "{titles:?}");
+    assert!(titles.contains(&"lb cannot reach logs"), "{titles:?}");
     assert!(titles.contains(&"VIP 172.30.2.100 can be held by lb"), "{titles:?}");
+}
+
+/// Each example with its picture.
+fn examples(format: &str) -> Vec<(String, String)> {
+    let root = Utf8Path::new(env!("CARGO_MANIFEST_DIR")).join("examples");
+    let folders = [root.join("environments"), root].into_iter().flat_map(|folder| folder.read_dir_utf8().unwrap());
+    let paths = folders.map(|entry| entry.unwrap().path().join("topo.kdl")).filter(|path| path.exists());
+    let drawn: Vec<_> = paths
+        .map(|path| {
+            let said = hacc(&["graph", "--format", format, path.as_str()]);
+            assert!(said.status.success(), "{said:?}");
+            (path.into_string(), String::from_utf8(said.stdout).unwrap())
+        })
+        .collect();
+    assert!(drawn.len() >= 15);
+    drawn
+}
+
+#[test]
+fn one_arrow_for_each_pair_of_components_and_none_within_a_cluster() {
+    let said = hacc(&["graph", "--format=svg", concat!(env!("CARGO_MANIFEST_DIR"), "/examples/patroni/topo.kdl")]);
+    let picture = String::from_utf8(said.stdout).unwrap();
+    let lines = picture.lines().filter(|line| line.contains("<path class=\"line"));
+    let arrows: Vec<&str> = lines.map(|line| line.split(['<', '>']).nth(4).unwrap()).collect();
+    assert_eq!(arrows, ["VIP 192.168.10.100 can be held by lb", "lb connects to pg", "pg connects to pg-etcd"]);
 }
 
 /// Reads what is written; panics where XML is not well-formed, or has an element or attribute that no picture needs.
@@ -203,7 +228,7 @@ fn flowchart(text: &str) {
         assert!(parts.len() % 2 == 1, "a quote is closed on its line: {line}");
         for (n, part) in parts.iter().enumerate() {
             if n % 2 == 0 {
-                let part = part.replace("subgraph ", "").replace("end", "");
+                let part = part.replace("subgraph ", "").replace("direction TB", "").replace("end", "");
                 let fine = |c: char| c.is_ascii_digit() || " hnipcu[](){}/\\|-.>".contains(c);
                 assert!(part.chars().all(fine), "{part:?} in {line}");
                 continue;
@@ -290,7 +315,7 @@ fn many_units_are_few_lines() {
         both(&system(&(text + "}\n")))
     };
     let [chart, picture] = cluster(100, 100);
-    assert_eq!(chart.lines().filter(|line| line.contains(" -")).count(), 3, "one to forward, two to the network");
+    assert_eq!(chart.lines().filter(|line| line.contains(" -")).count(), 1);
     assert!(chart.len() < 50_000, "{}", chart.len());
     let [_, half] = cluster(50, 50);
     assert!(picture.len() < 2 * half.len(), "{} and {}", picture.len(), half.len());

@@ -1,7 +1,6 @@
 use clap::ValueEnum;
 
 use crate::check::check;
-use crate::derive::graph::Graph;
 use crate::report;
 use crate::source::SourceMap;
 use crate::store::LockFile;
@@ -40,7 +39,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
         Ok(checked) => {
             let (system, derived) = (&checked.system, &checked.derived);
             output::result(&match arguments.format {
-                Format::Dot => report::dot(system, &Graph::of(system)),
+                Format::Dot => report::dot(system, derived),
                 Format::Mermaid => report::mermaid(system, derived),
                 Format::Svg => report::svg(system, derived),
             });

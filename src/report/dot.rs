@@ -1,150 +1,96 @@
-use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::{Display, Write};
-use std::net::IpAddr;
+use std::collections::BTreeSet;
+use std::fmt::Write;
 
-use petgraph::visit::EdgeRef;
+use crate::derive::Derived;
+use crate::system::System;
 
-use crate::derive::graph::{Edge, Graph, Vertex};
-use crate::system::{Fact, Id, ListenClaim, Segment, System, Unit};
+use super::scene::{Card, Kind, Line, Scene, Sort};
 
-/// The cluster as a DOT graph: a box around each host, networks as ellipses, units as boxes, virtual addresses as
-/// octagons; edges show attached networks, forwarded connections and published ports.
+/// The colours of components, in turn: members have the colour of their row.
+const COLOURS: [&str; 6] = ["#ddf4ff", "#dafbe1", "#fbefff", "#ffe7d1", "#d5f5f2", "#ffe3ee"];
+/// Members beside each other on one host.
+const ABREAST: usize = 3;
+
+/// The cluster as a DOT graph: components and virtual addresses in a column with the arrows, and beside it a box for
+/// each host, with each member at the height of its component.
 #[must_use]
-pub fn dot(system: &System, graph: &Graph) -> String {
-    let mut out = String::new();
-    let _ = writeln!(out, "digraph {} {{", quote(&system.name.value));
-    out.push_str("  rankdir=LR;\n  compound=true;\n  node [fontname=\"sans-serif\"];\n  edge [fontname=\"sans-serif\", fontsize=10];\n");
-    boxes(system, graph, &mut out);
-    for edge in graph.graph.edge_references() {
-        if let (Some(from), Some(to)) = (graph.graph.node_weight(edge.source()), graph.graph.node_weight(edge.target()))
-        {
-            draw(system, *edge.weight(), *from, *to, &mut out);
+pub fn dot(system: &System, derived: &Derived) -> String {
+    let scene = Scene::of(system, derived, BTreeSet::new());
+    let mut out = format!("digraph \"{}\" {{\n", escaped(&system.name.value));
+    // Without `newrank`, Graphviz ranks each host alone, and cannot align their rows.
+    out.push_str(
+        "  graph [newrank=true, ranksep=\"0.2\", nodesep=\"0.2\"];\n  \
+         node [fontname=\"sans-serif\", fontsize=10, shape=box, style=filled];\n  \
+         edge [fontname=\"sans-serif\", fontsize=9];\n",
+    );
+    let _ = writeln!(out, "  r0 [shape=plaintext, style=solid, group=rows, label=\"{}\"];", lines(&scene.corner));
+    // Invisible edges give each row its rank. Rank 0 has the heads of the columns.
+    let mut columns = vec![(0_usize, String::new()); scene.hosts.len()];
+    for (rank, row) in (1_usize..).zip(&scene.rows) {
+        let (shape, colour) = match row.sort {
+            Sort::Vip => ("style=\"filled,rounded\", ", "#fff1b8"),
+            Sort::Component => ("", COLOURS[rank % COLOURS.len()]),
+            Sort::Elsewhere => ("style=dashed, ", "white"),
+        };
+        let _ = writeln!(out, "  r{rank} [{shape}group=rows, fillcolor=\"{colour}\", label=\"{}\"];", lines(&row.head));
+        let _ = writeln!(out, "  r{} -> r{rank} [style=invis, weight=100];", rank - 1);
+        for (host, cards) in &row.cells {
+            let (above, text) = &mut columns[*host];
+            let _ = writeln!(
+                text,
+                "    h{host}_{rank} [shape=record, {shape}group=h{host}, fillcolor=\"{colour}\", label=\"{}\"];\n    \
+                 h{host}_{above} -> h{host}_{rank} [style=invis, minlen={}];",
+                record(cards),
+                rank - *above
+            );
+            *above = rank;
         }
+    }
+    let mut heads = String::from("r0");
+    for (host, (card, (_, cells))) in scene.hosts.iter().zip(columns).enumerate() {
+        let _ = writeln!(
+            out,
+            "  subgraph cluster_h{host} {{\n    graph [style=\"filled,rounded\", color=gray70, fillcolor=gray97];\n    \
+             h{host}_0 [shape=plaintext, style=solid, group=h{host}, label=\"{}\"];\n{cells}  }}",
+            lines(card)
+        );
+        let _ = write!(heads, " -> h{host}_0");
+    }
+    let _ = writeln!(out, "  {{ rank=same; edge [style=invis]; {heads}; }}");
+    for arrow in &scene.arrows {
+        let style = match arrow.kind {
+            Kind::Forward => "",
+            Kind::NoWay => ", style=dashed, color=red",
+            Kind::Held => ", style=dashed",
+        };
+        // An edge that led upwards would contradict the ranks.
+        let back = if arrow.from > arrow.to { ", dir=back" } else { "" };
+        let (upper, lower) = (arrow.from.min(arrow.to) + 1, arrow.from.max(arrow.to) + 1);
+        let _ = writeln!(out, "  r{upper} -> r{lower} [label=\"  {}\"{style}{back}];", lines(&arrow.label));
     }
     out.push_str("}\n");
     out
 }
 
-/// Vertices, host by host. A virtual address is in the box of its network's host.
-fn boxes(system: &System, graph: &Graph, out: &mut String) {
-    let mut inside: BTreeMap<usize, Vec<Vertex>> = BTreeMap::new();
-    for vertex in graph.graph.node_weights() {
-        let host = match vertex {
-            Vertex::Host(id) => Some(*id),
-            Vertex::Segment(id) | Vertex::Vip(_, id) => system.segments[*id].host(),
-            Vertex::Unit(id) => Some(system.units[*id].host),
-            Vertex::Elsewhere(_) => None,
-            Vertex::Listen(_) => continue,
-        };
-        inside.entry(host.map_or(usize::MAX, Id::index)).or_default().push(*vertex);
-    }
-    let mut ports: BTreeMap<Id<Unit>, Vec<&ListenClaim>> = BTreeMap::new();
-    for listen in system.listens.values() {
-        ports.entry(listen.unit).or_default().push(listen);
-    }
-    let published: BTreeSet<_> = system.publishes.values().map(|publish| publish.host).collect();
-    for (id, host) in system.hosts.iter() {
-        let label = format!("{}\n{}", host.name.value, shown(&host.address));
-        let _ = writeln!(out, "  subgraph cluster_h{} {{\n    label={};", id.index(), quote(&label));
-        for vertex in inside.get(&id.index()).into_iter().flatten() {
-            let (shape, label) = match vertex {
-                // The host's own ports, where edges of published ports begin. Without any, an invisible point keeps the
-                // box.
-                Vertex::Host(id) if published.contains(id) => ("cds", "published ports".to_owned()),
-                Vertex::Host(_) => ("point, style=invis", String::new()),
-                Vertex::Segment(id) => ("ellipse", network(system, *id)),
-                Vertex::Vip(ip, _) => ("octagon", format!("VIP {ip}")),
-                Vertex::Unit(id) => {
-                    let unit = &system.units[*id];
-                    let component = &system.components[unit.component];
-                    let version = shown(&component.release.version);
-                    let mut label = format!("{}\n{} {version}", unit.name.value, component.program.word());
-                    for listen in ports.get(id).into_iter().flatten() {
-                        let _ = write!(label, "\n{} :{}", listen.name, shown(&listen.port));
-                    }
-                    ("box", label)
-                }
-                Vertex::Elsewhere(_) | Vertex::Listen(_) => continue,
-            };
-            let _ = writeln!(out, "    {} [shape={shape}, label={}];", name(system, *vertex), quote(&label));
-        }
-        out.push_str("  }\n");
-    }
-    for vertex in inside.get(&usize::MAX).into_iter().flatten() {
-        let (shape, label) = match vertex {
-            Vertex::Elsewhere(ip) => ("box, style=dashed", format!("{ip}\nelsewhere")),
-            Vertex::Segment(id) => ("ellipse", network(system, *id)),
-            Vertex::Vip(ip, _) => ("octagon", format!("VIP {ip}")),
-            Vertex::Host(_) | Vertex::Unit(_) | Vertex::Listen(_) => continue,
-        };
-        let _ = writeln!(out, "  {} [shape={shape}, label={}];", name(system, *vertex), quote(&label));
-    }
+/// The label of a record with a field for each card.
+fn record(cards: &[Card]) -> String {
+    let row = |cards: &[Card]| cards.iter().map(|card| lines(card)).collect::<Vec<_>>().join("|");
+    format!("{{{{{}}}}}", cards.chunks(ABREAST).map(row).collect::<Vec<_>>().join("}|{"))
 }
 
-fn network(system: &System, id: Id<Segment>) -> String {
-    let segment = &system.segments[id];
-    format!("{}\n{}", segment.name.value, shown(&segment.subnet))
+fn lines(card: &[Line]) -> String {
+    card.iter().map(|line| escaped(&line.text)).collect::<Vec<_>>().join("\\n")
 }
 
-fn draw(system: &System, edge: Edge, from: Vertex, to: Vertex, out: &mut String) {
-    let (label, style) = match edge {
-        Edge::Runs | Edge::Serves => return,
-        Edge::Attach(id) => (shown(&system.addresses[id].ip), "dir=none, style=dotted"),
-        Edge::Held(id) => (format!("priority {}", shown(&system.vrrps[id].priority)), "style=dashed"),
-        Edge::Forward(id) => {
-            let forward = &system.forwards[id];
-            match forward.listen.map(|listen| &system.listens[listen]) {
-                Some(from) => (format!("{} :{} → {}", from.name, shown(&from.port), forward.to.value), ""),
-                None => (format!("→ {}", forward.to.value), ""),
-            }
-        }
-        Edge::Publish(id) => {
-            let publish = &system.publishes[id];
-            let port = &system.listens[publish.listen].port;
-            (format!("{}:{} → :{}", shown(&publish.bind), shown(&publish.port), shown(port)), "color=gray")
-        }
-    };
-    let comma = if style.is_empty() { "" } else { ", " };
-    let _ = writeln!(out, "  {} -> {} [label={}{comma}{style}];", name(system, from), name(system, to), quote(&label));
-}
-
-/// A name in DOT, made only from numbers, so that it is always valid. A port is drawn as a part of its unit.
-fn name(system: &System, vertex: Vertex) -> String {
-    match vertex {
-        Vertex::Host(id) => format!("h{}", id.index()),
-        Vertex::Segment(id) => format!("n{}", id.index()),
-        Vertex::Unit(id) => format!("u{}", id.index()),
-        Vertex::Listen(id) => format!("u{}", system.listens[id].unit.index()),
-        Vertex::Vip(ip, id) => format!("v{}_{}", id.index(), number(ip)),
-        Vertex::Elsewhere(ip) => format!("e{}", number(ip)),
-    }
-}
-
-/// The address as one number.
-fn number(ip: IpAddr) -> u128 {
-    match ip {
-        IpAddr::V4(ip) => u32::from(ip).into(),
-        IpAddr::V6(ip) => ip.into(),
-    }
-}
-
-fn shown<T: Display>(fact: &Fact<T>) -> String {
-    fact.known().map_or_else(|| "?".to_owned(), ToString::to_string)
-}
-
-/// A quoted string: DOT reads backslashes and, in labels, HTML entities too.
-fn quote(text: &str) -> String {
-    let mut quoted = String::with_capacity(text.len() + 2);
-    quoted.push('"');
+/// Text within quotes: DOT reads backslashes, in labels also HTML entities, and in records the marks of fields.
+fn escaped(text: &str) -> String {
+    let mut out = String::with_capacity(text.len());
     for c in text.chars() {
         match c {
-            '"' => quoted.push_str("\\\""),
-            '\\' => quoted.push_str("\\\\"),
-            '&' => quoted.push_str("&amp;"),
-            '\n' => quoted.push_str("\\n"),
-            c => quoted.push(super::clean::substitute(c, false).unwrap_or(c)),
+            '"' | '\\' | '{' | '}' | '|' | '<' | '>' => out.extend(['\\', c]),
+            '&' => out.push_str("&amp;"),
+            c => out.push(super::clean::substitute(c, false).unwrap_or(c)),
         }
     }
-    quoted.push('"');
-    quoted
+    out
 }

@@ -1,384 +1,123 @@
-mod elsewhere;
+//! What a picture shows, in every format: a table with a column for each host and a row for each component.
+//!
+//! Arrows connect rows. So a hundred balancers in front of a hundred brokers have one arrow, on any number of hosts.
+
+mod arrows;
+mod order;
+mod rows;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::{Display, Write};
-use std::net::IpAddr;
 
-use rustc_hash::FxHashMap;
-
-use crate::derive::{Derived, Way};
+use crate::derive::Derived;
 use crate::prove::Thing;
-use crate::system::{Component, Fact, ForwardClaim, Host, Id, PublishClaim, Segment, System, Unit, VrrpClaim};
+use crate::system::System;
 
-pub(super) use elsewhere::Outside;
-
-/// How many names or ports a label shows; the rest are counted.
-const NAMED: usize = 3;
-
-/// The content of a picture for people: units of one component on one host share a frame, and equal connections share
-/// an arrow. A hundred balancers in front of a hundred brokers are two frames and an arrow, not 10,000 lines.
-pub(super) struct Scene<'a> {
-    pub(super) system: &'a System,
-    pub(super) crews: Vec<Crew>,
-    pub(super) vips: Vec<Vip>,
-    pub(super) doors: Vec<Door>,
-    /// Servers that no host of the topology runs.
-    pub(super) elsewhere: Vec<Outside>,
-    /// In the order of the things where they begin.
+/// The texts of a picture, and how they belong together.
+pub(super) struct Scene {
+    /// The name of the topology, and the networks between its hosts.
+    pub(super) corner: Card,
+    /// The head of each column: a host with its own networks.
+    pub(super) hosts: Vec<Card>,
+    /// Clients come before their servers, except in a circle.
+    pub(super) rows: Vec<Row>,
+    /// In the order of the rows where they begin.
     pub(super) arrows: Vec<Arrow>,
-    /// Single points of failure.
-    pub(super) points: BTreeSet<Thing>,
 }
 
-/// The units of one component on one host, in the order of declaration.
-pub(super) struct Crew {
-    pub(super) component: Id<Component>,
-    pub(super) host: Id<Host>,
-    pub(super) units: Vec<Id<Unit>>,
+/// Lines that describe one thing; the first one names it.
+pub(super) type Card = Vec<Line>;
+
+/// A line of text.
+pub(super) struct Line {
+    pub(super) tone: Tone,
+    pub(super) text: String,
+    /// The number of the network that it is about.
+    pub(super) network: Option<usize>,
 }
 
-/// A virtual address, and the VRRP instances that can hold it.
-pub(super) struct Vip {
-    pub(super) ip: IpAddr,
-    pub(super) segment: Id<Segment>,
-    pub(super) members: Vec<Id<VrrpClaim>>,
+impl Line {
+    pub(super) fn new(tone: Tone, text: impl Into<String>) -> Self {
+        Self { tone, text: text.into(), network: None }
+    }
 }
 
-/// Published ports of one crew on one host: those that other machines can use, or those that they cannot.
-pub(super) struct Door {
-    pub(super) host: Id<Host>,
-    pub(super) outward: bool,
-    pub(super) publishes: Vec<Id<PublishClaim>>,
+/// What a line of text is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Tone {
+    /// The name of the topology.
+    Title,
+    /// The name of a host or of a row.
+    Head,
+    /// The name of a member.
+    Name,
+    Plain,
+    /// A detail.
+    Quiet,
+    /// A port that is published for other machines.
+    Open,
+    /// What is wrong.
+    Alarm,
 }
 
-/// One of the things that arrows connect: an index into the list of its kind.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum End {
-    Door(usize),
-    Vip(usize),
-    Crew(usize),
-    Elsewhere(usize),
+/// A component, a virtual address, or servers that run elsewhere.
+pub(super) struct Row {
+    pub(super) sort: Sort,
+    pub(super) head: Card,
+    /// By the number of their host: the members, or those that can hold the address.
+    pub(super) cells: BTreeMap<usize, Vec<Card>>,
+}
+
+/// What a row stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Sort {
+    Vip,
+    Component,
+    Elsewhere,
+}
+
+/// From one row to another one, by their numbers.
+pub(super) struct Arrow {
+    pub(super) from: usize,
+    pub(super) to: usize,
+    pub(super) kind: Kind,
+    pub(super) label: Card,
 }
 
 /// The meaning of an arrow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Kind {
-    /// Connections are forwarded.
+    /// Connections are made or forwarded.
     Forward,
-    /// Connections should be forwarded, but the target is unreachable.
+    /// Connections should be made, but the target is unreachable.
     NoWay,
     /// A virtual address can be held there.
     Held,
-    /// A port of the host leads there.
-    Published,
 }
 
-/// From one thing to another.
-pub(super) struct Arrow {
-    pub(super) from: End,
-    pub(super) to: End,
-    pub(super) kind: Kind,
-    /// One line for each pair of ports.
-    pub(super) labels: Vec<String>,
-}
-
-impl<'a> Scene<'a> {
-    /// Groups the claims, in time n log n.
-    pub(super) fn of(system: &'a System, derived: &Derived) -> Self {
-        let (elsewhere, outside_of) = elsewhere::groups(system);
-        let mut scene = Self {
-            system,
-            crews: Vec::new(),
-            vips: Vec::new(),
-            doors: Vec::new(),
-            elsewhere,
-            arrows: Vec::new(),
-            points: BTreeSet::new(),
-        };
-        let crew_of = scene.crews();
-        let vip_of = scene.vips();
-        let door_of = scene.doors(&crew_of);
-        let mut arrows: BTreeMap<(End, End, Kind), Vec<String>> = BTreeMap::new();
-        for (index, door) in scene.doors.iter().enumerate() {
-            for publish in &door.publishes {
-                let crew = crew_of[system.publishes[*publish].unit.index()];
-                arrows.entry((End::Door(index), End::Crew(crew), Kind::Published)).or_default();
-            }
+impl Scene {
+    /// Groups the claims, in time n log n. `points` are marked as single points of failure.
+    pub(super) fn of(system: &System, derived: &Derived, points: BTreeSet<Thing>) -> Self {
+        let texts = rows::Texts { system, points };
+        let (corner, hosts) = texts.heads();
+        let (rows, index) = texts.rows();
+        let mut arrows = arrows::arrows(system, derived, &index);
+        let place = order::places(rows.len(), arrows.iter().map(|arrow| (arrow.from, arrow.to)));
+        for arrow in &mut arrows {
+            (arrow.from, arrow.to) = (place[arrow.from], place[arrow.to]);
         }
-        for (index, vip) in scene.vips.iter().enumerate() {
-            for member in &vip.members {
-                let crew = crew_of[system.vrrps[*member].unit.index()];
-                arrows.entry((End::Vip(index), End::Crew(crew), Kind::Held)).or_default();
-            }
-        }
-        // For each arrow and each pair of ports on it, the units that forward, and their targets.
-        let mut steps: BTreeMap<(usize, End, Kind), BTreeMap<Ports, Step>> = BTreeMap::new();
-        for route in &derived.routes {
-            let forward = &system.forwards[route.forward];
-            let Some(target) = forward.targets.get(route.target) else { continue };
-            let unit = system.listens[target.listen].unit;
-            let direct = || match target.vip.and_then(|vip| vip_of.get(&vip)) {
-                Some(vip) => End::Vip(*vip),
-                None => End::Crew(crew_of[unit.index()]),
-            };
-            let (to, kind, port) = match &route.way {
-                Way::Direct { port, .. } | Way::Routed { port, .. } | Way::Near { port } => {
-                    (direct(), Kind::Forward, *port)
-                }
-                Way::Published { publish, port, .. } => (End::Door(door_of[publish.index()]), Kind::Forward, *port),
-                Way::None { port, .. } => (direct(), Kind::NoWay, *port),
-            };
-            let step = steps
-                .entry((crew_of[forward.unit.index()], to, kind))
-                .or_default()
-                .entry(scene.ports(forward, port))
-                .or_default();
-            step.from.insert(forward.unit);
-            step.to.insert(unit);
-        }
-        for forward in system.forwards.values().filter(|forward| !forward.elsewhere.is_empty()) {
-            let outside = outside_of.get(&elsewhere::key(&forward.elsewhere));
-            for server in &forward.elsewhere {
-                let unit = server.declared.map(|listen| system.listens[listen].unit);
-                let crew = unit.map(|unit| End::Crew(crew_of[unit.index()]));
-                let Some(to) = crew.or(outside.map(|outside| End::Elsewhere(*outside))) else { continue };
-                let step = steps
-                    .entry((crew_of[forward.unit.index()], to, Kind::Forward))
-                    .or_default()
-                    .entry(scene.ports(forward, i64::from(server.address.value.port())))
-                    .or_default();
-                step.from.insert(forward.unit);
-                step.to.extend(unit);
-            }
-        }
-        for ((from, to, kind), lines) in steps {
-            let labels = scene.labels(from, to, &lines);
-            arrows.insert((End::Crew(from), to, kind), labels);
-        }
-        scene.arrows = arrows.into_iter().map(|((from, to, kind), labels)| Arrow { from, to, kind, labels }).collect();
-        scene
-    }
-
-    /// Fills the crews; returns the crew of each unit.
-    fn crews(&mut self) -> Vec<usize> {
-        let mut index = FxHashMap::default();
-        let mut crew_of = Vec::with_capacity(self.system.units.len());
-        for (id, unit) in self.system.units.iter() {
-            let crew = *index.entry((unit.component, unit.host)).or_insert_with(|| {
-                self.crews.push(Crew { component: unit.component, host: unit.host, units: Vec::new() });
-                self.crews.len() - 1
-            });
-            self.crews[crew].units.push(id);
-            crew_of.push(crew);
-        }
-        crew_of
-    }
-
-    /// Fills the virtual addresses; returns where each of them is.
-    fn vips(&mut self) -> FxHashMap<(IpAddr, Id<Segment>), usize> {
-        let mut index = FxHashMap::default();
-        for (id, claim) in self.system.vrrps.iter() {
-            for ip in claim.vips.iter().filter_map(Fact::known) {
-                let vip = *index.entry((*ip, claim.segment)).or_insert_with(|| {
-                    self.vips.push(Vip { ip: *ip, segment: claim.segment, members: Vec::new() });
-                    self.vips.len() - 1
-                });
-                // One instance may name an address twice.
-                if self.vips[vip].members.last() != Some(&id) {
-                    self.vips[vip].members.push(id);
-                }
-            }
-        }
-        index
-    }
-
-    /// Fills the doors; returns the door of each publish.
-    fn doors(&mut self, crew_of: &[usize]) -> Vec<usize> {
-        let mut index = FxHashMap::default();
-        let mut door_of = Vec::with_capacity(self.system.publishes.len());
-        for (id, publish) in self.system.publishes.iter() {
-            // An unknown address cannot count as reachable from outside.
-            let outward = publish.bind.known().is_some_and(|bind| !bind.is_loopback());
-            let door = *index.entry((publish.host, crew_of[publish.unit.index()], outward)).or_insert_with(|| {
-                self.doors.push(Door { host: publish.host, outward, publishes: Vec::new() });
-                self.doors.len() - 1
-            });
-            self.doors[door].publishes.push(id);
-            door_of.push(door);
-        }
-        door_of
-    }
-
-    fn ports(&self, forward: &ForwardClaim, to: i64) -> Ports {
-        // A unit without a port for it connects itself.
-        let from = forward.listen.map(|listen| &self.system.listens[listen]);
-        Ports { from: from.map(|listen| (listen.name.clone(), listen.port.known().copied())), to }
-    }
-
-    /// "amqp :5600 → :5672" for each pair of ports, but one line for those of a port that leads to many.
-    fn labels(&self, from: usize, to: End, lines: &BTreeMap<Ports, Step>) -> Vec<String> {
-        let lines: Vec<_> = lines.iter().collect();
-        let mut labels = Vec::new();
-        for of_port in lines.chunk_by(|a, b| a.0.from == b.0.from) {
-            if of_port.len() > NAMED {
-                let units = of_port.iter().flat_map(|(_, step)| &step.from).copied().collect();
-                labels.push(format!("{}→ {} ports", self.beginning(from, of_port[0].0, &units), of_port.len()));
-                continue;
-            }
-            for (ports, step) in of_port {
-                let mut label = self.beginning(from, ports, &step.from);
-                label.push_str("→ ");
-                if let End::Crew(crew) = to
-                    && step.to.len() < self.crews[crew].units.len()
-                {
-                    label.push_str(&self.names(&step.to));
-                    label.push(' ');
-                }
-                let _ = write!(label, ":{}", ports.to);
-                labels.push(label);
-            }
-        }
-        labels
-    }
-
-    /// The text before the arrow of a label, with names if it concerns only some units of the frame.
-    fn beginning(&self, crew: usize, ports: &Ports, units: &BTreeSet<Id<Unit>>) -> String {
-        let mut label = String::new();
-        if units.len() < self.crews[crew].units.len() {
-            label.push_str(&self.names(units));
-            label.push(' ');
-        }
-        if let Some((name, port)) = &ports.from {
-            let port = port.map_or_else(|| "?".to_owned(), |port| port.to_string());
-            let _ = write!(label, "{name} :{port} ");
-        }
-        label
-    }
-
-    /// Some of the units by name, and how many more there are.
-    pub(super) fn names(&self, units: &BTreeSet<Id<Unit>>) -> String {
-        let mut names: Vec<&str> =
-            units.iter().take(NAMED).map(|unit| self.system.units[*unit].name.value.as_str()).collect();
-        let more = format!("{} more", units.len().saturating_sub(NAMED));
-        if units.len() > NAMED {
-            names.push(&more);
-        }
-        names.join(", ")
-    }
-
-    /// The frames of a picture: one for each host, and the last one for what runs elsewhere.
-    pub(super) fn frames(&self) -> impl Iterator<Item = Option<Id<Host>>> {
-        let hosts = self.system.hosts.iter().map(|(id, _)| Some(id));
-        hosts.chain((!self.elsewhere.is_empty()).then_some(None))
-    }
-
-    /// The frame in which a thing is drawn, by its number.
-    pub(super) fn frame(&self, end: End) -> usize {
-        self.host(end).map_or(self.system.hosts.len(), Id::index)
-    }
-
-    /// The host in whose frame a thing is drawn. A virtual address is in that of its network; one on the LAN in that of
-    /// its first member.
-    fn host(&self, end: End) -> Option<Id<Host>> {
-        Some(match end {
-            End::Door(index) => self.doors[index].host,
-            End::Vip(index) => {
-                let vip = &self.vips[index];
-                let member = self.system.vrrps[vip.members[0]].unit;
-                self.system.segments[vip.segment].host().unwrap_or(self.system.units[member].host)
-            }
-            End::Crew(index) => self.crews[index].host,
-            End::Elsewhere(_) => return None,
-        })
-    }
-
-    /// Things by the number of their frame: virtual addresses, then crews, then doors.
-    pub(super) fn by_frame(&self) -> Vec<Vec<End>> {
-        let mut inside = vec![Vec::new(); self.frames().count()];
-        let vips = (0..self.vips.len()).map(End::Vip);
-        let crews = (0..self.crews.len()).map(End::Crew);
-        let doors = (0..self.doors.len()).map(End::Door);
-        for end in vips.chain(crews).chain(doors).chain((0..self.elsewhere.len()).map(End::Elsewhere)) {
-            inside[self.frame(end)].push(end);
-        }
-        inside
-    }
-
-    /// Networks by the number of their frame; the LAN is shown in each host with a unit on it.
-    pub(super) fn segments(&self) -> Vec<Vec<Id<Segment>>> {
-        let mut inside = vec![BTreeSet::new(); self.frames().count()];
-        for (id, segment) in self.system.segments.iter() {
-            if let Some(host) = segment.host() {
-                inside[host.index()].insert(id);
-            }
-        }
-        for claim in self.system.addresses.values() {
-            if self.system.segments[claim.segment].host().is_none() {
-                inside[self.system.units[claim.unit].host.index()].insert(claim.segment);
-            }
-        }
-        inside.into_iter().map(|ids| ids.into_iter().collect()).collect()
-    }
-
-    /// "rabbitmq 3.10.8", and the image if one is written.
-    pub(super) fn runs(&self, crew: &Crew) -> (String, Option<&'a str>) {
-        let component = &self.system.components[crew.component];
-        let image = &component.release.image;
-        let mut program = component.program.word().to_owned();
-        if let Some(version) = component.release.version.known() {
-            let _ = write!(program, " {version}");
-        }
-        (program, image.known().filter(|_| image.is_written()).map(String::as_str))
-    }
-
-    /// The ports that every unit of a crew has, and those that only one unit has.
-    pub(super) fn listens(&self, crew: &Crew) -> (Vec<String>, Vec<Vec<String>>) {
-        let of = |unit: &Id<Unit>| -> Vec<String> {
-            let listens = self.system.units[*unit].listens.iter().map(|id| &self.system.listens[*id]);
-            listens.map(|listen| format!("{} :{}", listen.name, shown(&listen.port))).collect()
-        };
-        let own: Vec<Vec<String>> = crew.units.iter().map(of).collect();
-        if own.windows(2).all(|pair| pair[0] == pair[1]) {
-            let all = own.first().cloned().unwrap_or_default();
-            return (all, vec![Vec::new(); own.len()]);
-        }
-        (Vec::new(), own)
-    }
-
-    /// "lb3: priority 254, VRID 51" for each instance that can hold the address.
-    pub(super) fn holders(&self, vip: &Vip) -> Vec<String> {
-        let claims = vip.members.iter().map(|member| &self.system.vrrps[*member]);
-        claims
-            .map(|claim| {
-                let unit = &self.system.units[claim.unit].name.value;
-                format!("{unit}: priority {}, VRID {}", shown(&claim.priority), shown(&claim.vrid))
-            })
-            .collect()
-    }
-
-    /// Where a publish is reached on its host, and what it leads to: ("127.0.0.1:15672", "mq2 management").
-    pub(super) fn publish(&self, id: Id<PublishClaim>) -> (String, String) {
-        let publish = &self.system.publishes[id];
-        let unit = &self.system.units[publish.unit].name.value;
-        let listen = &self.system.listens[publish.listen].name;
-        (format!("{}:{}", shown(&publish.bind), shown(&publish.port)), format!("{unit} {listen}"))
+        arrows.sort_by_key(|arrow| (arrow.from, arrow.to, arrow.kind));
+        let rows: BTreeMap<usize, Row> = place.into_iter().zip(rows).collect();
+        Self { corner, hosts, rows: rows.into_values().collect(), arrows }
     }
 }
 
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Ports {
-    /// Name and number; `None`: the unit itself connects.
-    from: Option<(String, Option<i64>)>,
-    to: i64,
-}
-
-#[derive(Default)]
-struct Step {
-    from: BTreeSet<Id<Unit>>,
-    to: BTreeSet<Id<Unit>>,
-}
-
-/// A value, or a question mark if it is not known.
-pub(super) fn shown<T: Display>(fact: &Fact<T>) -> String {
-    fact.known().map_or_else(|| "?".to_owned(), ToString::to_string)
+/// The first lines of a long list, and the number of the others.
+fn capped(mut lines: Card) -> Card {
+    const MOST: usize = 8;
+    if lines.len() > MOST {
+        let more = lines.len() - (MOST - 1);
+        lines.truncate(MOST - 1);
+        lines.push(Line::new(Tone::Quiet, format!("and {more} more lines")));
+    }
+    lines
 }

@@ -9,7 +9,6 @@ use std::sync::Mutex;
 use camino::Utf8Path;
 use hacc::autofix::{Limits, fix_all};
 use hacc::check::{LintResult, check, lint_topology};
-use hacc::derive::graph::Graph;
 use hacc::diff::{UnrenderedSide, compare, sides};
 use hacc::report::{self, Compared, FORMATS, Item, Report, Style, Summary, Text};
 use hacc::source::SourceMap;
@@ -202,7 +201,7 @@ fn outputs(text: &str, before: Option<&str>) -> Vec<(&'static str, String)> {
         said.extend(fixed.done.iter().map(|done| ("lint --fix", done.title.clone())));
     }
     if let Ok(checked) = check(&world, path, &Lock::default(), &mut SourceMap::new()) {
-        said.push(("graph dot", report::dot(&checked.system, &Graph::of(&checked.system))));
+        said.push(("graph dot", report::dot(&checked.system, &checked.derived)));
         said.push(("graph mermaid", report::mermaid(&checked.system, &checked.derived)));
         said.push(("graph svg", report::svg(&checked.system, &checked.derived)));
     }

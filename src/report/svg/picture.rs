@@ -1,172 +1,125 @@
-use std::collections::BTreeMap;
+use std::fmt::Write;
 
-use super::super::scene::{End, Kind, Scene};
-use super::block::{Block, Rect};
-use super::chart::{Chart, Item, Link, arrange};
-use super::hosts::{Around, inside};
-use super::layers::layers;
-use super::text::{Type, shortened};
+use super::super::scene::{Card, Scene, Sort};
+use super::card::{self, PAD, Rect, framed, room};
+use super::wires::Wires;
 
 /// Room around everything.
-const MARGIN: i64 = 24;
-/// Width that hosts beside each other may take.
+const MARGIN: i64 = 20;
+/// Room between two hosts, and between a host's frame and its members.
+const GAP: i64 = 12;
+/// The width that the members of all hosts share. Those that do not fit go to a further line.
 const WIDTH: i64 = 1500;
-/// Room for the topology's name.
-const HEAD: i64 = 44;
+/// More members beside each other than this are hard to count.
+const ABREAST: i64 = 6;
 
-/// Everything at its place.
-pub(super) struct Picture {
-    pub(super) w: i64,
-    pub(super) h: i64,
-    pub(super) name: String,
-    pub(super) hosts: Vec<(Rect, String)>,
-    /// Blocks and their left upper corners.
-    pub(super) blocks: Vec<(i64, i64, Block)>,
-    pub(super) wires: Vec<Wire>,
-    /// The kinds of lines in the picture, each with the place of its sample.
-    pub(super) legend: Vec<(i64, i64, Kind)>,
+/// The members of one row on one host, in frames of one size.
+struct Grid<'a> {
+    host: usize,
+    cards: &'a [Card],
+    columns: i64,
+    /// The least size of a frame.
+    frame: (i64, i64),
 }
 
-/// One line.
-pub(super) struct Wire {
-    pub(super) way: Vec<(i64, i64)>,
-    pub(super) kind: Kind,
-    pub(super) label: Vec<String>,
-    /// Whether it ends in an arrow.
-    pub(super) head: bool,
-    pub(super) title: String,
-}
+impl<'a> Grid<'a> {
+    fn new(host: usize, cards: &'a [Card], width: i64) -> Self {
+        let frame = room(cards);
+        let fit = (width / (frame.0 + PAD)).clamp(1, ABREAST);
+        // As many lines as needed, all about equally long.
+        let lines = parts(count(cards), fit);
+        Self { host, cards, columns: parts(count(cards), lines), frame }
+    }
 
-pub(super) fn picture(scene: &Scene<'_>) -> Picture {
-    let around = around(scene);
-    let (ends, segments) = (scene.by_frame(), scene.segments());
-    let frames = scene.frames().zip(ends.iter().zip(&segments)).zip(&around);
-    let hosts: Vec<_> =
-        frames.map(|((host, (ends, segments)), around)| inside(scene, host, ends, segments, around)).collect();
-    // One line from host to host for all connections to one thing.
-    let mut between: BTreeMap<(usize, End, Kind), usize> = BTreeMap::new();
-    for (index, arrow) in scene.arrows.iter().enumerate() {
-        let (from, to) = (scene.frame(arrow.from), scene.frame(arrow.to));
-        if from != to {
-            between.entry((from, arrow.to, arrow.kind)).or_insert(index);
+    const fn width(&self) -> i64 {
+        self.columns * (self.frame.0 + PAD) - PAD
+    }
+
+    fn height(&self) -> i64 {
+        parts(count(self.cards), self.columns) * (self.frame.1 + PAD) - PAD
+    }
+
+    /// Writes the members so that they fill the width of their host, in the middle of the band.
+    fn write(&self, class: &str, host: Rect, band: Rect, out: &mut String) {
+        let (step, h) = ((host.w - 2 * GAP + PAD) / self.columns, self.frame.1);
+        let top = band.y + (band.h - self.height()) / 2;
+        for (n, card) in (0_i64..).zip(self.cards) {
+            let (x, y) = (host.x + GAP + n % self.columns * step, top + n / self.columns * (h + PAD));
+            framed(class, Rect { x, y, w: step - PAD, h }, card, out);
         }
     }
-    let links: Vec<Link> = between
-        .keys()
-        .map(|(from, end, kind)| {
-            let to = scene.frame(*end);
-            let key = (*end, *kind);
-            let (from_x, to_x) = (hosts[*from].leave.get(&key).copied(), hosts[to].arrive.get(&key).map(|at| at.0));
-            Link { from: *from, to, kind: *kind, label: (0, 0), from_x, to_x }
-        })
-        .collect();
-    let layer_of = layers(&vec![0; hosts.len()], links.iter().map(|link| (link.from, link.to)));
-    let items: Vec<Item> = hosts
+}
+
+/// The length of a list, and at least 1.
+fn count<T>(list: &[T]) -> i64 {
+    i64::try_from(list.len()).unwrap_or_default().max(1)
+}
+
+/// How many parts of this size hold the whole.
+const fn parts(whole: i64, size: i64) -> i64 {
+    (whole + size - 1) / size
+}
+
+/// The picture as text.
+pub(super) fn picture(scene: &Scene) -> String {
+    let share = (WIDTH / count(&scene.hosts)).min(WIDTH * 2 / 3);
+    let grids: Vec<Vec<Grid<'_>>> = scene
+        .rows
         .iter()
-        .zip(layer_of)
-        .map(|(host, layer)| Item { w: host.w, h: host.h, layer, first: false, grid: Some((0, 0)) })
+        .map(|row| row.cells.iter().map(|(host, cards)| Grid::new(*host, cards, share)).collect())
         .collect();
-    let Chart { w, h, places, ways } = arrange(&items, &links, WIDTH);
+    let wires = Wires::of(scene);
 
-    let name = shortened(&scene.system.name.value);
-    let mut picture = Picture {
-        w: (w + 2 * MARGIN).max(Type::Title.width(&name) + 2 * MARGIN),
-        h: h + HEAD + 2 * MARGIN + 8,
-        name,
-        hosts: Vec::new(),
-        blocks: Vec::new(),
-        wires: Vec::new(),
-        legend: Vec::new(),
-    };
-    let (left, top) = (MARGIN, MARGIN + HEAD);
-    let shifted = |way: Vec<(i64, i64)>, (dx, dy): (i64, i64)| way.into_iter().map(|(x, y)| (x + dx, y + dy)).collect();
-    for (index, way) in between.values().zip(ways) {
-        let arrow = &scene.arrows[*index];
-        let there = &hosts[scene.frame(arrow.to)].arrive;
-        let head = there.get(&(arrow.to, arrow.kind)).is_some_and(|at| at.1);
-        let title = self::title(scene, *index);
-        picture.wires.push(Wire { way: shifted(way, (left, top)), kind: arrow.kind, label: Vec::new(), head, title });
+    // From top to bottom.
+    let mut y = MARGIN + room(scene.hosts.iter().chain([&scene.corner])).1 + PAD;
+    let mut bands: Vec<Rect> = Vec::new();
+    for (number, (row, grids)) in scene.rows.iter().zip(&grids).enumerate() {
+        let members = grids.iter().map(Grid::height).max().unwrap_or_default();
+        let members = if row.sort == Sort::Vip { members } else { members + 2 * PAD };
+        let h = members.max(room([&row.head]).1).max(wires.side(number));
+        bands.push(Rect { x: 0, y, w: 0, h });
+        y += h + wires.below(number);
     }
-    for ((host, place), id) in hosts.into_iter().zip(places).zip(scene.frames()) {
-        let (x, y) = (place.0 + left, place.1 + top);
-        let title = match id {
-            Some(id) => format!("Host {}", scene.system.hosts[id].name.value),
-            None => "Servers that run elsewhere".to_owned(),
+
+    // From left to right.
+    let left = MARGIN + wires.gutter(&bands);
+    let heads = room(scene.rows.iter().map(|row| &row.head).chain([&scene.corner])).0.max(wires.width());
+    let mut widths: Vec<i64> = scene.hosts.iter().map(|card| room([card]).0).collect();
+    for grid in grids.iter().flatten() {
+        widths[grid.host] = widths[grid.host].max(grid.width() + 2 * GAP);
+    }
+    let (mut right, mut hosts) = (left + heads, Vec::new());
+    for w in widths {
+        hosts.push(Rect { x: right + GAP, y: MARGIN, w, h: y - MARGIN });
+        right += GAP + w;
+    }
+
+    let (w, h) = (right + MARGIN, y + MARGIN);
+    let mut out = format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{w}\" height=\"{h}\" viewBox=\"0 0 {w} {h}\" role=\"img\">\n"
+    );
+    card::title(&format!("{}: hosts, components and their connections", scene.corner[0].text), &mut out);
+    let _ = write!(out, "\n<style>\n{}</style>\n", include_str!("style.css"));
+    let _ = writeln!(out, "<rect class=\"ground\" width=\"{w}\" height=\"{h}\"/>");
+    card::write(&scene.corner, left + PAD, MARGIN, &mut out);
+    for (host, card) in hosts.iter().zip(&scene.hosts) {
+        framed("host", *host, card, &mut out);
+    }
+    for ((row, grids), band) in scene.rows.iter().zip(&grids).zip(&mut bands) {
+        // A band ends with the last host that has a member.
+        let last = grids.last().map(|grid| hosts[grid.host]);
+        (band.x, band.w) = (left, last.map_or(heads, |host| host.x + host.w - (GAP - PAD) - left));
+        let (class, members) = match row.sort {
+            Sort::Vip => ("vip", "holder"),
+            Sort::Component => ("component", "member"),
+            Sort::Elsewhere => ("elsewhere", "member"),
         };
-        picture.hosts.push((Rect { x, y, w: host.w, h: host.h }, title));
-        picture.blocks.extend(host.blocks.into_iter().map(|(dx, dy, block)| (x + dx, y + dy, block)));
-        for (way, piece) in host.wires {
-            let title = self::title(scene, piece.arrow);
-            let kind = scene.arrows[piece.arrow].kind;
-            picture.wires.push(Wire { way: shifted(way, (x, y)), kind, label: piece.label, head: piece.head, title });
+        framed(class, *band, &row.head, &mut out);
+        for grid in grids {
+            grid.write(members, hosts[grid.host], *band, &mut out);
         }
     }
-    legend(&mut picture);
-    picture
-}
-
-/// For each host, the arrows in it, from it and to it.
-fn around(scene: &Scene<'_>) -> Vec<Around> {
-    let mut around: Vec<Around> = Vec::new();
-    around.resize_with(scene.frames().count(), Around::default);
-    for (index, arrow) in scene.arrows.iter().enumerate() {
-        let (from, to) = (scene.frame(arrow.from), scene.frame(arrow.to));
-        if from == to {
-            around[from].within.push(index);
-        } else {
-            around[from].out.push(index);
-            around[to].into.push(index);
-        }
-    }
-    around
-}
-
-/// The meaning of a line, in words.
-fn title(scene: &Scene<'_>, index: usize) -> String {
-    let arrow = &scene.arrows[index];
-    let name = |end: End| match end {
-        End::Door(index) => format!("published ports of {}", scene.system.hosts[scene.doors[index].host].name.value),
-        End::Vip(index) => format!("VIP {}", scene.vips[index].ip),
-        End::Crew(index) => scene.system.components[scene.crews[index].component].name.value.clone(),
-        End::Elsewhere(index) => scene.elsewhere[index].lines().collect::<Vec<_>>().join(", "),
-    };
-    let (from, to) = (name(arrow.from), name(arrow.to));
-    match arrow.kind {
-        Kind::Forward => format!("{from} forwards connections to {to} ({})", arrow.labels.join("; ")),
-        Kind::NoWay => format!("{from} cannot reach {to} ({})", arrow.labels.join("; ")),
-        Kind::Held => format!("{from} can be held by {to}"),
-        Kind::Published => format!("{from} lead to {to}"),
-    }
-}
-
-/// Samples of the kinds of lines, below everything.
-fn legend(picture: &mut Picture) {
-    let kinds: std::collections::BTreeSet<Kind> = picture.wires.iter().map(|wire| wire.kind).collect();
-    let mut x = MARGIN;
-    for kind in kinds {
-        let width = SAMPLE + 8 + Type::Quiet.width(meaning(kind));
-        if x > MARGIN && x + width > picture.w - MARGIN {
-            x = MARGIN;
-            picture.h += Type::Quiet.line() + 4;
-        }
-        picture.legend.push((x, picture.h - 8, kind));
-        picture.w = picture.w.max(x + width + MARGIN);
-        x += width + 24;
-    }
-    if !picture.legend.is_empty() {
-        picture.h += 16;
-    }
-}
-
-/// Length of a line in the legend.
-pub(super) const SAMPLE: i64 = 34;
-
-/// The meaning of a kind of lines.
-pub(super) const fn meaning(kind: Kind) -> &'static str {
-    match kind {
-        Kind::Forward => "forwards connections",
-        Kind::NoWay => "should forward, but cannot reach",
-        Kind::Held => "can be held by",
-        Kind::Published => "published port",
-    }
+    wires.write(MARGIN, &bands, &mut out);
+    out.push_str("</svg>\n");
+    out
 }

@@ -4,11 +4,9 @@ use std::collections::{BTreeMap, BinaryHeap};
 /// Room between two lines that share a track.
 const APART: i64 = 16;
 
-/// A track for each of these stretches, such that those on one track keep apart, and the number of tracks. A stretch of
-/// no length (a straight line across) needs none.
-pub(super) fn tracks(stretches: &BTreeMap<usize, (i64, i64)>) -> (BTreeMap<usize, i64>, i64) {
-    let mut sorted: Vec<_> =
-        stretches.iter().filter(|(_, (from, to))| from < to).map(|(n, (from, to))| (*from, *to, *n)).collect();
+/// A track for each of these stretches, such that those on one track keep apart, and the number of tracks.
+pub(super) fn tracks<K: Copy + Ord>(stretches: &BTreeMap<K, (i64, i64)>) -> (BTreeMap<K, i64>, i64) {
+    let mut sorted: Vec<_> = stretches.iter().map(|(n, (from, to))| (*from, *to, *n)).collect();
     sorted.sort_unstable();
     let mut track_of = BTreeMap::new();
     let mut busy: BinaryHeap<Reverse<(i64, i64)>> = BinaryHeap::new();
@@ -41,7 +39,7 @@ mod tests {
 
     #[test]
     fn stretches_on_one_track_keep_apart() {
-        let stretches = [(0, 50), (10, 20), (60, 90), (66, 70), (5, 5)];
+        let stretches = [(0, 50), (10, 20), (60, 90), (66, 70)];
         let (tracks, count) = tracks(&stretches.into_iter().enumerate().collect());
         assert_eq!(count, 2);
         assert_eq!(tracks.into_iter().collect::<Vec<_>>(), [(0, 0), (1, 1), (2, 1), (3, 0)]);
