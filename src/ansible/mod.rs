@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use camino::Utf8PathBuf;
 
-use crate::readers::folder::program_words;
+use crate::readers::folder::{program_words, settings_of_programs};
 use crate::source::Rendered;
 use crate::world::World;
 
@@ -48,6 +48,7 @@ pub fn render(world: &dyn World, request: &Request<'_>, limit: Duration) -> (Ren
         "vault_password_files": texts(request.vault_password_files),
         "facts": texts(request.facts),
         "wanted": program_words().collect::<Vec<_>>(),
+        "settings": settings_of_programs().collect::<Vec<_>>(),
     });
     let mut named = request.facts.iter().chain(request.vault_password_files);
     let absent = named.find(|path| world.mode(path).is_err());

@@ -98,7 +98,7 @@ def load(request: dict) -> Any:
                 cause = describe(error) if os.path.exists(path) else "it does not exist"
                 raise ValueError(f"cannot read the facts in `{os.path.relpath(path)}`: {cause}") from error
         manager.set_host_facts(host.name, facts)
-    return State(loader, inventory, manager, request.get("wanted"))
+    return State(loader, inventory, manager, request.get("wanted"), request.get("settings", []))
 
 
 def follow(state: Any, path: str) -> None:

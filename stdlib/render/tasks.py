@@ -18,6 +18,8 @@ from .compat import SINCE_2_19, TRUST, define, fail, place_of
 from .facts import MORE_KEYS, PLACEHOLDER, conceal, derived, is_text, nested_placeholders, note, note_unknown, placeholders
 from .scope import Scope, named, settled
 
+KEY = re.compile(r'^[ \t"]*([\w.-]+)(?:[ \t"]*(=)|"?(:)|[ \t{]|\r?$)', re.MULTILINE)
+
 
 @dataclass
 class State:
@@ -27,13 +29,21 @@ class State:
     inventory: Any
     manager: Any
     words: list[str] | None
+    # The first words of lines that show a program: `a+b` needs both.
+    settings: list[str]
     # By host and path.
     files: dict[str, dict[str, files.File]] = field(default_factory=dict)
     links: dict[str, dict[str, str]] = field(default_factory=dict)
     folders: set[tuple[str, str]] = field(default_factory=set)
+    # Whether the source of a task has settings, by the task and the name.
+    sources: dict[tuple[str, str], bool] = field(default_factory=dict)
 
     def wants(self, *paths: str) -> bool:
         return self.words is None or any(word in path.lower() for path in paths for word in self.words)
+
+    def has_settings(self, text: str) -> bool:
+        found = {word + (sign or colon) for word, sign, colon in KEY.findall(text)}
+        return any(found.issuperset(keys.split("+")) for keys in self.settings)
 
 
 @dataclass
@@ -115,11 +125,23 @@ def action_of(task: Any) -> str:
     return re.sub(r"^(ansible\.(builtin|legacy|posix)|community\.general)\.", "", task.action)
 
 
+def is_configuration(step: Step, folder: str, name: str) -> bool:
+    """Whether the source of a task has the settings of a program, whatever its name."""
+    key = step.task._uuid, name
+    if key not in step.state.sources:
+        try:
+            text = files.read(step.scope, step.find(folder, name))[0] if name else str(step.args.get("content", ""))
+        except Exception:
+            text = ""
+        step.state.sources[key] = step.state.has_settings(text)
+    return step.state.sources[key]
+
+
 def write(step: Step) -> None:
     dest, name, template = step.text("dest"), step.text("src"), action_of(step.task) == "template"
     folder, place = "templates" if template else "files", place_of(step.task)
     role = step.task._role.get_name() if step.task._role else ""
-    if not step.state.wants(dest, name, role) and not name.endswith("/"):
+    if not step.state.wants(dest, name, role) and not name.endswith("/") and not is_configuration(step, folder, name):
         return
     if not name and "content" in step.args:
         step.store(dest, files.inline(step.scope, step.args["content"], place, "" if step.depends_on else dest))

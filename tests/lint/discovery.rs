@@ -1,5 +1,7 @@
 //! Whole repositories: guesses, general advice, overlays, exclusions, and what is not checked.
 
+mod loaded;
+
 use hacc::check::{LintResult, lint_mapped};
 use hacc::lint::Confidence::{self, Certain, Likely, Possible};
 use hacc::lint::Level::{self, Error, Warning};
@@ -192,4 +194,48 @@ fn an_address_of_another_environment_is_no_evidence() {
 #[test]
 fn the_name_of_a_folder_makes_no_node_name_invalid() {
     assert!(!is_shown("file-refused", &[("a+b/rabbitmq-env.conf", "NODENAME=shop\n")], &[]));
+}
+
+#[test]
+fn another_compose_file_hides_no_other_mistake() {
+    let site = SITE.replace("//shop", "//hsop");
+    let other = "services:\n  location:\n    image: app:1\n    depends_on: [gate]\n";
+    let files = [("compose.yaml", GATE), ("sites/shop.conf", &site), ("compose.dev.yaml", other)];
+    assert!(is_shown("host-name-unknown", &files, &[]));
+    let alias = "services:\n  gate:\n    networks: {default: {aliases: [hsop]}}\n";
+    assert!(!is_shown("host-name-unknown", &[files[0], files[1], ("compose.dev.yaml", alias)], &[]));
+}
+
+#[test]
+fn overlays_run_on_the_host_of_their_project() {
+    let overlay = |name, port| {
+        format!("services:\n  {name}:\n    image: app:1\n    ports: ['{port}:80']\n    depends_on: [gate]\n")
+    };
+    for (first, second, port, hosts) in [("mail", "wiki", 82, 1), ("mail", "wiki", 81, 2), ("node1", "node2", 82, 3)] {
+        let world = Memory::new()
+            .file("compose.yaml", GATE)
+            .file(format!("compose.{first}.yaml"), overlay(first, 81))
+            .file(format!("compose.{second}.yaml"), overlay(second, port));
+        let read = hacc::readers::read(&world, &[".".into()], &[], &mut SourceMap::new());
+        let networks: std::collections::BTreeSet<_> = read.system.addresses.values().map(|of| of.segment).collect();
+        assert_eq!((read.machines.machines.len(), networks.len()), (hosts, hosts), "{second} {port}");
+    }
+}
+
+#[test]
+fn an_overlay_for_single_runs_is_not_merged() {
+    for (name, command, is_merged) in
+        [("tools", "run --rm purge", false), ("tools", "up -d", true), ("prod", "run purge", true)]
+    {
+        let world = Memory::new()
+            .file("compose.yaml", GATE)
+            .file(format!("compose.{name}.yaml"), "services:\n  purge:\n    image: app:1\n    depends_on: [gate]\n")
+            .file("do.sh", format!("docker compose -f compose.yaml -f compose.{name}.yaml {command}\n"));
+        let projects = hacc::readers::read(&world, &[".".into()], &[], &mut SourceMap::new()).folder.projects;
+        assert_eq!(
+            (projects.len() == 1, projects.iter().any(|of| of.is_run_only)),
+            (is_merged, !is_merged),
+            "{command}"
+        );
+    }
 }

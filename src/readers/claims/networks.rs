@@ -75,6 +75,27 @@ impl<'f> Builder<'f> {
                 self.networks.insert((p, network.key.written().to_owned()), segment);
             }
         }
+        self.overlay_networks(&hosts);
+    }
+
+    /// An overlay on the host of its project has the networks of that project.
+    fn overlay_networks(&mut self, hosts: &FxHashMap<usize, Id<Host>>) {
+        let folder = self.folder;
+        let whole = folder.projects.iter().enumerate().filter(|(_, project)| !project.is_fragment);
+        let owners: FxHashMap<usize, usize> = whole.flat_map(|(p, of)| of.files.iter().map(move |n| (*n, p))).collect();
+        for (p, project) in folder.projects.iter().enumerate() {
+            let Some(base) = project.base.and_then(|file| owners.get(&file).copied()) else { continue };
+            let Some(host) = hosts.get(&p).copied().filter(|host| hosts.get(&base) == Some(host)) else { continue };
+            for service in project.model.services.iter().filter(|of| of.image.is_some() || of.build.is_some()) {
+                let named = service.networks.iter().filter_map(|attachment| attachment.network.known());
+                let is_default = service.networks.is_empty() && service.network_mode.is_none();
+                for key in named.chain(is_default.then_some("default")) {
+                    if let Some(segment) = self.network(base, key, host) {
+                        self.networks.entry((p, key.to_owned())).or_insert(segment);
+                    }
+                }
+            }
+        }
     }
 
     /// The network of this name in a project. Without a definition, only `default` exists.

@@ -47,6 +47,8 @@ pub struct Project {
     pub gaps: Vec<ProblemClaim>,
     /// Whether all Compose files were found and understood. If not, nothing can be concluded from what is missing.
     pub is_complete: bool,
+    /// The host names that other Compose files may add, in lower case.
+    pub other_hosts: std::collections::BTreeSet<String>,
 }
 
 /// A volume of the project.

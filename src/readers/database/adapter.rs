@@ -59,7 +59,13 @@ fn detect(file: &Sample<'_>) -> Option<Verdict> {
         _ => None,
     }?;
     let mut lines = file.text.lines().filter(|line| !line.trim_start().starts_with('#'));
-    let is_template = lines.any(|line| ["{{", "{%", "<%"].iter().any(|mark| line.contains(mark)));
+    // A password can have the start of a tag.
+    let is_template = lines.any(|line| {
+        [("{{", "}}"), ("{%", "%}"), ("<%", "%>")].into_iter().any(|(start, end)| {
+            line.split_once(start)
+                .is_some_and(|(before, rest)| rest.contains(end) || before.trim().is_empty() || rest.trim().is_empty())
+        })
+    });
     (!is_template).then_some(Verdict::Is(kind, "has settings of this database"))
 }
 
@@ -86,16 +92,27 @@ fn of_lines(file: &Sample<'_>) -> Option<Kind> {
         |line: &&str| line.split_whitespace().take(2).map(str::to_ascii_lowercase).eq(["sentinel", "monitor"]);
     let is_conf = file.name.contains(".conf");
     let is_base64 = |line: &&str| line.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"+/=".contains(&byte));
-    if is_conf && file.lines.iter().any(is_monitor) {
+    // Under another name, all lines must have the syntax: notes quote single ones.
+    let all = |fits: fn(&str) -> bool| file.lines.iter().all(|line| fits(line));
+    let is_directives = || {
+        let directives = |line: &str| {
+            line.contains([' ', '\t'])
+                && first_word(line).bytes().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == b'-')
+        };
+        is_conf || all(directives)
+    };
+    let is_ini = || is_conf || file.name.contains(".cnf") || all(|line| line.contains('=') || !line.contains(' '));
+    let is_etcd = || file.name.contains("etcd") || starts("ETCD_NAME=") && all(|line| first_word(line).contains('='));
+    if file.lines.iter().any(is_monitor) && is_directives() {
         Some(SENTINEL)
-    } else if is_conf && (has(OF_REDIS) || file.name.contains("redis") && has("port") && !file.text.contains('{')) {
+    } else if (has(OF_REDIS) || file.name.contains("redis") && has("port") && !file.text.contains('{'))
+        && is_directives()
+    {
         Some(REDIS)
-    } else if starts("wsrep") && starts("[") && (is_conf || file.name.contains(".cnf")) {
+    } else if starts("wsrep") && starts("[") && is_ini() {
         Some(GALERA)
-    } else if file.name.contains("etcd")
-        && (starts("ETCD_INITIAL_CLUSTER=")
-            || starts("ETCD_LISTEN_CLIENT_URLS=")
-            || starts("ExecStart=") && file.text.contains("-initial-cluster"))
+    } else if (starts("ETCD_INITIAL_CLUSTER=") || starts("ETCD_LISTEN_CLIENT_URLS=")) && is_etcd()
+        || starts("ExecStart=") && file.text.contains("etcd") && file.text.contains("-initial-cluster")
     {
         Some(ETCD)
     } else if is_conf && starts("replSet") {

@@ -12,7 +12,10 @@ pub(super) struct Hints {
     /// See [`Folder::starts_all`](super::Folder::starts_all).
     pub starts_all: Option<bool>,
     pub broker_setup: crate::readers::rabbitmq::setup::Setup,
+    pub names_script_user: bool,
     pub stacks: BTreeSet<Stack>,
+    /// The names of the `.js` files that texts about MongoDB mention.
+    pub mongo_scripts: BTreeSet<String>,
 }
 
 /// Compose files that are started together.
@@ -24,6 +27,8 @@ pub(super) struct Stack {
     pub files: Vec<String>,
     /// Whether Compose takes them if no file is named: `COMPOSE_FILE` in `.env`.
     pub is_default: bool,
+    /// Whether the command is `run`, which starts one service once.
+    pub is_run: bool,
 }
 
 impl Hints {
@@ -31,6 +36,12 @@ impl Hints {
         self.broker_setup.add(text);
         let has = |part: &str| memmem::find(text.as_bytes(), part.as_bytes()).is_some();
         self.nonlocal_bind.add(path, has("ip_nonlocal_bind") && text.lines().any(allows_nonlocal_bind));
+        self.names_script_user |= has("keepalived_script");
+        if has("mongo") && has(".js") {
+            let words = text.split(|c: char| !c.is_alphanumeric() && !"._-".contains(c));
+            self.mongo_scripts
+                .extend(words.filter(|word| Utf8Path::new(word).extension() == Some("js")).map(str::to_owned));
+        }
         if !has("compose") && !has("COMPOSE") && !has("stack deploy") {
             return;
         }
@@ -39,7 +50,10 @@ impl Hints {
             let files = compose_files(line);
             if !files.is_empty() {
                 let is_default = path.file_name() == Some(".env") && line.starts_with("COMPOSE_FILE");
-                self.stacks.insert(Stack { folder: path.parent().unwrap_or(path).to_owned(), files, is_default });
+                let after = line.rsplit(".y").next().unwrap_or_default().split_whitespace();
+                let is_run = after.take_while(|word| *word != "up").any(|word| word == "run");
+                let folder = path.parent().unwrap_or(path).to_owned();
+                self.stacks.insert(Stack { folder, files, is_default, is_run });
             }
         }
     }

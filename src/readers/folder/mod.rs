@@ -9,6 +9,7 @@ mod hints;
 mod ignored;
 mod inventory;
 mod kind;
+mod loaded;
 mod map;
 mod marks;
 mod mounted;
@@ -51,7 +52,9 @@ pub use map::{Mapping, Take};
 pub(crate) use marks::ONLY_CR;
 pub(super) use marks::{HARMLESS, UNREADABLE};
 pub use projects::Project;
+pub use recognise::KDL;
 pub(super) use recognise::{LINES, MANUAL, OTHER, Sample, Syntax, Verdict, first_word};
+pub use signatures::settings_of_programs;
 pub use tree::Tree;
 pub(super) use tree::wrap;
 pub(super) use unchecked::is_config_name;
@@ -87,6 +90,8 @@ pub struct Folder {
     pub(in crate::readers) nonlocal_bind: hints::NonlocalBind,
     /// Whether a `docker compose up` of a script or a manual names no service. `None`: there is no such command.
     pub(in crate::readers) starts_all: Option<bool>,
+    /// Whether any text, such as a task of Ansible, names the user of keepalived's scripts.
+    pub(in crate::readers) names_script_user: bool,
     /// The paths that the user named.
     roots: BTreeSet<Utf8PathBuf>,
 }
@@ -234,7 +239,7 @@ impl Folder {
         }
         let before = sources.clone();
         let mut read = folder.parsed(world, &survey, &map, sources);
-        if survey.take_mounted(world, &read.projects) {
+        if survey.take_loaded(world, &read.projects, &folder.skipped) {
             sources.clone_from(&before);
             read = folder.parsed(world, &survey, &map, sources);
         }
@@ -265,6 +270,7 @@ impl Folder {
         let mut folder = Self { skipped, errors, nonlocal_bind: survey.hints.nonlocal_bind.clone(), ..Self::default() };
         let mut words = 0;
         folder.starts_all = survey.hints.starts_all;
+        folder.names_script_user = survey.hints.names_script_user;
         folder.broker_setup = survey.hints.broker_setup;
         for (path, decision) in &survey.files {
             match decision.clone().and_then(|read| size::admit(read.0, &read.2.0, &mut words).map(|()| read)) {

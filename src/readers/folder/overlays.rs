@@ -2,7 +2,6 @@
 //!
 //! The default file of a folder is merged in one form, so that each container exists once. Every other file is read alone.
 
-use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use camino::Utf8Path;
@@ -17,6 +16,8 @@ use crate::readers::names::clean;
 /// Words in the names of files that are not for the cluster that serves.
 const TRIALS: &str = "ci debug dev development e2e local override test testing tests";
 
+const PRODUCTION: &str = "prod production";
+
 /// With more Compose files in one folder, hacc does not compare them: each may be an overlay.
 const MOST: usize = 64;
 
@@ -28,8 +29,14 @@ pub(super) struct Plan {
     pub is_default: bool,
     /// Whether it is laid over a file that is not among them.
     pub is_fragment: bool,
-    /// Whether another file may add what these refer to.
+    /// The number of that file, if it is in the same folder.
+    pub base: Option<usize>,
+    /// Whether commands name it only for `docker compose run`.
+    pub is_run_only: bool,
+    /// Whether these need a service, network or volume of another file.
     pub is_open: bool,
+    /// The host names that other files may add.
+    pub other_hosts: BTreeSet<String>,
 }
 
 /// The key at the top level, and a name below it.
@@ -74,7 +81,6 @@ pub(super) fn plans(files: &[File], alone: &BTreeMap<usize, &Project>, hints: &H
     let outlines: BTreeMap<usize, Outline<'_>> = alone.iter().map(|(n, project)| (*n, Outline::of(project))).collect();
     let anywhere: FxHashSet<Name<'_>> = outlines.values().flat_map(|of| &of.defined).copied().collect();
     let stacks = Stacks::of(files, hints);
-    let configured = LazyCell::new(|| words(files.iter().filter(|file| file.kind.program.is_some())));
     let mut folders: BTreeMap<&Utf8Path, Vec<usize>> = BTreeMap::new();
     for n in alone.keys() {
         folders.entry(files[*n].parent()).or_default().push(*n);
@@ -91,16 +97,16 @@ pub(super) fn plans(files: &[File], alone: &BTreeMap<usize, &Project>, hints: &H
         let is_overlay = || needed.iter().any(|name| anywhere.contains(*name)) || has(&files[first], "override");
         let is_fragment =
             !stacks.firsts.contains(&first) && (stacks.partners.contains_key(&first) || (!is_default && is_overlay()));
-        let written = LazyCell::new(|| words(own.iter().map(|n| &files[*n])));
-        let adds = |other: &Outline<'_>| {
-            let mut new = other.hosts.iter().filter(|name| !own.iter().any(|n| outlines[n].hosts.contains(*name)));
-            needed.iter().any(|name| other.defined.contains(*name))
-                || new.any(|name| written.contains(name) || configured.contains(name))
-        };
-        let near = beside.iter().chain(stacks.partners.get(&first).into_iter().flatten());
-        let is_open =
-            is_fragment || beside.len() > MOST || near.filter(|n| !own.contains(n)).any(|n| adds(&outlines[n]));
-        plans.push(Plan { files: own.clone(), is_default, is_fragment, is_open });
+        let near = beside.iter().take(MOST).chain(stacks.partners.get(&first).into_iter().flatten().take(MOST));
+        let near: Vec<usize> = near.copied().filter(|n| !own.contains(n)).collect();
+        let is_needed = |n: &usize| needed.iter().any(|name| outlines[n].defined.contains(*name));
+        let is_open = is_fragment || beside.len() > MOST || near.iter().any(is_needed);
+        let is_partner = |n: &usize| stacks.partners.get(&first).is_some_and(|all| all.contains(n));
+        let below = near.iter().copied().filter(|n| is_fragment && files[*n].parent() == files[first].parent());
+        let base = below.filter(|n| is_needed(n) || is_partner(n)).min_by_key(|n| !merged.contains(n));
+        let other_hosts = near.iter().flat_map(|n| &outlines[n].hosts).map(|name| name.to_ascii_lowercase()).collect();
+        let is_run_only = !is_default && stacks.runs.get(&first) == Some(&true);
+        plans.push(Plan { files: own.clone(), is_default, is_fragment, base, is_run_only, is_open, other_hosts });
     }
     plans.sort_by_key(|plan| plan.files.iter().min().copied());
     plans
@@ -124,9 +130,9 @@ fn default_form(
     let unnamed = beside.iter().filter(|n| !stacks.partners.contains_key(n) && !stacks.firsts.contains(n));
     forms.extend(unnamed.filter(|n| outlines[n].needs(&outlines[&main])).map(|n| vec![main, *n]));
     let any = |form: &[usize], words| form[1..].iter().any(|n| has(&files[*n], words));
-    forms.retain(|form| !any(form, TRIALS));
+    forms.retain(|form| !any(form, TRIALS) && !form[1..].iter().any(|n| stacks.runs.get(n) == Some(&true)));
     if forms.len() > 1 || default.len() > 1 {
-        forms.retain(|form| any(form, "prod production"));
+        forms.retain(|form| any(form, PRODUCTION));
     }
     forms.pop_first().filter(|_| forms.is_empty()).unwrap_or(default)
 }
@@ -142,6 +148,8 @@ struct Stacks<'h> {
     firsts: FxHashSet<usize>,
     /// The files with which each one is named.
     partners: FxHashMap<usize, BTreeSet<usize>>,
+    /// For each overlay, whether all its commands are `run`.
+    runs: FxHashMap<usize, bool>,
 }
 
 impl<'h> Stacks<'h> {
@@ -156,6 +164,9 @@ impl<'h> Stacks<'h> {
             all.firsts.extend(stack.files.first().and_then(find));
             for n in found.iter().filter(|_| stack.files.len() > 1) {
                 all.partners.entry(*n).or_default().extend(&different);
+            }
+            for n in found.iter().skip(1) {
+                *all.runs.entry(*n).or_insert(true) &= stack.is_run && !has(&files[*n], PRODUCTION);
             }
             let is_whole = different.len() == stack.files.len();
             if is_whole && stack.is_default {
@@ -176,9 +187,4 @@ fn number(files: &[File], path: &Utf8Path) -> Option<usize> {
 /// Whether the name of a file has one of these words.
 fn has(file: &File, words: &str) -> bool {
     file.path.file_name().unwrap_or_default().split(['.', '-', '_']).any(|word| among(words, word))
-}
-
-/// All that can be a host name in these files.
-fn words<'f>(files: impl Iterator<Item = &'f File>) -> FxHashSet<&'f str> {
-    files.flat_map(|file| file.text.split(|c: char| !c.is_alphanumeric() && !matches!(c, '-' | '_' | '.'))).collect()
 }

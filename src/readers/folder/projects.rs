@@ -19,6 +19,10 @@ pub struct Project {
     pub files: Vec<usize>,
     /// Whether it is an overlay that was read without the file below it.
     pub is_fragment: bool,
+    /// The number of that file, if it is in the same folder.
+    pub base: Option<usize>,
+    /// Whether it is an overlay that commands name only for `docker compose run`.
+    pub is_run_only: bool,
     /// Everything that they say together.
     pub model: compose::Project,
 }
@@ -67,8 +71,9 @@ pub(super) fn read(
         problems.extend(found);
         is_default.push(plan.is_default);
         let folder = files[plan.files[0]].parent();
-        let is_fragment = plan.is_fragment;
-        projects.push(Project { folder: folder.to_owned(), files: plan.files, is_fragment, model });
+        let overlays::Plan { files: own, is_fragment, base, is_run_only, other_hosts, .. } = plan;
+        model.other_hosts = other_hosts;
+        projects.push(Project { folder: folder.to_owned(), files: own, is_fragment, base, is_run_only, model });
     }
     undefined::add(&mut projects, &is_default);
     projects

@@ -32,6 +32,13 @@ pub const LINES: usize = 2000;
 /// Why a manual is not read.
 pub const MANUAL: &str = "a manual that quotes a configuration";
 
+/// Why a file of KDL is not among the files of programs.
+pub const KDL: &str = "KDL: hacc checks topologies and pieces on their own";
+
+pub(super) const NOTES: &str = "notes; `--map` tells hacc to read them";
+pub(super) const QUOTES: &str = "notes that quote a configuration; `--map` tells hacc to read them";
+pub(super) const VARIABLES: &str = "variables: Compose reads them with its own files";
+
 /// The usual keys of a service of Compose.
 const SERVICE: &str = "build cap_add command container_name depends_on deploy entrypoint env_file environment \
     extends healthcheck hostname image networks network_mode ports privileged profiles restart volumes \
@@ -114,20 +121,20 @@ fn by_name(name: &str) -> Option<Kind> {
 
 /// A `.txt`. Notes quote files, so it is one only if it begins and ends like one.
 fn notes(file: Sample<'_>) -> Verdict {
-    const NOTES: [&str; 9] = ["doc", "docs", "example", "howto", "install", "note", "notes", "readme", "todo"];
+    const WORDS: [&str; 9] = ["doc", "docs", "example", "howto", "install", "note", "notes", "readme", "todo"];
     let Sample { name, path, whole, lines, .. } = file;
     if let Some(kind) = by_name(name) {
         return Is(kind, "by its name");
     }
     let folder = path.parent().and_then(Utf8Path::file_name).unwrap_or_default();
-    if name.split(|c: char| !c.is_alphabetic()).chain([folder]).any(|word| NOTES.contains(&word)) {
-        return Not("notes; `--map` tells hacc to read them");
+    if name.split(|c: char| !c.is_alphabetic()).chain([folder]).any(|word| WORDS.contains(&word)) {
+        return Not(NOTES);
     }
     let first = lines.first().map_or("", |line| first_word(line));
     let is_closed = !whole || lines.last().is_some_and(|line| line.ends_with(['}', ';']));
     let verdict = open(file);
     let is_all = !matches!(verdict, Is(kind, _) if !(kind.is_unquoted)(first, is_closed));
-    if is_all { verdict } else { Not("notes that quote a configuration; `--map` tells hacc to read them") }
+    if is_all { verdict } else { Not(QUOTES) }
 }
 
 /// A file whose ending tells nothing.
@@ -135,18 +142,20 @@ fn open(file: Sample<'_>) -> Verdict {
     let Sample { name, text, lines, .. } = file;
     if let Some(rest) = text.strip_prefix("#!") {
         let program = rest.lines().next().unwrap_or_default();
-        let shell = program.split([' ', '/']).any(|word| matches!(word, "sh" | "bash" | "dash" | "ash" | "ksh"));
+        let shell = program.split([' ', '/']).any(crate::readers::shell::is_shell);
         return if shell { Is(FileType::SHELL, "its first line names a shell") } else { Not(OTHER) };
     }
     // Names are in lower case here.
     if name.starts_with(".env") || Utf8Path::new(name).extension() == Some("env") {
-        return Not("variables: Compose reads them with its own files");
+        // The unit of etcd reads such a file too.
+        let own = file.detect(Syntax::Lines).filter(|is| matches!(is, Is(kind, _) if kind.name == "etcd"));
+        return own.filter(|_| !name.starts_with(".env")).unwrap_or(Not(VARIABLES));
     }
     if let Some(verdict) = file.detect(Syntax::Unknown) {
         return verdict;
     }
     if lines.iter().take(40).any(|line| line.strip_prefix("topology ").is_some_and(|rest| rest.contains('"'))) {
-        return Not("a topology; name it to check it");
+        return Not(KDL);
     }
     if is_manual(lines) {
         return Not(MANUAL);

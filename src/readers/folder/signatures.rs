@@ -74,6 +74,11 @@ pub(super) fn in_text(text: &str) -> Vec<&'static Signature> {
     ALL.iter().filter(|of| of.keys.split(' ').any(has)).collect()
 }
 
+/// The first words of lines that show a program which hacc reads. One item is enough; `a+b` needs both.
+pub fn settings_of_programs() -> impl Iterator<Item = &'static str> {
+    ALL.iter().filter(|of| of.is_read).flat_map(|of| of.keys.split(' ')).filter(|keys| *keys != "-")
+}
+
 /// The program with this name, in lower case.
 pub(super) fn named(word: &str) -> Option<&'static Signature> {
     NAMES.get(word).map(|row| &ALL[*row])

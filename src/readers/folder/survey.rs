@@ -1,7 +1,6 @@
 //! Looks at each file that was found, and decides whether hacc reads it, and as what.
 
 use std::collections::BTreeMap;
-use std::ops::Bound;
 use std::sync::Arc;
 
 use camino::{Utf8Path, Utf8PathBuf};
@@ -9,11 +8,11 @@ use camino::{Utf8Path, Utf8PathBuf};
 use super::excluded::UNMAPPED;
 use super::hints::Hints;
 use super::name::{self, Format, Name};
-use super::recognise::{OTHER, Verdict, recognise};
+use super::recognise::{KDL, OTHER, Verdict, recognise};
 use super::unchecked::{self, Unchecked, UncheckedReason};
 use super::walk::Found;
-use super::{Kind, LOOK_AT, Mapping, Project, Take, Text, map, mounted, own, text};
-use crate::readers::{ADAPTERS, among};
+use super::{Kind, LOOK_AT, Mapping, Take, Text, map, mounted, own, text};
+use crate::readers::among;
 use crate::source::limits::{ADOPTED_FILES, ADOPTED_TEXT};
 use crate::source::{Encoding, Generated};
 use crate::world::World;
@@ -68,6 +67,9 @@ impl Survey {
         }
         let name = Name::of(path);
         let start = || world.start(path, LOOK_AT).map_err(|error| (error.to_string(), true));
+        if path.extension() == Some("kdl") {
+            return left(KDL);
+        }
         if name.format == Format::Foreign {
             if among("ini properties tf toml", name.ending()) || name.plain == "vagrantfile" {
                 self.other(path, &name, &beginning(start().unwrap_or_default()));
@@ -122,42 +124,6 @@ impl Survey {
             self.unchecked.extend(unchecked::in_other(path, name, text));
         }
     }
-
-    /// Takes the files that a container has as its configuration, whatever their name and content. Returns whether there are new ones.
-    pub fn take_mounted(&mut self, world: &dyn World, projects: &[Project]) -> bool {
-        let services = projects.iter().flat_map(|project| &project.model.services);
-        let mounts = services.flat_map(|service| &service.volumes);
-        let mounts = mounts.filter(|mount| ADAPTERS.iter().any(|of| mount.target.masked().contains(of.name)));
-        let mounts: BTreeMap<&Utf8Path, &str> =
-            mounts.filter_map(|mount| Some((mount.path.as_deref()?, mount.target.known()?))).collect();
-        let mut size = None;
-        for (source, target) in mounts {
-            for (path, decision) in self.files.range_mut::<Utf8Path, _>((Bound::Included(source), Bound::Unbounded)) {
-                let Ok(rest) = path.strip_prefix(source) else { break };
-                if matches!(decision, Err((why, _)) if [OTHER, name::SAMPLE, name::COPY].contains(&why.as_str()))
-                    && size < Some(ADOPTED_TEXT)
-                    && let Some(kind) = kind_at(&Utf8Path::new(target).join(rest))
-                    && let Ok(text) = text(world, path)
-                {
-                    *size.get_or_insert(0) += text.0.len();
-                    *decision = Ok((kind, "a service has it as its configuration", text));
-                }
-            }
-        }
-        self.unchecked.retain(|of| self.files.get(&of.path).is_none_or(Result::is_err));
-        size.is_some()
-    }
-}
-
-/// The kind of the file that a program loads from this path of its container.
-fn kind_at(path: &Utf8Path) -> Option<Kind> {
-    let mut parts = path.iter().rev();
-    let (name, folder, above) = (parts.next()?, parts.next()?, parts.next()?);
-    let files = |folder: &str| ADAPTERS.iter().find(|of| of.name == folder).map(|of| of.files);
-    if folder == "conf.d" && path.extension() == Some("conf") {
-        return files(above)?.first().copied();
-    }
-    files(folder)?.iter().copied().find(|kind| above == "etc" && kind.file_names.contains(&name))
 }
 
 /// Why no program reads a file with this name.

@@ -12,7 +12,7 @@ use crate::readers::folder::{Folder, Project};
 use crate::source::{Span, Spanned};
 
 pub(super) fn add(folder: &Folder, paths: &Paths<'_>, out: &mut Machines) {
-    let joined = joined(&folder.projects);
+    let joined = joined(folder);
     let mut machines: BTreeMap<usize, usize> = BTreeMap::new();
     let mut rows = Rows::default();
     for (p, project) in folder.projects.iter().enumerate() {
@@ -79,7 +79,8 @@ const fn is_whole(service: &Service) -> bool {
 ///
 /// A bridge ends at its host. So a project that uses a network of another one runs beside it. If several projects have a network of this
 /// name, they run on several machines, and the files do not tell which one is meant.
-fn joined(projects: &[Project]) -> Vec<(usize, Option<String>)> {
+fn joined(folder: &Folder) -> Vec<(usize, Option<String>)> {
+    let projects = &folder.projects;
     let mut makers: BTreeMap<String, Vec<usize>> = BTreeMap::new();
     let mut users: BTreeMap<String, Vec<usize>> = BTreeMap::new();
     for (p, project) in projects.iter().enumerate() {
@@ -93,6 +94,9 @@ fn joined(projects: &[Project]) -> Vec<(usize, Option<String>)> {
     }
     let mut sets = UnionFind::new(projects.len());
     let mut why: BTreeMap<usize, String> = BTreeMap::new();
+    for (base, overlay) in overlays(folder) {
+        sets.union(base, overlay);
+    }
     for (name, users) in users {
         // Projects such as `mq1` and `mq2` run on several machines.
         let mut alike = BTreeSet::new();
@@ -118,6 +122,39 @@ fn joined(projects: &[Project]) -> Vec<(usize, Option<String>)> {
     }
     let mut first: BTreeMap<usize, usize> = BTreeMap::new();
     (0..projects.len()).map(|p| (*first.entry(sets.find(p)).or_insert(p), why.get(&p).cloned())).collect()
+}
+
+/// The overlays that run on the host of the project below them, each after that project.
+///
+/// Not among them are those named after machines, such as `compose.node1.yaml`, and alternatives: they have a service, container name,
+/// address or port that the host has already.
+fn overlays(folder: &Folder) -> Vec<(usize, usize)> {
+    let projects = folder.projects.iter().enumerate();
+    let owners: BTreeMap<usize, usize> =
+        projects.clone().flat_map(|(p, of)| of.files.iter().map(move |n| (*n, p))).collect();
+    let name = |p: usize| stem(folder.files[folder.projects[p].files[0]].path.file_stem().unwrap_or_default());
+    let all: Vec<(usize, usize)> = projects.filter_map(|(p, of)| Some((*owners.get(&of.base?)?, p))).collect();
+    let mut alike: BTreeMap<(usize, String), usize> = BTreeMap::new();
+    for (base, p) in &all {
+        *alike.entry((*base, name(*p))).or_default() += 1;
+    }
+    let own = |p: usize| {
+        let services = folder.projects[p].model.services.iter().filter(|service| is_whole(service));
+        let mut things = taken(&folder.projects[p]);
+        for service in services {
+            let addresses = service.networks.iter().filter_map(|on| Some(on.ipv4_address.as_ref()?.written()));
+            things.extend(addresses.chain([service.name.written()]).map(str::to_owned));
+        }
+        things
+    };
+    let mut hosts: BTreeMap<usize, BTreeSet<String>> = BTreeMap::new();
+    let fits = |&(base, p): &(usize, usize)| {
+        let (host, new) = (hosts.entry(base).or_insert_with(|| own(base)), own(p));
+        let fits = alike[&(base, name(p))] == 1 && host.is_disjoint(&new);
+        host.extend(new.into_iter().filter(|_| fits));
+        fits
+    };
+    all.into_iter().filter(fits).collect()
 }
 
 /// What only one project of a host can have: the names of its containers, and its ports; of a long range, the first ones.

@@ -47,20 +47,25 @@ impl<'b, 'f> Hosts<'b, 'f> {
             added: added.collect(),
         };
         for (p, project) in projects.iter().enumerate() {
+            hosts.anywhere.extend(project.model.other_hosts.iter().cloned());
             let external = project.model.networks.iter().filter(|network| is_external(network));
             hosts
                 .open
                 .extend(external.filter_map(|network| builder.networks.get(&(p, network.key.written().to_owned()))));
         }
+        // An overlay on the network of a complete project adds only its own names.
+        let complete = builder.networks.iter().filter(|((p, _), _)| projects[*p].model.is_complete);
+        let complete: FxHashSet<Id<Segment>> = complete.map(|(_, segment)| *segment).collect();
         for (member, &unit) in builder.machines.members.iter().zip(&builder.units) {
             let (Some((p, _)), Some(service)) = (member.service, member.service_in(builder.folder)) else { continue };
             for name in names_of(service).filter_map(Text::known).map(str::to_ascii_lowercase) {
                 hosts.names[p].entry(name.clone()).or_insert(unit);
                 hosts.anywhere.insert(name);
             }
-            let is_open = !projects[p].model.is_complete || names_of(service).any(Text::is_unresolved);
+            let is_unresolved = names_of(service).any(Text::is_unresolved);
             for claim in builder.addresses_of(unit) {
-                if is_open {
+                let is_added = projects[p].base.is_some() && complete.contains(&claim.segment);
+                if is_unresolved || !(projects[p].model.is_complete || is_added) {
                     hosts.open.insert(claim.segment);
                 }
                 match claim.ip.known() {

@@ -19,14 +19,13 @@ pub(in crate::readers::keepalived) struct Scripts {
 
 impl Scripts {
     pub(in crate::readers::keepalived) fn of(folder: &Folder) -> Self {
-        let mut scripts = Self::default();
+        let mut scripts = Self { add_user: folder.names_script_user, ..Self::default() };
         for file in &folder.files {
             let text = match &file.tree {
                 Tree::Shell(script) => script.print(),
                 Tree::Dockerfile(file) => file.print(),
                 _ => continue,
             };
-            scripts.add_user |= text.contains("keepalived_script");
             if let Some(name) = file.path.file_name().filter(|_| text.contains("haproxy")) {
                 scripts.about_haproxy.insert(name.to_owned());
             }

@@ -27,7 +27,7 @@ impl<'f> Project<'f> {
         let domains = domains.chain(model.services.iter().map(|of| of.domainname.as_ref())).flatten();
         let volumes = model.volumes.iter().filter(|of| of.external.is_none() && of.driver_opts.is_empty());
         let mut project = Self {
-            names: FxHashSet::default(),
+            names: model.other_hosts.iter().cloned().collect(),
             domains: domains.map(Text::masked).chain(["default", "internal", "localhost"]).collect(),
             volumes: volumes.map(|of| (of.key.masked(), 0)).collect(),
             is_open: !model.is_complete || !model.networks.iter().all(own),

@@ -1,0 +1,222 @@
+//! The files that a container loads as configuration, whatever their name and content: by their place there, or by its command.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound;
+
+use camino::{Utf8Path, Utf8PathBuf};
+
+use super::name::{self, Name};
+use super::recognise::{MANUAL, NOTES, OTHER, QUOTES, VARIABLES};
+use super::survey::Survey;
+use super::unchecked::{Unchecked, UncheckedReason, program_of};
+use super::walk::for_people;
+use super::{FileType, Kind, Project, Skipped, signatures, text};
+use crate::readers::compose::{Role, Service};
+use crate::readers::{ADAPTERS, among};
+use crate::source::limits::ADOPTED_TEXT;
+use crate::world::World;
+
+/// How a program is told its files. Lists have blanks between their words.
+struct Loader {
+    /// The name of their [`FileType`].
+    kind: &'static str,
+    /// Its commands and images.
+    programs: &'static str,
+    /// The options that name a file or a folder; without any, its first argument does.
+    options: &'static str,
+    /// The folders that it reads without an option.
+    folders: &'static str,
+    /// The endings of the files that it reads in a folder.
+    endings: &'static str,
+}
+
+const fn loader(kind: &'static str, programs: &'static str, options: &'static str) -> Loader {
+    Loader { kind, programs, options, folders: "", endings: "" }
+}
+
+const LOADERS: [Loader; 9] = [
+    Loader { endings: "cfg", ..loader("haproxy", "haproxy", "-f") },
+    loader("keepalived", "keepalived", "-f --use-file"),
+    loader("nginx", "nginx openresty", "-c"),
+    Loader {
+        folders: "/consul/config",
+        endings: "hcl json",
+        ..loader("consul", "consul", "-config-dir -config-file --config-dir --config-file")
+    },
+    loader("sentinel", "redis-sentinel valkey-sentinel", ""),
+    loader("redis", "redis-server valkey-server", ""),
+    loader("patroni", "patroni", ""),
+    loader("etcd", "etcd", "--config-file"),
+    loader("mongod", "mongo mongod", "-f --config"),
+];
+
+/// Endings of files that are listed as not checked if they are in the folder of a program.
+const ENDINGS: &str = "cfg cnf conf config hcl inc json yaml yml";
+
+const WHY: &str = "a service has it as its configuration";
+
+fn kind(name: &str) -> Option<Kind> {
+    FileType::all().find(|kind| kind.name == name)
+}
+
+/// The paths in a container that its programs load, each with the kind and the endings of files below it.
+fn named(service: &Service) -> BTreeMap<&Utf8Path, (Kind, &'static str)> {
+    let image = service.image.as_ref().and_then(|image| image.masked().rsplit('/').next()?.split([':', '@']).next());
+    let written = service.entrypoint.iter().chain(&service.command).flat_map(|of| &of.words);
+    let written = written.flat_map(|word| word.masked().split([' ', '\t', '=', '"', '\'']));
+    // A line end, `;` or `&` stays at the end of its word.
+    let written = written.flat_map(|word| word.split_inclusive(['\n', ';', '&'])).filter(|word| !word.is_empty());
+    let is_sentinel = written.clone().any(|word| word == "--sentinel");
+    // The entry point of an image adds the program before options, and before `agent`.
+    let image = image.filter(|_| written.clone().next().is_none_or(|first| first.starts_with('-') || first == "agent"));
+    let (mut found, mut current, mut before) = (BTreeMap::new(), None::<&Loader>, "");
+    for whole in image.into_iter().chain(written) {
+        let word = whole.trim_end_matches(['\n', ';', '&']);
+        let last = word.rsplit('/').next().unwrap_or_default();
+        let is_value = |of: &&Loader| among(if of.options.is_empty() { of.programs } else { of.options }, before);
+        // `--host mongo` starts nothing; `sh -c` does.
+        let is_command = !before.starts_with('-') || before.ends_with('c');
+        if let Some(of) = current.filter(is_value) {
+            let name = if is_sentinel && of.kind == "redis" { "sentinel" } else { of.kind };
+            found.extend(
+                kind(name).filter(|_| word.starts_with('/')).map(|kind| (Utf8Path::new(word), (kind, of.endings))),
+            );
+        } else if let Some(of) = LOADERS.iter().find(|of| is_command && among(of.programs, last)) {
+            let folders = of.folders.split_whitespace().map(Utf8Path::new);
+            found.extend(folders.filter_map(|folder| Some((folder, (kind(of.kind)?, of.endings)))));
+            current = Some(of);
+        }
+        current = current.filter(|_| word == whole);
+        before = last;
+    }
+    found
+}
+
+/// The kind of the file that a program loads from this path of its container.
+fn kind_at(path: &Utf8Path, named: &BTreeMap<&Utf8Path, (Kind, &'static str)>) -> Option<Kind> {
+    let inside =
+        || named.get(path.parent()?).filter(|(_, endings)| path.extension().is_some_and(|of| among(endings, of)));
+    if let Some((kind, _)) = named.get(path).or_else(inside) {
+        return Some(*kind);
+    }
+    let mut parts = path.iter().rev();
+    let (name, folder, above) = (parts.next()?, parts.next()?, parts.next()?);
+    let files = |folder: &str| ADAPTERS.iter().find(|of| of.name == folder).map(|of| of.files);
+    if folder == "conf.d" && path.extension() == Some("conf") {
+        return files(above)?.first().copied();
+    }
+    files(folder)?.iter().copied().find(|kind| above == "etc" && kind.file_names.contains(&name))
+}
+
+/// The program in whose folder of `/etc` a file with the ending of a configuration is.
+fn owner_at(path: &Utf8Path) -> Option<&'static str> {
+    let folder = path.iter().skip_while(|part| *part != "etc").nth(1)?;
+    let owner = signatures::named(folder.trim_end_matches(".d")).filter(|of| of.is_read)?;
+    among(ENDINGS, path.extension()?).then_some(owner.program)
+}
+
+/// What a service gets from the disk, and where.
+fn mounts(service: &Service, given: &BTreeMap<(bool, &str), &Utf8Path>) -> Vec<(Utf8PathBuf, Utf8PathBuf)> {
+    let volumes = service
+        .volumes
+        .iter()
+        .filter_map(|of| Some((for_people(of.path.as_deref()?), Utf8PathBuf::from(of.target.known()?))));
+    let files = [(false, &service.configs, "/"), (true, &service.secrets, "/run/secrets")].into_iter();
+    let files = files.flat_map(|(is_secret, mounts, folder)| {
+        mounts
+            .iter()
+            .filter_map(move |of| Some((for_people(given.get(&(is_secret, of.source.masked()))?), of.path(folder))))
+    });
+    volumes.chain(files).collect()
+}
+
+impl Survey {
+    /// Takes the files that a container loads, or lists them as not checked. Returns whether the files to read have changed.
+    pub(super) fn take_loaded(&mut self, world: &dyn World, projects: &[Project], skipped: &[Skipped]) -> bool {
+        let skipped: BTreeSet<&Utf8Path> = skipped.iter().map(|of| of.path.as_path()).collect();
+        let mut wanted: BTreeMap<Utf8PathBuf, Kind> = BTreeMap::new();
+        let mut listed: Vec<(Utf8PathBuf, &'static str)> = Vec::new();
+        let mut seen = BTreeSet::new();
+        for model in projects.iter().map(|project| &project.model) {
+            let files = model.configs.iter().map(|of| (false, of)).chain(model.secrets.iter().map(|of| (true, of)));
+            let given: BTreeMap<_, _> = files
+                .filter_map(|(is_secret, of)| Some(((is_secret, of.key.written()), of.path.as_deref()?)))
+                .collect();
+            for service in &model.services {
+                let named = named(service);
+                for (source, target) in mounts(service, &given) {
+                    let is_near = ADAPTERS.iter().any(|of| target.as_str().contains(of.name))
+                        || signatures::in_name(target.as_str()).is_some()
+                        || named.keys().any(|path| path.starts_with(&target) || target.starts_with(path));
+                    if !is_near || !seen.insert((source.clone(), target.clone(), named.clone())) {
+                        continue;
+                    }
+                    let below = self.files.range::<Utf8Path, _>((Bound::Included(source.as_path()), Bound::Unbounded));
+                    for (path, rest) in below.map_while(|(path, _)| Some((path, path.strip_prefix(&source).ok()?))) {
+                        let at: Utf8PathBuf = target.components().chain(rest.components()).collect();
+                        wanted.extend(kind_at(&at, &named).map(|kind| (path.clone(), kind)));
+                        listed.extend(owner_at(&at).map(|program| (path.clone(), program)));
+                    }
+                    // A file outside of the named paths.
+                    if let Some(kind) = kind_at(&target, &named)
+                        && !self.files.contains_key(&source)
+                        && !source.ancestors().any(|above| skipped.contains(above))
+                        && source.is_relative()
+                        && world.start(&source, 0).is_ok()
+                    {
+                        self.unchecked.push(Unchecked::new(&source, UncheckedReason::Ignored, program_of(kind)));
+                    }
+                }
+            }
+        }
+        let is_changed = self.take(world, wanted) | self.leave_variables(projects);
+        let known: BTreeSet<Utf8PathBuf> = self.unchecked.iter().map(|of| of.path.clone()).collect();
+        listed.retain(|(path, _)| {
+            !known.contains(path) && matches!(self.files.get(path), Some(Err((why, _))) if why == OTHER)
+        });
+        self.unchecked.extend(
+            listed.iter().map(|(path, program)| Unchecked::new(path, UncheckedReason::Partial, Some(*program))),
+        );
+        self.unchecked.retain(|of| self.files.get(&of.path).is_none_or(Result::is_err));
+        is_changed
+    }
+
+    /// Reads these files, and the scripts that a text about MongoDB names. Returns whether there are new ones.
+    fn take(&mut self, world: &dyn World, mut wanted: BTreeMap<Utf8PathBuf, Kind>) -> bool {
+        let script = kind("mongosh");
+        if let Some(script) = script.filter(|_| !self.hints.mongo_scripts.is_empty()) {
+            let is_named =
+                |path: &&Utf8PathBuf| path.file_name().is_some_and(|name| self.hints.mongo_scripts.contains(name));
+            wanted.extend(self.files.keys().filter(is_named).map(|path| (path.clone(), script)));
+        }
+        let mut size = None;
+        for (path, kind) in wanted {
+            let reasons = [OTHER, MANUAL, NOTES, QUOTES, VARIABLES, name::SAMPLE, name::COPY];
+            if let Some(decision) = self.files.get_mut(&path)
+                && matches!(decision, Err((why, _)) if reasons.contains(&why.as_str()))
+                && size < Some(ADOPTED_TEXT)
+                && let Ok(text) = text(world, &path)
+                && (Some(kind) != script || text.0.contains("rs.initiate("))
+            {
+                *size.get_or_insert(0) += text.0.len();
+                *decision = Ok((kind, if Some(kind) == script { "creates a replica set" } else { WHY }, text));
+            }
+        }
+        size.is_some()
+    }
+
+    /// Leaves the variables of etcd to Compose if a service has them as its `env_file`. Returns whether there are any.
+    fn leave_variables(&mut self, projects: &[Project]) -> bool {
+        let used = projects.iter().flat_map(|project| &project.model.files);
+        let mut any = false;
+        for path in used.filter(|used| used.role == Role::ServiceVariables).map(|used| &used.path) {
+            if let Some(decision) = self.files.get_mut(path)
+                && matches!(decision, Ok((kind, why, _)) if kind.name == "etcd" && *why != super::MAPPED)
+                && Name::of(path).ending() != "conf"
+            {
+                (*decision, any) = (Err((VARIABLES.to_owned(), false)), true);
+            }
+        }
+        any
+    }
+}
