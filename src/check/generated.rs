@@ -5,13 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::LintResult;
 use crate::diagnostic::{Diagnostic, Label};
 use crate::lint::rules::{HOST_PORT_DUPLICATE, UNUSED_ALLOW};
-use crate::lint::{Confidence, Finding, Level, Outcome};
+use crate::lint::{Confidence, FROM_ONE_LINE, Finding, Level, Outcome};
 use crate::readers::generated::Unknowns;
 use crate::redact::Cover;
 use crate::source::{Binding, SourceMap, Span, UNKNOWN};
 
 /// How many hosts, values or texts a list names; the rest are counted.
 const LISTED: usize = 6;
+
+/// The level and confidence of a finding.
+type Rank = Option<(Level, Confidence)>;
 
 fn is_generated(sources: &SourceMap, span: Span) -> bool {
     sources.source_of(span).is_some_and(|(_, source)| source.generated().is_some())
@@ -55,9 +58,9 @@ pub(super) fn relocate(result: &mut LintResult, sources: &SourceMap) {
     let texts = findings.iter().chain(allowed.iter().map(|of| &of.finding)).map(|of| &of.diagnostic).chain(&*errors);
     let cover = Cover::near(sources, hidden, texts.flat_map(|of| &of.labels).map(|label| label.span).collect());
     let mover = Mover { sources, cover };
-    mover.all(findings, |finding| &mut finding.diagnostic);
-    mover.all(allowed, |allowed| &mut allowed.finding.diagnostic);
-    mover.all(errors, |error| error);
+    mover.all(findings, |finding| &mut finding.diagnostic, |of| Some((of.level, of.confidence)));
+    mover.all(allowed, |allowed| &mut allowed.finding.diagnostic, |_| None);
+    mover.all(errors, |error| error, |_| None);
     for one in allowed {
         one.reason.span = sources.written(one.reason.span);
     }
@@ -80,27 +83,38 @@ impl Mover<'_> {
         self.sources.source_of(span)?.1.generated()?.owner.name()
     }
 
-    fn all<T>(&self, items: &mut Vec<T>, text_of: fn(&mut T) -> &mut Diagnostic) {
+    /// Findings have one cause if they are in one place of a template, and differ only in names and numbers.
+    fn all<T>(&self, items: &mut Vec<T>, text_of: fn(&mut T) -> &mut Diagnostic, rank_of: fn(&T) -> Rank) {
         let mut firsts = BTreeMap::new();
+        // For each finding that stays, the messages that it stands for, without their hosts.
+        let mut variants: BTreeMap<usize, BTreeSet<String>> = BTreeMap::new();
         for mut item in std::mem::take(items) {
+            let rank = rank_of(&item);
             let text = text_of(&mut item);
             if let Some(main) = text.labels.first().map(|of| of.span).filter(|at| is_generated(self.sources, *at)) {
                 let owner = self.owner(main);
-                let words = text.message.split(['`', ' ']).filter(|word| Some(*word) != owner);
+                let words = text.message.split(['`', ' ']).filter(|word| Some(*word) != owner).collect();
                 // The note tells a finding that rests on a guess from one that does not.
                 let is_guess = text.note.as_ref().is_some_and(|note| note.contains("hacc assumes"));
-                let key = (text.code, self.sources.written(main), words.collect::<String>(), is_guess);
+                let key = (text.code, self.sources.written(main), shape(&text.message, owner), is_guess, rank);
                 let first = *firsts.entry(key).or_insert(items.len());
+                let is_new = variants.entry(first).or_default().insert(words);
                 if let Some(first) = items.get_mut(first) {
+                    if is_new {
+                        text.labels[0].text = std::mem::take(&mut text.message);
+                    }
                     text_of(first).labels.append(&mut text.labels);
                     continue;
                 }
             }
             items.push(item);
         }
-        for text in items.iter_mut().map(text_of) {
+        for (n, text) in items.iter_mut().map(text_of).enumerate() {
             if text.labels.iter().any(|label| is_generated(self.sources, label.span)) {
                 self.one(text);
+            }
+            if let Some(more @ 1..) = variants.get(&n).map(|all| all.len() - 1) {
+                text.message = format!("{} (and {more} more {FROM_ONE_LINE})", text.message);
             }
         }
     }
@@ -147,6 +161,14 @@ impl Mover<'_> {
         };
         Some(source.origin(span.start)?.variables.iter().take(LISTED).filter_map(told).collect())
     }
+}
+
+/// A message without its names, numbers and addresses, and the words that join them.
+fn shape(message: &str, owner: Option<&str>) -> String {
+    let words = message.split('`').step_by(2).flat_map(|part| part.split([' ', ',']));
+    words
+        .filter(|word| Some(*word) != owner && !matches!(*word, "and" | "more") && !word.contains(char::is_numeric))
+        .collect()
 }
 
 fn list(items: impl IntoIterator<Item = String>, separator: &str) -> String {

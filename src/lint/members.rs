@@ -241,6 +241,18 @@ pub(super) fn few(mut places: impl ExactSizeIterator<Item = (Span, String)>) -> 
     shown
 }
 
+/// Ends the message of a finding that stands for more of one template's line.
+pub const FROM_ONE_LINE: &str = "from this line";
+
+/// How many places a finding only counts: those that `few` leaves out, and those [`FROM_ONE_LINE`].
+#[must_use]
+pub fn unmarked(finding: &super::Finding) -> usize {
+    let text = &finding.diagnostic;
+    let merged = text.message.rsplit("(and ").next().filter(|rest| rest.contains(FROM_ONE_LINE));
+    let counts = text.labels.iter().flat_map(|label| label.text.split("; and ").skip(1)).chain(merged);
+    counts.filter_map(|rest| rest.split_once(" more")?.0.parse::<usize>().ok()).fold(0, usize::saturating_add)
+}
+
 /// "a", "a and b", "a, b and c"; of many, the first few.
 pub(super) fn list<T: Display>(items: impl IntoIterator<Item = T>) -> String {
     const SHOWN: usize = 6;

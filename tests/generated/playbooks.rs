@@ -113,6 +113,16 @@ fn a_mistake_of_all_hosts_is_one_finding() {
 }
 
 #[test]
+fn a_mistake_with_the_values_of_each_host_is_one_finding() {
+    let site = site(&TEMPLATE.replace("{{ priority }}", "9{{ priority }}"), &[]);
+    let said = run(&site, "lint --format json --select priority-out-of-range");
+    assert_eq!(places(&said), [format!("priority-out-of-range {PATH}:4")]);
+    for part in ["9110 (and 1 more from this line)", "`lb2` cannot have priority 9100"] {
+        has(&said.out, part);
+    }
+}
+
+#[test]
 fn no_finding_rests_on_an_unknown_value() {
     let all = |own: &[(&str, &str)]| run(&site(TEMPLATE, own), "lint --format json --pedantic");
     let usual = places(&all(&[]));

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::check::LintResult;
 use crate::cli::output;
 use crate::digest::{self, hex};
-use crate::lint::Finding;
+use crate::lint::{Finding, unmarked};
 use crate::redact::Cover;
 use crate::source::{Encoding, SourceMap, Span};
 use crate::store::{self, Rewrite};
@@ -37,13 +37,18 @@ struct Entry {
     message: String,
     /// A digest of each marked line.
     lines: Vec<String>,
+    /// How many further places it has. Earlier releases did not count them.
+    #[serde(default)]
+    more: Option<usize>,
 }
 
 impl Entry {
-    /// What has to be in the baseline, one key for each marked line.
-    fn keys(&self) -> impl Iterator<Item = [String; 4]> {
+    /// What has to be in the baseline, and how often: one key for each marked line, and one for the further places.
+    fn keys(&self) -> impl Iterator<Item = ([String; 4], usize)> {
         let lines = self.lines.iter().chain(self.lines.is_empty().then_some(&self.message));
-        lines.map(|line| [&self.path, &self.rule, &self.level, line].map(String::clone))
+        let more = self.lines.first().map(|first| (format!("after {first}"), self.more.unwrap_or(usize::MAX)));
+        let all = lines.map(|line| (line.clone(), 1)).chain(more.filter(|(_, count)| *count > 0));
+        all.map(|(line, count)| ([self.path.clone(), self.rule.clone(), self.level.clone(), line], count))
     }
 }
 
@@ -113,6 +118,7 @@ impl<'p> Baseline<'p> {
                     .iter()
                     .filter_map(|label| line_digest(sources, &cover, label.span))
                     .collect(),
+                more: Some(unmarked(finding)),
             }
         };
         let has_errors = results.iter().any(|(_, result)| !result.errors.is_empty());
@@ -125,25 +131,30 @@ impl<'p> Baseline<'p> {
             self.write()?;
         }
         let mut left: BTreeMap<_, usize> = BTreeMap::new();
-        for key in self.entries.iter().flat_map(Entry::keys) {
-            *left.entry(key).or_default() += 1;
+        for (key, count) in self.entries.iter().flat_map(Entry::keys) {
+            let left = left.entry(key).or_default();
+            *left = left.saturating_add(count);
         }
-        let mut known = 0;
+        let (mut known, mut has_more) = (0, false);
         for (_, result) in results {
             result.findings.findings.retain(|finding| {
                 let mut needed: BTreeMap<_, usize> = BTreeMap::new();
-                entry(finding).keys().for_each(|key| *needed.entry(key).or_default() += 1);
+                entry(finding).keys().for_each(|(key, count)| *needed.entry(key).or_default() += count);
                 if needed.iter().any(|(key, count)| left.get(key).is_none_or(|left| left < count)) {
                     return true;
                 }
                 for (key, count) in needed {
                     left.entry(key).and_modify(|left| *left -= count);
                 }
+                has_more |= unmarked(finding) > 0;
                 known += usize::from(shown(finding));
                 false
             });
         }
-        let gone = self.entries.iter().filter(|entry| entry.keys().all(|key| left[&key] > 0)).count();
+        let gone = self.entries.iter().filter(|entry| entry.keys().all(|(key, _)| left[&key] > 0)).count();
+        if has_more && self.entries.iter().any(|entry| entry.more.is_none()) {
+            output::say("hacc: this baseline can hide further copies of a mistake; --update-baseline counts them\n");
+        }
         if gone > 0 && !has_errors {
             output::say(&format!(
                 "hacc: entries of the baseline that match no finding: {gone}; --update-baseline removes them\n"

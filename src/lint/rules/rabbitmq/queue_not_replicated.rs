@@ -1,6 +1,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::lint::brokers::release;
+use crate::lint::members::few;
 use crate::lint::patterns::NameSet;
 use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
@@ -18,9 +19,6 @@ pub const RULE: Rule = Rule {
     page: include_str!("../../../../docs/rules/queue-not-replicated.md"),
     check: Check::Both(check),
 };
-
-/// How many queues are shown; the others are counted.
-const SHOWN: usize = 3;
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
@@ -77,8 +75,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 sink.finding(format!("{} queues are each on only one of {} brokers", several.len(), cluster.size()))
             }
         };
-        for queue in single.iter().take(SHOWN) {
-            draft = draft.label(queue.name.span, "one copy");
+        for (span, text) in few(single.iter().map(|queue| (queue.name.span, "one copy".to_owned()))) {
+            draft = draft.label(span, text);
         }
         // With two brokers, a quorum queue stops when either is down; early releases create it with one replica at the
         // first start.
