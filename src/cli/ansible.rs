@@ -113,30 +113,50 @@ pub(super) fn hint(world: &dyn World, folder: &Folder, command: &str) {
     let paths = folder.skipped.iter().map(|file| file.path.as_path());
     let mut paths: Vec<&Utf8Path> = paths.filter(|path| !path.iter().any(is_inner)).collect();
     paths.sort_by_key(|path| (!matches!(path.file_stem(), Some("site" | "playbook" | "hosts")), path.iter().count()));
-    let has_plays = |path: &Utf8Path| {
-        let start = world.start(path, 16 << 10).unwrap_or_default();
-        let text = String::from_utf8_lossy(&start);
-        let has = |start: &str| text.lines().any(|line| line.starts_with(start));
-        has("- hosts:") || (has("- ") && (has("  hosts:") || text.contains("import_playbook:")))
-    };
+    let start =
+        |path: &Utf8Path| String::from_utf8_lossy(&world.start(path, 16 << 10).unwrap_or_default()).into_owned();
     let yaml = paths.iter().filter(|path| matches!(path.extension(), Some("yml" | "yaml")));
-    let Some(playbook) = yaml.take(CANDIDATES).find(|path| has_plays(path)) else { return };
-    let is_inventory = |path: &Utf8Path| path.file_stem() == Some("hosts") || path.as_str().contains("inventor");
-    let inventory = paths.iter().find(|path| is_inventory(path) && !has_plays(path));
+    let Some(playbook) = yaml.take(CANDIDATES).find(|path| has_plays(&start(path))) else { return };
     // Ansible reads only the `ansible.cfg` of the working folder.
     let home = playbook.ancestors().skip(1).find(|above| world.start(&above.join("ansible.cfg"), 0).is_ok());
+    let sets_inventory = |line: &str| line.split(['=', ':']).next().is_some_and(|key| key.trim_end() == "inventory");
+    let has_inventory = home.is_some_and(|home| start(&home.join("ansible.cfg")).lines().any(sets_inventory));
+    let is_named = |path: &Utf8Path| path.file_stem() == Some("hosts") || path.as_str().contains("inventor");
+    // Ansible runs an executable file, and a `plugin` asks a cloud.
+    let is_list = |path: &Utf8Path| {
+        let text = start(path);
+        matches!(path.extension(), None | Some("ini" | "json" | "toml" | "yaml" | "yml"))
+            && world.mode(path).is_ok_and(|mode| mode & 0o111 == 0)
+            && world.start(path, 0).is_ok()
+            && !has_plays(&text)
+            && !text.lines().any(|line| line.starts_with("#!") || line.trim_start().starts_with("plugin:"))
+    };
     let home = home.filter(|home| !home.as_str().is_empty());
-    let playbook = &playbook.strip_prefix(home.unwrap_or(Utf8Path::new(""))).unwrap_or(playbook);
-    let inventory = inventory.and_then(|path| path.strip_prefix(home.unwrap_or(Utf8Path::new(""))).ok());
+    let top = home.unwrap_or(Utf8Path::new(""));
+    let inventory = paths.iter().filter(|path| is_named(path)).take(CANDIDATES).find(|path| is_list(path));
     // People paste this line into a shell.
-    let word = |path: Option<&&Utf8Path>| {
+    let word = |path: Option<&Utf8Path>| {
         let is_plain = |text: &String| text.chars().all(|c| c.is_alphanumeric() || "/._-".contains(c));
         path.map(ToString::to_string).filter(is_plain).unwrap_or_else(|| "FILE".to_owned())
     };
-    let cd = home.map(|home| format!("cd {} && ", word(Some(&home)))).unwrap_or_default();
+    let cd = home.map(|home| format!("cd {} && ", word(Some(home)))).unwrap_or_default();
+    let inventory = word(inventory.and_then(|path| path.strip_prefix(top).ok()));
+    let inventory = if has_inventory { String::new() } else { format!(" --inventory {inventory}") };
     output::say(&format!(
-        "hacc: to read what Ansible writes, if you trust this repository's plugins and lookups, run\n  {cd}hacc {command} --playbook {} --inventory {}\n",
-        word(Some(playbook)),
-        word(inventory.as_ref())
+        "hacc: to read what Ansible writes, if you trust this repository's plugins, lookups and inventory scripts, run\n  \
+         {cd}hacc {command} --playbook {}{inventory}\n",
+        word(playbook.strip_prefix(top).ok()),
     ));
+}
+
+/// Whether a text of YAML is a list of plays.
+fn has_plays(text: &str) -> bool {
+    let is_content =
+        |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#') && !line.starts_with("---");
+    let mut lines = text.lines().filter(is_content).peekable();
+    let indent = lines.peek().and_then(|first| first.split_once('-')).map(|(before, _)| before);
+    let Some(indent) = indent.filter(|indent| indent.trim().is_empty()) else { return false };
+    lines
+        .filter_map(|line| line.strip_prefix(indent))
+        .any(|line| line.starts_with("- hosts:") || line.starts_with("  hosts:") || line.contains("import_playbook:"))
 }
