@@ -9,16 +9,19 @@ use camino::{Utf8Path, Utf8PathBuf};
 use crate::check::{LintResult, lint_mapped, lint_topology};
 use crate::diagnostic::Diagnostic;
 use crate::lint::{Finding, Level};
+use crate::readers::{Unchecked, UncheckedReason};
 use crate::report::{self, Item, Report, Summary};
 use crate::source::{SourceMap, Span};
 use crate::store::LockFile;
 use crate::system::{Form, Lock};
-use crate::world::{Piped, World};
+use crate::world::{Piped, World, plain};
+use crate::{redact, topology};
 
 use super::exit::leave;
 use super::fix::{Fixer, Origin};
 use super::output::{self, Output};
 use super::select::{Selection, Shown};
+use super::topologies::{self, Meant};
 use super::{Exit, progress};
 pub(super) use arguments::Arguments;
 use baseline::Baseline;
@@ -58,33 +61,35 @@ fn lint(arguments: &Arguments, world: &dyn World, output: &Output) -> Result<Exi
     if arguments.explain_inputs {
         return Ok(explain_inputs(arguments, world, &adopted));
     }
-    let mut inputs = inputs(arguments, &adopted, world, &mut sources);
-    if let Some(Err(error)) = &piped {
-        let unread = inputs.iter_mut().filter(|input| input.origin == Origin::Piped);
-        unread.for_each(|input| input.lock = Err(vec![output::unreadable(Piped::PATH, error)]));
-    }
     let mut fixer = Fixer::new(arguments.fix, world);
     let wanted = |finding: &Finding| selection.judge(finding) == Shown::Yes;
+    let unwritten = fixer.fix_files(&adopted, &map, &wanted).err().unwrap_or_default();
+    let mut own = (!adopted.is_empty()).then(|| lint_mapped(fixer.world(), &adopted, &map, &mut sources));
+    let found = own.as_ref().map(|(read, _)| topologies::in_folder(world, &read.folder)).unwrap_or_default();
+    if let Some((read, result)) = &mut own {
+        result.errors.extend(unwritten);
+        super::ansible::hint(world, &read.folder, "lint");
+        files::announce(&arguments.map, read, (&adopted, &found), &sources, result)?;
+    }
+    let meant = meant(arguments, &adopted, found, world);
+    let mut inputs: Vec<_> = meant.iter().map(|meant| Input::of(meant, world, &mut sources)).collect();
     for input in &mut inputs {
-        if let Ok(lock) = &input.lock {
+        if let (Some(Err(error)), Origin::Piped) = (&piped, input.origin) {
+            input.lock = Err(vec![output::unreadable(Piped::PATH, error)]);
+        }
+        if let (Ok(lock), false) = (&input.lock, input.is_piece) {
             input.unwritten = fixer.fix_all(&input.file, input.origin, lock, &wanted).err().unwrap_or_default();
         }
     }
-    let unwritten = fixer.fix_files(&adopted, &map, &wanted).err().unwrap_or_default();
     // Only after all fixes: a file that was fixed for one topology may be included by another one.
     let mut judged = judge_all(inputs, fixer.world(), &mut sources);
-    if let Some(first) = adopted.first() {
-        let (read, mut found) = lint_mapped(fixer.world(), &adopted, &map, &mut sources);
-        found.errors.extend(unwritten);
-        super::ansible::hint(world, &read.folder, "lint");
-        files::announce(&arguments.map, &read, &adopted, &sources, &mut found)?;
-        judged.push((first.as_str(), found));
-    }
+    judged.extend(adopted.first().zip(own).map(|(first, (_, result))| (first.as_str(), result)));
     let baseline = baseline.map(|baseline| baseline.apply(&mut judged, &sources, &wanted)).transpose()?;
     if let Some((_, files)) = judged.last_mut().filter(|_| !adopted.is_empty()) {
         files.findings.findings = report::merge_repeats(std::mem::take(&mut files.findings.findings));
     }
-    let unchecked = judged.last().map_or(&[][..], |(_, judged)| &judged.unchecked);
+    let unchecked: Vec<Unchecked> = judged.iter().flat_map(|(_, judged)| &judged.unchecked).cloned().collect();
+    let unchecked = unchecked.as_slice();
 
     let Together { items, mut allowed, possible } = together(&judged, &selection);
     let items = report::distinct(&sources, items);
@@ -106,7 +111,6 @@ fn lint(arguments: &Arguments, world: &dyn World, output: &Output) -> Result<Exi
     } else {
         tell(&fixer.told());
         let hidden: Vec<Span> = judged.iter().flat_map(|(_, judged)| judged.hidden.iter().copied()).collect();
-        let topologies = named(&judged, &adopted);
         let forms =
             [(judged.len() > usize::from(!adopted.is_empty()), Form::Topology), (!adopted.is_empty(), Form::Files)];
         let forms: Vec<Form> = forms.into_iter().filter_map(|(is_there, form)| is_there.then_some(form)).collect();
@@ -115,7 +119,7 @@ fn lint(arguments: &Arguments, world: &dyn World, output: &Output) -> Result<Exi
             sources: &sources,
             hidden: &hidden,
             checkout: checkout(world),
-            topologies,
+            topologies: named(&judged, &adopted),
             unchecked,
             rules,
             items,
@@ -179,16 +183,17 @@ fn together<'j>(judged: &'j [(&str, LintResult)], selection: &Selection) -> Toge
 
 /// Lists what a run with the same arguments reads.
 fn explain_inputs(arguments: &Arguments, world: &dyn World, adopted: &[Utf8PathBuf]) -> Exit {
-    for path in arguments.paths.iter().filter(|path| !adopted.contains(path)) {
-        output::result(&format!("{}: topology\n", path.as_str().escape_debug()));
-    }
-    if adopted.is_empty() {
-        return Exit::Fine;
-    }
     let mut sources = SourceMap::new();
-    let (read, _) = lint_mapped(world, adopted, &arguments.mappings(), &mut sources);
+    let read = (!adopted.is_empty()).then(|| lint_mapped(world, adopted, &arguments.mappings(), &mut sources).0);
+    let found = read.as_ref().map(|read| topologies::in_folder(world, &read.folder)).unwrap_or_default();
+    let has_topologies = !found.is_empty();
+    for Meant { path, is_piece } in meant(arguments, adopted, found, world) {
+        let kind = if is_piece { "piece" } else { "topology" };
+        output::result(&format!("{}: {kind}\n", path.as_str().escape_debug()));
+    }
+    let Some(read) = read else { return Exit::Fine };
     output::result(&files::explain(&read, &sources));
-    let wrong = files::nothing_read(&arguments.map, &read, adopted);
+    let wrong = files::nothing_read(&arguments.map, &read, adopted, has_topologies);
     output::say(&wrong);
     if wrong.is_empty() { Exit::Fine } else { Exit::Failed }
 }
@@ -205,38 +210,50 @@ struct Input<'p> {
     name: &'p str,
     file: Utf8PathBuf,
     origin: Origin,
+    is_piece: bool,
     lock: Result<Lock, Vec<Diagnostic>>,
     /// Its files that should be fixed, but cannot be written.
     unwritten: Vec<Diagnostic>,
 }
 
-/// The named topologies. A path that is named twice is checked once.
-fn inputs<'p>(
-    arguments: &'p Arguments,
-    adopted: &[Utf8PathBuf],
-    world: &dyn World,
-    sources: &mut SourceMap,
-) -> Vec<Input<'p>> {
-    let mut named: BTreeSet<&Utf8Path> = BTreeSet::new();
-    let paths = arguments.paths.iter().filter(|path| named.insert(path) && !adopted.contains(path));
-    let input = |path: &'p Utf8PathBuf| {
-        let unwritten = Vec::new();
+impl<'p> Input<'p> {
+    fn of(Meant { path, is_piece }: &'p Meant, world: &dyn World, sources: &mut SourceMap) -> Self {
+        let (is_piece, unwritten) = (*is_piece, Vec::new());
         if path == "-" {
             // It has no files beside it, so no lock.
-            let lock = Ok(Lock::default());
-            return Input { name: Piped::PATH, file: Piped::PATH.into(), origin: Origin::Piped, lock, unwritten };
+            let (name, lock) = (Piped::PATH, Ok(Lock::default()));
+            return Self { name, file: name.into(), origin: Origin::Piped, is_piece, lock, unwritten };
         }
         let file = super::resolved(path);
         let lock = LockFile::read(world, sources, &file).map(|lock| lock.lock);
-        Input { name: path.as_str(), file, origin: Origin::File, lock, unwritten }
-    };
-    paths.map(input).collect()
+        Self { name: path.as_str(), file, origin: Origin::File, is_piece, lock, unwritten }
+    }
+}
+
+/// The topologies of the named files, then those `found` in folders. Each is checked once.
+fn meant(arguments: &Arguments, adopted: &[Utf8PathBuf], found: Vec<Meant>, world: &dyn World) -> Vec<Meant> {
+    let named = arguments.paths.iter().filter(|path| !adopted.contains(path));
+    let mut seen = BTreeSet::new();
+    let all = named.flat_map(|path| topologies::of_file(world, path)).chain(found);
+    all.filter(|meant| seen.insert(plain(&meant.path))).collect()
+}
+
+/// The errors of a piece. The rules need the values of a `use`.
+fn lint_piece(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> LintResult {
+    let name = path.as_str().escape_debug();
+    output::say(&format!("hacc: `{name}` is a piece: for the rules, check a topology that uses it\n"));
+    let read = topology::read_piece(world, path, sources);
+    let hidden = read.topology.iter().flat_map(redact::literals).collect();
+    let rest =
+        Unchecked { path: path.to_owned(), reason: UncheckedReason::Partial, program: None, unknown: Vec::new() };
+    LintResult { errors: read.errors, complete: true, hidden, unchecked: vec![rest], ..LintResult::default() }
 }
 
 /// The result for each topology, with its name.
 fn judge_all<'p>(inputs: Vec<Input<'p>>, world: &dyn World, sources: &mut SourceMap) -> Vec<(&'p str, LintResult)> {
     let one = |input: Input<'p>| {
         let mut judged = match input.lock {
+            _ if input.is_piece => lint_piece(world, &input.file, sources),
             Ok(lock) => lint_topology(world, &input.file, &lock, sources),
             Err(errors) => LintResult { errors, ..LintResult::default() },
         };

@@ -30,6 +30,7 @@ mod prove;
 mod secret;
 mod select;
 mod status;
+mod topologies;
 mod watch;
 mod watchdog;
 

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 use std::num::NonZeroUsize;
 
-use camino::Utf8PathBuf;
+use camino::{Utf8Path, Utf8PathBuf};
 use clap::{ValueEnum, ValueHint};
 
 use crate::check::{lint_as_generated, read_beside};
@@ -25,6 +25,7 @@ use super::ansible::{self, Playbook};
 use super::exit::leave;
 use super::lint::files;
 use super::output::{self, Output, Results};
+use super::topologies::{self, Meant};
 use super::{Exit, complete};
 
 /// Find out which failures a cluster survives, its downtime, and the data at risk.
@@ -98,18 +99,68 @@ struct Subject {
 }
 
 pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> Exit {
+    let adopted = files::among(world, &arguments.paths, &arguments.map);
     let mut sources = SourceMap::new();
-    let subject = match subject(arguments, world, &mut sources) {
-        Ok(subject) => subject,
-        Err(errors) => {
-            if !errors.is_empty() {
-                output.errors(&sources, &errors);
-            }
-            return Exit::Failed;
+    let (own, meant) = match arguments.paths.as_slice() {
+        paths if adopted.len() == paths.len() => match of_files(arguments, world, &mut sources) {
+            Ok(found) => found,
+            Err(errors) => return failed(output, &sources, &errors),
+        },
+        [path] => (None, topologies::of_file(world, path)),
+        paths => {
+            let first = paths.iter().find(|path| !adopted.contains(path)).map_or("", |path| path.as_str());
+            return failed(output, &sources, &[several(first)]);
         }
     };
+    let (pieces, meant): (Vec<Meant>, Vec<Meant>) = meant.into_iter().partition(|meant| meant.is_piece);
+    if let (Some(piece), None, []) = (pieces.first(), &own, meant.as_slice()) {
+        let error = Diagnostic::new("missing-node", format!("{} is a piece, not a cluster", piece.path));
+        return failed(output, &sources, &[error.help("prove a topology that uses it")]);
+    }
+    // Beside a topology, files without an entry are its scripts and images.
+    let mut exits = Vec::from_iter(own.and_then(|own| answer(arguments, own, !meant.is_empty(), (&sources, output))));
+    let is_one = exits.len() + meant.len() == 1;
+    if !is_one && matches!(arguments.format, Format::Json | Format::Svg) {
+        // These formats hold one cluster.
+        let errors: Vec<_> = meant.iter().map(|meant| several(meant.path.as_str())).collect();
+        return failed(output, &sources, &errors);
+    }
+    for Meant { path, .. } in meant {
+        if !is_one {
+            output::result(&format!("\nThe topology `{}`:\n\n", path.as_str().escape_debug()));
+        } else if !adopted.is_empty() {
+            output::say(&format!("hacc: checking the topology `{}`\n", path.as_str().escape_debug()));
+        }
+        let mut sources = SourceMap::new();
+        exits.extend(match of_topology(world, &path, &mut sources) {
+            Ok(subject) => answer(arguments, subject, false, (&sources, output)),
+            Err(errors) => Some(failed(output, &sources, &errors)),
+        });
+    }
+    exits.into_iter().max_by_key(|exit| exit.code()).unwrap_or(Exit::Failed)
+}
+
+fn several(topology: &str) -> Diagnostic {
+    let message = format!("{topology} is a topology, which is a cluster of its own: prove it alone");
+    Diagnostic::new("several-clusters", message)
+}
+
+fn failed(output: &Output, sources: &SourceMap, errors: &[Diagnostic]) -> Exit {
+    if !errors.is_empty() {
+        output.errors(sources, errors);
+    }
+    Exit::Failed
+}
+
+/// Prints the proof of one cluster. `None`: it `is_optional`, and has no entry.
+fn answer(
+    arguments: &Arguments,
+    subject: Subject,
+    is_optional: bool,
+    (sources, output): (&SourceMap, &Output),
+) -> Option<Exit> {
     if !subject.errors.is_empty() {
-        output.errors(&sources, &subject.errors);
+        output.errors(sources, &subject.errors);
     }
     let mut inputs = Inputs::default();
     inputs.client = arguments.client.unwrap_or(inputs.client);
@@ -121,6 +172,9 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     let Subject { system, derived, findings, cover, errors } = &subject;
     let defects = findings.defects();
     let proof = prove(system, derived, &defects, &Question { failures, kind: None, inputs });
+    if is_optional && proof.entries.is_empty() && errors.is_empty() {
+        return None;
+    }
     let told = |missed: &Missed<'_>| (if missed.is_unknown() { Level::Warning } else { Level::Error }, missed.told());
     let missed: Vec<_> = missed(system, derived, &defects, inputs).iter().map(told).collect();
     if proof.entries.is_empty() {
@@ -130,15 +184,8 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
         let sets = inputs.sets;
         output::say(&format!("hacc: not all sets of failures were tried (limit: {sets}); raise it with `--sets N`\n"));
     }
-    let answer = Answer {
-        sources: &sources,
-        cover,
-        system,
-        failures,
-        proof: &proof,
-        missed: &missed,
-        verbose: arguments.verbose,
-    };
+    let answer =
+        Answer { sources, cover, system, failures, proof: &proof, missed: &missed, verbose: arguments.verbose };
     match arguments.format {
         Format::Text => output::result(&report::proof_text(&answer, Results::detect().style())),
         Format::Json => output::result(&report::proof_json(&answer)),
@@ -159,69 +206,63 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
         (true, true) => Exit::Fine,
     };
     leave((subject, proof));
-    exit
+    Some(exit)
 }
 
-/// Reads the topology, or the files of the cluster.
-fn subject(arguments: &Arguments, world: &dyn World, sources: &mut SourceMap) -> Result<Subject, Vec<Diagnostic>> {
-    let adopted = files::among(world, &arguments.paths, &arguments.map);
-    match arguments.paths.as_slice() {
-        paths if adopted.len() == paths.len() => {
-            let world = &arguments.ansible.over(world);
-            let (read, judged) = lint_as_generated(world, &adopted, &arguments.map, sources);
-            ansible::hint(world, &read.folder, "prove");
-            let nothing = files::nothing_read(&arguments.map, &read, &adopted);
-            if !nothing.is_empty() {
-                output::say(&nothing);
-                return Err(judged.errors);
-            }
-            output::say(&files::summary(&read, sources, "hacc lint --explain-inputs"));
-            output::warn(crate::report::unchecked_line(&read.unchecked()).as_slice());
-            let mut system = read.for_proof();
-            Unknowns::of(&read.folder).add_gaps(&mut system);
-            system.gaps.extend(read.folder.errors.iter().map(|error| {
-                Gap::new(Part::All, error.labels.first().map_or(Span::NONE, |label| label.span), &error.message)
-            }));
-            let tasks = world
-                .rendered()
-                .into_iter()
-                .flat_map(|all| &all.unread)
-                .filter(|(path, _)| sources.template(path).is_none());
-            system
-                .gaps
-                .extend(tasks.map(|(path, _)| {
-                    Gap::new(Part::All, Span::NONE, format!("hacc could not follow all of `{path}`"))
-                }));
-            leave(read);
-            let derived = Derived::of(&system);
-            Ok(Subject {
-                system,
-                derived,
-                cover: Cover::new(sources, &judged.hidden),
-                findings: judged.findings,
-                errors: judged.errors,
-            })
-        }
-        [path] => {
-            let path = &super::resolved(path);
-            let lock = LockFile::read(world, sources, path)?;
-            let topology = topology::load(world, path, sources)?;
-            let hidden = redact::literals(&topology);
-            let mut system = topology::build(&topology, &lock.lock)?.system;
-            read_beside(&mut system, world, path);
-            let derived = Derived::of(&system);
-            // The expectations are checked once, with the times of the command line.
-            let expects = std::mem::take(&mut system.expects);
-            let findings = lint::run(&system, &derived);
-            system.expects = expects;
-            let cover = Cover::new(sources, &hidden);
-            leave(topology);
-            Ok(Subject { system, derived, findings, cover, errors: Vec::new() })
-        }
-        paths => {
-            let first = paths.iter().find(|path| !adopted.contains(path)).map_or("", |path| path.as_str());
-            let message = format!("{first} is a topology, which is a cluster of its own: prove it alone");
-            Err(vec![Diagnostic::new("several-clusters", message)])
-        }
+/// Reads the hand-written files of a cluster, if there are any, and finds the topologies among them.
+fn of_files(
+    arguments: &Arguments,
+    world: &dyn World,
+    sources: &mut SourceMap,
+) -> Result<(Option<Subject>, Vec<Meant>), Vec<Diagnostic>> {
+    let world = &arguments.ansible.over(world);
+    let (read, judged) = lint_as_generated(world, &arguments.paths, &arguments.map, sources);
+    ansible::hint(world, &read.folder, "prove");
+    let found = topologies::in_folder(world, &read.folder);
+    let nothing = files::nothing_read(&arguments.map, &read, &arguments.paths, !found.is_empty());
+    let is_empty = read.folder.files.is_empty();
+    if !nothing.is_empty() || (is_empty && !judged.errors.is_empty()) {
+        output::say(&nothing);
+        return Err(judged.errors);
     }
+    if !is_empty {
+        output::say(&files::summary(&read, sources, "hacc lint --explain-inputs"));
+    }
+    output::warn(crate::report::unchecked_line(&read.unchecked()).as_slice());
+    if is_empty {
+        return Ok((None, found));
+    }
+    let mut system = read.for_proof();
+    Unknowns::of(&read.folder).add_gaps(&mut system);
+    system.gaps.extend(
+        read.folder.errors.iter().map(|error| {
+            Gap::new(Part::All, error.labels.first().map_or(Span::NONE, |label| label.span), &error.message)
+        }),
+    );
+    let tasks =
+        world.rendered().into_iter().flat_map(|all| &all.unread).filter(|(path, _)| sources.template(path).is_none());
+    system.gaps.extend(
+        tasks.map(|(path, _)| Gap::new(Part::All, Span::NONE, format!("hacc could not follow all of `{path}`"))),
+    );
+    leave(read);
+    let derived = Derived::of(&system);
+    let cover = Cover::new(sources, &judged.hidden);
+    Ok((Some(Subject { system, derived, cover, findings: judged.findings, errors: judged.errors }), found))
+}
+
+fn of_topology(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> Result<Subject, Vec<Diagnostic>> {
+    let path = &super::resolved(path);
+    let lock = LockFile::read(world, sources, path)?;
+    let topology = topology::load(world, path, sources)?;
+    let hidden = redact::literals(&topology);
+    let mut system = topology::build(&topology, &lock.lock)?.system;
+    read_beside(&mut system, world, path);
+    let derived = Derived::of(&system);
+    // The expectations are checked once, with the times of the command line.
+    let expects = std::mem::take(&mut system.expects);
+    let findings = lint::run(&system, &derived);
+    system.expects = expects;
+    let cover = Cover::new(sources, &hidden);
+    leave(topology);
+    Ok(Subject { system, derived, findings, cover, errors: Vec::new() })
 }

@@ -105,6 +105,7 @@ pub(super) fn all_safe(files: &Files, client: &Client, analysis: &Analysis) -> W
             let limits = Limits { behaviour: false, wanted: &wanted, may_edit: &may_edit };
             fix_all(world, path, &analysis.lock, limits).map(|fixed| fixed.files).unwrap_or_default()
         }
+        Target::Piece(_) => Vec::new(),
         Target::Folder(folder) => {
             let may_edit = |file: &Utf8Path| file.starts_with(folder);
             let limits = Limits { behaviour: false, wanted: &wanted, may_edit: &may_edit };

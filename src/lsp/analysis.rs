@@ -8,13 +8,14 @@ use rustc_hash::FxHashSet;
 use super::targets::Target;
 use crate::check::{LintResult, analyse, lint_files};
 use crate::diagnostic::Diagnostic;
-use crate::redact::Cover;
+use crate::redact::{self, Cover};
 use crate::report::{self, Item};
 use crate::schema::{Mention, Schema, mentions};
 use crate::source::{Kind, Source, SourceMap, Span};
 use crate::store::LockFile;
 use crate::syntax::{self, Document};
 use crate::system::{Lock, System};
+use crate::topology;
 use crate::world::{World, plain};
 
 /// A cluster.
@@ -51,6 +52,12 @@ impl Analysis {
                 found.errors.splice(0..0, errors);
                 understood = Some(found);
             }
+            Target::Piece(path) => {
+                let read = topology::read_piece(world, path, &mut sources);
+                let hidden = read.topology.iter().flat_map(redact::literals).collect();
+                understood =
+                    Some(crate::check::Analysis { errors: read.errors, hidden, ..crate::check::Analysis::default() });
+            }
             Target::Folder(folder) => {
                 let found = lint_files(world, std::slice::from_ref(folder), &mut sources);
                 judged.get_or_init(|| found);
@@ -72,7 +79,7 @@ impl Analysis {
         match &self.target {
             Target::Folder(folder) => path.starts_with(folder),
             // A file that could not be included may exist now.
-            Target::Topology(_) => {
+            Target::Topology(_) | Target::Piece(_) => {
                 self.source(path).is_some()
                     || self.understood.iter().flat_map(|found| &found.errors).any(|error| error.code == "unreadable")
             }
@@ -160,7 +167,7 @@ impl Analysis {
     /// The file of a topology.
     pub(super) fn topology(&self) -> Option<&Utf8PathBuf> {
         match &self.target {
-            Target::Topology(path) => Some(path),
+            Target::Topology(path) | Target::Piece(path) => Some(path),
             Target::Folder(_) => None,
         }
     }

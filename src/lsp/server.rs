@@ -237,7 +237,7 @@ impl<'c> Server<'c> {
 
     /// Whether a file is a topology, or a part of one.
     fn is_topology(&mut self, path: &Utf8Path) -> bool {
-        matches!(self.targets.of(&self.files, &self.client.folders, path), Some(Target::Topology(_)))
+        matches!(self.targets.of(&self.files, &self.client.folders, path), Some(Target::Topology(_) | Target::Piece(_)))
     }
 
     /// Checks the next cluster; after the last one, shows what was found.

@@ -8,21 +8,19 @@ use camino::{Utf8Path, Utf8PathBuf};
 use super::files::Files;
 use crate::source::SourceMap;
 use crate::syntax;
-use crate::topology;
-use crate::world::{EntryKind, World, plain};
+use crate::topology::{self, Root, kdl_files};
+use crate::world::plain;
 
 /// What is checked together.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Target {
     /// The topology in this file, with everything that it includes.
     Topology(Utf8PathBuf),
+    /// The piece in this file, which no topology uses.
+    Piece(Utf8PathBuf),
     /// The files of other programs in this folder.
     Folder(Utf8PathBuf),
 }
-
-/// Names in a folder that are looked at, and folders, while a topology is searched that includes a file.
-const NAMES: usize = 2_000;
-const FOLDERS: usize = 500;
 
 /// The name of a topology that needs no `topology` node to be taken for one.
 const USUAL: &str = "topo.kdl";
@@ -69,7 +67,8 @@ impl Targets {
             let found = self.including(files, folder, path);
             self.including.insert(path.to_owned(), found);
         }
-        self.including.get(path).cloned().flatten().map(Target::Topology)
+        let piece = || Root::of(&files.world, path).filter(|root| root.is_piece).map(|root| Target::Piece(root.path));
+        self.including.get(path).cloned().flatten().map(Target::Topology).or_else(piece)
     }
 
     fn is_topology(&mut self, files: &Files, path: &Utf8Path) -> bool {
@@ -84,7 +83,7 @@ impl Targets {
 
     /// The first topology in the folder that includes a file.
     fn including(&mut self, files: &Files, folder: &Utf8Path, path: &Utf8Path) -> Option<Utf8PathBuf> {
-        let found = self.found.entry(folder.to_owned()).or_insert_with(|| kdl_files(&files.world, folder));
+        let found = self.found.entry(folder.to_owned()).or_insert_with(|| kdl_files(&files.world, folder, usize::MAX));
         let open = files.iter().map(|(path, _)| path);
         let mut all: Vec<&Utf8PathBuf> = found.iter().chain(open).filter(|other| *other != path).collect();
         all.sort_unstable();
@@ -107,24 +106,4 @@ fn is_topology(text: &str) -> bool {
     let mut sources = SourceMap::new();
     let id = if text.contains("topology") { sources.add("", text) } else { None };
     id.is_some_and(|id| syntax::read(sources.get(id)).0.nodes().any(|node| node.name() == "topology"))
-}
-
-/// The KDL files in a folder and below it, without hidden folders.
-fn kdl_files(world: &dyn World, folder: &Utf8Path) -> Vec<Utf8PathBuf> {
-    let mut found = Vec::new();
-    let mut open = vec![folder.to_owned()];
-    let mut left = FOLDERS;
-    while let Some(folder) = open.pop().filter(|_| left > 0) {
-        left -= 1;
-        for entry in world.entries(&folder, NAMES).unwrap_or_default() {
-            match entry.kind {
-                EntryKind::Folder if !entry.name.starts_with('.') => open.push(folder.join(entry.name)),
-                EntryKind::File if Utf8Path::new(&entry.name).extension() == Some("kdl") => {
-                    found.push(folder.join(entry.name));
-                }
-                _ => {}
-            }
-        }
-    }
-    found
 }

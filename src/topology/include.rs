@@ -26,7 +26,7 @@ pub(super) struct Files {
 }
 
 pub(super) struct File {
-    path: Utf8PathBuf,
+    pub path: Utf8PathBuf,
     pub document: Document,
     /// Whether the text was parsed completely.
     pub whole: bool,

@@ -18,6 +18,7 @@ mod monitoring;
 mod nginx;
 mod piece;
 mod rabbitmq;
+mod roots;
 mod said;
 mod servers;
 mod tls;
@@ -39,6 +40,7 @@ pub use monitoring::Monitoring;
 pub use nginx::{Followed, Http, Nginx, Stream, Via};
 pub use piece::{at_their_use, piece_language};
 pub use rabbitmq::{Binding, Exchange, Policy, Queue, Rabbitmq, Setting, User, Vhost};
+pub use roots::{Root, kdl_files, read_piece};
 pub use said::said;
 pub use servers::ServerSettings;
 pub use tls::Tls;
@@ -84,6 +86,8 @@ pub struct Topology {
     pub templates: Option<Spanned<String>>,
     /// The keys for which the secret store is encrypted.
     pub recipients: Vec<crate::values::Recipient>,
+    /// The values with a `${secret:NAME}` that are no native texts.
+    pub unfilled_references: Vec<Span>,
     /// The span of the `topology` node.
     pub span: Span,
 }

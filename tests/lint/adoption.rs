@@ -1,5 +1,7 @@
 //! `hacc lint` in a repository that already has findings, templates and other programs.
 
+mod topologies;
+
 use std::fs;
 
 use serde_json::{Value, json};
@@ -155,4 +157,42 @@ fn templates_alone_are_never_without_findings() {
         (&report["diagnostics"][0]["code"], &report["unchecked"][0]["path"]),
         (&json!("nothing-checked"), &json!(TEMPLATE.0))
     );
+}
+
+#[test]
+fn a_copy_beyond_the_marked_places_is_new() {
+    let with = |count: usize| {
+        let service = |n| ["  app", &format!("{n}"), ":\n    image: app:1.0.0\n    container_name: shop\n"].concat();
+        format!("services:\n{}", (10..10 + count).map(service).collect::<String>())
+    };
+    let folder = Folder::new(&[("compose.yaml", &with(9))]);
+    folder.lint(&UPDATE);
+    for (count, code) in [(9, 0), (8, 0), (10, 1)] {
+        fs::write(folder.path("compose.yaml"), with(count)).unwrap();
+        assert_eq!(folder.lint(&CHECK).code, Some(code), "{count}");
+    }
+    // As earlier releases wrote it.
+    let known = fs::read_to_string(folder.path("known.json")).unwrap();
+    fs::write(folder.path("known.json"), known.replace("\"more\"", "\"other\"")).unwrap();
+    let said = folder.lint(&CHECK);
+    assert!(said.code == Some(0) && said.err.contains("can hide further copies"), "{said:?}");
+}
+
+#[test]
+fn the_hint_for_ansible_names_no_inventory_that_runs() {
+    use std::os::unix::fs::PermissionsExt as _;
+    let play = ("site.yml", "---\n  - name: all\n    hosts: lb\n");
+    for (path, text, mode, expected) in [
+        ("inventory/live", "[lb]\nlb1\n", 0o644, " --inventory inventory/live"),
+        ("inventory/live", "[lb]\nlb1\n", 0o755, " --inventory FILE"),
+        ("inventory/cloud.py", "print()\n", 0o644, " --inventory FILE"),
+        ("inventory/cloud.yml", "plugin: cloud\n", 0o644, " --inventory FILE"),
+        ("ansible.cfg", "[defaults]\ninventory = live\n", 0o644, ""),
+        ("ansible.cfg", "[defaults]\n# inventory = live\n", 0o644, " --inventory FILE"),
+    ] {
+        let folder = Folder::new(&[TEMPLATE, play, (path, text)]);
+        fs::set_permissions(folder.path(path), fs::Permissions::from_mode(mode)).unwrap();
+        let err = folder.lint(&["."]).err;
+        assert!(err.contains(&format!("hacc lint --playbook site.yml{expected}\n")), "{path}: {err}");
+    }
 }

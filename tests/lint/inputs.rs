@@ -56,9 +56,9 @@ fn nothing_on_standard_input() {
 }
 
 #[test]
-fn a_folder_with_topologies_only_has_no_files_of_a_cluster() {
+fn a_folder_with_included_files_only_has_no_files_of_a_cluster() {
     let folder = Folder::shop();
-    for name in [".", "parts", "parts/."] {
+    for name in ["parts", "parts/."] {
         let run = folder.lint(&[name]);
         assert_eq!(run.code, Some(2));
         assert!(run.err.contains("name another folder or a topology"), "{}", run.err);

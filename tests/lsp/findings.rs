@@ -94,6 +94,18 @@ fn a_line_ends_at_a_carriage_return_alone() {
 }
 
 #[test]
+fn a_piece_without_a_topology_is_checked_alone() {
+    let mut editor = Editor::new(plain(), &[("mail.kdl", "")]);
+    editor.open(
+        "mail.kdl",
+        "piece \"Mail.\"\nservice \"{{name}}\" image=\"mail:1.0.0\" { node \"{{name}}1\"; atach \"n\"; }\n",
+    );
+    let codes: Vec<Value> = editor.diagnostics("mail.kdl").iter().map(|one| one["code"].clone()).collect();
+    assert_eq!(codes, ["unknown-node"]);
+    editor.close();
+}
+
+#[test]
 fn other_kdl_files_are_left_alone() {
     let mut editor = Editor::new(plain(), &[("zellij.kdl", "")]);
     editor.open("zellij.kdl", "keybinds { normal true }\nhost 1 2 3 {\n");

@@ -7,6 +7,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::check::LintResult;
 use crate::cli::output;
+use crate::cli::topologies::Meant;
 use crate::diagnostic::Diagnostic;
 use crate::readers::Adopted;
 use crate::readers::folder::{FileType, Mapping, Take};
@@ -71,11 +72,15 @@ pub(in crate::cli) fn summary(adopted: &Adopted, sources: &SourceMap, lists: &st
 pub(super) fn announce(
     map: &[Mapping],
     read: &Adopted,
-    paths: &[Utf8PathBuf],
+    (paths, topologies): (&[Utf8PathBuf], &[Meant]),
     sources: &SourceMap,
     result: &mut LintResult,
 ) -> Result<(), String> {
+    for found in topologies.iter().filter(|found| !found.is_piece) {
+        output::say(&format!("hacc: checking the topology `{}`\n", shown(&found.path)));
+    }
     if read.folder.files.is_empty()
+        && topologies.is_empty()
         && (!result.unchecked.is_empty() || result.errors.iter().any(|of| of.code == "ansible-failed"))
     {
         output::say(&unread(read));
@@ -87,11 +92,11 @@ pub(super) fn announce(
         }
         return Ok(());
     }
-    let wrong = nothing_read(map, read, paths);
+    let wrong = nothing_read(map, read, paths, !topologies.is_empty());
     if !wrong.is_empty() {
         return Err(wrong);
     }
-    output::say(&summary(read, sources, "--explain-inputs"));
+    output::say(&if read.folder.files.is_empty() { unread(read) } else { summary(read, sources, "--explain-inputs") });
     Ok(())
 }
 
@@ -116,8 +121,13 @@ fn unread(adopted: &Adopted) -> String {
 }
 
 /// The message if there is no file to check, or none for a mapping; empty otherwise.
-pub(in crate::cli) fn nothing_read(map: &[Mapping], read: &Adopted, paths: &[Utf8PathBuf]) -> String {
-    if !read.folder.files.is_empty() {
+pub(in crate::cli) fn nothing_read(
+    map: &[Mapping],
+    read: &Adopted,
+    paths: &[Utf8PathBuf],
+    has_topologies: bool,
+) -> String {
+    if has_topologies || !read.folder.files.is_empty() {
         return unused(read, map);
     }
     let unread = unread(read);

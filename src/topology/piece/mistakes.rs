@@ -16,7 +16,7 @@ fn braced(piece: &Document) -> impl Iterator<Item = (Value<'_>, &str)> {
     })
 }
 
-/// Values that a parameter does not list, and more values than the piece uses.
+/// Values that a parameter does not list, more values than the piece uses, and too few hosts.
 pub(super) fn of_use(piece: &Document, node: Node<'_>) -> Vec<Diagnostic> {
     let mut most: FxHashMap<&str, usize> = FxHashMap::default();
     for (name, number) in braced(piece).filter_map(|(_, word)| word.split_once('.')) {
@@ -35,6 +35,21 @@ pub(super) fn of_use(piece: &Document, node: Node<'_>) -> Vec<Diagnostic> {
                     .help(format!("write at most {most}; for more, copy the piece and add to it")),
             );
         }
+        let hosts: Vec<&str> = list().filter_map(Value::as_str).collect();
+        if let Some(last) = list().next_back()
+            && hosts.len() < most
+            && hosts.iter().any(|host| *host != hosts[0])
+            && needs_host(piece, &format!("{{{{{name}.{most}}}}}"))
+        {
+            found.push(
+                Diagnostic::new(
+                    "invalid-value",
+                    format!("`{name}` has {} hosts, but the piece needs {most}", hosts.len()),
+                )
+                .label(last.span(), "the last one")
+                .help(format!("write one host for all members, or {most} hosts; a host can be named twice")),
+            );
+        }
         let choices: Vec<&str> = parameter.children().flat_map(Node::args).filter_map(Value::as_str).collect();
         let is_other =
             |value: &Value<'_>| !choices.is_empty() && value.as_str().is_some_and(|of| !choices.contains(&of));
@@ -47,6 +62,15 @@ pub(super) fn of_use(piece: &Document, node: Node<'_>) -> Vec<Diagnostic> {
         }
     }
     found
+}
+
+/// Whether a node has no host unless this word in double braces has a value.
+fn needs_host(piece: &Document, word: &str) -> bool {
+    piece.all_nodes().any(|node| {
+        node.prop("on").is_some_and(|on| on.value().as_str() == Some(word))
+            && node.args().all(|value| value.as_str() != Some(word))
+            && node.parent().is_none_or(|parent| parent.prop("on").is_none())
+    })
 }
 
 /// Words in double braces that are near to one of these names. Others belong to a template of the program.
