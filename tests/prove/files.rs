@@ -140,6 +140,25 @@ fn a_weight_waits_for_the_delay_of_the_next_member_and_a_fault_does_not() {
 }
 
 #[test]
+fn the_weight_of_a_sync_group_moves_instances_with_equal_priorities() {
+    let script = format!("{ASKS}\nweight -20");
+    let moves = |second: [u32; 2]| {
+        let mut files = Pair { scripts: &[&script], ..PAIR }.files();
+        for ((_, text), priority) in files.iter_mut().filter(|(path, _)| path.ends_with("keepalived.conf")).zip(second)
+        {
+            *text = format!(
+                "{}vrrp_instance w {{\ninterface eth0\nvirtual_router_id 52\npriority {priority}\n\
+                 virtual_ipaddress {{\n10.0.0.101\n}}\n}}\nvrrp_sync_group g {{\ngroup {{\nv\nw\n}}\ntrack_script {{\ns0\n}}\n}}\n",
+                text.replace("track_script {\ns0\n}\n", "")
+            );
+        }
+        wait(&prove(files), Fault::Exits).is_some()
+    };
+    assert!(moves([100, 100]));
+    assert!(!moves([100, 130]));
+}
+
+#[test]
 fn a_port_counts_only_on_the_address_that_it_is_bound_to() {
     let local = Pair { binds: [&["127.0.0.1:5672"]; 2], ..PAIR }.proof();
     assert_eq!(local.entries[0].survives, None);

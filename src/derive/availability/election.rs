@@ -26,6 +26,8 @@ pub struct Election<'a> {
     ids: Vec<Id<VrrpClaim>>,
     /// The first two that do not wait.
     bold: Vec<usize>,
+    /// Those that wait only because another instance of their sync group has no higher priority while all are healthy.
+    tied: Vec<usize>,
     hearing: Hearing,
 }
 
@@ -48,13 +50,17 @@ impl<'a> Election<'a> {
         let mut ranked: Vec<(Member<'a>, Id<VrrpClaim>)> = members.iter().map(|id| (member(id), *id)).collect();
         ranked.sort_by_key(|(member, _)| Reverse((member.well(), member.ip)));
         let (mut members, ids): (Vec<Member<'a>>, Vec<Id<VrrpClaim>>) = ranked.into_iter().unzip();
+        let mut tied = Vec::new();
         for n in 1..members.len() {
             // A sync group takes over only if each of its instances can.
-            members[n - 1].waits |= !outranks(system, &members[n - 1], &members[n]);
+            if !members[n - 1].waits && !outranks(system, &members[n - 1], &members[n], |_, of| of.well()) {
+                members[n - 1].waits = true;
+                tied.push(n - 1);
+            }
         }
         let bold = (0..members.len()).filter(|place| !members[*place].waits).take(2).collect();
         let hearing = Hearing::of(system, &members, keepalived);
-        Self { system, keepalived, members, ids, bold, hearing }
+        Self { system, keepalived, members, ids, bold, tied, hearing }
     }
 
     /// Its members, in order of priority while all are healthy.
@@ -82,7 +88,16 @@ impl<'a> Election<'a> {
     /// `holder`: its place among the [members](Self::members).
     #[must_use]
     pub fn challenger(&self, holder: usize, priority: i64) -> Option<&Member<'a>> {
-        let best = self.bold.iter().find(|place| **place != holder)?;
+        let failed = self.members.get(holder)?;
+        // The other instances of the holder fall too if they have the same weight.
+        let now = |_: Id<VrrpClaim>, of: &Member<'_>| {
+            let mut weights = of.weights().flatten().filter_map(|weight| weight.known().copied());
+            let weight =
+                weights.find(|weight| of.claim.unit == failed.claim.unit && failed.without(*weight) == priority);
+            weight.map_or(of.well(), |weight| of.without(weight))
+        };
+        let tied = self.tied.iter().take(2).filter(|place| outranks(self.system, &self.members[**place], failed, now));
+        let best = self.bold.iter().chain(tied).filter(|place| **place != holder).min()?;
         Some(&self.members[*best]).filter(|best| best.well() > priority)
     }
 
@@ -147,6 +162,13 @@ impl<'a> Election<'a> {
         })
     }
 
+    /// Whether the failures of a holder let all instances of a [tied](Self::tied) member take over.
+    fn is_untied(&self, place: usize, holder: usize, failures: &Failures<'_>) -> bool {
+        let now = |id: Id<VrrpClaim>, of: &Member<'_>| failures.priority(id, &of.run_by(self.keepalived)).unwrap_or(0);
+        self.tied.binary_search(&place).is_ok()
+            && outranks(self.system, &self.members[place], &self.members[holder], now)
+    }
+
     /// The masters after one round: in order of priority, members that hear no higher one take the addresses, and
     /// members that hear one release them.
     fn round(&self, able: &[Candidate], failures: &Failures<'_>) -> Vec<bool> {
@@ -156,9 +178,10 @@ impl<'a> Election<'a> {
         let master = |one: &Candidate| {
             let better = new.best(self, one, failures).is_some();
             let stays = !one.holds
-                && old.best(self, one, failures).is_some_and(|priority| {
+                && old.best(self, one, failures).is_some_and(|(priority, from)| {
+                    let is_freed = || priority < self.members[from].well() && self.is_untied(one.place, from, failures);
                     // A backup treats an advert with its own priority as a higher one.
-                    self.members[one.place].waits || priority >= one.priority
+                    self.members[one.place].waits && !is_freed() || priority >= one.priority
                 });
             let master = !better && !stays;
             if master {
@@ -171,19 +194,19 @@ impl<'a> Election<'a> {
 }
 
 /// Whether each instance of a sync group has a higher priority than the one with the same VRID at `other`.
-fn outranks(system: &System, member: &Member<'_>, other: &Member<'_>) -> bool {
+fn outranks(
+    system: &System,
+    member: &Member<'_>,
+    other: &Member<'_>,
+    priority: impl Fn(Id<VrrpClaim>, &Member<'_>) -> i64,
+) -> bool {
     let (Some(own), Some(others)) = (member.group, other.group) else { return true };
-    let mut priorities: FxHashMap<Option<&i64>, i64> = FxHashMap::default();
-    for claim in others.members.iter().map(|id| &system.vrrps[*id]) {
-        priorities.insert(claim.vrid.known(), Member::of(system, claim).well());
-    }
-    let mut rest = own.members.iter().map(|id| &system.vrrps[*id]);
-    rest.all(|claim| {
-        if std::ptr::eq(claim, member.claim) {
-            return true;
-        }
-        let priority = priorities.get(&claim.vrid.known());
-        priority.is_none_or(|priority| Member::of(system, claim).well() > *priority)
+    let of = |id: Id<VrrpClaim>| priority(id, &Member::of(system, &system.vrrps[id]));
+    let priorities: FxHashMap<Option<&i64>, i64> =
+        others.members.iter().map(|id| (system.vrrps[*id].vrid.known(), of(*id))).collect();
+    own.members.iter().all(|id| {
+        let claim = &system.vrrps[*id];
+        std::ptr::eq(claim, member.claim) || priorities.get(&claim.vrid.known()).is_none_or(|theirs| of(*id) > *theirs)
     })
 }
 
@@ -209,12 +232,12 @@ impl Adverts {
         }
     }
 
-    /// The highest priority that a member hears from another one.
-    fn best(&self, election: &Election<'_>, to: &Candidate, failures: &Failures<'_>) -> Option<i64> {
+    /// The highest priority that a member hears from another one, and the place of that one.
+    fn best(&self, election: &Election<'_>, to: &Candidate, failures: &Failures<'_>) -> Option<(i64, usize)> {
         let unit = |place: usize| election.members[place].claim.unit;
         let arrives = |(from, _): &&(usize, i64)| *from != to.place && !failures.apart(unit(*from), unit(to.place));
         let all = self.all[election.hearing.camp(to.place)].iter().find(arrives);
         let some = self.some.get(to.place).and_then(|adverts| adverts.iter().find(arrives));
-        all.into_iter().chain(some).map(|(_, priority)| *priority).max()
+        all.into_iter().chain(some).map(|(from, priority)| (*priority, *from)).max()
     }
 }

@@ -123,6 +123,12 @@ impl<'a> Member<'a> {
         claim.preempt_delay.known().copied().filter(|delay| !ignored && *delay <= LONGEST_DELAY).unwrap_or_default()
     }
 
+    /// Whether it [waits](Self::waits) by its own setting, and not only for the other instances of its sync group.
+    #[must_use]
+    pub fn has_nopreempt(&self) -> bool {
+        self.waits && self.claim.nopreempt.known() == Some(&true)
+    }
+
     /// Its priority while nothing has failed.
     #[must_use]
     pub fn well(&self) -> i64 {
@@ -156,7 +162,9 @@ impl<'a> Member<'a> {
         let Some(fact) = weight else { return Effect::Fault };
         let is_owner = self.base == OWNER;
         let weight = counted(fact);
-        if is_owner || self.group.is_some_and(|group| !group.weighs) {
+        // Only the weights of what the group itself tracks are known there, and they count (measured with 2.2.7).
+        let is_of_group = what == Tracked::Script && weight.is_some_and(|weight| weight != 0);
+        if is_owner || self.group.is_some_and(|group| !group.weighs && !is_of_group) {
             return match what {
                 Tracked::Script | Tracked::Interface if self.is_before(KEEPS_SCRIPTS) => Effect::Nothing,
                 // In a sync group, keepalived takes the interface as if it had no weight.

@@ -92,13 +92,14 @@ fn too_light(system: &System, member: &Member<'_>, weight: &Fact<i64>, best: Opt
     let why = match (weight.known(), best) {
         _ if is_reversed(weight) => "with `reverse`, a failed check does not lower its priority".to_owned(),
         _ if own.priority.known() == Some(&255) => "with priority 255, keepalived ignores weights".to_owned(),
-        _ if own.synced.is_some_and(|id| !system.sync_groups[id].weighs) => {
+        (None, _) if own.synced.is_some_and(|id| !system.sync_groups[id].weighs) => {
             "in a sync group, keepalived ignores a check with a weight".to_owned()
         }
         (Some(value), Some(best)) => {
             let (failed, other) = (member.without(*value), name(system, best.claim));
             if best.waits && best.well() > failed {
-                format!("`{other}` has a higher priority ({}), but `nopreempt` makes it wait", best.well())
+                let cause = if best.has_nopreempt() { "`nopreempt`" } else { "its sync group" };
+                format!("`{other}` has a higher priority ({}), but {cause} makes it wait", best.well())
             } else {
                 format!("its priority only falls from {} to {failed}, and `{other}` has {}", member.well(), best.well())
             }

@@ -11,7 +11,8 @@ impl Times<'_> {
     pub fn moves(&self, holder: &VrrpClaim, next: &Member<'_>, fault: Fault) -> Downtime {
         let delay = next.preempt_delay();
         let own = Member::of(self.system, holder);
-        let suffices = |n| own.priority(|failed| failed == n).is_none_or(|left| !next.waits && left < next.well());
+        let suffices =
+            |n| own.priority(|failed| failed == n).is_none_or(|left| !next.has_nopreempt() && left < next.well());
         let next = next.claim;
         let advert = next.advert.known().copied().unwrap_or(1_000);
         let silence = next.silence().unwrap_or(4 * advert);

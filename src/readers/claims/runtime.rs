@@ -20,7 +20,7 @@ use crate::readers::folder::{Folder, Project};
 use crate::readers::machines::Member;
 use crate::source::{Owner, Span, Spanned};
 
-pub use calls::Call;
+pub use calls::{Call, is_tool};
 pub use image::Image;
 pub use paths::Presence;
 pub(super) use shared::Shared;

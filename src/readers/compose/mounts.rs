@@ -60,7 +60,8 @@ pub(super) fn mounts(map: &Map<'_>, layers: &[Layer]) -> Vec<Mount> {
         Kind::Mapping => long(map, item),
         _ => short(map, item),
     });
-    unique(mounts, |mount| mount.target.masked().to_owned())
+    // Different unknown variables are different paths.
+    unique(mounts, |mount| mount.target.known().unwrap_or(mount.target.written()).to_owned())
 }
 
 /// `[SOURCE:]TARGET[:OPTIONS]`.
@@ -70,8 +71,8 @@ fn short(map: &Map<'_>, item: Layer) -> Option<Mount> {
     let mut parts = Vec::new();
     let mut start = 0;
     for (at, _) in masked.match_indices(':') {
-        // `C:\data`: the letter of a drive. Compose takes a volume with such a short name for one too.
-        let drive = at == start + 1 && masked.as_bytes()[start].is_ascii_alphabetic();
+        // `C:\data`: the letter of a drive.
+        let drive = at == start + 1 && masked.as_bytes()[start].is_ascii_alphabetic() && !names_volume(masked);
         if !drive && parts.len() < 2 {
             parts.push((start, at));
             start = at + 1;
@@ -99,6 +100,14 @@ fn short(map: &Map<'_>, item: Layer) -> Option<Mount> {
     let options = part(2)
         .map(|all| all.masked().split(',').filter(|of| !matches!(*of, "ro" | "rw")).map(str::to_owned).collect());
     Some(Mount { kind, source, path, target, read_only, options: options.unwrap_or_default(), has_subpath: false })
+}
+
+/// Whether the letter at the start is the name of a volume, as in `d:/data:ro`: no second path follows.
+fn names_volume(mount: &str) -> bool {
+    let Some(rest) = mount.strip_prefix(|c: char| c.is_ascii_lowercase()).filter(|rest| rest.starts_with(":/")) else {
+        return false;
+    };
+    rest[1..].split_once(':').is_none_or(|(_, options)| !options.contains(['/', '\\', PLACEHOLDER]))
 }
 
 fn long(map: &Map<'_>, item: Layer) -> Option<Mount> {

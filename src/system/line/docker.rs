@@ -24,6 +24,11 @@ pub enum DockerEffect {
         /// The path that it uses.
         meant: String,
     },
+    /// The path in the container has a variable, which Compose takes from the host.
+    TargetOfHost {
+        /// Its name.
+        variable: String,
+    },
     /// The list replaces that of a merge key, which has the mount at the other place.
     MountReplaced,
     /// The program is started with a configuration that its container does not have.

@@ -28,6 +28,15 @@ pub enum HaproxyEffect {
         /// Whether it is HTTP inside of TLS.
         is_tls: bool,
     },
+    /// A check speaks another protocol than this server. The other place is its `option`.
+    CheckOfOther {
+        /// The protocol of the check.
+        asked: &'static str,
+        /// That of the server, by its port or the mode.
+        spoken: &'static str,
+    },
+    /// Sessions stay with a server that is no longer the primary. The other place asks for that role.
+    KeepsWriters,
     /// A check lacks a layer that connections to the same port have. The other places are as above.
     CheckWithout {
         /// TLS or the PROXY protocol.

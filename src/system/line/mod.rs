@@ -88,9 +88,20 @@ pub enum Effect {
         port: i64,
         /// Whether it may be kept for later, as 443 before there is a certificate.
         is_spare: bool,
+        /// Whether the files only declare another port for an application, whose code hacc does not read.
+        is_declared: bool,
     },
     /// A proxy listens on this port, which Docker does not publish and no container uses.
     NotPublished(i64),
+    /// A proxy connects to a port of its host that Docker does not publish.
+    ServerNotPublished {
+        /// The container that is meant.
+        container: Id<Unit>,
+        /// The port of the host.
+        port: i64,
+    },
+    /// One server of HAProxy stands for a service with so many containers. The other place is that number.
+    OneOfReplicas(u32),
     /// A container binds an address that it does not have.
     ForeignBind(std::net::IpAddr),
     /// A program binds a VIP, which only one member has at a time.

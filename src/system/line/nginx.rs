@@ -49,6 +49,8 @@ pub enum NginxEffect {
     DatabaseIdleTimeout(Option<u64>),
     /// nginx needs the name of a container at its start, and Compose neither delays nor restarts it.
     StartsEarly,
+    /// `max_fails` counts for the only server in use, because the other place has one that is `down`.
+    LastServerCounted,
     /// A setting of upsync.
     Upsync(UpsyncFlaw),
 }

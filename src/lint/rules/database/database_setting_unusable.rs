@@ -1,4 +1,4 @@
-use super::upstream;
+use super::{clusters, running, upstream};
 use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Consequence, DatabaseMember, DatabaseSettings, Engine};
@@ -147,7 +147,36 @@ fn short_ttl(settings: &DatabaseSettings) -> Option<Span> {
     (ttl? < wait? + 2 * retry?).then(|| keys.iter().find_map(|(key, _)| settings.place(key)))?
 }
 
+/// Commands that Sentinel sends to the servers (`sentinel.c`). One that is unknown aborts the transaction of a promotion.
+const OF_SENTINEL: [&str; 7] = ["client", "config", "exec", "info", "multi", "ping", "slaveof"];
+
+fn renamed_commands(context: &Context<'_>, sink: &mut Sink) {
+    for cluster in clusters(context) {
+        let sentinels = running(&cluster, Engine::Sentinel);
+        if sentinels.is_empty() || !sentinels.iter().all(|of| of.settings.lacks("sentinel.rename-command")) {
+            continue;
+        }
+        for settings in running(&cluster, Engine::Redis).into_iter().map(|of| &of.settings) {
+            let lines = settings.values.keys().filter(|key| key.starts_with("rename-command"));
+            for line in lines.filter_map(|key| settings.get(key)) {
+                // Bitnami's image has a list.
+                let mut names = line.value.split(' ').next().unwrap_or_default().split(',');
+                let Some(name) = names.find(|name| OF_SENTINEL.iter().any(|of| of.eq_ignore_ascii_case(name))) else {
+                    continue;
+                };
+                sink.finding(format!("Sentinel needs the command `{name}`, which Redis renames or disables"))
+                    .level(Level::Warning)
+                    .label(line.span, "no Sentinel knows this")
+                    .note("no failover ends: Sentinel cannot promote a replica")
+                    .help_in_files("keep the command, or give Sentinel its new name with `sentinel rename-command`")
+                    .emit();
+            }
+        }
+    }
+}
+
 fn check(context: &Context<'_>, sink: &mut Sink) {
+    renamed_commands(context, sink);
     for (_, member) in &context.system.databases {
         let settings = &member.settings;
         for mistake in MISTAKES.iter().filter(|of| of.engine == member.engine) {

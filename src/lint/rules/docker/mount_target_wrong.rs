@@ -32,6 +32,14 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 .note("the program runs without what is put here, and reports no error")
                 .help_in_files(format!("write `{meant}` as the path in the container"))
                 .emit(),
+            DockerEffect::TargetOfHost { variable } => sink
+                .finding(format!("a path in `{name}` depends on `${variable}` of the host"))
+                .level(Level::Warning)
+                .confidence(Confidence::Likely)
+                .label(at, "Compose replaces the variable before the container exists")
+                .note("the program does not find what is mounted: the path depends on the shell that runs Compose")
+                .help_in_files("write the path in the container without a variable")
+                .emit(),
             _ => {}
         }
     }

@@ -14,12 +14,14 @@ pub const RULE: Rule = Rule {
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     for line in context.system.lines.values() {
-        let Effect::PublishedClosed { port, is_spare } = line.effect else { continue };
+        let Effect::PublishedClosed { port, is_spare, is_declared } = line.effect else { continue };
         let name = &context.system.units[line.unit].name.value;
-        sink.finding(format!("`{name}` does not listen on port {port}, which Docker publishes"))
+        let (verb, there) =
+            if is_declared { ("probably does not", "another port") } else { ("does not", "it listens here") };
+        sink.finding(format!("`{name}` {verb} listen on port {port}, which Docker publishes"))
             .confidence(if is_spare { Confidence::Possible } else { Confidence::Likely })
             .label(line.at, format!("port {port} of the container"))
-            .labels(line.others.iter().map(|at| (*at, "it listens here".to_owned())))
+            .labels(line.others.iter().map(|at| (*at, there.to_owned())))
             .note("clients of this port are refused, although the container runs and is healthy")
             .help_in_files("after the last colon, write a port on which the program listens; only the port of the host is free to choose")
             .emit();

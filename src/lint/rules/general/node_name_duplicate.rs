@@ -4,7 +4,7 @@ use crate::lint::members::few;
 use crate::lint::servers::said;
 use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
-use crate::system::{Component, Id, System};
+use crate::system::{Component, Id, Leads, System};
 
 /// Consul and RabbitMQ know a server by its node name: of two with the same name, only one can be a member.
 pub const RULE: Rule = Rule {
@@ -30,9 +30,16 @@ fn rabbitmq(system: &System, sink: &mut Sink) {
             nodes.entry((claim.cluster, node)).or_default().insert(claim.node.span());
         }
     }
-    for ((_, node), places) in nodes.into_iter().filter(|(_, places)| places.len() > 1) {
+    let lost = system.joins.values().filter(|join| matches!(join.to.leads, Leads::Elsewhere));
+    let lacks_seed: BTreeSet<Id<Component>> = lost.map(|join| join.cluster).collect();
+    for ((cluster, node), places) in nodes.into_iter().filter(|(_, places)| places.len() > 1) {
+        // The later one is probably the copy, unless the node that all join is missing.
+        let mut places: Vec<Span> = places.into_iter().collect();
+        if !lacks_seed.contains(&cluster) {
+            places.reverse();
+        }
         sink.finding(format!("{} brokers have the node name `{node}`", places.len()))
-            .labels(few(places.iter().rev().map(|span| (*span, format!("`{node}`")))))
+            .labels(few(places.iter().map(|span| (*span, format!("`{node}`")))))
             .note("only one of them can be a member: the other one does not join, or starts alone with its own queues")
             .help_in_files("give each broker its own host name")
             .emit();

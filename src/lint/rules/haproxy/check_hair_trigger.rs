@@ -1,10 +1,13 @@
 use std::collections::BTreeSet;
 
+use crate::lint::effects;
 use crate::lint::proxies::{proxies, written};
 use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
+use crate::system::Form;
+use crate::system::line::nginx::NginxEffect;
 
 /// A single failure marks a server as down, and hacc writes `on-marked-down shutdown-sessions`, which ends its
-/// sessions.
+/// sessions. Or failures take the last server of nginx out.
 pub const RULE: Rule = Rule {
     name: "check-hair-trigger",
     level: Level::Warning,
@@ -12,10 +15,28 @@ pub const RULE: Rule = Rule {
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/check-hair-trigger.md"),
-    check: Check::Claims(check),
+    check: Check::Both(check),
 };
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
+    match context.system.form {
+        Form::Topology => first_failure(context, sink),
+        Form::Files => last_server(context, sink),
+    }
+}
+
+fn last_server(context: &Context<'_>, sink: &mut Sink) {
+    for ((), lines) in effects::nginx(context, |effect| (*effect == NginxEffect::LastServerCounted).then_some(())) {
+        sink.finding("failed requests take the only server of an upstream out of use")
+            .confidence(Confidence::Likely)
+            .labels(lines.labels("`max_fails` applies, by default 1", "still counts as a second server"))
+            .note("nginx then refuses all clients for `fail_timeout`, by default 10 s (\"no live upstreams\")")
+            .help_in_files("write `max_fails=0` for this server, or remove the servers that are `down`")
+            .emit();
+    }
+}
+
+fn first_failure(context: &Context<'_>, sink: &mut Sink) {
     let mut seen = BTreeSet::new();
     for proxy in proxies(context) {
         let Some(fall) = proxy.check.as_ref().map(|probe| &probe.fall).filter(|fall| fall.known() == Some(&1)) else {

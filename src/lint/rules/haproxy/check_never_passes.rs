@@ -104,6 +104,17 @@ fn by_port(context: &Context<'_>, sink: &mut Sink) {
                 Level::Warning,
                 if is_tls { "add `check-ssl`, with `ca-file FILE` or `verify none`" } else { IN_FILES }.to_owned(),
             ),
+            HaproxyEffect::CheckOfOther { asked, spoken } => {
+                sink.finding(format!("the check speaks {asked} to a server of {spoken}"))
+                    .level(Level::Warning)
+                    .confidence(Confidence::Likely)
+                    .label(line.at, format!("gets {spoken}"))
+                    .labels(others(line, &["applies to this server"]))
+                    .note(DOWN)
+                    .help_in_files("write the `option` for this protocol, or `option tcp-check`, in this section")
+                    .emit();
+                continue;
+            }
             _ => continue,
         };
         sink.finding(message)

@@ -86,6 +86,8 @@ fn report(
         let best = others().map(Member::well).max().unwrap_or_default();
         let compare = if failed == best { "equal to" } else { "still above" };
         format!("after {}, its priority is {failed} ({sum}), {compare} that of the best other member ({best})", what.1)
+    } else if !patient.iter().any(|member| member.has_nopreempt()) {
+        format!("after {}, its priority is {failed}, but another instance of its sync group keeps its rank", what.1)
     } else {
         let waiting = list(patient.iter().map(|member| format!("`{}`", name_of(system, member.claim))));
         format!(
@@ -138,7 +140,7 @@ fn report(
         .help_in_files(format!(
             "remove the `weight`: a failed check then puts the member into FAULT, and the VIP moves at once; or {}write \
              a weight larger than the gap between the priorities",
-            if members.iter().any(|member| member.waits) { "remove `nopreempt`, and " } else { "" }
+            if members.iter().any(Member::has_nopreempt) { "remove `nopreempt`, and " } else { "" }
         ))
         .fix(fix("0"))
         .fix_in_files(fix("0"))

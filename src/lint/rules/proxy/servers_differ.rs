@@ -25,6 +25,7 @@ type Side<'t, 'a> = (&'t Balancer<'a>, &'t Forwarded);
 fn check(context: &Context<'_>, sink: &mut Sink) {
     forgotten(context.system, sink);
     left_out(context.system, sink);
+    replicas(context.system, sink);
     for team in teams(context) {
         let Some((first, others)) = team.balancers.split_first() else { continue };
         for (port, here) in &first.forwards {
@@ -141,6 +142,22 @@ fn left_out(system: &System, sink: &mut Sink) {
             .label(name.span, "nothing connects to this one")
             .note("this container gets no clients, also while others are down")
             .help_in_files(format!("add a server for `{}`", name.value))
+            .emit();
+    }
+}
+
+/// The same for the containers of one service.
+fn replicas(system: &System, sink: &mut Sink) {
+    for line in system.lines.values() {
+        let Effect::OneOfReplicas(count) = line.effect else { continue };
+        sink.finding(format!("HAProxy forwards to only one of the {count} containers of a service"))
+            .confidence(Confidence::Likely)
+            .label(line.at, "one `server` has one address")
+            .labels(line.others.iter().map(|at| (*at, format!("{count} containers"))))
+            .note("the other containers get no clients: HAProxy uses one of the addresses that the name has")
+            .help_in_files(format!(
+                "write `server-template NAME {count} HOST:PORT check resolvers docker`, and define these `resolvers`"
+            ))
             .emit();
     }
 }

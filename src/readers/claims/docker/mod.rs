@@ -96,7 +96,7 @@ impl<'f> Container<'_, 'f> {
 }
 
 /// Whether a project has something that only Swarm reads.
-fn may_be_swarm(folder: &Folder, project: &Project) -> bool {
+pub(super) fn may_be_swarm(folder: &Folder, project: &Project) -> bool {
     let signs =
         ["overlay", "placement:", "update_config:", "endpoint_mode:", "mode: global", "mode: ingress", "stack deploy"];
     folder.inventory.deploys_stack
@@ -132,6 +132,7 @@ impl Builder<'_> {
                 found = container.unread_configuration();
             }
             found.extend(container.misspelt_targets());
+            found.extend(container.targets_of_host());
             found.extend(container.failing_commands());
             found.extend(container.bash_syntax());
             found.extend(container.early_end());

@@ -5,7 +5,7 @@ use camino::Utf8Path;
 use super::sources::is_written;
 use super::{Container, Found};
 use crate::readers::among;
-use crate::readers::compose::MountKind;
+use crate::readers::compose::{MountKind, Outcome, Text};
 use crate::readers::folder::OnDisk;
 use crate::suggest::closest_within;
 use crate::system::line::docker::DockerEffect;
@@ -64,6 +64,28 @@ impl Container<'_, '_> {
             Some((DockerEffect::WrongKind { is_file }, mount.target.span, None))
         });
         wrong.filter(|_| self.runtime.image().is_some()).collect()
+    }
+
+    /// Targets with a variable that is meant as the container's. Compose takes it from the host.
+    pub fn targets_of_host(&self) -> Vec<Found> {
+        let service = self.runtime.service;
+        let own = |name: &str| service.environment.iter().find(|pair| pair.name.written() == name);
+        let is_meant = |name: &str| match own(name) {
+            // A value from the host makes both the same.
+            Some(pair) => {
+                !pair.name.origin.is_env_file() && pair.value.as_ref().is_some_and(|of| of.variables().is_empty())
+            }
+            // `user` and `build` can copy the account of the host.
+            None => name == "HOME" && service.user.is_none() && service.build.is_none(),
+        };
+        let found = service.volumes.iter().filter_map(|mount| {
+            let mut unset = mount.target.variables().iter().filter(|used| used.outcome == Outcome::Unset);
+            let variable = unset.find(|used| is_meant(&used.name))?.name.clone();
+            // Tools that pass paths to the host need the same one on both sides.
+            let is_mirror = mount.source.as_ref().map(Text::written) == Some(mount.target.written());
+            (!is_mirror).then_some((DockerEffect::TargetOfHost { variable }, mount.target.span, None))
+        });
+        found.collect()
     }
 
     /// Targets that miss a path of the image by a slip.

@@ -7,7 +7,9 @@ mod binds;
 pub(super) mod clients;
 mod hosts;
 mod ports;
+mod published;
 mod unused;
+mod visited;
 
 use std::net::IpAddr;
 
@@ -45,7 +47,7 @@ impl<'f> Builder<'f> {
         endpoints.append(&mut self.endpoints);
         endpoints.extend(clients::endpoints(self));
         let (hosts, listeners) = (Hosts::of(self), Listeners::of(self, &endpoints));
-        let mut found = self.failed_lookups(&hosts);
+        let mut found = self.failed_lookups(&hosts, &listeners);
         found.extend(self.forwarding_loops());
         let mut unanswered = Vec::new();
         for (n, endpoint) in endpoints.iter().enumerate() {
@@ -66,7 +68,13 @@ impl<'f> Builder<'f> {
             unanswered.next() == Some(true) && self.reached(to.from, &to.host.value, to.port.value).is_none()
         });
         found.extend(self.closed_by_programs(passes, &destinations));
-        let lines = [binds::find(self), unused::ports(self, &listeners), unused::servers(self, &listeners)];
+        let lines = [
+            binds::find(self),
+            unused::ports(self, &listeners),
+            unused::servers(self, &listeners),
+            unused::replicas(self),
+            published::missing(self, &listeners),
+        ];
         for line in lines.into_iter().flatten() {
             self.system.lines.push(line);
         }
@@ -78,13 +86,22 @@ impl<'f> Builder<'f> {
         self.system.units[unit].addresses.iter().map(|id| &self.system.addresses[*id])
     }
 
-    fn failed_lookups(&self, hosts: &Hosts<'_, 'f>) -> Vec<UnreachableClaim> {
+    fn failed_lookups(&self, hosts: &Hosts<'_, 'f>, listeners: &Listeners<'_, 'f>) -> Vec<UnreachableClaim> {
+        let servers = self.system.server_addresses.values();
+        let ports: rustc_hash::FxHashMap<_, _> =
+            servers.filter_map(|server| Some((server.host.span, *server.port.known()?))).collect();
+        let idle = unused::idle_ports(self, listeners);
         let failed = self.system.lookups.values().filter_map(|claim| {
             let cause = hosts.missing_name(claim.unit, &claim.name.value)?;
             // A late lookup is the usual way to make a service optional, or to leave room for `web3` after `web2`.
             let stem = |name: &str| name.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
             let is_optional = match &cause {
-                Unreachable::NoName(meant) => meant.as_ref().is_none_or(|meant| stem(meant) == stem(&claim.name.value)),
+                Unreachable::NoName(Some(meant)) => stem(meant) == stem(&claim.name.value),
+                // A container that waits in vain on this port shows that it is meant.
+                Unreachable::NoName(None) => self
+                    .service_number(claim.unit)
+                    .zip(ports.get(&claim.name.span))
+                    .is_none_or(|((project, _), port)| !idle.contains(&(project, *port))),
                 other => !matches!(other, Unreachable::Apart(_)),
             };
             if claim.again && is_optional {

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use rustc_hash::FxHashMap;
 
 use super::is_loopback;
+use super::visited::Visited;
 use crate::readers::Adapter;
 use crate::readers::claims::Builder;
 use crate::readers::compose::{MountKind, Service, Text};
@@ -41,12 +42,16 @@ pub(super) struct Container {
     pub open: BTreeMap<i64, Span>,
     /// Whether it can have others.
     pub has_unknown: bool,
+    /// Whether a script starts a further program in it.
+    pub is_visited: bool,
+    /// The ports of its claims, also those that are only assumed.
+    claimed: BTreeSet<i64>,
     /// The ports that the files declare for an application.
-    declared: BTreeMap<i64, Span>,
+    pub declared: BTreeMap<i64, Span>,
     /// Every number in its variables, commands and start scripts: each can be a port.
-    pub numbers: BTreeSet<i64>,
+    numbers: BTreeSet<i64>,
     /// For each port of the host, the port of the container.
-    published: BTreeMap<i64, Spanned<i64>>,
+    pub published: BTreeMap<i64, Spanned<i64>>,
     /// The ports to which the files connect.
     pub used: BTreeMap<i64, Span>,
 }
@@ -63,6 +68,7 @@ impl<'b, 'f> Listeners<'b, 'f> {
     pub fn of(builder: &'b Builder<'f>, endpoints: &[Endpoint]) -> Self {
         let system = &builder.system;
         let mut all = Self { builder, containers: BTreeMap::new(), by_port: FxHashMap::default() };
+        let visited = Visited::of(builder.folder);
         for &unit in &builder.units {
             let (Some(service), Some((project, _))) = (builder.service_of(unit), builder.service_number(unit)) else {
                 continue;
@@ -71,6 +77,7 @@ impl<'b, 'f> Listeners<'b, 'f> {
                 continue;
             }
             let container = all.containers.entry(builder.network_owner(unit)).or_default();
+            container.is_visited |= visited.has(service);
             container.add(builder, unit, service);
             for port in container.open.keys().chain(container.declared.keys()).take(MAX_COMPARED) {
                 all.by_port.entry((project, *port)).or_insert(unit);
@@ -172,7 +179,7 @@ impl Container {
         self.open.extend(
             listens().filter(|listen| !is_assumed(listen)).filter_map(number).map(|port| (port.value, port.span)),
         );
-        self.numbers.extend(listens().filter_map(|listen| listen.port.known()));
+        self.claimed.extend(listens().filter_map(|listen| listen.port.known()));
         let stock = image_ports(service);
         self.open.extend(stock.iter().flat_map(|ports| ports.value.iter().map(|port| (*port, ports.span))));
         let is_alone = runtime.as_ref().and_then(|runtime| runtime.runs_only_image_program()) == Some(true);
@@ -182,7 +189,7 @@ impl Container {
         let is_sidecar = builder.network_owner(unit) != unit
             && listens().next().is_none()
             && builder.files_of(member).any(|file| file.kind.is_sidecar);
-        self.has_unknown |= !(is_read || is_sidecar || stock.is_some());
+        self.has_unknown |= self.is_visited || !(is_read || is_sidecar || stock.is_some());
 
         let mut declare = |text: &str, at| {
             self.declared.extend(text.trim_end_matches("/tcp").parse::<u16>().map(|port| (port.into(), at)));
@@ -213,7 +220,24 @@ impl Container {
     }
 
     fn may_have(&self, port: i64) -> bool {
-        self.numbers.contains(&port) || self.declared.contains_key(&port)
+        self.numbers.contains(&port) || self.claimed.contains(&port) || self.declared.contains_key(&port)
+    }
+
+    /// All numbers that can be ports which it uses or opens.
+    pub fn mentioned(&self) -> impl Iterator<Item = &i64> {
+        self.numbers.iter().chain(&self.claimed)
+    }
+
+    /// The places that give an application another port than this published one, which differs from it in a digit.
+    pub fn instead_of(&self, port: i64) -> Option<[Span; 2]> {
+        if self.is_visited || self.numbers.contains(&port) || self.declared.contains_key(&port) {
+            return None;
+        }
+        // A second port is often next to the first, as 8081 for metrics.
+        let is_slip = |own: i64| own.abs_diff(port) >= 10 && is_one_step(&own.to_string(), &port.to_string());
+        let (own, at) = self.declared.iter().take(MAX_COMPARED).find(|(own, _)| is_slip(**own))?;
+        let is_needed = self.used.contains_key(&port) || self.published.values().any(|inner| inner.value == *own);
+        Some([*at, *self.used.get(own).filter(|_| !is_needed)?])
     }
 }
 

@@ -6,6 +6,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::ports::{Container, Listeners, are_twins, is_assumed, number};
 use crate::readers::claims::Builder;
+use crate::readers::claims::docker::may_be_swarm;
 use crate::source::{Span, Spanned};
 use crate::system::{Effect, Id, LineClaim, ListenClaim, Program, PublishClaim, ServerAddressClaim, Unit};
 
@@ -38,7 +39,7 @@ pub(super) fn ports(builder: &Builder<'_>, listeners: &Listeners<'_, '_>) -> Vec
         .containers
         .iter()
         .filter(|(unit, _)| system.program(**unit) == Program::Application)
-        .flat_map(|(_, of)| &of.numbers)
+        .flat_map(|(_, of)| of.mentioned())
         .collect();
     let with_clients = projects_with_clients(builder, listeners);
     let mut lines = Vec::new();
@@ -61,11 +62,16 @@ pub(super) fn ports(builder: &Builder<'_>, listeners: &Listeners<'_, '_>) -> Vec
             let others = container.open.values().copied().filter(|at| at.is_some()).take(MAX_SHOWN).collect();
             lines.push(LineClaim {
                 unit,
-                effect: Effect::PublishedClosed { port: *port, is_spare },
+                effect: Effect::PublishedClosed { port: *port, is_spare, is_declared: false },
                 at: claim.span,
                 others,
             });
         }
+        let is_own = program == Program::Application && container.has_unknown && !builder.is_proof;
+        lines.extend(published.iter().filter(|_| is_own).filter_map(|(port, claim)| {
+            let effect = Effect::PublishedClosed { port: *port, is_spare: false, is_declared: true };
+            Some(LineClaim { unit, effect, at: claim.span, others: container.instead_of(*port)?.to_vec() })
+        }));
         let all_known = builder
             .service_of(unit)
             .is_some_and(|service| service.ports.iter().all(|port| port.target.value.is_some()));
@@ -93,6 +99,7 @@ pub(super) fn ports(builder: &Builder<'_>, listeners: &Listeners<'_, '_>) -> Vec
 fn is_closed(builder: &Builder<'_>, unit: Id<Unit>, container: &Container, port: i64) -> bool {
     // Other programs beside HAProxy, such as keepalived, rarely have a port.
     let is_balancer = builder.system.program(unit) == Program::Haproxy
+        && !container.is_visited
         && builder.all_ports_known.contains(&unit)
         && builder.member_of(unit).is_some_and(|member| !member.is_guess);
     (is_balancer || !container.has_unknown)
@@ -143,4 +150,47 @@ pub(super) fn servers(builder: &Builder<'_>, listeners: &Listeners<'_, '_>) -> V
         })
     });
     lines.collect()
+}
+
+/// Servers of HAProxy that stand alone for a service with several containers. nginx uses all addresses of a name.
+pub(super) fn replicas(builder: &Builder<'_>) -> Vec<LineClaim> {
+    let (system, folder) = (&builder.system, builder.folder);
+    // These claims have one server for a `server-template`.
+    if builder.whole || builder.is_proof {
+        return Vec::new();
+    }
+    let mut pools: BTreeMap<_, Vec<Span>> = BTreeMap::new();
+    for server in system.server_addresses.values() {
+        let Some(container) = server.container else { continue };
+        pools.entry((server.forward, container)).or_default().push(server.host.span);
+    }
+    let mut in_swarm: FxHashMap<usize, bool> = FxHashMap::default();
+    let lines = pools.into_iter().filter_map(|((forward, container), places)| {
+        let unit = system.forwards[forward].unit;
+        let replicas = builder.service_of(container)?.replicas()?;
+        let count = replicas.value.filter(|count| *count > 1 && places.len() == 1)?;
+        let (project, _) = builder.service_number(container)?;
+        // Swarm balances behind one address.
+        let is_balanced = *in_swarm.entry(project).or_insert_with(|| may_be_swarm(folder, &folder.projects[project]));
+        (system.program(unit) == Program::Haproxy && !is_balanced).then(|| LineClaim {
+            unit,
+            effect: Effect::OneOfReplicas(count),
+            at: places[0],
+            others: vec![replicas.span],
+        })
+    });
+    lines.collect()
+}
+
+/// For each project, the ports that a container has only for other containers, and to which no file connects.
+pub(super) fn idle_ports(builder: &Builder<'_>, listeners: &Listeners<'_, '_>) -> FxHashSet<(usize, i64)> {
+    let mut idle = FxHashSet::default();
+    for (&unit, of) in listeners.containers.iter().filter(|(unit, _)| !builder.system.program(**unit).is_proxy()) {
+        let Some((project, _)) = builder.service_number(unit) else { continue };
+        let published: FxHashSet<i64> = of.published.values().map(|port| port.value).collect();
+        let ports = of.open.keys().chain(of.declared.keys());
+        let ports = ports.filter(|port| !of.used.contains_key(*port) && !published.contains(*port));
+        idle.extend(ports.map(|port| (project, *port)));
+    }
+    idle
 }

@@ -19,6 +19,15 @@ const WRITERS: &str = "addgroup adduser awk cp curl envsubst groupadd install ln
 const SERVERS: &str = "consul haproxy keepalived mariadbd mongod mysqld nginx nginx-debug postgres rabbitmq-diagnostics \
     rabbitmq-plugins rabbitmq-server rabbitmqctl redis-sentinel redis-server rsyslogd syslogd";
 
+/// Whether a program that an operator runs in a container only asks or changes something, and opens no port.
+pub fn is_tool(program: &str) -> bool {
+    [READERS, WRITERS, INSTALLERS, SERVERS, "mariadb mongo mongosh mysql pg_dump pg_isready ps psql ss"]
+        .iter()
+        .any(|list| among(list, program))
+        || ["admin", "cli", "ctl"].iter().any(|end| program.ends_with(end))
+        || program.starts_with("rabbitmq")
+}
+
 /// A word of a command; `None` if only the running shell knows it.
 pub type Word = Spanned<Option<String>>;
 

@@ -1,12 +1,13 @@
 //! Settings that are valid alone, and refused together.
 
+use ipnet::IpNet;
 use petgraph::algo::kosaraju_scc;
 use petgraph::graphmap::DiGraphMap;
 use rustc_hash::FxHashSet;
 
 use super::{BY_COMPOSE, BY_DOCKER, Project, Text, refusal};
 use crate::readers::among;
-use crate::readers::compose::Service;
+use crate::readers::compose::{Mount, MountKind, Service};
 use crate::source::Span;
 use crate::suggest::is_one_step;
 use crate::system::{Happens, ProblemClaim};
@@ -19,6 +20,7 @@ pub fn conflicts(project: &Project, may_be_swarm: bool) -> Vec<ProblemClaim> {
         found.extend(replicas(service).filter(|_| !may_be_swarm));
         found.extend(health_test(service));
         found.extend(log_option(service));
+        found.extend(service.volumes.iter().filter_map(drive_letter));
         for limit in &service.ulimits {
             let Some((soft, hard)) = limit.soft.as_ref().zip(limit.hard.as_ref()) else { continue };
             if soft.value.zip(hard.value).is_some_and(|(soft, hard)| hard >= 0 && (soft > hard || soft < 0)) {
@@ -52,7 +54,32 @@ pub fn conflicts(project: &Project, may_be_swarm: bool) -> Vec<ProblemClaim> {
             refusal("an external volume has a `driver`", place, BY_COMPOSE, "remove `driver` or `external`")
         }));
     }
+    let pools = project.networks.iter().filter(|network| network.external.is_none()).flat_map(|network| &network.pools);
+    found.extend(pools.flat_map(|pool| pool.subnet.iter().chain(&pool.ip_range)).filter_map(host_bits));
     found
+}
+
+/// Docker checks them from 25.0 on (moby, pull request 45759).
+fn host_bits(range: &Text) -> Option<ProblemClaim> {
+    let net = range.known()?.parse::<IpNet>().ok().filter(|net| *net != net.trunc())?;
+    let effect = "`docker compose up` fails with Docker 25 and newer (\"invalid network config\")";
+    let place = (range.span, "not the first address of its range");
+    let problem = refusal("this subnet has host bits", place, effect, format!("write `{}`", net.trunc()));
+    Some(ProblemClaim { happens: Happens::Unknown, ..problem })
+}
+
+/// `d:/data`. docker-compose 1.29 reads a volume; `isWindowsDrive` of compose-go long took the whole text for the target.
+fn drive_letter(mount: &Mount) -> Option<ProblemClaim> {
+    let source = mount.source.as_ref().filter(|_| mount.kind == Some(MountKind::Volume))?;
+    let is_letter = matches!(source.known()?.as_bytes(), [letter] if letter.is_ascii_alphabetic());
+    let problem = refusal(
+        "most releases of Compose 2 take the name of this volume for a drive of Windows",
+        (source.span, "a single letter"),
+        "the container does not get the volume: Compose passes the whole text to Docker as the target",
+        "give the volume a longer name, and keep its data with `name:`",
+    );
+    let is_short = source.span.end + 1 == mount.target.span.start;
+    (is_letter && is_short).then_some(ProblemClaim { happens: Happens::Unknown, ..problem })
 }
 
 fn also(problem: ProblemClaim, at: Span, label: &str) -> ProblemClaim {

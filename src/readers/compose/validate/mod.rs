@@ -218,6 +218,7 @@ impl Walk<'_> {
                     .split(':')
                     .nth(1)
                     .filter(|path| path.starts_with('/') && node.text().find(':') != Some(1)),
+                _ if name == "environment" => node.text().split('=').next().filter(|name| !name.is_empty()),
                 _ => Some(node.text()).filter(|text| known.flags.contains("unique") && !text.is_empty()),
             };
             let Some((text, first)) = identity.and_then(|identity| seen.insert(identity, (node.text(), node.span())))
@@ -235,6 +236,10 @@ impl Walk<'_> {
                     effect,
                     "give each mount its own path in the container",
                 );
+                problem.refused = false;
+            } else if text != node.text() {
+                let (effect, help) = ("the container gets only the last value", "remove one of them");
+                problem = refusal("a variable is set twice, with different values", place, effect, help);
                 problem.refused = false;
             } else if !among(known.flags, "unique") {
                 problem.happens = Happens::Later;

@@ -131,6 +131,12 @@ impl<'f> Agent<'f> {
         [self.list("retry_join", "retry-join"), self.list("start_join", "join")].concat()
     }
 
+    /// Whether it asks the servers for its configuration, which has the addresses to join.
+    #[allow(clippy::redundant_closure_for_method_calls)] // the method is bound to one lifetime
+    pub(super) fn is_auto_configured(&self) -> bool {
+        self.value(&["auto_config", "enabled"], |value| value.as_bool()).is_some_and(|(is_on, _)| is_on != Some(false))
+    }
+
     /// The values of a list, from all files and flags.
     pub(super) fn list(&self, key: &str, flag: &str) -> Vec<Spanned<String>> {
         let local = self.local.iter().map(|local| (&local.tree, Some(local.span)));

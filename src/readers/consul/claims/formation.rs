@@ -62,6 +62,9 @@ impl<'f> Builder<'f> {
             return;
         }
         let servers: Vec<_> = group.iter().filter(|node| node.agent.is_server()).collect();
+        if servers.is_empty() && group.iter().any(|node| node.agent.is_auto_configured()) {
+            return;
+        }
         let count: Option<i64> = servers.iter().map(|node| replicas(node, node.runtime.as_ref()?.service)).sum();
         let expected: Vec<_> = servers.iter().filter_map(|node| node.agent.expects()).collect();
         let first = servers.first().map_or(group[0], |server| **server);

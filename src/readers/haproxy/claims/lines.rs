@@ -1,5 +1,6 @@
 //! Lines that do something else than it seems, or nothing.
 
+use super::checks;
 use super::config::{Config, Proxy};
 use super::options::Opt;
 use super::settings::Key;
@@ -41,6 +42,7 @@ impl<'f> Builder<'f> {
         if let Some(runtime) = self.runtime(member) {
             in_container(&runtime, config, release, found);
         }
+        self.system.problems.extend(config.files.iter().flat_map(|file| file.lines()).filter_map(checks::cut_value));
         for proxy in config.proxies.iter().filter(|proxy| !proxy.is_unsure()) {
             if let Some(address) =
                 proxy.binds.first().filter(|line| line.keyword() != "bind").and_then(|line| line.word(2))
@@ -51,7 +53,8 @@ impl<'f> Builder<'f> {
             without_unit(proxy, found);
             unchecked(proxy, found);
             too_late(proxy, found);
-            keeps_sessions(proxy, found);
+            found.extend(checks::keeps_sessions(proxy));
+            found.extend(checks::other_protocol(config, proxy));
             if config.complete && is_all.unwrap_or(!config.backends.is_empty()) {
                 no_backend(config, proxy, found);
             }
@@ -239,17 +242,6 @@ fn too_late(proxy: &Proxy<'_>, found: &mut Vec<Found>) {
             found.push((Effect::Before { always }, line.span(), vec![first]));
             return;
         }
-    }
-}
-
-/// Brokers whose clients stay connected to them after a failed check.
-fn keeps_sessions(proxy: &Proxy<'_>, found: &mut Vec<Found>) {
-    let amqp = |word: Word<'_>| matches!(word.value().rsplit(':').next(), Some("5671" | "5672"));
-    let brokers = proxy.servers.iter().any(|server| server.line.word(2).is_some_and(amqp));
-    let checks = proxy.servers.iter().filter_map(|server| server.options.word(Opt::Check));
-    let ends = proxy.servers.iter().any(|server| server.options.word(Opt::MarkedDown).is_some());
-    if let Some(check) = checks.min_by_key(|word| word.span()).filter(|_| brokers && !ends && proxy.servers.len() > 1) {
-        found.push((Effect::KeepsSessions, check.span(), Vec::new()));
     }
 }
 

@@ -15,6 +15,7 @@
 //! ```
 
 mod binds;
+mod checks;
 mod closed;
 mod config;
 mod conflicts;
@@ -150,6 +151,8 @@ impl<'f> Builder<'f> {
             let login =
                 line.word(2).filter(|word| line.keyword() == "tcp-check" && probe::login(&word.value()).is_some());
             self.system.secret_places.extend(user.flatten().or(sent).or(old).or(login).map(Word::span));
+            // The comment is the rest of a password.
+            self.system.secret_places.extend(checks::cut(line));
         }
     }
 

@@ -77,7 +77,7 @@ fn asks(backend: &Proxy<'_>) -> AskClaim {
 }
 
 fn step(line: Line<'_>) -> Option<StepClaim> {
-    let word = line.words().last().filter(|word| !word.is_dynamic())?;
+    let word = line.words().last().filter(|word| !word.is_dynamic() && super::checks::cut(line).is_none())?;
     let (value, at) = (word.value(), word.span());
     let text = |text: &str| Spanned::new(text.to_owned(), at);
     let kind: Vec<_> = line.words().skip(1).take(line.words().len() - 2).map(Word::value).collect();

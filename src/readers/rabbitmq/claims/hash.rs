@@ -30,3 +30,9 @@ pub(super) fn is_of(hash: &str, password: &str) -> Option<bool> {
         _ => None,
     }
 }
+
+/// The salt of a hash, and its length, which tells the algorithm.
+pub(super) fn salt(hash: &str) -> Option<([u8; SALT], usize)> {
+    let bytes = decode(hash)?;
+    Some((*bytes.first_chunk()?, bytes.len()))
+}

@@ -30,6 +30,10 @@ impl<'f> Checks<'_, 'f> {
                 changed_path(to, found);
             }
         }
+        let mut seen = rustc_hash::FxHashSet::default();
+        for upstream in targets.iter().filter_map(|to| to.upstream).filter(|of| seen.insert(of.head.map(place))) {
+            last_server(upstream, found);
+        }
         for block in self.outline.blocks.iter().filter(|block| block.first("add_header").is_some()) {
             if self.outline.lacks(block, "add_header_inherit") && block.first("return").is_none() {
                 self.dropped(block, "add_header", found);
@@ -137,6 +141,24 @@ impl<'f> Checks<'_, 'f> {
                 }
             }
         }
+    }
+}
+
+/// nginx ignores the failures of a single server, but those that are `down` count as servers (`peers->single` in
+/// `ngx_http_upstream_round_robin.c`).
+fn last_server(upstream: &Block<'_>, found: &mut Found) {
+    let servers = upstream.all("server");
+    let mut live = servers.iter().filter(|line| line.flag("down").is_none());
+    let (Some(only), None) = (live.next(), live.next()) else { return };
+    let Some(down) = servers.iter().find_map(|line| line.flag("down")) else { return };
+    let is_off = ["max_fails", "fail_timeout"]
+        .into_iter()
+        .any(|name| only.option(name).is_some_and(|of| matches!(&*of.value, "0" | "0s")));
+    // Other servers can come at run time.
+    let is_dynamic =
+        only.flag("resolve").is_some() || ["upsync", "zone"].iter().any(|name| upstream.first(name).is_some());
+    if upstream.is_closed && !is_off && !is_dynamic && !only.args().any(Word::is_placeholder) {
+        found.effect(NginxEffect::LastServerCounted, only.span(), Some(down.span()));
     }
 }
 

@@ -7,10 +7,11 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::super::broker::Broker;
 use super::super::cluster::Found;
 use super::Checker;
+use super::passwords::without_passwords;
 use crate::system::line::rabbitmq::RabbitmqEffect;
 use crate::system::{Agreement, Consequence, Fact, Guess, GuessKind, MemberValuesClaim, ValueKind};
 
-const fn equal(noun: &'static str, is_fatal: bool, effect: &'static str) -> ValueKind {
+pub(super) const fn equal(noun: &'static str, is_fatal: bool, effect: &'static str) -> ValueKind {
     let consequence = Consequence { is_fatal, effect, help: "write the same for every broker" };
     ValueKind { noun, agreement: Agreement::Equal, consequence }
 }
@@ -51,6 +52,7 @@ impl<'f> Checker<'_, 'f> {
         }
         self.guess(cluster);
         self.defaults(cluster);
+        self.passwords(cluster);
         self.lists(cluster);
         let fact = |broker: &Broker<'_>, name: &str, text: &str| {
             broker.env(name).map_or_else(|| Fact::usual(text.to_owned()), |of| Fact::written(text.to_owned(), of.span))
@@ -66,9 +68,9 @@ impl<'f> Checker<'_, 'f> {
         let (mut by_content, mut by_file) = (FxHashMap::default(), FxHashMap::default());
         self.compare(&DEFINITIONS, cluster, |broker| {
             let [file] = broker.loaded_definitions()[..] else { return None };
-            let name = by_file.entry(file.source).or_insert_with(|| {
-                *by_content.entry(file.text.split_whitespace().collect::<String>()).or_insert(file.path.as_str())
-            });
+            let name = by_file
+                .entry(file.source)
+                .or_insert_with(|| *by_content.entry(without_passwords(file)).or_insert(file.path.as_str()));
             Some(Fact::written((*name).to_owned(), broker.load_line()?.value.span))
         });
         // `node-name-duplicate` reports a name that is written several times.

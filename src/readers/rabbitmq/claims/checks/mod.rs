@@ -4,6 +4,7 @@ mod conf;
 mod container;
 mod definitions;
 mod members;
+mod passwords;
 mod scripts;
 mod variables;
 
@@ -43,6 +44,7 @@ impl<'b, 'f> Checker<'b, 'f> {
         for broker in cluster.iter().map(|number| &brokers.all[*number]) {
             self.variables(broker);
             self.node_name(broker, cluster.len() > 1);
+            self.long_name(broker);
             self.container(broker);
             self.conf(broker);
             self.definitions(broker);

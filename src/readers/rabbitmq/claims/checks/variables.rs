@@ -7,6 +7,7 @@ use super::super::environment::{BITNAMI, ERLANG_OPTIONS};
 use super::{Checker, NO_BOOT, problem};
 use crate::readers::among;
 use crate::readers::claims::runtime::Variable;
+use crate::readers::compose::Text;
 use crate::readers::rabbitmq::Parsed;
 use crate::source::Span;
 use crate::suggest::{closest_within, is_one_step};
@@ -119,6 +120,25 @@ impl<'f> Checker<'_, 'f> {
         );
         let text = problem(format!("RabbitMQ does not read the variable `{name}`"), at, "has no effect");
         self.ignored(text.note("the broker starts without this setting, and reports nothing").help(help));
+    }
+
+    /// Long names, and a host name to which only the resolver of the Docker host can add a domain.
+    pub(super) fn long_name(&mut self, broker: &Broker<'f>) {
+        let (Some((_, service)), Some(switch)) = (broker.service, broker.env("RABBITMQ_USE_LONGNAME")) else { return };
+        let has_domain = service.domainname.is_some() || service.has_own_dns || service.network_mode.is_some();
+        let is_short = |name: &&Text| name.known().is_some_and(|name| !name.contains(['.', '{']));
+        let Some(hostname) = service.hostname.as_ref().filter(is_short).filter(|_| !has_domain) else { return };
+        if broker.official().is_some()
+            && broker.has_long_name() == Some(true)
+            && broker.lacks_node_host()
+            && !broker.mentions("NODENAME=")
+        {
+            let text = problem("the broker uses long names, but its host name has no domain", hostname.span, "a short name")
+                .label(switch.span, "needs a name with a dot")
+                .note("neither other brokers nor `rabbitmqctl` can connect to it, unless the resolver of the host adds a domain")
+                .help("remove `RABBITMQ_USE_LONGNAME`, or write `hostname` with a domain");
+            self.refused(false, text);
+        }
     }
 
     pub(super) fn node_name(&mut self, broker: &Broker<'f>, has_peers: bool) {

@@ -7,11 +7,40 @@ use rustc_hash::FxHashSet;
 use super::super::broker::Broker;
 use super::super::calls::Tool;
 use super::{Brokers, Found};
+use crate::readers::machines::stem;
 
 /// Two brokers side by side are often the ends of a shovel, or those of two applications.
 const USUAL_SIZE: usize = 3;
 
 impl Brokers<'_> {
+    /// Machines of one row with one cookie join a node that does not exist. If the only one of them that joins nothing has the
+    /// node name of another, it is meant: its files were copied.
+    pub(super) fn join_by_missing_seed(&mut self) {
+        let mut targets: BTreeMap<usize, (&str, Found)> = BTreeMap::new();
+        for join in &self.joins {
+            targets.extend(join.brokers.iter().map(|broker| (*broker, (join.node.value.as_str(), join.to))));
+        }
+        let mut rows: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+        for (number, broker) in self.all.iter().enumerate().filter(|(_, broker)| broker.is_alone) {
+            let Some(cookie) = broker.cookie() else { continue };
+            rows.entry((broker.row, stem(broker.machine), cookie.text)).or_default().push(number);
+        }
+        let is_meant = |row: &Vec<usize>| {
+            let (joining, rest): (Vec<usize>, Vec<usize>) = row.iter().partition(|of| targets.contains_key(*of));
+            let ([seed], Some(first)) = (&rest[..], joining.first()) else { return false };
+            let node = self.all[*seed].node.known();
+            joining.iter().all(|of| targets[of] == (targets[first].0, Found::Elsewhere))
+                && node.is_some()
+                && joining.iter().any(|of| self.all[*of].node.known() == node)
+        };
+        let rows: Vec<Vec<usize>> = rows.into_values().filter(is_meant).collect();
+        for row in rows {
+            for number in &row {
+                self.join(row[0], *number);
+            }
+        }
+    }
+
     /// Finds the brokers that certainly start alone, before guesses join them.
     pub(super) fn find_unjoined(&mut self) {
         self.proven = (0..self.all.len()).map(|number| self.root(number)).collect();

@@ -136,6 +136,7 @@ impl<'f> Brokers<'f> {
         found.join_by_discovery();
         found.join_by_images(&index);
         found.join_by_scripts(&index);
+        found.join_by_missing_seed();
         found.find_unjoined();
         found.join_by_guesses();
         for broker in 0..found.roots.len() {

@@ -1,0 +1,3 @@
+- hosts: lb
+  tasks:
+    - ansible.builtin.user: { name: keepalived_script, system: true }
