@@ -1,4 +1,4 @@
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use crate::source::{Span, Spanned};
@@ -32,6 +32,8 @@ pub struct OwnClaim {
     pub failover: Option<Spanned<Failover>>,
     /// The size of `/dev/shm`, in bytes.
     pub shm_size: Option<Spanned<u64>>,
+    /// The place that makes it a task that ends.
+    pub once: Option<Span>,
     /// Commands around a change.
     pub hooks: Hooks,
     /// Ports at which not every member may get connections.
@@ -73,6 +75,12 @@ impl PortBinds {
 }
 
 impl System {
+    /// The components that run once.
+    #[must_use]
+    pub fn tasks(&self) -> BTreeSet<Id<Component>> {
+        self.applications.values().filter(|claim| claim.own.once.is_some()).map(|claim| claim.application).collect()
+    }
+
     /// The addresses of a unit on the LAN between the hosts, in the order of its attachments.
     #[must_use]
     pub fn lan_addresses(&self, unit: Id<Unit>) -> Vec<IpAddr> {

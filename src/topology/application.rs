@@ -26,6 +26,8 @@ pub struct Application {
     pub failover: Option<Spanned<Failover>>,
     /// The size of `/dev/shm`, in bytes.
     pub shm_size: Option<Spanned<u64>>,
+    /// Services only: the place that makes it a task that ends.
+    pub once: Option<Span>,
     /// Commands around a change.
     pub hooks: Hooks,
     /// Services only: how it is operated, without its metrics.

@@ -51,6 +51,26 @@ fn a_healthy_cluster_has_no_problem() {
 }
 
 #[test]
+fn only_a_task_may_end() {
+    for (once, answer, expected) in [
+        ("once=#true", "exited 0", (State::Healthy, "done")),
+        ("once=#true", "exited 1", (State::Stopped, "stopped")),
+        ("once=#true", "created 0", (State::Stopped, "stopped")),
+        ("once=#true", "running 0", (State::Starting, "starting")),
+        ("restart=\"no\"", "exited 0", (State::Stopped, "stopped")),
+    ] {
+        let topology = format!(
+            "topology \"shop\"\nhost \"vm\" address=\"192.168.10.10\"\n\
+             service \"seed\" image=\"shop/seed:1.0.0\" {once} {{ node \"seed1\"; }}\n"
+        );
+        let reply = format!("seed1 state {answer} none shop/seed:1.0.0\nseed1 state=0\n- containers=0\n");
+        let live = ask(&topology, Scope::Members, Mock(move |_: &str| reply.clone()));
+        let member = &live.members["seed1"];
+        assert_eq!((member.state, member.state_word().as_str()), expected, "{once}, {answer}: {live:?}");
+    }
+}
+
+#[test]
 fn after_a_kill_the_others_must_not_stop() {
     let short =
         "Replicas [q1 q3] queue `log` in vhost `/` and 1 more: 2 of 3 replicas online; `q1`, `q3` must not stop";

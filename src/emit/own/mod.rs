@@ -130,12 +130,15 @@ impl Emitter<'_> {
         for after in &own.after {
             let before =
                 self.system.components[after.value].units.iter().map(|unit| (*unit, &self.system.units[*unit]));
-            service.depends_on.extend(before.filter(|(_, before)| before.host == host).map(|(id, before)| {
-                Dependency {
-                    name: before.name.value.clone(),
-                    condition: if self.is_checked(id) { "service_healthy" } else { "service_started" },
-                }
-            }));
+            let ends = self.own_of(after.value).is_some_and(|own| own.once.is_some());
+            for (id, before) in before.filter(|(_, before)| before.host == host) {
+                let condition = match (ends, self.is_checked(id)) {
+                    (true, _) => "service_completed_successfully",
+                    (_, true) => "service_healthy",
+                    _ => "service_started",
+                };
+                service.depends_on.push(Dependency { name: before.name.value.clone(), condition });
+            }
         }
     }
 

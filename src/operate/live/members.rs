@@ -35,19 +35,26 @@ pub(super) fn services(running: &Checked, scope: Scope<'_>) -> Vec<Service> {
 }
 
 pub(super) fn read(system: &System, services: &[Service], answers: &Answers, live: &mut Live) {
+    let tasks = system.tasks();
     for Service { name, unit, question } in services {
         let host = names(system, *unit).0;
         let component = system.components[system.units[*unit].component].name.value.clone();
         let mut member = Member { host: host.to_owned(), component, ..Member::default() };
         let container = format!("{}-{name}", system.name.value);
         let lacks_it = |list| containers(list).all(|(listed, _)| listed != container);
+        let is_task = tasks.contains(&system.units[*unit].component);
         (member.state, member.detail) = match (live.unreachable.get(host), answers.get(host, name, "state")) {
             (Some(why), _) => (State::Unknown, why.to_string()),
             (_, Ok(line)) => {
                 let words: Vec<_> = line.split_whitespace().collect();
                 member.is_restarting = words.first() == Some(&"restarting");
                 member.release = words.get(3).copied().and_then(release);
-                state(&words, answers.get(host, name, "health"), answers.ran(host, name, "health"))
+                member.is_done = is_task && words.starts_with(&["exited", "0"]);
+                match words.first() {
+                    _ if member.is_done => (State::Healthy, String::new()),
+                    Some(&"running") if is_task => (State::Starting, "it has not ended yet".to_owned()),
+                    _ => state(&words, answers.get(host, name, "health"), answers.ran(host, name, "health")),
+                }
             }
             _ if answers.get(host, HOST, "containers").is_ok_and(lacks_it) => {
                 (State::Absent, "it has no container".to_owned())
@@ -63,7 +70,7 @@ pub(super) fn read(system: &System, services: &[Service], answers: &Answers, liv
             member.detail = format!("{}; restarts: {}", member.detail, member.restarts);
         }
         member.is_emptied = system.program(*unit) == Program::Rabbitmq && member.detail.contains(EMPTIED);
-        member.is_unchecked = answers.ran(host, name, "unchecked");
+        member.is_unchecked = !is_task && answers.ran(host, name, "unchecked");
         live.members.insert(name.clone(), member);
         if let (State::Healthy, Some(_), Err(why)) = (live.state(name), question, answers.get(host, name, "program")) {
             live.report_member(ProblemKind::Unknown, name, format!("cannot read the state of `{name}`: {why}"));

@@ -82,6 +82,8 @@ pub struct Member {
     pub state: State,
     /// Whether it runs without a health check.
     pub is_unchecked: bool,
+    /// Whether it runs once, and has ended with exit code 0. It counts as healthy.
+    pub is_done: bool,
     /// Whether Docker or systemd is about to start it again after a crash.
     pub is_restarting: bool,
     /// Whether it is a broker with an empty disk, whose cluster still lists its name.
@@ -192,7 +194,11 @@ impl Member {
 
     /// Its state for people: without a check, it is only known to run.
     pub fn state_word(&self) -> String {
-        if self.is_unchecked && self.state == State::Healthy { "running".to_owned() } else { self.state.to_string() }
+        match self.state {
+            State::Healthy if self.is_done => "done".to_owned(),
+            State::Healthy if self.is_unchecked => "running".to_owned(),
+            state => state.to_string(),
+        }
     }
 }
 

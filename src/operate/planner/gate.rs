@@ -43,7 +43,9 @@ impl View<'_, '_> {
         let mut gates: Vec<Gate> = Vec::new();
         for &node in step.stops.iter().filter(|node| self.progress.nodes[**node].is_up) {
             let of = &self.wanted.nodes[node];
-            if of.member.is_register || gates.iter().any(|gate| gate.stopping.contains(&node)) {
+            // A task that has ended serves no client.
+            let is_done = self.observed.members[node].is_done;
+            if of.member.is_register || is_done || gates.iter().any(|gate| gate.stopping.contains(&node)) {
                 continue;
             }
             let counted =

@@ -95,7 +95,7 @@ impl StatusReport<'_> {
 
     /// What may fail, of the healthy members and their hosts.
     fn forecasts(&self, page: &mut Page) {
-        let healthy = || self.status.members.iter().filter(|member| member.live.state == State::Healthy);
+        let healthy = || self.status.members.iter().filter(|of| of.live.state == State::Healthy && !of.live.is_done);
         let used: BTreeSet<&String> = healthy().map(|member| &member.live.host).collect();
         let hosts = self.status.hosts.iter().filter(|host| used.contains(&host.name));
         let hosts = hosts.map(|host| (format!("host {}", host.name), &host.may_fail));

@@ -141,6 +141,7 @@ impl<'a> Builder<'a> {
             needs: application.and_then(|of| of.needs),
             failover: application.and_then(|of| of.failover),
             shm_size: application.and_then(|of| of.shm_size),
+            once: application.and_then(|of| of.once),
             hooks: application.map(|of| of.hooks.clone()).unwrap_or_default(),
             binds: ports.iter().filter_map(|port| Some((port.name.value.clone(), port.binds?))).collect(),
             roles: roles

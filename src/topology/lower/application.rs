@@ -58,6 +58,7 @@ impl Lowering<'_> {
             needs: None,
             failover: None,
             shm_size: None,
+            once: None,
             hooks: crate::system::Hooks::default(),
             operations: crate::system::Operations::default(),
             metrics: None,

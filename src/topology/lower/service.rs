@@ -1,6 +1,7 @@
 use crate::diagnostic::Diagnostic;
-use crate::source::Spanned;
+use crate::source::{Span, Spanned};
 use crate::system::{Failover, Hooks, PortBinds, PortProtocol, Program};
+use crate::values::Restart;
 
 use super::super::{Application, Health, Node, Port};
 use super::at::Field;
@@ -42,8 +43,14 @@ impl Lowering<'_> {
             command
         });
         let (operations, metrics) = (self.operations(at, &ports), self.metrics(at, &ports));
+        let mut component = self.component(at, nodes)?;
+        let once = at.prop("once").boolean().filter(|once| once.value).map(|once| once.span);
+        if let Some(once) = once {
+            let restart = *component.container.restart.get_or_insert(Spanned::new(Restart::No, once));
+            self.task(at, once, restart);
+        }
         Some(Application {
-            component: self.component(at, nodes)?,
+            component,
             program: Program::Service,
             start: started.start,
             command: started.command,
@@ -52,6 +59,7 @@ impl Lowering<'_> {
             needs,
             failover,
             shm_size,
+            once,
             hooks: Hooks { before, after },
             operations,
             metrics,
@@ -60,6 +68,22 @@ impl Lowering<'_> {
             register: None,
             init: None,
         })
+    }
+
+    /// Reports what needs a container that keeps running.
+    fn task(&mut self, at: At<'_>, once: Span, restart: Spanned<Restart>) {
+        const OF_A_SERVER: [&str; 9] =
+            ["after-change", "backup", "before-change", "failover", "health", "metrics", "port", "probe", "switchover"];
+        let restarts = matches!(restart.value, Restart::Always | Restart::UnlessStopped).then_some(restart.span);
+        let nodes = OF_A_SERVER.into_iter().filter_map(|word| at.children(word).next()).map(|of| of.node.name_span());
+        for place in restarts.into_iter().chain(nodes) {
+            self.found.push(
+                Diagnostic::new("once-conflict", "a service that runs once has a setting of one that keeps running")
+                    .label(place, "needs a container that keeps running")
+                    .label(once, "makes it a task that ends")
+                    .help("remove this setting, or once="),
+            );
+        }
     }
 
     fn failover(&mut self, at: At<'_>) -> Option<Spanned<Failover>> {

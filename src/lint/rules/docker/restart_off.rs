@@ -23,13 +23,14 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let files = system.form == Form::Files;
-    let others = others(context);
+    let (others, tasks) = (others(context), system.tasks());
     // In files, one finding for the containers of a host that have the same. A declaration in a topology stands for all its members.
     let mut found: BTreeMap<(Id<Host>, bool, bool, usize), Vec<&ContainerClaim>> = BTreeMap::new();
     for (number, claim) in containers(context).enumerate() {
         let unwritten = !claim.restart.is_written();
         // A program of the user may be a task that ends.
-        let task = files && component(system, claim.unit).program.is_foreign();
+        let task = (files && component(system, claim.unit).program.is_foreign())
+            || tasks.contains(&system.units[claim.unit].component);
         let crashes = match claim.restart.known() {
             Some(Restart::No) => false,
             Some(Restart::OnFailure) => true,
