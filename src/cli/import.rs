@@ -103,7 +103,7 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
 }
 
 /// Masks the secrets of a playbook that the import did not take for passwords, and so would write into the topology.
-fn hide_secrets(world: &dyn World, Outcome { imported, changes, .. }: &mut Outcome) {
+fn hide_secrets(world: &dyn World, Outcome { imported, changes, added, .. }: &mut Outcome) {
     let mut known = KnownValues::default();
     for file in world.rendered().into_iter().flat_map(|all| &all.files) {
         for value in
@@ -113,7 +113,9 @@ fn hide_secrets(world: &dyn World, Outcome { imported, changes, .. }: &mut Outco
         }
     }
     let text = known.hide(&imported.text).into_owned();
-    imported.remarks = imported.remarks.iter().map(|remark| known.hide(remark).into_owned()).collect();
+    for line in imported.remarks.iter_mut().chain(added) {
+        *line = known.hide(line).into_owned();
+    }
     if text != imported.text {
         imported.remarks.push(format!("replace each `{NOT_SHOWN}`: the playbook has a secret there"));
         imported.text = text;
@@ -175,9 +177,13 @@ fn summary(out: &Utf8Path, outcome: &Outcome, unreadable: &[Diagnostic]) -> Stri
 /// How the files that the topology builds differ from those that were read.
 fn compared(outcome: &Outcome, unreadable: &[Diagnostic]) -> String {
     let mut text = String::new();
-    if outcome.is_same() && unreadable.is_empty() {
-        text.push_str("the built files say the same as yours\n");
-    }
+    text.push_str(match (outcome.is_same() && unreadable.is_empty(), outcome.added.is_empty()) {
+        (true, true) => "the built files say the same as yours\n",
+        (true, false) => "the built files say the same as yours, and add these settings:\n",
+        (false, false) => "the built files add these settings:\n",
+        (false, true) => "",
+    });
+    text.extend(outcome.added.iter().map(|line| format!("  * {line}\n")));
     let left = &outcome.left_out;
     let rules = left.iter().take_while(|statement| statement.concern == "access").count();
     if !left.is_empty() {

@@ -17,13 +17,12 @@ const PROPERTIES: [(&str, &str); 4] = [
 ];
 
 /// Lines about the user that a broker creates at its first start: a topology has it as a `user`.
-const OF_THE_FIRST_USER: [&str; 7] = [
+const OF_THE_FIRST_USER: [&str; 6] = [
     "default_pass",
     "default_permissions.configure",
     "default_permissions.read",
     "default_permissions.write",
     "default_user",
-    "default_user_tags.administrator",
     "default_vhost",
 ];
 
@@ -60,7 +59,8 @@ impl Writer<'_> {
                 continue;
             }
             let (key, value) = (claim.key.value.as_str(), &claim.value.value);
-            if system.form == Form::Files && (!written.insert(key) || OF_THE_FIRST_USER.contains(&key)) {
+            let is_of_user = OF_THE_FIRST_USER.contains(&key) || key.starts_with("default_user_tags.");
+            if system.form == Form::Files && (!written.insert(key) || is_of_user) {
                 continue;
             }
             match property(key, value) {

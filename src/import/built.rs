@@ -13,7 +13,7 @@ use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
 use crate::diff::model::{self, Change, Sort};
 use crate::emit::Tree;
-use crate::readers::statements::{Keys, Part, Reading, container_key};
+use crate::readers::statements::{Keys, Part, Reading, Sheet, container_key};
 use crate::source::SourceMap;
 use crate::system::{Fact, System};
 use crate::values::SecretSource;
@@ -21,8 +21,9 @@ use crate::world::Memory;
 
 /// The files of a topology, read.
 pub(super) struct Built<'a> {
-    files: Existing,
-    topology: &'a System,
+    pub files: Existing,
+    pub sources: SourceMap,
+    pub topology: &'a System,
 }
 
 impl<'a> Built<'a> {
@@ -44,8 +45,9 @@ impl<'a> Built<'a> {
         let folders: Vec<Utf8PathBuf> = folders.into_iter().collect();
         let foreign = topology.units.values().filter(|unit| topology.components[unit.component].program.is_foreign());
         let foreign: FxHashSet<&str> = foreign.map(|unit| unit.name.value.as_str()).collect();
-        let files = Existing::read_with(&world, &folders, beside, &foreign, &mut SourceMap::new());
-        Self { files, topology }
+        let mut sources = SourceMap::new();
+        let files = Existing::read_with(&world, &folders, beside, &foreign, &mut sources);
+        Self { files, sources, topology }
     }
 
     /// Each container with each of its networks.
@@ -54,11 +56,16 @@ impl<'a> Built<'a> {
         services.flat_map(|of| of.networks.iter().map(move |on| (of.name.written(), on.network.written()))).collect()
     }
 
+    /// Their statements.
+    pub(super) fn sheet(&self) -> Sheet {
+        let adopted = &self.files.adopted;
+        let names = Names::of(&adopted.system);
+        Reading { adopted, names: names.units(), addresses: &addresses(self.topology) }.sheet()
+    }
+
     /// All that they say.
     pub(super) fn keys(&self) -> Keys {
-        let (adopted, system) = (&self.files.adopted, self.topology);
-        let names = Names::of(&adopted.system);
-        let mut keys = Reading { adopted, names: names.units(), addresses: &addresses(system) }.sheet().keys;
+        let (mut keys, system) = (self.sheet().keys, self.topology);
         let is_outside = |value: &Fact<String>| {
             value.secret().is_some_and(|id| matches!(system.secrets[id].source, SecretSource::Env(_)))
         };

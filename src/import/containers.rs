@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use camino::Utf8Path;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::names::{free, valid};
 use super::replicas::{count, replicate};
@@ -36,8 +36,12 @@ pub(super) fn carry(adopted: &Adopted, paths: &Paths<'_>, system: &mut System, r
     let mut all: Vec<Vec<Container<'_>>> = system.components.values().map(|_| Vec::new()).collect();
     let source = |mount: &Mount| mount.source.as_ref().map(|source| source.masked().to_owned());
     let mut users: FxHashMap<(usize, String), u32> = FxHashMap::default();
+    let mut awaited = FxHashSet::default();
     for (p, project) in adopted.folder.projects.iter().enumerate() {
         for service in &project.model.services {
+            let ends = |condition: &Text| condition.masked() == "service_completed_successfully";
+            let waits = service.depends_on.iter().filter(|on| on.condition.as_ref().is_some_and(ends));
+            awaited.extend(waits.map(|on| (p, on.service.written())));
             for name in service.volumes.iter().filter_map(source) {
                 *users.entry((p, name)).or_default() += count(service);
             }
@@ -49,7 +53,8 @@ pub(super) fn carry(adopted: &Adopted, paths: &Paths<'_>, system: &mut System, r
         let mut env = variables(service, paths);
         let setup = if member.program.is_foreign() {
             let is_shared = |mount: &Mount| source(mount).is_some_and(|name| users[&(project, name)] > 1);
-            Setup::of(service, paths, &mut env, &is_shared, remarks)
+            let is_awaited = awaited.contains(&(project, service.name.written()));
+            Setup { is_awaited, ..Setup::of(service, paths, &mut env, &is_shared, remarks) }
         } else {
             // hacc writes the settings of its programs into their files.
             env.retain(|(name, _)| !name.starts_with("RABBITMQ_") && !name.starts_with("CONSUL_"));
@@ -199,13 +204,9 @@ fn claim(application: Id<Component>, group: &Group<'_, '_>) -> ApplicationClaim 
         at: nowhere(at.clone()),
         private: false,
     };
-    let health = |(line, every, timeout, fall, grace)| HealthClaim {
-        command: nowhere(line),
-        arguments: Vec::new(),
-        every,
-        timeout,
-        fall,
-        grace,
+    let health = |(words, every, timeout, fall, grace): (Vec<String>, _, _, _, _)| {
+        let mut words = words.into_iter().map(nowhere);
+        Some(HealthClaim { command: words.next()?, arguments: words.collect(), every, timeout, fall, grace })
     };
     ApplicationClaim {
         application,
@@ -220,7 +221,8 @@ fn claim(application: Id<Component>, group: &Group<'_, '_>) -> ApplicationClaim 
             files: setup.files.iter().map(files).collect(),
             volumes: setup.volumes.iter().map(volume).collect(),
             command: setup.command.iter().cloned().map(nowhere).collect(),
-            health: setup.health.clone().map(health),
+            health: setup.health.clone().and_then(health),
+            once: setup.is_awaited.then_some(Span::NONE),
             ..OwnClaim::default()
         },
     }

@@ -8,7 +8,7 @@ use rustc_hash::FxHashSet;
 use super::built::{Built, changes};
 use super::native::{Kept, Rest, keep};
 use super::setup::{Paths, shared_passwords};
-use super::{Imported, assumed, containers, fit, left, outside, programs, shaped, shortest, weak, written};
+use super::{Imported, added, assumed, containers, fit, left, outside, programs, shaped, shortest, weak, written};
 use crate::check::Checked;
 use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
@@ -29,7 +29,7 @@ use crate::world::World;
 pub struct Existing {
     /// What was read, and its claims.
     pub(super) adopted: Adopted,
-    /// Programs of machines for which a topology has no component.
+    /// Programs of machines for which a topology has no component, and services that do not start with the cluster.
     pub(super) dropped: Vec<Member>,
     /// The claims, with all that a topology can say of the containers.
     pub(super) system: System,
@@ -57,6 +57,8 @@ pub struct Outcome {
     pub left_out: Vec<LeftOut>,
     /// Values of the model that the built files have otherwise. An error: the topology cannot be built.
     pub changes: Result<Vec<Change>, Vec<Diagnostic>>,
+    /// What only the built files say: a line for the components that get the same.
+    pub added: Vec<String>,
     /// The rules whose findings stop a build.
     pub refused: Vec<&'static str>,
 }
@@ -214,7 +216,8 @@ impl Existing {
             (Ok((checked, _)), Some(built)) => changes(self, built, checked),
             (made, _) => Err(made.as_ref().err().cloned().unwrap_or_default()),
         };
-        Outcome { imported, left_out, changes, refused }
+        let added = built.iter().flat_map(|built| added::added(self, system, built)).collect();
+        Outcome { imported, left_out, changes, added, refused }
     }
 
     /// What the files describe, in the words of a topology: for a comparison with `new`. What they do not tell is taken from there.

@@ -12,7 +12,7 @@ use crate::emit::Tree;
 use crate::inputs::{BuildInputs, SecretOptions, Target};
 use crate::lint::Level;
 use crate::lint::rules::{SCRIPT_MISSING, SECRET_LITERAL, SETTING_CONFLICT};
-use crate::redact::{passwords_in, secrets_in, without_secrets};
+use crate::redact::{passwords_in, passwords_in_request, without_secrets};
 use crate::secrets::Need;
 use crate::source::{SourceMap, Span};
 use crate::store::{LockFile, SecretsFile};
@@ -78,7 +78,9 @@ pub(super) fn fit(mut text: String, secrets: &mut BTreeMap<String, String>) -> F
             {
                 let said = sources.text_of(place).and_then(|part| part.lines().next()).unwrap_or_default();
                 // What hacc writes anyway is no loss: how brokers find each other, for example.
-                if !SETTING_CONFLICT.has_found(error) {
+                // Nor are keys of Compose: they become native ones, or are listed with their places.
+                let is_key = innermost(&nodes, place).is_some_and(|of| matches!(of.name(), "env" | "files" | "volume"));
+                if !SETTING_CONFLICT.has_found(error) && !is_key {
                     let said = without_secrets(said.trim_end_matches(" {"));
                     remarks.push(format!("`{said}` is left out: {}", error.message));
                 }
@@ -100,12 +102,7 @@ fn in_clear(document: &Document) -> Vec<Diagnostic> {
     let values = checks.flat_map(Node::props).map(syntax::Prop::value);
     let open = values.filter(|value| value.as_str().is_some_and(|text| !passwords_in(text).is_empty()));
     let sends = document.all_nodes().filter(|node| node.name() == "send" && node.prop("secret").is_none());
-    let has_login = |text: &str| {
-        // As in Redis and IMAP; the last word is no command.
-        let mut commands = text.split_whitespace().rev().skip(1);
-        commands.any(|word| ["auth", "login"].iter().any(|login| word.eq_ignore_ascii_case(login)))
-            || secrets_in(&format!("header {text}")).iter().any(|range| !range.is_empty())
-    };
+    let has_login = |text: &str| !passwords_in_request(text).is_empty();
     let open = open.chain(sends.flat_map(Node::args).filter(|value| value.as_str().is_some_and(has_login)));
     open.map(|value| Diagnostic::new(SECRET_LITERAL.name, "it has a password in plain text").label(value.span(), ""))
         .collect()

@@ -13,7 +13,7 @@ use crate::source::{SourceMap, Span};
 use crate::system::System;
 
 /// The most characters of a statement that are shown.
-const LONGEST: usize = 120;
+pub(super) const LONGEST: usize = 120;
 
 /// A statement that is left out.
 struct Left {
@@ -38,6 +38,12 @@ pub(super) fn left_out(
     let mut left: Vec<Left> =
         missing.map(|of| Left { concern: of.concern, at: of.at, said: of.said, note: of.note }).collect();
     for member in &files.dropped {
+        if member.service.is_some() {
+            let said = Some(format!("service {}", member.name.value));
+            let note = "only `docker compose run` starts it: keep its file";
+            left.push(Left { concern: Concern::Container, at: member.span, said, note });
+            continue;
+        }
         let note = member.unsupported(&adopted.folder).unwrap_or("keep it as it is");
         for used in &member.files {
             let (at, said) = (adopted.folder.files[used.file].span, Some("the whole file".to_owned()));
@@ -58,7 +64,7 @@ pub(super) fn left_out(
 }
 
 /// A text that a comment of a topology and a terminal can hold.
-fn one_line(text: &str) -> String {
+pub(super) fn one_line(text: &str) -> String {
     let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
     let mut line: String = words.chars().take(LONGEST).map(printable).collect();
     if words.chars().nth(LONGEST).is_some() {

@@ -11,8 +11,10 @@
 //! native       what has no word                         weak         `allow` for existing passwords
 //! assumed      releases and branches that are unknown
 //! shorten      without what hacc chooses anyway         built, left  the test: which statements the built files lack
+//! added        which statements only the built files have
 //! ```
 
+mod added;
 mod apart;
 mod application;
 mod assumed;
@@ -161,6 +163,10 @@ fn written(system: &System, derived: &Derived, releases: &BTreeMap<Program, Vers
     let mut parts = vec![writer.heading()];
     let components: Vec<Id<Component>> = system.components.iter().map(|(id, _)| id).collect();
     let components: Vec<Node> = components.into_iter().filter_map(|id| writer.component(id)).collect();
+    if !writer.may_end.is_empty() {
+        let names = writer.may_end.join(", ");
+        writer.remarks.push(format!("write once=#true at each task that ends, or its end counts as a fault: {names}"));
+    }
     // Which secrets are used is known only now.
     parts.push(writer.secrets());
     parts.extend(components.into_iter().map(|component| vec![component]));
@@ -189,6 +195,8 @@ struct Writer<'a> {
     made: Vec<String>,
     values: BTreeMap<String, String>,
     remarks: Vec<String>,
+    /// The names of services that may be tasks.
+    may_end: Vec<String>,
     containers: FxHashMap<Id<Unit>, &'a ContainerClaim>,
     brokers: FxHashMap<Id<Unit>, &'a BrokerClaim>,
     cookies: FxHashMap<Id<Unit>, &'a CookieClaim>,
@@ -233,6 +241,7 @@ impl<'a> Writer<'a> {
             made: Vec::new(),
             values: BTreeMap::new(),
             remarks: Vec::new(),
+            may_end: Vec::new(),
             containers: system.containers.values().map(|claim| (claim.unit, claim)).collect(),
             brokers: system.brokers.values().map(|claim| (claim.unit, claim)).collect(),
             cookies: system.cookies.values().map(|claim| (claim.unit, claim)).collect(),

@@ -5,10 +5,10 @@ use super::names::valid;
 use super::node::{Node, duration, number};
 use super::{Writer, said};
 use crate::system::{
-    ApplicationClaim, AskClaim, Component, HealthClaim, Id, OwnClaim, ProcessClaim, ProxyClaim, StepClaim, Told,
+    ApplicationClaim, AskClaim, Component, Form, HealthClaim, Id, OwnClaim, ProcessClaim, ProxyClaim, StepClaim, Told,
     Transport,
 };
-use crate::values::{CheckPort, Recipe};
+use crate::values::{CheckPort, Recipe, Restart};
 
 impl<'a> Writer<'a> {
     pub(super) fn service(&mut self, id: Id<Component>) -> Node {
@@ -20,6 +20,7 @@ impl<'a> Writer<'a> {
         node.maybe("start", start.map(String::as_str));
         node.maybe("needs", claim.and_then(|claim| claim.own.needs.as_ref()).map(|needs| number(&needs.value)));
         let units = &system.components[id].units;
+        self.once(id, &mut node);
         let mut known: Vec<&str> = Vec::new();
         for listen in units.iter().flat_map(|unit| &system.units[*unit].listens) {
             let (name, listen) = (self.names.listen(*listen), &system.listens[*listen]);
@@ -39,6 +40,21 @@ impl<'a> Writer<'a> {
             node.add(self.member("node", *unit, &shared));
         }
         node
+    }
+
+    /// Marks a task. Files tell one from a server only if another service waits for its end.
+    fn once(&mut self, id: Id<Component>, node: &mut Node) {
+        let (system, own) = (self.system, self.claim(id).map(|claim| &claim.own));
+        let units = &system.components[id].units;
+        let restart = units.first().and_then(|unit| self.containers.get(unit)?.restart.known());
+        let may_end = !matches!(restart, Some(Restart::Always | Restart::UnlessStopped))
+            && own.is_none_or(|own| own.health.is_none())
+            && units.iter().all(|unit| system.units[*unit].listens.is_empty());
+        if may_end && own.is_some_and(|own| own.once.is_some()) {
+            node.set("once", true);
+        } else if may_end && system.form == Form::Files {
+            self.may_end.push(format!("`{}`", self.names.component(id)));
+        }
     }
 
     pub(super) fn claim(&self, id: Id<Component>) -> Option<&'a ApplicationClaim> {

@@ -1,5 +1,7 @@
 //! What hacc's own way to run a program makes of the one in the files.
 
+use std::collections::BTreeSet;
+
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::assumed::LAST_MINOR;
@@ -10,13 +12,18 @@ use crate::readers::machines::{Machines, Member};
 use crate::readers::rabbitmq::{plugins_of, queue_types};
 use crate::releases::newest;
 use crate::source::{Span, Spanned};
-use crate::system::{Fact, Origin, PluginClaim, Program, ReleaseClaim, System, Value};
-use crate::values::{QueueKind, Tracked, Version};
+use crate::system::{Fact, Origin, PluginClaim, Program, ProxyClaim, ReleaseClaim, System, Value};
+use crate::values::{Mode, QueueKind, Restart, Tracked, Version};
 
 /// An `nginx` of a topology only forwards, and a `consul` has only servers. In a container, another one is a program like any other; those of machines are returned.
+/// So are services that only `docker compose run` starts.
 pub(super) fn sort_out(folder: &Folder, machines: &mut Machines, foreign: &FxHashSet<&str>) -> Vec<Member> {
     let mut dropped = Vec::new();
     for mut member in std::mem::take(&mut machines.members) {
+        if member.service.is_some_and(|(project, _)| folder.projects[project].is_run_only) {
+            dropped.push(member);
+            continue;
+        }
         if member.unsupported(folder).is_some() || foreign.contains(member.name.value.as_str()) {
             if member.service.is_none() {
                 dropped.push(member);
@@ -50,6 +57,8 @@ pub(super) fn adjust(adopted: &Adopted, system: &mut System) {
         }
     }
     defaults(&adopted.folder, system);
+    first_users(system);
+    idle_times(system);
     for id in system.vrrps.iter().map(|(id, _)| id).collect::<Vec<_>>() {
         let claim = &mut system.vrrps[id];
         // The container has no other process than HAProxy.
@@ -91,6 +100,10 @@ fn defaults(folder: &Folder, system: &mut System) {
     {
         written(&mut system.proxies[id].max_body, 1 << 20);
     }
+    let foreign = system.containers.iter().filter(|(_, claim)| system.program(claim.unit).is_foreign());
+    for id in foreign.map(|(id, _)| id).collect::<Vec<_>>() {
+        written(&mut system.containers[id].restart, Restart::No);
+    }
     let settings = system.settings.values().filter(|claim| claim.key.value == "default_queue_type");
     let chosen: FxHashSet<_> = settings.map(|claim| claim.cluster).collect();
     let files =
@@ -109,6 +122,35 @@ fn defaults(folder: &Folder, system: &mut System) {
     // Docker ignores the published ports of a container with the network of its host.
     let all = std::mem::take(&mut system.publishes);
     system.publishes.extend(all.values().filter(|claim| !system.units[claim.unit].on_host_network).cloned());
+}
+
+/// The user that a broker creates at its first start is an administrator, unless lines `default_user_tags.*` name its tags.
+fn first_users(system: &mut System) {
+    let mut named: FxHashMap<_, BTreeSet<&str>> = FxHashMap::default();
+    for claim in system.settings.values() {
+        if let Some(tag) = claim.key.value.strip_prefix("default_user_tags.") {
+            named.entry(claim.cluster).or_default().extend((claim.value.value.line() == "true").then_some(tag));
+        }
+    }
+    for id in system.users.iter().map(|(id, _)| id).collect::<Vec<_>>() {
+        let user = &mut system.users[id];
+        let Some(usual) = user.tags.known().filter(|_| user.tags.origin == Origin::Default) else { continue };
+        let own = named.get(&user.cluster).map(|tags| tags.iter().copied().collect::<Vec<_>>().join(","));
+        let tags = own.unwrap_or_else(|| usual.clone());
+        user.tags = if tags.is_empty() { Fact::absent() } else { Fact::written(tags, Span::NONE) };
+    }
+}
+
+/// hacc always writes `timeout tunnel`, which overrides `client` and `server` on a TCP port: it gets the shorter one of them.
+fn idle_times(system: &mut System) {
+    let is_tcp = |of: &ProxyClaim| system.program(of.unit) == Program::Haproxy && of.mode.known() != Some(&Mode::Http);
+    for id in system.proxies.iter().filter(|(_, of)| is_tcp(of)).map(|(id, _)| id).collect::<Vec<_>>() {
+        let times = &mut system.proxies[id].timeouts;
+        let limits = [&times.client, &times.server].into_iter().filter_map(Fact::known).copied();
+        if let Some(idle) = limits.filter(|ms| *ms > 0).min().filter(|_| times.idle.stated().is_none()) {
+            times.idle = Fact::written(idle, Span::NONE);
+        }
+    }
 }
 
 /// Whether a command names a file that no package brings into the container.

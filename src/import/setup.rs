@@ -4,9 +4,9 @@ use camino::Utf8Path;
 
 use super::existing::Beside;
 use super::passwords::{Hidden, hidden_line, hidden_start, is_distinct, variable};
-use crate::readers::claims::own::health;
+use crate::readers::claims::own::{health, quoted};
 use crate::readers::compose::{Mount, MountKind, Pair, Service, Text};
-use crate::redact::{KnownValues, is_secret_itself, names_secret, passwords_in, random_words};
+use crate::redact::{KnownValues, has_unnamed_secret, is_secret_itself, names_secret, passwords_in, random_words};
 use crate::source::SourceMap;
 use crate::world::{World, from_to};
 
@@ -29,8 +29,10 @@ pub(super) enum Variable {
 pub(super) struct Setup {
     pub start: Option<String>,
     pub command: Vec<String>,
-    /// The line, then as in a claim: every, timeout, fall, grace.
-    pub health: Option<(String, u64, u64, i64, u64)>,
+    /// A line for the shell, or a program and its arguments; then as in a claim: every, timeout, fall, grace.
+    pub health: Option<(Vec<String>, u64, u64, i64, u64)>,
+    /// Whether another service waits for its end.
+    pub is_awaited: bool,
     /// Each path, and its folder in the container.
     pub files: Vec<(String, String)>,
     /// Folders in the container.
@@ -97,10 +99,8 @@ pub(super) fn variables(service: &Service, paths: &Paths<'_>) -> Vec<(String, Va
 
 /// Whether the value of a variable is a secret, or has one: also a login (`NEO4J_AUTH`), and the gossip key in settings of Consul.
 pub(super) fn holds_secret(name: &str, value: &str) -> bool {
-    let is_login = ["_AUTH", "_LOGIN", "_USERPASS"].iter().any(|end| name.ends_with(end)) && value.contains(['/', ':']);
-    ((names_secret(name) || is_login || name.ends_with("_SALT") || name.ends_with("_PEPPER"))
-        && is_secret_itself(value))
-        || value.contains("\"encrypt\"")
+    (names_secret(name) && is_secret_itself(value))
+        || has_unnamed_secret(name, value)
         || !passwords_in(value).is_empty()
         || !random_words(value).is_empty()
 }
@@ -124,6 +124,15 @@ pub(super) fn shared_passwords(sources: &SourceMap) -> KnownValues {
     known
 }
 
+/// Whether a program is a shell, or a script for one.
+fn is_of_shell(program: &str) -> bool {
+    matches!(program.rsplit(['/', '.']).next(), Some("ash" | "bash" | "dash" | "sh"))
+}
+
+fn as_line(words: &[&str]) -> String {
+    words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ")
+}
+
 /// The limit of processors.
 pub(super) fn cpus(service: &Service) -> Option<String> {
     let cpus = service.limits.cpus.as_ref().or_else(|| service.deploy.as_ref()?.limits.cpus.as_ref());
@@ -142,15 +151,19 @@ impl Setup {
         let name = service.name.written();
         let after = service.depends_on.iter().map(|on| on.service.written().to_owned()).collect();
         let mut setup = Self { cpus: cpus(service), after, ..Self::default() };
+        let mut needs_shell = false;
         let words = [&service.entrypoint, &service.command].into_iter().flatten().flat_map(|command| &command.words);
         if let Some(words) = words.map(Text::known).collect::<Option<Vec<&str>>>().filter(|words| !words.is_empty()) {
             for password in words.iter().flat_map(|word| paths.passwords_in(word)) {
                 variable(password, env);
             }
             let image = service.image.as_ref().and_then(Text::known).filter(|_| service.build.is_none());
+            let by_shell = is_of_shell(words[0]);
             match hidden_start(&words, service.entrypoint.is_some(), image.unwrap_or_default(), env) {
-                Hidden::Start(line) => setup.start = Some(line),
-                Hidden::Command(words) => setup.command = words,
+                // hacc starts a line by a script, and the image may have no shell: native keys keep the words.
+                Hidden::Start(line) if !by_shell && line == as_line(&words) => {}
+                Hidden::Start(line) => (setup.start, needs_shell) = (Some(line), !by_shell),
+                Hidden::Command(hidden) => (needs_shell, setup.command) = (!by_shell && hidden != words, hidden),
                 // It stays a native key.
                 Hidden::Impossible => env.retain(|(name, _)| !name.starts_with("COMMAND_PASSWORD")),
             }
@@ -163,8 +176,27 @@ impl Setup {
             for password in paths.passwords_in(&of.command.value) {
                 variable(password, env);
             }
-            Some((hidden_line(&of.command.value, env)?, of.every, of.timeout, of.fall, of.grace))
+            let line = hidden_line(&of.command.value, env)?;
+            let test = check?.test.as_ref().filter(|test| test.text.is_none()).map_or(&[][..], |test| &test.words);
+            let words = match test {
+                [kind, program, rest @ ..] if kind.masked() == "CMD" && !is_of_shell(program.masked()) => {
+                    if line != of.command.value {
+                        needs_shell = true;
+                        vec![line]
+                    } else if rest.is_empty() {
+                        // In a topology, one word is a line for the shell. It stays a native key.
+                        return None;
+                    } else {
+                        test[1..].iter().map(|word| word.masked().to_owned()).collect()
+                    }
+                }
+                _ => vec![line],
+            };
+            Some((words, of.every, of.timeout, of.fall, of.grace))
         });
+        if needs_shell {
+            remarks.push(format!("the image of `{name}` needs `sh`, which reads a password from a variable"));
+        }
         if let Some(build) = &service.build {
             let is_usual =
                 build.dockerfile.as_ref().is_none_or(|name| name.masked().trim_start_matches("./") == "Dockerfile");

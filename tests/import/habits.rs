@@ -210,7 +210,7 @@ fn usual_habits_are_carried_over() {
     ports: ["1883:1883"]
   kv1:
     image: hashicorp/consul:1.20.6
-    command: agent -server -bootstrap-expect=1 -encrypt=pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=
+    command: agent -server -client=0.0.0.0 -bootstrap-expect=1 -encrypt=pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=
     ports: ["8600:8600"]
   tools:
     image: shop/tools:1.0

@@ -6,7 +6,7 @@ use super::lost::{DEFAULTS, SERVERS, left, of};
 use crate::common::sweep::scaled;
 
 /// The topology of files of which nothing is left out. It has these parts, in this order.
-fn whole(files: &[(&str, &str)], parts: &[&str]) -> String {
+pub(super) fn whole(files: &[(&str, &str)], parts: &[&str]) -> String {
     let outcome = of(files);
     let text = &outcome.imported.text;
     assert!(outcome.is_same(), "{:?} {:?}\n{text}", left(&outcome), outcome.changes);
@@ -78,7 +78,7 @@ fn pairs_with_other_vips_stay_apart_and_placeholders_avoid_servers() {
 
 #[test]
 fn servers_of_consul_that_stand_alone_stay_apart() {
-    let compose = "services:\n  kv1: &kv\n    image: hashicorp/consul:1.20.6\n    command: agent -server -bootstrap-expect=1\n  kv2: *kv\n";
+    let compose = "services:\n  kv1: &kv\n    image: hashicorp/consul:1.20.6\n    command: agent -server -bootstrap-expect=1 -client=0.0.0.0\n  kv2: *kv\n";
     whole(&[("compose.yml", compose)], &["\nconsul ", "\nconsul "]);
 }
 

@@ -100,7 +100,7 @@ pub(super) fn keep(files: &Existing, paths: &Paths<'_>) -> (Kept, Rest) {
         for statement in sheet.statements.iter().filter(|of| of.is_missing(&keys)) {
             rest.count += 1;
             let Some(&n) = numbers.get(statement.member.as_str()) else { continue };
-            if !statement.is_of_start() {
+            if !statement.is_of_start() && !statement.is_implied {
                 rest.members.entry(n).or_insert(statement.at);
             }
             // The rest of a service that is not built may need no native key.
@@ -148,7 +148,7 @@ impl<'a> Wanted<'a> {
             // It has no line of its own, or that did not help.
             self.is_whole |=
                 statement.native.first().and_then(|lines| lines.first()).is_none_or(|line| before.lines.contains(line));
-        } else if is_built {
+        } else if is_built && !statement.is_implied {
             self.places.insert(statement.at);
         }
         for lines in statement.native.iter().filter(|lines| self.seen.insert(lines.as_ptr())) {

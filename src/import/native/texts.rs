@@ -88,7 +88,8 @@ pub(super) fn of(files: &Existing, names: &[String], sheet: &Sheet, wanted: &[Wa
         } else {
             keys.insert("volumes".to_owned(), named.iter().map(|file| format!("{file}:{file}:ro")).collect());
         }
-        texts.insert((Owner::Member, "compose"), yaml(&keys, ""));
+        let compose = texts.entry((Owner::Member, "compose")).or_default();
+        *compose = format!("{}\n{compose}", yaml(&keys, "")).trim_matches('\n').to_owned();
         texts.retain(|_, text| !text.is_empty());
         kept.texts.push(texts);
     }

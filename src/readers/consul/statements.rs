@@ -1,12 +1,12 @@
 //! The files and options of Consul: each setting.
 
 use super::adapter::CONFIG;
-use crate::readers::among;
 use crate::readers::compose::Text;
 use crate::readers::folder::Tree;
 use crate::readers::json::{Kind, Value as Json};
 use crate::readers::machines::Member;
 use crate::readers::statements::{Concern, Native, Reader, Sheet, Statement, StatementPass, canonical};
+use crate::readers::{Adopted, among};
 use crate::source::Span;
 use crate::system::{Id, Program, Unit};
 
@@ -17,7 +17,17 @@ const OF_HACC: &str = "advertise advertise_addr bind bind_addr client client_add
 pub(super) struct Pass;
 
 impl StatementPass for Pass {
-    fn member<'a>(&self, reader: &Reader<'a>, member: &'a Member, _: Id<Unit>, sheet: &mut Sheet) {
+    fn member<'a>(&self, reader: &Reader<'a>, member: &'a Member, unit: Id<Unit>, sheet: &mut Sheet) {
+        let Adopted { folder, system, .. } = reader.of.adopted;
+        let listens = system.units[unit].listens.iter().map(|id| &system.listens[*id]);
+        for listen in listens.filter(|of| member.program == Program::Consul && among("dns http", &of.name)) {
+            let Some(bind) = listen.bind.filter(|bind| bind.value.is_loopback()) else { continue };
+            let command = member.service_in(folder).and_then(|service| service.command.as_ref()?.words.first());
+            let at = if bind.span.is_some() { bind.span } else { command.map_or(member.span, |word| word.span) };
+            let key = format!("consul {} on loopback", listen.name);
+            let statement = sheet.implied(at, Concern::Access, &key, "the ports for clients listen only on loopback");
+            statement.note("the built server opens its API and DNS to its network");
+        }
         for file in reader.files(member).filter(|file| file.kind == CONFIG) {
             if let Tree::Json(tree) = &file.tree {
                 settings(tree.root(), sheet);

@@ -181,7 +181,8 @@ impl<'a> Reader<'a> {
             plain(text, "tmpfs", Concern::Container, sheet);
         }
         for text in profiles {
-            plain(text, "profiles", Concern::Container, sheet);
+            let statement = sheet.add(text.span, Concern::Container, format!("profiles {}", text.masked()));
+            statement.said(format!("profiles: {}", text.written())).note("the built container starts with the cluster");
         }
         for of in sysctls {
             pair(of, "sysctls", Concern::Setting, sheet);
@@ -200,6 +201,7 @@ impl<'a> Reader<'a> {
                 pair(of, "extra_hosts", Concern::Traffic, sheet);
             }
             self.program(p, service, sheet);
+            super::implied::container(&self.of.adopted.folder.projects[p].model, service, self.files(member), sheet);
         }
         let has_vips = self.files(member).any(|file| file.kind.is_sidecar);
         running(service, is_foreign || !has_vips, sheet);

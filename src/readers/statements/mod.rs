@@ -5,6 +5,7 @@
 //! what hacc does not understand can only be missed by the other side, never be overlooked.
 
 pub(super) mod compose;
+mod implied;
 pub(super) mod native;
 mod running;
 pub(super) mod scripts;
@@ -69,6 +70,8 @@ pub struct Statement {
     pub native: Vec<Rc<[Native]>>,
     /// Whether it is in the configuration of a proxy.
     pub is_of_proxy: bool,
+    /// Whether it is a default on which the files rely: the text at its place cannot keep it.
+    pub is_implied: bool,
     /// Its key, and others that have the same effect.
     pub keys: Vec<String>,
     /// The key of the block or port to which it belongs.
@@ -177,9 +180,17 @@ impl Sheet {
             within: None,
             native: Vec::new(),
             is_of_proxy: self.in_proxy,
+            is_implied: false,
             stands_out: concern == Concern::Access,
         });
         &mut self.statements[last]
+    }
+
+    /// A default that is in effect at `at`. Other files have its key if they rely on it too, or write its value.
+    pub(super) fn implied(&mut self, at: Span, concern: Concern, key: &str, said: &str) -> &mut Statement {
+        let statement = self.add(at, concern, key.to_owned());
+        statement.is_implied = true;
+        statement.said(said)
     }
 
     /// A statement that no other files can make.

@@ -144,13 +144,14 @@ pub(super) fn running(service: &Service, rights: bool, sheet: &mut Sheet) {
     service.cap_drop.iter().for_each(|text| plain(text, "cap_drop", Concern::Access, sheet));
     service.restart.iter().for_each(|text| plain(text, "restart", Concern::Setting, sheet));
     if let Some(time) = &service.stop_grace_period {
-        sheet.add(time.span, Concern::Setting, format!("grace {:?}", time.value)).said("stop_grace_period");
+        let statement = sheet.add(time.span, Concern::Setting, format!("grace {:?}", time.value));
+        statement.said(format!("stop_grace_period: {}", time.written()));
     }
     for limit in &service.ulimits {
         let (name, most) =
             (limit.name.written(), [&limit.soft, &limit.hard].map(|of| of.as_ref().and_then(|of| of.value)));
         let statement = sheet.add(limit.name.span, Concern::Setting, format!("ulimit {name} {most:?}"));
-        statement.said(format!("ulimits: {name}"));
+        statement.said(format!("ulimits: {name}{}", most[0].map(|soft| format!(" {soft}")).unwrap_or_default()));
     }
     for Limits { memory, memory_and_swap, memory_reservation, cpus } in
         [&service.limits].into_iter().chain(service.deploy.as_ref().map(|deploy| &deploy.limits))

@@ -63,6 +63,12 @@ pub(super) fn name(line: Line<'_>) -> Option<String> {
     (single || name == "stats uri").then_some(name)
 }
 
+/// The milliseconds of a timeout among the effective lines of a section; `None`: no limit.
+pub(super) fn timeout(lines: &[Line<'_>], which: &str) -> Option<u64> {
+    let line = lines.iter().rfind(|line| setting(**line).strip_prefix("timeout ") == Some(which))?;
+    milliseconds(&line.words().last()?.value()).filter(|ms| *ms > 0)
+}
+
 /// Whether HAProxy reads a line on this side. Ports, servers and the ways between them are statements of another kind.
 pub(super) fn is_for(line: Line<'_>, role: Role) -> bool {
     let name = setting(line);

@@ -15,7 +15,7 @@ use crate::readers::machines::Member;
 use crate::readers::statements::{Concern, Native, Owner, Reader, Sheet, StatementPass, compose, host_names};
 use crate::source::Span;
 use crate::system::{Id, Unit, Value};
-use lines::{Role, Use, concern, is_for, keys, name, of_global, options, text};
+use lines::{Role, Use, concern, is_for, keys, name, of_global, options, text, timeout};
 use native::Keeper;
 
 /// For how many ways the lines of one section are read, as with claims. Further ways are statements of their own.
@@ -192,6 +192,12 @@ impl<'a> Whole<'_, 'a> {
             }
         }
         for (to, way, at) in ways {
+            // Without `timeout tunnel`, the shorter one of these ends an idle connection.
+            let limits = [timeout(&self.lines[n], "client"), timeout(&self.lines[to], "server")];
+            let idle = limits.into_iter().flatten().min().filter(|_| timeout(&self.lines[to], "tunnel").is_none());
+            if let Some(idle) = idle {
+                sheet.give(format!("{way}|timeout tunnel {idle}"));
+            }
             self.servers(to, (number, &way), at, usage, sheet);
         }
     }

@@ -31,10 +31,15 @@ pub(super) struct Pass<'a> {
     lines: Lines<'a>,
     /// Where brokers get their users, virtual hosts and the like; sorted.
     defined: Vec<Span>,
+    /// The plugins of each broker, also those that its image enables.
+    plugins: FxHashMap<Option<Id<Unit>>, Vec<&'a str>>,
 }
 
 impl StatementPass for Pass<'_> {
     fn member<'a>(&self, reader: &Reader<'a>, member: &'a Member, unit: Id<Unit>, sheet: &mut Sheet) {
+        for name in self.plugins.get(&Some(unit)).into_iter().flatten() {
+            sheet.give(format!("plugin {name}"));
+        }
         for file in reader.files(member) {
             if let (Tree::Json(tree), true) = (&file.tree, file.kind == DEFINITIONS) {
                 definitions(tree.root(), sheet);
@@ -99,7 +104,11 @@ impl<'a> Pass<'a> {
         for claim in system.settings.values() {
             lines.entry((claim.unit, claim.key.span)).or_default().push(claim);
         }
-        Self { lines, defined: scripts::defined(system) }
+        let mut plugins: FxHashMap<_, Vec<&str>> = FxHashMap::default();
+        for claim in system.plugins.values() {
+            plugins.entry(claim.unit).or_default().push(&claim.name.value);
+        }
+        Self { lines, defined: scripts::defined(system), plugins }
     }
 
     fn terms(&self, terms: &Terms, unit: Id<Unit>, sheet: &mut Sheet) {
@@ -142,7 +151,8 @@ fn setting(key: &str, value: &str, at: Span, sheet: &mut Sheet) {
         "default_user" => format!("users {value}"),
         "default_vhost" => format!("vhosts {value}"),
         _ if key.starts_with("default_permissions.") && value == ".*" => return,
-        "default_user_tags.administrator" if value == "true" => return,
+        // The model has them as the tags of that user.
+        _ if key.starts_with("default_user_tags.") => return,
         // RabbitMQ's defaults.
         "management.tcp.port" | "management.listener.port" if value == "15672" => return,
         "management.listener.ssl" if value == "false" => return,
