@@ -3,13 +3,17 @@
 mod containers;
 mod databases;
 mod defects;
+mod entries;
 mod facts;
 mod files;
 mod lab;
+mod layers;
 mod output;
+mod properties;
 mod proxies;
 mod queues;
 mod random;
+mod stores;
 mod verdicts;
 
 use camino::Utf8Path;

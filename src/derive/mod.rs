@@ -6,13 +6,12 @@ mod advertised;
 pub mod availability;
 mod binds;
 mod broker_conf;
-/// The claims as a graph.
-pub mod graph;
 mod groups;
 pub mod monitoring;
 mod names;
 mod ports;
 mod reach;
+mod speech;
 mod wide_ports;
 
 use std::collections::BTreeMap;
@@ -28,6 +27,7 @@ use crate::system::{
 pub use broker_conf::{BrokerConf, NET_TICKTIME, OWN_HEARTBEAT, QUEUE_TYPE};
 pub use names::Names;
 pub use ports::PortUse;
+pub use speech::{Speakers, Speech};
 
 /// Everything that rules read besides the claims.
 #[derive(Clone, Debug, Default)]

@@ -98,10 +98,23 @@ pub struct Proved {
     pub losses: Vec<Loss>,
     /// Components behind it whose data at risk is unknown.
     pub unknown: Vec<Id<Component>>,
+    /// What is behind its proxy, if clients have only one.
+    pub behind: Option<Behind>,
     /// Whether every set of failures was tried.
     pub complete: bool,
     /// What was assumed of its proxies, with the places.
     pub(super) assumptions: Vec<(String, Span)>,
+}
+
+/// What the only proxy of an entry forwards to. The proxy decides the verdict of the entry, which hides this one.
+#[derive(Clone, Debug)]
+pub struct Behind {
+    /// Whether clients are served after the failure of any one of these things.
+    pub verdict: Verdict,
+    /// The things whose failure has that verdict.
+    pub things: Vec<Thing>,
+    /// The longest time that clients wait, if it is yes.
+    pub downtime: Downtime,
 }
 
 /// One failure and its effect.

@@ -8,7 +8,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::derive::Derived;
 use crate::derive::availability;
 use crate::source::Span;
-use crate::system::{Component, Host, Id, ListenClaim, Segment, SegmentKind, System, Unit};
+use crate::system::watch::{Health, Outcome};
+use crate::system::{Component, Host, Id, ListenClaim, Segment, SegmentKind, System, Unit, VrrpClaim};
 
 /// Where clients connect. If there are several addresses, clients try all of them.
 #[derive(Clone, Debug)]
@@ -25,6 +26,8 @@ pub struct Entry {
     pub ways: Vec<availability::Entry>,
     /// The network that its clients are on, if they are not outside of all networks here.
     pub within: Option<Id<Segment>>,
+    /// A program that may serve at this VIP, and that keepalived does not check.
+    pub unchecked: Option<Id<Unit>>,
 }
 
 /// All entries: published ports, then VIPs, then ports of programs with host networking; each in the order of declaration.
@@ -35,13 +38,16 @@ pub fn entries(system: &System, derived: &Derived) -> Vec<Entry> {
         Found { system, entries: Vec::new(), by_port: FxHashMap::default(), addresses: FxHashSet::default() };
     let mut sockets = availability::sockets(system);
     for publish in system.publishes.values().filter(|publish| !system.is_for_metrics(publish.span)) {
-        let (Some(port), Some(bind)) = (publish.port.known(), publish.bind.known()) else { continue };
-        if !bind.is_loopback() && !system.units[publish.unit].on_host_network {
-            found.port(publish.listen, publish.host, *port, publish.span);
+        // A variable hides the number or the address, but the port is meant for clients. One that Docker chooses is not.
+        let is_open = publish.port.is_written() || publish.port.known().is_some();
+        let is_local = publish.bind.known().is_some_and(IpAddr::is_loopback);
+        if is_open && !is_local && !system.units[publish.unit].on_host_network {
+            let port = publish.port.known().copied();
+            found.port(publish.listen, publish.host, port, publish.span);
             // It also opens the other host names of the port.
             let shared = system.listens[publish.listen].socket().and_then(|socket| sockets.remove(&socket));
             for listen in shared.into_iter().flatten().filter(|id| forwards.contains(id)) {
-                found.port(listen, publish.host, *port, publish.span);
+                found.port(listen, publish.host, port, publish.span);
             }
         }
     }
@@ -56,7 +62,7 @@ pub fn entries(system: &System, derived: &Derived) -> Vec<Entry> {
         let is_main = || unit.listens.first() == Some(&id) && !behind.contains(&unit.component);
         let local = || derived.binds.get(&id).is_some_and(|binds| binds.iter().all(IpAddr::is_loopback));
         if !holders.contains(&claim.unit) && (forwards.contains(&id) || is_main()) && !local() {
-            found.port(id, unit.host, *port, unit.name.span);
+            found.port(id, unit.host, Some(*port), unit.name.span);
         }
     }
     found.entries
@@ -67,12 +73,12 @@ struct Found<'a> {
     entries: Vec<Entry>,
     by_port: FxHashMap<(Id<Component>, &'a str), usize>,
     /// The addresses of each entry, by its number.
-    addresses: FxHashSet<(usize, Id<Host>, i64)>,
+    addresses: FxHashSet<(usize, Id<Host>, Option<i64>)>,
 }
 
 impl Found<'_> {
     /// Adds a port of a host. Ports of one name on the units of one component are one entry.
-    fn port(&mut self, listen: Id<ListenClaim>, host: Id<Host>, port: i64, at: Span) {
+    fn port(&mut self, listen: Id<ListenClaim>, host: Id<Host>, port: Option<i64>, at: Span) {
         let system = self.system;
         let claim = &system.listens[listen];
         let id = system.units[claim.unit].component;
@@ -83,11 +89,12 @@ impl Found<'_> {
             let name = format!("{component}/{}", claim.name);
             let names = vec![name.clone(), claim.name.clone()];
             let (addresses, ways) = (Vec::new(), Vec::new());
-            self.entries.push(Entry { name, names, at, addresses, ways, within: None });
+            self.entries.push(Entry { name, names, at, addresses, ways, within: None, unchecked: None });
         }
         let way = availability::Entry::Host(host, listen);
         let entry = &mut self.entries[index];
         if self.addresses.insert((index, host, port)) {
+            let port = port.map_or_else(|| "?".to_owned(), |port| port.to_string());
             entry.addresses.push(format!("{}:{port}", system.hosts[host].name.value));
             entry.ways.push(way);
         }
@@ -97,6 +104,7 @@ impl Found<'_> {
 fn vips(system: &System, derived: &Derived, forwards: &FxHashSet<Id<ListenClaim>>, found: &mut Found<'_>) {
     let all = system.vrrps.values().flat_map(|claim| claim.vips.iter().chain(&claim.excluded));
     let all: FxHashSet<IpAddr> = all.filter_map(|vip| vip.known().copied()).collect();
+    let beside = std::cell::LazyCell::new(|| Beside::of(system, derived));
     for group in &derived.vrrp_groups {
         let claims = || group.members.iter().map(|id| &system.vrrps[*id]);
         let mut addresses: BTreeMap<_, Span> = BTreeMap::new();
@@ -126,10 +134,14 @@ fn vips(system: &System, derived: &Derived, forwards: &FxHashSet<Id<ListenClaim>
                 let is_for_another = |listen: &&ListenClaim| listen.bind.is_some_and(|bind| all.contains(&bind.value));
                 ports = by_number(listens().filter(|listen| !is_for_another(listen)));
             }
-            if ports.is_empty() {
+            let on_hosts = || claims().filter(|claim| system.units[claim.unit].on_host_network);
+            let unchecked = on_hosts().find_map(|claim| beside.unchecked(claim, ip, &ports));
+            if ports.is_empty() || unchecked.is_some() {
                 let (names, ways) = (own.to_vec(), vec![availability::Entry::Held(ip, segment)]);
-                found.entries.push(Entry { name: path, names, at, addresses: vec![ip.to_string()], ways, within });
-                continue;
+                let other = unchecked.filter(|_| !ports.is_empty()).map(|unit| system.units[unit].component);
+                let name =
+                    other.map_or_else(|| path.clone(), |id| format!("{path} {}", system.components[id].name.value));
+                found.entries.push(Entry { name, names, at, addresses: vec![ip.to_string()], ways, within, unchecked });
             }
             for (port, name) in &ports {
                 let ways = vec![availability::Entry::Vip(ip, segment, *port)];
@@ -137,9 +149,46 @@ fn vips(system: &System, derived: &Derived, forwards: &FxHashSet<Id<ListenClaim>
                 let more = [format!("{component}/{name}"), (*name).to_owned(), format!("{path} {name}")];
                 let names = own.iter().cloned().chain(more).collect();
                 let addresses = vec![if ip.is_ipv6() { format!("[{ip}]:{port}") } else { format!("{ip}:{port}") }];
-                found.entries.push(Entry { name: shown, names, at, addresses, ways, within });
+                found.entries.push(Entry { name: shown, names, at, addresses, ways, within, unchecked: None });
             }
         }
+    }
+}
+
+/// The open ports of programs with host networking that run no keepalived.
+struct Beside<'a> {
+    system: &'a System,
+    /// By host, and by the address for which a port is bound; `None` has all ports of the host.
+    ports: FxHashMap<(Id<Host>, Option<IpAddr>), Vec<&'a ListenClaim>>,
+}
+
+impl<'a> Beside<'a> {
+    fn of(system: &'a System, derived: &Derived) -> Self {
+        let holders: FxHashSet<Id<Unit>> = system.vrrps.values().map(|claim| claim.unit).collect();
+        let mut ports: FxHashMap<_, Vec<_>> = FxHashMap::default();
+        for (id, claim) in system.listens.iter().filter(|(_, claim)| !system.is_for_metrics(claim.port.span())) {
+            let is_open = derived.binds.get(&id).is_some_and(|binds| !binds.iter().all(IpAddr::is_loopback));
+            if is_open && !holders.contains(&claim.unit) {
+                for bind in claim.bind.map(|bind| Some(bind.value)).into_iter().chain([None]) {
+                    ports.entry((system.units[claim.unit].host, bind)).or_default().push(claim);
+                }
+            }
+        }
+        Self { system, ports }
+    }
+
+    /// A program on the host of a member whose failure does not move the VIP: one that binds the VIP, or any if the
+    /// member has no `served` port there itself.
+    fn unchecked(&self, member: &VrrpClaim, ip: IpAddr, served: &BTreeMap<i64, &str>) -> Option<Id<Unit>> {
+        let key = (self.system.units[member.unit].host, (!served.is_empty()).then_some(ip));
+        let mut units = self.ports.get(&key)?.iter().filter(|port| port.is_at(ip)).map(|port| port.unit);
+        let is_checked = |unit: Id<Unit>| {
+            let notices = |how| member.watches.iter().any(|watch| watch.when(unit, how) != Outcome::Passes);
+            member.watches.iter().any(|of| of.units.contains(&unit)) && notices(Health::Ended) && notices(Health::Hung)
+        };
+        // The program that keepalived checks is the one for which a bare VIP is meant.
+        let is_meant = served.is_empty() && units.clone().any(is_checked);
+        units.find(|unit| !is_meant && !is_checked(*unit))
     }
 }
 

@@ -15,6 +15,7 @@ mod expect;
 mod fault;
 mod forecast;
 mod gaps;
+mod layers;
 mod names;
 mod parts;
 mod queues;
@@ -22,6 +23,7 @@ mod routes;
 mod search;
 mod services;
 mod sets;
+mod stores;
 mod times;
 mod trial;
 mod verdict;
@@ -36,7 +38,7 @@ use crate::system::{Doubt, System};
 use crate::threads;
 use crate::values::FailureKind;
 
-pub use answer::{Breaking, Case, Cause, Loss, Proof, Proved, Verdict};
+pub use answer::{Behind, Breaking, Case, Cause, Loss, Proof, Proved, Verdict};
 pub use downtime::{Downtime, Inputs};
 pub use entries::{Entry, entries};
 pub use expect::{Missed, Why, missed};
@@ -89,7 +91,8 @@ struct Prover<'a> {
 impl<'a> Prover<'a> {
     fn new(system: &'a System, derived: &'a Derived, defects: &[Defect<'_>], inputs: Inputs) -> Self {
         let times = Times::of(system, inputs);
-        let own = [vips::gaps(system), services::gaps(system)];
+        let kept = &times.stores;
+        let own = [vips::gaps(system), services::gaps(system, kept), stores::gaps(system, kept), layers::gaps(system, defects)];
         let gaps = system.gaps.iter().chain(&times.queues.gaps).chain(own.iter().flatten());
         Self { availability: Availability::of(system, derived), causes: Causes::of(system, gaps, defects), times }
     }

@@ -74,9 +74,14 @@ pub(super) fn dependency(search: &Search<'_, '_>, forward: Id<ForwardClaim>, sai
     }
 }
 
-/// Where the path leaves what hacc can see, so that the data at risk is unknown.
+/// Where the path leaves what hacc can see, so that the data at risk is unknown, or a VIP does not follow what serves at it.
 pub(super) fn gaps(search: &Search<'_, '_>, entry: &Entry) -> Option<Cause> {
     let system = search.system();
+    if let Some(unit) = entry.unchecked.map(|unit| &system.units[unit]) {
+        let name = &system.components[unit.component].name.value;
+        let text = format!("`{name}` runs beside this VIP, which stays on its host if `{name}` fails or hangs");
+        return Some(Cause::gap(text, entry.at, Doubt::Survival));
+    }
     if let Some(server) = search.touched.external.first() {
         let text = "hacc has only the address of this server: it is assumed to work, and its data is not known";
         return Some(Cause::gap(text.to_owned(), server.name(system).span, Doubt::Data));

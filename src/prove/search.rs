@@ -15,7 +15,7 @@ use super::times::Times;
 use super::trial::{Broken, Trial};
 use super::{
     Breaking, Case, Cause, Downtime, Entry, Fault, Loss, Proved, Prover, Question, Thing, Verdict, names, queues,
-    services,
+    services, stores,
 };
 
 /// One thing with its fault.
@@ -129,6 +129,10 @@ impl<'t, 'a> Search<'t, 'a> {
             for size in 2..=self.question.failures {
                 self.sets(&trial, &entry, size, &alone, &mut found);
             }
+            if let Some(cause) = services::second_failure(self).filter(|_| self.question.failures > 1) {
+                found.proven = found.proven.min(1);
+                found.causes.push(cause);
+            }
         }
         self.conclude(entry, found)
     }
@@ -233,7 +237,7 @@ impl<'t, 'a> Search<'t, 'a> {
     }
 
     pub fn lose(&self, set: &[Failed], found: &mut Found) {
-        let losses = queues::losses(self, set).into_iter().chain(services::losses(self, set));
+        let losses = queues::losses(self, set).into_iter().chain(stores::losses(self, set));
         found.losses.extend(losses.filter(|loss| found.at_risk.insert(loss.what.clone())));
     }
 

@@ -1,13 +1,18 @@
-//! Services and applications that keep data: what their `failover` declares, and what is unknown without it.
+//! The failover of services and applications: what `failover` declares, who follows it, and what is unknown without it.
 
-use crate::system::{Doubt, Form, Gap, Part, System};
+use rustc_hash::FxHashMap;
 
-use super::search::{Failed, Search};
-use super::{Fault, Loss};
+use crate::system::{
+    Component, Doubt, Form, ForwardClaim, Gap, Id, Needed, Part, PortProtocol, ProxyClaim, RoleClaim, System,
+};
 
-/// Components of several nodes whose replication is not declared.
-pub(super) fn gaps(system: &System) -> Vec<Gap> {
-    let mut gaps = Vec::new();
+use super::Cause;
+use super::search::Search;
+use super::stores::Stores;
+
+/// Components of several nodes whose replication is not declared, and clients that may not follow a failover.
+pub(super) fn gaps(system: &System, stores: &Stores) -> Vec<Gap> {
+    let mut gaps = clients(system);
     for claim in system.applications.values().filter(|claim| claim.own.failover.is_none()) {
         let (component, own) = (&system.components[claim.application], &claim.own);
         if component.units.len() < 2 || !component.program.is_foreign() {
@@ -20,37 +25,87 @@ pub(super) fn gaps(system: &System) -> Vec<Gap> {
                 Gap::new(part, at, format!("hacc does not know how the nodes of `{name}` {what}{help}")).about(doubt),
             );
         };
-        if let Some((volume, _)) = own.volumes.first() {
-            add(volume.span, "replicate their data", Doubt::Data);
+        let store = stores.get(&claim.application);
+        if let Some(store) = store {
+            add(store.at, "replicate their data", Doubt::Data);
         }
         match (own.needs.filter(|needs| needs.value > 1), own.roles.iter().find(|role| role.checked)) {
             (Some(needs), _) => add(needs.span, "elect a writer", Doubt::Downtime),
             (None, Some(role)) => add(role.port.span, "take over this role", Doubt::Survival),
-            (None, None) => {}
+            // The readers of hand-written files have this gap already.
+            _ if store.is_some_and(|of| of.is_database) && system.operations.contains_key(&claim.application) => {
+                add(component.name.span, "replace each other", Doubt::Survival);
+            }
+            _ => {}
         }
     }
     gaps
 }
 
-/// What these failures can destroy in the volumes behind an entry.
-pub(super) fn losses(search: &Search<'_, '_>, set: &[Failed]) -> Vec<Loss> {
-    let system = search.system();
-    let disks: Vec<Failed> =
-        set.iter().copied().filter(|(_, fault)| matches!(fault, Fault::Disk | Fault::Lost)).collect();
-    let mut lost = Vec::new();
-    for id in &search.ends(set) {
-        let Some(own) = search.times.services.get(id) else { continue };
-        let (name, size) = (&system.components[*id].name.value, system.components[*id].units.len());
-        let mut lose = |what, at| lost.push(Loss { what, after: super::names::failures(system, set), at });
-        if let Some((volume, _)) = own.volumes.first().filter(|_| search.lost(*id, &disks) >= size) {
-            lose(format!("the data of `{name}`"), volume.span);
-        } else if let Some(failover) = own.failover {
-            let (failed, copies) =
-                if failover.value.is_synchronous { (&disks[..], own.needed().max(2)) } else { (set, 1) };
-            if search.lost(*id, failed) >= copies {
-                lose(format!("the last writes to `{name}`"), failover.span);
-            }
-        }
+/// A failover helps only clients that reach whichever node takes over.
+fn clients(system: &System) -> Vec<Gap> {
+    if system.operations.is_empty() {
+        return Vec::new();
     }
-    lost
+    let proxies: FxHashMap<Id<ForwardClaim>, &ProxyClaim> =
+        system.proxies.values().map(|of| (of.forward, of)).collect();
+    let roles = system.applications.values().flat_map(|claim| {
+        claim.own.roles.iter().map(move |role| ((claim.application, role.port.value.as_str()), role))
+    });
+    let roles: FxHashMap<(Id<Component>, &str), &RoleClaim> = roles.collect();
+    let gap = |(id, forward): (Id<ForwardClaim>, &ForwardClaim)| {
+        let port = &system.listens[forward.targets.first()?.listen];
+        let service = system.units[port.unit].component;
+        let has_primary = system.operations.get(&service)?.has_primary;
+        if forward.needed != Needed::Always || system.components[service].units.len() < 2 {
+            return None;
+        }
+        let part = forward.listen.map_or(Part::Unit(forward.unit), Part::Port);
+        let protocol = system.declared_protocol(port).map(|of| of.value);
+        let (proxy, role) = (proxies.get(&id), roles.get(&(service, port.name.as_str())).filter(|role| role.checked));
+        // With `single`, every healthy node passes the check.
+        let follows = match (role.map(|role| has_primary || !role.single), proxy) {
+            _ if protocol == Some(PortProtocol::Sentinel) => false,
+            (Some(true), Some(proxy)) => {
+                if let Some(unused) = proxy.servers.iter().find(|server| !server.is_used()) {
+                    let cause = "this server gets no connections, even when no other one passes the check of the role";
+                    return Some(Gap::new(part, unused.span, cause));
+                }
+                forward.elsewhere.is_empty()
+            }
+            (Some(true), None) => false,
+            // Drivers of MongoDB find the primary themselves, but not through a proxy.
+            (None, Some(_)) => !has_primary || protocol.is_some_and(PortProtocol::is_http),
+            _ => true,
+        };
+        let name = &system.components[service].name.value;
+        let cause = || format!("hacc does not know whether this follows a failover of `{name}`");
+        (!follows).then(|| Gap::new(part, forward.to.span, cause()))
+    };
+    system.forwards.iter().filter_map(gap).collect()
+}
+
+/// The services that are Patroni with its default of one synchronous replica, whatever `needs=` says.
+pub(super) fn with_one_standby(system: &System) -> impl Iterator<Item = Id<Component>> {
+    let found = system.applications.values().filter(move |claim| {
+        let mut protocols = system.operations.get(&claim.application).into_iter().flat_map(|of| of.protocols.values());
+        let mut texts = claim.env.iter().filter_map(|(_, value)| value.known());
+        claim.own.failover.is_some_and(|of| of.value.is_synchronous)
+            && protocols.any(|of| of.value == PortProtocol::Patroni)
+            && !texts.any(|text| text.contains("synchronous_node_count"))
+    });
+    found.map(|claim| claim.application)
+}
+
+/// Why two failures at once may stop a service behind an entry, although enough of its nodes are left.
+pub(super) fn second_failure(search: &Search<'_, '_>) -> Option<Cause> {
+    search.touched.ends.iter().filter(|id| search.times.one_standby.contains(*id)).find_map(|id| {
+        let (own, component) = (search.times.services.get(id)?, &search.system().components[*id]);
+        let text = format!(
+            "Patroni promotes no node of `{}` if the primary and its only synchronous replica fail together",
+            component.name.value
+        );
+        let at = own.failover?.span;
+        (component.units.len() >= own.needed() + 2).then(|| Cause::gap(text, at, Doubt::Survival))
+    })
 }

@@ -23,6 +23,10 @@ pub(super) struct Times<'a> {
     pub queues: Queues,
     /// What is declared of each service and application.
     pub services: FxHashMap<Id<Component>, &'a OwnClaim>,
+    /// Those of them with data.
+    pub stores: super::stores::Stores,
+    /// Those that confirm a write when one replica has it.
+    pub one_standby: FxHashSet<Id<Component>>,
     /// Units of a running cluster that are known not to be the primary.
     pub replicas: FxHashSet<Id<Unit>>,
 }
@@ -36,7 +40,16 @@ impl<'a> Times<'a> {
         let services =
             system.applications.values().filter(|claim| system.components[claim.application].program.is_foreign());
         let services = services.map(|claim| (claim.application, &claim.own)).collect();
-        Self { system, inputs, containers, queues: Queues::of(system), services, replicas: FxHashSet::default() }
+        Self {
+            system,
+            inputs,
+            containers,
+            queues: Queues::of(system),
+            services,
+            stores: super::stores::all(system),
+            one_standby: super::services::with_one_standby(system).collect(),
+            replicas: FxHashSet::default(),
+        }
     }
 
     /// How long a unit is down whose program ends, if something starts it again.

@@ -8,7 +8,7 @@ use crate::system::{Doubt, Part};
 use super::cause::{self, Reason};
 use super::search::{Failed, Found, Search};
 use super::trial::{Broken, Trial};
-use super::{Case, Cause, Entry, Fault, Proved, Thing, Verdict, routes};
+use super::{Behind, Case, Cause, Downtime, Entry, Fault, Proved, Thing, Verdict, routes};
 
 impl<'a> Search<'_, 'a> {
     /// Clients are cut off although nothing has failed.
@@ -59,11 +59,31 @@ impl<'a> Search<'_, 'a> {
         })
     }
 
+    /// The single failures of all but the only proxy, its host, and whole networks.
+    fn behind(&self, cases: &[Case]) -> Option<Behind> {
+        let system = self.system();
+        let mut fronts = self.touched.first.iter().map(|id| system.listens[*id].unit);
+        let front = fronts.next().filter(|unit| system.program(*unit).is_proxy())?;
+        if fronts.any(|other| other != front) {
+            return None;
+        }
+        let own = [Thing::Unit(front), Thing::Host(system.units[front].host)];
+        let is_behind = |thing: &Thing| !own.contains(thing) && !matches!(thing, Thing::Segment(_));
+        let cases = || cases.iter().filter(|case| case.things.iter().any(is_behind));
+        let verdict = cases().map(|case| case.verdict).min()?;
+        let worst = cases().filter(|case| case.verdict == verdict);
+        let things: BTreeSet<Thing> = worst.flat_map(|case| case.things.iter().copied()).filter(is_behind).collect();
+        let downtime = cases().filter_map(|case| case.downtime).fold(Downtime::default(), Downtime::with);
+        Some(Behind { verdict, things: things.into_iter().collect(), downtime })
+    }
+
     /// The verdicts: what the search has found, and what the gaps and errors on the path leave of it.
     pub fn conclude(&self, entry: Entry, found: Found) -> Proved {
         let Found { mut cases, breaking, downtime, slowest, losses, mut causes, proven, complete, .. } = found;
-        let is_open = self.causes.iter().any(|(_, cause)| cause.concerns(Doubt::Survival));
-        causes.extend(self.causes.iter().map(|(_, cause)| cause.clone()).chain(routes::gaps(self, &entry)));
+        let on_path = self.causes.iter().map(|(_, cause)| cause.clone()).chain(routes::gaps(self, &entry));
+        let on_path: Vec<Cause> = on_path.collect();
+        let is_open = on_path.iter().any(|cause| cause.concerns(Doubt::Survival));
+        causes.extend(on_path);
         if !complete {
             let text = "there are too many sets of failures to try all".to_owned();
             causes.push(Cause::gap(text, entry.at, Doubt::Survival));
@@ -88,6 +108,7 @@ impl<'a> Search<'_, 'a> {
         });
         let unknown = unknown.collect::<BTreeSet<_>>().into_iter().collect();
         let (restart, assumptions) = (self.cold_start(), routes::assumptions(self));
+        let behind = survives.and_then(|_| self.behind(&cases));
         Proved {
             entry,
             verdict,
@@ -101,6 +122,7 @@ impl<'a> Search<'_, 'a> {
             restart,
             losses,
             unknown,
+            behind,
             complete,
             assumptions,
         }

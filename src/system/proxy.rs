@@ -127,6 +127,15 @@ pub struct AskClaim {
 }
 
 impl AskClaim {
+    /// Whether a text of a check has a word with which Patroni, Redis, Vault and their like are asked for a role.
+    #[must_use]
+    pub fn names_role(text: &str) -> bool {
+        const ROLES: &str = "async ismaster leader master primary read-only read-write replica role slave standby sync";
+        let text = text.to_ascii_lowercase();
+        let mut words = text.split(|c: char| !c.is_ascii_alphabetic() && c != '-');
+        text.contains("/sys/health") || words.any(|word| ROLES.split(' ').any(|role| role == word))
+    }
+
     /// The method of an HTTP request, written or not.
     #[must_use]
     pub fn http_method(&self) -> &'static str {

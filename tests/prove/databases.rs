@@ -5,8 +5,26 @@ use hacc::values::FailureKind;
 
 use super::{answer, breaking, entry, told, written};
 
-/// Three hosts with a database, and a balancer on each.
-fn shop(piece: &str, port: &str) -> String {
+/// Three hosts with a database, and a balancer on each. Clients of MongoDB connect to its servers directly.
+pub(super) fn shop(piece: &str, port: &str) -> String {
+    let text = proxied(piece, port);
+    if piece == "mongodb" { with_client(&text, "db/mongo") } else { text }
+}
+
+/// The balancer leads to an application, which connects to `to`.
+fn with_client(text: &str, to: &str) -> String {
+    let (start, _) = text.split_once("listen \"db\"").unwrap();
+    format!(
+        r#"{start}listen "db" port=15000 to="web" mode="http"
+}}
+application "web" image="shop/web:1.0" {{
+    attach "lan"; env "STORE" to="{to}"
+    instance "web1" on="a" port=8000; instance "web2" on="b" port=8000; instance "web3" on="c" port=8000
+}}"#
+    )
+}
+
+fn proxied(piece: &str, port: &str) -> String {
     format!(
         r#"topology "shop"
 host "a" address="192.168.10.11"
@@ -136,5 +154,64 @@ fn pages_of_another_protocol_than_patronis_are_unknown() {
             shop("patroni", "sql").replace("/sql\"", r#"/sql" { check kind="http" port="api" path="/replica"; }"#);
         let text: Vec<_> = text.lines().map(|line| if line.contains("use ") { &service } else { line }).collect();
         assert_eq!(entry(&answer(&written(&text.join("\n")), 1, None), "lb/entry").verdict, verdict, "{protocol}");
+    }
+}
+
+#[test]
+fn clients_have_to_reach_whichever_node_takes_over() {
+    let without = |piece, port| proxied(piece, port).replace("/sql\"", "/sql\" { server \"db3\" weight=0; }");
+    let beside = proxied("patroni", "sql").replace("/sql\"", "/sql\" { server \"far\" \"10.9.0.1:5432\"; }");
+    for (text, cause) in [
+        (without("patroni", "sql"), Some("gets no connections")),
+        (without("galera", "sql"), None),
+        (beside, Some("follows a failover of `db`")),
+        (proxied("mongodb", "mongo"), Some("follows a failover of `db`")),
+        (with_client(&proxied("patroni", "sql"), "db/sql"), Some("follows a failover of `db`")),
+        (with_client(&proxied("redis", "redis"), "db-sentinel/sentinel"), Some("failover of `db-sentinel`")),
+        (with_client(&proxied("galera", "sql"), "db/sql"), None),
+    ] {
+        let proof = answer(&written(&text), 1, None);
+        let proved = entry(&proof, "lb/entry");
+        assert_eq!(proved.verdict, cause.map_or(Verdict::Yes, |_| Verdict::Unknown), "{text}");
+        assert!(cause.is_none_or(|cause| proved.gaps.iter().any(|gap| gap.text.contains(cause))), "{:?}", proved.gaps);
+    }
+}
+
+#[test]
+fn five_members_of_patroni_have_one_synchronous_replica() {
+    for (variable, verdict) in [("", Verdict::Unknown), (r#"env "DCS" "{synchronous_node_count: 2}""#, Verdict::Yes)] {
+        let service = format!(
+            r#"host "d" address="192.168.10.14"; host "e" address="192.168.10.15"
+            service "db" image="shop/db:1.0" needs=3 {{
+                attach "lan"; volume "data" at="/data"; {variable}
+                node "db1" on="a"; node "db2" on="b"; node "db3" on="c"; node "db4" on="d"; node "db5" on="e"
+                failover typical="5s" worst="9s" synchronous=#true
+                port "sql" 5432 {{ role kind="http" port="api" path="/primary"; }}
+                port "api" 8008 protocol="patroni"
+            }}"#
+        );
+        let text = proxied("patroni", "sql");
+        let text: Vec<_> = text.lines().map(|line| if line.contains("use ") { &service } else { line }).collect();
+        let cluster = written(&text.join("\n"));
+        assert_eq!(entry(&answer(&cluster, 1, None), "lb/entry").verdict, Verdict::Yes);
+        let proof = answer(&cluster, 2, Some(FailureKind::Host));
+        let two = entry(&proof, "lb/entry");
+        assert_eq!((two.verdict, two.losses.is_empty()), (verdict, verdict == Verdict::Yes), "{variable}");
+    }
+}
+
+#[test]
+fn checks_of_servers_that_run_elsewhere_get_the_doubts_of_hand_written_ones() {
+    for (check, verdict) in [
+        (r#"kind="http" path="/health""#, Verdict::Yes),
+        (r#"kind="http" path="/health" port=7000"#, Verdict::Yes),
+        (r#"kind="http" path="/health" port=8008"#, Verdict::Unknown),
+        (r#"kind="http" path="/primary""#, Verdict::Unknown),
+        (r#"kind="http" path="/health" status=503"#, Verdict::Unknown),
+        (r#"{ send "INFO"; expect "role:master"; }"#, Verdict::Unknown),
+    ] {
+        let servers = format!(r#"{{ server "one" "10.9.0.1:7000"; server "two" "10.9.0.2:7000"; check {check}; }}"#);
+        let text = proxied("patroni", "sql").replace("to=\"db/sql\"", &servers);
+        assert_eq!(entry(&answer(&written(&text), 1, None), "lb/entry").verdict, verdict, "{check}");
     }
 }

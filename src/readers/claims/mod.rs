@@ -45,7 +45,7 @@ use crate::system::{
 use crate::values::{SecretForm, SecretSource};
 use closed::{Closed, Destination, Ports};
 use names::Names;
-pub(crate) use proof::references;
+pub(crate) use proof::{is_store_image, references};
 use servers::Wanted;
 
 /// The system that the files of a folder describe.

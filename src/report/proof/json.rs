@@ -33,6 +33,8 @@ struct Entry<'a> {
     verdict: &'static str,
     kinds: BTreeMap<&'static str, Option<&'static str>>,
     data: &'static str,
+    /// The verdict for what is behind its only proxy.
+    behind: Option<&'static str>,
     errors: Vec<Cause<'a>>,
     gaps: Vec<Cause<'a>>,
     /// How many failures it is proven to survive; null: it does not work without any.
@@ -189,6 +191,7 @@ fn of<'a>(answer: &'a Answer<'a>, proved: &'a Proved, unproven: Option<&'a Diagn
             Verdict::No => "at-risk",
             Verdict::Unknown => "unknown",
         },
+        behind: proved.behind.as_ref().map(|behind| behind.verdict.word()),
         errors: proved.errors.iter().map(cause).collect(),
         gaps: proved.gaps.iter().map(cause).collect(),
         survives: proved.survives,

@@ -86,6 +86,7 @@ impl Answer<'_> {
             ("Does not work", each(&|of| breaking(of, |size| size == 0)), few),
             ("Errors on the path", each(&|of| causes(&of.errors)), few),
             ("Single points of failure", each(&|of| breaking(of, |size| size == 1)), few),
+            ("Behind the only proxy", each(&|of| self.behind(of).into_iter().collect()), few),
             ("Failures together", each(&|of| breaking(of, |size| size > 1)), few),
             ("Unknown", each(&|of| causes(&of.gaps)), few),
             ("Data at risk, with one failure that loses it", each(&losses), SHOWN),
@@ -94,6 +95,22 @@ impl Answer<'_> {
         ];
         let filled = lists.into_iter().filter(|(_, lines, _)| !lines.is_empty());
         filled.map(|(head, lines, limit)| (head, self.merged(&lines, limit))).collect()
+    }
+
+    /// What the row of an entry hides, because its proxy fails it in every column.
+    fn behind(&self, proved: &Proved) -> Option<(String, Span)> {
+        let behind = proved.behind.as_ref()?;
+        let things = names(&behind.things.iter().map(|thing| thing.name(self.system)).collect::<Vec<_>>());
+        let things = if behind.things.len() > 1 { format!("any one of {things}") } else { things };
+        let text = match behind.verdict {
+            Verdict::No => format!("clients are cut off if {things} fails"),
+            Verdict::Unknown => format!("it is unknown whether clients are served if {things} fails"),
+            Verdict::Yes if proved.doubt(Doubt::Downtime).is_some() => format!("clients are served if {things} fails"),
+            Verdict::Yes => {
+                format!("clients are served if {things} fails, after {} at most", seconds(behind.downtime.worst))
+            }
+        };
+        Some((text, Span::NONE))
     }
 
     /// Each text once, with its first place, and with its entries unless these are all.

@@ -1,13 +1,16 @@
 //! What a topology says of its containers, and `hacc prove` cannot follow.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::readers::claims::references;
 use crate::source::Spanned;
-use crate::system::{Component, ForwardClaim, Gap, Id, ListenClaim, Needed, Part, PortProtocol, System};
-use crate::topology::{Listen, Port, Role, VariableValue};
+use crate::system::{
+    AskClaim, Component, Elsewhere, ForwardClaim, Gap, Id, ListenClaim, Needed, Part, PortProtocol, System, Unit,
+};
+use crate::topology::{Listen, Port, Role, Step, VariableValue};
+use crate::values::CheckPort;
 
 use super::Builder;
 
@@ -70,7 +73,8 @@ impl Builder<'_> {
             {
                 gaps.push(Gap::new(part, text.span, "this command names a server: pass it with `env` and to="));
             }
-            for after in &container.after {
+            let is_task = |name: &str| self.applications.get(name).is_some_and(|of| of.once.is_some());
+            for after in container.after.iter().filter(|after| !is_task(&after.value)) {
                 let leads = |from: &Id<Component>| {
                     clients.get(from).zip(self.components.get(&after.value)).is_some_and(|(all, to)| all.contains(&to))
                 };
@@ -84,15 +88,31 @@ impl Builder<'_> {
                 }
             }
         }
+        gaps.extend(foreign_sources(system));
         drop((nodes, clients));
         self.system.gaps.append(&mut gaps);
     }
 }
 
+/// keepalived sends no advert from an address that its machine lacks.
+fn foreign_sources(system: &System) -> impl Iterator<Item = Gap> {
+    let has = move |unit: Id<Unit>, ip: &IpAddr| {
+        system.units[unit].addresses.iter().any(|id| system.addresses[*id].ip.known() == Some(ip))
+    };
+    let written = system.vrrps.values().filter(|claim| claim.source.is_written());
+    written.filter(move |claim| claim.source.known().is_some_and(|ip| !has(claim.unit, ip))).map(|claim| {
+        Gap::new(
+            Part::Keepalived(claim.unit),
+            claim.source.span(),
+            "hacc does not know whether the node has this address",
+        )
+    })
+}
+
 /// Pages of Patroni that a cluster with a primary and a replica answers with 200.
 const PATRONI_PAGES: [&str; 5] = ["/leader", "/primary", "/read-only", "/read-write", "/replica"];
 
-/// A check of a listen that replaces the `role` of its port: maybe no node passes it.
+/// A check of a listen that healthy servers may not pass, or that replaces the `role` of its port.
 pub(super) fn of_check(
     system: &System,
     id: Id<ListenClaim>,
@@ -100,7 +120,11 @@ pub(super) fn of_check(
     port: Option<&Port>,
     forward: Id<ForwardClaim>,
 ) -> Option<Gap> {
-    let (check, role) = (listen.check.as_ref().filter(|check| check.role.is_written())?, port?.role.as_ref()?);
+    let check = listen.check.as_ref().filter(|check| check.role.is_written())?;
+    let gap = |cause: &str| Gap::new(Part::Port(id), check.span.unwrap_or(listen.span), cause);
+    let Some(role) = port.and_then(|port| port.role.as_ref()) else {
+        return without_role(&check.role, &system.forwards[forward]).map(gap);
+    };
     let server = &system.listens[system.forwards[forward].targets.first()?.listen];
     // Without a declared protocol, the names of the pages tell.
     let protocol = system.checked_port(server, role.port.as_ref()).and_then(|asked| system.declared_protocol(asked));
@@ -119,9 +143,26 @@ pub(super) fn of_check(
         )
     };
     let is_known = asks(&check.role) == asks(role) && role.steps.is_empty();
-    (!is_known).then(|| {
-        Gap::new(Part::Port(id), check.span.unwrap_or(listen.span), "hacc does not know which nodes pass this check")
-    })
+    (!is_known).then(|| gap("hacc does not know which nodes pass this check"))
+}
+
+/// Why healthy servers may not pass a check, if their port declares no `role`.
+fn without_role(check: &Role, forward: &ForwardClaim) -> Option<&'static str> {
+    let steps = check.steps.iter().map(|step| match step {
+        Step::Send(text, _) | Step::Expect(text, _) => text,
+    });
+    let is_other_port = |server: &Elsewhere| {
+        let own = CheckPort::Number(server.address.value.port().into());
+        server.declared.is_none() && check.port.as_ref().is_some_and(|port| port.value != own)
+    };
+    if steps.chain(&check.path).any(|text| AskClaim::names_role(&text.value)) {
+        Some("the check asks for a role, and no `role` of a port tells how another server gets it")
+    } else if check.status.is_some_and(|status| status.value >= 400) {
+        Some("the check expects an error, and hacc does not know whether a healthy server sends it")
+    } else {
+        let cause = "the check asks another port, and hacc does not know what answers there";
+        forward.elsewhere.iter().any(is_other_port).then_some(cause)
+    }
 }
 
 /// The name of the first option in a text that may change the declared failover.

@@ -52,10 +52,7 @@ impl<'a> Builder<'a> {
                     let kind = builder.system.forwards[forward].check.unwrap_or(CheckKind::Tcp);
                     let gap = super::gaps::of_check(&builder.system, id, listen, port, forward);
                     builder.system.gaps.extend(gap);
-                    let awaits_answer = kind != CheckKind::Tcp
-                        || role.is_some_and(|role| role.user.is_some())
-                        || asks.steps.iter().any(|step| matches!(step, StepClaim::Expect(..)));
-                    let avoids = if awaits_answer { Avoids::Failing } else { Avoids::Dead };
+                    let avoids = avoided(kind, role, port.is_some_and(|port| port.role.is_some()));
                     let mut servers = builder.server_claims(&way, &listen.servers, avoids);
                     if let Some(most) = port.and_then(|port| port.connections) {
                         let nodes = servers.iter_mut().take(builder.system.forwards[forward].targets.len());
@@ -277,6 +274,18 @@ impl<'a> Builder<'a> {
                 .help("leave balance= out"),
             );
         }
+    }
+}
+
+/// The failed servers that a check notices. Only a `role` of the port says that the answer shows whether a server can serve.
+fn avoided(kind: CheckKind, asked: Option<&Role>, has_role: bool) -> Avoids {
+    let expects = asked.is_some_and(|of| of.steps.iter().any(|step| matches!(step, Step::Expect(..))));
+    if kind != CheckKind::Tcp || asked.is_some_and(|of| of.user.is_some()) || (expects && has_role) {
+        Avoids::Failing
+    } else if expects {
+        Avoids::Hung
+    } else {
+        Avoids::Dead
     }
 }
 

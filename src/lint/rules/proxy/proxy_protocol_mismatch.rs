@@ -1,10 +1,11 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::derive::Speakers;
 use crate::lint::members::place;
-use crate::lint::proxies::{Hops, component, is_amqp, program, proxies};
+use crate::lint::proxies::{Hops, component, is_amqp, next, program, proxies};
 use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
-use crate::system::{Component, Form, Id, Program, System};
+use crate::system::{Component, Form, Id, Program, ProxyClaim, System};
 
 /// The program behind a proxy, and whether it expects a PROXY protocol header.
 struct Reader {
@@ -28,12 +29,17 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     let hops = Hops::of(context);
-    let brokers = brokers(system);
+    let (brokers, speakers) = (brokers(system), std::cell::LazyCell::new(|| Speakers::of(system)));
     let configured: FxHashSet<Id<Component>> = system.settings.values().map(|claim| claim.cluster).collect();
     for proxy in proxies(context) {
         // Members of a component expect the same. Machines with files of their own may not.
         let targets = &system.forwards[proxy.forward].targets;
         let targets = if system.form == Form::Files { targets.as_slice() } else { targets.get(..1).unwrap_or(&[]) };
+        let refuses =
+            || speakers.behind(proxy, next(system, proxy).map(|(_, end)| end)).is_some_and(|of| of.refuses_proxy);
+        if proxy.send_proxy.known() == Some(&true) && refuses() {
+            to_database(system, proxy, sink);
+        }
         for target in targets {
             let listen = &system.listens[target.listen];
             let of = component(system, listen.unit);
@@ -105,6 +111,20 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             }
         }
     }
+}
+
+fn to_database(system: &System, proxy: &ProxyClaim, sink: &mut Sink) {
+    let name = &system.listens[proxy.listen].name;
+    sink.finding(format!("the database does not expect the PROXY protocol header that `{name}` sends"))
+        .label(place(&proxy.send_proxy, proxy.span), "sends a PROXY protocol header first on every connection")
+        .label(system.forwards[proxy.forward].to.span, "reads the header as the client's first bytes")
+        .note("no client can connect: the header is not valid in the protocol of the database")
+        .help("remove send-proxy=; MariaDB and Percona can also accept it, with `--proxy-protocol-networks`")
+        .help_in_files(
+            "remove `send-proxy` of HAProxy or `proxy_protocol on` of nginx; MariaDB and Percona can also accept the \
+             header, with `proxy_protocol_networks`",
+        )
+        .emit();
 }
 
 /// The setting `proxy_protocol` of each cluster. If there are several lines, the last one applies.

@@ -1,12 +1,13 @@
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::derive::{Speakers, Speech};
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, component, program, proxies};
 use crate::lint::settings::Settings;
 use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::{Protocol, SERVICES, Service};
 use crate::source::Span;
-use crate::system::{Form, Id, ListenClaim, Program, ProxyClaim, System, TlsClaim};
+use crate::system::{Form, Id, ListenClaim, PortProtocol, Program, ProxyClaim, System, TlsClaim};
 use crate::values::Mode;
 
 /// One side of a connection uses TLS, and the other one does not; or a required client certificate is missing.
@@ -28,8 +29,18 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let mut relays = Hops::of_relays(context);
     let from: FxHashMap<Id<ListenClaim>, &ProxyClaim> =
         system.proxies.values().map(|proxy| (proxy.listen, proxy)).collect();
+    let speakers = std::cell::LazyCell::new(|| Speakers::of(system));
+    let senders = system.proxies.values().filter(|proxy| proxy.send_tls.is_some());
+    let tunnels: FxHashSet<Id<ListenClaim>> =
+        senders.flat_map(|proxy| &system.forwards[proxy.forward].targets).map(|target| target.listen).collect();
     for proxy in proxies(context) {
-        let Some((id, end)) = relays.end_of(proxy) else { continue };
+        let last = relays.end_of(proxy);
+        if (proxy.tls.is_some() || proxy.send_tls.is_some())
+            && let Some(speech) = speakers.behind(proxy, last.map(|(_, end)| end))
+        {
+            to_database(system, proxy, speech, tunnels.contains(&proxy.listen), sink);
+        }
+        let Some((id, end)) = last else { continue };
         // hacc knows what brokers and balancers that decrypt expect.
         let tls = match from.get(&id) {
             Some(hop) => hop.tls.is_some(),
@@ -49,6 +60,33 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             (false, false) if !decrypts && end.protocol.is_some() => named_for_tls(system, proxy, end, sink),
             _ => {}
         }
+    }
+}
+
+/// TLS in front of a database. `is_tunnel`: another proxy encrypts for the clients.
+fn to_database(system: &System, proxy: &ProxyClaim, speech: Speech, is_tunnel: bool, sink: &mut Sink) {
+    let (name, to) = (&system.listens[proxy.listen].name, system.forwards[proxy.forward].to.span);
+    let negotiates = speech.is_certain && matches!(speech.protocol, PortProtocol::Mysql | PortProtocol::Postgresql);
+    if proxy.send_tls.is_some() && speech.refuses_tls {
+        sink.finding(format!("`{name}` sends TLS to a database that expects plain text"))
+            .label(word(proxy.send_tls.as_ref(), proxy), "encrypts what it sends to the servers")
+            .label(to, "does not begin with a handshake")
+            .note(CLOSED)
+            .help("remove `send-tls`")
+            .help_in_files("remove `ssl` from the servers of HAProxy, or `proxy_ssl on` of nginx")
+            .emit();
+    } else if proxy.tls.is_some() && negotiates && !is_tunnel && proxy.mode.known() == Some(&Mode::Tcp) {
+        sink.finding(format!("clients of the database do not begin with the TLS handshake that `{name}` expects"))
+            .level(Level::Warning)
+            .confidence(Confidence::Likely)
+            .label(word(proxy.tls.as_ref(), proxy), "expects a handshake first")
+            .label(to, format!("speaks the protocol `{}`", speech.protocol.word()))
+            .note(
+                "the usual clients cannot connect: they begin in plain text, and agree on TLS with the database itself",
+            )
+            .help("remove `tls` here, and configure TLS in the database")
+            .help_in_files("remove `ssl` from this port, and configure TLS in the database")
+            .emit();
     }
 }
 

@@ -21,6 +21,7 @@ use crate::readers::machines::Member;
 use crate::source::Span;
 use crate::system::{Engine, Gap, Guess, Id, Part, Unit};
 use purpose::Purpose;
+pub(crate) use purpose::is_store_image;
 pub(crate) use references::references;
 
 /// A member that is a service of Compose.

@@ -33,6 +33,18 @@ const DATA: &str = "bitnami content data db media pgdata storage upload uploads"
 const NO_DATA: &str = "assets bundle cache certs conf config etc initdb log logs modules run sock socket src ssl static \
     staticfiles tmp vendor venv";
 
+/// The part of an image that names its program, also in `mssql/server`.
+fn image_name(image: &str) -> &str {
+    let mut names = image.rsplit('/').filter_map(|part| part.split([':', '@']).next());
+    names.find(|name| *name != "server").unwrap_or_default()
+}
+
+/// Whether an image runs a database or a broker, by its name.
+pub(crate) fn is_store_image(image: &str) -> bool {
+    let has = |list| has_word(list, image_name(image));
+    (has(STORES) || has(SEEDED)) && !has(AUXILIARY) && !has(CLIENTS) && !has(PROXIES)
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Purpose {
     /// A program whose files hacc reads.
@@ -54,10 +66,7 @@ impl Purpose {
         let service = runtime.service;
         let image = member.base.as_ref().map(|base| base.text.as_str());
         let image = image.or(service.image.as_ref().map(Text::masked)).unwrap_or_default();
-        // `mssql/server`
-        let mut names = image.rsplit('/').filter_map(|part| part.split([':', '@']).next());
-        let name = names.find(|name| *name != "server").unwrap_or_default();
-        let role = stem(service.name.written());
+        let (name, role) = (image_name(image), stem(service.name.written()));
         let is = |list| has_word(list, name) || among(list, &role);
         let is_store = is(STORES) || is(SEEDED) || among("database db", &role);
         // `cassandra-seed` runs the server of its image, `db-seed` with a command does not.
@@ -136,5 +145,6 @@ fn has_data(mount: &Mount) -> bool {
     let last = target.rsplit('/').next().unwrap_or_default();
     let is_named = mount.kind == Some(MountKind::Volume) && mount.source.is_some();
     let may_have = is_named || has_word(DATA, target) || target.starts_with("/var/lib/");
-    !mount.read_only && (has_word(DATA, last) && !has_word(NO_DATA, last) || may_have && !has_word(NO_DATA, target))
+    let is_kept = !mount.read_only && mount.kind != Some(MountKind::Tmpfs);
+    is_kept && (has_word(DATA, last) && !has_word(NO_DATA, last) || may_have && !has_word(NO_DATA, target))
 }

@@ -71,7 +71,11 @@ pub(super) fn of_member(
             .get(key)
             .is_none_or(|list| list.value.split(',').all(|of| of.contains("127.0.") || of.contains("localhost"))),
         "initial-cluster-state" => settings.is(key, "new").is_none(),
-        "wsrep-on" => settings.on(key).is_none(),
+        "binlog-do-db" | "binlog-ignore-db" => true,
+        "binlog-format" => settings.is(key, "row").is_none(),
+        "innodb-force-recovery" | "innodb-read-only" => settings.is(key, "0 false off").is_none(),
+        "storage.engine" => settings.is(key, "wiredtiger").is_none(),
+        "storage.journal.enabled" | "wsrep-on" => settings.on(key).is_none(),
         "security.keyfile" => settings.get("key").is_none(),
         "bootstrap.initdb" | "container.foreign" | "initiate.script" | "image.password" | "postgresql.basebackup" => {
             false
@@ -80,6 +84,7 @@ pub(super) fn of_member(
             true
         }
         _ if key.ends_with(".hba-file") => true,
+        _ if key.ends_with("parameters.fsync") || key.ends_with(".full-page-writes") => settings.on(key).is_none(),
         _ if key.contains("parameters.archive-") || key.contains("parameters.log-") => false,
         _ => {
             !is_listed(title, key)

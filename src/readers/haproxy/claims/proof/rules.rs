@@ -9,9 +9,7 @@ use crate::readers::haproxy::claims::options::Options;
 use crate::readers::haproxy::grammar::keyword;
 use crate::readers::haproxy::{Line, Section, Word};
 use crate::source::Span;
-
-/// Words in the checks of Patroni, Redis, Vault and their like that only servers with a role pass.
-const ROLES: &str = "async ismaster leader master primary read-only read-write replica role slave standby sync";
+use crate::system::AskClaim;
 
 /// What a condition depends on.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -214,14 +212,7 @@ impl<'a> Rules<'a> {
     }
 
     fn check(&mut self, line: Line<'a>, is_expect: bool) {
-        let asks_role = |word: Word<'_>| {
-            let text = word.value().to_ascii_lowercase();
-            text.contains("/sys/health")
-                || text
-                    .split(|c: char| !c.is_ascii_alphabetic() && c != '-')
-                    .any(|part| !part.is_empty() && among(ROLES, part))
-        };
-        if line.words().any(asks_role) {
+        if line.words().any(|word| AskClaim::names_role(&word.value())) {
             self.role = Some(line.span());
         }
         if line.keyword() == "tcp-check" && (is_expect || line.flag("ssl").is_some()) {
