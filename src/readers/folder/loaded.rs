@@ -16,7 +16,7 @@ use crate::readers::{ADAPTERS, among};
 use crate::source::limits::ADOPTED_TEXT;
 use crate::world::World;
 
-/// How a program is told its files. Lists have blanks between their words.
+/// How a program finds its files. Lists have blanks between their words.
 struct Loader {
     /// The name of their [`FileType`].
     kind: &'static str,

@@ -22,6 +22,7 @@ const PRODUCTION: &str = "prod production";
 const MOST: usize = 64;
 
 /// The files of one project.
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the files")]
 pub(super) struct Plan {
     /// Their numbers, in the order in which Compose merges them.
     pub files: Vec<usize>,
