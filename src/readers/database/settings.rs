@@ -7,7 +7,7 @@ use crate::diagnostic::Diagnostic;
 use crate::readers::among;
 use crate::readers::compose::PLACEHOLDER;
 use crate::readers::folder::{Folder, Tree};
-use crate::readers::template::has_placeholder;
+use crate::readers::template::{Dialect, has_placeholder};
 use crate::readers::yaml::{self, Budget, Kind, Node};
 use crate::source::{BYTE_ORDER_MARK, Source, SourceMap, Span, Spanned};
 use crate::system::{DatabaseSettings, Engine};
@@ -132,12 +132,11 @@ pub(super) fn is_secret(key: &str) -> bool {
 
 /// Whether a script or a reader has to fill in a part of this value.
 fn is_unknown(key: &str, value: &str) -> bool {
-    let is_mark = |word: &str| word.contains('_') && !word.contains(char::is_lowercase);
     value.len() > MAX_BYTES
         || value.contains(['$', '`', '\\', PLACEHOLDER])
-        || has_placeholder(value)
         || value.contains(crate::source::UNKNOWN)
-        || !is_secret(key) && (value.contains('%') || value.split([' ', ':', '/', ',', '=']).any(is_mark))
+        // A password can have any sign.
+        || if is_secret(key) { has_placeholder(value) } else { Dialect::WORDS.may_replace(value) }
 }
 
 impl Layer {
@@ -221,6 +220,10 @@ impl Layer {
                 }
                 _ => (format!("sentinel.{}", option.value), rest),
             },
+            // Each command has its own line.
+            [first, name, ..] if first.value.eq_ignore_ascii_case("rename-command") => {
+                (format!("rename-command {}", name.value.to_ascii_lowercase()), &words[1..])
+            }
             [first, rest @ ..] => (first.value.to_owned(), rest),
             [] => return,
         };

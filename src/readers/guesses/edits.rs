@@ -6,10 +6,9 @@ use camino::Utf8Path;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Guesses, lines};
-use crate::readers::among;
 use crate::readers::folder::{File, FileType, Tree};
 use crate::readers::generated::unexpanded;
-use crate::readers::template::has_placeholder;
+use crate::readers::template::{Class, Dialect, has_placeholder};
 use crate::source::Span;
 use crate::system::GuessKind;
 
@@ -94,32 +93,20 @@ fn plain(pattern: &str) -> String {
     text.lines().map(str::trim).max_by_key(|part| part.len()).unwrap_or_default().to_owned()
 }
 
-/// Whether a word asks the reader to put in a value: `YOUR_DOMAIN`, `my-host-name`, `10.0.0.x`, `MASTER_IP`.
-fn is_blank(word: &str, has_variables: bool) -> bool {
-    let parts = || word.split(['_', '-', '.']);
-    let is_x = |part: &str| !part.is_empty() && part.bytes().all(|byte| matches!(byte, b'x' | b'X'));
-    let is_address = || parts().count() == 4 && parts().all(|part| is_x(part) || part.parse::<u8>().is_ok());
-    let is_value =
-        |(_, last): (&str, &str)| among("ADDR ADDRESS HOST IP PORT", last.trim_end_matches(char::is_numeric));
-    parts().any(|part| matches!(part, "PLACEHOLDER" | "REPLACE" | "YOUR" | "your") || (is_x(part) && is_address()))
-        || (word.starts_with("my-")
-            && parts().next_back().is_some_and(|last| among("address domain hostname ip name", last)))
-        || (!has_variables && word.rsplit_once('_').is_some_and(is_value))
-}
-
 /// Whether a line has a placeholder. `substitutes`: whether `envsubst` may fill in the file.
 fn has_blank(file: &File, line: &str, substitutes: bool, marks: &FxHashSet<String>) -> bool {
     let line = line.split('#').next().unwrap_or_default();
-    if !line.bytes().any(|byte| matches!(byte, b'A'..=b'Z' | b'<' | b'{' | b'x' | b'y')) {
+    if !line.bytes().any(|byte| matches!(byte, b'A'..=b'Z' | b'<' | b'{' | b'[' | b'@' | b'x' | b'y')) {
         return false;
     }
     let expands = matches!(file.kind.name, "compose" | "haproxy" | "keepalived" | "rabbitmq-env.conf");
     let is_variable = |rest: &str| rest.trim_start_matches('{').starts_with(|c: char| c.is_ascii_uppercase());
     let has_variables = file.kind == FileType::COMPOSE || line.contains('$') || (expands && line.contains('='));
-    let is_marked = |word: &str| !has_variables && (marks.contains(word) || has_placeholder(word));
+    let dialect = if has_variables { Dialect::NAMES } else { Dialect::WORDS };
+    let is_blank = |word: &str| (!has_variables && marks.contains(word)) || dialect.classify(word) == Class::Certain;
     has_placeholder(line)
         || (substitutes && !expands && line.split('$').skip(1).any(is_variable))
-        || words(line).any(|word| word.len() < 100 && (is_marked(word) || is_blank(word, has_variables)))
+        || words(line).any(|word| word.len() < 100 && is_blank(word))
 }
 
 const fn has_commands(file: &File) -> bool {

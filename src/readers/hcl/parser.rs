@@ -2,6 +2,7 @@ use super::{Kind, Tree, errors, strings};
 use crate::diagnostic::Diagnostic;
 use crate::readers::json;
 use crate::readers::json::brackets::{Commas, Comments, Grammar, Reader, in_brackets, items};
+use crate::readers::template::placeholder_end;
 use crate::source::{Source, Span};
 
 /// What follows from any syntax error.
@@ -166,12 +167,12 @@ impl Hcl<'_> {
     }
 
     fn is_placeholder(&self) -> bool {
-        json::placeholder_end(self.reader.rest()).is_some()
+        placeholder_end(self.reader.rest()).is_some()
     }
 
     fn skip_placeholder(&mut self) -> bool {
         let start = self.reader.pos;
-        let Some(length) = json::placeholder_end(self.reader.rest()) else { return false };
+        let Some(length) = placeholder_end(self.reader.rest()) else { return false };
         self.reader.pos += length;
         self.placeholder.get_or_insert(self.reader.span(start, start + length));
         self.reader.lose();

@@ -20,6 +20,5 @@ mod tree;
 pub use brackets::MAX_DEPTH;
 pub(in crate::readers) use duplicates::REPEATED;
 pub(in crate::readers) use errors::placeholder;
-pub(in crate::readers) use parser::placeholder_end;
 pub use parser::read;
 pub use tree::{Entry, Kind, Tree, Value};

@@ -1,6 +1,7 @@
 use super::brackets::{Commas, Comments, Grammar, Reader, in_brackets};
 use super::{Kind, Tree, duplicates, errors, strings};
 use crate::diagnostic::Diagnostic;
+use crate::readers::template::placeholder_end;
 use crate::source::{Source, Span};
 
 /// What follows from any syntax error.
@@ -180,21 +181,6 @@ impl Json<'_> {
         errors::no_key(&mut self.reader);
         self.unread(start);
     }
-}
-
-/// The length of a placeholder for a template engine that begins here: `{{ … }}`, `{% … %}`, `${…}` or `<% … %>`.
-pub(in crate::readers) fn placeholder_end(text: &[u8]) -> Option<usize> {
-    /// How far away the end may be.
-    const LOOK_AHEAD: usize = 1000;
-    let close: &[u8] = match text {
-        [b'{', b'{', ..] => b"}}",
-        [b'{', b'%', ..] => b"%}",
-        [b'$', b'{', ..] => b"}",
-        [b'<', b'%', ..] => b"%>",
-        _ => return None,
-    };
-    let text = &text[..text.len().min(LOOK_AHEAD)];
-    memchr::memmem::find(text, close).map(|length| length + close.len())
 }
 
 /// Whether this is a number as JSON writes it.

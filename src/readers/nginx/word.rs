@@ -1,7 +1,7 @@
 use std::borrow::Cow;
 
 use super::file::File;
-use crate::readers::template::has_placeholder;
+use crate::readers::template::{Dialect, has_placeholder};
 use crate::source::{Span, Spanned};
 
 /// A name or an argument.
@@ -46,14 +46,8 @@ impl<'a> Word<'a> {
 
     /// Whether a script may replace it, or a part of it, before nginx starts: `${PORT}`, `@HOST@`, `SERVER_NAME`.
     pub(super) fn is_placeholder(self) -> bool {
-        let is_capitals =
-            |text: &str| text.len() > 2 && text.contains(char::is_uppercase) && !text.contains(char::is_lowercase);
-        let text = self.content();
-        has_placeholder(text)
-            || text.starts_with("${")
-            || ["__", "%%", "%(", "%s", "%d", "[[", "...", "xxx"].iter().any(|mark| text.contains(mark))
-            || self.variables().any(|name| name.value.starts_with(char::is_uppercase))
-            || text.split(|c: char| !c.is_ascii_alphabetic()).any(is_capitals)
+        // Variables, named locations, and the signs of regular expressions and of texts for clients.
+        Dialect { signs: "$@_{<%`", ..Dialect::PLAIN }.may_replace(self.content())
     }
 
     /// Whether it is the first word in its line.

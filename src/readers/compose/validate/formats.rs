@@ -9,6 +9,7 @@ use crate::readers::among;
 use crate::readers::compose::PortRange;
 use crate::readers::compose::map::flag;
 use crate::readers::compose::units::{bytes, duration};
+use crate::readers::template::Dialect;
 use crate::suggest::{closest, is_one_step};
 use crate::system::{Happens, ProblemClaim};
 
@@ -45,7 +46,7 @@ pub(super) fn problem(format: &'static str, name: &str, text: &Text) -> Option<P
     // A tool replaces an image such as `SHOP-RELEASE`.
     let is_mark =
         format == "image" && value.contains(['-', '_']) && !value.contains(|c: char| c.is_lowercase() || c == ':');
-    if is_mark || (!among("capability command", format) && is_placeholder(value)) {
+    if is_mark || (!among("capability command", format) && Dialect::WORDS.may_replace(value)) {
         return None;
     }
     let place = (text.span, "invalid");
@@ -71,13 +72,6 @@ pub(super) fn problem(format: &'static str, name: &str, text: &Text) -> Option<P
         happens: if is_certain { Happens::Yes } else { Happens::Unknown },
         ..refusal(message, place, effect, help)
     })
-}
-
-/// Whether a script or the reader is meant to replace a part: `<address>`, `__TAG__`, `YOUR_IMAGE`.
-fn is_placeholder(value: &str) -> bool {
-    value.contains(['{', '<', '%', '$'])
-        || value.contains("__")
-        || value.as_bytes().windows(3).any(|three| matches!(three, [b'A'..=b'Z', b'_', b'A'..=b'Z']))
 }
 
 fn unless(is_valid: bool, help: &str) -> Option<String> {

@@ -9,7 +9,7 @@ use super::command::Command;
 use crate::diagnostic::Diagnostic;
 use crate::readers::json::{Kind, Value};
 use crate::readers::problems::{clip, error};
-use crate::readers::template::has_placeholder;
+use crate::readers::template::Dialect;
 use crate::releases::consul::{COMPLETE, keys};
 use crate::source::Span;
 use crate::suggest::{closest_within, is_one_step};
@@ -105,8 +105,7 @@ impl Validator {
 
     /// Whether a script may replace a text. Consul itself replaces `{{ … }}` in addresses.
     fn is_open(&self, text: &str) -> bool {
-        let is_capitals = text.contains(char::is_uppercase) && !text.contains(char::is_lowercase);
-        text.contains("{{") || !self.is_literal && (has_placeholder(text) || text.contains('$') || is_capitals)
+        text.contains("{{") || !self.is_literal && Dialect::PLAIN.may_replace(text)
     }
 
     fn flags(&mut self, command: &Command) {

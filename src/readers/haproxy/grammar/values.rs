@@ -4,6 +4,7 @@ use super::{Parser, Step, refuse};
 use crate::readers::among;
 use crate::readers::haproxy::claims::milliseconds;
 use crate::readers::haproxy::faults::{Fault, OLDEST, Series, TESTED};
+use crate::readers::template::Dialect;
 use crate::source::Span;
 use crate::suggest::closest;
 
@@ -23,10 +24,8 @@ fn expect(is_valid: bool, what: &str, since: Series) -> Invalid {
 
 /// Whether a script may replace this word or a part of it: `WEB_HOST:80`, `{port}`, `$port`, `...`.
 pub(in crate::readers::haproxy) fn is_placeholder(text: &str) -> bool {
-    let is_capitals = |part: &str| part.matches(char::is_uppercase).count() > 2 && !part.contains(char::is_lowercase);
-    (text.len() > 1 && text.contains(['$', '{', '<', '%']))
-        || ["...", "__", "@@", "[["].iter().any(|mark| text.contains(mark))
-        || text.split([':', '.', '/', '-']).any(is_capitals)
+    // The names of SRV records begin with `_`.
+    Dialect { signs: "_", ..Dialect::PLAIN }.may_replace(text)
 }
 
 /// Whether `envsubst` or a shell would replace a part of this word.

@@ -10,7 +10,7 @@ use super::includes::{Includes, is_include};
 use super::keywords;
 use crate::readers::keepalived::statements::is_yield_script;
 use crate::readers::keepalived::{Directive, Directives, File, Word};
-
+use crate::readers::template::{Dialect, has_placeholder};
 use crate::source::Span;
 use crate::system::{Fact, Origin, Value};
 
@@ -149,7 +149,7 @@ impl<'c> Config<'c> {
             }
         }
         out.push_str(rest);
-        certain &= !crate::readers::template::has_placeholder(&out);
+        certain &= !has_placeholder(&out);
         (Cow::Owned(out), certain)
     }
 
@@ -207,9 +207,5 @@ pub(super) fn millis(text: &str) -> Option<u64> {
 
 /// Whether a word is like `PRIORITY` or `@vip@`: a script replaces it before keepalived starts.
 pub(super) fn is_placeholder(word: &str) -> bool {
-    let is_name =
-        word.starts_with(|c: char| c.is_ascii_uppercase()) && !word.contains(|c: char| c.is_ascii_lowercase());
-    (is_name && word.len() > 2 && word != "EOF")
-        || word.starts_with(['_', '%', '@', '<', '`'])
-        || word.starts_with("$(")
+    Dialect::PLAIN.may_replace(word)
 }

@@ -2,7 +2,7 @@ use super::errors;
 use super::settings::{Conf, Quotes, SettingData};
 use crate::diagnostic::Diagnostic;
 use crate::readers::json::brackets::{Problems, offset};
-use crate::readers::json::placeholder_end;
+use crate::readers::template::placeholder_end;
 use crate::source::{BYTE_ORDER_MARK, Source, Span};
 
 /// What follows from any syntax error.

@@ -10,6 +10,7 @@ use super::{Checker, problem};
 use crate::readers::among;
 use crate::readers::folder::Tree;
 use crate::readers::json::{Kind, Value as Json};
+use crate::readers::template::Dialect;
 use crate::source::{Span, Spanned};
 use crate::suggest::closest_within;
 use crate::system::{Consequence, NameKind, ScopeClaim};
@@ -47,11 +48,6 @@ const LISTS: [(&str, &str, &str); 9] = [
     ("users", "name tags", "password password_hash hashing_algorithm limits"),
     ("vhosts", "name", "metadata description tags limits default_queue_type"),
 ];
-
-/// Whether a script or a person still has to replace this text.
-fn is_placeholder(text: &str) -> bool {
-    text.contains(['$', '{', '<', '%']) || text.starts_with("__") || text.starts_with('@')
-}
 
 fn text(of: Json<'_>, key: &str) -> Option<Spanned<String>> {
     of.get(key).filter(|value| value.kind() == Kind::String).map(|value| Placement::Same.text(value))
@@ -102,7 +98,9 @@ impl<'f> Checker<'_, 'f> {
                     .push(line.map_or_else(|| Spanned::new(usual.to_owned(), Span::NONE), |line| line.value.clone()));
             } else if let Some(line) = line.filter(|line| {
                 !line.is_open
-                    && !defined.iter().any(|name| name.value == line.value.value || is_placeholder(&name.value))
+                    && !defined
+                        .iter()
+                        .any(|name| name.value == line.value.value || Dialect::NAMES.may_replace(&name.value))
             }) {
                 let noun = kinds[0].noun;
                 let text = problem(
@@ -134,8 +132,10 @@ impl<'f> Checker<'_, 'f> {
         mut used: Vec<Spanned<String>>,
     ) {
         // Every vhost has the exchange without a name, and those with `amq.`.
-        used.retain(|name| !name.value.is_empty() && !name.value.starts_with("amq.") && !is_placeholder(&name.value));
-        if !used.is_empty() && !defined.iter().any(|name| is_placeholder(&name.value)) {
+        used.retain(|name| {
+            !name.value.is_empty() && !name.value.starts_with("amq.") && !Dialect::NAMES.may_replace(&name.value)
+        });
+        if !used.is_empty() && !defined.iter().any(|name| Dialect::NAMES.may_replace(&name.value)) {
             self.builder.system.scopes.push(ScopeClaim { kind, defined, used });
         }
     }
@@ -209,7 +209,8 @@ impl<'f> Checker<'_, 'f> {
 
     fn password(&mut self, user: Json<'_>, at_boot: bool) {
         const HELP: &str = "write the output of `rabbitmqctl hash_password`, or use `password` in its place";
-        let Some(hash) = text(user, "password_hash").filter(|of| !of.value.is_empty() && !is_placeholder(&of.value))
+        let Some(hash) =
+            text(user, "password_hash").filter(|of| !of.value.is_empty() && !Dialect::NAMES.may_replace(&of.value))
         else {
             return;
         };
