@@ -12,6 +12,8 @@ mod formats;
 mod github;
 mod inputs;
 mod patterns;
+mod placeholders;
 mod releases;
 mod schemas;
 mod secrets;
+mod wrappers;

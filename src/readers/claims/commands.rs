@@ -4,10 +4,8 @@ use rustc_hash::FxHashSet;
 
 use super::Builder;
 use crate::readers::compose::Text;
+use crate::readers::shell::{Inner, Wrapper, is_posix_shell};
 use crate::system::{ApplicationClaim, Fact};
-
-/// Shells that support no more than POSIX, as `sh` in the images of Debian and Alpine.
-const SHELLS: [&str; 4] = ["sh", "/bin/sh", "ash", "dash"];
 
 impl Builder<'_> {
     /// What starts each container, if Compose tells it.
@@ -21,7 +19,9 @@ impl Builder<'_> {
             let words: Option<Vec<&str>> = parts.flat_map(|part| &part.words).map(Text::known).collect();
             let Some(last) = command.words.last() else { continue };
             let start = match words.as_deref() {
-                Some([shell, "-c", script]) if SHELLS.contains(shell) => Fact::written((*script).to_owned(), last.span),
+                Some(words @ [.., script]) if is_for_posix_shell(words) => {
+                    Fact::written((*script).to_owned(), last.span)
+                }
                 // Without a shell, these characters are nothing but text.
                 Some(words) if !words.iter().any(|word| word.contains(['&', ';', '|', '<', '(', '[', '\n'])) => {
                     let at = command.text.as_ref().map_or(command.words[0].span, |text| text.span);
@@ -36,4 +36,12 @@ impl Builder<'_> {
             self.system.applications.push(ApplicationClaim { start, ..ApplicationClaim::new(application) });
         }
     }
+}
+
+/// Whether the last word is code for a shell that lacks the additions of bash.
+fn is_for_posix_shell(words: &[&str]) -> bool {
+    let wrapper = Wrapper::all(words);
+    wrapper.inner == Inner::Code
+        && wrapper.length + 1 == words.len()
+        && words[..wrapper.length].iter().any(|word| is_posix_shell(word))
 }

@@ -6,7 +6,7 @@ use super::json::{self, List};
 use super::parser::Parser;
 use super::values::Value;
 use super::variables::Scope;
-use crate::readers::shell::{self, Text, offset};
+use crate::readers::shell::{self, Text, is_shell, offset};
 use crate::source::{Span, Spanned};
 
 impl Keyword {
@@ -271,7 +271,7 @@ impl Parser<'_> {
         let Form::Exec(words) = form else {
             return self.problems.push(|| errors::shell_without_list(span));
         };
-        let posix = words.first().is_some_and(|program| program.text.rsplit('/').next().is_some_and(is_shell));
+        let posix = words.first().is_some_and(|program| is_shell(&program.text));
         if let Some(scope) = self.scopes.last_mut() {
             scope.posix = posix;
         }
@@ -294,9 +294,4 @@ impl Parser<'_> {
         }
         text.len()
     }
-}
-
-/// Whether this program reads the language of POSIX shells.
-fn is_shell(program: &str) -> bool {
-    matches!(program, "sh" | "bash" | "dash" | "ash" | "ksh" | "zsh")
 }

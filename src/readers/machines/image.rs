@@ -1,7 +1,9 @@
 //! Which program an image or a command runs.
 
+use crate::readers::shell::{Inner, Wrapper};
 use crate::readers::{Adapter, among};
 use crate::system::Program;
+use crate::values::file_name;
 
 /// The program with a name that people and packages give it.
 fn named(name: &str) -> Option<Program> {
@@ -31,30 +33,19 @@ pub(crate) fn of_image(image: &str) -> Option<Program> {
 }
 
 /// The program that a command starts: `haproxy -f /x`, `/usr/sbin/nginx`, `sh -c "keepalived && exec haproxy -f /x"`.
-pub(super) fn of_command<'w>(words: impl Iterator<Item = &'w str>) -> Option<Program> {
-    let mut words = words.peekable();
-    let first = words.next()?;
-    let name = |word: &str| word.rsplit('/').next().unwrap_or(word).to_ascii_lowercase();
-    // `--uri amqp://haproxy` starts nothing.
-    let is_program = |word: &str| !word.starts_with('-') && !word.contains("://");
-    let known = |word: &str| named(&name(word)).filter(|_| is_program(word));
-    if !matches!(
-        name(first).as_str(),
-        "sh" | "bash" | "ash" | "dash" | "tini" | "dumb-init" | "exec" | "gosu" | "su-exec"
-    ) {
-        return known(first);
+pub(super) fn of_command(words: &[&str]) -> Option<Program> {
+    let known = |words: &[&str]| {
+        let word = words.get(Wrapper::all(words).length)?;
+        // `--uri amqp://haproxy` starts nothing.
+        named(&file_name(word).to_ascii_lowercase()).filter(|_| !word.starts_with('-') && !word.contains("://"))
+    };
+    let wrapper = Wrapper::all(words);
+    if wrapper.inner != Inner::Code {
+        return known(words);
     }
     // Each command of the script begins after one of these.
-    let script = words.collect::<Vec<_>>().join(" ");
-    let mut found = None;
-    for command in script.split([';', '&', '|', '\n']) {
-        let mut parts =
-            command.split_whitespace().skip_while(|word| matches!(*word, "exec" | "--") || word.starts_with('-'));
-        if let Some(program) = parts.next().and_then(known) {
-            found = found.or(Some(program));
-        }
-    }
-    found
+    let script = words[wrapper.length..].join(" ");
+    script.split([';', '&', '|', '\n']).find_map(|command| known(&command.split_whitespace().collect::<Vec<_>>()))
 }
 
 #[cfg(test)]
@@ -82,7 +73,7 @@ mod tests {
 
     #[test]
     fn a_command_starts_its_program() {
-        let of = |text: &str| of_command(text.split(' '));
+        let of = |text: &str| of_command(&text.split(' ').collect::<Vec<_>>());
         assert_eq!(of("haproxy -f /haproxy/haproxy.cfg"), Some(Program::Haproxy));
         assert_eq!(of("sh -c keepalived -n & exec /usr/sbin/haproxy -f /x"), Some(Program::Haproxy));
         assert_eq!(of("wait-for-it rabbitmq:5672 -- python app.py"), None);

@@ -258,11 +258,10 @@ fn program(
     if let Some((name, program)) = name.and_then(|name| Some((name, image::of_image(name)?))) {
         return (program, format!("its image is `{name}`"), false);
     }
-    let started = |words: &[&str]| image::of_command(words.iter().copied());
-    if let Some(program) = started(words) {
+    if let Some(program) = image::of_command(words) {
         return (program, format!("its command starts {}", program.word()), false);
     }
-    if let Some(program) = started(image_words) {
+    if let Some(program) = image::of_command(image_words) {
         return (program, format!("the command of its Dockerfile starts {}", program.word()), false);
     }
     // A folder with everything may be mounted into any container.

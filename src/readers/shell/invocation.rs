@@ -1,8 +1,9 @@
 //! The program that a command runs, also after `sudo`, `docker exec` and the like.
 
 use super::command::Command;
-use super::options::{Arguments, DOCKER, DOCKER_COMPOSE, DOCKER_EXEC, Syntax};
+use super::options::{Arguments, DOCKER, DOCKER_COMPOSE, DOCKER_EXEC};
 use super::word::Word;
+use super::wrappers::{Inner, Wrapper};
 
 /// A program with its arguments.
 #[derive(Clone, Debug)]
@@ -50,60 +51,29 @@ impl<'a> Invocation<'a> {
     /// The code that a shell gets as an argument: `CODE` of `bash -c CODE`. Read it with [`read_text`](super::read_text).
     #[must_use]
     pub fn code(&self) -> Option<Word<'a>> {
-        if !matches!(&*self.program, "sh" | "bash" | "dash" | "ash" | "ksh" | "zsh" | "su") {
+        self.wrapped().filter(|(inner, _)| *inner == Inner::Code)?.1.first().copied()
+    }
+
+    /// What it runs as a wrapper, and the words of that.
+    fn wrapped(&self) -> Option<(Inner, &[Word<'a>])> {
+        if !Wrapper::is_known(&self.program) {
             return None;
         }
-        // Not an option with a value for a shell, but `-lc CODE` and `su -c CODE` have the same form.
-        let flag = self.args.iter().position(|word| {
-            let start = word.start();
-            start.starts_with('-') && !start.starts_with("--") && start.ends_with('c')
-        })?;
-        self.args.get(flag + 1).copied()
+        // `-u$USER` has its value in the same word.
+        let text = |word: &Word<'a>| if word.continues() { word.start() + "$" } else { word.start() };
+        let texts: Vec<_> = self.args.iter().map(text).collect();
+        let words: Vec<&str> = std::iter::once(&*self.program).chain(texts.iter().map(|text| &**text)).collect();
+        let wrapper = Wrapper::of(&words)?;
+        Some((wrapper.inner, &self.args[wrapper.length - 1..]))
     }
 
     /// The words of the command that this program runs, and the container in which it does.
     fn inner(&self) -> Option<(Vec<Word<'a>>, Option<Word<'a>>)> {
-        let (options, operands): (fn(&str) -> bool, usize) = match &*self.program {
-            "docker" | "docker-compose" | "podman" | "nerdctl" | "kubectl" => return self.in_container(),
-            "exec" => (|name| name == "a", 0),
-            "nohup" | "setsid" | "command" | "builtin" | "tini" | "dumb-init" | "eatmydata" => (|_| false, 0),
-            "sudo" => (
-                |name| {
-                    matches!(
-                        name,
-                        "u" | "user"
-                            | "g"
-                            | "group"
-                            | "h"
-                            | "host"
-                            | "p"
-                            | "prompt"
-                            | "C"
-                            | "D"
-                            | "R"
-                            | "r"
-                            | "t"
-                            | "T"
-                            | "U"
-                    )
-                },
-                0,
-            ),
-            "env" => (|name| matches!(name, "u" | "unset" | "C" | "chdir"), 0),
-            "nice" => (|name| matches!(name, "n" | "adjustment"), 0),
-            "ionice" => (|name| matches!(name, "c" | "class" | "n" | "classdata"), 0),
-            "stdbuf" => (|name| matches!(name, "i" | "o" | "e"), 0),
-            "watch" => (|name| matches!(name, "n" | "interval"), 0),
-            "xargs" => (|name| matches!(name, "I" | "n" | "P" | "L" | "d" | "a" | "s" | "E"), 0),
-            "timeout" => (|name| matches!(name, "k" | "kill-after" | "s" | "signal"), 1),
-            "gosu" | "su-exec" | "chroot" => (|_| false, 1),
-            _ => return None,
-        };
-        let syntax = Syntax { takes_value: options, operands_end: true, long_names: false };
-        let words = Arguments::new(&self.args, &syntax).operands;
-        // `env NAME=value command`
-        let set = words.iter().skip(operands).take_while(|word| word.start().contains('=')).count();
-        Some((words.get(operands + set..)?.to_vec(), self.container))
+        if matches!(&*self.program, "docker" | "docker-compose" | "podman" | "nerdctl" | "kubectl") {
+            return self.in_container();
+        }
+        let (inner, words) = self.wrapped()?;
+        matches!(inner, Inner::Program | Inner::Detached).then(|| (words.to_vec(), self.container))
     }
 
     fn in_container(&self) -> Option<(Vec<Word<'a>>, Option<Word<'a>>)> {

@@ -29,6 +29,7 @@ mod text;
 mod variables;
 mod word;
 mod words;
+mod wrappers;
 
 pub use command::{Assignment, Block, Command, Redirect};
 pub use invocation::Invocation;
@@ -44,3 +45,4 @@ pub(in crate::readers) use text::offset;
 pub use text::{Text, TextPart};
 pub use variables::{Definition, Words};
 pub use word::{Variable, Word};
+pub use wrappers::{Inner, Wrapper, is_posix_shell, is_shell};

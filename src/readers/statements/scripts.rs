@@ -6,7 +6,7 @@ use crate::readers::compose::{Service, Text};
 use crate::readers::dockerfile::{self, Instruction, Keyword};
 use crate::readers::folder::{Folder, Tree};
 use crate::readers::machines::{Member, program_of_image};
-use crate::readers::shell::{self, Command, Invocation, Script};
+use crate::readers::shell::{self, Command, Inner, Invocation, Script, Wrapper};
 use crate::source::{SourceMap, Span};
 
 pub(super) const OWN_START: &str = "hacc starts the program by a script of its own";
@@ -133,9 +133,9 @@ impl<'a> Reader<'a> {
     /// A command that no shell reads.
     fn words(&self, words: &[&str], at: Span, known: &[&str], sheet: &mut Sheet) {
         let Some(program) = words.first().and_then(|first| first.rsplit('/').next()) else { return };
-        match words {
-            [_, "-c" | "-ec" | "-lc", text, ..] if among("ash bash sh", program) => {
-                if let Some(script) = inline(text) {
+        match Wrapper::of(words) {
+            Some(Wrapper { inner: Inner::Code, user: None, length, .. }) => {
+                if let Some(script) = inline(words[length]) {
                     self.script(&script, Some(at), known, sheet);
                 }
             }

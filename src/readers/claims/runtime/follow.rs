@@ -11,7 +11,7 @@ use crate::readers::among;
 use crate::readers::compose::{self, PLACEHOLDER};
 use crate::readers::dockerfile::{Form, Instruction, Keyword};
 use crate::readers::folder::Tree;
-use crate::readers::shell::{self, BlockKind, Definition, Script, Separator, TextPart};
+use crate::readers::shell::{self, BlockKind, Definition, Inner, Script, Separator, TextPart, Wrapper};
 use crate::source::{Span, Spanned};
 
 /// Wrappers and scripts inside each other.
@@ -131,8 +131,11 @@ impl Follower<'_, '_> {
             return;
         };
         let inner = Frame { depth: frame.depth + 1, shell: None, ..frame };
+        let texts: Vec<&str> = words.iter().map(|word| word.value.as_deref().unwrap_or_default()).collect();
+        let wrapper = Wrapper::of(&texts);
+        let rest = &words[wrapper.as_ref().map_or(1, |wrapper| wrapper.length)..];
         if path == "exec" {
-            return self.command(args, inner);
+            return self.command(rest, inner);
         }
         let call = self.call(path, first.span, args, frame);
         let found = call.file.as_deref().map(|file| self.runtime.path_at_start(file));
@@ -150,29 +153,10 @@ impl Follower<'_, '_> {
             self.trace.scripts.push(number);
             return self.script(script, args, Frame { span: None, ..inner });
         }
-        let options = call.words().take_while(|word| word.starts_with('-') || *word == "pipefail").count();
-        let program = call.program.clone();
-        match program.as_str() {
-            "sh" | "bash" | "ash" | "dash" | "." | "source" if options < args.len() => {
-                let has_code = call.words().take(options).any(|word| !word.starts_with("--") && word.contains('c'));
-                let code =
-                    args[options].value.clone().filter(|_| has_code).map(|code| Spanned::new(code, args[options].span));
-                self.wrapper(Call { code, ..call });
-                if has_code {
-                    self.code(&args[options], args.get(options + 2..).unwrap_or_default(), inner);
-                } else {
-                    self.command(&args[options..], Frame { shell: Some(&program), ..inner });
-                }
-            }
-            "dumb-init" | "env" | "gosu" | "nohup" | "su-exec" | "sudo" | "timeout" | "tini" => {
-                let own = options + usize::from(among("gosu su-exec timeout", &program));
-                let set: Vec<String> =
-                    call.words().skip(own).map_while(|word| Some(word.split_once('=')?.0.to_owned())).collect();
-                let rest = args.get(own + set.len()..).unwrap_or_default();
-                self.trace.assigned.extend(set);
-                self.wrapper(call);
-                self.command(rest, inner);
-            }
+        if let Some(wrapper) = wrapper {
+            return self.wrapped(call, &wrapper, rest, inner);
+        }
+        match call.program.as_str() {
             "docker-entrypoint.sh" => self.image_entrypoint(call, args, inner),
             "cd" => {
                 let target = call.words().next().filter(|path| !path.is_empty() && !frame.is_conditional);
@@ -180,6 +164,30 @@ impl Follower<'_, '_> {
                 self.trace.push(call);
             }
             _ => self.trace.push(call),
+        }
+    }
+
+    /// `rest`: the words after those of the wrapper.
+    fn wrapped(&mut self, call: Call, wrapper: &Wrapper<'_>, rest: &[Word], frame: Frame<'_>) {
+        self.trace.assigned.extend(wrapper.variables.iter().map(|name| (*name).to_owned()));
+        match (wrapper.inner, rest) {
+            (Inner::Code, [code, args @ ..]) => {
+                self.wrapper(Call { code: code.value.clone().map(|text| Spanned::new(text, code.span)), ..call });
+                self.code(code, args.get(1..).unwrap_or_default(), frame);
+            }
+            (Inner::Script, _) => {
+                let shell = call.program.clone();
+                self.wrapper(call);
+                self.command(rest, Frame { shell: Some(&shell), ..frame });
+            }
+            (Inner::Detached, _) => {
+                self.trace.push(call);
+                self.command(rest, Frame { is_conditional: true, is_last: false, ..frame });
+            }
+            _ => {
+                self.wrapper(call);
+                self.command(rest, frame);
+            }
         }
     }
 

@@ -14,13 +14,12 @@ use crate::readers::claims::runtime::Presence;
 use crate::readers::folder::{Folder, Tree};
 use crate::readers::keepalived::{Directive, scan};
 use crate::readers::shell::flow::Path;
-use crate::readers::shell::{self, Script, Text, TextPart};
+use crate::readers::shell::{self, Inner, Script, Text, TextPart, Wrapper};
 use crate::source::Span;
 use crate::suggest::{closest_within, is_one_step};
 use crate::system::line::keepalived::{Impact, KeepalivedEffect, NotRun};
 use crate::values::file_name;
 
-const SHELLS: &str = "ash bash dash ksh sh zsh";
 const SYSTEM_FOLDERS: &str = "/bin /sbin /usr/bin /usr/sbin";
 const USUAL_FOLDERS: &str = "/etc/keepalived /usr/bin /usr/sbin /usr/local/bin /usr/local/sbin";
 const USUAL_TOOLS: &str = "curl killall pgrep pidof systemctl wget";
@@ -95,12 +94,16 @@ impl<'f> ScriptFiles<'f> {
 impl Command<'_> {
     /// The command of a topology, unless it needs a shell and starts none.
     pub(super) fn of(text: &str) -> Option<Self> {
-        let code = match &split(text)[..] {
-            [shell, option, code] if among(SHELLS, file_name(shell)) && option == "-c" => code.clone(),
+        let words = split(text);
+        let texts: Vec<&str> = words.iter().map(String::as_str).collect();
+        let shell =
+            Wrapper::of(&texts).filter(|of| of.inner == Inner::Code && of.changes_nothing()).unwrap_or_default();
+        let code = match &words[shell.length..] {
+            [code] if shell.inner == Inner::Code => code.clone(),
             _ if text.contains(['|', '&', ';', '<', '>', '$', '`']) || text.starts_with('!') => return None,
             _ => text.to_owned(),
         };
-        Some(Self { at: Span::NONE, file: None, code, words: Vec::new(), errexit: false, is_certain: true })
+        Some(Self { at: Span::NONE, file: None, code, words: Vec::new(), errexit: shell.errexit, is_certain: true })
     }
 
     pub(super) fn inline(&self) -> Option<Script> {
@@ -132,16 +135,16 @@ impl<'f> Site<'_, 'f> {
             self.claim(KeepalivedEffect::NotRun(why, Impact::fatal_if(is_fatal)), at, None);
             return None;
         }
-        if file_name(first) == "timeout" && words.len() > 2 && !words[1].starts_with('-') {
-            words.drain(..2);
-        }
-        let has_shell = among(SHELLS, file_name(&words[0]));
-        if has_shell {
+        let mut has_shell = false;
+        while !has_shell {
+            let texts: Vec<&str> = words.iter().map(String::as_str).collect();
+            let is_followed =
+                |of: &Wrapper<'_>| of.inner != Inner::Detached && (!files.is_proof || of.changes_nothing());
+            let Some(Wrapper { length, inner, errexit, .. }) = Wrapper::of(&texts).filter(is_followed) else { break };
             self.has_program(&words[0], at, is_check).then_some(())?;
-            let options: String = words[1..].iter().take_while(|word| word.starts_with('-')).cloned().collect();
-            words = words.into_iter().skip(1).skip_while(|word| word.starts_with('-')).collect();
-            command.errexit = options.contains('e');
-            if options.ends_with('c') {
+            words.drain(..length);
+            (has_shell, command.errexit) = (inner != Inner::Program, errexit);
+            if inner == Inner::Code {
                 command.code.clone_from(words.first()?);
                 if command.code.contains(['|', '&', ';', '<', '$', '`', '!']) {
                     command.words = words.split_off(1);
@@ -271,7 +274,8 @@ fn misread(line: Directive<'_>, words: &[String]) -> Option<NotRun> {
     // A script ignores arguments that it does not expect.
     let is_harmless =
         (words[0].contains('.') || file_name(&words[0]) == "echo") && !words.iter().any(|word| among("| && ;", word));
-    let needs_shell = among("[[ ! if exit cd source", &words[0]) || (words.iter().any(is_operator) && !is_harmless);
+    let needs_shell =
+        among("[[ ! . builtin cd exec exit if source", &words[0]) || (words.iter().any(is_operator) && !is_harmless);
     needs_shell.then_some(NotRun::ShellSyntax)
 }
 

@@ -3,7 +3,7 @@
 use super::value::Matches;
 use super::{Action, FalseMatch, Probe, Range, Run, Subject, Value, proof};
 use crate::readers::among;
-use crate::readers::shell::{BlockKind, Command, Separator};
+use crate::readers::shell::{BlockKind, Command, Inner, Separator, Wrapper};
 use crate::source::{Span, Spanned};
 use crate::values::file_name;
 
@@ -42,17 +42,15 @@ impl Call<'_> {
 impl Run<'_> {
     pub(super) fn program(&mut self, command: Command<'_>, words: &[Value], input: &Value) {
         self.status = Range::ANY_STATUS;
-        let is_wrapper = |word: &&Value| {
-            let is_time = |word: &str| word.starts_with(|c: char| c.is_ascii_digit());
-            word.text().is_some_and(|word| {
-                among("env exec sudo timeout", file_name(word))
-                    || is_time(word)
-                    || self.is_proof && among("-n -u root", word)
-            })
-        };
-        let (wrappers, words) = words.split_at(words.iter().take_while(is_wrapper).count());
-        let limit = wrappers.iter().find_map(|word| proof::millis(word.text()?));
-        let mut words = words.iter().map(Value::text);
+        let texts: Vec<&str> = words.iter().map_while(Value::text).collect();
+        let wrapper = Some(Wrapper::all(&texts)).filter(|of| {
+            // The wrapper may go on in a word that is unknown.
+            let is_whole = of.length < texts.len() || texts.len() == words.len();
+            of.inner == Inner::Program && is_whole && (!self.is_proof || of.changes_nothing())
+        });
+        let wrapper = wrapper.unwrap_or_default();
+        let limit = wrapper.limit.and_then(proof::millis);
+        let mut words = words[wrapper.length..].iter().map(Value::text);
         let Some(path) = words.next() else { return };
         let (path, args) = (path.unwrap_or_default(), words.collect::<Option<Vec<&str>>>());
         let is_known = args.is_some_and(|args| {
