@@ -1,5 +1,7 @@
 //! `native` and `path=`: merging, rules, proofs and comparisons. `tests/programs/native` asks the real programs.
 
+mod secrets;
+
 use std::fs;
 
 use hacc::readers::native::read;

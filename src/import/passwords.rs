@@ -4,12 +4,10 @@ use std::ops::Range;
 
 use super::setup::Variable;
 use crate::readers::claims::own::quoted;
-use crate::redact::{is_secret_itself, is_tried_first, names_secret, passwords_in, random_words};
-
-const SHELLS: [&str; 4] = ["ash", "bash", "dash", "sh"];
-
-/// After these, quotation marks follow other rules: here-documents, comments, substitutions, and strings of Bash.
-const OTHER_QUOTING: [&str; 5] = ["<<", "#", "$(", "`", "$'"];
+use crate::readers::native::{has_other_quoting, quote_after};
+use crate::readers::shell::{Inner, Wrapper};
+use crate::redact::{is_tried_first, passwords_in, random_words};
+use crate::secret_scan::commands::{in_words, merged};
 
 /// A shell can interpret these in a script, but never in the value of a variable.
 const SYNTAX: [char; 11] = ['\\', '$', '`', '"', '\'', ';', '&', '|', '<', '>', ')'];
@@ -56,15 +54,18 @@ pub(super) enum Hidden {
 /// The start by these words; `whole`: they begin with the entry point.
 pub(super) fn hidden_start(words: &[&str], whole: bool, image: &str, env: &mut Variables) -> Hidden {
     let program = words.first().and_then(|first| first.rsplit('/').next()).unwrap_or_default();
-    if let ([shell, option, script], true) = (words, SHELLS.contains(&program))
-        && option.starts_with('-')
-        && option.ends_with('c')
+    let wrapper = Wrapper::all(words);
+    if let (Inner::Code, (shell, [script])) = (wrapper.inner, words.split_at(wrapper.length))
+        && places(&shell.join(" "), env).is_empty()
     {
         let Some(script) = hidden_line(script, env) else { return Hidden::Impossible };
-        return match (whole, program, *option) {
-            (true, "sh", "-c") => Hidden::Start(script),
-            (true, ..) => Hidden::Start(format!("exec {} {option} {}", quoted(shell), quoted(&script))),
-            (false, ..) => Hidden::Command(vec![(*shell).to_owned(), (*option).to_owned(), script]),
+        let all: Vec<String> = shell.iter().map(|word| (*word).to_owned()).chain([script.clone()]).collect();
+        return match (whole, program, shell) {
+            (true, "sh", [_, "-c"]) => Hidden::Start(script),
+            (true, ..) => {
+                Hidden::Start(format!("exec {}", all.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ")))
+            }
+            (false, ..) => Hidden::Command(all),
         };
     }
     let (line, has_password) = hidden_words(words, env);
@@ -85,28 +86,21 @@ pub(super) fn hidden_start(words: &[&str], whole: bool, image: &str, env: &mut V
 
 /// The words as a line for the shell, and whether they have a password.
 fn hidden_words(words: &[&str], env: &mut Variables) -> (String, bool) {
-    let found = places(&words.join(" "), env);
-    let (mut start, mut line) = (0, Vec::new());
-    for word in words {
+    let found = in_words(words, places(&words.join(" "), env));
+    let (mut rest, mut line) = (found.iter().filter(|(_, place)| !place.is_empty()).peekable(), Vec::new());
+    for (n, word) in words.iter().enumerate() {
         let (mut text, mut done) = (String::new(), 0);
-        for place in found.iter().filter(|place| (start..start + word.len()).contains(&place.start)) {
-            let from = place.start - start;
-            // All that follows an option is its value, also with blanks.
-            let is_value = from == 0 || (word.starts_with('-') && word[..from].ends_with('=') && !word.contains("://"));
-            let to = if is_value { word.len() } else { (place.end - start).min(word.len()) };
-            if from > done {
-                text.push_str(&quoted(&word[done..from]));
+        while let Some((_, place)) = rest.next_if(|(of, _)| *of == n) {
+            if place.start > done {
+                text.push_str(&quoted(&word[done..place.start]));
             }
-            if from >= done {
-                text.extend(["\"$", &variable(&word[from..to], env), "\""]);
-                done = to;
-            }
+            text.extend(["\"$", &variable(&word[place.clone()], env), "\""]);
+            done = place.end;
         }
         if done < word.len() || word.is_empty() {
             text.push_str(&quoted(&word[done..]));
         }
         line.push(text);
-        start += word.len() + 1;
     }
     (line.join(" "), !found.is_empty())
 }
@@ -117,22 +111,13 @@ pub(super) fn hidden_line(line: &str, env: &mut Variables) -> Option<String> {
     let start = &line[..found.last().map_or(0, |place| place.start)];
     let has_syntax =
         |place: &Range<usize>| line[place.clone()].contains(SYNTAX) || line[..place.start].ends_with(['\\', '$']);
-    if OTHER_QUOTING.iter().any(|sign| start.contains(sign)) || found.iter().any(has_syntax) {
+    if has_other_quoting(start) || found.iter().any(has_syntax) {
         return None;
     }
     let (mut text, mut done, mut quote) = (String::new(), 0, None);
     for place in found {
         let before = &line[done..place.start];
-        let mut escaped = false;
-        for c in before.chars() {
-            match (c, quote) {
-                _ if std::mem::take(&mut escaped) => {}
-                ('\\', None | Some('"')) => escaped = true,
-                ('"' | '\'', None) => quote = Some(c),
-                (c, Some(open)) if c == open => quote = None,
-                _ => {}
-            }
-        }
+        quote = quote_after(before, quote);
         let [open, close] = match quote {
             None => ["\"$", "\""],
             Some('"') => ["${", "}"],
@@ -144,49 +129,17 @@ pub(super) fn hidden_line(line: &str, env: &mut Variables) -> Option<String> {
     Some(text + &line[done..])
 }
 
-/// The passwords in here-documents whose lines have no `=`: `requirepass PASSWORD`, `sentinel auth-pass NAME PASSWORD`.
-pub(super) fn in_documents(script: &str) -> Vec<Range<usize>> {
-    let (mut found, mut at) = (Vec::new(), script.find("<<").unwrap_or(script.len()));
-    for whole in script[at..].split_inclusive('\n') {
-        let line = whole.trim_end().trim_end_matches(';');
-        let is_name = |word: &str| {
-            word.chars().all(|c| c.is_ascii_alphabetic() || "-_".contains(c))
-                && (names_secret(word) || ["auth", "masterauth", "requirepass"].contains(&word))
-        };
-        let quote = line.chars().next_back().filter(|c| matches!(c, '"' | '\''));
-        let line = &line[..line.len() - usize::from(quote.is_some())];
-        if let Some((before, value)) = line.rsplit_once(quote.unwrap_or(' '))
-            && before.split_whitespace().take(2).any(is_name)
-            && !value.starts_with('$')
-            && !value.contains("://")
-            && is_secret_itself(value)
-        {
-            found.push(at + line.len() - value.len()..at + line.len());
-        }
-        at += whole.len();
-    }
-    found
-}
-
 /// The passwords of a line: by what stands before them, by their form, or as the values of variables.
 fn places(line: &str, env: &Variables) -> Vec<Range<usize>> {
     let mut found = passwords_in(line);
     found.extend(random_words(line));
-    found.extend(in_documents(line));
     for (_, value) in env {
         let Variable::Secret(value) = value else { continue };
         if is_distinct(value) && !env.iter().any(|(_, of)| *of == Variable::Text(value.clone())) {
             found.extend(line.match_indices(value.as_str()).map(|(at, _)| at..at + value.len()));
         }
     }
-    found.sort_by_key(|place| (place.start, std::cmp::Reverse(place.end)));
-    let mut end = 0;
-    found.retain(|place| {
-        let is_apart = place.start >= end;
-        end = end.max(place.end);
-        is_apart
-    });
-    found
+    merged(found)
 }
 
 /// The name of a variable with this password.

@@ -2,9 +2,11 @@
 
 use std::ops::Range;
 
-use crate::secret_scan::commands::{passwords_in, passwords_in_words};
+use crate::secret_scan::commands::{passwords_in, passwords_in_request, passwords_in_words};
 use crate::secret_scan::harmless::{is_harmless, is_plain};
-use crate::secret_scan::names::{behind_name, is_swapped, may_be_secret, may_name_secret, names_secret};
+use crate::secret_scan::names::{
+    behind_name, has_unnamed_secret, is_swapped, may_be_secret, may_name_secret, names_secret,
+};
 use crate::source::Span;
 use crate::system::{MetricsCheck, MetricsSource, MetricsStep, OwnClaim, ProxyClaim, Secret, StepClaim, System, Told};
 use crate::topology::{Topology, Variable, VariableValue};
@@ -36,7 +38,7 @@ pub fn literals(topology: &Topology) -> Vec<Span> {
 /// Whether the value of a variable or setting is treated as a secret; also if an output folder did not store it.
 #[must_use]
 pub fn hides_value(name: &str, value: &str) -> bool {
-    may_name_secret(name) || value == NOT_SHOWN || !passwords_in(value).is_empty()
+    may_name_secret(name) || has_unnamed_secret(name, value) || value == NOT_SHOWN || !passwords_in(value).is_empty()
 }
 
 /// Names whose values are in plain text although they may be secrets: of variables, settings, arguments and keys of
@@ -78,7 +80,8 @@ pub fn in_texts(system: &System) -> impl Iterator<Item = &str> {
     });
     let requests =
         system.proxies.values().flat_map(check_requests).chain(metrics_requests(system)).map(|(_, text)| text);
-    let texts = starts.chain(scripts).chain(recipes).map(String::as_str).chain(requests);
+    let texts = starts.chain(scripts).chain(recipes).map(String::as_str);
+    let sent = requests.flat_map(|text| passwords_in_request(text).into_iter().map(move |place| &text[place]));
     let texts = texts.chain(variables(system).map(|(_, value)| value)).chain(settings);
     let behind = system.users.values().filter_map(|user| behind_name(&user.name.value)).map(|(_, password)| password);
     let told = system.applications.values().flat_map(|of| &of.own.told).map(|(name, told)| match &told.value {
@@ -93,8 +96,8 @@ pub fn in_texts(system: &System) -> impl Iterator<Item = &str> {
         .chain(told.map(|(_, form)| form))
         .flat_map(|text| passwords_in(text).into_iter().map(|range| &text[range]));
     let natives = system.natives.values().flatten().map(|native| native.text.value.as_str());
-    let natives = natives.flat_map(|text| super::native::passwords(text).into_iter().map(move |place| &text[place]));
-    within.chain(behind).chain(parts).chain(commands).chain(natives)
+    let natives = natives.flat_map(|text| super::native_passwords(text).into_iter().map(move |place| &text[place]));
+    within.chain(sent).chain(behind).chain(parts).chain(commands).chain(natives)
 }
 
 /// What the health check of a proxy sends, with its place in the topology.

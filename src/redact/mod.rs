@@ -30,8 +30,8 @@ mod reader;
 mod statements;
 mod stored;
 
-pub use crate::secret_scan::commands::passwords_in;
-pub use crate::secret_scan::names::{is_secret_itself, is_secret_setting, may_be_secret, names_secret};
+pub use crate::secret_scan::commands::{passwords_in, passwords_in_request};
+pub use crate::secret_scan::names::{has_unnamed_secret, is_secret_itself, is_secret_setting, may_be_secret, names_secret};
 pub use crate::secret_scan::within::{has_password, secrets_within};
 pub use cover::Cover;
 pub use declared::{
@@ -43,7 +43,7 @@ pub use emitted::{ANOTHER, ClearValues, by_name};
 pub use file_words::random_words;
 pub use first_tried::{is_tried_first, looks_generated};
 pub use known::KnownValues;
-pub use native::{SecretBlock, is_secret_name, without_native_passwords};
+pub use native::{SecretBlock, is_secret_name, native_passwords, without_native_passwords};
 pub use statements::{covered, secrets_in, without_passwords, without_secrets};
 pub use stored::{WITHHELD, has_or_had_password, is_withheld, may_stand_for, redacted_commands};
 

@@ -82,8 +82,10 @@ impl SecretBlock {
     }
 }
 
-/// Their places. Each is free of quotes and separators, so the text can be read again with other words there.
-pub(super) fn passwords(text: &str) -> Vec<Range<usize>> {
+/// The places of the passwords in a native text. Each is free of quotes and separators, so the text can be read again with
+/// other words there.
+#[must_use]
+pub fn native_passwords(text: &str) -> Vec<Range<usize>> {
     let (mut found, mut start) = (Vec::new(), 0);
     let is_json = text.trim_start().starts_with('{');
     let mut block = SecretBlock::default();
@@ -139,7 +141,7 @@ pub(super) fn passwords(text: &str) -> Vec<Range<usize>> {
 /// A native text as an output folder stores it.
 #[must_use]
 pub fn without_native_passwords(text: &str) -> String {
-    let places = passwords(text);
+    let places = native_passwords(text);
     if places.is_empty() {
         return text.to_owned();
     }

@@ -229,7 +229,7 @@ impl<'t> Reader<'t> {
             let is_native = tokens[n.saturating_sub(2)..n].iter().any(|of| &text[of.start..of.end] == "native");
             let found = if is_native {
                 // Escapes keep their length.
-                super::native::passwords(&raw.replace("\\n", " \n").replace("\\\"", " \"").replacen('"', " ", 1))
+                super::native_passwords(&raw.replace("\\n", " \n").replace("\\\"", " \"").replacen('"', " ", 1))
             } else {
                 secrets_within(raw)
             };

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use crate::secret_scan::commands::{merged, passwords_in, passwords_in_words};
+use crate::secret_scan::commands::{merged, passwords_in, passwords_in_request, passwords_in_words};
 use crate::source::Span;
 use crate::syntax::{Document, Node, Value};
 
@@ -41,7 +41,7 @@ pub fn redacted_commands(documents: &[Document]) -> BTreeMap<Span, String> {
     let nodes = || documents.iter().flat_map(Document::all_nodes);
     let of_variables = distinctive(nodes().filter(is_secret_variable).filter_map(|node| node.arg(1)?.as_str()));
     let mut found = BTreeMap::new();
-    let mut redact = |values: &[Value<'_>], is_secret: bool| {
+    let mut redact = |values: &[Value<'_>], more: fn(&str) -> Vec<Range<usize>>| {
         let words: Vec<&str> = values.iter().map(|value| value.as_str().unwrap_or_default()).collect();
         let mut places: Vec<Vec<Range<usize>>> = vec![Vec::new(); words.len()];
         for (n, place) in passwords_in_words(&words) {
@@ -49,7 +49,7 @@ pub fn redacted_commands(documents: &[Document]) -> BTreeMap<Span, String> {
         }
         for ((value, word), mut places) in values.iter().zip(words).zip(places) {
             places.extend(of_variables.found(word).map(|(place, _)| place));
-            places.extend(between_placeholders(word).filter(|_| is_secret));
+            places.extend(more(word));
             for place in merged(places).into_iter().rev() {
                 found.entry(value.span()).or_insert_with(|| word.to_owned()).replace_range(place, WITHHELD);
             }
@@ -57,11 +57,12 @@ pub fn redacted_commands(documents: &[Document]) -> BTreeMap<Span, String> {
     };
     for node in nodes() {
         if matches!(node.name(), "command" | "health" | "before-change" | "after-change" | "send") {
-            redact(&node.args().collect::<Vec<_>>(), false);
+            let is_request = node.is("send") && node.prop("secret").is_none();
+            redact(&node.args().collect::<Vec<_>>(), if is_request { passwords_in_request } else { nowhere });
         }
         for prop in node.props() {
             if matches!(prop.key(), "start" | "script" | "notify" | "own" | "as" | "dockerfile" | "path") {
-                redact(&[prop.value()], is_secret_variable(&node));
+                redact(&[prop.value()], if is_secret_variable(&node) { all_text } else { nowhere });
             }
         }
     }
@@ -73,6 +74,14 @@ pub fn redacted_commands(documents: &[Document]) -> BTreeMap<Span, String> {
         }
     }
     found
+}
+
+const fn nowhere(_: &str) -> Vec<Range<usize>> {
+    Vec::new()
+}
+
+fn all_text(form: &str) -> Vec<Range<usize>> {
+    between_placeholders(form).collect()
 }
 
 fn is_secret_variable(node: &Node<'_>) -> bool {

@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use super::names::{is_secret_itself, names_secret};
 use super::within::{is_reference, secrets_within};
 
 /// Options for a password whose names do not show that, each with a part of the name of its program.
@@ -34,6 +35,7 @@ const OPTIONS: [(&str, &str); 22] = [
 #[must_use]
 pub fn passwords_in(line: &str) -> Vec<Range<usize>> {
     let mut found = secrets_within(line);
+    found.extend(in_documents(line));
     // What the words of the present command have named so far.
     let (mut named, mut of_mysql) = ([false; OPTIONS.len()], false);
     let (mut at, mut follows, mut before) = (0, false, "");
@@ -70,6 +72,53 @@ pub fn passwords_in(line: &str) -> Vec<Range<usize>> {
     merged(found)
 }
 
+/// The passwords in here-documents whose lines have no `=`: `requirepass PASSWORD`, `sentinel auth-pass NAME PASSWORD`.
+fn in_documents(script: &str) -> Vec<Range<usize>> {
+    let (mut found, mut at) = (Vec::new(), script.find("<<").unwrap_or(script.len()));
+    for whole in script[at..].split_inclusive('\n') {
+        let line = whole.trim_end().trim_end_matches(';');
+        let is_name = |word: &str| {
+            word.chars().all(|c| c.is_ascii_alphabetic() || "-_".contains(c))
+                && (names_secret(word) || ["auth", "masterauth", "requirepass"].contains(&word))
+        };
+        let quote = line.chars().next_back().filter(|c| matches!(c, '"' | '\''));
+        let line = &line[..line.len() - usize::from(quote.is_some())];
+        if let Some((before, value)) = line.rsplit_once(quote.unwrap_or(' '))
+            && before.split_whitespace().take(2).any(is_name)
+            && !value.starts_with('$')
+            && !value.contains("://")
+            && is_secret_itself(value)
+        {
+            found.push(at + line.len() - value.len()..at + line.len());
+        }
+        at += whole.len();
+    }
+    found
+}
+
+/// The same for what a health check sends: also the last word of a line that logs in, as in Redis, IMAP and POP3, or
+/// that names a secret, as in `X-Api-Key: …`. After a blank at the end, the password follows from elsewhere.
+#[must_use]
+pub fn passwords_in_request(text: &str) -> Vec<Range<usize>> {
+    let is_login = |word: &str| {
+        let word = word.trim_end_matches(':');
+        ["auth", "authorization", "login"].iter().any(|login| word.eq_ignore_ascii_case(login))
+            || (!word.starts_with('/') && names_secret(word))
+    };
+    let (mut found, mut at) = (passwords_in(text), 0);
+    for whole in text.split_inclusive('\n') {
+        let line = whole.trim_end_matches(['\r', '\n']);
+        if let Some((before, last)) = line.rsplit_once(' ')
+            && !last.is_empty()
+            && before.split(' ').any(is_login)
+        {
+            found.push(at + before.len() + 1..at + line.len());
+        }
+        at += whole.len();
+    }
+    merged(found)
+}
+
 /// Sorts places, and joins those that touch.
 pub fn merged(mut found: Vec<Range<usize>>) -> Vec<Range<usize>> {
     found.sort_by_key(|range| range.start);
@@ -83,9 +132,14 @@ pub fn merged(mut found: Vec<Range<usize>>) -> Vec<Range<usize>> {
     apart
 }
 
-/// The same for a command that is a list of words: the number of a word, and a place in it.
+/// The passwords of a command that is a list of words: the number of a word, and a place in it.
 pub fn passwords_in_words(words: &[&str]) -> Vec<(usize, Range<usize>)> {
-    let (mut passwords, mut start) = (passwords_in(&words.join(" ")).into_iter().peekable(), 0);
+    in_words(words, passwords_in(&words.join(" ")))
+}
+
+/// Finds the words for `places`, which are [merged] places in the words with blanks between them.
+pub fn in_words(words: &[&str], places: Vec<Range<usize>>) -> Vec<(usize, Range<usize>)> {
+    let (mut passwords, mut start) = (places.into_iter().peekable(), 0);
     let mut found = Vec::new();
     for (n, word) in words.iter().enumerate() {
         let (end, mut done) = (start + word.len(), 0);

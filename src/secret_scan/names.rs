@@ -75,6 +75,15 @@ pub fn is_secret_itself(value: &str) -> bool {
     !SWITCHES.contains(&value.to_ascii_lowercase().as_str()) && !path && !variable && !address
 }
 
+/// Whether a variable has a secret that its name alone does not prove: a login (`NEO4J_AUTH`), a salt, or the gossip key
+/// in settings of Consul.
+#[must_use]
+pub fn has_unnamed_secret(name: &str, value: &str) -> bool {
+    let ends = |ends: &[&str]| ends.iter().any(|end| name.ends_with(end));
+    let is_login = ends(&["_AUTH", "_LOGIN", "_USERPASS"]) && value.contains(['/', ':']);
+    ((is_login || ends(&["_SALT", "_PEPPER"])) && is_secret_itself(value)) || value.contains("\"encrypt\"")
+}
+
 /// Whether a line of rabbitmq.conf holds a secret. OAuth's `default_key` and `additional_scopes_key` are only names.
 pub fn is_secret_setting(key: &str, value: &str) -> bool {
     let is_named = names_secret(key) && (!key.ends_with("key") || key.ends_with("secret_key"));
@@ -87,7 +96,8 @@ pub fn may_be_secret(name: &str, value: &str) -> bool {
     const WORDS: [&str; 8] = ["pass", "secret", "token", "credential", "private", "apikey", "pwd", "auth"];
     let lower = name.to_ascii_lowercase();
     let says = |text: &str| WORDS.iter().any(|word| text.contains(word));
-    let content = !value.is_empty() && (may_have_login(value) || !secrets_within(value).is_empty());
+    let content = !value.is_empty()
+        && (may_have_login(value) || has_unnamed_secret(name, value) || !secrets_within(value).is_empty());
     if content || (lower.ends_with("key") && finds_something(name)) {
         return content;
     }

@@ -127,6 +127,8 @@ pub struct System {
     pub templates: Option<Spanned<String>>,
     /// The keys for which the secret store is encrypted.
     pub recipients: Vec<crate::values::Recipient>,
+    /// The values of a topology with a `${secret:NAME}` that is no part of a native text.
+    pub unfilled_references: Vec<Span>,
     /// After what the volumes of each node are named.
     pub volume_names: VolumeNames,
     /// How each `service` of a topology is operated.
@@ -284,6 +286,7 @@ impl System {
             span,
             templates: None,
             recipients: Vec::new(),
+            unfilled_references: Vec::new(),
             volume_names: VolumeNames::default(),
             operations: BTreeMap::new(),
             natives: BTreeMap::new(),

@@ -7,9 +7,9 @@ use rustc_hash::FxHashMap;
 use serde_json::{Map, Value as Json, json};
 
 use super::hidden::Hider;
-use crate::import::passwords::in_documents;
 use crate::import::setup::Paths;
 use crate::readers::compose::{Mount, Project, Service, Text, Value};
+use crate::readers::native::Place;
 use crate::secret_scan::commands::passwords_in_words;
 use crate::source::Span;
 
@@ -108,9 +108,9 @@ impl Container<'_, '_> {
         let written = mount.source.as_ref().filter(|_| !mount.has_subpath)?;
         let source = match &mount.path {
             Some(path) if !written.masked().starts_with('/') => self.path(path)?,
-            _ => self.hider.expanded(written, Vec::new()),
+            _ => self.hider.expanded(written, Vec::new(), Place::Text),
         };
-        let target = self.hider.expanded(&mount.target, Vec::new());
+        let target = self.hider.expanded(&mount.target, Vec::new(), Place::Text);
         // Docker creates a missing folder; hacc lets it do so only for a mount that can write.
         let is_created = source.starts_with('.')
             && mount.path.as_ref().is_some_and(|path| path.extension().is_none() && !self.paths.exists(path));
@@ -141,9 +141,7 @@ impl Container<'_, '_> {
                 parts.join(":").into()
             }
             Value::Scalar(text, is_plain) => {
-                let places = in_documents(text.masked());
-                let text =
-                    if places.is_empty() { self.hider.scalar(name, text) } else { self.hider.expanded(text, places) };
+                let text = self.hider.scalar(name, text);
                 let typed =
                     serde_json::from_str::<Json>(&text).ok().filter(|of| *is_plain && (of.is_boolean() || of.is_i64()));
                 typed.unwrap_or(Json::String(text))
@@ -154,15 +152,8 @@ impl Container<'_, '_> {
                     .filter_map(|of| if let Value::Scalar(text, _) = of { Some(text) } else { None })
                     .collect();
                 let found = passwords_in_words(&texts.iter().map(|text| text.masked()).collect::<Vec<_>>());
-                let places = |n: usize| {
-                    found
-                        .iter()
-                        .filter(|of| of.0 == n)
-                        .map(|of| of.1.clone())
-                        .chain(in_documents(texts[n].masked()))
-                        .collect()
-                };
-                texts.iter().enumerate().map(|(n, text)| self.hider.expanded(text, places(n))).collect()
+                let places = |n: usize| found.iter().filter(|of| of.0 == n).map(|of| of.1.clone()).collect();
+                texts.iter().enumerate().map(|(n, text)| self.hider.expanded(text, places(n), Place::Code)).collect()
             }
             Value::List(items) => items.iter().map(|item| self.value(name, item)).collect(),
             Value::Map(entries) => Json::Object(

@@ -1,13 +1,16 @@
 //! Native texts without their secrets: these move to the secret store, and `${secret:NAME}` takes their places.
 //!
-//! It suspects more words than `redact::native`: a harmless word that moves to the store is kept, one that is redacted is lost.
+//! It takes all that redaction finds, and suspects further words: a harmless word that moves to the store is kept, one that is redacted is lost.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::import::setup::{holds_secret, takes_secret};
 use crate::readers::compose::{Outcome, PLACEHOLDER, Text};
-use crate::redact::{KnownValues, SecretBlock, is_secret_name, names_secret, passwords_in, random_words, secrets_in};
+use crate::readers::native::{Place, syntax_in};
+use crate::redact::{
+    KnownValues, SecretBlock, is_secret_name, names_secret, native_passwords, passwords_in, random_words, secrets_in,
+};
 
 /// Words of the programs that can follow the name of a secret.
 const KEYWORDS: [&str; 14] =
@@ -49,11 +52,12 @@ impl Hider<'_> {
         for whole in text.split_inclusive('\n') {
             let line = whole.trim_start();
             shown.push_str(&whole[..whole.len() - line.len()]);
-            let mut places = suspects(line);
+            let (mut places, syntax) = (suspects(line), syntax_in(line));
+            places.extend(native_passwords(line));
             places.extend(block.secret_in(line));
             for (part, is_secret) in self.parts(line, places) {
                 if is_secret {
-                    self.words(part, &mut shown);
+                    self.words(part, syntax, &mut shown);
                 } else {
                     shown.push_str(part);
                 }
@@ -62,8 +66,8 @@ impl Hider<'_> {
         shown
     }
 
-    /// Quotes, escapes and variables keep their meaning only in the text itself.
-    fn words(&mut self, mut rest: &str, shown: &mut String) {
+    /// Quotes, escapes, variables and the `syntax` of this line keep their meaning only in the text itself.
+    fn words(&mut self, mut rest: &str, syntax: &str, shown: &mut String) {
         while !rest.is_empty() {
             let end = rest.find(|c: char| c.is_whitespace() || "\"';\\".contains(c)).unwrap_or(rest.len());
             let (word, after) = rest.split_at(end);
@@ -76,7 +80,7 @@ impl Hider<'_> {
             if is_variable || is_syntax || !word.contains(char::is_alphanumeric) {
                 shown.push_str(word);
             } else {
-                shown.push_str(&self.secret(word));
+                self.around(word, syntax, shown);
             }
             let gap: usize = after.chars().take(1 + usize::from(after.starts_with('\\'))).map(char::len_utf8).sum();
             shown.push_str(&after[..gap]);
@@ -84,23 +88,36 @@ impl Hider<'_> {
         }
     }
 
+    /// A word as secrets, with the signs of its `syntax` between them.
+    fn around(&mut self, word: &str, syntax: &str, shown: &mut String) {
+        for piece in word.split_inclusive(|c| syntax.contains(c)) {
+            let value = piece.trim_end_matches(|c| syntax.contains(c));
+            if !value.is_empty() {
+                shown.push_str(&self.secret(value));
+            }
+            shown.push_str(&piece[value.len()..]);
+        }
+    }
+
     /// A text of Compose, with the known variables replaced. `name`: its key, or the word before it.
     pub fn scalar(&mut self, name: &str, text: &Text) -> String {
-        let all = text.masked();
+        let (all, place) = (text.masked(), Place::of_key(name));
         let pair = all.split_once('=').filter(|(own, _)| !own.contains(' ') && !names_secret(name));
         let (name, value) = pair.unwrap_or((name, all));
         let is_found = !passwords_in(all).is_empty() && !names_secret(name);
         let is_whole =
             holds_secret(name, value) || name.contains("auth.users") || (text.known().is_some() && takes_secret(text));
         let places = Vec::from_iter((is_whole && !is_found).then_some(all.len() - value.len()..all.len()));
-        self.expanded(text, places)
+        self.expanded(text, places, place)
     }
 
     /// The same, with secrets at these places.
-    pub fn expanded(&mut self, text: &Text, places: Vec<Range<usize>>) -> String {
+    pub fn expanded(&mut self, text: &Text, places: Vec<Range<usize>>, place: Place) -> String {
         let mut unset = text.variables().iter().filter(|of| matches!(of.outcome, Outcome::Unset | Outcome::Required));
-        let mut shown = String::new();
+        let (mut shown, mut end) = (String::new(), 0);
         for (part, is_secret) in self.parts(text.masked(), places) {
+            let (before, after) = (&text.masked()[..end], &text.masked()[end + part.len()..]);
+            end += part.len();
             for (n, piece) in part.split(PLACEHOLDER).enumerate() {
                 if n > 0
                     && let Some(variable) = unset.next()
@@ -111,11 +128,16 @@ impl Hider<'_> {
                         if variable.outcome == Outcome::Required { ":?}" } else { "}" },
                     ]);
                 }
-                shown.push_str(&if is_secret && !piece.is_empty() {
-                    self.secret(piece)
+                if !is_secret || piece.is_empty() {
+                    shown.push_str(&piece.replace('$', "$$"));
+                } else if place.escape(piece, before, after).is_some() {
+                    shown.push_str(&self.secret(piece));
                 } else {
-                    piece.replace('$', "$$")
-                });
+                    for (n, word) in piece.split('$').enumerate() {
+                        shown.push_str(if n > 0 { "$$" } else { "" });
+                        self.around(word, " \t\n\"'\\`;&|<>()#~", &mut shown);
+                    }
+                }
             }
         }
         shown

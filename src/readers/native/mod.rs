@@ -6,6 +6,7 @@ mod compose;
 mod data;
 mod effects;
 mod lines;
+mod places;
 
 use std::ops::Range;
 
@@ -14,6 +15,7 @@ use crate::source::{Kind, SourceMap, Span, Spanned};
 use crate::system::native::{Content, Format, SECRET_MARK};
 
 pub use effects::doubts;
+pub use places::{Place, has_other_quoting, quote_after, syntax_in};
 
 /// The longest native text, in bytes.
 const LONGEST: usize = 1 << 20;

@@ -124,6 +124,7 @@ impl<'a> Builder<'a> {
         let mut system = System {
             templates: topology.templates.clone(),
             recipients: topology.recipients.clone(),
+            unfilled_references: topology.unfilled_references.clone(),
             allows: topology.allows.clone(),
             expects: topology.expects.clone(),
             ..System::new(topology.name.clone(), topology.span, Form::Topology)

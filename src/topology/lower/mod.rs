@@ -60,6 +60,7 @@ pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (T
     let mut topology = Topology::empty();
     for node in nodes {
         lowering.top(&mut topology, *node);
+        topology.unfilled_references.extend(unfilled_references(*node));
     }
     lowering.allows(&mut topology, nodes);
     places::settle(&mut topology, &mut lowering);
@@ -68,6 +69,21 @@ pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (T
     users::check(&topology, &mut lowering);
     packages::check(&topology, &mut lowering);
     (topology, lowering.found)
+}
+
+/// The values in and below a node that refer to a secret as only native texts can.
+fn unfilled_references(top: Node<'_>) -> Vec<Span> {
+    let (mut found, mut open) = (Vec::new(), vec![top]);
+    // The values of `use` count where its piece puts them.
+    while let Some(node) = open.pop() {
+        if !node.is("native") && !node.is("use") {
+            let values = node.args().chain(node.props().map(crate::syntax::Prop::value));
+            let references = values.filter(|value| value.as_str().is_some_and(|text| text.contains("${secret:")));
+            found.extend(references.map(crate::syntax::Value::span));
+            open.extend(node.children());
+        }
+    }
+    found
 }
 
 impl Topology {
@@ -87,6 +103,7 @@ impl Topology {
             monitoring: None,
             templates: None,
             recipients: Vec::new(),
+            unfilled_references: Vec::new(),
             span: Span::NONE,
         }
     }

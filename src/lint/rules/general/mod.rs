@@ -18,6 +18,7 @@ mod release_unmaintained;
 mod release_vulnerable;
 mod releases_differ;
 pub(super) mod secret_literal;
+mod secret_reference_unfilled;
 mod spof_entry;
 mod spof_host;
 mod time_never_over;
@@ -44,6 +45,7 @@ pub(super) const RULES: &[super::Rule] = &[
     release_vulnerable::RULE,
     releases_differ::RULE,
     secret_literal::RULE,
+    secret_reference_unfilled::RULE,
     spof_entry::RULE,
     spof_host::RULE,
     time_never_over::RULE,
