@@ -1,7 +1,8 @@
 //! Folders with the files of a cluster, as people have them: what `hacc lint FOLDER` finds between these files.
 //!
 //! Each folder in `tests/data/folders` has the files in `files/`, and `findings` with a line for each finding: the rule, then its places,
-//! the main one first. Without a line, the folder resembles one with a mistake, but is right.
+//! the main one first. Without a line, the folder resembles one with a mistake, but is right. The findings of pedantic rules are listed
+//! too, though `hacc lint` hides them by default.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -9,7 +10,7 @@ use std::{env, fs};
 
 use camino::Utf8PathBuf;
 use hacc::check::lint_files;
-use hacc::lint::Finding;
+use hacc::lint::{Category, Confidence, Finding, category};
 use hacc::report::{Item, Style, Summary, Text};
 use hacc::source::SourceMap;
 use hacc::world::{Disk, Memory, World as _};
@@ -33,7 +34,10 @@ fn found(folder: &Path) -> String {
         }
         line + "\n"
     };
-    judged.findings.likely().map(line).collect()
+    let is_pedantic = |finding: &Finding| category(finding.diagnostic.code) == Some(Category::Pedantic);
+    assert!(!judged.findings.likely().any(is_pedantic), "{files}");
+    let all = judged.findings.findings.iter();
+    all.filter(|finding| finding.confidence > Confidence::Possible || is_pedantic(finding)).map(line).collect()
 }
 
 fn folders() -> Vec<std::path::PathBuf> {

@@ -314,7 +314,9 @@ fn every_rule_has_its_page_and_every_page_its_rule() {
     assert_eq!(pages, names, "pages and rules, both in alphabetical order");
     for rule in selected() {
         assert!(rule.name.bytes().all(|b| b.is_ascii_lowercase() || b == b'-'), "{}", rule.name);
-        let head = format!("# {}\n\nLevel: {}\n\n", rule.name, rule.level.word());
+        let is_pedantic = rule.category == lint::Category::Pedantic;
+        let hidden = if is_pedantic { "; in hand-written files only with `--pedantic`" } else { "" };
+        let head = format!("# {}\n\nLevel: {}{hidden}\n\n", rule.name, rule.level.word());
         assert!(rule.page.starts_with(&head), "{}.md begins otherwise than {head:?}", rule.name);
         for section in ["\n## What happens\n", "\n## What to write\n"] {
             assert!(rule.page.contains(section), "{}.md has no section {section:?}", rule.name);

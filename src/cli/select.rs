@@ -1,6 +1,6 @@
 use std::fmt::Write as _;
 
-use crate::lint::{self, Confidence, Finding, Level, Rule, rules};
+use crate::lint::{self, Category, Confidence, Finding, Level, Rule, rules};
 use crate::system::Form;
 
 /// Which findings are shown.
@@ -52,11 +52,19 @@ impl Selection {
         !any(&self.ignore) && (self.select.is_empty() || any(&self.select))
     }
 
+    /// Whether `--select` names a pedantic rule in full. What rests on a guess still needs `--pedantic`.
+    fn asks_for(&self, finding: &Finding) -> bool {
+        let rule = finding.diagnostic.code;
+        lint::category(rule) == Some(Category::Pedantic)
+            && finding.before_guess.is_none()
+            && self.select.iter().any(|name| name == rule)
+    }
+
     /// Whether `finding` is shown.
     pub(super) fn judge(&self, finding: &Finding) -> Shown {
         if finding.level < self.level || !self.has(finding.diagnostic.code) {
             Shown::No
-        } else if finding.confidence == Confidence::Possible && !self.pedantic {
+        } else if finding.confidence == Confidence::Possible && !self.pedantic && !self.asks_for(finding) {
             Shown::WhenPedantic
         } else {
             Shown::Yes

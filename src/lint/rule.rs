@@ -43,6 +43,9 @@ pub enum Category {
     Hygiene,
     /// General advice about a login. `hacc import` accepts it, because the clients would not know a new one.
     WeakLogin,
+    /// Merely untidy, or usually deliberate: it loses no data, and neither splits nor exposes a cluster. Hand-written
+    /// files get it only with `--pedantic`.
+    Pedantic,
 }
 
 impl Category {

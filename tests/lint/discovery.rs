@@ -79,9 +79,10 @@ fn only_the_lines_that_a_script_edits_are_in_doubt() {
 
 #[test]
 fn general_advice_needs_redundancy_in_its_own_project() {
-    let files = [("a/compose.yaml", GATE), ("a/sites/shop.conf", SITE), ("b/keepalived.conf", &vrrp(51))];
-    assert_eq!(verdict("image-unpinned", &files, &[]), Some((Possible, Warning)));
-    assert!(is_shown("image-unpinned", &[files[0], files[1], ("a/sites/pool.conf", POOL)], &[]));
+    let gate = format!("{GATE}networks:\n  default:\n    ipam:\n      config: [subnet: 173.200.0.0/16]\n");
+    let files = [("a/compose.yaml", &*gate), ("a/sites/shop.conf", SITE), ("b/keepalived.conf", &vrrp(51))];
+    assert_eq!(verdict("public-subnet", &files, &[]), Some((Possible, Warning)));
+    assert!(is_shown("public-subnet", &[files[0], files[1], ("a/sites/pool.conf", POOL)], &[]));
 }
 
 #[test]

@@ -5,7 +5,7 @@ use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 pub const RULE: Rule = Rule {
     name: "image-prerelease",
     level: Level::Warning,
-    category: Category::Hygiene,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/image-prerelease.md"),

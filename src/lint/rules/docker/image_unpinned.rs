@@ -38,8 +38,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             Some(_) => continue,
         };
         // Many people choose a series, so that they get its fixes. Of other programs, hacc does not know the releases.
-        // The tag `stable` is such a choice too.
-        let chosen = component.program.is_foreign() || image.tag == Some("stable") || !image.numbers().is_empty();
+        // The tag `stable` is such a choice too. Only members of a broker or Consul can split over releases.
+        let chosen = !component.program.is_store() || image.tag == Some("stable") || !image.numbers().is_empty();
         let possible = files && chosen;
         sink.finding(format!("the image of `{}` is not pinned to one release", component.name.value))
             .label(component.release.image.span(), what)

@@ -9,7 +9,7 @@ use crate::values::Version;
 pub const RULE: Rule = Rule {
     name: "release-drift",
     level: Level::Advice,
-    category: Category::Hygiene,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/release-drift.md"),

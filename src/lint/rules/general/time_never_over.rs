@@ -9,7 +9,7 @@ use crate::system::{Fact, Program};
 pub const RULE: Rule = Rule {
     name: "time-never-over",
     level: Level::Warning,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/time-never-over.md"),

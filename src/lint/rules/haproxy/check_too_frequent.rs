@@ -11,7 +11,7 @@ use crate::system::{Form, Id, Unit};
 pub const RULE: Rule = Rule {
     name: "check-too-frequent",
     level: Level::Warning,
-    category: Category::Hygiene,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/check-too-frequent.md"),

@@ -8,7 +8,7 @@ use crate::values::Mode;
 pub const RULE: Rule = Rule {
     name: "connections-wait-in-queue",
     level: Level::Advice,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/connections-wait-in-queue.md"),

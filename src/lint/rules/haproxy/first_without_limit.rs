@@ -6,7 +6,7 @@ use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 pub const RULE: Rule = Rule {
     name: "first-without-limit",
     level: Level::Warning,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/first-without-limit.md"),

@@ -5,7 +5,7 @@ use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 pub const RULE: Rule = Rule {
     name: "listen-maxconn-without-effect",
     level: Level::Advice,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/listen-maxconn-without-effect.md"),

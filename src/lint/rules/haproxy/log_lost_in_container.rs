@@ -6,7 +6,7 @@ use crate::system::Effect;
 pub const RULE: Rule = Rule {
     name: "log-lost-in-container",
     level: Level::Advice,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/log-lost-in-container.md"),

@@ -42,8 +42,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             ),
             _ => continue,
         };
+        // Values without a cookie are usually left over from an example.
+        let is_unused = matches!(effect, HaproxyEffect::NotSticky(Stickiness::NoCookie));
         sink.finding(message)
-            .confidence(Confidence::Likely)
+            .confidence(if is_unused { Confidence::Possible } else { Confidence::Likely })
             .label(line.at, label)
             .labels(others(line, &[other]))
             .note("a client can reach another server with its next request, and loses its session there")

@@ -9,7 +9,7 @@ use crate::system::VrrpClaim;
 pub const RULE: Rule = Rule {
     name: "auth-ignored",
     level: Level::Warning,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/auth-ignored.md"),

@@ -1,6 +1,6 @@
 use crate::lint::members::{by_place, names};
 use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
-use crate::system::SegmentKind;
+use crate::system::{Form, SegmentKind};
 use crate::values::AuthType;
 
 /// VRRP authentication, which was removed in 2004 (RFC 3768): the authentication header, and a password that other
@@ -29,6 +29,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for (span, header, who) in found {
         let draft = if header {
             sink.finding(format!("the authentication of {} is AH, which was removed from VRRP in 2004", names(&who)))
+                .confidence(if system.form == Form::Files { Confidence::Possible } else { Confidence::Certain })
                 .label(span, "AH here")
                 .note(
                     "AH is unreliable with unicast, makes keepalived ignore the state MASTER, and is no longer supported \

@@ -1,7 +1,7 @@
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::lint::members::{name_of, names};
-use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
+use crate::lint::members::{few, name_of, names};
+use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Form, Secret, SecretId, VrrpClaim};
 use crate::values::SecretSource;
@@ -22,9 +22,6 @@ const COMMON: [&str; 14] = [
     "1234", "12345", "123456", "1234567", "12345678", "abcd", "admin", "keepaliv", "pass", "passwd", "password",
     "secret", "test", "vrrp",
 ];
-
-/// How many files with one password are shown.
-const SHOWN: usize = 4;
 
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
@@ -49,12 +46,14 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let draft = sink
             .finding(format!("{what} is a weak password: another VIP may well have the same"))
             .level(if files { Level::Advice } else { Level::Warning })
+            .confidence(if files { Confidence::Possible } else { Confidence::Certain })
             .label(first, why);
         // Declared secrets have one place; files repeat them.
-        let shown = claims.iter().take(if files { SHOWN } else { 1 });
-        shown
-            .filter(|claim| claim.auth.span() != first)
-            .fold(draft, |draft, claim| draft.label(claim.auth.span(), "used as `auth_pass` here"))
+        let places = claims.iter().take(if files { usize::MAX } else { 1 }).map(|claim| claim.auth.span());
+        let mut seen = BTreeSet::from([first]);
+        let others: Vec<Span> = places.filter(|place| seen.insert(*place)).collect();
+        draft
+            .labels(few(others.into_iter().map(|place| (place, "used as `auth_pass` here".to_owned()))))
             .note(
                 "a VRRP password is sent in plain text and stops no attacker; it only separates this VIP from another \
                  one with the same VRID, and a common password does not even do that",

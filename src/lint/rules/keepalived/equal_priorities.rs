@@ -1,14 +1,13 @@
 use std::collections::BTreeMap;
 
 use crate::lint::members::{Places, known, said, vip_words};
-use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
-use crate::system::Form;
+use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 
 /// Two members of a VIP with the same priority: the files do not decide between them.
 pub const RULE: Rule = Rule {
     name: "equal-priorities",
     level: Level::Warning,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/equal-priorities.md"),
@@ -27,13 +26,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             *members += 1;
             places.add(one.span, one.name);
         }
-        // Without a preferred member, the VIP stays where it is: some people want exactly that.
-        let waits = group.members.iter().all(|id| context.system.vrrps[*id].nopreempt.known() == Some(&true));
-        let chosen = waits && context.system.form == Form::Files;
         let vip = vip_words(context, group);
         for (priority, (members, places)) in ties.into_iter().rev().filter(|(_, (members, _))| *members > 1) {
             sink.finding(format!("{members} members of {vip} have priority {priority}"))
-                .confidence(if chosen { Confidence::Possible } else { Confidence::Certain })
                 .labels(places.labels(|who| format!("{}: priority {priority}", crate::lint::members::names(who))))
                 .note(
                     "the member that starts first gets the VIP and keeps it; only where two hold it at the same \

@@ -11,7 +11,7 @@ use crate::system::{Form, Id, Unit};
 pub const RULE: Rule = Rule {
     name: "router-id-duplicate",
     level: Level::Advice,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/router-id-duplicate.md"),

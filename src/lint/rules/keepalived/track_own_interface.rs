@@ -9,7 +9,7 @@ use crate::values::Tracked;
 pub const RULE: Rule = Rule {
     name: "track-own-interface",
     level: Level::Warning,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/track-own-interface.md"),

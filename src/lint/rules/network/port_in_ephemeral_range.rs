@@ -10,7 +10,7 @@ use crate::system::{Form, Host, Id, Unit};
 pub const RULE: Rule = Rule {
     name: "port-in-ephemeral-range",
     level: Level::Advice,
-    category: Category::Hygiene,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/port-in-ephemeral-range.md"),
@@ -28,7 +28,6 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let files = system.form == Form::Files;
     let containers: BTreeSet<Id<Unit>> = system.services.values().map(|claim| claim.unit).collect();
     let mut seen = BTreeSet::new();
-    let mut of_cluster = BTreeSet::new();
     let mut installed = BTreeSet::new();
     let mut found: BTreeMap<HostPort, Vec<(Span, i64)>> = BTreeMap::new();
     for ((host, port), uses) in context.derived.host_ports.iter().filter(|((_, port), _)| RANGE.contains(port)) {
@@ -37,9 +36,6 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             let Some(span) = written(fact).filter(|span| seen.insert(*span)) else { continue };
             if files && used.publish.is_none() && !containers.contains(&system.listens[used.listen].unit) {
                 installed.insert(span);
-            }
-            if !system.program(system.listens[used.listen].unit).is_foreign() {
-                of_cluster.insert(span);
             }
             found.entry((*host, (!files).then_some(span))).or_default().push((span, *port));
         }
@@ -55,8 +51,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let label = "Linux uses 32768 to 60999 for outgoing connections";
         sink.finding(what)
             .labels(few(ports.iter().map(|(span, _)| (*span, label.to_owned()))))
-            // Many programs have such a port as their default, such as 50051 for gRPC.
-            .confidence(if files && !ports.iter().any(|(span, _)| of_cluster.contains(span)) { Confidence::Possible } else { Confidence::Likely })
+            .confidence(Confidence::Likely)
             .note(format!(
                 "while an outgoing connection of any program has this port, the {who} does not start: address already in \
                  use"

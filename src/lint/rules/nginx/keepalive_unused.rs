@@ -6,7 +6,7 @@ use crate::system::line::nginx::NginxEffect;
 pub const RULE: Rule = Rule {
     name: "keepalive-unused",
     level: Level::Advice,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/keepalive-unused.md"),

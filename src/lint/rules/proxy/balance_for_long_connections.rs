@@ -6,7 +6,7 @@ use crate::source::Span;
 pub const RULE: Rule = Rule {
     name: "balance-for-long-connections",
     level: Level::Warning,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/balance-for-long-connections.md"),

@@ -7,7 +7,7 @@ use crate::lint::{Category, Check, Context, Extent, Fix, Level, Proof, Rule, Sin
 pub const RULE: Rule = Rule {
     name: "check-overlaps",
     level: Level::Warning,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/check-overlaps.md"),

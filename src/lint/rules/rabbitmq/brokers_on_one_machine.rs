@@ -11,7 +11,7 @@ use crate::system::{ForwardClaim, Id, ServerAddressClaim};
 pub const RULE: Rule = Rule {
     name: "brokers-on-one-machine",
     level: Level::Warning,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/brokers-on-one-machine.md"),

@@ -6,7 +6,7 @@ use crate::system::{Form, UPSTREAM};
 pub const RULE: Rule = Rule {
     name: "upstream-unused",
     level: Level::Warning,
-    category: Category::Mistake,
+    category: Category::Pedantic,
     proof: Proof::OnlyErrors(Extent::File),
     from_absence: false,
     page: include_str!("../../../../docs/rules/upstream-unused.md"),
