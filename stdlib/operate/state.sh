@@ -21,7 +21,7 @@ read_state() {
     found=
     for file in "$state"/generations/*; do break; done
     if [ -f "$state/folder" ] && [ -f "$state/journal.json" ] && [ -f "$file" ]; then
-        : # The state says where the cluster is, so nobody has to wait for Docker.
+        : # The state says where the cluster is, which saves a call of Docker.
     elif [ "$2" = docker ]; then
         found=$(timeout 20 docker ps -a --filter "label=com.docker.compose.project=$topology-$1" \
             --format '{{.Label "com.docker.compose.project.working_dir"}}' 2>/dev/null) || :

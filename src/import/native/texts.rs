@@ -89,7 +89,7 @@ pub(super) fn of(files: &Existing, names: &[String], sheet: &Sheet, wanted: &[Wa
             keys.insert("volumes".to_owned(), named.iter().map(|file| format!("{file}:{file}:ro")).collect());
         }
         let compose = texts.entry((Owner::Member, "compose")).or_default();
-        *compose = format!("{}\n{compose}", yaml(&keys, "")).trim_matches('\n').to_owned();
+        format!("{}\n{compose}", yaml(&keys, "")).trim_matches('\n').clone_into(compose);
         texts.retain(|_, text| !text.is_empty());
         kept.texts.push(texts);
     }
