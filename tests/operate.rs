@@ -15,4 +15,5 @@ mod probes;
 mod recovery;
 mod restores;
 mod status;
+mod tasks;
 mod waiting;

@@ -36,6 +36,7 @@ pub fn names<'a>(places: impl IntoIterator<Item = &'a Place>) -> String {
 
 /// What a topology says of a service.
 #[derive(Clone, Debug)]
+#[allow(clippy::struct_excessive_bools, reason = "independent facts")]
 pub struct Member {
     /// The name of its component.
     pub component: String,
@@ -45,6 +46,10 @@ pub struct Member {
     pub version: Option<Version>,
     /// Whether it only registers a node.
     pub is_register: bool,
+    /// Whether it runs once, and ends.
+    pub runs_once: bool,
+    /// The components that run once, and have to end before it starts.
+    pub after: Vec<String>,
     /// How many nodes its component needs, unless that is a majority.
     needs: usize,
     /// Whether its program or a `volume` says that it has data on disk.
@@ -91,14 +96,18 @@ pub fn members(side: &Side) -> Members {
             *longest = ms.max(*longest);
         }
     }
-    let mut all = Members::new();
+    let (mut all, once) = (Members::new(), system.tasks());
     for (id, unit) in system.units.iter() {
         let (component, own, node) = (&system.components[unit.component], own.get(&unit.component), &unit.name.value);
+        let after = own.into_iter().flat_map(|own| &own.after).filter(|after| once.contains(&after.value));
+        let after: Vec<String> = after.map(|after| system.components[after.value].name.value.clone()).collect();
         for service in std::iter::once(node).chain(registers.get(node).copied()) {
             let member = Member {
                 component: component.name.value.clone(),
                 program: component.program,
                 is_register: service != node,
+                runs_once: once.contains(&unit.component),
+                after: after.clone(),
                 needs: own.map_or(1, |own| own.needed()),
                 has_data: component.program.is_store() || own.is_some_and(|own| !own.volumes.is_empty()),
                 has_storage: storage[id.index()],

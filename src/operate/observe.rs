@@ -20,6 +20,8 @@ pub struct Observer {
     /// The paths of the files that hacc writes for them. It deletes no others.
     pub written: BTreeSet<String>,
     pub(super) seeded: Seeded,
+    /// Those that run once in only one of the first two topologies. The second tells whether their end is a fault.
+    pub(super) converted: BTreeSet<Place>,
 }
 
 /// The answers of some members.
@@ -34,21 +36,29 @@ impl Observer {
         let topologies: Vec<_> = sides.into_iter().map(|side| (Arc::clone(&side.checked), members(side))).collect();
         let members = topologies.iter().rev().flat_map(|(_, members)| members.clone()).collect();
         let seeded = Seeded::of(topologies.iter().map(|(checked, _)| &checked.system));
-        Self { topologies, members, written, seeded }
+        let mut converted = BTreeSet::new();
+        if let [(_, old), (_, new), ..] = topologies.as_slice() {
+            let differs = |place: &&Place| new.get(*place).is_some_and(|of| of.runs_once != old[*place].runs_once);
+            converted.extend(old.keys().filter(differs).cloned());
+        }
+        Self { topologies, members, written, seeded, converted }
     }
 
     /// Asks the components of these members.
     pub fn ask<'p>(&self, fleet: &Fleet, places: impl IntoIterator<Item = &'p Place>) -> Health {
         let (mut health, mut left) = (Health::default(), Vec::from_iter(places));
-        for (checked, members) in &self.topologies {
-            let here = left.extract_if(.., |place| members.contains_key(place));
+        for (n, (checked, members)) in self.topologies.iter().enumerate() {
+            let tells = |place: &Place| n > 0 || !self.converted.contains(place);
+            let here = left.extract_if(.., |place| members.contains_key(place) && tells(place));
             let components: BTreeSet<&str> = here.map(|place| members[place].component.as_str()).collect();
             let scope = match Vec::from_iter(components)[..] {
                 [] => continue,
                 [component] => Scope::Component(component),
                 _ => Scope::Members,
             };
-            for (place, member) in Health::of(&live::probe(fleet, checked, scope)).0 {
+            for (place, member) in
+                Health::of(&live::probe(fleet, checked, scope)).0.into_iter().filter(|of| tells(&of.0))
+            {
                 health.0.entry(place).or_insert(member);
             }
         }

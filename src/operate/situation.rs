@@ -63,8 +63,9 @@ impl Cluster<'_> {
 
         let live = live::probe(&self.fleet, &old.checked, Scope::All);
         let mut health = Health::of(&live);
+        health.0.retain(|place, _| !observer.converted.contains(place));
         let further = observer.members.keys().filter(|place| !unfinished.is_empty() && !health.0.contains_key(*place));
-        for (place, member) in observer.ask(&self.fleet, further.collect::<Vec<_>>()).0 {
+        for (place, member) in observer.ask(&self.fleet, further.chain(&observer.converted).collect::<Vec<_>>()).0 {
             health.0.entry(place).or_insert(member);
         }
         for side in unfinished.iter_mut().map(|(_, (side, _))| side).chain([&mut old]) {

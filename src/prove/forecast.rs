@@ -79,9 +79,11 @@ pub fn forecast(
     prover.times.replicas.extend(&observed.replicas);
     let entries = super::entries(system, derived);
     let searches: Vec<_> = entries.iter().map(|entry| (entry, Search::new(&prover, entry, &question))).collect();
+    let tasks = system.tasks();
     let answer = |things| {
         let stop = Stop { prover: &prover, observed, things };
-        let units = system.units.iter().filter(|(id, _)| stop.stops(*id));
+        // A task serves no client.
+        let units = system.units.iter().filter(|(id, unit)| stop.stops(*id) && !tasks.contains(&unit.component));
         let components: BTreeSet<_> = units.map(|(_, unit)| unit.component).collect();
         let mut objections: Vec<_> = components.into_iter().filter_map(|id| stop.component(id).err()).collect();
         let mut times = Vec::new();

@@ -13,6 +13,7 @@ use crate::system::{Component, Id, System, Unit};
 use super::Side;
 
 /// For each component, the number of others between it and the last server: one that does not forward has 0.
+/// A task counts as a server of those that start `after` it.
 pub(crate) fn ranks(system: &System) -> Vec<usize> {
     let mut graph: DiGraph<(), ()> = DiGraph::new();
     let nodes: Vec<_> = system.components.iter().map(|_| graph.add_node(())).collect();
@@ -24,6 +25,12 @@ pub(crate) fn ranks(system: &System) -> Vec<usize> {
             if from != to && drawn.insert((from, to)) {
                 graph.add_edge(nodes[from], nodes[to], ());
             }
+        }
+    }
+    let tasks = system.tasks();
+    for claim in system.applications.values() {
+        for task in claim.own.after.iter().filter(|after| tasks.contains(&after.value)) {
+            graph.add_edge(nodes[claim.application.index()], nodes[task.value.index()], ());
         }
     }
     let mut ranks = vec![None; nodes.len()];

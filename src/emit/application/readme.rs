@@ -7,6 +7,8 @@ use crate::system::{Component, Id, Unit, register_name};
 #[derive(Serialize)]
 pub(in crate::emit) struct Deployed {
     name: String,
+    /// Whether it is a task that ends.
+    once: bool,
     instances: Vec<Instance>,
 }
 
@@ -32,6 +34,7 @@ impl Emitter<'_> {
     pub(in crate::emit) fn deployed(&self, component: Id<Component>, here: &[Id<Unit>]) -> Deployed {
         Deployed {
             name: self.system.components[component].name.value.clone(),
+            once: self.own_of(component).is_some_and(|own| own.once.is_some()),
             instances: here.iter().map(|unit| self.deployed_instance(*unit)).collect(),
         }
     }

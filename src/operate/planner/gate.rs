@@ -135,6 +135,7 @@ impl View<'_, '_> {
     /// Waits for those of some members that are not healthy.
     pub(super) fn await_health(&self, mut nodes: Vec<usize>) -> Option<Block> {
         nodes.retain(|node| !self.is_healthy(*node));
+        let nodes = self.or_awaited(nodes);
         let limit = nodes.iter().map(|node| self.wanted.nodes[*node].member.start_seconds).max()?;
         let hopeless = nodes.iter().find(|node| self.is_hopeless(**node)).copied();
         let wait = Wait {
@@ -151,8 +152,9 @@ impl View<'_, '_> {
     /// Whether no wait makes a member healthy. The planner has tried to start it.
     fn is_hopeless(&self, node: usize) -> bool {
         let has_ended = self.is_down(node) && !self.observed.members[node].is_restarting;
-        let has_launched =
-            !self.progress.nodes[node].is_started || self.observed.waited.iter().sum::<u64>() >= LAUNCH_SECONDS;
+        let has_launched = !self.progress.nodes[node].is_started
+            || self.runs_once(node)
+            || self.observed.waited.iter().sum::<u64>() >= LAUNCH_SECONDS;
         self.observed.is_crashing(node) || has_ended && has_launched
     }
 

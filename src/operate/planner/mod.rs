@@ -18,6 +18,7 @@ mod generations;
 mod merge;
 mod next;
 mod observed;
+mod once;
 mod overtake;
 mod preview;
 mod progress;

@@ -136,7 +136,8 @@ impl<'w> View<'_, 'w> {
         // A bad release stops at its first node, but a step that has begun may have replaced its container already.
         let is_release_good = self.awaited(Some(Awaited::Restarted)).is_empty();
         let is_free = |n: usize, step: &Step<'_>| {
-            step.task.any_order && is_release_good || self.progress.steps[n] == Stage::Begun
+            let is_due = step.starts.iter().all(|node| self.unended(*node).next().is_none());
+            is_due && (step.task.any_order && is_release_good || self.progress.steps[n] == Stage::Begun)
         };
         let found = rolling.find(|(n, step)| is_free(*n, step) && self.restarts_only(step, |node| self.is_down(node)));
         found.map(|(n, _)| self.work(n))
@@ -152,8 +153,8 @@ impl<'w> View<'_, 'w> {
         let step = &self.wanted.steps[head];
         // A hook stops no member, and one that waits may need it.
         let awaited = if step.task.kind == Kind::Prepare { Vec::new() } else { self.awaited(None) };
-        let Some(block) = self.await_health(awaited).or_else(|| self.await_executors(step)).or_else(|| self.gate(step))
-        else {
+        let block = self.await_health(awaited).or_else(|| self.await_ends(step));
+        let Some(block) = block.or_else(|| self.await_executors(step)).or_else(|| self.gate(step)) else {
             return Some(self.work(self.safer_first(step).unwrap_or(head)));
         };
         Some(self.unblocking(&block.wait).map_or_else(|| self.wait(block), |n| self.work(n)))
@@ -272,6 +273,7 @@ impl<'w> View<'_, 'w> {
         }
         // One that failed before may need later steps. The gates of its component wait for it.
         if task.kind == Kind::Restart
+            && !step.starts.iter().any(|node| self.runs_once(*node))
             && self.restarts_only(&self.wanted.step(Cow::Borrowed(&task)), |node| self.is_failing(node))
         {
             task.waits.clear();

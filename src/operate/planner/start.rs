@@ -31,6 +31,11 @@ impl<'w> View<'_, 'w> {
         if self.wanted.generation.is_none() && (state == State::Absent || progress.attempts > 0) {
             return false;
         }
+        // What runs once gets one try in a run, and none with the files that a step is about to replace.
+        let has_other_try = self.runs_once(node) && (progress.is_started || self.own_step(node).is_some());
+        if has_other_try || self.unended(node).next().is_some() {
+            return false;
+        }
         let is_restarting = self.observed.members[node].is_restarting;
         let Some((position, step)) = self.own_step(node) else {
             // `install` repairs more than systemd does.

@@ -38,6 +38,8 @@ pub struct Node<'a> {
     pub place: &'a Place,
     /// As the oldest generation that has it says.
     pub member: &'a Member,
+    /// As the target says, or else the newest generation that has it.
+    pub(super) newest: &'a Member,
     /// Its position in [`Wanted::components`].
     pub component: usize,
     /// Whether it has to be healthy at the end.
@@ -80,6 +82,8 @@ pub struct Wanted<'a> {
     pub nodes: Vec<Node<'a>>,
     /// The nodes of each component. A `register` container is alone.
     pub components: Vec<Vec<usize>>,
+    /// The nodes of each component that runs once, by its name.
+    pub(super) once: BTreeMap<&'a str, Vec<usize>>,
     /// In the order for a healthy cluster.
     pub steps: Vec<Step<'a>>,
     /// The generation that the run installs. `None`: it is maintenance, which the journal does not record.
@@ -184,20 +188,24 @@ impl<'a> Wanted<'a> {
     }
 
     fn of(generations: impl Iterator<Item = &'a Members>) -> Self {
-        let mut all: BTreeMap<&Place, &Member> = BTreeMap::new();
+        let mut all: BTreeMap<&Place, (&'a Member, &'a Member)> = BTreeMap::new();
         for (place, member) in generations.flatten() {
-            all.entry(place).or_insert(member);
+            all.entry(place).or_insert((member, member)).1 = member;
         }
         let (mut wanted, mut components) = (Self::default(), BTreeMap::new());
-        for (place, member) in all {
+        for (place, (member, newest)) in all {
             let count = components.len();
             let component =
                 *components.entry((&member.component, member.is_register.then_some(place))).or_insert(count);
             wanted.components.resize_with(components.len(), Vec::new);
             wanted.components[component].push(wanted.nodes.len());
+            if newest.runs_once {
+                wanted.once.entry(&newest.component).or_default().push(wanted.nodes.len());
+            }
             wanted.nodes.push(Node {
                 place,
                 member,
+                newest,
                 component,
                 is_wanted: false,
                 is_lost: false,
