@@ -85,6 +85,19 @@ impl Causes {
         for gap in gaps {
             add(all.0.entry(gap.part).or_default(), &Cause::gap(gap.cause.clone(), gap.at, gap.doubt));
         }
+        // The path of a client ends at the Sentinels, but it also needs the servers that they name.
+        for (client, id) in super::services::through_sentinels(system) {
+            let servers = &system.components[id];
+            let parts = servers.units.iter().copied().map(Part::Unit).chain([Part::Component(id)]);
+            let found = parts.filter_map(|part| all.0.get(&part)).flatten().filter(|of| of.concerns(Doubt::Survival));
+            let mut causes: Vec<_> = found.map(|of| Cause { doubt: Some(Doubt::Survival), ..of.clone() }).collect();
+            let text = format!("hacc does not follow the clients of Sentinels to `{}`", servers.name.value);
+            let at = servers.name.span;
+            causes.extend([Doubt::Data, Doubt::Downtime].map(|doubt| Cause::gap(text.clone(), at, doubt)));
+            for cause in &causes {
+                add(all.0.entry(Part::Unit(client)).or_default(), cause);
+            }
+        }
         all
     }
 

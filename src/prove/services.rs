@@ -1,9 +1,10 @@
 //! The failover of services and applications: what `failover` declares, who follows it, and what is unknown without it.
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::system::{
-    Component, Doubt, Form, ForwardClaim, Gap, Id, Needed, Part, PortProtocol, ProxyClaim, RoleClaim, System,
+    ApplicationClaim, Component, Doubt, Form, ForwardClaim, Gap, Id, Needed, Part, PortProtocol, ProxyClaim, RoleClaim,
+    System, Unit,
 };
 
 use super::Cause;
@@ -53,6 +54,10 @@ fn clients(system: &System) -> Vec<Gap> {
         claim.own.roles.iter().map(move |role| ((claim.application, role.port.value.as_str()), role))
     });
     let roles: FxHashMap<(Id<Component>, &str), &RoleClaim> = roles.collect();
+    let told: FxHashSet<(Id<Unit>, Id<Component>)> = through_sentinels(system).into_iter().collect();
+    let watched = watched(system);
+    let choosing: FxHashSet<Id<Component>> =
+        system.applications.values().filter(|of| chooses_primary(of)).map(|of| of.application).collect();
     let gap = |(id, forward): (Id<ForwardClaim>, &ForwardClaim)| {
         let port = &system.listens[forward.targets.first()?.listen];
         let service = system.units[port.unit].component;
@@ -65,7 +70,7 @@ fn clients(system: &System) -> Vec<Gap> {
         let (proxy, role) = (proxies.get(&id), roles.get(&(service, port.name.as_str())).filter(|role| role.checked));
         // With `single`, every healthy node passes the check.
         let follows = match (role.map(|role| has_primary || !role.single), proxy) {
-            _ if protocol == Some(PortProtocol::Sentinel) => false,
+            _ if protocol == Some(PortProtocol::Sentinel) => proxy.is_none() && watched.contains_key(&service),
             (Some(true), Some(proxy)) => {
                 if let Some(unused) = proxy.servers.iter().find(|server| !server.is_used()) {
                     let cause = "this server gets no connections, even when no other one passes the check of the role";
@@ -73,7 +78,10 @@ fn clients(system: &System) -> Vec<Gap> {
                 }
                 forward.elsewhere.is_empty()
             }
-            (Some(true), None) => false,
+            (Some(true), None) if protocol == Some(PortProtocol::Postgresql) => {
+                choosing.contains(&system.units[forward.unit].component)
+            }
+            (Some(true), None) => told.contains(&(forward.unit, service)),
             // Drivers of MongoDB find the primary themselves, but not through a proxy.
             (None, Some(_)) => !has_primary || protocol.is_some_and(PortProtocol::is_http),
             _ => true,
@@ -83,6 +91,62 @@ fn clients(system: &System) -> Vec<Gap> {
         (!follows).then(|| Gap::new(part, forward.to.span, cause()))
     };
     system.forwards.iter().filter_map(gap).collect()
+}
+
+/// Whether a variable makes the driver of PostgreSQL try all servers until it finds the primary.
+fn chooses_primary(claim: &ApplicationClaim) -> bool {
+    const OPTIONS: [&str; 5] = [
+        "targetsessionattrsreadwrite",
+        "targetsessionattrsprimary",
+        "targetsessionattributesreadwrite",
+        "targetsessionattributesprimary",
+        "targetservertypeprimary",
+    ];
+    claim.env.iter().filter_map(|(name, value)| Some(name.value.chars().chain(value.known()?.chars()))).any(|text| {
+        let letters: String = text.filter(char::is_ascii_alphabetic).map(|c| c.to_ascii_lowercase()).collect();
+        OPTIONS.iter().any(|option| letters.contains(option))
+    })
+}
+
+/// The component at the end of a forward to Sentinels.
+fn sentinels(system: &System, forward: &ForwardClaim) -> Option<Id<Component>> {
+    let port = &system.listens[forward.targets.first()?.listen];
+    (system.declared_protocol(port)?.value == PortProtocol::Sentinel).then(|| system.units[port.unit].component)
+}
+
+/// For Sentinels, the only service whose failover they decide, if it survives whatever they survive: it has its nodes
+/// on the same hosts, and needs no more of them.
+fn watched(system: &System) -> FxHashMap<Id<Component>, Id<Component>> {
+    let mut all: FxHashMap<Id<Component>, FxHashSet<Id<Component>>> = FxHashMap::default();
+    for forward in system.forwards.values().filter(|of| of.needed == Needed::Failover) {
+        if let Some(id) = sentinels(system, forward) {
+            all.entry(id).or_default().insert(system.units[forward.unit].component);
+        }
+    }
+    let own: FxHashMap<_, _> = system.applications.values().map(|of| (of.application, &of.own)).collect();
+    let hosts = |id: Id<Component>| {
+        let mut hosts: Vec<_> = system.components[id].units.iter().map(|unit| system.units[*unit].host).collect();
+        hosts.sort_unstable();
+        hosts
+    };
+    let alike = |(id, servers): (Id<Component>, FxHashSet<Id<Component>>)| {
+        let server = servers.iter().next().copied().filter(|_| servers.len() == 1)?;
+        let (theirs, its) = (own.get(&id)?, own.get(&server)?);
+        (its.failover.is_some() && its.needed() <= theirs.needed() && hosts(id) == hosts(server))
+            .then_some((id, server))
+    };
+    all.into_iter().filter_map(alike).collect()
+}
+
+/// Clients that ask Sentinels for the primary, each with the service that has it.
+pub(super) fn through_sentinels(system: &System) -> Vec<(Id<Unit>, Id<Component>)> {
+    let watched = std::cell::LazyCell::new(|| watched(system));
+    let clients = system.forwards.values().filter(|of| of.needed == Needed::Always && of.listen.is_none());
+    let found = clients.filter_map(|forward| {
+        let id = sentinels(system, forward).filter(|id| *id != system.units[forward.unit].component)?;
+        Some((forward.unit, *watched.get(&id)?))
+    });
+    found.collect()
 }
 
 /// The services that are Patroni with its default of one synchronous replica, whatever `needs=` says.

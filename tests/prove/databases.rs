@@ -161,13 +161,46 @@ fn pages_of_another_protocol_than_patronis_are_unknown() {
 fn clients_have_to_reach_whichever_node_takes_over() {
     let without = |piece, port| proxied(piece, port).replace("/sql\"", "/sql\" { server \"db3\" weight=0; }");
     let beside = proxied("patroni", "sql").replace("/sql\"", "/sql\" { server \"far\" \"10.9.0.1:5432\"; }");
+    let asking = with_client(&proxied("redis", "redis"), "db-sentinel/sentinel");
+    let direct = |piece, port: &str, more: &str| {
+        let text = with_client(&proxied(piece, port), &format!("db/{port}"));
+        text.replace("env \"STORE\"", &format!("env {more}; env \"STORE\""))
+    };
+    let own = |hosts: [&str; 3], more: &str| {
+        let [x, y, z] = hosts;
+        let services = format!(
+            r#"service "db" image="shop/db:1.0" needs=2 {{
+                attach "lan"; node "db1" on="{x}"; node "db2" on="{y}"; node "db3" on="{z}"; {more}
+                failover typical="5s" worst="9s" synchronous=#false
+                env "SENTINELS" to="db-sentinel/sentinel" needed="failover"
+            }}
+            service "db-sentinel" image="shop/db:1.0" needs=2 {{
+                attach "lan"; node "s1" on="a"; node "s2" on="b"; node "s3" on="c"
+                port "sentinel" 26379 protocol="sentinel"
+            }}"#
+        );
+        asking
+            .lines()
+            .map(|line| if line.starts_with("use ") { &services } else { line })
+            .collect::<Vec<_>>()
+            .join("\n")
+    };
     for (text, cause) in [
+        (asking.clone(), None),
+        (own(["a", "b", "c"], ""), None),
+        (own(["a", "a", "c"], ""), Some("failover of `db-sentinel`")),
+        (own(["a", "b", "c"], r#"env "ARGS" "--min-replicas-to-write 2""#), Some("min-replicas-to-write")),
+        (proxied("redis", "redis").replace("db/redis", "db-sentinel/sentinel"), Some("failover of `db-sentinel`")),
+        (direct("redis", "redis", r#""ASK" to="db-sentinel/sentinel""#), None),
+        (direct("redis", "redis", r#""A" "b""#), Some("follows a failover of `db`")),
+        (direct("patroni", "sql", r#""PGTARGETSESSIONATTRS" "read-write""#), None),
+        (direct("patroni", "sql", r#""OPTIONS" "targetServerType=primary""#), None),
+        (direct("patroni", "sql", r#""PGTARGETSESSIONATTRS" "any""#), Some("follows a failover of `db`")),
         (without("patroni", "sql"), Some("gets no connections")),
         (without("galera", "sql"), None),
         (beside, Some("follows a failover of `db`")),
         (proxied("mongodb", "mongo"), Some("follows a failover of `db`")),
         (with_client(&proxied("patroni", "sql"), "db/sql"), Some("follows a failover of `db`")),
-        (with_client(&proxied("redis", "redis"), "db-sentinel/sentinel"), Some("failover of `db-sentinel`")),
         (with_client(&proxied("galera", "sql"), "db/sql"), None),
     ] {
         let proof = answer(&written(&text), 1, None);
