@@ -100,14 +100,17 @@ impl<'a> Speakers<'a> {
         let lacks = |words: &[&str]| {
             member.map_or_else(|| self.service_lacks(unit, words), |member| member_lacks(member, words))
         };
-        // Only MariaDB and Percona have a setting for the header. A MySQL server speaks first, so no handshake can begin.
+        // Another program can speak the protocol of a database and accept both, as CockroachDB or a tunnel does.
+        let is_original = member.is_some() || self.database(unit).is_some() || lacks(&[]);
+        // Only MariaDB, Percona and mongos have a setting for the header. A MySQL server speaks first, so no handshake can begin.
         let refuses_proxy = match protocol {
             PortProtocol::Mysql | PortProtocol::Http | PortProtocol::Transfer | PortProtocol::Other => {
                 lacks(&["proxy-protocol", "proxy_protocol"])
             }
-            _ => true,
+            PortProtocol::Mongodb => lacks(&["loadbalancerport", "proxyport"]),
+            _ => is_original,
         };
-        let refuses_tls = protocol == PortProtocol::Mysql || lacks(&["tls", "ssl", "https", "cert"]);
+        let refuses_tls = protocol == PortProtocol::Mysql && is_original || lacks(&["tls", "ssl", "https", "cert"]);
         Some(Speech { protocol, is_certain: true, refuses_proxy, refuses_tls })
     }
 

@@ -53,6 +53,8 @@ fn the_image_or_the_port_shows_the_protocol_of_a_service() {
         ("mariadb:11.8.9", 3306, "", "send-proxy=#true", HEADER),
         ("mariadb:11.8.9", 3306, r#"command "--proxy-protocol-networks=*""#, "send-proxy=#true", "accepts the PROXY"),
         ("redis:8.2.11", 6379, r#"command "--tls-port" "6379""#, SEND_TLS, "begins with TLS"),
+        ("mongo:8.0.38", 27017, "", "send-proxy=#true", HEADER),
+        ("mongo:8.0.38", 27017, r#"command "--setParameter=loadBalancerPort=27017""#, "send-proxy=#true", "the PROXY"),
         ("shop/db:1.0", 5432, "", "mode=\"http\"", "unknown mode-mismatch"),
         ("shop/db:1.0", 5432, "", "send-proxy=#true", "accepts the PROXY"),
         ("shop/web:1.0", 8080, "", "send-proxy=#true", ""),
@@ -69,6 +71,23 @@ fn the_image_or_the_port_shows_the_protocol_of_a_service() {
             }}"#
         );
         (format!("{image} {more} {layer}"), outcome(&[("topo.kdl", &text)]), expected)
+    }));
+}
+
+#[test]
+fn another_program_with_the_protocol_of_a_database_may_accept_more() {
+    let cases = [("postgresql", "send-proxy=#true", "accepts the PROXY"), ("mysql", SEND_TLS, "begins with TLS")];
+    compare(cases.into_iter().map(|(protocol, layer, expected)| {
+        let text = format!(
+            r#"topology "shop"
+            host "vm" address="192.168.10.10"
+            service "db" image="shop/db:1.0" {{ port "in" 7000 protocol="{protocol}"; node "db1"; }}
+            haproxy "lb" version="3.2.26" {{
+                node "lb1" {{ publish "db" port=15000 bind="0.0.0.0"; }}
+                listen "db" port=15000 to="db/in" {layer}
+            }}"#
+        );
+        (protocol.to_owned(), outcome(&[("topo.kdl", &text)]), expected)
     }));
 }
 
