@@ -2,7 +2,7 @@ use std::net::IpAddr;
 
 use rustc_hash::FxHashMap;
 
-use crate::system::{Bind, ContainerClaim, Form, Id, ListenClaim, PortBinds, Program, System, Unit};
+use crate::system::{Bind, ContainerClaim, Id, ListenClaim, PortBinds, Program, System, Unit};
 use crate::values::{ANY_ADDRESS, LOOPBACK};
 
 /// The addresses of its host on which each port of a unit with host networking listens. On a bridge, a port listens on
@@ -29,12 +29,11 @@ pub(super) fn binds(system: &System) -> FxHashMap<Id<ListenClaim>, Vec<IpAddr>> 
             let name = if claim.tls && claim.port.is_written() { "" } else { &claim.name };
             let is_wide = containers.get(&claim.unit).is_some_and(|of| of.listens_on_all.known() == Some(&true))
                 && (program.info().is_client_port)(&claim.name);
-            let chosen = || match system.form {
-                Form::Topology if !is_wide => {
-                    declared.remove(&id).unwrap_or_else(|| addresses(program, name, lan, asked[id.index()]))
+            let chosen = || {
+                if is_wide || system.components[unit.component].defaults.listens_on_all {
+                    return vec![ANY_ADDRESS];
                 }
-                // The default of every program here.
-                _ => vec![ANY_ADDRESS],
+                declared.remove(&id).unwrap_or_else(|| addresses(program, name, lan, asked[id.index()]))
             };
             binds.insert(id, claim.bind.map_or_else(chosen, |ip| vec![ip.value]));
         }

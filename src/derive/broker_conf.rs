@@ -1,28 +1,14 @@
 //! The settings that decide the `rabbitmq.conf` of a cluster.
 
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
 
 use crate::releases::rabbitmq_has;
-use crate::schema::default;
 use crate::source::Spanned;
-use crate::system::{Component, Fact, Form, Id, Program, SettingClaim, System};
+use crate::system::{Component, Fact, Id, Program, SettingClaim, System};
 use crate::values::{PolicyValue, Version};
-
-/// The heartbeat in seconds that brokers propose to clients where the topology says nothing.
-static HEARTBEAT: LazyLock<i64> =
-    LazyLock::new(|| default::<u64>("rabbitmq", "heartbeat").map_or(0, |ms| i64::try_from(ms / 1_000).unwrap_or(0)));
-
-/// RabbitMQ's own heartbeat in seconds, since 3.5.5 (rabbitmq.com/docs/heartbeats).
-pub const OWN_HEARTBEAT: i64 = 60;
 
 /// RabbitMQ's own type of a queue whose client names none.
 pub const QUEUE_TYPE: &str = "classic";
-
-/// Seconds without a message from another broker, plus or minus a quarter, after which it counts as down. RabbitMQ's
-/// default is 60; a publisher waits that long for a confirm from a hung or disconnected broker (docs/operating/failures.md).
-/// Below 8, its manual warns of false alarms.
-pub const NET_TICKTIME: u64 = 20;
 
 /// The settings of a cluster of brokers, and what decides about those that the topology leaves open.
 #[derive(Clone, Debug)]
@@ -36,8 +22,6 @@ pub struct BrokerConf<'a> {
     settings: Vec<&'a SettingClaim>,
     /// Whether a policy mirrors queues: only classic ones can be mirrored.
     mirrors: bool,
-    /// Who decides about what is not set: hacc in a topology, RabbitMQ in its own files.
-    form: Form,
 }
 
 impl<'a> BrokerConf<'a> {
@@ -46,17 +30,7 @@ impl<'a> BrokerConf<'a> {
     pub fn all(system: &'a System) -> BTreeMap<Id<Component>, Self> {
         let brokers = system.components.iter().filter(|(_, component)| component.program == Program::Rabbitmq);
         let empty = |(id, component)| {
-            (
-                id,
-                Self {
-                    component,
-                    memory: None,
-                    plugins: Vec::new(),
-                    settings: Vec::new(),
-                    mirrors: false,
-                    form: system.form,
-                },
-            )
+            (id, Self { component, memory: None, plugins: Vec::new(), settings: Vec::new(), mirrors: false })
         };
         let mut all: BTreeMap<Id<Component>, Self> = brokers.map(empty).collect();
         for claim in system.settings.values() {
@@ -97,8 +71,15 @@ impl<'a> BrokerConf<'a> {
     /// The heartbeat in seconds that `heartbeat=` proposes to clients, or the default.
     #[must_use]
     pub fn heartbeat(&self) -> i64 {
-        let default = || if self.form == Form::Files { OWN_HEARTBEAT } else { *HEARTBEAT };
-        self.property("heartbeat").and_then(|claim| claim.value.value.whole()).unwrap_or_else(default)
+        let written = self.property("heartbeat").and_then(|claim| claim.value.value.whole());
+        written.or(self.component.defaults.heartbeat.known().copied()).unwrap_or_default()
+    }
+
+    /// `net_ticktime` in seconds.
+    #[must_use]
+    pub fn net_ticktime(&self) -> u64 {
+        let written = self.get("net_ticktime").and_then(|seconds| u64::try_from(seconds.value.whole()?).ok());
+        written.or(self.component.defaults.net_ticktime.known().copied()).unwrap_or_default()
     }
 
     /// The value of a key; the last one counts.
@@ -132,7 +113,7 @@ impl<'a> BrokerConf<'a> {
         {
             Some(PolicyValue::Text(word)) => Some(word),
             Some(_) => None,
-            None => (!self.mirrors && self.form == Form::Topology).then_some("quorum"),
+            None => self.component.defaults.queue_type.known().filter(|_| !self.mirrors).map(|kind| kind.word()),
         }
     }
 

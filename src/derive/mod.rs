@@ -24,7 +24,7 @@ use crate::system::{
     CookieClaim, Coverage, ForwardClaim, Host, Id, ListenClaim, PublishClaim, Segment, System, Unit, VrrpClaim,
 };
 
-pub use broker_conf::{BrokerConf, NET_TICKTIME, OWN_HEARTBEAT, QUEUE_TYPE};
+pub use broker_conf::{BrokerConf, QUEUE_TYPE};
 pub use names::Names;
 pub use ports::PortUse;
 pub use speech::{Speakers, Speech};

@@ -2,7 +2,7 @@ use std::net::IpAddr;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::system::{Form, Id, ListenClaim, PublishClaim, Segment, SegmentKind, System, Target, Unit};
+use crate::system::{Id, ListenClaim, PublishClaim, Segment, SegmentKind, System, Target, Unit};
 
 use super::{Route, Way};
 
@@ -85,7 +85,7 @@ impl<'a> Reach<'a> {
         if let Some((publish, ip, port)) = self.published.get(&to.listen) {
             return Way::Published { publish: *publish, ip: *ip, port: *port };
         }
-        if system.form == Form::Files && self.is_near(from, to) {
+        if !system.components[unit.component].has_all_addresses && self.is_near(from, to) {
             return Way::Near { port };
         }
         let first = || unit.addresses.first().and_then(|id| system.addresses[*id].ip.known());

@@ -88,6 +88,10 @@ pub struct Component {
     pub release: super::ReleaseClaim,
     /// Whether it has no other units, even if the [`Coverage`] is open.
     pub whole: bool,
+    /// Whether every address of its units is claimed. Files leave some to Docker, or to the machine.
+    pub has_all_addresses: bool,
+    /// What applies where no setting says otherwise.
+    pub defaults: super::program::Defaults,
     /// The declaration as a whole.
     pub span: Span,
 }

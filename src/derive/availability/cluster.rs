@@ -5,7 +5,7 @@ use std::ops::{Add, Div};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::releases::rabbitmq_has;
-use crate::system::{Component, Form, Id, Program, Segment, System, Unit};
+use crate::system::{Component, Id, Program, Segment, System, Unit};
 use crate::values::{PolicyValue, Version};
 
 /// How much clients get, in ascending order.
@@ -48,17 +48,6 @@ pub fn majority<N: From<u8> + Add<Output = N> + Div<Output = N>>(size: N) -> N {
 #[must_use]
 pub fn enough(size: usize) -> usize {
     if size == 2 { 1 } else { majority(size) }
-}
-
-/// hacc's default for `cluster_partition_handling`: a minority stops; of two brokers, the losing side of a partition
-/// restarts instead.
-#[must_use]
-pub const fn partition_handling(size: usize) -> Option<&'static str> {
-    match size {
-        0 | 1 => None,
-        2 => Some("autoheal"),
-        _ => Some("pause_minority"),
-    }
 }
 
 /// Whether `cluster_partition_handling` has an effect. With Khepri it has none: new clusters use that from 4.2 on, and upgraded ones as
@@ -116,9 +105,7 @@ impl<'a> Clusters<'a> {
             return Minority::Reads;
         }
         let written = self.written.get(&cluster).map(|value| value.line());
-        // RabbitMQ's own default is `ignore`.
-        let default = || partition_handling(component.units.len()).filter(|_| self.system.form == Form::Topology);
-        match written.as_deref().or_else(default) {
+        match written.as_deref().or(component.defaults.partition_handling.known().copied()) {
             Some("pause_minority" | "pause_if_all_down") => Minority::Pauses,
             _ => Minority::GoesOn,
         }
@@ -138,12 +125,10 @@ impl<'a> Clusters<'a> {
     }
 
     /// How much clients get while `left` of `size` members run and are connected. The membership check of brokers
-    /// refuses clients in a minority, except for [the remaining one of two](enough). Only brokers of a topology have this check.
+    /// refuses clients in a minority, except for [the remaining one of two](enough).
     #[must_use]
     pub fn serves(&self, component: Id<Component>, size: usize, left: usize) -> Served {
-        let is_checked = self.system.form == Form::Topology;
-        let is_refused =
-            is_checked && self.system.components[component].program == Program::Rabbitmq && left < enough(size);
+        let is_refused = self.system.components[component].defaults.has_membership_check && left < enough(size);
         if is_refused { Served::Nothing } else { self.gives(component, size, left) }
     }
 

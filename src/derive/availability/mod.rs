@@ -23,7 +23,7 @@ use crate::system::{
 
 use super::Derived;
 
-pub use cluster::{Clusters, Minority, Served, enough, heeds_partitions, majority, meeting, partition_handling};
+pub use cluster::{Clusters, Minority, Served, enough, heeds_partitions, majority, meeting};
 pub use election::Election;
 pub use failure::{Failure, Failures};
 pub use member::{Member, is_reversed, own_interface, preferred};

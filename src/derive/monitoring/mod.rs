@@ -10,7 +10,7 @@ use crate::source::{Span, Spanned};
 use crate::system::{Component, Id, ListenClaim, MonitoringClaim, Program, System, Unit, Unmonitored};
 
 use super::reach::Published;
-use super::{BrokerConf, NET_TICKTIME};
+use super::BrokerConf;
 
 pub use balancers::{Probe, all_servers_pass};
 pub use brokers::{Queue, RabbitmqView};
@@ -118,9 +118,8 @@ fn longest_failover(system: &System, confs: &BTreeMap<Id<Component>, BrokerConf<
     let elections = system.components.values().filter(|of| of.units.len() > 1);
     let elections = elections.filter_map(|of| Some((of.program.info().election_timeout?.1, of.name.span)));
     let brokers = confs.values().filter(|conf| conf.component.units.len() > 1).map(|conf| {
-        let written = conf.get("net_ticktime").and_then(|seconds| u64::try_from(seconds.value.whole()?).ok());
         // Erlang declares a peer down up to a quarter later.
-        (written.unwrap_or(NET_TICKTIME).saturating_mul(1_250), conf.component.name.span)
+        (conf.net_ticktime().saturating_mul(1_250), conf.component.name.span)
     });
     let longest: Option<(u64, Span)> = services.chain(vips).chain(elections).chain(brokers).max();
     longest.map(|(time, span)| Spanned::new(time, span))

@@ -3,10 +3,10 @@ use std::net::IpAddr;
 use rustc_hash::FxHashMap;
 use serde::Serialize;
 
-use crate::derive::{BrokerConf, NET_TICKTIME, availability};
+use crate::derive::{BrokerConf, availability};
 use crate::releases::rabbitmq_has;
 use crate::source::Spanned;
-use crate::system::{Id, QueueClaim, SettingClaim, Unit, secret_fact};
+use crate::system::{Id, Origin, QueueClaim, SettingClaim, Unit, secret_fact};
 use crate::values::{PolicyValue, QueueKind, Version};
 
 use super::super::Emitter;
@@ -140,7 +140,7 @@ impl Emitter<'_> {
             partition_handling: if own.below("cluster_partition_handling") {
                 None
             } else {
-                self.partition_handling(declared, version, size)
+                self.partition_handling(declared, version)
             },
             default_queue_type: declared
                 .default_queue_type()
@@ -176,7 +176,7 @@ impl Emitter<'_> {
                 .filter(|_| has("prometheus") && writes("prometheus.tcp.ip")),
             keepalive: writes("tcp_listen_options.keepalive"),
             heartbeat: writes("heartbeat").then(|| declared.heartbeat()),
-            net_ticktime: (has("net-ticktime-key") && size > 1 && writes("net_ticktime")).then_some(NET_TICKTIME),
+            net_ticktime: net_ticktime(declared).filter(|_| writes("net_ticktime")),
             memory: memory
                 .filter(|_| !own.below("vm_memory_high_watermark"))
                 .map(|bytes| Line::new("vm_memory_high_watermark.absolute", bytes.to_string())),
@@ -188,11 +188,11 @@ impl Emitter<'_> {
         }
     }
 
-    fn partition_handling(&mut self, declared: &BrokerConf<'_>, version: Version, size: usize) -> Option<String> {
+    fn partition_handling(&mut self, declared: &BrokerConf<'_>, version: Version) -> Option<String> {
         match declared.property("partition-handling") {
             Some(written) => Some(self.setting(written)),
             None if !rabbitmq_has("cluster-partition-handling", version) => None,
-            None => availability::partition_handling(size).map(str::to_owned),
+            None => declared.component.defaults.partition_handling.known().copied().map(str::to_owned),
         }
     }
 
@@ -206,7 +206,7 @@ impl Emitter<'_> {
         let has = |feature: &str| rabbitmq_has(feature, version);
         let own = Own::of(declared);
         let mut lines: Vec<(&str, Option<String>)> = vec![
-            ("cluster_partition_handling", self.partition_handling(declared, version, size)),
+            ("cluster_partition_handling", self.partition_handling(declared, version)),
             (
                 "default_queue_type",
                 declared.default_queue_type().filter(|_| has("default-queue-type")).map(str::to_owned),
@@ -224,11 +224,10 @@ impl Emitter<'_> {
                 Some(target.to_string()),
             ));
         }
-        let ticktime = has("net-ticktime-key") && size > 1;
         lines.extend([
             ("queue_leader_locator", has("queue-leader-locator").then(|| "balanced".to_owned())),
             ("heartbeat", Some(declared.heartbeat().to_string())),
-            ("net_ticktime", ticktime.then(|| NET_TICKTIME.to_string())),
+            ("net_ticktime", net_ticktime(declared).map(|seconds| seconds.to_string())),
         ]);
         for (property, key) in
             [("memory-watermark", "vm_memory_high_watermark.absolute"), ("disk-free-limit", "disk_free_limit.absolute")]
@@ -260,6 +259,12 @@ impl Emitter<'_> {
         let streams = held.is_some_and(|held| held.queues.iter().any(is_stream));
         if reconciles && !streams { availability::majority(size) } else { size }
     }
+}
+
+/// The `net_ticktime` that hacc has chosen, if any.
+fn net_ticktime(declared: &BrokerConf<'_>) -> Option<u64> {
+    let seconds = &declared.component.defaults.net_ticktime;
+    seconds.known().copied().filter(|_| seconds.origin != Origin::Default)
 }
 
 /// The queue type that is written to the vhosts, for releases that ignore their own `default_queue_type`: also the

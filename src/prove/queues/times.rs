@@ -1,10 +1,9 @@
 //! How long brokers and Consul servers need to replace a leader.
 
 use super::copies::Kind;
-use crate::derive::NET_TICKTIME;
 use crate::prove::times::Times;
 use crate::prove::{Downtime, Fault};
-use crate::system::{Component, Form, Id, Program};
+use crate::system::{Component, Id, Program};
 
 /// RabbitMQ asks the members of quorum queues this often whether they answer (`aten`, `poll_interval`); an election begins
 /// after another such time (`ra_server_proc.erl`, `long`).
@@ -21,9 +20,8 @@ impl Times<'_> {
         if component.units.len() < 2 {
             return Downtime::default();
         }
-        if let Some((own, default)) = component.program.info().election_timeout {
-            let timeout = if self.system.form == Form::Topology { own } else { default };
-            let timeout = self.queues.timers.get(&cluster).copied().unwrap_or(timeout);
+        if let Some(default) = component.defaults.election_timeout.known() {
+            let timeout = *self.queues.timers.get(&cluster).unwrap_or(default);
             return Downtime::between(timeout, 3 * timeout);
         }
         if component.program != Program::Rabbitmq {
@@ -48,7 +46,7 @@ impl Times<'_> {
 
     /// `net_ticktime` of a cluster in milliseconds.
     pub fn tick(&self, cluster: Id<Component>) -> u64 {
-        let own = || if self.system.form == Form::Topology { NET_TICKTIME * 1_000 } else { 60_000 };
-        self.queues.timers.get(&cluster).copied().unwrap_or_else(own)
+        let default = self.system.components[cluster].defaults.net_ticktime.known().map_or(0, |of| of * 1_000);
+        self.queues.timers.get(&cluster).copied().unwrap_or(default)
     }
 }

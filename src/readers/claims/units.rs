@@ -66,6 +66,8 @@ impl Builder<'_> {
                     networks: Vec::new(),
                     release,
                     whole: false,
+                    has_all_addresses: false,
+                    defaults: member.program.defaults(),
                     span: member.span,
                 })
             });

@@ -1,10 +1,12 @@
 //! The programs, and what code for all of them may ask about one. The answers are in `table`.
 
+mod defaults;
 mod table;
 
 use crate::releases::Stop;
 use crate::values::Version;
 
+pub use defaults::Defaults;
 pub use table::Program;
 
 /// What a program is for.

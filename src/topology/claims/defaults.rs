@@ -4,10 +4,11 @@
 use std::net::IpAddr;
 use std::sync::LazyLock;
 
+use crate::releases::rabbitmq_has;
 use crate::schema::{FromDefault, default, usual};
 use crate::source::{Span, Spanned};
-use crate::system::{CheckClaim, VrrpSettings};
-use crate::values::{Follow, Mode, NodeKind, Plain, Restart, TlsVersion, Verify};
+use crate::system::{CheckClaim, Component, Fact, Program, VrrpSettings};
+use crate::values::{Follow, Mode, NodeKind, Plain, QueueKind, Restart, TlsVersion, Verify};
 
 macro_rules! defaults {
     ($($(#[$doc:meta])* $name:ident: $type:ty = $path:literal $property:literal;)*) => {
@@ -44,6 +45,8 @@ defaults! {
     TLS_MINIMUM: TlsVersion = "haproxy/listen/tls" "minimum";
     /// Where a broker keeps its metadata.
     NODE_KIND: NodeKind = "rabbitmq/node" "kind";
+    /// Milliseconds of the heartbeat that brokers propose to clients.
+    HEARTBEAT: u64 = "rabbitmq" "heartbeat";
 
     /// HAProxy: milliseconds until a connection to a server is open.
     CONNECT: u64 = "haproxy/timeout" "connect";
@@ -184,4 +187,30 @@ fn what_keepalived_decides_itself_is_left_to_it() {
     let open = [&VRRP.unicast_ttl, &VRRP.vrid, &VRRP.prefix].map(crate::system::Fact::known);
     assert_eq!((open, VRRP.notify.known(), VRRP.instance.known()), ([None; 3], None, None));
     assert_eq!((CHECK.every.known(), CHECK.timeout.known(), TRACK.weight.known()), (Some(&1_000), None, Some(&0)));
+}
+
+/// `net_ticktime` in seconds. A publisher waits that long for a confirm from a hung or disconnected broker
+/// (docs/operating/failures.md). Below 8, RabbitMQ's manual warns of false alarms.
+const NET_TICKTIME: u64 = 20;
+
+/// Replaces the defaults of its program with what hacc writes into the files of a component with `size` nodes.
+pub(super) fn choose(component: &mut Component, size: usize) {
+    let (program, at, all) = (component.program, component.name.span, &mut component.defaults);
+    all.listens_on_all = false;
+    if let Some((timeout, _)) = program.info().election_timeout {
+        all.election_timeout = Fact::chosen(timeout, at);
+    }
+    if program != Program::Rabbitmq {
+        return;
+    }
+    all.heartbeat = Fact::chosen(i64::try_from(*HEARTBEAT / 1_000).unwrap_or(0), at);
+    all.queue_type = Fact::chosen(QueueKind::Quorum, at);
+    all.has_membership_check = true;
+    if size > 1 {
+        // A minority stops. Of two brokers, the losing side of a partition restarts instead.
+        all.partition_handling = Fact::chosen(if size == 2 { "autoheal" } else { "pause_minority" }, at);
+        if component.release.version.known().is_none_or(|version| rabbitmq_has("net-ticktime-key", *version)) {
+            all.net_ticktime = Fact::chosen(NET_TICKTIME, at);
+        }
+    }
 }

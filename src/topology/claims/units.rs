@@ -11,8 +11,8 @@ use crate::system::{
 use crate::topology::{self, Attach, Ref, Tls, Topology};
 use crate::values::{Version, is_outside};
 
-use super::Builder;
 use super::broker_ports::{self, BROKER_PORTS};
+use super::{Builder, defaults};
 
 /// A component, and what it runs.
 struct Declared<'a> {
@@ -80,8 +80,11 @@ impl<'a> Builder<'a> {
                 networks,
                 release,
                 whole: true,
+                has_all_addresses: true,
+                defaults: program.defaults(),
                 span: declared.span,
             });
+            defaults::choose(&mut self.system.components[component], declared.nodes.len());
             self.components.add(&declared.name, component);
             let host = declared.on.as_ref().map(|on| self.host(on));
             // Without errors, one of them exists: every node has a host.

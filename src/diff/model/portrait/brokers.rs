@@ -1,7 +1,6 @@
 use std::collections::BTreeMap;
 
 use crate::derive::BrokerConf;
-use crate::derive::availability::partition_handling;
 use crate::emit::limits;
 use crate::source::Span;
 use crate::system::{Component, Id, SettingClaim};
@@ -47,7 +46,7 @@ fn conf<'a>(thing: &mut Item<'a>, of: &BrokerConf<'a>) {
         PolicyValue::Text(word) => Some(word.as_str()),
         _ => None,
     });
-    if let Some(word) = handling.or(partition_handling(of.component.units.len())) {
+    if let Some(word) = handling.or(of.component.defaults.partition_handling.known().copied()) {
         let told = ("partition-handling".into(), FactValue::Text(word), place("partition-handling"));
         lines.insert("cluster_partition_handling", told);
     }

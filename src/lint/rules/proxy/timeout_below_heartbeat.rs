@@ -1,7 +1,7 @@
-use crate::derive::OWN_HEARTBEAT;
 use crate::lint::members::place;
 use crate::lint::proxies::{Hops, heartbeats, idle, is_amqp, only, proxies, time, written};
 use crate::lint::{Category, Check, Confidence, Context, Extent, Fix, Level, Proof, Rule, Sink};
+use crate::system::Program;
 use crate::values::Mode;
 
 /// A proxy that closes idle connections before the next heartbeat. Every half heartbeat, each side looks whether it has sent
@@ -37,8 +37,9 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             if let Some((beat, span)) = only(&heartbeats) {
                 (beat, (span, format!("a heartbeat of {beat}s")), false)
             } else {
-                let text = format!("the port of AMQP, with a heartbeat of {OWN_HEARTBEAT}s by default");
-                (OWN_HEARTBEAT.unsigned_abs(), (server.port.span(), text), false)
+                let own = Program::Rabbitmq.defaults().heartbeat.known().copied().unwrap_or_default();
+                let text = format!("the port of AMQP, with a heartbeat of {own}s by default");
+                (own.unsigned_abs(), (server.port.span(), text), false)
             }
         };
         let cut = idle <= beat.saturating_mul(500);

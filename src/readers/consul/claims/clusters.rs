@@ -87,6 +87,7 @@ impl<'f> Builder<'f> {
             units: units.clone(),
             networks: like.networks.clone(),
             release: like.release.clone(),
+            defaults: like.defaults.clone(),
             ..*like
         };
         let new = system.components.push(component);

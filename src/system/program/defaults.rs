@@ -1,0 +1,48 @@
+//! What applies to a component where none of its settings says otherwise.
+
+use super::Program;
+use crate::system::Fact;
+use crate::values::QueueKind;
+
+/// RabbitMQ's own heartbeat in seconds, since 3.5.5 (rabbitmq.com/docs/heartbeats).
+const OWN_HEARTBEAT: i64 = 60;
+
+/// Erlang's own `net_ticktime` in seconds.
+const OWN_NET_TICKTIME: u64 = 60;
+
+/// The values of a component's members that no setting names. Each front end writes them: hand-written files get
+/// those of the program, a topology what hacc writes into the files. A value of another program is absent.
+#[derive(Clone, Debug)]
+pub struct Defaults {
+    /// The heartbeat in seconds that brokers propose to clients.
+    pub heartbeat: Fact<i64>,
+    /// Seconds without a message from another broker, plus or minus a quarter, after which it counts as down.
+    pub net_ticktime: Fact<u64>,
+    /// The type of a queue whose client names none; absent: RabbitMQ's own.
+    pub queue_type: Fact<QueueKind>,
+    /// `cluster_partition_handling`; absent: RabbitMQ's own, `ignore`.
+    pub partition_handling: Fact<&'static str>,
+    /// Milliseconds after which a member starts an election of Raft.
+    pub election_timeout: Fact<u64>,
+    /// Whether each broker has the membership check, which refuses clients in a minority.
+    pub has_membership_check: bool,
+    /// Whether a port with host networking listens on all addresses, and not only on those that its clients need.
+    pub listens_on_all: bool,
+}
+
+impl Program {
+    /// Its own defaults.
+    #[must_use]
+    pub fn defaults(self) -> Defaults {
+        let is_broker = self == Self::Rabbitmq;
+        Defaults {
+            heartbeat: if is_broker { Fact::usual(OWN_HEARTBEAT) } else { Fact::absent() },
+            net_ticktime: if is_broker { Fact::usual(OWN_NET_TICKTIME) } else { Fact::absent() },
+            queue_type: Fact::absent(),
+            partition_handling: Fact::absent(),
+            election_timeout: self.info().election_timeout.map_or_else(Fact::absent, |(_, own)| Fact::usual(own)),
+            has_membership_check: false,
+            listens_on_all: true,
+        }
+    }
+}
