@@ -9,7 +9,7 @@ use crate::readers::Adopted;
 use crate::readers::folder::{Folder, Tree};
 use crate::readers::keepalived::{only_finds_haproxy, process_of};
 use crate::readers::machines::{Machines, Member};
-use crate::readers::rabbitmq::{plugins_of, queue_types};
+use crate::readers::rabbitmq::plugins_of;
 use crate::releases::newest;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Origin, PluginClaim, Program, ProxyClaim, ReleaseClaim, System, Value};
@@ -56,7 +56,7 @@ pub(super) fn adjust(adopted: &Adopted, system: &mut System) {
             }
         }
     }
-    defaults(&adopted.folder, system);
+    defaults(system);
     first_users(system);
     idle_times(system);
     for id in system.vrrps.iter().map(|(id, _)| id).collect::<Vec<_>>() {
@@ -83,7 +83,7 @@ pub(super) fn adjust(adopted: &Adopted, system: &mut System) {
 }
 
 /// Where hacc would choose something else than a program does by default, and clients would notice, the default is written.
-fn defaults(folder: &Folder, system: &mut System) {
+fn defaults(system: &mut System) {
     fn written<T: Clone>(fact: &mut Fact<T>, usual: T) {
         if matches!(fact.origin, Origin::Default) {
             *fact = Fact::written(fact.known().cloned().unwrap_or(usual), Span::NONE);
@@ -106,18 +106,14 @@ fn defaults(folder: &Folder, system: &mut System) {
     }
     let settings = system.settings.values().filter(|claim| claim.key.value == "default_queue_type");
     let chosen: FxHashSet<_> = settings.map(|claim| claim.cluster).collect();
-    let files =
-        folder.files.iter().filter_map(|file| if let Tree::Json(tree) = &file.tree { Some(tree.root()) } else { None });
-    let types: FxHashMap<&str, &str> = files.flat_map(queue_types).collect();
-    for id in
-        system.queues.iter().filter(|(_, queue)| !chosen.contains(&queue.cluster)).map(|(id, _)| id).collect::<Vec<_>>()
-    {
-        let usual = match types.get(system.vhosts[system.queues[id].vhost].name.value.as_str()).copied() {
-            Some("quorum") => QueueKind::Quorum,
-            Some("stream") => QueueKind::Stream,
-            _ => QueueKind::Classic,
-        };
-        written(&mut system.queues[id].kind, usual);
+    for id in system.queues.iter().map(|(id, _)| id).collect::<Vec<_>>() {
+        let queue = &mut system.queues[id];
+        // A `vhost` of a topology has no type for its queues.
+        if matches!(queue.kind.origin, Origin::Inferred { .. }) {
+            queue.kind.origin = Origin::Written(Span::NONE);
+        } else if !chosen.contains(&queue.cluster) {
+            written(&mut queue.kind, QueueKind::Classic);
+        }
     }
     // Docker ignores the published ports of a container with the network of its host.
     let all = std::mem::take(&mut system.publishes);

@@ -16,6 +16,8 @@ pub struct VhostClaim {
     pub cluster: Id<Component>,
     /// Its name.
     pub name: Spanned<String>,
+    /// The type of its queues whose client names none; absent: the cluster's default.
+    pub queue_type: Fact<QueueKind>,
     /// The whole declaration.
     pub span: Span,
 }
@@ -83,7 +85,7 @@ pub struct QueueClaim {
     pub vhost: Id<VhostClaim>,
     /// Its name.
     pub name: Spanned<String>,
-    /// Its type; absent: the cluster's default.
+    /// Its own type, or that of its virtual host; absent: the cluster's default.
     pub kind: Fact<QueueKind>,
     /// Whether it survives a restart of its broker.
     pub durable: Fact<bool>,

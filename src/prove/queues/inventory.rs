@@ -12,7 +12,7 @@ use crate::releases::Kinds;
 use crate::source::{Span, Spanned};
 use crate::system::{
     BrokerClaim, Component, Definitions, Doubt, Form, Gap, Id, ParameterClaim, Part, PolicyClaim, QueueClaim,
-    QueuePlace, SHOVEL, Segment, System, UPSTREAM, Unit, VHOST_METADATA,
+    QueuePlace, SHOVEL, Segment, System, UPSTREAM, Unit,
 };
 use crate::values::{NodeKind, QueueKind};
 
@@ -70,10 +70,10 @@ fn kind_of(word: &str) -> Option<Kinds> {
 
 impl<'a> Inventory<'a> {
     pub fn of(system: &'a System) -> Self {
-        let metadata = system.parameters.values().filter(|claim| claim.component.value == VHOST_METADATA);
-        let types = metadata.filter_map(|of| {
-            Some(((of.cluster, of.vhost.value.as_str()), kind_of(&of.get("default_queue_type")?.value.line())?))
-        });
+        let types = system
+            .vhosts
+            .values()
+            .filter_map(|of| Some(((of.cluster, of.name.value.as_str()), kind_of(of.queue_type.known()?.word())?)));
         let mut all = Self {
             system,
             policies: Policies::all(system),

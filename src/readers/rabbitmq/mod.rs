@@ -14,7 +14,7 @@ mod tests;
 mod unused;
 
 pub(super) use adapter::ADAPTER;
-pub use statements::{plugins_of, queue_types};
+pub use statements::plugins_of;
 
 /// The tree of a file in one of RabbitMQ's own syntaxes.
 enum Parsed {

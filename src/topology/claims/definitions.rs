@@ -14,7 +14,8 @@ impl Builder<'_> {
             self.user(user, cluster, None);
         }
         for vhost in &rabbitmq.vhosts {
-            let id = self.system.vhosts.push(VhostClaim { cluster, name: vhost.name.clone(), span: vhost.span });
+            let claim = VhostClaim { cluster, name: vhost.name.clone(), queue_type: Fact::absent(), span: vhost.span };
+            let id = self.system.vhosts.push(claim);
             for user in &vhost.users {
                 self.user(user, cluster, Some(id));
             }

@@ -45,6 +45,7 @@ pub(super) fn all(builder: &Builder<'_>, containers: &[Container<'_>]) -> Vec<(S
     let (system, owned): (_, FxHashSet<_>) = (&builder.system, owners.iter().map(|(at, _)| *at).collect());
     let objects = (system.policies.values().map(|of| (of.span, of.cluster)))
         .chain(system.queues.values().map(|of| (of.span, of.cluster)))
+        .chain(system.vhosts.values().filter_map(|of| Some((of.queue_type.stated()?.span(), of.cluster))))
         .chain(system.exchanges.values().map(|of| (of.span, of.cluster)))
         .chain(system.bindings.values().map(|of| (of.span, of.cluster)))
         .chain(system.parameters.values().map(|of| (of.span, of.cluster)))

@@ -38,8 +38,9 @@ impl<'f> Definer<'_, 'f> {
         let Some(command) = text(0) else { return };
         match (&*command.value, text(1)) {
             ("add_vhost", Some(name)) => {
-                self.default_queue_type(name.clone(), call.value(&["default-queue-type"]).cloned());
-                self.vhost(name, call.span);
+                let id = self.vhost(name, call.span);
+                let kind = call.value(&["default-queue-type"]);
+                self.default_queue_type(id, kind.map(|kind| queue_kind(&kind.value, kind.span)));
             }
             ("add_user", Some(name)) => self.user(name, text(2), Fact::absent(), call.span),
             ("set_user_tags", Some(name)) => {
@@ -157,7 +158,7 @@ impl<'f> Definer<'_, 'f> {
                     arguments: pairs().into_iter().filter(|(key, _)| key.value != "x-queue-type").collect(),
                     span: call.span,
                 };
-                self.builder.system.queues.push(claim);
+                self.queue(claim, Fact::absent());
             }
             "exchange" => {
                 let kind = text("type").map(|kind| Fact::written(kind.value, kind.span));

@@ -10,22 +10,24 @@ use crate::readers::json::Value as Json;
 use crate::source::{Span, Spanned};
 use crate::system::{
     BindingClaim, Component, ExchangeClaim, Fact, Id, OWN_APPLY_TO, Origin, ParameterClaim, PolicyClaim, QueueClaim,
-    UserClaim, VHOST_METADATA, Value, VhostClaim,
+    UserClaim, Value, VhostClaim,
 };
-use crate::values::{BindingTarget, Permission, PolicyValue, QueueKind};
+use crate::values::{BindingTarget, Permission, QueueKind};
 
 /// Adds the definitions of one cluster.
 pub(super) struct Definer<'b, 'f> {
     pub builder: &'b mut Builder<'f>,
     pub cluster: Id<Component>,
     vhosts: FxHashMap<String, Id<VhostClaim>>,
+    /// The declared queues, each with the `type` that an export has.
+    queues: Vec<(Id<QueueClaim>, Fact<QueueKind>)>,
     /// Whether a file with users is loaded.
     pub has_file: bool,
 }
 
 impl<'b, 'f> Definer<'b, 'f> {
     pub fn new(builder: &'b mut Builder<'f>, cluster: Id<Component>) -> Self {
-        Self { builder, cluster, vhosts: FxHashMap::default(), has_file: false }
+        Self { builder, cluster, vhosts: FxHashMap::default(), queues: Vec::new(), has_file: false }
     }
 
     /// The files that the brokers have, each once.
@@ -44,10 +46,10 @@ impl<'b, 'f> Definer<'b, 'f> {
     fn everything(&mut self, root: Json<'_>) {
         for vhost in root.each("vhosts") {
             if let Some(name) = vhost.get("name") {
-                self.vhost(Placement::Same.text(name), vhost.span());
+                let id = self.vhost(Placement::Same.text(name), vhost.span());
                 // RabbitMQ ignores the same key beside `metadata` (`add_vhost` in `rabbit_definitions.erl`).
                 let kind = vhost.get("metadata").and_then(|all| all.get("default_queue_type"));
-                self.default_queue_type(Placement::Same.text(name), kind.map(|kind| Placement::Same.text(kind)));
+                self.default_queue_type(id, kind.map(|kind| queue_kind(kind.text(), kind.span())));
             }
         }
         for user in root.each("users") {
@@ -83,27 +85,46 @@ impl<'b, 'f> Definer<'b, 'f> {
     pub fn vhost(&mut self, name: Spanned<String>, span: Span) -> Id<VhostClaim> {
         let cluster = self.cluster;
         let vhosts = &mut self.builder.system.vhosts;
-        *self.vhosts.entry(name.value.clone()).or_insert_with(|| vhosts.push(VhostClaim { cluster, name, span }))
+        let entry = self.vhosts.entry(name.value.clone());
+        *entry.or_insert_with(|| vhosts.push(VhostClaim { cluster, name, queue_type: Fact::absent(), span }))
     }
 
-    /// The default queue type of a virtual host, for a proof.
-    pub fn default_queue_type(&mut self, vhost: Spanned<String>, kind: Option<Spanned<String>>) {
+    /// The default queue type of a virtual host.
+    pub fn default_queue_type(&mut self, vhost: Id<VhostClaim>, kind: Option<Fact<QueueKind>>) {
+        let system = &mut self.builder.system;
         // Before 3.11, imported queues do not get it.
-        let version = self.builder.system.components[self.cluster].release.version.known();
-        let Some(kind) = kind.filter(|_| self.builder.is_proof && version.is_none_or(|of| of.at_least(3, 11, 0)))
-        else {
-            return;
-        };
-        let span = kind.span;
-        self.builder.system.parameters.push(ParameterClaim {
-            cluster: self.cluster,
-            name: vhost.clone(),
-            vhost,
-            component: Spanned::new(VHOST_METADATA.to_owned(), span),
-            definition: vec![(Spanned::new("default_queue_type".to_owned(), span), kind.map(PolicyValue::Text))],
-            link: None,
-            span,
-        });
+        let has_effect = system.components[self.cluster].release.version.known().is_none_or(|of| of.at_least(3, 11, 0));
+        if let Some(kind) = kind.filter(|kind| has_effect && kind.known().is_some()) {
+            system.vhosts[vhost].queue_type = kind;
+        }
+    }
+
+    /// Declares a queue. `exported`: its `type` in a file of definitions.
+    pub fn queue(&mut self, claim: QueueClaim, exported: Fact<QueueKind>) {
+        self.queues.push((self.builder.system.queues.push(claim), exported));
+    }
+
+    /// Gives queues without `x-queue-type` the type of their virtual host, when all of those are known.
+    /// `has_default`: whether a broker sets `default_queue_type`.
+    pub fn finish(self, has_default: bool) {
+        let system = &mut self.builder.system;
+        for (id, exported) in self.queues {
+            let queue = &mut system.queues[id];
+            if queue.kind.stated().is_some() {
+                continue;
+            }
+            // Only classic queues can be temporary (`augment_declare_args` in `rabbit_amqqueue.erl`).
+            let lasts = queue.durable.known() != Some(&false) && queue.auto_delete.known() != Some(&true);
+            let of_vhost = system.vhosts[queue.vhost].queue_type.stated().filter(|_| lasts);
+            let own = (!lasts || !has_default).then_some(&QueueKind::Classic);
+            // RabbitMQ ignores `type` (`add_queue_int` in `rabbit_definitions.erl`). If it is right, it shows an intention.
+            if exported.known().is_some() && exported.known() == of_vhost.map_or(own, Fact::known) {
+                queue.kind = exported;
+            } else if let Some(kind) = of_vhost {
+                let origin = Origin::Inferred { from: kind.span(), certain: true };
+                queue.kind = Fact { value: kind.value.clone(), origin };
+            }
+        }
     }
 
     /// The virtual host in which something is; it may be declared elsewhere, so it has no place of its own.
@@ -184,20 +205,18 @@ impl<'b, 'f> Definer<'b, 'f> {
     fn queue_of(&mut self, queue: Json<'_>) {
         let Some(name) = queue.get("name") else { return };
         let arguments = queue.get("arguments").map(|all| Placement::Same.pairs(all)).unwrap_or_default();
-        // An export has `type`, but an import ignores it.
-        let exported = queue.get("type").filter(|_| !self.builder.is_proof);
-        let kind = queue.get("arguments").and_then(|all| all.get("x-queue-type")).or(exported);
+        let typed = |kind: Option<Json<'_>>| kind.map_or_else(Fact::absent, |of| queue_kind(of.text(), of.span()));
         let claim = QueueClaim {
             cluster: self.cluster,
             vhost: self.inside(queue.get("vhost").and_then(Json::as_str)),
             name: Placement::Same.text(name),
-            kind: kind.map_or_else(Fact::absent, |kind| queue_kind(kind.text(), kind.span())),
+            kind: typed(queue.get("arguments").and_then(|all| all.get("x-queue-type"))),
             durable: flag(queue, "durable", true),
             auto_delete: flag(queue, "auto_delete", false),
             arguments: arguments.into_iter().filter(|(key, _)| key.value != "x-queue-type").collect(),
             span: queue.span(),
         };
-        self.builder.system.queues.push(claim);
+        self.queue(claim, typed(queue.get("type")));
     }
 
     fn exchange_of(&mut self, exchange: Json<'_>) {

@@ -105,6 +105,7 @@ impl<'f> Builder<'f> {
             definer.files(brokers, &cluster);
             definer.scripts(calls(&cluster));
             definer.variables(brokers, &cluster);
+            definer.finish(cluster.iter().any(|number| brokers.all[*number].line("default_queue_type").is_some()));
         }
         self.joins(brokers);
         self.logins(brokers, &closed);

@@ -166,11 +166,9 @@ fn setting(key: &str, value: &str, at: Span, sheet: &mut Sheet) {
 }
 
 /// The virtual hosts of a file of definitions that have a type for their queues, each with that type.
-#[must_use]
-pub fn queue_types(root: Json<'_>) -> FxHashMap<&str, &str> {
-    const KEY: &str = "default_queue_type";
+fn queue_types(root: Json<'_>) -> FxHashMap<&str, &str> {
     let types = root.each("vhosts").filter_map(|vhost| {
-        let kind = vhost.get(KEY).or_else(|| vhost.get("metadata")?.get(KEY))?;
+        let kind = vhost.get("metadata")?.get("default_queue_type")?;
         Some((vhost.get("name")?.text(), kind.text()))
     });
     types.collect()
