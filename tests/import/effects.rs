@@ -80,6 +80,18 @@ fn a_container_without_a_policy_does_not_restart() {
 }
 
 #[test]
+fn a_service_waits_for_what_it_waited_for() {
+    let db = job("restart: always, healthcheck: { test: [CMD, ready] }");
+    let user = |how: &str| {
+        format!("{db}  shop: {{ image: \"shop/web:1.0.0\", restart: always, depends_on: {{ job: {{ {how} }} }} }}\n")
+    };
+    whole(&[("compose.yml", &user("condition: service_healthy"))], &["condition: \"service_healthy\""]);
+    whole(&[("compose.yml", &user("condition: service_healthy, required: false"))], &["required: false"]);
+    let text = whole(&[("compose.yml", &user("condition: service_started"))], &["after \"job\""]);
+    assert!(!text.contains("depends_on"), "{text}");
+}
+
+#[test]
 fn a_new_image_for_a_task_is_no_outage() {
     for (once, is_outage) in [("once=#true", false), ("restart=\"no\"", true)] {
         let dir = crate::common::scratch();

@@ -259,9 +259,18 @@ impl<'a> Reader<'a> {
         for on in &service.depends_on {
             let name = self.services.get(&(p, on.service.written())).map(|unit| self.of.names[*unit].as_str());
             let key = format!("after {}", name.unwrap_or_default());
-            let ends = on.condition.as_ref().is_some_and(|of| of.masked() == "service_completed_successfully");
-            let statement =
-                sheet.add(on.service.span, Concern::Container, format!("{key}{}", if ends { " ends" } else { "" }));
+            let until = match on.condition.as_ref().map(Text::masked) {
+                Some("service_completed_successfully") => " ends",
+                Some("service_healthy") => {
+                    // That includes the wait for its start.
+                    sheet.give(key.clone());
+                    " is healthy"
+                }
+                _ => "",
+            };
+            let is_optional = !until.is_empty() && on.required.as_ref().is_some_and(|of| of.value == Some(false));
+            let or_fails = if is_optional { " or fails" } else { "" };
+            let statement = sheet.add(on.service.span, Concern::Container, format!("{key}{until}{or_fails}"));
             statement.said(format!("depends_on: {}", on.service.written()));
         }
         service.stop_signal.iter().for_each(|text| plain(text, "stop_signal", Concern::Setting, sheet));
