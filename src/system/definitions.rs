@@ -154,9 +154,6 @@ pub const SHOVEL: &str = "shovel";
 /// The component of the parameter of a federation's upstream.
 pub const UPSTREAM: &str = "federation-upstream";
 
-/// The component of a parameter with the metadata of its virtual host. Only the claims for a proof have it.
-pub const VHOST_METADATA: &str = "vhost-metadata";
-
 /// The set of all upstreams of a virtual host.
 pub const ALL_UPSTREAMS: &str = "all";
 

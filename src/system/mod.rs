@@ -55,7 +55,7 @@ pub use database::{
 };
 pub use definitions::{
     ALL_UPSTREAMS, BindingClaim, Definitions, ExchangeClaim, LinkClaim, OWN_APPLY_TO, ParameterClaim, PluginClaim,
-    PolicyClaim, QueueClaim, QueuePlace, SHOVEL, UPSTREAM, UserClaim, VHOST_METADATA, VhostClaim,
+    PolicyClaim, QueueClaim, QueuePlace, SHOVEL, UPSTREAM, UserClaim, VhostClaim,
 };
 pub use expect::ExpectClaim;
 pub use fact::{Fact, Origin, Value};
@@ -75,7 +75,7 @@ pub use operations::{
 };
 pub use own::{Failover, FilesClaim, HealthClaim, Hooks, OwnClaim, PortBinds, RoleClaim, Told};
 pub use problem::{Happens, ProblemClaim};
-pub use program::{Bind, Package, Program, ProgramInfo, Role};
+pub use program::{Bind, Defaults, Package, Program, ProgramInfo, Role};
 pub use proxy::{
     AskClaim, Avoids, OWN_FALL, OWN_INTER, OWN_RISE, ProbeClaim, ProcessClaim, ProxyClaim, ServerClaim, ServerState,
     StatsClaim, StepClaim, TimeoutClaims, USUAL_WEIGHT,
@@ -103,7 +103,7 @@ use std::sync::Arc;
 use crate::source::{Span, Spanned};
 use crate::values::TlsFiles;
 
-/// How a cluster was described. It decides the words of findings, never what is found.
+/// How a cluster was described. It selects rules, words and fixes. Values that follow from it are [`Defaults`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
     /// As a topology of hacc.

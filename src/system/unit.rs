@@ -91,7 +91,7 @@ pub struct Component {
     /// Whether every address of its units is claimed. Files leave some to Docker, or to the machine.
     pub has_all_addresses: bool,
     /// What applies where no setting says otherwise.
-    pub defaults: super::program::Defaults,
+    pub defaults: super::Defaults,
     /// The declaration as a whole.
     pub span: Span,
 }

@@ -51,19 +51,30 @@ use servers::Wanted;
 /// The system that the files of a folder describe.
 #[must_use]
 pub fn build(folder: &Folder, machines: &Machines) -> System {
-    claims(Builder::new(folder, machines)).system
+    for_rules(Builder::new(folder, machines))
 }
 
 /// The same for an import, which needs every way from a port to servers, and takes the word of a proxy that its servers listen.
 #[must_use]
 pub fn build_whole(folder: &Folder, machines: &Machines) -> System {
-    claims(Builder { whole: true, ..Builder::new(folder, machines) }).system
+    for_rules(Builder { whole: true, ..Builder::new(folder, machines) })
 }
 
 /// The same for a proof, which assumes the best of what the files leave open, and lists it in [`System::gaps`].
 #[must_use]
 pub fn build_for_proof(folder: &Folder, machines: &Machines, guesses: &[Guess]) -> System {
-    let mut builder = claims(Builder { is_proof: true, ..Builder::new(folder, machines) });
+    let mut builder = Builder::new(folder, machines);
+    let mut passes = builder.place(|pass, member| pass.cluster_of(member).or_else(|| pass.serves_with(member)));
+    builder.members(&mut passes, |pass, builder, member, unit| pass.model(builder, member, unit));
+    builder.finish(&mut passes, |pass, builder| pass.assume(builder));
+    builder.served();
+    // A proof finds the servers again when it is known which ports are closed.
+    let wanted = builder.wanted.clone();
+    builder.connect(&passes);
+    builder.wanted = wanted;
+    for pass in &mut passes {
+        pass.prove(&mut builder);
+    }
     proof::add(&mut builder, guesses);
     builder.system
 }
@@ -73,49 +84,78 @@ pub(super) fn runtimes(folder: &Folder) -> Vec<Vec<std::rc::Rc<runtime::Runtime<
     runtime::all(folder)
 }
 
-fn claims(mut builder: Builder<'_>) -> Builder<'_> {
-    let (folder, machines) = (builder.folder, builder.machines);
-    let mut passes: Vec<_> = Adapter::sidecars_first().map(|of| (of.claims)(folder, machines)).collect();
-    for pass in &mut passes {
-        pass.prepare(&builder);
-    }
-    builder.hosts();
-    builder.units(&passes);
-    builder.networks();
-    builder.addresses();
-    // The passes need the names of containers. Ports are added when they are known.
-    builder.names = Names::of(&builder);
-    for (member, unit) in machines.members.iter().zip(builder.units.clone()) {
-        for pass in &mut passes {
-            pass.member(&mut builder, member, unit);
-        }
-    }
-    builder.shells();
-    builder.commands();
-    builder.own();
-    // Sidecars end last, when all about the programs beside them is known.
-    for pass in passes.iter_mut().rev() {
-        pass.finish(&mut builder);
-    }
-    builder.containers();
-    builder.services();
-    if !builder.is_proof {
-        builder.docker();
-    }
+fn for_rules(mut builder: Builder<'_>) -> System {
+    let mut passes = builder.place(|pass, member| pass.cluster_of(member));
+    builder.members(&mut passes, |pass, builder, member, unit| pass.describe(builder, member, unit));
+    builder.finish(&mut passes, |pass, builder| pass.check(builder));
+    builder.docker();
     builder.served();
-    builder.servers();
-    builder.resolve(&passes);
-    builder.problems(&passes);
-    if builder.is_proof {
+    builder.connect(&passes);
+    builder.system
+}
+
+/// The stages that rules, imports and proofs share. None of them knows who asks.
+impl<'f> Builder<'f> {
+    /// Hosts, units and networks. `first_of`: the first member in the component of this one, if a pass decides that.
+    fn place(
+        &mut self,
+        first_of: impl Fn(&dyn ClaimPass<'f>, usize) -> Option<usize>,
+    ) -> Vec<Box<dyn ClaimPass<'f> + 'f>> {
+        let mut passes: Vec<_> = Adapter::sidecars_first().map(|of| (of.claims)(self.folder, self.machines)).collect();
         for pass in &mut passes {
-            pass.prove(&mut builder);
+            pass.prepare(self);
         }
+        self.hosts();
+        self.units(|member| passes.iter().find_map(|pass| first_of(&**pass, member)));
+        self.networks();
+        self.addresses();
+        // The passes need the names of containers. Ports are added when they are known.
+        self.names = Names::of(self);
+        passes
     }
-    builder.system.allows.clone_from(&folder.allows);
-    builder
+
+    /// The claims of each member. `then` follows each pass.
+    fn members(
+        &mut self,
+        passes: &mut Passes<'f>,
+        then: impl Fn(&mut dyn ClaimPass<'f>, &mut Self, &'f Member, Id<Unit>),
+    ) {
+        let machines = self.machines;
+        for (member, unit) in machines.members.iter().zip(self.units.clone()) {
+            for pass in &mut *passes {
+                pass.member(self, member, unit);
+                then(&mut **pass, self, member, unit);
+            }
+        }
+        self.shells();
+        self.commands();
+        self.own();
+    }
+
+    /// The claims that need all members. `then` follows each pass.
+    fn finish(&mut self, passes: &mut Passes<'f>, then: impl Fn(&mut dyn ClaimPass<'f>, &mut Self)) {
+        // Sidecars end last, when all about the programs beside them is known.
+        for pass in passes.iter_mut().rev() {
+            pass.finish(self);
+            then(&mut **pass, self);
+        }
+        self.containers();
+        self.services();
+    }
+
+    /// Where connections lead, when all ports are known.
+    fn connect(&mut self, passes: &Passes<'f>) {
+        self.servers();
+        self.resolve(passes);
+        self.problems(passes);
+        self.system.allows.clone_from(&self.folder.allows);
+    }
 }
 
 /// One program's pass over a folder, with its own state. The methods are called in this order.
+///
+/// `member` and `finish` write the facts, which are the same for every command. Rules and imports then call `describe` and
+/// `check`. A proof calls `model`, `assume` and `prove`: only these may assume anything.
 pub(super) trait ClaimPass<'f> {
     /// Reads what it needs of the containers. There are no units yet.
     fn prepare(&mut self, _builder: &Builder<'f>) {}
@@ -125,11 +165,28 @@ pub(super) trait ClaimPass<'f> {
         None
     }
 
+    /// For a proof: the first member that has the same data as this one, whatever their images are.
+    fn serves_with(&self, _member: usize) -> Option<usize> {
+        None
+    }
+
     /// Adds the claims of one member. It is called for the members of all programs.
     fn member(&mut self, _builder: &mut Builder<'f>, _member: &'f Member, _unit: Id<Unit>) {}
 
+    /// For rules: what the statements of one member say, and their mistakes.
+    fn describe(&mut self, _builder: &mut Builder<'f>, _member: &'f Member, _unit: Id<Unit>) {}
+
+    /// For a proof: what one member does with a connection or a failure, with a gap for each statement that is not modelled.
+    fn model(&mut self, _builder: &mut Builder<'f>, _member: &'f Member, _unit: Id<Unit>) {}
+
     /// Adds the claims that need all members.
     fn finish(&mut self, _builder: &mut Builder<'f>) {}
+
+    /// For rules: the mistakes that show between members.
+    fn check(&mut self, _builder: &mut Builder<'f>) {}
+
+    /// For a proof: what it assumes of the clusters, and their gaps.
+    fn assume(&mut self, _builder: &mut Builder<'f>) {}
 
     /// For each destination, the member of this program that certainly does not listen there.
     fn closed_ports(&self, _: &Builder<'f>, _: &Ports, _: &[Destination]) -> Vec<Option<Closed>> {
@@ -156,8 +213,6 @@ pub(super) struct Builder<'f> {
     pub system: System,
     /// Whether the claims are for an import.
     pub whole: bool,
-    /// Whether they are for a proof.
-    pub is_proof: bool,
     /// The hosts of the machines, in their order.
     hosts: Vec<Id<Host>>,
     /// The units of the members, in their order.
@@ -212,7 +267,6 @@ impl<'f> Builder<'f> {
             machines,
             system,
             whole: false,
-            is_proof: false,
             hosts: Vec::new(),
             units: Vec::new(),
             runtimes: runtime::all(folder),

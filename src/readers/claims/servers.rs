@@ -45,9 +45,7 @@ impl Builder<'_> {
     /// Finds the members that are meant, after all ports are known. Of servers that are not found, only the address is known: rules
     /// conclude from it alone.
     pub(super) fn servers(&mut self) {
-        // A proof finds them again when it is known which ports are closed.
-        let wanted = if self.is_proof { self.wanted.clone() } else { std::mem::take(&mut self.wanted) };
-        for Wanted { forward, proxy, servers } in wanted {
+        for Wanted { forward, proxy, servers } in std::mem::take(&mut self.wanted) {
             let from = self.system.forwards[forward].unit;
             let (mut known, mut others, mut rest) = (Vec::new(), Vec::new(), Vec::new());
             for server in servers {

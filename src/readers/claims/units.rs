@@ -2,8 +2,8 @@
 
 use rustc_hash::FxHashMap;
 
+use super::Builder;
 use super::networks::fact;
-use super::{Builder, Passes};
 use crate::readers::compose::Service;
 use crate::readers::machines::{Member, stem};
 use crate::releases::{Published, newest, published};
@@ -42,13 +42,13 @@ impl Builder<'_> {
 
     /// Members with one program, one image and one role are a component: such as a pair of balancers.
     /// A program whose files prove its clusters decides itself.
-    pub(super) fn units(&mut self, passes: &Passes<'_>) {
+    pub(super) fn units(&mut self, first_of: impl Fn(usize) -> Option<usize>) {
         let mut roles: FxHashMap<Role, Id<Component>> = FxHashMap::default();
         for (number, member) in self.machines.members.iter().enumerate() {
             let service = member.service_in(self.folder);
             let release = release(member, service);
             let row = self.machines.machines[member.machine].row;
-            let role = if let Some(first) = passes.iter().find_map(|pass| pass.cluster_of(number)) {
+            let role = if let Some(first) = first_of(number) {
                 Role::Cluster(first)
             } else {
                 Role::Other {

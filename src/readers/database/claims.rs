@@ -52,13 +52,11 @@ pub(super) struct Pass {
     secrets: Vec<Span>,
     /// For each member of a cluster, the first one with the same program.
     components: FxHashMap<usize, usize>,
-    is_proof: bool,
 }
 
 impl<'f> ClaimPass<'f> for Pass {
     fn prepare(&mut self, builder: &Builder<'f>) {
         let folder = builder.folder;
-        self.is_proof = builder.is_proof;
         let members = builder.machines.members.iter().enumerate();
         for (number, member) in members.filter(|(_, of)| !builder.whole && of.program == Program::Application) {
             let found = match builder.runtime(member) {
@@ -80,9 +78,9 @@ impl<'f> ClaimPass<'f> for Pass {
         }
     }
 
-    fn cluster_of(&self, member: usize) -> Option<usize> {
-        // Rules about images need one component for each image.
-        self.components.get(&member).copied().filter(|_| self.is_proof)
+    // Not `cluster_of`: rules about images need one component for each image.
+    fn serves_with(&self, member: usize) -> Option<usize> {
+        self.components.get(&member).copied()
     }
 
     fn finish(&mut self, builder: &mut Builder<'f>) {

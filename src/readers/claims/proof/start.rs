@@ -82,7 +82,9 @@ pub(super) fn add<'f>(builder: &mut Builder<'f>, containers: &[Container<'f>]) {
 /// Published ports on which a broker or a registry does not listen. Those of proxies have a gap already.
 fn closed_ports(Builder { system, .. }: &mut Builder<'_>) {
     let closed = system.lines.values().filter_map(|line| match line.effect {
-        Effect::PublishedClosed { port, .. } if !system.program(line.unit).is_proxy() => Some((line.unit, port)),
+        Effect::PublishedClosed { port, is_declared: false, .. } if !system.program(line.unit).is_proxy() => {
+            Some((line.unit, port))
+        }
         _ => None,
     });
     let closed: FxHashSet<_> = closed.collect();

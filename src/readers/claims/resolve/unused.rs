@@ -67,7 +67,7 @@ pub(super) fn ports(builder: &Builder<'_>, listeners: &Listeners<'_, '_>) -> Vec
                 others,
             });
         }
-        let is_own = program == Program::Application && container.has_unknown && !builder.is_proof;
+        let is_own = program == Program::Application && container.has_unknown;
         lines.extend(published.iter().filter(|_| is_own).filter_map(|(port, claim)| {
             let effect = Effect::PublishedClosed { port: *port, is_spare: false, is_declared: true };
             Some(LineClaim { unit, effect, at: claim.span, others: container.instead_of(*port)?.to_vec() })
@@ -155,8 +155,8 @@ pub(super) fn servers(builder: &Builder<'_>, listeners: &Listeners<'_, '_>) -> V
 /// Servers of HAProxy that stand alone for a service with several containers. nginx uses all addresses of a name.
 pub(super) fn replicas(builder: &Builder<'_>) -> Vec<LineClaim> {
     let (system, folder) = (&builder.system, builder.folder);
-    // These claims have one server for a `server-template`.
-    if builder.whole || builder.is_proof {
+    // An import has one server for a `server-template`. So has a proof, which does not read this effect.
+    if builder.whole {
         return Vec::new();
     }
     let mut pools: BTreeMap<_, Vec<Span>> = BTreeMap::new();

@@ -16,7 +16,7 @@ mod start;
 use std::net::IpAddr;
 use std::rc::Rc;
 
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::readers::claims::runtime::Runtime;
 use crate::readers::claims::{Builder, ClaimPass};
@@ -42,6 +42,8 @@ const PORTS: [(&str, &str, &str, i64, &str, Transport); 6] = [
 #[derive(Default)]
 pub(super) struct Pass<'f> {
     nodes: Vec<Node<'f>>,
+    /// The numbers of the nodes that join each other.
+    groups: Vec<Vec<usize>>,
     /// The places and messages of problems: several agents can have one file.
     reported: FxHashSet<(Option<Span>, String)>,
 }
@@ -83,16 +85,28 @@ impl<'f> ClaimPass<'f> for Pass<'f> {
     }
 
     fn finish(&mut self, builder: &mut Builder<'f>) {
-        if builder.is_proof {
-            let groups = builder.consul_clusters(&self.nodes);
-            builder.prove_consul(&groups);
-        } else if !self.nodes.is_empty() {
-            let groups = builder.consul_clusters(&self.nodes);
+        let numbers: FxHashMap<_, _> = self.nodes.iter().enumerate().map(|(n, node)| (node.unit, n)).collect();
+        let groups = builder.consul_clusters(&self.nodes);
+        self.groups = groups.iter().map(|group| group.iter().map(|node| numbers[&node.unit]).collect()).collect();
+        builder.keys();
+    }
+
+    fn check(&mut self, builder: &mut Builder<'f>) {
+        if !self.nodes.is_empty() {
             builder.consul_addresses(&self.nodes);
             builder.consul_services(&self.nodes);
-            builder.consul_formation(&groups);
+            builder.consul_formation(&self.groups());
         }
-        builder.keys();
+    }
+
+    fn assume(&mut self, builder: &mut Builder<'f>) {
+        builder.prove_consul(&self.groups());
+    }
+}
+
+impl<'f> Pass<'f> {
+    fn groups(&self) -> Vec<Vec<&Node<'f>>> {
+        self.groups.iter().map(|group| group.iter().map(|n| &self.nodes[*n]).collect()).collect()
     }
 }
 

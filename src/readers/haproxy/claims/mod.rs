@@ -45,6 +45,7 @@ pub(super) use web::{is_stock_page, names, paths, tests, to_https};
 
 use crate::diagnostic::Diagnostic;
 use crate::readers::claims::closed::{Closed, Destination, Ports};
+use crate::readers::claims::runtime::Runtime;
 use crate::readers::claims::{Builder, ClaimPass};
 use crate::readers::haproxy::grammar::is_placeholder;
 use crate::readers::haproxy::{File, Word};
@@ -53,8 +54,25 @@ use crate::readers::problems::NO_LINE_FEED;
 use crate::system::{Consequence, Endpoint, Fact, Happens, Id, LineClaim, ProcessClaim, TimeoutClaims, Unit};
 
 impl<'f> ClaimPass<'f> for Releases {
-    fn member(&mut self, builder: &mut Builder<'f>, member: &'f Member, unit: Id<Unit>) {
+    fn member(&mut self, builder: &mut Builder<'f>, member: &'f Member, _: Id<Unit>) {
+        let files = configurations(member, builder.haproxy_files(member));
+        for file in files.iter().filter(|files| !has_template(files)).flatten() {
+            builder.haproxy_passwords(file);
+        }
+    }
+
+    fn describe(&mut self, builder: &mut Builder<'f>, member: &'f Member, unit: Id<Unit>) {
         builder.haproxy(member, unit, self);
+    }
+
+    fn model(&mut self, builder: &mut Builder<'f>, member: &'f Member, unit: Id<Unit>) {
+        let (files, runtime) = (builder.haproxy_files(member), builder.runtime(member));
+        builder.haproxy_templates(unit, &files);
+        for files in configurations(member, files).iter().filter(|files| !has_template(files)) {
+            let mut config = Config::read(files, true);
+            let is_all = builder.haproxy_start(unit, &mut config, runtime.as_deref());
+            builder.haproxy_proof(unit, &config, runtime.as_deref(), is_all);
+        }
     }
 
     fn closed_ports(&self, builder: &Builder<'f>, ports: &Ports, to: &[Destination]) -> Vec<Option<Closed>> {
@@ -70,31 +88,39 @@ impl<'f> ClaimPass<'f> for Releases {
     }
 }
 
+/// Nothing is concluded from the lines of a template.
+fn has_template(files: &[&File]) -> bool {
+    files.iter().any(|file| is_template(file))
+}
+
 impl<'f> Builder<'f> {
+    fn haproxy_files(&self, member: &'f Member) -> Vec<&'f File> {
+        self.files_of(member).filter_map(|file| file.tree.get()).collect()
+    }
+
+    /// Claims the process, and where it connects to. Returns whether these are all files that its command names.
+    fn haproxy_start(
+        &mut self,
+        unit: Id<Unit>,
+        config: &mut Config<'_>,
+        runtime: Option<&Runtime<'_>>,
+    ) -> Option<bool> {
+        let is_all = runtime.and_then(start::reads_known_files);
+        config.is_closed = is_all.unwrap_or(config.is_closed);
+        self.haproxy_process(unit, config);
+        self.haproxy_destinations(unit, config);
+        is_all
+    }
+
     /// Every port of a balancer, and how it forwards.
     fn haproxy(&mut self, member: &'f Member, unit: Id<Unit>, releases: &Releases) {
-        let files: Vec<&File> = self.files_of(member).filter_map(|file| file.tree.get()).collect();
         let runtime = self.runtime(member);
         let runtime = runtime.as_deref();
         let mut found = Vec::new();
-        if self.is_proof {
-            self.haproxy_templates(unit, &files);
-        }
-        // Nothing is concluded from the lines of a template.
-        for files in configurations(member, files).iter().filter(|files| !files.iter().any(|file| is_template(file))) {
-            let mut config = Config::read(files, self.whole || self.is_proof);
-            let is_all = runtime.and_then(start::reads_known_files);
-            config.is_closed = is_all.unwrap_or(config.is_closed);
+        for files in configurations(member, self.haproxy_files(member)).iter().filter(|files| !has_template(files)) {
+            let mut config = Config::read(files, self.whole);
             let (release, first_proxy) = (releases.of_member(self, member, unit), self.system.proxies.len());
-            self.haproxy_process(unit, &config);
-            self.haproxy_destinations(unit, &config);
-            if self.is_proof {
-                self.haproxy_proof(unit, &config, runtime, is_all);
-                for file in files {
-                    self.haproxy_passwords(file);
-                }
-                continue;
-            }
+            let is_all = self.haproxy_start(unit, &mut config, runtime);
             self.haproxy_sections(unit, &config);
             if !self.whole {
                 let parsed = self.haproxy_validation(&mut config, runtime, release, first_proxy);
@@ -108,9 +134,6 @@ impl<'f> Builder<'f> {
             }
             self.haproxy_lines(member, &config, (release, is_all), &mut found);
             self.haproxy_peers(unit, &config);
-            for file in files {
-                self.haproxy_passwords(file);
-            }
         }
         for (effect, at, others) in found {
             self.system.lines.push(LineClaim { unit, effect, at, others });

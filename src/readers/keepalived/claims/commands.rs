@@ -13,7 +13,7 @@ use crate::readers::among;
 use crate::readers::claims::runtime::Presence;
 use crate::readers::folder::{Folder, Tree};
 use crate::readers::keepalived::{Directive, scan};
-use crate::readers::shell::flow::Path;
+use crate::readers::shell::flow::{Knowledge, Path};
 use crate::readers::shell::{self, Inner, Script, Text, TextPart, Wrapper};
 use crate::source::Span;
 use crate::suggest::{closest_within, is_one_step};
@@ -39,7 +39,7 @@ pub(super) struct ScriptFiles<'f> {
     followed: FxHashMap<(Span, Vec<String>), Option<Paths>>,
     /// Where the notify scripts start.
     pub notifiers: FxHashSet<u32>,
-    pub is_proof: bool,
+    pub knowledge: Knowledge,
 }
 
 /// A command that keepalived runs.
@@ -69,7 +69,7 @@ impl<'f> ScriptFiles<'f> {
 
     /// For the commands of a topology, whose scripts are not read.
     pub(super) fn for_proof() -> Self {
-        Self { is_proof: true, ..Self::default() }
+        Self { knowledge: Knowledge::of_proof(), ..Self::default() }
     }
 
     /// The paths through a command to which keepalived adds `more` arguments.
@@ -78,14 +78,14 @@ impl<'f> ScriptFiles<'f> {
             command.words.iter().cloned().chain(more.iter().map(ToString::to_string)).collect();
         let Some(script) = command.file else {
             // A search for processes also finds the shell that has the code as an argument.
-            if self.is_proof && words.is_empty() && command.code.contains(['|', '&', ';', '$', '`']) {
+            if self.knowledge.finds_shell && words.is_empty() && command.code.contains(['|', '&', ';', '$', '`']) {
                 words.push(format!("sh -c {}", command.code));
             }
-            return command.inline()?.paths(&words, command.errexit, self.is_proof).map(Rc::from);
+            return command.inline()?.paths(&words, command.errexit, self.knowledge).map(Rc::from);
         };
         let may_follow = self.followed.len() < MAX_FOLLOWED;
         let follow = |(_, words): &(Span, Vec<String>)| {
-            may_follow.then(|| script.paths(words, command.errexit, self.is_proof)).flatten().map(Rc::from)
+            may_follow.then(|| script.paths(words, command.errexit, self.knowledge)).flatten().map(Rc::from)
         };
         self.followed.entry((script.span(), words)).or_insert_with_key(follow).clone()
     }
@@ -139,7 +139,7 @@ impl<'f> Site<'_, 'f> {
         while !has_shell {
             let texts: Vec<&str> = words.iter().map(String::as_str).collect();
             let is_followed =
-                |of: &Wrapper<'_>| of.inner != Inner::Detached && (!files.is_proof || of.changes_nothing());
+                |of: &Wrapper<'_>| of.inner != Inner::Detached && (files.knowledge.follows)(of);
             let Some(Wrapper { length, inner, errexit, .. }) = Wrapper::of(&texts).filter(is_followed) else { break };
             self.has_program(&words[0], at, is_check).then_some(())?;
             words.drain(..length);

@@ -34,6 +34,7 @@ use crate::readers::folder::Folder;
 use crate::readers::haproxy;
 use crate::readers::keepalived::File;
 use crate::readers::machines::Member;
+use crate::readers::shell::flow::Knowledge;
 use crate::source::{Span, Spanned};
 use crate::system::{Fact, Happens, Host, Id, IgnoredClaim, Unit};
 use commands::ScriptFiles;
@@ -74,16 +75,26 @@ impl<'f> Pass<'f> {
 }
 
 impl<'f> ClaimPass<'f> for Pass<'f> {
-    fn prepare(&mut self, builder: &Builder<'f>) {
-        self.files.is_proof = builder.is_proof;
-        if builder.is_proof {
-            // A proof keeps the weight of such a check, and follows when it stops keepalived.
-            self.scripts.stopping.clear();
-        }
+    fn describe(&mut self, builder: &mut Builder<'f>, member: &'f Member, unit: Id<Unit>) {
+        builder.keepalived(member, unit, self, |site, pass| {
+            let addresses = &site.builder.system.addresses;
+            let fixed = || addresses.values().filter_map(|claim| claim.ip.known().copied()).collect();
+            let fixed = pass.addresses.get_or_insert_with(fixed);
+            site.references();
+            site.container(fixed);
+            site.virtual_servers(&mut pass.virtual_servers, &pass.files);
+            site.commands(&mut pass.files)
+        });
     }
 
-    fn member(&mut self, builder: &mut Builder<'f>, member: &'f Member, unit: Id<Unit>) {
-        builder.keepalived(member, unit, self);
+    fn model(&mut self, builder: &mut Builder<'f>, member: &'f Member, unit: Id<Unit>) {
+        self.files.knowledge = Knowledge::of_proof();
+        // A proof keeps the weight of such a check, and follows when it stops keepalived.
+        self.scripts.stopping.clear();
+        builder.keepalived(member, unit, self, |site, pass| {
+            site.prove(&mut pass.proof, &mut pass.files);
+            FxHashSet::default()
+        });
     }
 
     fn finish(&mut self, builder: &mut Builder<'f>) {
@@ -103,8 +114,14 @@ impl<'f> ClaimPass<'f> for Pass<'f> {
 }
 
 impl<'f> Builder<'f> {
-    /// Every VRRP instance of a member.
-    fn keepalived(&mut self, member: &'f Member, unit: Id<Unit>, pass: &mut Pass<'f>) {
+    /// Every VRRP instance of a member. `follow` reads the rest, and returns the places of checks that stop keepalived.
+    fn keepalived(
+        &mut self,
+        member: &'f Member,
+        unit: Id<Unit>,
+        pass: &mut Pass<'f>,
+        follow: impl Fn(&mut Site<'_, 'f>, &mut Pass<'f>) -> FxHashSet<Span>,
+    ) {
         let folder = self.folder;
         let Some((mains, includes)) = Includes::of(folder, member) else { return };
         if let Some(at) = includes.circle(&mains) {
@@ -134,18 +151,9 @@ impl<'f> Builder<'f> {
             if grammar.is_garbled {
                 continue;
             }
-            let fixed = || self.system.addresses.values().filter_map(|claim| claim.ip.known().copied()).collect();
-            let fixed = pass.addresses.get_or_insert_with(fixed);
             let mut site =
                 Site { builder: self, machine: &machine, member, unit, runtime, release, here: includes.here() };
-            if pass.files.is_proof {
-                site.prove(&mut pass.proof, &mut pass.files);
-            } else {
-                site.references();
-                site.container(fixed);
-                site.virtual_servers(&mut pass.virtual_servers, &pass.files);
-                machine.stopping = site.commands(&mut pass.files);
-            }
+            machine.stopping = follow(&mut site, pass);
             self.instances(&machine, unit, includes.here(), pass);
             self.system.unread.extend(config.unread.take());
         }

@@ -47,34 +47,32 @@ impl Pass {
         let broken = folder.unread().filter_map(|at| Some(folder.file_at(at)?.span)).collect();
         Self { broken, reported: FxHashSet::default() }
     }
+
+    fn is_readable<'f>(&self, builder: &Builder<'f>, member: &'f Member) -> bool {
+        !builder.files_of(member).any(|file| self.broken.contains(&file.span))
+    }
+}
+
+fn runs_nginx<'f>(builder: &Builder<'f>, member: &'f Member) -> bool {
+    member.program == Program::Nginx || builder.files_of(member).any(|file| file.tree.get::<super::File>().is_some())
+}
+
+/// The configuration that nginx reads, and the one that was meant, also if its files are mounted at a wrong path.
+fn configs<'f>(builder: &Builder<'f>, member: &'f Member, setup: &Setup<'_>) -> (Config<'f>, Config<'f>) {
+    let exact = Config::starting_at(builder.folder, member, setup.entry.as_deref(), !setup.has_main_of_image());
+    let is_right = !builder.whole && exact.main().is_some_and(|main| last(main, "events").is_some());
+    (exact, Config::starting_at(builder.folder, member, setup.entry.as_deref().filter(|_| is_right), true))
 }
 
 impl<'f> ClaimPass<'f> for Pass {
-    fn member(&mut self, builder: &mut Builder<'f>, member: &'f Member, unit: Id<Unit>) {
-        if member.program != Program::Nginx
-            && builder.files_of(member).all(|file| file.tree.get::<super::File>().is_none())
-        {
+    fn describe(&mut self, builder: &mut Builder<'f>, member: &'f Member, unit: Id<Unit>) {
+        if !runs_nginx(builder, member) {
             return;
         }
-        let (folder, setup) = (builder.folder, Setup::of(builder, member, unit));
-        let is_readable = !builder.files_of(member).any(|file| self.broken.contains(&file.span));
-        let exact = Config::starting_at(folder, member, setup.entry.as_deref(), !setup.has_main_of_image());
-        let mut found = (is_readable && !builder.is_proof).then(|| checks::check(unit, &exact, &setup));
-        // The other claims are those of the files as they were meant, also if they are mounted at a wrong path.
-        let is_right = !builder.whole && exact.main().is_some_and(|main| last(main, "events").is_some());
-        let config = Config::starting_at(folder, member, setup.entry.as_deref().filter(|_| is_right), true);
+        let setup = Setup::of(builder, member, unit);
+        let (exact, config) = configs(builder, member, &setup);
         let is_same = exact.main().is_some() == config.main().is_some();
-        if builder.is_proof {
-            let (has_all_ports, has_default_site) = checks::ports(&exact, &setup);
-            let reader = proof::Reader::new(unit, &config, &setup, builder.runtime(member));
-            drop(setup);
-            reader.read(builder, is_same);
-            builder.all_ports_known.extend((has_all_ports && is_same && is_readable).then_some(unit));
-            if has_default_site {
-                builder.nginx_default_port(unit);
-            }
-            return;
-        }
+        let mut found = self.is_readable(builder, member).then(|| checks::check(unit, &exact, &setup));
         drop(setup);
         let missing = found.as_mut().map(|found| std::mem::take(&mut found.missing)).unwrap_or_default();
         builder.nginx(member, unit, config, missing);
@@ -86,6 +84,25 @@ impl<'f> ClaimPass<'f> for Pass {
             }
         }
         found.add_to(builder, &mut self.reported);
+    }
+
+    fn model(&mut self, builder: &mut Builder<'f>, member: &'f Member, unit: Id<Unit>) {
+        if !runs_nginx(builder, member) {
+            return;
+        }
+        let setup = Setup::of(builder, member, unit);
+        let (exact, config) = configs(builder, member, &setup);
+        let is_same = exact.main().is_some() == config.main().is_some();
+        let (has_all_ports, has_default_site) = checks::ports(&exact, &setup);
+        let reader = proof::Reader::new(unit, &config, &setup, builder.runtime(member));
+        drop(setup);
+        reader.read(builder, is_same);
+        if has_all_ports && is_same && self.is_readable(builder, member) {
+            builder.all_ports_known.insert(unit);
+        }
+        if has_default_site {
+            builder.nginx_default_port(unit);
+        }
     }
 
     fn happens(&self, _: &Builder<'f>, problem: &Diagnostic, _: usize) -> Option<Happens> {

@@ -39,8 +39,8 @@ use crate::readers::claims::{Builder, ClaimPass};
 use crate::readers::rabbitmq::adapter::DEFINITIONS;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    BrokerClaim, Component, CookieClaim, Doubt, Effect, Fact, Gap, HostsClaim, Id, JoinClaim, Leads, LineClaim,
-    LoadClaim, Origin, Part, Peer, PeersClaim, PluginClaim, SettingClaim, Value,
+    BrokerClaim, Component, CookieClaim, Effect, Fact, HostsClaim, Id, JoinClaim, Leads, LineClaim,
+    LoadClaim, Origin, Peer, PeersClaim, PluginClaim, SettingClaim, Value,
 };
 use crate::values::{NodeKind, PolicyValue};
 
@@ -57,66 +57,75 @@ impl<'f> ClaimPass<'f> for Brokers<'f> {
         builder.brokers(self);
     }
 
+    fn check(&mut self, builder: &mut Builder<'f>) {
+        let by_hand = |call: &Call| call.is(Tool::Control, "import_definitions") || call.is(Tool::Admin, "import");
+        let (imported, clusters) = (self.calls.iter().any(by_hand), self.with_calls());
+        for number in clusters.iter().flat_map(|(cluster, _)| cluster) {
+            builder.loads(&self.all[*number], imported);
+        }
+        let mut checker = Checker::new(builder, self);
+        checker.hosts_files();
+        for (cluster, calls) in &clusters {
+            checker.cluster(cluster, calls);
+        }
+    }
+
+    fn assume(&mut self, builder: &mut Builder<'f>) {
+        builder.prove_brokers(self);
+    }
+
     fn closed_ports(&self, builder: &Builder<'f>, ports: &Ports, to: &[Destination]) -> Vec<Option<Closed>> {
         closed::find(builder, ports, to)
+    }
+}
+
+impl Brokers<'_> {
+    /// The brokers of each cluster, and the commands that scripts run on them.
+    fn with_calls(&self) -> Vec<(Vec<usize>, Vec<&Call>)> {
+        let mut calls: FxHashMap<usize, Vec<&Call>> = FxHashMap::default();
+        for call in &self.calls {
+            if let Some(root) = call.root {
+                calls.entry(root).or_default().push(call);
+            }
+        }
+        let with = |cluster: Vec<usize>| {
+            let calls = calls.remove(cluster.first()?).unwrap_or_default();
+            Some((cluster, calls))
+        };
+        self.clusters().into_iter().filter_map(with).collect()
     }
 }
 
 impl<'f> Builder<'f> {
     /// What all brokers claim; their default ports too if they have no file.
     fn brokers(&mut self, brokers: &Brokers<'f>) {
-        let mut calls: FxHashMap<usize, Vec<&Call>> = FxHashMap::default();
-        for call in &brokers.calls {
-            if let Some(root) = call.root {
-                calls.entry(root).or_default().push(call);
-            }
-        }
         let mut options = FxHashMap::default();
         for join in &brokers.joins {
             let ram = join.call.and_then(|call| brokers.calls[call].option("ram"));
             options.extend(join.brokers.iter().filter_map(|broker| Some((*broker, ram?))));
         }
-        let by_hand = |call: &Call| call.is(Tool::Control, "import_definitions") || call.is(Tool::Admin, "import");
-        let imported = brokers.calls.iter().any(by_hand);
-        let calls = |cluster: &[usize]| calls.get(&cluster[0]).map_or(&[][..], Vec::as_slice);
-        let change = (self.is_proof && !brokers.all.is_empty()).then(|| proof::unread_change(self)).flatten();
         let mut closed = FxHashSet::default();
-        for cluster in brokers.clusters() {
-            let Some(first) = cluster.first().map(|first| &brokers.all[*first]) else { continue };
-            let id = self.system.units[self.units[first.member]].component;
+        for (cluster, calls) in brokers.with_calls() {
+            let id = self.system.units[self.units[brokers.all[cluster[0]].member]].component;
             self.name_cluster(brokers, &cluster, id);
             self.system.components[id].whole = brokers.is_whole(&cluster);
-            closed.extend(brokers.knows_users(&cluster, calls(&cluster)).then_some(id));
+            closed.extend(brokers.knows_users(&cluster, &calls).then_some(id));
             let mut seen = FxHashSet::default();
-            let plugins = calls(&cluster).iter().flat_map(|call| call.enabled_plugins());
+            let plugins = calls.iter().flat_map(|call| call.enabled_plugins());
             let plugins: Vec<_> = plugins.filter(|name| seen.insert(&name.value)).cloned().collect();
             for number in &cluster {
                 self.broker(brokers, *number, id, options.get(number).copied());
                 let broker = &brokers.all[*number];
                 self.broker_ports(broker, self.units[broker.member], &plugins);
-                if !self.is_proof {
-                    self.loads(broker, imported);
-                }
-            }
-            if self.is_proof {
-                self.prove_cluster(brokers, &cluster, id, calls(&cluster), change);
             }
             let mut definer = Definer::new(self, id);
             definer.files(brokers, &cluster);
-            definer.scripts(calls(&cluster));
+            definer.scripts(&calls);
             definer.variables(brokers, &cluster);
             definer.finish(cluster.iter().any(|number| brokers.all[*number].line("default_queue_type").is_some()));
         }
         self.joins(brokers);
         self.logins(brokers, &closed);
-        if self.is_proof {
-            return;
-        }
-        let mut checker = Checker::new(self, brokers);
-        checker.hosts_files();
-        for cluster in brokers.clusters() {
-            checker.cluster(&cluster, calls(&cluster));
-        }
     }
 
     /// The password of a user. If it is also the name, reports show it: they would hide the name too.
@@ -238,14 +247,6 @@ impl<'f> Builder<'f> {
                 resets: call.is_some_and(|call| emptied.contains(&place(call))),
                 span: call.map_or(join.node.span, |call| call.span),
             };
-            if self.is_proof && join.to == Found::Elsewhere && self.system.components[claim.cluster].units.len() == 1 {
-                let gap = Gap::new(
-                    Part::Component(claim.cluster),
-                    claim.span,
-                    "the files of the broker that it joins are missing",
-                );
-                self.system.gaps.push(gap.about(Doubt::Verdict));
-            }
             self.system.joins.push(claim);
         }
     }

@@ -16,7 +16,7 @@ use crate::readers::folder::Tree;
 use crate::readers::rabbitmq::Parsed;
 use crate::readers::rabbitmq::terms::Term;
 use crate::source::{Span, Spanned};
-use crate::system::{Component, Doubt, Fact, Gap, Id, LoadClaim, Origin, Part, Value};
+use crate::system::{Component, Doubt, Fact, Gap, Id, Leads, LoadClaim, Origin, Part, Value};
 use crate::values::Version;
 
 /// Words of scripts that change replication with a tool whose calls are not read.
@@ -33,7 +33,7 @@ const UNREAD: [&str; 9] = [
 ];
 
 /// The first place at which a script does that.
-pub(super) fn unread_change(builder: &Builder<'_>) -> Option<Span> {
+fn unread_change(builder: &Builder<'_>) -> Option<Span> {
     let scripts = builder.folder.files.iter().filter(|file| matches!(file.tree, Tree::Shell(_)));
     scripts.filter(|file| file.text.contains("rabbit") || file.text.contains("15672")).find_map(|file| {
         let (at, word) = UNREAD.iter().find_map(|word| file.text.match_indices(word).next())?;
@@ -43,8 +43,24 @@ pub(super) fn unread_change(builder: &Builder<'_>) -> Option<Span> {
 }
 
 impl<'f> Builder<'f> {
+    /// Adds what a proof assumes of all brokers, and their gaps.
+    pub(super) fn prove_brokers(&mut self, brokers: &Brokers<'f>) {
+        let change = (!brokers.all.is_empty()).then(|| unread_change(self)).flatten();
+        for (cluster, calls) in brokers.with_calls() {
+            let id = self.system.units[self.units[brokers.all[cluster[0]].member]].component;
+            self.prove_cluster(brokers, &cluster, id, &calls, change);
+        }
+        let system = &mut self.system;
+        for claim in system.joins.values() {
+            if matches!(claim.to.leads, Leads::Elsewhere) && system.components[claim.cluster].units.len() == 1 {
+                let cause = "the files of the broker that it joins are missing";
+                system.gaps.push(Gap::new(Part::Component(claim.cluster), claim.span, cause).about(Doubt::Verdict));
+            }
+        }
+    }
+
     /// Adds the gaps of a cluster, and the definitions that it loads. `change`: the [`unread_change`] of the folder.
-    pub(super) fn prove_cluster(
+    fn prove_cluster(
         &mut self,
         brokers: &Brokers<'f>,
         cluster: &[usize],

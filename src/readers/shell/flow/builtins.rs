@@ -98,7 +98,7 @@ impl<'s> Run<'s> {
             "test" => Range::of(self.test(args, at)),
             "sleep" => {
                 let seconds = args.first().and_then(|time| time.text()?.trim_end_matches('s').parse::<u32>().ok());
-                self.path.has_unknown_effects |= self.is_proof && seconds.is_none();
+                self.path.may_never_end |= seconds.is_none();
                 self.path.sleep = Some(Spanned::new(self.slept() + u64::from(seconds.unwrap_or(0)) * 1_000, at));
                 Range::SUCCESS
             }
@@ -139,8 +139,8 @@ impl<'s> Run<'s> {
             [option, value] if matches!(option.text(), Some("-z" | "-n")) => {
                 (value.is_empty(), option.text() == Some("-n"))
             }
-            [option, file] if self.is_proof && matches!(option.text(), Some("-e" | "-f")) => {
-                (super::proof::is_maintenance_flag(file.text()?).then_some(false), false)
+            [option, file] if matches!(option.text(), Some("-e" | "-f")) => {
+                ((self.knowledge.exists)(file.text()?), false)
             }
             [left, operator, right] => match operator.text()? {
                 sign @ ("=" | "==" | "!=") => (self.compare(left, right, at), sign == "!="),

@@ -167,8 +167,7 @@ impl<'s> Run<'s> {
         if enters && let Err(jump @ (Jump::Exit | Jump::Return | Jump::Unsupported)) = self.list(body) {
             return Err(jump);
         }
-        // The loop may never end.
-        self.path.has_unknown_effects |= self.is_proof && enters && !text.starts_with("for");
+        self.path.may_never_end |= enters && !text.starts_with("for");
         self.forget_changing();
         Ok(())
     }

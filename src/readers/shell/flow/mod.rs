@@ -5,6 +5,7 @@
 
 mod builtins;
 mod control;
+mod knowledge;
 mod probes;
 mod proof;
 mod tree;
@@ -16,6 +17,7 @@ use super::Script;
 use crate::source::{Span, Spanned};
 use crate::system::line::keepalived::FalseMatch;
 use crate::system::watch::Request;
+pub use knowledge::Knowledge;
 use tree::Tree;
 use value::{Range, Value};
 
@@ -98,6 +100,8 @@ pub struct Path {
     pub actions: Vec<Action>,
     /// Whether it runs something that can stop keepalived or the network, such as another script.
     pub has_unknown_effects: bool,
+    /// Whether it enters a loop with a condition, or sleeps for an unknown time.
+    pub may_never_end: bool,
     /// Milliseconds that it sleeps at least, at its last `sleep`.
     pub sleep: Option<Spanned<u64>>,
     /// A search for a process that always finds something.
@@ -108,6 +112,14 @@ pub struct Path {
     pub endless_request: Option<Span>,
     /// Comparisons with the name of a VRRP state: that name, and the other value if it is known.
     pub state_tests: Vec<(Spanned<String>, Option<String>)>,
+}
+
+impl Path {
+    /// Whether it ends, and all of its effects are known.
+    #[must_use]
+    pub const fn is_understood(&self) -> bool {
+        !self.has_unknown_effects && !self.may_never_end
+    }
 }
 
 impl Subject {
@@ -160,14 +172,14 @@ struct Run<'s> {
     output: Value,
     /// Whether a condition is being evaluated: `set -e` does not apply there.
     is_tested: bool,
-    is_proof: bool,
+    knowledge: Knowledge,
     path: Path,
 }
 
 impl Script {
     /// All paths through the script if it is started with these words, from `$0` on. `None` if hacc cannot follow it.
     #[must_use]
-    pub fn paths(&self, words: &[String], errexit: bool, is_proof: bool) -> Option<Vec<Path>> {
+    pub fn paths(&self, words: &[String], errexit: bool, knowledge: Knowledge) -> Option<Vec<Path>> {
         if self.print().len() > MAX_BYTES {
             return None;
         }
@@ -189,7 +201,7 @@ impl Script {
                 status: Range::SUCCESS,
                 output: Value::Unknown,
                 is_tested: false,
-                is_proof,
+                knowledge,
                 path: Path::default(),
             };
             if !matches!(run.list(0), Ok(()) | Err(Jump::Exit)) {

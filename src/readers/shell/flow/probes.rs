@@ -7,10 +7,6 @@ use crate::readers::shell::{BlockKind, Command, Inner, Separator, Wrapper};
 use crate::source::{Span, Spanned};
 use crate::values::file_name;
 
-/// Programs that stop neither keepalived nor the network.
-const HARMLESS: &str = "awk cat curl cut dig egrep grep haproxy head hostname jq lsof mail mysql mysqladmin nc ncat \
-    netstat nginx pg_isready pgrep pidof ping ps psql redis-cli socat sort ss tail tee tr wc wget";
-
 /// The kernel keeps so many bytes of the name of a process.
 const NAME_LENGTH: usize = 15;
 
@@ -46,7 +42,7 @@ impl Run<'_> {
         let wrapper = Some(Wrapper::all(&texts)).filter(|of| {
             // The wrapper may go on in a word that is unknown.
             let is_whole = of.length < texts.len() || texts.len() == words.len();
-            of.inner == Inner::Program && is_whole && (!self.is_proof || of.changes_nothing())
+            of.inner == Inner::Program && is_whole && (self.knowledge.follows)(of)
         });
         let wrapper = wrapper.unwrap_or_default();
         let limit = wrapper.limit.and_then(proof::millis);
@@ -56,11 +52,10 @@ impl Run<'_> {
         let is_known = args.is_some_and(|args| {
             let (options, operands) = args.iter().partition(|word| word.starts_with('-'));
             let call = Call { words: args, options, operands, limit, at: command.span() };
-            let proved = if self.is_proof { self.proved(command, file_name(path), &call, input) } else { None };
+            let proved = (self.knowledge.call)(self, command, file_name(path), &call, input);
             proved.unwrap_or_else(|| self.known(command, path, &call, input))
         });
-        let harmless = if self.is_proof { proof::HARMLESS } else { HARMLESS };
-        self.path.has_unknown_effects |= !is_known && !among(harmless, file_name(path));
+        self.path.has_unknown_effects |= !is_known && !among(self.knowledge.harmless, file_name(path));
     }
 
     /// Follows a call, if hacc knows what it does.
@@ -193,7 +188,7 @@ impl Run<'_> {
                 self.found(is_up, others, call.at);
             }
             Value::Matches(matches) if call.has('v') && pattern == "grep" => {
-                let hides_all = self.is_proof && self.name.contains("grep");
+                let hides_all = self.name.contains("grep");
                 let others = matches.others.iter().copied().filter(|other| *other != FalseMatch::Grep && !hides_all);
                 let at = self.path.false_match.as_ref().map_or(call.at, |found| found.span);
                 self.found(matches.is_up, others.collect(), at);

@@ -1,14 +1,14 @@
 //! The programs that a proof follows differently: it tells a connection from an answer, and accepts only listed options.
 
 use super::probes::{Call, url};
-use super::{Exchange, Range, Run, Subject, Value};
+use super::{Exchange, Knowledge, Range, Run, Subject, Value};
 use crate::readers::among;
 use crate::readers::shell::{Command, Separator};
 use crate::system::watch::Request;
 use crate::values::file_name;
 
 /// Programs that change no service, whatever their arguments are.
-pub(super) const HARMLESS: &str = "awk basename cat cut dirname egrep expr grep head hostname jq lsof mail mailx mkdir \
+const HARMLESS: &str = "awk basename cat cut dirname egrep expr grep head hostname jq lsof mail mailx mkdir \
     netstat pg_isready pgrep pidof ping ps sendmail seq sort ss tail tee touch tr uname wc whoami";
 
 /// Short and long options that change neither the target nor the meaning of the exit status.
@@ -21,6 +21,20 @@ const WGET: (&str, &str) = ("4OTqt-0123456789", "--no-check-certificate --quiet 
 /// What the beginning of an answer is known to contain.
 const STATUS_LINE: &str = "HTTP/1.1 200 OK";
 const SHOW_INFO: &str = "Name: HAProxy\nVersion: \nPid: \nUptime: \nUptime_sec: ";
+
+impl Knowledge {
+    /// That of a proof. It assumes that no operator has asked for maintenance.
+    #[must_use]
+    pub fn of_proof() -> Self {
+        Self {
+            follows: |wrapper| wrapper.changes_nothing(),
+            finds_shell: true,
+            harmless: HARMLESS,
+            exists: |path| is_maintenance_flag(path).then_some(false),
+            call: |run, command, program, call, input| run.proved(command, program, call, input),
+        }
+    }
+}
 
 impl Call<'_> {
     fn has_listed(&self, (letters, long): (&str, &str)) -> bool {
@@ -46,14 +60,14 @@ pub(super) fn millis(seconds: &str) -> Option<u64> {
 }
 
 /// Whether a file is like `/etc/keepalived/down`, which an operator creates to move the VIP.
-pub(super) fn is_maintenance_flag(path: &str) -> bool {
+fn is_maintenance_flag(path: &str) -> bool {
     let name = file_name(path).to_ascii_lowercase();
     name.split(['.', '-', '_']).any(|word| among("disable disabled down drain maint maintenance", word))
 }
 
 impl Run<'_> {
     /// Whether the call is understood. `None`: a proof follows it as the rules do.
-    pub(super) fn proved(
+    fn proved(
         &mut self,
         command: Command<'_>,
         program: &str,

@@ -30,7 +30,7 @@ static LISTED: LazyLock<FxHashSet<(&str, bool, &str)>> = LazyLock::new(|| {
 
 /// Why a notify script with these paths is a gap.
 pub(super) fn notifier(paths: Option<&[Path]>) -> Option<&'static str> {
-    let Some(paths) = paths.filter(|paths| paths.iter().all(|path| !path.has_unknown_effects)) else {
+    let Some(paths) = paths.filter(|paths| paths.iter().all(Path::is_understood)) else {
         return Some(UNREAD);
     };
     paths.iter().any(|path| !path.actions.is_empty()).then_some("this notify script starts or stops a service")

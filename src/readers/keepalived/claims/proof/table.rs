@@ -60,7 +60,7 @@ impl Asker<'_> {
             });
             let (least, most) = (outcomes.clone().min(), outcomes.max());
             if least != most && health(own) != Health::Unreachable {
-                let is_unread = paths.iter().any(|path| path.has_unknown_effects);
+                let is_unread = paths.iter().any(|path| !path.is_understood());
                 self.gap.get_or_insert(if is_unread { UNREAD } else { "hacc cannot tell when this check fails" });
             }
             self.watch.outcomes.push(if health(own) == Health::Up { least } else { most }.unwrap_or(Outcome::Passes));
@@ -73,7 +73,7 @@ impl Asker<'_> {
 /// The least and the greatest outcome of a path that may sleep for less than `time`.
 fn bounds(path: &Path, time: u64) -> [Outcome; 2] {
     let mut actions = path.actions.iter().filter(|action| action.after < time);
-    let is_open = path.has_unknown_effects || actions.clone().any(|of| of.service == "keepalived" && !of.stops);
+    let is_open = !path.is_understood() || actions.clone().any(|of| of.service == "keepalived" && !of.stops);
     match path.succeeds {
         _ if is_open => [Outcome::Passes, Outcome::Releases],
         _ if actions.any(|action| action.service == "keepalived") => [Outcome::Releases; 2],
