@@ -232,9 +232,13 @@ pub(super) fn names<S: AsRef<str>>(names: &[S]) -> String {
 }
 
 /// The first few places, the last of them with how many more there are: for findings that can be as many as their places.
-pub(super) fn few(mut places: impl ExactSizeIterator<Item = (Span, String)>) -> Vec<(Span, String)> {
-    const SHOWN: usize = 6;
-    let mut shown: Vec<(Span, String)> = places.by_ref().take(SHOWN).collect();
+pub(super) fn few(places: impl ExactSizeIterator<Item = (Span, String)>) -> Vec<(Span, String)> {
+    at_most(6, places)
+}
+
+/// The same with another number. A rule keeps its number: a further marked place is new to the baselines of users.
+pub(super) fn at_most(most: usize, mut places: impl ExactSizeIterator<Item = (Span, String)>) -> Vec<(Span, String)> {
+    let mut shown: Vec<(Span, String)> = places.by_ref().take(most).collect();
     if let (more @ 1.., Some((_, text))) = (places.len(), shown.last_mut()) {
         *text = format!("{text}; and {more} more");
     }

@@ -179,6 +179,19 @@ fn a_copy_beyond_the_marked_places_is_new() {
 }
 
 #[test]
+fn a_rule_marks_no_more_places_than_in_earlier_baselines() {
+    let ports: Vec<_> =
+        (81..88).map(|port| format!("listen p{port}\n  bind :{port}\n  server a 10.0.0.1:80\n")).collect();
+    let config = format!("global\n  maxconn 9000\n{}", ports.concat());
+    let compose = "services:\n  lb:\n    image: haproxy:1.8\n    volumes: [./:/usr/local/etc/haproxy]\n";
+    let folder = Folder::new(&[("compose.yaml", compose), ("haproxy.cfg", &config)]);
+    folder.lint(&[&UPDATE[..], &["--pedantic", "--select", "port-limit-of-old-release"]].concat());
+    let known: Value = serde_json::from_str(&fs::read_to_string(folder.path("known.json")).unwrap()).unwrap();
+    let entry = &known["findings"][0];
+    assert_eq!((entry["lines"].as_array().map(Vec::len), &entry["more"]), (Some(6), &json!(2)), "{known}");
+}
+
+#[test]
 fn the_hint_for_ansible_names_no_inventory_that_runs() {
     use std::os::unix::fs::PermissionsExt as _;
     let play = ("site.yml", "---\n  - name: all\n    hosts: lb\n");

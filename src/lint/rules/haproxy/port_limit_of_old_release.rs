@@ -1,6 +1,6 @@
 use rustc_hash::FxHashMap;
 
-use crate::lint::members::few;
+use crate::lint::members::at_most;
 use crate::lint::proxies::{component, program, proxies, written};
 use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
@@ -40,7 +40,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         }
         sink.finding(format!("each port accepts only {USUAL} connections, not {most}"))
             .label(at, "applies to the whole process")
-            .labels(few(ports.iter().map(|(span, name)| (*span, format!("`{name}` has no `maxconn` of its own")))))
+            .labels(at_most(
+                5,
+                ports.iter().map(|(span, name)| (*span, format!("`{name}` has no `maxconn` of its own"))),
+            ))
             .note("further clients wait without an answer: HAProxy before 2.0 has this limit for each port")
             .help_in_files(format!("write `maxconn {most}` in `defaults` as well, or use a current release"))
             .emit();

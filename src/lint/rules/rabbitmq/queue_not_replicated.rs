@@ -1,7 +1,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::lint::brokers::release;
-use crate::lint::members::few;
+use crate::lint::members::at_most;
 use crate::lint::patterns::NameSet;
 use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
@@ -75,7 +75,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 sink.finding(format!("{} queues are each on only one of {} brokers", several.len(), cluster.size()))
             }
         };
-        for (span, text) in few(single.iter().map(|queue| (queue.name.span, "one copy".to_owned()))) {
+        for (span, text) in at_most(3, single.iter().map(|queue| (queue.name.span, "one copy".to_owned()))) {
             draft = draft.label(span, text);
         }
         // With two brokers, a quorum queue stops when either is down; early releases create it with one replica at the
