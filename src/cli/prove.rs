@@ -121,9 +121,12 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     let mut exits = Vec::from_iter(own.and_then(|own| answer(arguments, own, !meant.is_empty(), (&sources, output))));
     let is_one = exits.len() + meant.len() == 1;
     if !is_one && matches!(arguments.format, Format::Json | Format::Svg) {
-        // These formats hold one cluster.
+        // These formats hold one cluster: that of the hand-written files, if they have one.
         let errors: Vec<_> = meant.iter().map(|meant| several(meant.path.as_str())).collect();
-        return failed(output, &sources, &errors);
+        let Some(exit) = exits.pop() else { return failed(output, &sources, &errors) };
+        let warnings: Vec<_> = errors.iter().map(|error| format!("not checked: {}", error.message)).collect();
+        output::warn(&warnings);
+        return exit;
     }
     for Meant { path, .. } in meant {
         if !is_one {

@@ -75,5 +75,9 @@ fn a_folder_is_proven_with_its_topologies() {
     let out = folder.run(&["prove", "."]).out;
     assert!(out.contains("haproxy.cfg") && out.contains("The topology `topo.kdl`") && out.contains("web1"), "{out}");
     let said = folder.run(&["prove", ".", "--format", "json"]);
-    assert!(said.code == Some(2) && said.err.contains("topo.kdl is a topology"), "{said:?}");
+    let alone = folder.run(&["prove", ".", "--format", "json", "--map", "topo.kdl=none"]);
+    assert!(said.err.contains("not checked: topo.kdl is a topology"), "{said:?}");
+    assert_eq!((said.code, said.out), (alone.code, alone.out));
+    let said = Folder::new(&[("a.kdl", BALANCED), ("b.kdl", BALANCED)]).run(&["prove", ".", "--format", "json"]);
+    assert!(said.code == Some(2) && said.err.contains("a.kdl is a topology"), "{said:?}");
 }
