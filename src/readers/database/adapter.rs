@@ -99,10 +99,20 @@ fn of_lines(file: &Sample<'_>) -> Option<Kind> {
             line.contains([' ', '\t'])
                 && first_word(line).bytes().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == b'-')
         };
-        is_conf || all(directives)
+        // Input for `redis-cli` has the same syntax.
+        let is_input = file.path.extension() == Some("redis")
+            || has("auth client cluster config info ping select set")
+            || starts("sentinel set ")
+            || file.lines.iter().any(|line| line.ends_with(" no one"));
+        is_conf || all(directives) && !is_input
     };
     let is_ini = || is_conf || file.name.contains(".cnf") || all(|line| line.contains('=') || !line.contains(' '));
     let is_etcd = || file.name.contains("etcd") || starts("ETCD_NAME=") && all(|line| first_word(line).contains('='));
+    // The options of `docker run` and of the tools of etcd are not those of a member.
+    let starts_member = |line: &&str| {
+        let mut words = line.split([' ', '/', '=']).take_while(|word| !word.starts_with('-'));
+        line.starts_with("ExecStart=") && !words.any(|word| among("docker etcdctl etcdutl nerdctl podman", word))
+    };
     if file.lines.iter().any(is_monitor) && is_directives() {
         Some(SENTINEL)
     } else if (has(OF_REDIS) || file.name.contains("redis") && has("port") && !file.text.contains('{'))
@@ -112,7 +122,7 @@ fn of_lines(file: &Sample<'_>) -> Option<Kind> {
     } else if starts("wsrep") && starts("[") && is_ini() {
         Some(GALERA)
     } else if (starts("ETCD_INITIAL_CLUSTER=") || starts("ETCD_LISTEN_CLIENT_URLS=")) && is_etcd()
-        || starts("ExecStart=") && file.text.contains("etcd") && file.text.contains("-initial-cluster")
+        || file.lines.iter().any(starts_member) && file.text.contains("etcd") && file.text.contains("-initial-cluster")
     {
         Some(ETCD)
     } else if is_conf && starts("replSet") {

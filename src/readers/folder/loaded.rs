@@ -12,8 +12,10 @@ use super::unchecked::{Unchecked, UncheckedReason, program_of};
 use super::walk::for_people;
 use super::{FileType, Kind, Project, Skipped, signatures, text};
 use crate::readers::compose::{Role, Service};
+use crate::readers::shell::Wrapper;
 use crate::readers::{ADAPTERS, among};
 use crate::source::limits::ADOPTED_TEXT;
+use crate::values::file_name;
 use crate::world::World;
 
 /// How a program finds its files. Lists have blanks between their words.
@@ -24,7 +26,7 @@ struct Loader {
     programs: &'static str,
     /// The options that name a file or a folder; without any, its first argument does.
     options: &'static str,
-    /// The folders that it reads without an option.
+    /// The folders that the entry point of its image names.
     folders: &'static str,
     /// The endings of the files that it reads in a folder.
     endings: &'static str,
@@ -34,7 +36,7 @@ const fn loader(kind: &'static str, programs: &'static str, options: &'static st
     Loader { kind, programs, options, folders: "", endings: "" }
 }
 
-const LOADERS: [Loader; 9] = [
+static LOADERS: [Loader; 9] = [
     Loader { endings: "cfg", ..loader("haproxy", "haproxy", "-f") },
     loader("keepalived", "keepalived", "-f --use-file"),
     loader("nginx", "nginx openresty", "-c"),
@@ -59,35 +61,64 @@ fn kind(name: &str) -> Option<Kind> {
     FileType::all().find(|kind| kind.name == name)
 }
 
+/// Wrappers and scripts before a program that are passed.
+const MAX_WRAPPERS: usize = 16;
+
+/// The words of each command that a service may run. Quotes are dropped, so that the code of a shell follows its `-c`.
+fn commands(service: &Service) -> Vec<Vec<&str>> {
+    let (mut all, mut words) = (Vec::new(), Vec::new());
+    for text in service.entrypoint.iter().chain(&service.command).flat_map(|of| &of.words) {
+        for (n, part) in text.masked().split(['\n', ';', '&', '|', '(', ')']).enumerate() {
+            if n > 0 && words.pop_if(|last| *last == "\\").is_none() {
+                all.push(std::mem::take(&mut words));
+            }
+            words.extend(part.split([' ', '\t', '"', '\'']).filter(|word| !word.is_empty()));
+        }
+    }
+    all.push(words);
+    all
+}
+
+fn loader_of(program: &str) -> Option<&'static Loader> {
+    LOADERS.iter().find(|of| among(of.programs, program))
+}
+
+/// The program that a command starts, and its arguments. As an argument of another program, its name starts nothing.
+fn started<'c, 'w>(mut words: &'c [&'w str]) -> Option<(&'static Loader, &'c [&'w str])> {
+    for _ in 0..MAX_WRAPPERS {
+        let (first, rest) = words.split_first()?;
+        let name = file_name(first);
+        if let Some(loader) = loader_of(name).filter(|_| !first.contains('=')) {
+            return Some((loader, rest));
+        }
+        let is_script = Utf8Path::new(name).extension() == Some("sh") || name.contains("entrypoint");
+        let is_passed = is_script || first.contains('=') || among("do else then {", first);
+        // `wait-for db:5432 -- haproxy`
+        let after_dashes = || Some(words.iter().position(|word| *word == "--")? + 1);
+        words = &words[Wrapper::of(words).map(|of| of.length).or_else(after_dashes).or(is_passed.then_some(1))?..];
+    }
+    None
+}
+
 /// The paths in a container that its programs load, each with the kind and the endings of files below it.
 fn named(service: &Service) -> BTreeMap<&Utf8Path, (Kind, &'static str)> {
+    let commands = commands(service);
     let image = service.image.as_ref().and_then(|image| image.masked().rsplit('/').next()?.split([':', '@']).next());
-    let written = service.entrypoint.iter().chain(&service.command).flat_map(|of| &of.words);
-    let written = written.flat_map(|word| word.masked().split([' ', '\t', '=', '"', '\'']));
-    // A line end, `;` or `&` stays at the end of its word.
-    let written = written.flat_map(|word| word.split_inclusive(['\n', ';', '&'])).filter(|word| !word.is_empty());
-    let is_sentinel = written.clone().any(|word| word == "--sentinel");
     // The entry point of an image adds the program before options, and before `agent`.
-    let image = image.filter(|_| written.clone().next().is_none_or(|first| first.starts_with('-') || first == "agent"));
-    let (mut found, mut current, mut before) = (BTreeMap::new(), None::<&Loader>, "");
-    for whole in image.into_iter().chain(written) {
-        let word = whole.trim_end_matches(['\n', ';', '&']);
-        let last = word.rsplit('/').next().unwrap_or_default();
-        let is_value = |of: &&Loader| among(if of.options.is_empty() { of.programs } else { of.options }, before);
-        // `--host mongo` starts nothing; `sh -c` does.
-        let is_command = !before.starts_with('-') || before.ends_with('c');
-        if let Some(of) = current.filter(is_value) {
-            let name = if is_sentinel && of.kind == "redis" { "sentinel" } else { of.kind };
-            found.extend(
-                kind(name).filter(|_| word.starts_with('/')).map(|kind| (Utf8Path::new(word), (kind, of.endings))),
-            );
-        } else if let Some(of) = LOADERS.iter().find(|of| is_command && among(of.programs, last)) {
-            let folders = of.folders.split_whitespace().map(Utf8Path::new);
-            found.extend(folders.filter_map(|folder| Some((folder, (kind(of.kind)?, of.endings)))));
-            current = Some(of);
-        }
-        current = current.filter(|_| word == whole);
-        before = last;
+    let is_added = commands[0].first().is_none_or(|first| first.starts_with('-') || *first == "agent");
+    let of_image = image.and_then(loader_of).filter(|_| is_added && service.entrypoint.is_none());
+    let mut found = BTreeMap::new();
+    if let Some((of, kind)) = of_image.and_then(|of| Some((of, kind(of.kind)?))) {
+        found.extend(of.folders.split_whitespace().map(|folder| (Utf8Path::new(folder), (kind, of.endings))));
+    }
+    let written = commands.iter().filter_map(|words| started(words));
+    for (of, arguments) in of_image.map(|of| (of, commands[0].as_slice())).into_iter().chain(written) {
+        let name = if of.kind == "redis" && arguments.contains(&"--sentinel") { "sentinel" } else { of.kind };
+        let Some(kind) = kind(name) else { continue };
+        let words: Vec<&str> = arguments.iter().copied().flat_map(|word| word.splitn(2, '=')).collect();
+        let values = words.windows(2).filter(|pair| among(of.options, pair[0])).map(|pair| pair[1]);
+        let paths = values.chain(words.first().copied().filter(|_| of.options.is_empty()));
+        found.extend(paths.filter(|path| path.starts_with('/')).map(|path| (Utf8Path::new(path), (kind, of.endings))));
     }
     found
 }

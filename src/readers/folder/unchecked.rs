@@ -73,6 +73,10 @@ pub(super) fn in_other(path: &Utf8Path, name: &Name, text: &str) -> Vec<Unchecke
     let mut found = signatures::in_text(text);
     let by_name = by_name(name).filter(|of| found.is_empty() && (!of.is_read || name.unused.is_some()));
     found.extend(by_name);
+    // A unit of systemd that starts etcd in a container.
+    if found.is_empty() && name.ending() == "service" && text.contains("-initial-cluster") {
+        found.extend(signatures::named("etcd"));
+    }
     let reason = |is_read: bool| match name.unused {
         Some(SAMPLE) => Ignored,
         _ if !is_read => Unsupported,

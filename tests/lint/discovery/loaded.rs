@@ -22,6 +22,14 @@ fn a_mount_or_a_command_tells_what_a_file_is() {
         ("haproxy", "tail -f /srv/a", "/srv/a", ""),
         ("app", "sh -c 'nginx -c /srv/a'", "/srv/a", "nginx"),
         ("app", "sh -c 'nginx; sh -c /srv/a'", "/srv/a", ""),
+        ("app", "sh -c 'nginx || sh -c /srv/a'", "/srv/a", ""),
+        ("app", "sh -c 'haproxy -f /b | tail -f /srv/a'", "/srv/a", ""),
+        ("app", "sh -c 'MODE=a exec gosu app haproxy -f /srv/a'", "/srv/a", "haproxy"),
+        ("app", "/entry.sh haproxy -f /srv/a", "/srv/a", "haproxy"),
+        ("app", "/wait.sh db:80 -- nginx -c /srv/a", "/srv/a", "nginx"),
+        ("app", "/wait.sh nginx -- supervisord -c /srv/a", "/srv/a", ""),
+        ("app", "generate haproxy -f /srv/a", "/srv/a", ""),
+        ("hashicorp/consul", "consul config write /consul/config/a.json", "/consul/config/a.json", ""),
         ("redis", "redis-server /srv/a", "/srv/a", "redis"),
         ("redis", "redis-server /srv/a --sentinel", "/srv/a", "sentinel"),
         ("mongo", "mongosh --host mongo -f /srv/a", "/srv/a", ""),
@@ -49,6 +57,10 @@ fn the_files_of_databases_can_have_any_name() {
         ("kv1/member.env", ETCD, "", "etcd"),
         ("member.env", ETCD, "env_file: member.env", ""),
         ("cache.cfg", "port 6379\nappendonly yes\n", "", "redis"),
+        ("promote", "replicaof no one\n", "", "Embedded"),
+        ("attach", "auth a\nreplicaof 10.0.0.1 6379\n", "", "Embedded"),
+        ("kv.service", "[Service]\nExecStart=/bin/etcd --name a --initial-cluster a=http://a:2380\n", "", "etcd"),
+        ("kv.service", "[Service]\nExecStart=/bin/docker run --name b etcd --initial-cluster a=b\n", "", "Embedded"),
         ("watch.cfg", "sentinel monitor a 10.0.0.1 6379 2\n", "", "sentinel"),
         ("redis.conf", "requirepass a<%b\n", "", "redis"),
         ("redis.conf", "requirepass <%= b %>\n", "", "Embedded"),
@@ -57,4 +69,41 @@ fn the_files_of_databases_can_have_any_name() {
     ] {
         assert_eq!(taken(".", (path, text), &format!("image: app, {service}")), expected, "{path}: {text}");
     }
+}
+
+#[test]
+fn an_overlay_that_is_read_alone_can_change_names_and_members() {
+    use super::{GATE, SITE, is_shown};
+    let has = |rule, base: &str, site: &str, overlay: &str| {
+        let overlay = format!("services:\n  {overlay}\n");
+        is_shown(rule, &[("compose.yaml", base), ("sites/shop.conf", site), ("compose.dev.yaml", &overlay)], &[])
+    };
+    for (overlay, is_missed) in [
+        ("gate: {restart: always}", true),
+        ("gate: {networks: [default]}", true),
+        ("gate: {extra_hosts: ['mail:10.0.0.9']}", true),
+        ("gate: {extra_hosts: ['shop:10.0.0.9']}", false),
+        ("gate: {links: ['gate:shop']}", false),
+        ("gate: {networks: [outer]}\nnetworks: {outer: {external: true}}", false),
+    ] {
+        assert_eq!(has("host-name-unknown", GATE, SITE, overlay), is_missed, "{overlay}");
+    }
+    assert!(!has("host-name-unknown", GATE, &SITE.replace("shop", "site-shop-1"), "shop: {image: 'app:1'}"));
+
+    let base = format!("{GATE}  shop: {{image: 'app:1', networks: [back]}}\nnetworks: {{back: {{}}}}\n");
+    let site = format!("upstream pool {{\n server shop:80;\n}}\n{}", SITE.replace("shop", "pool"));
+    assert!(has("host-name-unknown", &base, &site, "gate: {restart: always}"));
+    assert!(!has("host-name-unknown", &base, &site, "gate: {networks: [back]}"));
+
+    let base = format!("{GATE}    network_mode: host\n  shop: {{image: 'app:1', expose: [8080]}}\n");
+    let site = SITE.replace("shop", "127.0.0.1:8080");
+    assert!(has("port-not-published", &base, &site, "mail: {image: 'app:1'}"));
+    assert!(!has("port-not-published", &base, &site, "shop: {ports: ['8080:8080']}"));
+    let base = base + "  own: {image: 'app:1', network_mode: host}\n";
+    assert!(!has("port-not-published", &base, &site, "mail: {image: 'app:1'}"));
+
+    let server = "image: 'hashicorp/consul:1.19', command: agent -server -bootstrap-expect 2";
+    let base = format!("services:\n  kv1: {{{server}}}\n");
+    assert!(has("consul-without-leader", &base, "", "mail: {image: 'app:1', depends_on: [kv1]}"));
+    assert!(!has("consul-without-leader", &base, "", &format!("kv2: {{{server} -retry-join kv1, depends_on: [kv1]}}")));
 }

@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
+use camino::Utf8Path;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::readers::claims::Builder;
 use crate::readers::compose::{Service, Text};
 use crate::readers::machines::is_external;
 use crate::suggest::{closest_within, is_one_step};
-use crate::system::{Id, Segment, Unit, Unreachable};
+use crate::system::{Guess, GuessKind, Id, Segment, Unit, Unreachable};
 use crate::values::is_in;
 
 /// Names or addresses of one project that are compared for a suggestion.
@@ -22,6 +23,8 @@ pub(super) struct Hosts<'b, 'f> {
     names: Vec<BTreeMap<String, Id<Unit>>>,
     /// The names of all projects.
     anywhere: FxHashSet<String>,
+    /// What overlays say about a service, by their folder and its name.
+    overlaid: FxHashMap<(&'f Utf8Path, &'f str), Vec<&'f Service>>,
     /// Networks that can have containers, or names, which the files do not show.
     open: FxHashSet<Id<Segment>>,
     /// The static addresses on each network.
@@ -41,6 +44,7 @@ impl<'b, 'f> Hosts<'b, 'f> {
             builder,
             names: vec![BTreeMap::new(); projects.len()],
             anywhere: FxHashSet::default(),
+            overlaid: FxHashMap::default(),
             open: FxHashSet::default(),
             fixed: FxHashMap::default(),
             dynamic: FxHashMap::default(),
@@ -48,6 +52,9 @@ impl<'b, 'f> Hosts<'b, 'f> {
         };
         for (p, project) in projects.iter().enumerate() {
             hosts.anywhere.extend(project.model.other_hosts.iter().cloned());
+            for service in project.model.services.iter().filter(|_| project.is_fragment) {
+                hosts.overlaid.entry((project.folder.as_path(), service.name.written())).or_default().push(service);
+            }
             let external = project.model.networks.iter().filter(|network| is_external(network));
             hosts
                 .open
@@ -80,6 +87,34 @@ impl<'b, 'f> Hosts<'b, 'f> {
         hosts
     }
 
+    /// The servers that share no network with their proxy, unless an overlay adds one.
+    pub fn overlaid_ways(&self) -> Option<Guess> {
+        let system = &self.builder.system;
+        let changed = system.server_addresses.values().filter(|server| {
+            let (from, name) = (system.forwards[server.forward].unit, server.host.value.to_ascii_lowercase());
+            let to = self.builder.service_number(from).and_then(|(project, _)| self.names[project].get(&name).copied());
+            server.container.is_none()
+                && to.is_some_and(|to| self.is_changed(from, &name) || self.is_changed(to, &name))
+        });
+        let places: Vec<_> = changed.map(|server| (server.host.span, 0)).collect();
+        (!places.is_empty()).then_some(Guess { kind: GuessKind::NothingElse, places })
+    }
+
+    /// Whether an overlay that was read alone can give a container this name, or other networks.
+    fn is_changed(&self, unit: Id<Unit>, name: &str) -> bool {
+        let builder = self.builder;
+        let Some(((project, _), own)) = builder.service_number(unit).zip(builder.service_of(unit)) else {
+            return false;
+        };
+        let all = self.overlaid.get(&(builder.folder.projects[project].folder.as_path(), own.name.written()));
+        all.into_iter().flatten().take(MAX_COMPARED).any(|other| {
+            let is_new = |key: &str| !own.networks.iter().take(MAX_COMPARED).any(|on| on.network.written() == key);
+            let keys = other.networks.iter().map(|on| on.network.written());
+            let mut keys = keys.filter(|key| *key != "default" || !own.networks.is_empty());
+            other.network_mode.is_some() || keys.any(is_new) || has_own_entry(other, name)
+        })
+    }
+
     /// Why a container certainly finds no address for this name, if so.
     pub fn missing_name(&self, from: Id<Unit>, host: &str) -> Option<Unreachable> {
         let builder = self.builder;
@@ -99,16 +134,20 @@ impl<'b, 'f> Hosts<'b, 'f> {
         let may_have = |segment: &Id<Segment>| {
             self.open.contains(segment) || builder.names.on_network.contains_key(&(*segment, name.clone()))
         };
-        if segments.is_empty() || segments.iter().any(may_have) {
+        if segments.is_empty() || segments.iter().any(may_have) || self.is_changed(from, &name) {
             return None;
         }
         let names = &self.names[project];
         if let Some(unit) = names.get(&name) {
             // The DNS server of the host can know a name with a domain.
             let is_known = builder.addresses_of(*unit).next().is_some() && !name.contains('.');
-            return is_known.then_some(Unreachable::Apart(*unit));
+            return (is_known && !self.is_changed(*unit, &name)).then_some(Unreachable::Apart(*unit));
         }
-        if builder.system.units[from].on_host_network || self.anywhere.contains(&name) || is_generated(names, &name) {
+        let others = &builder.folder.projects[project].model.other_hosts;
+        if builder.system.units[from].on_host_network
+            || self.anywhere.contains(&name)
+            || is_generated(&name, |service| names.contains_key(service) || others.contains(service))
+        {
             return None;
         }
         let candidates = || names.keys().map(String::as_str).take(MAX_COMPARED);
@@ -179,10 +218,9 @@ fn is_private(name: &str) -> bool {
 }
 
 /// Whether Compose or Swarm can give this name to a container: `shop-app-1`, `shop_app`.
-fn is_generated(names: &BTreeMap<String, Id<Unit>>, name: &str) -> bool {
-    let ends_with_service = |name: &str, separators: &[char]| {
-        name.match_indices(separators).any(|(at, _)| names.contains_key(&name[at + 1..]))
-    };
+fn is_generated(name: &str, is_service: impl Fn(&str) -> bool) -> bool {
+    let ends_with_service =
+        |name: &str, separators: &[char]| name.match_indices(separators).any(|(at, _)| is_service(&name[at + 1..]));
     let numbered = name.rsplit_once(['-', '_']).filter(|(_, number)| number.parse::<u16>().is_ok());
     numbered.is_some_and(|(name, _)| ends_with_service(name, &['-', '_'])) || ends_with_service(name, &['_'])
 }

@@ -75,6 +75,8 @@ impl<'f> Builder<'f> {
             unused::replicas(self),
             published::missing(self, &listeners),
         ];
+        let guess = hosts.overlaid_ways();
+        self.system.guesses.extend(guess);
         for line in lines.into_iter().flatten() {
             self.system.lines.push(line);
         }

@@ -7,7 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::is_loopback;
 use super::ports::Listeners;
 use crate::readers::claims::Builder;
-use crate::system::{Effect, LineClaim};
+use crate::system::{Effect, LineClaim, Program};
 
 pub(super) fn missing(builder: &Builder<'_>, listeners: &Listeners<'_, '_>) -> Vec<LineClaim> {
     let system = &builder.system;
@@ -23,7 +23,9 @@ pub(super) fn missing(builder: &Builder<'_>, listeners: &Listeners<'_, '_>) -> V
     // Hosts with a port whose number is not known.
     let published =
         system.publishes.values().filter(|claim| claim.port.stated().is_some() && claim.port.known().is_none());
-    let unsure: FxHashSet<_> = published.map(|claim| claim.host).collect();
+    let applications = builder.units.iter().filter(|unit| system.program(**unit) == Program::Application);
+    let on_host = applications.map(|unit| &system.units[*unit]).filter(|unit| unit.on_host_network);
+    let unsure: FxHashSet<_> = published.map(|claim| claim.host).chain(on_host.map(|unit| unit.host)).collect();
     let targets = system.forwards.values().flat_map(|forward| &forward.targets);
     let reached: FxHashSet<_> = targets.map(|target| system.listens[target.listen].unit).collect();
     let (mut by_port, mut by_component) = (FxHashMap::default(), FxHashMap::default());
@@ -40,6 +42,8 @@ pub(super) fn missing(builder: &Builder<'_>, listeners: &Listeners<'_, '_>) -> V
         let twin =
             beside.and_then(|of| by_component.get(&(host, system.units[system.listens[of.listen].unit].component)));
         let container = *twin.or_else(|| by_port.get(&(host, port)))?;
+        // An overlay can publish the port.
+        builder.runtime(builder.member_of(container)?).filter(|runtime| runtime.is_closed)?;
         let at = if server.port.span().is_some() { server.port.span() } else { server.host.span };
         Some(LineClaim { unit, effect: Effect::ServerNotPublished { container, port }, at, others: Vec::new() })
     });

@@ -24,9 +24,12 @@ static ADDRESS: ValueKind = unique("advertised address", "write the address of i
 impl<'f> Builder<'f> {
     pub(super) fn consul_formation(&mut self, groups: &[Vec<&Node<'f>>]) {
         let is_scripted = self.joins_by_command();
-        // An agent with an unknown address to join can belong to any group of its project.
+        let runtimes = groups.iter().flatten().filter_map(|node| node.runtime.as_ref());
+        let overlaid: FxHashSet<usize> = runtimes.filter_map(|runtime| runtime.project.base).collect();
+        // An agent of an overlay, or with an unknown address to join, can belong to any group of its project.
         let is_open = |node: &&&Node<'f>| {
             !node.agent.is_closed
+                || node.runtime.iter().flat_map(|runtime| &runtime.project.files).any(|file| overlaid.contains(file))
                 || node
                     .agent
                     .joins()

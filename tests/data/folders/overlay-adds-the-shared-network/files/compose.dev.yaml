@@ -1,0 +1,3 @@
+services:
+  lb:
+    networks: [back]
