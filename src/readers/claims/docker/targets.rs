@@ -82,8 +82,11 @@ impl Container<'_, '_> {
             let mut unset = mount.target.variables().iter().filter(|used| used.outcome == Outcome::Unset);
             let variable = unset.find(|used| is_meant(&used.name))?.name.clone();
             // Tools that pass paths to the host need the same one on both sides.
-            let is_mirror = mount.source.as_ref().map(Text::written) == Some(mount.target.written());
-            (!is_mirror).then_some((DockerEffect::TargetOfHost { variable }, mount.target.span, None))
+            let plain =
+                |path: &Text| path.written().trim_end_matches('/').replace(['{', '}'], "").replace('~', "$HOME");
+            let is_mirror = mount.source.as_ref().map(plain) == Some(plain(&mount.target));
+            let works_there = service.working_dir.iter().flat_map(Text::variables).any(|used| used.name == variable);
+            (!is_mirror && !works_there).then_some((DockerEffect::TargetOfHost { variable }, mount.target.span, None))
         });
         found.collect()
     }

@@ -88,6 +88,8 @@ pub(super) fn cut(line: Line<'_>) -> Option<Span> {
     }
     let last = line.words().next_back()?;
     let is_whole = last.raw().ends_with(['"', '\'']) || last.raw().ends_with("\\n");
+    // A status or a port has no `#`.
+    let is_whole = is_whole || line.words().rev().nth(1).is_some_and(|before| before.is("status") || before.is("port"));
     line.comment().filter(|comment| comment.start == last.span().end && !is_whole)
 }
 
