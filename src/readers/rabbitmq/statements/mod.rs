@@ -176,8 +176,8 @@ fn queue_types(root: Json<'_>) -> FxHashMap<&str, &str> {
 
 fn definitions(root: Json<'_>, sheet: &mut Sheet) {
     const NAMES: [&str; 7] = ["vhost", "name", "user", "source", "destination", "routing_key", "component"];
-    const USUAL: &str = "apply-to=all auto_delete=false description= durable=true internal=false priority=0 type=classic \
-        x-queue-type=classic default_queue_type=undefined default_queue_type=classic";
+    const USUAL: &str = "apply-to=all auto_delete=false description= durable=true internal=false priority=0 \
+        x-queue-type=classic";
     let types = queue_types(root);
     for list in root.entries() {
         let kind = list.key.value;
@@ -200,6 +200,9 @@ fn definitions(root: Json<'_>, sheet: &mut Sheet) {
                 let name = field.key.value;
                 match name {
                     "hashing_algorithm" | "metadata" | "password" => {}
+                    // An export has these, and RabbitMQ ignores them when it loads the file.
+                    "type" if kind == "queues" => {}
+                    "default_queue_type" if kind == "vhosts" => {}
                     "password_hash" if field.value.text().is_empty() => {}
                     "password_hash" => {
                         let statement = sheet.add(field.key.span, concern, format!("{own}|{}", field.value.text()));
@@ -209,12 +212,6 @@ fn definitions(root: Json<'_>, sheet: &mut Sheet) {
                         let inside: Vec<_> = field.value.entries().collect();
                         for part in if inside.is_empty() { vec![field] } else { inside } {
                             let key = format!("{}={}", part.key.value, canonical(part.value));
-                            // An export has the type of a queue twice.
-                            let key = if kind == "queues" && key.starts_with("type=") {
-                                format!("x-queue-{key}")
-                            } else {
-                                key
-                            };
                             if !among(USUAL, &key) && (kind == "permissions" || !key.ends_with('=')) {
                                 let statement = sheet.add(part.key.span, concern, format!("{own}|{key}"));
                                 statement.part_of(&own).said(format!("{} of {own}", part.key.value));
