@@ -1,5 +1,6 @@
 //! `hacc prove`: which failures clusters survive, why they break, and how long clients wait.
 
+mod built;
 mod containers;
 mod databases;
 mod defects;
