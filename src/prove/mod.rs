@@ -92,7 +92,12 @@ impl<'a> Prover<'a> {
     fn new(system: &'a System, derived: &'a Derived, defects: &[Defect<'_>], inputs: Inputs) -> Self {
         let times = Times::of(system, inputs);
         let kept = &times.stores;
-        let own = [vips::gaps(system), services::gaps(system, kept), stores::gaps(system, kept), layers::gaps(system, defects)];
+        let own = [
+            vips::gaps(system),
+            services::gaps(system, kept),
+            stores::gaps(system, kept),
+            layers::gaps(system, defects),
+        ];
         let gaps = system.gaps.iter().chain(&times.queues.gaps).chain(own.iter().flatten());
         Self { availability: Availability::of(system, derived), causes: Causes::of(system, gaps, defects), times }
     }

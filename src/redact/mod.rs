@@ -31,7 +31,9 @@ mod statements;
 mod stored;
 
 pub use crate::secret_scan::commands::{passwords_in, passwords_in_request};
-pub use crate::secret_scan::names::{has_unnamed_secret, is_secret_itself, is_secret_setting, may_be_secret, names_secret};
+pub use crate::secret_scan::names::{
+    has_unnamed_secret, is_secret_itself, is_secret_setting, may_be_secret, names_secret,
+};
 pub use crate::secret_scan::within::{has_password, secrets_within};
 pub use cover::Cover;
 pub use declared::{

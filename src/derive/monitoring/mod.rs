@@ -9,8 +9,8 @@ use std::net::IpAddr;
 use crate::source::{Span, Spanned};
 use crate::system::{Component, Id, ListenClaim, MonitoringClaim, Program, System, Unit, Unmonitored};
 
-use super::reach::Published;
 use super::BrokerConf;
+use super::reach::Published;
 
 pub use balancers::{Probe, all_servers_pass};
 pub use brokers::{Queue, RabbitmqView};

@@ -138,8 +138,7 @@ impl<'f> Site<'_, 'f> {
         let mut has_shell = false;
         while !has_shell {
             let texts: Vec<&str> = words.iter().map(String::as_str).collect();
-            let is_followed =
-                |of: &Wrapper<'_>| of.inner != Inner::Detached && (files.knowledge.follows)(of);
+            let is_followed = |of: &Wrapper<'_>| of.inner != Inner::Detached && (files.knowledge.follows)(of);
             let Some(Wrapper { length, inner, errexit, .. }) = Wrapper::of(&texts).filter(is_followed) else { break };
             self.has_program(&words[0], at, is_check).then_some(())?;
             words.drain(..length);

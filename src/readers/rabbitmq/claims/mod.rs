@@ -39,8 +39,8 @@ use crate::readers::claims::{Builder, ClaimPass};
 use crate::readers::rabbitmq::adapter::DEFINITIONS;
 use crate::source::{Span, Spanned};
 use crate::system::{
-    BrokerClaim, Component, CookieClaim, Effect, Fact, HostsClaim, Id, JoinClaim, Leads, LineClaim,
-    LoadClaim, Origin, Peer, PeersClaim, PluginClaim, SettingClaim, Value,
+    BrokerClaim, Component, CookieClaim, Effect, Fact, HostsClaim, Id, JoinClaim, Leads, LineClaim, LoadClaim, Origin,
+    Peer, PeersClaim, PluginClaim, SettingClaim, Value,
 };
 use crate::values::{NodeKind, PolicyValue};
 

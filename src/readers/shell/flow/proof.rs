@@ -67,13 +67,7 @@ fn is_maintenance_flag(path: &str) -> bool {
 
 impl Run<'_> {
     /// Whether the call is understood. `None`: a proof follows it as the rules do.
-    fn proved(
-        &mut self,
-        command: Command<'_>,
-        program: &str,
-        call: &Call<'_>,
-        input: &Value,
-    ) -> Option<bool> {
+    fn proved(&mut self, command: Command<'_>, program: &str, call: &Call<'_>, input: &Value) -> Option<bool> {
         let is_search = among("grep egrep", program) && call.has_only("cqiwEF");
         match (program, &call.operands[..], input) {
             ("curl" | "wget", ..) => return Some(self.http(command, program == "curl", call).is_some()),
