@@ -97,9 +97,9 @@ impl Dialect {
         let is_name = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_ascii_alphabetic() || c == '_');
         let in_braces = |part: &str| part.split_once('}').is_some_and(|(name, _)| is_name(name));
         let is_capital = |rest: &str| rest.trim_start_matches('{').starts_with(char::is_uppercase);
-        // A `$` at the end is that of a pattern, or of a prompt that was pasted with the file.
+        // A `$` at the end is that of a pattern, or of a prompt that was pasted with the file. `100%` is a wrong number.
         word.len() > 1
-            && (word.trim_end_matches('$').contains(|c| is_foreign("${<%`", c))
+            && (word.trim_end_matches(['$', '%']).contains(|c| is_foreign("${<%`", c))
                 || word.starts_with(|c| is_foreign("@_", c))
                 || word.starts_with("${")
                 || word.split('$').skip(1).any(is_capital)

@@ -110,3 +110,13 @@ fn no_placeholder_is_an_error() {
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
+
+#[test]
+fn a_percentage_is_no_placeholder() {
+    let text = |priority| {
+        format!(
+            "vrrp_instance a {{\n interface eth0\n virtual_router_id 5\n priority {priority}\n virtual_ipaddress {{\n 10.0.0.9\n }}\n}}\n"
+        )
+    };
+    assert_ne!(found("keepalived.conf", &text("100%")), found("keepalived.conf", &text("100")));
+}

@@ -50,6 +50,7 @@ fn a_value_means_the_same_in_every_place_or_is_refused() {
         ("compose", "command: [serve, --key, \"@\"]", "tu lip;7", Some("\"tu lip;7\"")),
         ("compose", "command: serve --key @", "tu$lip!7", Some("--key tu$$lip!7")),
         ("compose", "command: serve --key @", "tu lip77", None),
+        ("compose", "command: --key=@", "tu lip77", None),
         ("compose", "command: serve --key '@'", "tu lip;7", Some("--key 'tu lip;7'")),
         ("compose", "command: sh -c 'serve --key @'", "tulip;77", None),
         ("compose", "command: [sh, -ec, \"serve --key @\"]", "tu$lip77", None),

@@ -167,19 +167,20 @@ impl Survey {
         let skipped: BTreeSet<&Utf8Path> = skipped.iter().map(|of| of.path.as_path()).collect();
         let mut wanted: BTreeMap<Utf8PathBuf, Kind> = BTreeMap::new();
         let mut listed: Vec<(Utf8PathBuf, &'static str)> = Vec::new();
-        let mut seen = BTreeSet::new();
+        let (mut seen, mut commands) = (BTreeSet::new(), BTreeMap::new());
         for model in projects.iter().map(|project| &project.model) {
             let files = model.configs.iter().map(|of| (false, of)).chain(model.secrets.iter().map(|of| (true, of)));
             let given: BTreeMap<_, _> = files
                 .filter_map(|(is_secret, of)| Some(((is_secret, of.key.written()), of.path.as_deref()?)))
                 .collect();
             for service in &model.services {
-                let named = named(service);
+                let (named, count) = (named(service), commands.len());
+                let command = *commands.entry(named.clone()).or_insert(count);
                 for (source, target) in mounts(service, &given) {
                     let is_near = ADAPTERS.iter().any(|of| target.as_str().contains(of.name))
                         || signatures::in_name(target.as_str()).is_some()
                         || named.keys().any(|path| path.starts_with(&target) || target.starts_with(path));
-                    if !is_near || !seen.insert((source.clone(), target.clone(), named.clone())) {
+                    if !is_near || !seen.insert((source.clone(), target.clone(), command)) {
                         continue;
                     }
                     let below = self.files.range::<Utf8Path, _>((Bound::Included(source.as_path()), Bound::Unbounded));

@@ -124,8 +124,9 @@ impl Place {
     fn is_one_word(self, value: &str, before: &str, after: &str) -> bool {
         let has = |signs: &str| value.contains(|c| signs.contains(c));
         let is_word = !has(" \t\n\"'\\`;&|<>()") && !value.starts_with(['#', '~']);
-        // Without a blank around it, the secret is the command.
-        if (is_word && !has("$")) || !(before.contains(char::is_whitespace) || after.contains(char::is_whitespace)) {
+        // Without a blank around it, the secret is the command, or a part of the only item of a list.
+        let is_alone = !before.contains(char::is_whitespace) && !after.contains(char::is_whitespace);
+        if (is_word && !has("$")) || (is_alone && (before.is_empty() || self == Self::Code)) {
             return true;
         }
         // A second shell reads what the first one has left.

@@ -76,7 +76,7 @@ fn unfilled_references(top: Node<'_>) -> Vec<Span> {
     let (mut found, mut open) = (Vec::new(), vec![top]);
     // The values of `use` count where its piece puts them.
     while let Some(node) = open.pop() {
-        if !node.is("native") && !node.is("use") {
+        if !node.is("native") && !node.is("use") && !node.is("allow") {
             let values = node.args().chain(node.props().map(crate::syntax::Prop::value));
             let references = values.filter(|value| value.as_str().is_some_and(|text| text.contains("${secret:")));
             found.extend(references.map(crate::syntax::Value::span));

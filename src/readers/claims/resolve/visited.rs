@@ -2,11 +2,10 @@
 
 use rustc_hash::FxHashSet;
 
-use crate::readers::among;
 use crate::readers::claims::runtime::is_tool;
 use crate::readers::compose::{Service, Text};
 use crate::readers::folder::{Folder, Tree};
-use crate::readers::shell::{Script, read_text};
+use crate::readers::shell::{Script, is_shell, read_text};
 
 /// The names of these containers and services.
 #[derive(Default)]
@@ -25,7 +24,7 @@ impl Visited {
                 let Some(container) = call.container else { continue };
                 let is_harmless = match call.code() {
                     Some(code) => has_only_tools(&read_text(&code.to_text()).0),
-                    None => is_tool(&call.program) || among("ash bash sh", &call.program) && call.args.is_empty(),
+                    None => is_tool(&call.program) || is_shell(&call.program) && call.args.is_empty(),
                 };
                 if is_harmless {
                     continue;
