@@ -52,12 +52,10 @@ impl Selection {
         !any(&self.ignore) && (self.select.is_empty() || any(&self.select))
     }
 
-    /// Whether `--select` names a pedantic rule in full. What rests on a guess still needs `--pedantic`.
+    /// Whether `--select` names a pedantic rule in full.
     fn asks_for(&self, finding: &Finding) -> bool {
         let rule = finding.diagnostic.code;
-        lint::category(rule) == Some(Category::Pedantic)
-            && finding.before_guess.is_none()
-            && self.select.iter().any(|name| name == rule)
+        lint::category(rule) == Some(Category::Pedantic) && self.select.iter().any(|name| name == rule)
     }
 
     /// Whether `finding` is shown.
