@@ -49,7 +49,8 @@ const ALONE: &[(&str, &[&str])] = &[
     ("haproxy.listen.send-tls.authority", &["expectation-unmet", "tls-mismatch"]),
     // The check needs kind="tcp".
     ("haproxy.listen.check.send", &["check-path-ignored"]),
-    ("haproxy.listen.check.expect", &["check-path-ignored"]),
+    // A broker has no role for it to find, either.
+    ("haproxy.listen.check.expect", &["check-path-ignored", "expectation-unmet"]),
     // It restarts the command in start=.
     ("application.reload", &["reload-without-start"]),
     // Nobody follows the instances.
