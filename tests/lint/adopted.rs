@@ -170,7 +170,11 @@ fn a_link_to_the_file_of_another_machine_is_a_second_machine() {
     let folder = Folder::new(&[("lb1/keepalived.conf", &keepalived(51, ""))]);
     fs::create_dir(folder.path("lb2")).unwrap();
     std::os::unix::fs::symlink("../lb1/keepalived.conf", folder.path("lb2/keepalived.conf")).unwrap();
-    assert_eq!(codes(&folder, &["--select", "equal-priorities"]).0, ["equal-priorities"]);
+    // A pedantic rule is shown if its full name selects it.
+    for (rule, is_shown) in [("equal-priorities", true), ("equal-*", false)] {
+        let said = folder.lint(&["--select", rule]);
+        assert_eq!(said.out.contains("2 members of VIP 192.168.10.100 have priority 101"), is_shown, "{said:?}");
+    }
 }
 
 #[test]
