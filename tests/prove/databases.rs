@@ -104,6 +104,13 @@ fn measured_failovers_are_near_the_typical_time() {
 }
 
 #[test]
+fn the_downtime_of_galera_follows_its_timeouts() {
+    let timers = r#"options="--wsrep-provider-options=evs.suspect_timeout=PT30S;evs.inactive_timeout=PT1M" name="#;
+    let time = entry(&answer(&written(&shop("galera", "sql").replace("name=", timers)), 1, None), "lb/entry").downtime;
+    assert!((31_000..35_000).contains(&time.typical) && time.worst >= 63_000, "{time:?}");
+}
+
+#[test]
 fn patroni_always_needs_etcd_and_redis_needs_its_sentinels_for_a_failover() {
     for (piece, port, node, size) in [("patroni", "sql", "db-etcd1", 2), ("redis", "redis", "db-sentinel1", 3)] {
         let cluster = written(&shop(piece, port));

@@ -21,8 +21,10 @@ report_members() {
 yield_to_preferred() {
 	local member now answer former=''
 	[[ ! -e $run/preferred ]] || former=$(<"$run/preferred")
-	echo "${PREFERRED-}" >"$run/preferred"
-	[[ ${PREFERRED:-$NODE} != "$NODE" ]] || return 0
+	if [[ ${PREFERRED:-$NODE} == "$NODE" ]]; then
+		rm -f "$run/preferred"
+		return
+	fi
 	for member in ${ADMITTED//,/ }; do
 		answer=$(ask "$member:$STATE_PORT")
 		[[ $answer == *' 200 OK'*$'\n'"name $PREFERRED"$'\n'* ]] || continue
@@ -42,5 +44,6 @@ yield_to_preferred() {
 			sleep 3
 		fi
 		echo 0 >"$run/yield"
+		echo "$PREFERRED" >"$run/preferred"
 	done
 }

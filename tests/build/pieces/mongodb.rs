@@ -1,6 +1,6 @@
 //! The piece `mongodb`.
 
-use super::TOP;
+use super::{LAN, TOP};
 use crate::common::site::Site;
 
 fn site(words: &str) -> Site {
@@ -33,6 +33,12 @@ fn what_cannot_work_is_refused_at_the_line_of_the_user() {
         assert_ne!(said.code, Some(0), "{words}");
         assert!(said.err.contains(reason) && said.err.contains("topo.kdl:6"), "{words}: {}", said.err);
     }
+}
+
+#[test]
+fn a_witness_needs_a_host_of_its_own() {
+    let text = format!("{LAN}use \"mongodb\" name=\"db\" network=\"lan\" witness=\"b\" {{ on \"a\" \"b\"; }}\n");
+    assert!(Site::of(&text).run(&["build"]).err.contains("on the host of a server"));
 }
 
 #[test]

@@ -74,6 +74,7 @@ fn mistakes_are_reported_at_the_line_of_the_user() {
         (r#"primary="d""#, "", "does not name the host"),
         ("", r#"; database "a b""#, "cannot use this name"),
         ("", r#"; database "a" { user "u" password="pg-superuser"; }"#, "password of an administrator"),
+        ("", r#"; database "a" { user "u" password="pg-password"; }"#, "has the password of"),
         ("", r#"; database "template1""#, "uses the database"),
         ("", r#"; database "a" { user "postgres" password="one"; }"#, "uses the name"),
         ("", r#"; database "a" { user "app" password="one"; }"#, "has the user `app` already"),
