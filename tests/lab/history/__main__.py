@@ -64,6 +64,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--plan", action="store_true", help="only print the events of each seed")
     parser.add_argument("--hacc", type=absolute, default=os.environ.get("HACC", str(ROOT / "target/debug/hacc")))
     parser.add_argument("--upgrade-from", type=absolute, metavar="HACC", help="start with the files of this hacc, then change to the new ones")
+    parser.add_argument("--rollback", action="store_true", help="with --upgrade-from a hacc that has `apply`: roll back, and upgrade again")
     parser.add_argument("--pieces", type=absolute, metavar="FOLDER", help="use these pieces instead of those in the program")
     parser.add_argument("--hold", type=int, default=0, metavar="SECONDS", help="leave a cluster running so long after a failure")
     options = parser.parse_args()
@@ -97,7 +98,7 @@ def perform(history: History, options: argparse.Namespace, group: list[int]) -> 
     hacc = Path(shutil.copy(options.hacc, cluster.folder / "hacc"))
     cluster.hacc, cluster.lan = options.upgrade_from or hacc, options.lan or options.operator or options.witness
     history.system.shape = Shape(options.members, options.witness, options.tls, options.ports)
-    cluster.installs = options.operator and not options.upgrade_from
+    cluster.installs = options.rollback or options.operator and not options.upgrade_from
     history.begin(None if options.upgrade_from else options.pieces)
     cluster.hacc, cluster.by_hand = hacc, options.by_hand
     cluster.allow_ssh()
@@ -108,7 +109,14 @@ def perform(history: History, options: argparse.Namespace, group: list[int]) -> 
         if options.pieces:
             cluster.use_pieces(options.pieces)
         # Earlier releases build the image of Patroni from another recipe.
-        history.change(consents=("--irreversible",) if options.system == "patroni" else ())
+        consents = ("--irreversible",) if options.system == "patroni" else ()
+        history.change(consents=consents)
+        if options.rollback:
+            for command in ("rollback", "apply"):
+                with history.recorded("change", ()):
+                    cluster.operate(command, "--yes", *consents)
+                history.recover()
+                log(f"downtime of hacc {command}: {history.writer.downtime(history.faults[-1].began):.1f} s")
         history.system.verify()
         for server, *_ in history.system.members if cluster.machines else ():
             log(f"{server} listens only on its network: {sorted(pieces.check_sockets(history.system, server))}")
