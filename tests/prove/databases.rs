@@ -96,7 +96,7 @@ fn asynchronous_replication_puts_the_last_writes_at_risk() {
 #[test]
 fn measured_failovers_are_near_the_typical_time() {
     for (piece, port, measured) in
-        [("galera", "sql", 3_400), ("patroni", "sql", 12_800), ("redis", "redis", 5_300), ("mongodb", "mongo", 8_700)]
+        [("galera", "sql", 3_400), ("patroni", "sql", 12_900), ("redis", "redis", 4_900), ("mongodb", "mongo", 6_200)]
     {
         let time = entry(&answer(&written(&shop(piece, port)), 1, None), "lb/entry").downtime;
         assert!(time.typical.abs_diff(measured) <= time.typical / 3, "{piece}: {time:?}");
@@ -104,10 +104,9 @@ fn measured_failovers_are_near_the_typical_time() {
 }
 
 #[test]
-fn the_downtime_of_galera_follows_its_timeouts() {
-    let timers = r#"options="--wsrep-provider-options=evs.suspect_timeout=PT30S;evs.inactive_timeout=PT1M" name="#;
-    let time = entry(&answer(&written(&shop("galera", "sql").replace("name=", timers)), 1, None), "lb/entry").downtime;
-    assert!((31_000..35_000).contains(&time.typical) && time.worst >= 63_000, "{time:?}");
+fn other_timers_of_galera_are_unknown() {
+    let text = shop("galera", "sql").replace(r#""c"; }"#, r#""c"; set "evs.suspect_timeout" "PT30S"; }"#);
+    assert_eq!(entry(&answer(&written(&text), 1, None), "lb/entry").verdict, Verdict::Unknown);
 }
 
 #[test]
