@@ -77,6 +77,8 @@ def arguments() -> argparse.Namespace:
     if options.members or options.tls or options.ports:
         if options.prove or options.upgrade_from or not options.adapter.client_ports:
             parser.error("--members, --witness, --tls and --ports need a piece, and neither --prove nor --upgrade-from")
+    if options.rollback and not options.upgrade_from:
+        parser.error("--rollback needs --upgrade-from")
     if options.prove and options.pieces:
         parser.error("--prove uses the pieces in the program: leave --pieces out")
     if not options.plan and not options.hacc.exists():
