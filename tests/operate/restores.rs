@@ -59,6 +59,8 @@ fn a_failed_restore_is_reported_until_the_earlier_data_are_back() {
     hosts.says("backup two", 1, "two is written, but INCOMPLETE");
     hosts.says("restore two --dry-run --overwrite db,docs", 0, "docs.archive was incomplete");
     hosts.run("backup three --only db", 0);
+    tool(&hosts, "dump() { false; }");
+    hosts.says("backup four", 1, "`docs` may lack data");
 
     tool(&hosts, "");
     follow(&hosts, &failure, "For the earlier data");

@@ -86,7 +86,12 @@ impl Cluster<'_> {
         console.progress(None);
         let mut errors = written.map_err(|cause| {
             let error = Diagnostic::new("backup-failed", format!("the backup has failed, so `{path}` was not written"));
-            Failure::Stopped(vec![error.note(cause).help("remove the cause, and run the command again")])
+            let mut errors = vec![error.note(cause).help("remove the cause, and run the command again")];
+            // Half-loaded data can be that cause, such as a view without its table.
+            for Job { component, .. } in &jobs {
+                errors.extend(self.journal.restores.get(*component).map(|restore| restore.error(component)));
+            }
+            Failure::Stopped(errors)
         })?;
         let state = if errors.is_empty() { "complete" } else { "written, but INCOMPLETE" };
         console.say(&format!("{path} is {state}. It holds data and logins, and is not encrypted"));
