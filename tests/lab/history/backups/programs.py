@@ -72,6 +72,8 @@ class Galera(galera.Galera, Database):
 
     def furnish(self) -> None:
         self.root((OBJECTS / "mariadb.sql").read_text())
+        # Galera does not replicate other engines, and `hacc status` reports them.
+        self.root("ALTER TABLE kinds.aria ENGINE InnoDB")
         self.root(f"""
             CREATE DATABASE `it's ``x`; CREATE TABLE `it's ``x`.t (id INT PRIMARY KEY, b BLOB, t TEXT CHARSET utf8mb4);
             INSERT INTO `it's ``x`.t VALUES (1, x'{BINARY.hex()}', '{TEXT}');

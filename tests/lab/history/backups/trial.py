@@ -11,7 +11,7 @@ from pathlib import Path
 from ..history import History
 from ..process import Failure, require, run, wait_for
 from ..writer import Writer
-from .programs import Database, Program
+from .programs import Database, Patroni, Program
 from .runbook import Runbook
 
 # KiB by which the peak memory of hacc may differ between little data and much.
@@ -27,7 +27,10 @@ class Trial:
     def steps(self) -> list[Callable[[], None]]:
         steps = [self.start, self.back_up, self.destroy, self.restore]
         if isinstance(self.program, Database):
-            return [*steps, self.much_data, self.killed_restore, self.overwrite, *Runbook(self.program, self.history).steps()]
+            runbook = Runbook(self.program, self.history).steps()
+            # tests/lab/archive does that for PostgreSQL.
+            renamed = [] if isinstance(self.program, Patroni) else [self.other_name]
+            return [*steps, self.much_data, self.killed_restore, self.overwrite, *renamed, *runbook]
         return [*steps, self.killed_restore, self.overwrite]
 
     def hacc(self, *words: str, code: int = 0) -> str:
@@ -151,4 +154,19 @@ class Trial:
         if self.program.deletes:
             newer = history.writer.confirmed[-1].value
             wait_for("newer data are gone", lambda: all(newer not in copy for copy in self.program.read().values()), 90)
+        self.check()
+
+    def other_name(self) -> None:
+        """The first backup goes into a second component, and a backup of that one replaces the data of the first."""
+        cluster, component = self.cluster, self.program.component
+        self.history.writer.end()
+        original = (cluster.folder / "topo.kdl").read_text()
+        ports = "".join(f" {name}={port + 100}" for name, port in self.program.port_parameters.items())
+        cluster.edit(r'^(use \S+.*) name="\w+"(.*\{\n(?:.*\n)*?}|.*)\n', rf'\g<0>\1 name="copy"{ports}\2\n')
+        cluster.apply()
+        self.hacc("restore", "first", "--yes", "--into", "copy")
+        self.hacc("backup", "copied", "--only", "copy")
+        self.hacc("restore", "copied", "--yes", "--into", component, "--overwrite", component)
+        (cluster.folder / "topo.kdl").write_text(original)
+        cluster.apply("--irreversible", *{f"--abandon={node[:-1]}" for node in cluster.hosts if node.startswith("copy")})
         self.check()
