@@ -1,12 +1,8 @@
 # An application that reads URLs, with a migration, PostgreSQL and brokers.
 # shellcheck shell=bash disable=SC2154,SC2034
 
-# The URL of the application logs in through the VIP. It reaches psql on standard input.
-query() {
-	# shellcheck disable=SC2016 # the container's shell expands it
-	get private http://10.77.1.100/DATABASE_URL |
-		docker run --rm -i --network "container:$lab-private" --entrypoint sh lab/postgres:1.0 -c 'PGCONNECT_TIMEOUT=3 psql -qAt -c "$0" "$(cat)"' "$1"
-}
+# The URL of the application logs in through the VIP.
+query() { sql "$(get private http://10.77.1.100/DATABASE_URL)" "$1"; }
 broker_urls() { get private http://10.77.1.100/CELERY_BROKER_URL | tr ';' '\n' | grep -cF "amqp://app:$(secret app)@10.77.1.1"; }
 
 scenario() {
