@@ -17,7 +17,7 @@ from .galera_declared import Declared
 DATA = "/var/lib/mysql"
 # For an unknown user, MariaDB gives the answer of any other account.
 ACCESS_DENIED, NO_PASSWORD = 1045, 1698
-# The bounds of docs/guides/databases/galera.md, in seconds: until a server has applied a write, and until HAProxy drops a single server.
+# The bounds of docs/internals/histories.md and the guide, in seconds: until a server has applied a write, and until HAProxy drops a single server.
 APPLY_LAG, SERVES_ALONE = 2, 10
 UNDECIDED = "cannot tell which server has the newest data"
 
