@@ -16,7 +16,7 @@ use hacc::diagnostic::Diagnostic;
 use hacc::lint::examples::{Example, File};
 use hacc::lint::{self, Check, Confidence, Finding, Fix, Rule};
 use hacc::redact::literals;
-use hacc::report::{Item, Style, Text, explain, rule_list};
+use hacc::report::{Item, Style, Text, explain, rule_list, summary};
 use hacc::secrets::certificates;
 use hacc::source::SourceMap;
 use hacc::system::{Form, Lock};
@@ -308,6 +308,7 @@ fn every_rule_has_its_page_and_every_page_its_rule() {
         .unwrap()
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())
         .map(|name| name.strip_suffix(".md").expect("only pages").to_owned())
+        .filter(|name| name != "README")
         .collect();
     pages.sort();
     let names: Vec<&str> = lint::rules::all().iter().map(|rule| rule.name).collect();
@@ -322,6 +323,50 @@ fn every_rule_has_its_page_and_every_page_its_rule() {
             assert!(rule.page.contains(section), "{}.md has no section {section:?}", rule.name);
         }
     }
+}
+
+const INDEX: &str = "# Rules
+
+<!-- Generated: INSTA_UPDATE=always cargo test --test rules index -->
+
+[`hacc lint`](../guides/lint.md) checks these rules. `hacc explain RULE` prints the page of one.
+
+* **Level** is that of the rule; a single finding can have another.
+* **Fix**: `--fix` applies the *safe* ones. `--fix-unsafe` also applies the *unsafe* ones, which change how the cluster behaves.
+* **Input** is a [topology](../start/topology.md), [configuration files](../start/files.md) of your own, or both.
+";
+
+fn index_row(rule: &'static Rule) -> String {
+    let fixes = check::Entry::of(rule).fixes;
+    let fix = match (fixes.contains(&true), fixes.contains(&false)) {
+        (true, true) => "safe, unsafe",
+        (true, false) => "safe",
+        (false, true) => "unsafe",
+        (false, false) => "–",
+    };
+    let input = match (rule.check.is_for(Form::Topology), rule.check.is_for(Form::Files)) {
+        (true, true) => "both",
+        (true, false) => "topology",
+        (false, _) => "files",
+    };
+    let (name, level, finds) = (rule.name, rule.level.word(), summary(rule).replace('|', "\\|"));
+    format!("| [`{name}`]({name}.md) | {level} | {fix} | {input} | {finds} |\n")
+}
+
+#[test]
+fn the_index_is_up_to_date() {
+    let mut index = INDEX.to_owned();
+    for &(title, rules) in lint::rules::GROUPS {
+        let rows: BTreeMap<_, _> = rules.par_iter().map(|rule| (rule.name, index_row(rule))).collect();
+        let _ = writeln!(index, "\n## {title}\n\n| Rule | Level | Fix | Input | Finds |\n|---|---|---|---|---|");
+        index.extend(rows.into_values());
+    }
+    let path = "docs/rules/README.md";
+    if std::env::var("INSTA_UPDATE").is_ok_and(|how| how == "always") {
+        fs::write(path, &index).unwrap();
+    }
+    let is_current = fs::read_to_string(path).unwrap() == index;
+    assert!(is_current, "{path} is old; write it with INSTA_UPDATE=always cargo test --test rules index");
 }
 
 /// The text of every bad example's findings, for a reader.

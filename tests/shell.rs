@@ -1,5 +1,6 @@
-//! What shells and terminals need: completions, manual pages, `hacc watch`, and an answer to Ctrl-C.
+//! What shells and terminals need: help, completions, manual pages, `hacc watch`, and an answer to Ctrl-C.
 
 mod complete;
+mod help;
 mod interrupt;
 mod watch;

@@ -19,7 +19,7 @@ pub(super) const OUT: &str = "out";
 /// The default output folder of manifests.
 const MANIFESTS: &str = "kubernetes";
 
-/// Check a topology and write all files for its machines.
+/// Check a topology and write all files for its hosts.
 #[derive(Debug, clap::Args)]
 #[allow(clippy::struct_excessive_bools)] // each is a flag of the command line
 pub(super) struct Arguments {

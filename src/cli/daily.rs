@@ -40,7 +40,7 @@ pub(super) struct Exec {
     /// Give the words after -- to the client
     #[arg(short, long)]
     client: bool,
-    /// A program with its arguments [default: the client of the member's program, or else a shell]
+    /// A program with its arguments [default: the client of the node's program, or else a shell]
     #[arg(last = true)]
     command: Vec<String>,
 }

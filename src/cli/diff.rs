@@ -61,7 +61,7 @@ enum Format {
     /// For people
     #[default]
     Text,
-    /// For programs: docs/reference/diff-json.md
+    /// For programs
     Json,
     /// For a comment on a pull request
     Markdown,

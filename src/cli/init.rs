@@ -27,10 +27,10 @@ pub(super) struct Arguments {
     /// The name of the topology; by default that of the file's folder
     #[arg(long)]
     name: Option<String>,
-    /// A machine for the cluster, as ssh reaches it; name three or more. Nothing is changed there
+    /// A host for the cluster, as ssh reaches it; name three or more. Nothing is changed there
     #[arg(long = "host", value_name = "[USER@]HOST", value_delimiter = ',')]
     hosts: Vec<String>,
-    /// Use the addresses of the machines in this range [default: their private network]
+    /// Use the addresses of the hosts in this range [default: their private network]
     #[arg(long, value_name = "CIDR", requires = "hosts")]
     network: Option<Ipv4Net>,
     /// Start from this example, with its files

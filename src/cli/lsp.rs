@@ -6,7 +6,7 @@ use crate::world::Disk;
 use super::Exit;
 use super::output;
 
-/// Answer an editor: findings while you type, fixes, names, explanations (docs/guides/editors.md)
+/// Run the language server for an editor: findings while you type, fixes, explanations
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// Use standard input and output, as it always does: some editors add this

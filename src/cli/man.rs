@@ -1,7 +1,9 @@
+use std::fmt::Write as _;
+
 use camino::{Utf8Path, Utf8PathBuf};
 use clap::CommandFactory as _;
 
-use super::{Exit, complete, file_name, output};
+use super::{Exit, complete, file_name, help, output};
 use crate::store::Writing;
 use crate::world::why;
 
@@ -47,6 +49,15 @@ fn write(command: &clap::Command, dir: &Utf8Path) -> std::io::Result<()> {
     let usage = usage.trim_start_matches("Usage: ").replace('-', r"\-");
     if let Some((from, to)) = page.find(".SH SYNOPSIS").zip(page.find(".SH DESCRIPTION")) {
         page.replace_range(from..to, &format!(".SH SYNOPSIS\n{usage}\n"));
+    }
+    let examples = help::examples(command);
+    if !examples.is_empty() {
+        page.push_str(".SH EXAMPLES\n");
+    }
+    for (call, what) in examples {
+        // As they are, these two become other characters, which a shell does not understand.
+        let text = format!("\\fBhacc {call}\\fR\n{what}").replace('-', r"\-").replace('~', r"\(ti");
+        let _ = writeln!(page, ".TP\n{text}");
     }
     std::fs::write(dir.join(man.get_filename()), page + EXIT_STATUS)
 }

@@ -14,6 +14,7 @@ mod explain;
 mod fix;
 mod fmt;
 mod graph;
+mod help;
 mod hosts;
 mod images;
 mod import;
@@ -39,7 +40,7 @@ mod watchdog;
 
 use camino::{Utf8Path, Utf8PathBuf};
 use clap::builder::{NonEmptyStringValueParser, TypedValueParser};
-use clap::error::ContextKind;
+use clap::error::{ContextKind, ErrorKind};
 use clap::{CommandFactory as _, Parser, Subcommand, ValueEnum};
 use clap_complete::env::{CompleteEnv, Elvish, Fish, Powershell, Shells, Zsh};
 
@@ -48,9 +49,12 @@ pub use exit::Exit;
 use crate::world::{Disk, World};
 use output::Output;
 
-/// A compiler and linter for high-availability clusters: from one KDL file, it writes all files that the machines need.
+/// The most columns that a help takes.
+const HELP_WIDTH: usize = 100;
+
+/// A compiler and linter for high-availability clusters: from one KDL file, it writes all files that the hosts need.
 #[derive(Debug, Parser)]
-#[command(name = "hacc", version = env!("HACC_VERSION"), max_term_width = 100)]
+#[command(name = "hacc", version = env!("HACC_VERSION"), max_term_width = HELP_WIDTH)]
 struct Arguments {
     #[command(subcommand)]
     command: Command,
@@ -59,7 +63,7 @@ struct Arguments {
 #[derive(Debug, Subcommand)]
 #[command(defer = true)]
 enum Command {
-    /// Check a topology and write all files for its machines
+    /// Check a topology and write all files for its hosts
     Build(build::Arguments),
     /// Show what a change does to a running cluster, before you apply it
     Diff(diff::Arguments),
@@ -97,7 +101,7 @@ enum Command {
     Parse(parse::Arguments),
     /// Write the manual pages of all commands
     Man(man::Arguments),
-    /// Answer an editor: findings while you type, fixes, names, explanations (docs/guides/editors.md)
+    /// Run the language server for an editor: findings while you type, fixes, explanations
     Lsp(lsp::Arguments),
 }
 
@@ -265,6 +269,9 @@ pub fn run() -> Exit {
     let arguments = match Arguments::try_parse() {
         Ok(arguments) => arguments,
         Err(mut error) => {
+            if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand) {
+                error = help::command().try_get_matches().err().unwrap_or(error);
+            }
             // A user who mistypes `restart` or `destroy` must not be led to the command that replaces data.
             let has = |kind, text: &str| error.get(kind).is_some_and(|value| value.to_string().contains(text));
             if has(ContextKind::SuggestedSubcommand, "restore") && !has(ContextKind::InvalidSubcommand, "resto") {

@@ -82,7 +82,7 @@ pub(super) enum Operation {
     Backup(Backup),
     /// Load a backup into the running cluster
     Restore(Restore),
-    /// Free the lock that a killed run has left on the hosts
+    /// Free the cluster lock that a killed run has left on the hosts
     Unlock(Common),
 }
 

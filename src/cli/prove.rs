@@ -66,7 +66,7 @@ enum Format {
     /// For people
     #[default]
     Text,
-    /// For programs: docs/reference/prove-json.md
+    /// For programs
     Json,
     /// For wikis and pull requests
     Markdown,

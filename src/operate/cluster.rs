@@ -269,7 +269,7 @@ impl<'a> Cluster<'a> {
         for (name, _) in self.hosts.iter().filter(|(_, host)| host.is_foreign) {
             let folder = &self.fleet.machines[name].folder;
             let message = format!("{name} runs the cluster from {folder}, which is missing or belongs to another user");
-            let refusal = Diagnostic::new("other-user", message).note("each user has its own lock and journal");
+            let refusal = Diagnostic::new("other-user", message).note("each user has its own cluster lock and journal");
             errors.push(refusal.help("log in as the owner of that folder, or restore it"));
         }
         if errors.is_empty() { Ok(()) } else { Err(errors.into()) }
@@ -307,5 +307,5 @@ impl<'a> Cluster<'a> {
 pub(super) fn unusable(host: &str, why: &str) -> Diagnostic {
     Diagnostic::new("host-unusable", format!("hacc cannot use {host}: {why}"))
         .note("nothing was changed")
-        .help(format!("remove that cause. If the machine is down or gone, pass `--lost {host}`"))
+        .help(format!("remove that cause. If the host is down or gone, pass `--lost {host}`"))
 }

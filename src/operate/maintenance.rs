@@ -159,7 +159,7 @@ impl Cluster<'_> {
         self.connect()?;
         let holder = self.holder();
         console.say(&holder.as_ref().map_or_else(
-            || "no run holds a lock".to_owned(),
+            || "no run holds the cluster lock".to_owned(),
             |(host, holder)| format!("{host} is locked by {holder}"),
         ));
         let silent = self.silent.iter().filter(|(name, _)| !self.request.lost.contains(name));

@@ -127,7 +127,7 @@ impl Cluster<'_> {
         let refusal = Diagnostic::new("no-steps", "no steps lead from what the hosts run to this topology")
             .note(causes.join("\n"));
         refusal.help(if self.journal.runs.is_empty() {
-            "nothing was changed. See docs/operating/changes.md for nodes, and upgrades.md for releases"
+            "nothing was changed. Leave out the part that the note names, or split it into several changes; `hacc apply --dry-run` checks each"
         } else {
             "nothing was changed. Some members have the unfinished change: complete it first, with its topology or a corrected one"
         })

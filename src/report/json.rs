@@ -9,12 +9,8 @@ use crate::source::{SourceMap, Span};
 use super::format::{Format, Judged, Report};
 use super::{Item, Summary, may_show};
 
-pub(super) const FORMAT: Format = Format {
-    name: "json",
-    about: "For programs: docs/reference/lint-json.md",
-    for_people: false,
-    write: |report, _| lint(report),
-};
+pub(super) const FORMAT: Format =
+    Format { name: "json", about: "For programs", for_people: false, write: |report, _| lint(report) };
 
 /// The whole report. The form is stable: fields may be added, none is renamed or removed without a new `version`.
 /// `schemas/lint.schema.json` describes it.

@@ -21,7 +21,7 @@ const HEAD: &str = "\
 hacc-lock 1
 ";
 
-const RESTORE: &str = "restore the lock from version control, or correct the line. If you remove the file, hacc \
+const RESTORE: &str = "restore the lock file from version control, or correct the line. If you remove the file, hacc \
                        chooses new addresses, VRIDs and ports where the topology has none";
 
 /// The lock of a topology, and the file that it came from.
@@ -39,7 +39,7 @@ impl LockFile {
     /// Reads the lock beside a topology; an empty one if there is none. Its text is added to `sources`.
     ///
     /// # Errors
-    /// If the file is not a lock of this version; all problems with their places.
+    /// If the file is not a lock file of this version; all problems with their places.
     pub fn read(world: &dyn World, sources: &mut SourceMap, topology: &Utf8Path) -> Result<Self, Vec<Diagnostic>> {
         let file = SidecarFile::read(world, topology, "lock").map_err(|diagnostic| vec![*diagnostic])?;
         let (lock, clusters) = match &file.text {
@@ -49,9 +49,9 @@ impl LockFile {
                     return Err(vec![file.error("too-large", "is too large: all texts of a run have at most 4 GiB")]);
                 };
                 let source = sources.get(id);
-                if let Some((at, found)) = file.conflict(
-                    "keep the lines of both sides; if a key is there twice, keep the line that the machines use",
-                ) {
+                if let Some((at, found)) = file
+                    .conflict("keep the lines of both sides; if a key is there twice, keep the line that the hosts use")
+                {
                     let mark = |local: usize| {
                         let at = source.base().saturating_add(u32::try_from(local).unwrap_or(u32::MAX));
                         Span::new(at, at.saturating_add(7).min(source.end()))
@@ -191,7 +191,7 @@ fn parse<'a>(nodes: impl Iterator<Item = Node<'a>>) -> Result<(Lock, BTreeMap<St
             }
         };
         if let Some(first) = seen.insert((node.name(), key), span) {
-            let message = format!("the lock has `{} {}` twice", node.name(), key.escape_debug());
+            let message = format!("the lock file has `{} {}` twice", node.name(), key.escape_debug());
             found.push(Diagnostic::new("lock", message).label(span, "again here").label(first, "first here"));
         }
     }
@@ -209,7 +209,7 @@ enum Line<'a> {
 }
 
 fn not_a_lock(at: Span) -> Diagnostic {
-    Diagnostic::new("lock", "this is not a lock of hacc: it does not begin with `hacc-lock`").label(at, "")
+    Diagnostic::new("lock", "this is not a lock file of hacc: it does not begin with `hacc-lock`").label(at, "")
 }
 
 /// The diagnostic, with the usual help if it has none.
@@ -225,7 +225,7 @@ fn version(node: Node<'_>) -> Result<(), Box<Diagnostic>> {
     if version.as_integer() == Some(1) {
         return Ok(());
     }
-    let error = Diagnostic::new("lock", "this hacc supports only version 1 of the lock");
+    let error = Diagnostic::new("lock", "this hacc supports only version 1 of the lock file");
     Err(Box::new(
         error.label(version.span(), "").note("a newer hacc may have written it").help("build with the newer one"),
     ))
@@ -237,7 +237,7 @@ fn entry(node: Node<'_>) -> Result<Line<'_>, Box<Diagnostic>> {
     };
     let count = if node.name() == "secret" { 1 } else { 2 };
     if !["cluster", "subnet", "address", "vrid", "port", "volumes", "secret"].contains(&node.name()) {
-        let message = format!("a lock cannot have an entry `{}`", node.name().escape_debug());
+        let message = format!("a lock file cannot have an entry `{}`", node.name().escape_debug());
         return Err(Box::new(Diagnostic::new("lock", message).label(node.name_span(), "")));
     }
     let args = plain(node, count)?;

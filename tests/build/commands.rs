@@ -288,6 +288,7 @@ fn every_rule_is_explained() {
     let list = site.run(&["explain"]).out;
     let mut names: Vec<String> = (fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/rules")).unwrap())
         .map(|entry| entry.unwrap().path().file_stem().unwrap().to_str().unwrap().to_owned())
+        .filter(|name| name != "README")
         .collect();
     assert!(names.len() > 20);
     names.sort();

@@ -369,6 +369,7 @@ fn what_cannot_be_compared() {
         let said = diff(&site, arguments);
         assert_eq!((said.code, said.out.as_str()), (Some(2), ""), "{title}: {}", said.err);
         let err = said.err.replace(&site.path("").display().to_string(), "/site/");
+        let err = err.replace(hacc::inputs::GENERATOR, "hacc VERSION");
         writeln!(all, "# {title}\n{err}").unwrap();
     };
     let manifest = |from: &'static str, to: &'static str| {

@@ -67,10 +67,9 @@ fn every_command_has_a_page_with_its_options() {
     assert_eq!(folder.run(&["man", "man"]).code, Some(0));
     let page = |name: &str| fs::read_to_string(folder.path(&format!("man/{name}.1"))).unwrap().replace("\\-", "-");
     let commands = folder.run(&["--help"]).out;
-    let commands = commands.split("Commands:\n").nth(1).unwrap().lines().take_while(|line| !line.is_empty());
-    let names: Vec<&str> = commands.filter_map(|line| line.strip_prefix("  ")?.split(' ').next()).collect();
+    let names: Vec<&str> = super::help::groups(&commands).into_iter().flat_map(|(_, names)| names).collect();
     assert!(names.len() > 10, "{names:?}");
-    for name in names.into_iter().filter(|name| !name.is_empty() && *name != "help") {
+    for name in names {
         let (page, help) = (page(&format!("hacc-{name}")), folder.run(&[name, "--help"]).out);
         for option in help.split([' ', '\n', '[']).filter(|word| word.starts_with("--") && word.len() > 2) {
             let option = option.trim_matches(|c: char| !c.is_ascii_alphanumeric() && c != '-');

@@ -24,7 +24,7 @@ pub(in crate::cli) struct Arguments {
     /// List the files of the folders: as what hacc takes each, why, and which member uses it
     #[arg(long, conflicts_with_all = ["format", "quiet", "fix", "fix_unsafe", "diff"])]
     pub(super) explain_inputs: bool,
-    /// Correct that list: `a.txt=haproxy` is of this kind, `lb1/=@lb1` are used by this machine or service,
+    /// Correct that list: `a.txt=haproxy` is of this kind, `lb1/=@lb1` are used by this host or service,
     /// `old/=none` is left out
     #[arg(long, value_name = "PATH=KIND@NAME", value_parser = Mapping::parse)]
     pub(super) map: Vec<Mapping>,

@@ -127,7 +127,7 @@ impl Templates {
             }
             templates.texts.insert(name.to_owned(), text.clone());
             if let Err(error) = add(templates.engine.to_mut(), name, text) {
-                problems.push(templates.report(name, &error, Span::NONE));
+                problems.push(templates.report(name, &error, &Value::UNDEFINED, Span::NONE));
             }
         }
         if strange > NAMED {
@@ -146,7 +146,7 @@ impl Templates {
     /// Fills a template; `span` is the declaration for which it is filled.
     pub(super) fn render(&self, name: &'static str, context: &Value, span: Span) -> Result<String, Diagnostic> {
         let text = self.engine.get_template(name).and_then(|template| template.render(context));
-        let mut text = text.map_err(|error| self.report(name, &error, span))?;
+        let mut text = text.map_err(|error| self.report(name, &error, context, span))?;
         // hacc's own templates end like this; one of the user may not.
         if !text.is_empty() && !text.ends_with('\n') {
             text.push('\n');
@@ -154,7 +154,7 @@ impl Templates {
         Ok(text)
     }
 
-    fn report(&self, name: &str, error: &minijinja::Error, span: Span) -> Diagnostic {
+    fn report(&self, name: &str, error: &minijinja::Error, variables: &Value, span: Span) -> Diagnostic {
         let detail = match error.kind() {
             // Not the engine's message: it contains the name, which may be the value of a secret.
             ErrorKind::TemplateNotFound => "a template cannot include, import or extend another one".to_owned(),
@@ -185,10 +185,21 @@ impl Templates {
                 report
                     .label(Span::new(at(range.start).min(text.end), at(range.end).min(text.end)), "here")
                     .label(span, "for this node")
-                    .help("fix the template; `docs/reference/templates.md` lists the variables of each")
+                    .help(how_to_fix("template", error, variables))
             }
             _ => report.label(span, "for this node"),
         }
+    }
+}
+
+/// The help for a template that fails. It has only the names of the variables: their values may be secrets.
+fn how_to_fix(what: &str, error: &minijinja::Error, variables: &Value) -> String {
+    let mut names: Vec<String> = variables.try_iter().into_iter().flatten().map(|name| format!("`{name}`")).collect();
+    names.sort();
+    if names.is_empty() || error.kind() == ErrorKind::SyntaxError {
+        format!("fix the {what}; its syntax is that of Jinja2")
+    } else {
+        format!("fix the {what}; its variables are {}", names.join(", "))
     }
 }
 
@@ -207,7 +218,7 @@ pub(super) fn fill(path: &Spanned<String>, text: &str, variables: &Value) -> Res
         let place =
             error.line().map_or_else(|| "this runbook".to_owned(), |line| format!("in line {line} of this file"));
         let report = Diagnostic::new("template-failed", format!("`{}` cannot be filled: {detail}", path.value));
-        let help = "fix the runbook; `docs/guides/own-database.md` lists its variables";
+        let help = how_to_fix("runbook", &error, variables);
         Box::new(report.label(path.span, place).help(help))
     })
 }

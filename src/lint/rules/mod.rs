@@ -29,26 +29,27 @@ pub(crate) use keepalived::vrid_duplicate::RULE as VRID_DUPLICATE;
 pub(crate) use rabbitmq::queue_not_replicated::RULE as QUEUE_NOT_REPLICATED;
 pub(crate) use rabbitmq::setting_conflict::RULE as SETTING_CONFLICT;
 
-const GROUPS: &[&[Rule]] = &[
-    application::RULES,
-    consul::RULES,
-    database::RULES,
-    docker::RULES,
-    general::RULES,
-    haproxy::RULES,
-    keepalived::RULES,
-    network::RULES,
-    nginx::RULES,
-    proxy::RULES,
-    rabbitmq::RULES,
-    tls::RULES,
+/// The rules by program or topic, each group with its title.
+pub const GROUPS: &[(&str, &[Rule])] = &[
+    ("RabbitMQ", rabbitmq::RULES),
+    ("HAProxy", haproxy::RULES),
+    ("nginx", nginx::RULES),
+    ("HAProxy and nginx", proxy::RULES),
+    ("keepalived", keepalived::RULES),
+    ("Consul", consul::RULES),
+    ("Databases", database::RULES),
+    ("Applications and services", application::RULES),
+    ("Docker and Compose", docker::RULES),
+    ("Networks", network::RULES),
+    ("TLS", tls::RULES),
+    ("General", general::RULES),
 ];
 
 /// Every rule, in alphabetical order.
 #[must_use]
 pub fn all() -> &'static [&'static Rule] {
     static ALL: LazyLock<Vec<&Rule>> = LazyLock::new(|| {
-        let mut all: Vec<&Rule> = GROUPS.iter().copied().flatten().collect();
+        let mut all: Vec<&Rule> = GROUPS.iter().flat_map(|(_, rules)| *rules).collect();
         all.sort_by_key(|rule| rule.name);
         all
     });

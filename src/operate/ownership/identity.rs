@@ -86,7 +86,8 @@ impl Cluster<'_> {
         }
         self.require_same_secrets()?;
         let name = self.name();
-        let yours = hosts.map(|id| format!(" If it is your cluster, put `cluster \"{name}\" \"{id}\"` into the lock."));
+        let yours =
+            hosts.map(|id| format!(" If it is your cluster, put `cluster \"{name}\" \"{id}\"` into the lock file."));
         Err(Diagnostic::new(
             "other-cluster",
             format!("the hosts have another `{name}`, which {}", self.journal.owner()),
@@ -147,13 +148,13 @@ impl Cluster<'_> {
         Ok(Identity { id: known.unwrap_or_else(|| crate::digest::hex(&bytes)), from: self.checkout() })
     }
 
-    /// Writes the id into the lock. A read-only checkout works without.
+    /// Writes the id into the lock file. A read-only checkout works without.
     pub(in crate::operate) fn save_identity(&self, Identity { id, .. }: &Identity, console: &dyn Console) {
         let Some(lock) = self.lock_file().filter(|lock| lock.clusters.get(self.name()) != Some(id)) else { return };
         let path = lock.path().to_owned();
         console.say(&match lock.save_cluster(self.name(), id) {
             Ok(()) => format!("The identity of the cluster is in {path}: commit it."),
-            Err(error) => format!("warning: the lock lacks the identity of the cluster: {}", error.message),
+            Err(error) => format!("warning: the lock file lacks the identity of the cluster: {}", error.message),
         });
     }
 }

@@ -45,7 +45,7 @@ impl Holder {
     pub fn refusal(&self, host: &str) -> Diagnostic {
         Diagnostic::new("locked", format!("{host} is locked by {self}"))
             .note("two changes at once could stop a majority; nothing was changed")
-            .help("wait until that run ends. If it was killed, free the lock with `hacc unlock`")
+            .help("wait until that run ends. If it was killed, free the cluster lock with `hacc unlock`")
     }
 }
 

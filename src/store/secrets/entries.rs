@@ -82,7 +82,7 @@ pub(super) fn parse(
     mut take: impl FnMut(Node<'_>, Label, &str, u32) -> Result<(), &'static str>,
 ) -> Result<(), Vec<Diagnostic>> {
     let Some(text) = file.text.as_deref() else { return Ok(()) };
-    if let Some((_, found)) = file.conflict("keep the lines that the machines use, and one line for each secret") {
+    if let Some((_, found)) = file.conflict("keep the lines that the hosts use, and one line for each secret") {
         return Err(vec![found]);
     }
     // A separate map, dropped here, so that no diagnostic can print the text.

@@ -108,7 +108,7 @@ impl SecretsFile {
         let all: BTreeSet<_> = Label::all(&self.secrets).collect();
         if !Label::all(&plain::read(world, &self.other)?).all(|entry| all.contains(&entry)) {
             let found = self.other.error("secrets", &format!("has values that `{}` does not have", self.path()));
-            let help = "move away the file whose secrets the machines do not use";
+            let help = "move away the file whose secrets the hosts do not use";
             return Err(vec![found.note("they would be lost, so nothing was written").help(help)]);
         }
         let is_written = self.mismatch().is_some();
@@ -179,7 +179,7 @@ impl SecretsFile {
 
     /// What the user has to do with the file after a change.
     pub fn advice(is_encrypted: bool) -> &'static str {
-        if is_encrypted { "commit it, together with the lock" } else { "back it up, never commit it" }
+        if is_encrypted { "commit it, together with the lock file" } else { "back it up, never commit it" }
     }
 
     /// The ID of the fingerprint key and the fingerprint of a secret, as an encrypted store shows them without a key.

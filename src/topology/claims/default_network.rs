@@ -79,7 +79,7 @@ impl Builder<'_> {
                     Diagnostic::new("no-lan", format!("no network has the address of host `{}`", host.name.value))
                         .label(unit.span, "needs a network")
                         .label(address.span(), "its programs listen at this address")
-                        .help(format!("declare the network of the machines: network \"lan\" subnet=\"{example}\"")),
+                        .help(format!("declare the network of the hosts: network \"lan\" subnet=\"{example}\"")),
                 );
                 continue;
             };

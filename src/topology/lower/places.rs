@@ -34,7 +34,7 @@ fn nowhere(component: &Component, hosts: &[String]) -> Diagnostic {
     }
     report = report.label(name.span, if some { "no on= for all nodes" } else { "needs on=" });
     let Some(first) = hosts.first() else {
-        return report.help("declare the machine: host \"NAME\" address=\"IP\". With one host, on= can be left out");
+        return report.help("declare the host: host \"NAME\" address=\"IP\". With one host, on= can be left out");
     };
     let shown: Vec<String> = hosts.iter().take(SHOWN).map(|host| format!("`{host}`")).collect();
     let more = if hosts.len() > SHOWN { " and more" } else { "" };

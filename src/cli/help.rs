@@ -1,0 +1,159 @@
+//! The commands by task, with their examples: for `--help` and the manual pages.
+
+use std::fmt::Write as _;
+
+use clap::{Command, CommandFactory as _};
+
+/// The arguments of a call, and what it does.
+type Example = (&'static str, &'static str);
+
+/// Each task with its examples. A command is listed where its examples are.
+const TASKS: &[(&str, &[Example])] = &[
+    (
+        "Write",
+        &[
+            ("init", "A cluster on one host, in topo.kdl"),
+            ("init --host root@m1 --host root@m2 --host root@m3", "A cluster on three hosts"),
+            ("init --example patroni", "Start from the example for PostgreSQL"),
+            ("import deploy/", "Write topo.kdl for the files in deploy/"),
+            ("fmt topo.kdl", "Format one file in place"),
+            ("secret list", "Show which secrets topo.kdl has"),
+            ("secret get admin-password", "Print one password"),
+            ("secret set app-password < password.txt", "Keep a password that clients already have"),
+            ("secret rotate app-password", "Generate another password for the next apply"),
+            ("secret encrypt", "Write topo.secrets.enc, which you can commit"),
+            ("secret decrypt", "Go back to topo.secrets"),
+            ("build", "Write the files of topo.kdl to out/"),
+            ("build --check", "Fail if out/ is not up to date"),
+            ("watch -o out", "Build after each edit"),
+        ],
+    ),
+    (
+        "Check",
+        &[
+            ("lint", "Check topo.kdl"),
+            ("lint lb1/ lb2/", "Check the files of two hosts together"),
+            ("lint --fix", "Apply the safe fixes"),
+            ("prove", "Work out the effect of each single failure; no host is contacted"),
+            ("prove --failures 2", "The same for two failures at once"),
+            ("diff", "Compare topo.kdl with the last build in out/"),
+            ("diff --ref main --format markdown", "Describe the change of a branch, for a review"),
+            ("graph --format svg > topo.svg", "Draw topo.kdl as a picture"),
+        ],
+    ),
+    (
+        "Operate",
+        &[
+            ("apply --dry-run", "Show the steps, and change nothing"),
+            ("apply", "Run them on the hosts, over ssh"),
+            ("apply --local", "Run them on this machine, if it is the only host"),
+            ("status", "Ask all hosts"),
+            ("status --without m2", "Ask whether the host m2 may stop now"),
+            ("url", "List all entries, without passwords"),
+            ("url amqp --password", "Print the strings of one entry, for an application"),
+            ("logs mq --since 10m", "The last ten minutes of all nodes of the component mq"),
+            ("exec db", "Open the client of the database db on its primary"),
+            ("exec mq1 -- rabbitmqctl list_queues", "Run a command on the node mq1"),
+            ("restart mq", "Restart the nodes of the component mq in turn"),
+            ("drain m2", "Prepare the host m2 for a reboot"),
+            ("undrain m2", "Bring the host m2 back into service"),
+            ("stop", "Stop all members; `hacc apply` starts them again"),
+            ("destroy --dry-run", "Show what would be removed"),
+        ],
+    ),
+    (
+        "Recover",
+        &[
+            ("rollback", "Undo the last change"),
+            ("rollback --list", "List the generations, to choose one for --to"),
+            ("backup monday --verify", "Write a backup to the folder monday, and check that it loads"),
+            ("restore monday --dry-run", "Show what would be loaded from the folder monday"),
+            ("restore monday --only db --overwrite db", "Replace the data of the component db"),
+            ("unlock", "Let other runs change the cluster again"),
+        ],
+    ),
+    (
+        "Tools",
+        &[
+            ("explain vrid-mismatch", "Explain the rule of a finding"),
+            ("explain haproxy.listen", "Show what a `listen` of HAProxy can have"),
+            ("images", "List the images that the hosts need"),
+            ("images --push", "Build and push those that the registry lacks"),
+            ("parse topo.kdl --format json", "Print the file as JSON"),
+            ("lsp", "The command to enter in your editor as the language server for KDL files"),
+            ("man ~/.local/share/man/man1", "Install the pages for your user"),
+        ],
+    ),
+];
+
+/// The commands of these examples, in their order.
+fn names(examples: &[Example]) -> Vec<&'static str> {
+    let mut names: Vec<_> = examples.iter().filter_map(|(call, _)| call.split(' ').next()).collect();
+    names.dedup();
+    names
+}
+
+/// The examples of a built command and of those below it; none for `hacc` alone.
+pub(super) fn examples(command: &Command) -> Vec<Example> {
+    let Some(name) = command.get_bin_name().and_then(|name| name.strip_prefix("hacc ")) else { return Vec::new() };
+    let is_own = |call: &str| call.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with(' '));
+    TASKS.iter().flat_map(|(_, examples)| *examples).copied().filter(|(call, _)| is_own(call)).collect()
+}
+
+/// The command line with its whole help. That builds the arguments of all commands, which other calls do not need.
+pub(super) fn command() -> Command {
+    let mut all = super::Arguments::command();
+    let mut template = String::from("{about}\n\n{usage-heading} {usage}\n\n");
+    // clap has one heading for all commands, so each task is rendered as a program of its own.
+    for (title, examples) in TASKS {
+        let commands = names(examples).into_iter().filter_map(|name| all.find_subcommand(name));
+        let mut task = Command::new("hacc")
+            .subcommands(commands.enumerate().map(|(n, command)| command.clone().display_order(n)))
+            .subcommand_help_heading(*title)
+            .disable_help_subcommand(true)
+            .disable_help_flag(true)
+            .max_term_width(super::HELP_WIDTH)
+            .help_template("{all-args}");
+        let _ = writeln!(template, "{}", task.render_help().ansi());
+    }
+    let header = all.get_styles().get_header();
+    let _ = write!(template, "{header}Options:{header:#}\n{{options}}{{after-help}}");
+    all.build();
+    all.mut_subcommands(with_examples)
+        .help_template(template)
+        .after_help("Start with `hacc init`. `hacc help COMMAND` shows the options and examples of a command.")
+}
+
+fn with_examples(command: Command) -> Command {
+    let lines: Vec<_> = examples(&command).iter().map(|(call, what)| format!("  # {what}\n  hacc {call}")).collect();
+    if lines.is_empty() {
+        return command;
+    }
+    let header = *command.get_styles().get_header();
+    command.mut_subcommands(with_examples).after_help(format!("{header}Examples:{header:#}\n{}", lines.join("\n\n")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cli::Arguments;
+
+    #[test]
+    fn each_command_belongs_to_one_task() {
+        let all = Arguments::command();
+        let mut commands: Vec<&str> = all.get_subcommands().map(Command::get_name).collect();
+        let mut listed: Vec<&str> = TASKS.iter().flat_map(|(_, examples)| names(examples)).collect();
+        commands.sort_unstable();
+        listed.sort_unstable();
+        assert_eq!(listed, commands);
+    }
+
+    #[test]
+    fn each_example_parses() {
+        for (call, _) in TASKS.iter().flat_map(|(_, examples)| *examples) {
+            let words = call.split(' ').take_while(|word| !matches!(*word, "<" | ">"));
+            let parsed = Arguments::command().try_get_matches_from(std::iter::once("hacc").chain(words));
+            assert!(parsed.is_ok(), "{call}: {parsed:?}");
+        }
+    }
+}
