@@ -20,6 +20,7 @@ mod generated;
 mod graph;
 mod import;
 mod kubernetes;
+mod lab;
 mod language;
 mod lint;
 mod lsp;

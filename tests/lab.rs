@@ -1,0 +1,36 @@
+//! The lab's long run continues where it has stopped: `tests/lab/lib/parts.sh`.
+
+use std::process::Command;
+
+const RUN: &str = r#"set -euo pipefail
+results=results work=. table=table sources=one resume=1 only='' list='' second='counted true'
+eval "$1"
+. "$0"
+: >table
+trap 'echo "rows: $(cat table)"' EXIT
+part first counted sh -c 'echo first ran; echo row >rows'
+part second eval "$second"
+part third counted echo third ran
+end_parts"#;
+
+#[test]
+fn a_run_resumes_only_what_has_not_passed_with_these_sources() {
+    let folder = crate::common::scratch();
+    let library = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/lab/lib/parts.sh");
+    for (settings, code, ran, text) in [
+        ("second='kill $$'", 2, "first", "== second"),
+        ("second='counted false'", 1, "third", "2 passed, 1 failed\nrows: row\n"),
+        ("second='echo 1 passed, 0 failed; false'", 1, "", "failed: second"),
+        ("second=true", 2, "", "aborted: second"),
+        ("", 0, "", "3 passed, 0 failed\nrows: row\n"),
+        ("resume=", 0, "first third", "3 passed"),
+        ("sources=two list=1", 0, "", "outdated"),
+        ("sources=two only=^th", 0, "third", "1 passed, 0 failed\nrows: \n"),
+    ] {
+        let output = Command::new("bash").args(["-c", RUN, library, settings]).current_dir(&folder).output().unwrap();
+        let said = String::from_utf8(output.stdout).unwrap();
+        let parts: Vec<&str> = said.lines().filter_map(|line| line.strip_suffix(" ran")).collect();
+        assert_eq!((output.status.code(), parts.join(" ").as_str()), (Some(code), ran), "{settings}: {said}");
+        assert!(said.contains(text), "{settings}: {said}");
+    }
+}
