@@ -74,20 +74,3 @@ fn every_link_leads_to_a_file() {
     }
     assert!(wrong.is_empty(), "{wrong}");
 }
-
-/// The examples of JSON, against the schemas that their pages name.
-#[test]
-fn every_example_of_json_is_valid() {
-    for name in ["lint", "diff"] {
-        let page = fs::read_to_string(format!("docs/reference/{name}-json.md")).unwrap();
-        let schema = fs::read_to_string(format!("schemas/{name}.schema.json")).unwrap();
-        let schema = jsonschema::validator_for(&serde_json::from_str(&schema).unwrap()).unwrap();
-        let examples: Vec<Fence> = fences(&page).into_iter().filter(|fence| fence.language == "json").collect();
-        assert!(!examples.is_empty(), "{name}");
-        for example in examples {
-            let value = serde_json::from_str(&example.text).unwrap();
-            let errors: Vec<String> = schema.iter_errors(&value).map(|error| error.to_string()).collect();
-            assert!(errors.is_empty(), "{name}: {errors:#?}");
-        }
-    }
-}

@@ -1,5 +1,5 @@
 //! The samples of README and `docs/` work: topologies build without errors and warnings, and `hacc` commands run. The pages of
-//! `docs/rules` and `docs/language` have tests of their own.
+//! `docs/rules` and `docs/language` have tests of their own, and the lab runs the tutorial.
 //!
 //! Each page is followed from top to bottom, in a folder of its own, as its reader would:
 //!
@@ -7,11 +7,14 @@
 //! * any other `kdl` fence is a part of it: a node takes the place of the one with its name and first argument, or is added.
 //!   `<!-- in: haproxy lb -->` on the line before the fence names the node in which the part stands. A page without a topology
 //!   begins with that of the README, and with its output folder if the page has parts;
+//! * a part after `<!-- mistake in: haproxy lb -->` is not built, and lasts until the next part;
 //! * `<!-- file: NAME -->` on the line before a fence of any language makes its text a file;
-//! * in `console` fences a shell runs the lines that begin with `$` and a program of [`RUN`], in `yaml` fences those with `run: hacc`.
+//! * in `console` fences a shell runs the lines that begin with `$` and a program of [`RUN`], in `yaml` fences those with `run: hacc`;
+//! * the lines after such a command are its output, which has to be the real one. `INSTA_UPDATE=always` writes it.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs, thread};
@@ -46,7 +49,9 @@ const REACH_HOSTS: [&str; 16] = [
     "destroy",
 ];
 
-const README: &str = include_str!("../../README.md");
+fn readme() -> String {
+    fs::read_to_string("README.md").unwrap()
+}
 
 fn read(text: &str) -> Document {
     let mut sources = SourceMap::new();
@@ -145,7 +150,7 @@ impl Folder {
         ]);
         let mut command = Command::new("sh");
         command.args(["-c", script]).current_dir(self.dir.path()).env_clear().env("PATH", path.unwrap());
-        let output = command.envs(&self.environment).output().unwrap();
+        let output = command.env("LANG", "C.UTF-8").envs(&self.environment).output().unwrap();
         if output.status.success() {
             return String::new();
         }
@@ -203,9 +208,10 @@ const COMMIT: &str = "git init -q -b main . && git add topo.kdl && git -c user.n
     commit -qm topology && git update-ref refs/remotes/origin/main HEAD";
 
 /// A shell script of the commands of a fence that can be run here. Comparisons and checks may end with 1: there is something to see.
-fn script(fence: &Fence) -> String {
-    let mut script = String::new();
-    for line in fence.text.lines() {
+/// The output that the page shows goes into the folder `outputs`, in a file named by the command's line.
+fn script(fence: &Fence, outputs: &Path) -> String {
+    let (mut script, shown) = (String::new(), shown_outputs(fence));
+    for (line, number) in fence.text.lines().zip(fence.line..) {
         let command = match fence.language.as_str() {
             "console" => line.strip_prefix("$ "),
             "yaml" => line.split_once("run: ").map(|(_, command)| command),
@@ -226,9 +232,38 @@ fn script(fence: &Fence) -> String {
             writeln!(script, "{COMMIT}").unwrap();
         }
         let sees = ["hacc diff", "hacc lint", "--check", "--diff"].iter().any(|word| command.contains(word));
-        writeln!(script, "{command}\n[ $? -le {} ] || exit 9", u8::from(sees)).unwrap();
+        if shown.iter().any(|lines| lines.start == number) {
+            writeln!(script, "{{ {command}\n}} >'{}/{number}' 2>&1 || :", outputs.display()).unwrap();
+        } else {
+            writeln!(script, "{command}\n[ $? -le {} ] || exit 9", u8::from(sees)).unwrap();
+        }
     }
     script
+}
+
+/// The lines of the page, from 0, with the output of each `hacc` command of a fence.
+fn shown_outputs(fence: &Fence) -> Vec<Range<usize>> {
+    let lines: Vec<&str> = fence.text.lines().collect();
+    let commands = (0..lines.len()).filter(|n| fence.language == "console" && lines[*n].starts_with("$ hacc "));
+    let length = |n: usize| lines[n + 1..].iter().take_while(|line| !line.starts_with("$ ")).count();
+    commands.map(|n| fence.line + n..fence.line + n + length(n)).filter(|lines| !lines.is_empty()).collect()
+}
+
+/// How the output on a page differs from the real one.
+fn compare_outputs(path: &Path, page: &str, outputs: &Path) -> String {
+    let mut lines: Vec<String> = page.split('\n').map(str::to_owned).collect();
+    for shown in fences(page).iter().flat_map(shown_outputs).rev() {
+        let Ok(real) = fs::read_to_string(outputs.join(shown.start.to_string())) else {
+            return format!("{}:{}: shows the output of a command that has not run\n", path.display(), shown.start);
+        };
+        lines.splice(shown, real.trim_end().lines().map(|line| line.trim_end().to_owned()));
+    }
+    let real = lines.join("\n");
+    if real != page && env::var("INSTA_UPDATE").is_ok_and(|value| value == "always") {
+        fs::write(path, real).unwrap();
+        return String::new();
+    }
+    similar::TextDiff::from_lines(page, &real).unified_diff().header(path.to_str().unwrap(), "real").to_string()
 }
 
 fn topology_of(page: &str) -> Option<String> {
@@ -245,12 +280,12 @@ fn follow(path: &Path) -> String {
     let mut folder = Folder::new();
     let mut wrong = String::new();
     if topology_of(&page).is_none() {
-        wrong += &folder.build(&topology_of(README).unwrap());
+        wrong += &folder.build(&topology_of(&readme()).unwrap());
         if page.contains("```kdl") {
             wrong += &folder.run("hacc build");
         }
     }
-    let all = fences(&page);
+    let (all, outputs) = (fences(&page), crate::common::scratch());
     for (n, fence) in all.iter().enumerate() {
         if fence.language == "kdl" {
             // The files that a topology names are often shown behind it.
@@ -263,24 +298,37 @@ fn follow(path: &Path) -> String {
                 folder.write(name, &fence.text);
                 String::new()
             }
+            (Some(("mistake in", node)), _) => {
+                folder.write("topo.kdl", &with_part(&folder.topology, Some(node), &fence.text));
+                String::new()
+            }
             (_, "kdl") if is_complete(&fence.text) => folder.paste(&fence.text),
             (mark, "kdl") => {
                 let inside = mark.filter(|(word, _)| *word == "in").map(|(_, node)| node);
                 let topology = with_part(&folder.topology, inside, &fence.text);
                 folder.build(&topology)
             }
-            _ => folder.run(&script(fence)),
+            _ => folder.run(&script(fence, outputs.path())),
         };
         if !complaint.is_empty() {
             writeln!(wrong, "── {}:{}\n{complaint}", path.display(), fence.line).unwrap();
         }
     }
-    wrong
+    wrong + &compare_outputs(path, &page, outputs.path())
+}
+
+#[test]
+fn the_picture_of_the_readme_is_that_of_its_topology() {
+    let folder = Folder::new();
+    folder.write("topo.kdl", &topology_of(&readme()).unwrap());
+    folder.write("shop.svg", &fs::read_to_string("docs/start/shop.svg").unwrap());
+    assert_eq!(folder.run("hacc graph --format svg | diff shop.svg -"), "");
 }
 
 #[test]
 fn every_sample_works() {
     let mut all = pages("docs", &["docs/rules", "docs/language"]);
+    all.retain(|page| !page.ends_with("tutorial.md"));
     all.push("README.md".into());
     let wrong: String = thread::scope(|scope| {
         let pages: Vec<_> = all.iter().map(|page| scope.spawn(|| follow(page))).collect();
