@@ -1,7 +1,7 @@
 """Follows a page in one shell on a terminal, as its reader would. It runs on a machine of tests/lab/tutorial.
 
-* In a `console` fence, a line with `$` is typed, and the lines below it are its whole output. A question gets the answer `y`.
-  The exit code is 0, unless the line ends with `# exit code N`.
+* In a `console` fence, a line with `$` is typed, and the lines below it are its output. A question gets the answer `y`.
+  The exit code is 0, unless the line ends with `# exit code N`. After a first line `…`, only the end of the output is shown.
 * A `diff` fence is an edit of topo.kdl: its `+` lines replace its `-` lines.
 * The lines of a `kdl` fence are in topo.kdl, in this order.
 """
@@ -19,8 +19,9 @@ FENCE = re.compile(r"^```(\w*)\n(.*?)^```$", re.M | re.S)
 COMMAND = re.compile(r"^\$ (.*)\n((?:(?!\$ ).*\n)*)", re.M)
 SILENCE_SECONDS = 1000  # above hacc's own limit for a start, so that its message is seen
 
-# What differs between two runs.
-VARYING = []
+# The page leaves out a line that most commands begin with, and those that depend on the speed of the machine.
+LEFT_OUT = re.compile(r"hacc: using topo\.kdl of this folder$| {6}(waiting \(|`.*` still runs after |it runs on )")
+TIME = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC")
 
 
 class Stuck(Exception):
@@ -28,9 +29,14 @@ class Stuck(Exception):
 
 
 def masked(output: str) -> list[str]:
-    for pattern, replacement in VARYING:
-        output = re.sub(pattern, replacement, output, flags=re.M)
-    return output.splitlines()
+    return TIME.sub("TIME", output).splitlines()
+
+
+def shortened(output: str, shown: str) -> str:
+    lines = [line for line in output.splitlines(keepends=True) if not LEFT_OUT.match(line)]
+    if shown.startswith("…\n"):
+        lines = ["…\n", *lines[1 - shown.count("\n") :]]
+    return "".join(lines)
 
 
 class Shell:
@@ -79,6 +85,10 @@ class Reader:
         output, code = self.shell.run(command)
         if code != int(command.partition("# exit code ")[2] or 0):
             raise Stuck(f"{command}: exit code {code}\n{output}")
+        # The balancer that starts first gets the VIP of the local cluster. On the page, that is lb1.
+        if re.search(r"--local|\$holder", command) and self.shell.run("echo $holder")[0] == "lb2\n":
+            output = re.sub(r"\blb[12]\b", lambda name: "lb2" if name[0] == "lb1" else "lb1", output)
+        output = shortened(output, shown)
         difference = list(difflib.unified_diff(masked(shown), masked(output), "page", "run", lineterm=""))
         self.verdict(command, self.update or not difference)
         for line in difference:
