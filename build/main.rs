@@ -24,7 +24,9 @@ fn main() -> io::Result<()> {
     let made = if env::var("PROFILE").is_ok_and(|profile| profile == "release") {
         commit(&root).map_or_else(String::new, |commit| format!(" ({commit})"))
     } else {
-        if env::var("TARGET").is_ok_and(|target| target == "x86_64-unknown-linux-gnu") {
+        // Rust links a static program with `-static-pie`. With both options, it crashes at its start.
+        let is_static = env::var("CARGO_CFG_TARGET_FEATURE").is_ok_and(|features| features.contains("crt-static"));
+        if !is_static && env::var("TARGET").is_ok_and(|target| target == "x86_64-unknown-linux-gnu") {
             // The tests start hacc thousands of times, and an unoptimised program has 350,000 addresses to relocate.
             println!("cargo::rustc-link-arg-bins=-no-pie");
         }
