@@ -21,6 +21,7 @@ fn a_run_resumes_only_what_has_not_passed_with_these_sources() {
         ("second='kill $$'", 2, "first", "== second"),
         ("second='counted false'", 1, "third", "2 passed, 1 failed\nrows: row\n"),
         ("second='echo 1 passed, 0 failed; false'", 1, "", "failed: second"),
+        ("second='echo 0 passed, 0 failed'", 1, "", "failed: second"),
         ("second=true", 2, "", "aborted: second"),
         ("", 0, "", "3 passed, 0 failed\nrows: row\n"),
         ("resume=", 0, "first third", "3 passed"),

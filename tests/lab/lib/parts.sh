@@ -6,8 +6,8 @@ parts=0 passed=0 failed=0 worst=0 failures=''
 
 # counted COMMAND…: its exit code is one check.
 counted() {
-	"$@" || { echo '0 passed, 1 failed' && return 1; }
-	echo '1 passed, 0 failed'
+	"$@" || { printf '\n0 passed, 1 failed\n' && return 1; }
+	printf '\n1 passed, 0 failed\n'
 }
 
 # part TITLE COMMAND…: the command ends with `N passed, N failed`, and can write lines of the table to $work/rows.
@@ -47,7 +47,7 @@ run_part() {
 	"${@:2}" 2>&1 </dev/null | tee -i "$folder/log" || code=$?
 	if [ "$code" -le 1 ] && [[ $(tail -n 1 "$folder/log") =~ ^([0-9]+)\ passed,\ ([0-9]+)\ failed$ ]]; then
 		good=${BASH_REMATCH[1]} bad=${BASH_REMATCH[2]} state=passed
-		[ "$code$bad" = 00 ] || state=failed bad=$((bad ? bad : 1))
+		[[ $code$bad == 00 && $good -gt 0 ]] || state=failed bad=$((bad ? bad : 1))
 	fi
 	cp "$work/rows" "$folder/rows"
 	echo "$state $sources $((SECONDS - begin)) $good $bad" >"$folder/result"
