@@ -1,6 +1,7 @@
 use clap::ValueEnum;
 
 use crate::check::Entry;
+use crate::emit::templates::CATALOGUE;
 use crate::lint::{self, rules};
 use crate::report;
 use crate::schema::{LANGUAGE, Schema, Topic, shown};
@@ -11,7 +12,7 @@ use super::{Exit, complete, output};
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// A rule (`vrid-mismatch`), a node (`haproxy.listen`), a property (`rabbitmq.heartbeat`), or `language` for a list of all nodes;
-    /// without a name, all rules are listed
+    /// a template (`haproxy/haproxy.cfg.j2`) is printed as it is; without a name, all rules are listed
     #[arg(add = complete::topics())]
     name: Option<String>,
     /// How to print it
@@ -52,6 +53,9 @@ pub(super) fn run(arguments: &Arguments) -> Exit {
         }
         return Exit::Fine;
     }
+    if let Some(name) = name.strip_suffix(".j2") {
+        return template(name);
+    }
     let piece = Schema::of_standard_piece(name);
     let schema = piece.as_ref().unwrap_or(Schema::builtin());
     let all = name == LANGUAGE;
@@ -78,5 +82,20 @@ pub(super) fn run(arguments: &Arguments) -> Exit {
         Form::Markdown => report::language_markdown(schema, &topics),
         Form::Json => report::language_json(schema, &topics),
     });
+    Exit::Fine
+}
+
+/// Prints the text of a template: an installed hacc comes without their files.
+fn template(name: &str) -> Exit {
+    let Some(template) = CATALOGUE.iter().find(|template| template.name == name) else {
+        let names: Vec<_> = CATALOGUE.iter().map(|template| format!("  {}.j2", template.name)).collect();
+        output::say(&format!(
+            "hacc: there is no template {}; write one of these:\n{}\n",
+            shown(name),
+            names.join("\n")
+        ));
+        return Exit::Failed;
+    };
+    output::result(template.text);
     Exit::Fine
 }

@@ -77,11 +77,12 @@ const TASKS: &[(&str, &[Example])] = &[
         &[
             ("explain vrid-mismatch", "Explain the rule of a finding"),
             ("explain haproxy.listen", "Show what a `listen` of HAProxy can have"),
+            ("explain haproxy/haproxy.cfg.j2", "Print a template, to start your own from it"),
             ("images", "List the images that the hosts need"),
             ("images --push", "Build and push those that the registry lacks"),
             ("parse topo.kdl --format json", "Print the file as JSON"),
             ("lsp", "The command to enter in your editor as the language server for KDL files"),
-            ("man ~/.local/share/man/man1", "Install the pages for your user"),
+            ("man .", "Write the pages into this folder"),
         ],
     ),
 ];

@@ -83,7 +83,7 @@ fn for_hosts(arguments: &Arguments, name: &str) -> Result<String, Refusal> {
     let (notes, apply) = (topology.notes.join("\n  "), next::apply(file, OUT.into(), false));
     Ok(format!(
         "{file} written; nothing was changed on the hosts\n  {notes}\nNEXT\n  start the cluster: {apply}\n  \
-         then close its inner ports: on each host, read firewall.txt in ~/hacc/{name}/HOST, and run `nft -f firewall.nft`\n"
+         then close its inner ports: on each host, read firewall.txt in ~/hacc/{name}/HOST, and run `nft -f firewall.nft` as root\n"
     ))
 }
 
@@ -125,7 +125,9 @@ fn from_example(file: &Utf8Path, name: &str, example: &Example, world: &dyn Worl
     } else {
         "replace the sample addresses, give each host ssh=\"USER@HOST\", and start the cluster"
     };
-    let _ = writeln!(text, "  {how}: {}", next::apply(topology, OUT.into(), example.is_local()));
+    // Environments cannot share an output folder.
+    let out = if topology == file { OUT.into() } else { topology.with_file_name(OUT) };
+    let _ = writeln!(text, "  {how}: {}", next::apply(topology, &out, example.is_local()));
     Ok(text)
 }
 

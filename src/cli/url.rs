@@ -124,7 +124,8 @@ fn selected<'a>(mut all: Vec<Shown<'a>>, arguments: &Arguments) -> Result<Vec<Sh
     }
     if let Some(name) = &arguments.entry {
         let meant = closest(name, all.iter().map(|of| of.name));
-        let help = meant.map_or_else(|| format!("write one of {}", names(&all)), |of| format!("did you mean `{of}`?"));
+        let others = || format!("write one of {}, or forward a port of a proxy to that component", names(&all));
+        let help = meant.map_or_else(others, |of| format!("did you mean `{of}`?"));
         all.retain(|of| of.name == name || of.name.split('/').any(|part| part == name));
         match all.len() {
             0 => {

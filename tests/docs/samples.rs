@@ -104,7 +104,8 @@ fn with_part(topology: &str, inside: Option<&str>, part: &str) -> String {
             (None, None) => text.len()..text.len(),
         };
         // A `;` behind the old node would stand alone.
-        let rest = text[place.end..].trim_start_matches(';').to_owned();
+        let rest = text[place.end..].trim_start_matches(';');
+        let rest = rest.strip_prefix('\n').unwrap_or(rest);
         text = format!("{}{piece}\n{rest}", &text[..place.start]);
     }
     text
@@ -121,9 +122,7 @@ struct Folder {
 impl Folder {
     fn new() -> Self {
         let dir = crate::common::scratch();
-        for shipped in ["examples", "stdlib"] {
-            copy(&Path::new(env!("CARGO_MANIFEST_DIR")).join(shipped), &dir.path().join(shipped));
-        }
+        copy(&Path::new(env!("CARGO_MANIFEST_DIR")).join("examples"), &dir.path().join("examples"));
         Self { dir, environment: BTreeMap::new(), topology: String::new() }
     }
 

@@ -101,3 +101,18 @@ fn no_message_or_template_names_a_page() {
         }
     }
 }
+
+#[test]
+fn a_template_can_be_copied_from_the_program() {
+    let folder = Folder::new(&[]);
+    let text = fs::read_to_string("stdlib/templates/haproxy/start.j2").unwrap();
+    assert_eq!(folder.run(&["explain", "haproxy/start.j2"]).out, text);
+    let said = folder.run(&["explain", "start.j2"]);
+    assert!(said.code == Some(2) && said.err.contains("\n  haproxy/start.j2\n"), "{}", said.err);
+}
+
+#[test]
+fn an_environment_is_offered_its_own_output_folder() {
+    let said = Folder::new(&[]).run(&["init", "--example", "environments"]).out;
+    assert!(said.contains("hacc apply dev/topo.kdl -o dev/out --local"), "{said}");
+}

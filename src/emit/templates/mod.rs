@@ -196,7 +196,7 @@ impl Templates {
 fn how_to_fix(what: &str, error: &minijinja::Error, variables: &Value) -> String {
     let mut names: Vec<String> = variables.try_iter().into_iter().flatten().map(|name| format!("`{name}`")).collect();
     names.sort();
-    if names.is_empty() || error.kind() == ErrorKind::SyntaxError {
+    if names.is_empty() || error.kind() != ErrorKind::UndefinedError {
         format!("fix the {what}; its syntax is that of Jinja2")
     } else {
         format!("fix the {what}; its variables are {}", names.join(", "))

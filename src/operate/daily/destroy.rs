@@ -105,7 +105,7 @@ impl Cluster<'_> {
         report(console, &name, &remains, is_whole);
         console.say(&match (is_whole, remains.is_empty()) {
             (true, true) => format!("destroyed: the hosts have nothing of `{name}`"),
-            (true, false) => format!("destroyed `{name}`, but for what remains"),
+            (true, false) => format!("destroyed `{name}`, except for what is listed above"),
             (false, _) => format!("removed the members of `{name}`; `hacc apply` starts them again, with their data"),
         });
         Ok(())
@@ -133,7 +133,7 @@ impl Cluster<'_> {
         let remains = self.leftovers()?;
         report(console, name, &remains, true);
         if !has_files {
-            let but = if remains.is_empty() { "" } else { ", but for what remains" };
+            let but = if remains.is_empty() { "" } else { ", except for what is listed above" };
             console.say(&format!("nothing to do: the hosts have nothing of `{name}`{but}"));
         }
         Ok(())

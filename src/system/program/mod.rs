@@ -59,7 +59,7 @@ pub struct ProgramInfo {
     pub oldest: Option<(Version, &'static str, &'static str)>,
     /// `None` if its releases do not depend on each other.
     pub upgrade_path: Option<UpgradePath>,
-    /// From the start of a container until it serves; rounded from runs of the lab on two cores (docs/internals/lab.md).
+    /// From the start of a container until it serves; rounded from runs of the lab on two cores.
     pub boot: u64,
     /// The timeout that starts an election of Raft: in hacc's files, and by the program's default.
     pub election_timeout: Option<(u64, u64)>,

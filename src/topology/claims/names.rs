@@ -80,6 +80,12 @@ impl<'a, T: Copy> Names<'a, T> {
                 "declare one, and write its name: secret \"NAME\" generate=24 (or env=, file=)".to_owned()
             }
             [] => format!("declare it; there is no {kind} yet"),
+            names if is_secret => {
+                format!(
+                    "declare one with secret \"NAME\" generate=24, or write one of the declared names: {}",
+                    list(names)
+                )
+            }
             names => format!("write one of the declared names: {}", list(names)),
         })
     }

@@ -11,7 +11,7 @@ use crate::values::Version;
 
 use super::{Manual, Precondition, Step, Storage};
 
-/// Marks steps that are based on documentation and source alone (`docs/operating/upgrades.md`).
+/// Marks steps that are based on documentation and source alone (`docs/reference/support.md`).
 const NOT_TRIED: &str = " (not tried)";
 
 /// What a step is for.

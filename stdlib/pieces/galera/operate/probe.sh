@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Asks MariaDB. docs/guides/own-database.md describes the output.
+# Asks MariaDB.
 if [ -n "${WITNESS_PORT-}" ]; then
     echo 'role witness'
     [ -e /run/galera/synced ] || echo 'unhealthy it is not in a primary component'

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2016
-# Asks mongod, with the login of its members. docs/guides/own-database.md describes the output.
+# Asks mongod, with the login of its members.
 # mongosh writes a log to its home, which in the official image is the data volume.
 deadline=$(($(date +%s) + 12))
 lines=$(HOME=/root timeout 20 mongosh --quiet --norc --nodb --eval '

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Asks Patroni and PostgreSQL. docs/guides/own-database.md describes the output.
+# Asks Patroni and PostgreSQL.
 /usr/bin/python3 - <<'END' || exit
 import json, os, socket
 

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2086
-# Asks a Sentinel. docs/guides/own-database.md describes the output.
+# Asks a Sentinel.
 # The files of earlier releases lack connect.sh.
 export REDISCLI_AUTH="$PASSWORD"
 # shellcheck source=stdlib/pieces/redis/connect.sh
