@@ -235,7 +235,7 @@ fn page(editor: &mut Editor, words: &str) -> String {
 fn words_have_their_page_and_what_was_chosen() {
     let mut editor = shop(plain());
     assert!(page(&mut editor, "    liste").contains("forwards connections"));
-    assert!(page(&mut editor, " prefe").contains("holds the addresses"));
+    assert!(page(&mut editor, " prefe").contains("the highest priority"));
     let vip = page(&mut editor, "    vi");
     assert!(vip.contains("Chosen by hacc") && vip.contains("vrid") && vip.contains("priority"), "{vip}");
     let node = page(&mut editor, "node \"lb");
