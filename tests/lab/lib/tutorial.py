@@ -20,7 +20,7 @@ COMMAND = re.compile(r"^\$ (.*)\n((?:(?!\$ ).*\n)*)", re.M)
 SILENCE_SECONDS = 1000  # above hacc's own limit for a start, so that its message is seen
 
 # The page leaves out a line that most commands begin with, and those that depend on the speed of the machine.
-LEFT_OUT = re.compile(r"hacc: using topo\.kdl of this folder$| {6}(waiting \(|`.*` still runs after |it runs on )")
+LEFT_OUT = re.compile(r"hacc: using topo\.kdl of this folder$|\w+: add replicas on | {6}(waiting \(|`.*` still runs after |it runs on )")
 TIME = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC")
 
 
