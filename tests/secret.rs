@@ -112,7 +112,8 @@ fn a_migration_keeps_every_value_and_a_clone_builds_the_same() {
     let (before, plain) = (site.build(), site.read("topo.secrets"));
     recipients(&site, &[&first, &second]);
     assert!(first.run(&site, "build", 2).contains("hacc secret encrypt"));
-    assert!(Key::new("other").run(&site, "secret encrypt", 2).contains("was not encrypted"));
+    let text = Key::new("other").run(&site, "secret encrypt", 2);
+    assert!(text.contains("was not encrypted") && !text.contains("cannot be decrypted"), "{text}");
     assert!(site.read("topo.secrets") == plain && !site.path(STORE).exists());
 
     first.run(&site, "secret encrypt", 0);

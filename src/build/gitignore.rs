@@ -8,6 +8,8 @@ use crate::check::Checked;
 use crate::emit::{Tree, top};
 use crate::redact::{check_requests, metrics_requests};
 use crate::store;
+use crate::system::System;
+use crate::values::{Part, SecretSource};
 use crate::world::{World, why};
 
 /// The files of a build that hold a secret, or may hold a password that is written in the topology.
@@ -47,6 +49,28 @@ pub(crate) fn store(kept: &store::SecretsFile, world: &dyn World, warnings: &mut
     }
 }
 
+/// Warns of the user's own private keys and secret files that `git add` would take.
+///
+/// A file that git tracks has no warning: a filter such as git-crypt may encrypt it.
+pub(crate) fn own_files(system: &System, topology: &Utf8Path, world: &dyn World, warnings: &mut Vec<String>) {
+    let tls = system.tls_files();
+    let secrets = system.secrets.values().filter_map(|secret| match &secret.source {
+        SecretSource::File(file) => Some(file),
+        _ => None,
+    });
+    let named = tls.iter().filter_map(|files| files.file(Part::Key)).chain(secrets);
+    let paths: BTreeSet<_> =
+        named.filter_map(|of| topology.with_file_name(&of.value).canonicalize_utf8().ok()).collect();
+    let folders: BTreeSet<_> = paths.iter().filter_map(|path| path.parent()).collect();
+    for folder in folders.into_iter().filter(|folder| is_in_git(folder)) {
+        let untracked = listed(folder, &["--others", "--exclude-standard", "--", ":(glob)*"], world);
+        for path in untracked.iter().map(|name| folder.join(name)).filter(|path| paths.contains(path)) {
+            let path = path.as_str().escape_debug();
+            warnings.push(format!("git does not ignore `{path}`, which holds a secret. Add it to a .gitignore"));
+        }
+    }
+}
+
 /// Makes git ignore one file, which need not exist yet, and the file to which it links.
 pub(crate) fn file(path: &Utf8Path, world: &dyn World, warnings: &mut Vec<String>) {
     if path.is_symlink()
@@ -61,8 +85,7 @@ pub(crate) fn file(path: &Utf8Path, world: &dyn World, warnings: &mut Vec<String
 /// Makes git ignore files of a folder. A failure is only a warning: the folder of a topology may be read-only.
 pub(super) fn files(folder: &Utf8Path, paths: &[String], world: &dyn World, warnings: &mut Vec<String>) {
     let changed = store::ignore(folder, paths);
-    let in_git = || folder.canonicalize_utf8().is_ok_and(|real| real.ancestors().any(|of| of.join(".git").exists()));
-    if matches!(changed, Ok(false)) || paths.is_empty() || !in_git() {
+    if matches!(changed, Ok(false)) || paths.is_empty() || !is_in_git(folder) {
         return;
     }
     if let Err(error) = changed {
@@ -70,12 +93,22 @@ pub(super) fn files(folder: &Utf8Path, paths: &[String], world: &dyn World, warn
         warnings.push(format!("`{file}` cannot be written: {why}. Keep the files with secrets out of git yourself"));
     }
     // A pattern has no effect on a file that git tracks.
-    let Ok(listed) = world.git(folder).and_then(|mut git| git.args(["ls-files", "-z"]).output()) else { return };
-    let tracked: BTreeSet<&[u8]> = listed.stdout.split(|byte| *byte == 0).collect();
-    for path in paths.iter().filter(|path| tracked.contains(path.as_bytes())) {
+    let tracked = listed(folder, &[], world);
+    for path in paths.iter().filter(|path| tracked.contains(*path)) {
         let path = folder.join(path);
         warnings.push(format!(
             "git tracks `{path}`, which holds a secret. Run `git rm --cached` on it, and replace secrets that were pushed"
         ));
     }
+}
+
+fn is_in_git(folder: &Utf8Path) -> bool {
+    folder.canonicalize_utf8().is_ok_and(|real| real.ancestors().any(|of| of.join(".git").exists()))
+}
+
+/// What `git ls-files` prints in a folder; nothing without git.
+fn listed(folder: &Utf8Path, options: &[&str], world: &dyn World) -> BTreeSet<String> {
+    let output = world.git(folder).and_then(|mut git| git.args(["ls-files", "-z"]).args(options).output());
+    let bytes = output.map(|output| output.stdout).unwrap_or_default();
+    String::from_utf8_lossy(&bytes).split_terminator('\0').map(str::to_owned).collect()
 }

@@ -138,6 +138,7 @@ fn run<Guard>(
     let steps = steps.as_deref().filter(|_| playbook.is_none());
     let had_steps = store::waiting_steps(request.out).is_some();
 
+    gitignore::own_files(&checked.system, request.topology, world, &mut built.warnings);
     let private = gitignore::with_secrets(checked, &tree);
     let outcome = write::files(request, &out, (&tree, &facts, steps), &inputs, &private, world, &mut built.warnings)?;
     let playbook = playbook.map(|playbook| playbook.write(request.options)).transpose()?;

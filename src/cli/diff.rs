@@ -1,3 +1,5 @@
+use std::io::IsTerminal as _;
+
 use camino::{Utf8Path, Utf8PathBuf};
 use clap::ValueEnum;
 
@@ -21,10 +23,10 @@ use super::{Exit, complete, next, progress};
 /// Show what a change does to a running cluster, before you apply it.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// A topology, an output folder, or a folder with configuration files of your own [default: topo.kdl of this folder]
+    /// A topology, an output folder, or a folder with configuration files of your own. Without arguments, hacc compares out with topo.kdl
     #[arg(value_name = "OLD", value_parser = super::file_name(), add = complete::topologies())]
     pub(super) first: Option<Utf8PathBuf>,
-    /// Another topology or output folder [default: out]. Of a topology and a folder, the folder is the old state
+    /// Another topology or output folder; without it, out. Of a topology and a folder, in either order, the folder is the old state
     #[arg(value_name = "NEW", value_parser = super::file_name(), conflicts_with = "reference", add = complete::topologies())]
     second: Option<Utf8PathBuf>,
     /// Compare the topology with itself at a revision of git
@@ -127,6 +129,10 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
         }
         if let Some(file) = old.is_built.then(|| waiting_steps(old.name.as_str().into())).flatten() {
             super::output::warn(&[next::waiting(&file, true)]);
+        }
+        let has_steps = new.target == Target::Docker && !difference.impact.steps.is_empty();
+        if has_steps && arguments.format == Format::Text && std::io::stdout().is_terminal() {
+            super::output::say("hacc: these commands are for a change by hand; `hacc apply` makes it for you\n");
         }
     }
     drop(difference);

@@ -211,15 +211,11 @@ fn list(cluster: &mut Cluster<'_>, terminal: &Terminal) -> Result<(), Failure> {
     if generations.is_empty() {
         terminal.say("the hosts have no generation");
     }
+    let width = generations.iter().map(|of| of.operator.chars().count()).max().unwrap_or(0);
     for (n, of) in generations.iter().rev().enumerate() {
-        let summary = if of.summary.is_empty() { String::new() } else { format!("  {}", of.summary) };
-        terminal.say(&format!(
-            "{:>4}  {}  {}{}{summary}",
-            of.number,
-            of.time,
-            of.operator,
-            if n == 0 { "  installed" } else { "" }
-        ));
+        let state = if n == 0 { "installed" } else { "" };
+        let line = format!("{:>4}  {}  {:width$}  {state:9}  {}", of.number, of.time, of.operator, of.summary);
+        terminal.say(line.trim_end());
         for change in of.changes.iter().filter(|_| terminal.is_verbose()) {
             terminal.say(&format!("        {change}"));
         }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
+use std::io::IsTerminal as _;
 
 use camino::Utf8Path;
 
@@ -98,6 +99,12 @@ fn text(
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(new) => new.insert(site.value(&system.secrets[id])?),
         });
+    }
+    if let Some(user) = all.iter().find_map(Shown::other_user)
+        && !arguments.targets
+        && std::io::stdout().is_terminal()
+    {
+        output::say(&format!("hacc: --user selects another user, such as `{}`\n", user.escape_debug()));
     }
     Ok(match (arguments.format, all.as_slice()) {
         (Format::Json, _) => entries::json(&all),

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{ClientEntry, Speakers, takes_handshake};
 use crate::releases::Protocol;
@@ -35,6 +35,8 @@ pub struct Connection<'a> {
     pub path: Option<&'a str>,
     /// The user.
     pub user: Option<&'a str>,
+    /// One more user who could log in there, if none was asked for.
+    pub other_user: Option<&'a str>,
     /// The user's password.
     pub secret: Option<SecretId>,
     /// The database, or the virtual host.
@@ -49,6 +51,8 @@ pub struct Connection<'a> {
 pub struct Connections<'a> {
     pub(super) system: &'a System,
     pub(super) proxies: FxHashMap<Id<ListenClaim>, &'a ProxyClaim>,
+    /// The ports that only redirect to HTTPS.
+    redirects: FxHashSet<Id<ListenClaim>>,
     speakers: Speakers<'a>,
     definitions: BTreeMap<Id<Component>, Definitions<'a>>,
     services: FxHashMap<Id<Component>, &'a ApplicationClaim>,
@@ -60,6 +64,7 @@ impl<'a> Connections<'a> {
         Self {
             system,
             proxies: system.proxies.values().map(|claim| (claim.listen, claim)).collect(),
+            redirects: system.proxies.values().filter_map(|claim| claim.redirect).collect(),
             speakers: Speakers::of(system),
             definitions: system.definitions(),
             services: system.applications.values().map(|claim| (claim.application, claim)).collect(),
@@ -78,6 +83,7 @@ impl<'a> Connections<'a> {
         let speech = hops.last().and_then(|proxy| self.speakers.behind(proxy, end)).map(|of| of.protocol);
         let declared = speech.or_else(|| Some(system.declared_protocol(end?)?.value));
         let is_http = hops.iter().any(|proxy| proxy.mode.known() == Some(&Mode::Http))
+            || at.is_some_and(|id| self.redirects.contains(&id))
             || end.is_some_and(|end| system.program(end.unit) == Program::Consul && end.name == "http");
         let mut connection = Connection {
             protocol: end
@@ -120,8 +126,11 @@ impl<'a> Connections<'a> {
             .iter()
             .copied()
             .filter(|of| of.permission.is_some() && wanted.is_none_or(|name| name == of.name.value));
-        let Some(login) = logins.min_by_key(|of| is_administrator.get(of.name.value.as_str()).copied()) else { return };
+        let Some(login) = logins.clone().min_by_key(|of| is_administrator.get(of.name.value.as_str()).copied()) else {
+            return;
+        };
         connection.user = Some(&login.name.value);
+        connection.other_user = logins.map(|of| of.name.value.as_str()).find(|name| *name != login.name.value);
         connection.secret = secrets.get(login.name.value.as_str()).copied();
         connection.database = login.vhost.map(|vhost| self.system.vhost(vhost));
     }
@@ -129,8 +138,9 @@ impl<'a> Connections<'a> {
     fn log_in_as_declared(&self, service: Id<Component>, wanted: Option<&str>, connection: &mut Connection<'a>) {
         let logins = self.system.operations.get(&service).into_iter().flat_map(|of| &of.logins);
         let logins = logins.filter(|of| wanted.is_none_or(|name| name == of.user.value));
-        let Some(login) = logins.min_by_key(|of| of.administrator.is_some()) else { return };
+        let Some(login) = logins.clone().min_by_key(|of| of.administrator.is_some()) else { return };
         (connection.user, connection.secret) = (Some(login.user.value.as_str()), login.password.secret());
+        connection.other_user = logins.map(|of| of.user.value.as_str()).find(|name| *name != login.user.value);
         connection.database = login.database.as_ref().map(|name| name.value.as_str());
     }
 

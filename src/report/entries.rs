@@ -135,6 +135,11 @@ impl Shown<'_> {
         self.connection.secret.filter(|_| self.user.is_some())
     }
 
+    /// One more user who could log in there.
+    pub fn other_user(&self) -> Option<&str> {
+        self.connection.other_user
+    }
+
     /// Writes the password into the connection strings.
     pub fn add_password(&mut self, password: &str) {
         self.urls = self.connection.urls(&self.addresses, Some(password));

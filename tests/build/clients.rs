@@ -1,7 +1,7 @@
 //! What `hacc url` and the firewall make of the logins, the TLS and the witness of a service.
 
 use super::firewall::rows;
-use crate::common::site::Site;
+use crate::common::site::{Site, said};
 
 fn site(port: &str) -> Site {
     let site = Site::of(&format!(
@@ -55,6 +55,15 @@ fn a_url_is_for_a_declared_user_and_never_for_a_witness() {
     );
     assert!(site.run(&["url", "--user", "other"]).err.contains("the user `other` has no permission"));
     assert!(site.run(&["url", "tie"]).err.contains("no entry is called `tie`"));
+}
+
+#[test]
+fn a_person_learns_that_there_are_other_users() {
+    let site = site(r#"protocol="postgresql""#);
+    let hints =
+        |arguments| said(&mut site.on_terminal(arguments)).out.contains("--user selects another user, such as `root`");
+    assert!(hints("url") && !hints("url --user wiki") && !hints("url --targets"));
+    assert_eq!(site.run(&["url", "topo.kdl"]).err, "");
 }
 
 #[test]

@@ -82,6 +82,34 @@ fn git_takes_no_file_with_a_secret() {
 }
 
 #[test]
+fn a_build_names_the_keys_that_git_would_take() {
+    let site = Site::of(TOPOLOGY);
+    site.edit("\"app\" generate=24", "\"app\" file=\"app [1].txt\"");
+    site.edit(
+        "node \"mq1\"",
+        r#"node "mq1"; tls { certificate file="mq.pem"; key file="keys/mq.key"; authority file="ca.pem"; }"#,
+    );
+    fs::create_dir(site.path("keys")).unwrap();
+    site.write("app [1].txt", "MadeUp12xK9MadeUp12xK9");
+    site.write("mq.pem", include_str!("../data/tls/shop.pem"));
+    site.write("keys/mq.key", include_str!("../data/tls/shop.key"));
+    site.write("ca.pem", include_str!("../data/tls/ca.pem"));
+    let named = || {
+        let said = said(site.command(&["build"]).env("PATH", std::env::var_os("PATH").unwrap()));
+        assert_eq!(said.code, Some(0), "{said:?}");
+        ["app [1].txt", "keys/mq.key", "mq.pem"]
+            .map(|file| said.err.contains(&format!("{file}`, which holds a secret")))
+    };
+    assert_eq!(named(), [false; 3], "no repository");
+    git(&site, &["init"]);
+    assert_eq!(named(), [true, true, false]);
+    site.write("keys/.gitignore", "*.key");
+    assert_eq!(named(), [true, false, false]);
+    staged(&site);
+    assert_eq!(named(), [false; 3], "tracked on purpose");
+}
+
+#[test]
 fn git_takes_no_store_behind_a_link() {
     let site = Site::of(TOPOLOGY);
     shown(&site, "build", 0);

@@ -80,6 +80,12 @@ fn nginx_shares_a_port_by_host_names() {
 }
 
 #[test]
+fn the_url_of_a_redirect_is_plain_http() {
+    let said = nginx(&names("http", "")).run(&["url", "edge/http"]);
+    assert!(said.out.starts_with("http://"), "{said:?}");
+}
+
+#[test]
 fn connections_are_told_apart_by_the_name_in_their_first_bytes() {
     let site = haproxy(
         "    listen \"a\" port=5671 to=\"web\" server-name=\"a.example\" { timeout client=\"1h\"; }

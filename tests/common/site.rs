@@ -134,6 +134,15 @@ impl Site {
         said(&mut self.command(arguments))
     }
 
+    /// hacc on a terminal, which joins both outputs in `out`.
+    pub fn on_terminal(&self, arguments: &str) -> Command {
+        let mut terminal = Command::new("/usr/bin/script");
+        terminal.args(["-qec", &format!("{} {arguments}", env!("CARGO_BIN_EXE_hacc")), "/dev/null"]);
+        terminal.current_dir(self.dir.path()).env("SHELL", "/bin/sh").env_remove("PAGER");
+        terminal.stdin(std::process::Stdio::null());
+        terminal
+    }
+
     /// Builds into `out`; it must succeed.
     pub fn build(&self) -> Tree {
         let said = self.run(&["build", "topo.kdl", "-o", "out"]);

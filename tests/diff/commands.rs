@@ -150,12 +150,10 @@ fn a_terminal_without_a_pager() {
     site.edit(SLOWER.0, SLOWER.1);
     fs::create_dir(site.path("bin")).unwrap();
     symlink("/bin/sh", site.path("bin/sh")).unwrap();
-    let mut terminal = Command::new("/usr/bin/script");
-    terminal.args(["-qec", concat!(env!("CARGO_BIN_EXE_hacc"), " diff topo.kdl"), "/dev/null"]);
-    terminal.current_dir(site.path("")).env("SHELL", "/bin/sh").env("PATH", site.path("bin")).env_remove("PAGER");
-    let said = said(terminal.stdin(std::process::Stdio::null()));
+    let said = said(site.on_terminal("diff topo.kdl").env("PATH", site.path("bin")));
     assert_eq!(said.code, Some(1), "{said:?}");
     assert!(said.out.starts_with("out ") && said.out.contains("check every 5s"), "{said:?}");
+    assert!(said.out.contains("`hacc apply` makes it for you"), "{said:?}");
 }
 
 /// A finding of error level keeps `build` from writing, and nobody from seeing what the change would do.

@@ -12,6 +12,7 @@ use camino::Utf8Path;
 
 use super::sidecar::SidecarFile;
 use crate::diagnostic::Diagnostic;
+use crate::secrets::cipher::KEY_FILE;
 use crate::secrets::{Need, Secrets};
 use crate::system::System;
 use crate::values::{Recipient, SecretSource};
@@ -142,11 +143,16 @@ impl SecretsFile {
             return Ok(());
         };
         let store = self.updated(store).map_err(|error| vec![*error])?;
-        store.decrypt(&self.file, Need::All, world).map(drop).map_err(|errors| {
-            let found =
-                Diagnostic::new("secrets-no-key", "the store was not encrypted: you could not decrypt the result");
-            let help = "add your own public key as a `recipient`. To replace your key, first encrypt for both";
-            std::iter::once(found.help(help)).chain(errors).collect()
+        store.decrypt(&self.file, Need::All, world).map(drop).map_err(|mut errors| {
+            for error in errors.iter_mut().filter(|error| error.code == "secrets-no-key") {
+                let message = "the store was not encrypted: you have the private key of no recipient";
+                let found = Diagnostic::new(error.code, message).help(format!(
+                    "set {KEY_FILE} to the path of your private key, or add your public key as a `recipient`. \
+                     To replace your key, first encrypt for both"
+                ));
+                *error = Diagnostic { note: error.note.take(), ..found };
+            }
+            errors
         })
     }
 
