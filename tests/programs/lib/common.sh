@@ -88,3 +88,9 @@ compose_of() {
 	*) printf '%s\n' "$cache/$1/root/usr/libexec/docker/cli-plugins/docker-compose" ;;
 	esac
 }
+
+# link_compose FOLDER: with this DOCKER_CONFIG, `docker compose` works on a machine that lacks the plugin.
+link_compose() {
+	mkdir -p "$1/cli-plugins"
+	ln -s "$(compose_of sid)" "$1/cli-plugins/docker-compose"
+}
