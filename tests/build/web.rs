@@ -81,7 +81,9 @@ fn nginx_shares_a_port_by_host_names() {
 
 #[test]
 fn the_url_of_a_redirect_is_plain_http() {
-    let said = nginx(&names("http", "")).run(&["url", "edge/http"]);
+    let site = nginx(&names("http", ""));
+    site.edit("publish port=80;", "publish port=80 bind=\"0.0.0.0\";");
+    let said = site.run(&["url", "edge/http"]);
     assert!(said.out.starts_with("http://"), "{said:?}");
 }
 
