@@ -64,9 +64,9 @@ pub(crate) fn own_files(system: &System, topology: &Utf8Path, world: &dyn World,
     let folders: BTreeSet<_> = paths.iter().filter_map(|path| path.parent()).collect();
     for folder in folders.into_iter().filter(|folder| is_in_git(folder)) {
         let untracked = listed(folder, &["--others", "--exclude-standard", "--", ":(glob)*"], world);
-        for path in untracked.iter().map(|name| folder.join(name)).filter(|path| paths.contains(path)) {
-            let path = path.as_str().escape_debug();
-            warnings.push(format!("git does not ignore `{path}`, which holds a secret. Add it to a .gitignore"));
+        for name in untracked.iter().filter(|name| paths.contains(&folder.join(name))) {
+            let (folder, name) = (folder.as_str().escape_debug(), name.escape_debug());
+            warnings.push(format!("git does not ignore `{name}`, which holds a secret. Add it to {folder}/.gitignore"));
         }
     }
 }

@@ -131,8 +131,10 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
             super::output::warn(&[next::waiting(&file, true)]);
         }
         let has_steps = new.target == Target::Docker && !difference.impact.steps.is_empty();
-        if has_steps && arguments.format == Format::Text && std::io::stdout().is_terminal() {
-            super::output::say("hacc: these commands are for a change by hand; `hacc apply` makes it for you\n");
+        let is_pending = has_steps && old.is_built && !new.is_built;
+        if is_pending && arguments.format == Format::Text && std::io::stdout().is_terminal() {
+            let apply = next::apply(new.name.as_str().into(), old.name.as_str().into(), false);
+            super::output::say(&format!("hacc: these commands are for a change by hand; `{apply}` makes it for you\n"));
         }
     }
     drop(difference);

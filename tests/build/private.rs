@@ -97,8 +97,7 @@ fn a_build_names_the_keys_that_git_would_take() {
     let named = || {
         let said = said(site.command(&["build"]).env("PATH", std::env::var_os("PATH").unwrap()));
         assert_eq!(said.code, Some(0), "{said:?}");
-        ["app [1].txt", "keys/mq.key", "mq.pem"]
-            .map(|file| said.err.contains(&format!("{file}`, which holds a secret")))
+        ["app [1].txt", "mq.key", "mq.pem"].map(|file| said.err.contains(&format!("`{file}`, which holds a secret")))
     };
     assert_eq!(named(), [false; 3], "no repository");
     git(&site, &["init"]);

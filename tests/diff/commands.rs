@@ -156,6 +156,16 @@ fn a_terminal_without_a_pager() {
     assert!(said.out.contains("`hacc apply` makes it for you"), "{said:?}");
 }
 
+#[test]
+fn the_hint_at_apply_names_the_new_topology() {
+    let site = built();
+    site.write("new.kdl", &site.read("topo.kdl").replace(SLOWER.0, SLOWER.1));
+    let shown = |arguments| said(site.on_terminal(arguments).env("PAGER", "cat")).out;
+    assert!(shown("diff new.kdl").contains("`hacc apply new.kdl` makes it"));
+    let between_topologies = shown("diff topo.kdl new.kdl");
+    assert!(between_topologies.contains("IN THIS ORDER") && !between_topologies.contains("makes it for you"));
+}
+
 /// A finding of error level keeps `build` from writing, and nobody from seeing what the change would do.
 #[test]
 fn findings_are_no_errors_here() {

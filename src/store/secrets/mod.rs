@@ -145,7 +145,7 @@ impl SecretsFile {
         let store = self.updated(store).map_err(|error| vec![*error])?;
         store.decrypt(&self.file, Need::All, world).map(drop).map_err(|mut errors| {
             for error in errors.iter_mut().filter(|error| error.code == "secrets-no-key") {
-                let message = "the store was not encrypted: you have the private key of no recipient";
+                let message = "the store was not encrypted: hacc could not use any recipient's private key";
                 let found = Diagnostic::new(error.code, message).help(format!(
                     "set {KEY_FILE} to the path of your private key, or add your public key as a `recipient`. \
                      To replace your key, first encrypt for both"
