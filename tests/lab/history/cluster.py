@@ -51,6 +51,7 @@ class Cluster:
         self.lan = False  # whether a topology for one host is spread over several
         self.installs = False  # whether `hacc apply` creates the first containers
         self._last_unhealthy = ""
+        run(ROOT / "tests/lab/images", "base")
         self._remove()
         cleanup.callback(self._remove)
 

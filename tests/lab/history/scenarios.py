@@ -68,7 +68,7 @@ def stop_and_apply(_: System, history: History) -> None:
 
 def roll(history: History) -> None:
     began = time.monotonic()
-    for step in history.change()["steps"]:
+    for step in history.change(consents=("--irreversible",))["steps"]:
         if any(" up -d " in command for command in step["commands"]):
             require(len(step["services"]) == 1 and step["healthy"], f"not one server at a time: {step['what']}")
     history.check_downtime(began)
@@ -79,7 +79,7 @@ def rolling_change(system: System, history: History) -> None:
     cluster = history.cluster
     cluster.use_pieces(PIECES)
     (cluster.folder / "note.txt").write_text("one")
-    cluster.edit(r"^    attach .*", r'\g<0>\n    env "LAB" "one"\n    files "note.txt" at="/note"', f"pieces/{system.name}.kdl")
+    cluster.edit(r"^ +attach .*", r'\g<0>\n    env "LAB" "one"\n    files "note.txt" at="/note"', f"pieces/{system.name}.kdl")
     for image in run("docker", "images", "--format", "{{.Repository}}", "lab/*:1.0").split():
         run("env", "DOCKER_BUILDKIT=0", "docker", "build", "-t", f"{image}:1.1", "-", stdin=f"FROM {image}:1.0\nENV IMAGE=two")
     cluster.edit(r"(lab/\w+):1\.0", r"\1:1.1")

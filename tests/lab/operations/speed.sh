@@ -36,6 +36,8 @@ scenario() {
 		[ -e "$work/by-hand.log" ] || die 'the playbook expects the files in ~/HOST: begin with takeover'
 		ansible=$(environment ansible-core==2.19.15)
 		cp -p "$work"/site/topo.* "$work/peer"
+		# That release does not know the cluster's identity.
+		sed -i '/^cluster /d' "$work/peer/topo.lock"
 		released_build "$work/peer" --ansible ansible
 		# With different files, the two would undo each other's work.
 		rm -r "$work/peer/out"

@@ -27,7 +27,7 @@ class MongoDB(ReplicaSet):
         recipe = f"FROM {IMAGE}\nENV GLIBC_TUNABLES=glibc.pthread.rseq=0\nRUN {uname}"
         run("env", "DOCKER_BUILDKIT=0", "docker", "build", "-t", image, "-", stdin=recipe)
         self.cluster.edit(r"lab/mongodb:[\w.]+", image)
-        history.change()
+        history.change(consents=("--irreversible",))
         for server in self.servers:
             with self.connect(self.login, server) as client:
                 require(not client.admin.command("serverStatus")["tcmalloc"]["usingPerCPUCaches"], f"{server} uses per-CPU caches")

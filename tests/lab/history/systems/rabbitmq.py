@@ -341,6 +341,6 @@ class Oldest(RabbitMQ):
     def upgrade(self, history: History, version: str) -> None:
         self.cluster.edit(f'version="{self.version}"', f'version="{version}"')
         self.version, began = version, time.monotonic()
-        history.change()
+        history.change(consents=("--irreversible",))
         history.check_downtime(began)
         self.verify()

@@ -28,6 +28,7 @@ without_kv1() { [ "$(on m2 consul operator raft list-peers | awk 'NR > 1 { print
 refuses() { docker logs "$lab-m1" 2>&1 | grep 'no longer has kv1'; }
 
 scenario() {
+	"$here/images" consul
 	docker network create --subnet "$net.0/24" "$lab" >/dev/null
 	servers 1 2 3
 	verdict 'three servers' within 90 serving m1 m2 m3

@@ -51,7 +51,7 @@ settled_at() {
 
 scenario() {
 	cluster 5600 ''
-	begin rabbitmq:3.10.8-management beam.smp
+	begin 'rabbitmq:3.10.8-management haproxy:2.6.12' beam.smp
 
 	cluster 5672 'port "amqp" 5673; port "management" 15680; port "mqtt" 1884'
 	verdict 'apply gives port 5672 to the balancers' applies
