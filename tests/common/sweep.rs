@@ -1,4 +1,4 @@
-//! Long sweeps have a short form for `cargo test`. With `HACC_TESTS=full` they run whole, as in `.ci/run`.
+//! Long sweeps have a short form for `cargo test`. With `HACC_TESTS=full` they run whole.
 //!
 //! The short form is a fixed part of the whole one.
 
