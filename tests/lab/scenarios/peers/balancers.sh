@@ -13,6 +13,17 @@ held_by() {
 }
 answers() { [ "$(curl -s --noproxy '*' -m 3 -o /dev/null -w '%{http_code}' "http://$net.100:8080/")" = "$1" ]; }
 gave_up() { on "$1" grep -v -e '-$' "/run/hacc/vip-$net.100"; }
+# keepalived start|stop HOST…: with Docker, that is the host's only container.
+keepalived() {
+	local host
+	for host in "${@:2}"; do
+		if [ "$host" = "$with_docker" ]; then
+			on "$host" docker "$1" "$(on "$host" docker ps -aq)" >/dev/null
+		else
+			on "$host" systemctl "$1" keepalived
+		fi
+	done
+}
 
 scenario() {
 	describe m1 m2 m3 <<-END
@@ -48,10 +59,10 @@ scenario() {
 	way del m1 m3
 	on m2 sh -c 'ip link set eth0 down && ip link set eth0 name ens19 up'
 	verdict 'keepalived starts on m2, whose interface has another name' on m2 systemctl start keepalived
-	for host in m1 m3; do on "$host" systemctl stop keepalived; done
+	keepalived stop m1 m3
 	verdict 'it takes the VIP' within 30 held_by m2
 	verdict 'and serves' within 30 answers 200
-	for host in m1 m3; do on "$host" systemctl start keepalived; done
+	keepalived start m1 m3
 	verdict 'its file does not count as edited' within 30 exits 0 'is healthy' status
 
 	machine_goes m1
