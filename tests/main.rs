@@ -10,6 +10,7 @@ mod build;
 mod catalogue;
 mod common;
 mod databases;
+mod dependencies;
 mod derive;
 mod diff;
 mod diff_model;
