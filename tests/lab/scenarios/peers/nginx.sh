@@ -21,6 +21,10 @@ scenario() {
 		}
 	END
 	begin nginx:1.22.1 nginx
+	# The one that started first has the VIP.
+	way add m2
+	verdict 'm2 is cut off from the server, and has no VIP' within 60 held_by m1
+	way del m2
 	verdict 'm1 holds the VIP' within 20 reports 0 vip=www1
 	verdict 'and serves' answers 8080
 
