@@ -23,7 +23,8 @@ pub const SHAPES: &[Shape] = &[
     Shape { name: "brokers on one host", n: 90, files: |n| one(topology(n, Spread::OneHost)) },
     Shape { name: "the whole stack on many hosts", n: 90, files: |n| one(topology(n, Spread::WholeStack)) },
     Shape { name: "brokers of one cluster", n: 250, files: |n| one(one_cluster(n)) },
-    Shape { name: "balancers of one VIP", n: 60, files: |n| one(one_vip(n)) },
+    // Up to 64 balancers also ask each other, so sizes on both sides of that limit do different work.
+    Shape { name: "balancers of one VIP", n: 65, files: |n| one(one_vip(n)) },
     Shape { name: "listens of one balancer", n: 500, files: |n| one(listens(n)) },
     Shape { name: "VIPs of one balancer", n: 50, files: |n| one(vips(n)) },
     Shape { name: "allocated addresses", n: 500, files: |n| one(allocated(n)) },

@@ -1,5 +1,6 @@
 use std::collections::BTreeMap;
 use std::io;
+use std::ops::Bound;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use camino::{Utf8Path, Utf8PathBuf};
@@ -38,7 +39,9 @@ impl Memory {
     }
 
     fn below<'a>(&'a self, dir: &'a Utf8Path) -> impl Iterator<Item = &'a Utf8Path> {
-        self.files.keys().filter_map(move |file| file.strip_prefix(dir).ok()).filter(|rest| !rest.as_str().is_empty())
+        // Paths are ordered by their components, so the files of a folder directly follow its name.
+        let after = self.files.range::<Utf8Path, _>((Bound::Excluded(dir), Bound::Unbounded));
+        after.map_while(move |(file, _)| file.strip_prefix(dir).ok())
     }
 }
 
@@ -55,8 +58,7 @@ impl World for Memory {
 
     fn list(&self, dir: &Utf8Path) -> io::Result<Vec<Utf8PathBuf>> {
         let dir = plain(dir);
-        let mut files: Vec<_> = self.below(&dir).map(Utf8Path::to_path_buf).collect();
-        files.sort();
+        let files: Vec<_> = self.below(&dir).map(Utf8Path::to_path_buf).collect();
         if files.is_empty() { Err(io::ErrorKind::NotFound.into()) } else { Ok(files) }
     }
 
@@ -93,6 +95,15 @@ mod tests {
         assert_eq!(world.read("a/b".into()).unwrap_err().kind(), io::ErrorKind::NotFound);
         assert_eq!(world.list("a".into()).unwrap(), ["b.kdl", "d"]);
         assert_eq!(world.list("a/b.kdl".into()).unwrap_err().kind(), io::ErrorKind::NotFound);
+    }
+
+    #[test]
+    fn a_folder_has_its_files_among_similar_names() {
+        let names = ["/a/x", "a/b/x", "a/b-c", "a-b/x", "a.kdl", "ab/x"];
+        let world = names.iter().rev().fold(Memory::new(), |world, name| world.file(name, ""));
+        assert_eq!(world.list("a".into()).unwrap(), ["b/x", "b-c"]);
+        assert_eq!(world.list("/".into()).unwrap(), ["a/x"]);
+        assert_eq!(world.list(".".into()).unwrap(), names);
     }
 
     #[test]

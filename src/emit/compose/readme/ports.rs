@@ -35,7 +35,12 @@ impl Emitter<'_> {
     /// Where clients connect if the proxies of a host use its network, and share no VIP on the side of a port.
     pub(super) fn entries_without_vip(&self, host: Id<Host>) -> Vec<Entry> {
         let (system, all) = (self.system, &self.derived.entries);
-        let here = self.units_on[host.index()].keys().flat_map(|id| {
+        // All hosts of a component have the same entries, so a validation needs only those of a sample.
+        let components = self.units_on[host.index()].keys().filter(|id| {
+            !self.is_validation
+                || self.listed(&system.components[**id].units).iter().any(|of| system.units[*of].host == host)
+        });
+        let here = components.flat_map(|id| {
             all[all.partition_point(|of| of.component < *id)..].iter().take_while(move |of| of.component == *id)
         });
         let here = here.filter(|of| of.is_proxy && system.units[system.listens[of.listen].unit].on_host_network);
