@@ -12,6 +12,8 @@ remove_and_add() {
 	local before host
 	before=$(started) host=$(host_of mq3)
 	sed -i 's|node "mq3"|// &|' "$topology"
+	# From RabbitMQ 4.2 on, two brokers are an error.
+	echo 'allow "even-brokers" reason="mq3 returns"' >>"$topology"
 	verdict 'the removal needs its own consent' exits 1 'pass --irreversible' apply --yes
 	verdict 'apply removes mq3' applies --irreversible
 	verdict 'its data wait for consent' grep 'NOT DONE' "$work/said"
@@ -19,7 +21,7 @@ remove_and_add() {
 	verdict 'two brokers remain' as_declared
 	verdict 'consent deletes the data' applies --destroy "data/$host/mq3"
 	verdict 'they are gone' has_no_data
-	sed -i 's|// \(node "mq3"\)|\1|' "$topology"
+	sed -i -e 's|// \(node "mq3"\)|\1|' -e '/^allow "even-brokers"/d' "$topology"
 	verdict 'apply adds mq3' applies
 	verdict 'no other member has restarted' restarted "$before" . mq3
 }
