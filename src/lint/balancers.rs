@@ -73,6 +73,9 @@ pub(super) fn teams<'a>(context: &Context<'a>) -> Vec<Team<'a>> {
     for server in system.server_addresses.values() {
         addresses.entry(server.forward).or_default().push(server);
     }
+    let on_bridges: FxHashSet<(Id<Host>, IpAddr)> = (system.addresses.values())
+        .filter_map(|address| Some((system.segments[address.segment].host()?, *address.ip.known()?)))
+        .collect();
     let mut teams = Vec::new();
     for group in context.groups() {
         let units: BTreeSet<Id<Unit>> =
@@ -82,7 +85,7 @@ pub(super) fn teams<'a>(context: &Context<'a>) -> Vec<Team<'a>> {
         }
         let on_one_host = units.iter().map(|unit| system.units[*unit].host).collect::<BTreeSet<_>>().len() == 1;
         let describe = |unit: Id<Unit>| {
-            describe(context, unit, proxies.get(&unit).map_or(&[], Vec::as_slice), &addresses, on_one_host)
+            describe(context, unit, proxies.get(&unit).map_or(&[], Vec::as_slice), &addresses, &on_bridges, on_one_host)
         };
         let balancers: Vec<Balancer<'a>> = units.into_iter().filter_map(describe).collect();
         if balancers.len() > 1 {
@@ -99,6 +102,7 @@ fn describe<'a>(
     unit: Id<Unit>,
     proxies: &[&'a ProxyClaim],
     addresses: &FxHashMap<Id<ForwardClaim>, Vec<&'a ServerAddressClaim>>,
+    on_bridges: &FxHashSet<(Id<Host>, IpAddr)>,
     on_one_host: bool,
 ) -> Option<Balancer<'a>> {
     let system = context.system;
@@ -118,9 +122,11 @@ fn describe<'a>(
         let bind = listen.bind.filter(|ip| !ip.value.is_unspecified());
         entry.binds.insert(bind.map(|ip| ip.value), bind.map_or(Span::NONE, |ip| ip.span));
         let servers = addresses.get(&proxy.forward).map_or(&[][..], Vec::as_slice);
-        // A server of the same machine has the same address on each.
+        // Another machine reaches such a server at another address.
+        let is_local =
+            |ip: IpAddr| ip.is_loopback() || !on_one_host && on_bridges.contains(&(system.units[unit].host, ip));
         let by_address =
-            |server: &&ServerAddressClaim| server.host.value.parse::<IpAddr>().is_ok_and(|ip| !ip.is_loopback());
+            |server: &&ServerAddressClaim| server.host.value.parse::<IpAddr>().is_ok_and(|ip| !is_local(ip));
         // In a container, a name is that of another container of its host.
         let by_name = |server: &&ServerAddressClaim| {
             let host = &server.host.value;

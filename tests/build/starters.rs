@@ -30,6 +30,16 @@ fn each_example_is_a_starter_with_its_files_that_has_no_findings_and_is_proven()
 }
 
 #[test]
+fn balancers_that_reach_the_instance_of_their_own_host_on_its_bridge_have_the_same_servers() {
+    let site = Site::of("");
+    for command in [&["init", "new.kdl", "--example", "web"][..], &["build", "new.kdl", "-o", "out"], &["lint", "out"]]
+    {
+        let Said { code, out, err } = site.run(command);
+        assert_eq!(code, Some(0), "{command:?}\n{out}{err}");
+    }
+}
+
+#[test]
 fn an_example_writes_nothing_if_one_of_its_files_cannot_be_written() {
     for (name, why) in [
         ("certificates", "certificates exists already"),
