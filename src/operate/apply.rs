@@ -11,6 +11,7 @@ use super::plan::Plan;
 use super::planner::Task;
 use super::{Access, Cluster, Console, Failure, Takeover, preflight, preview};
 use crate::diagnostic::Diagnostic;
+use crate::values::anchored;
 
 /// What the operator has decided in advance.
 #[derive(Debug, Default)]
@@ -44,9 +45,7 @@ impl FromStr for Skip {
         if text.is_empty() {
             return Err("it would match every step".to_owned());
         }
-        Regex::new(&format!("^(?:{text})"))
-            .map(|pattern| Self(text.to_owned(), pattern))
-            .map_err(|error| error.to_string())
+        anchored(text, "").map(|pattern| Self(text.to_owned(), pattern))
     }
 }
 

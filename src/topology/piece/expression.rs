@@ -10,6 +10,7 @@ use super::scope::{Scope, is_unset, items};
 use crate::diagnostic::Diagnostic;
 use crate::schema::{Type, value::amount};
 use crate::source::Span;
+use crate::values::anchored;
 
 /// The longest expression, in bytes. minijinja compiles a chain of operators recursively.
 const LONGEST: usize = 4096;
@@ -39,12 +40,12 @@ fn matching(value: &Value, pattern: &str) -> Result<bool, Error> {
         if all.len() >= KEPT {
             all.clear();
         }
-        all.insert(pattern.to_owned(), Regex::new(&format!(r"\A(?:{pattern})\z")).map_err(|why| invalid(&why))?);
+        all.insert(pattern.to_owned(), anchored(pattern, r"\z").map_err(|why| invalid(&why))?);
     }
     all[pattern].is_match(text(value).as_str()).map_err(|why| invalid(&why))
 }
 
-fn invalid(why: &dyn std::error::Error) -> Error {
+fn invalid(why: &dyn std::fmt::Display) -> Error {
     Error::new(ErrorKind::InvalidOperation, why.to_string())
 }
 
