@@ -56,11 +56,12 @@ pub(super) fn run(arguments: &Arguments) -> Exit {
     if let Some(name) = name.strip_suffix(".j2") {
         return template(name);
     }
-    let piece = Schema::of_standard_piece(name);
+    let (head, below) = name.split_at(name.find('.').unwrap_or(name.len()));
+    let piece = Schema::of_standard_piece(head);
     let schema = piece.as_ref().unwrap_or(Schema::builtin());
     let all = name == LANGUAGE;
-    let topic = if piece.is_some() { "use" } else { name.as_str() };
-    let topics = if all { schema.pages().flatten().map(Topic::Node).collect() } else { schema.topics(topic) };
+    let topic = if piece.is_some() { format!("use{below}") } else { name.clone() };
+    let topics = if all { schema.pages().flatten().map(Topic::Node).collect() } else { schema.topics(&topic) };
     if topics.is_empty() {
         let near: Vec<String> =
             (lint::similar_rule(name).map(str::to_owned).into_iter().chain(schema.near_topic(name)))
@@ -76,7 +77,7 @@ pub(super) fn run(arguments: &Arguments) -> Exit {
     }
     output::result(&match arguments.format {
         Form::Text if all => report::language_list(),
-        Form::Text if piece.is_some() => report::piece_text(schema),
+        Form::Text if piece.is_some() && below.is_empty() => report::piece_text(schema),
         Form::Text => report::language_text(&topics),
         Form::Markdown if all => report::language_index(),
         Form::Markdown => report::language_markdown(schema, &topics),

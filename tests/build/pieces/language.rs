@@ -161,3 +161,11 @@ fn a_pattern_is_compiled_once() {
     let (different, same) = (time("'[0-9]{3,300}|x' ~ n"), time("'[0-9]{3,300}|x'"));
     assert!(same * 3 <= different, "{same:?}, {different:?}");
 }
+
+#[test]
+fn a_node_of_a_standard_piece_is_explained_by_itself() {
+    let site = Site::of("");
+    let [all, one] = ["galera", "galera.set"].map(|topic| site.run(&["explain", topic]).out);
+    assert!(all.contains("use.tls") && one.contains("use.set") && !one.contains("use.tls"), "{one}");
+    assert_eq!(site.run(&["explain", "galera.nothing"]).code, Some(2));
+}
