@@ -143,8 +143,8 @@ impl History {
                 End::Idle | End::Applied => return self.require_equal(target),
                 // A node is not replaced while all stop together.
                 End::NoSteps if target.users.is_some() => {
-                    target = self.config(self.journal.in_use().last().unwrap());
-                    target.setting = 0;
+                    let unfinished = Config { setting: 0, ..self.config(self.journal.in_use().last().unwrap()) };
+                    target = if target == unfinished { installed.unwrap() } else { unfinished };
                     self.world.set_dead(false);
                 }
                 // An upgrade is complete, or has to be completed first.

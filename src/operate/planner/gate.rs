@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::next::{Block, LAUNCH_SECONDS, View};
-use super::{Kind, Step, Stop, Usage, Wait, WaitKind, WayOut};
+use super::{Hook, Kind, Step, Stop, Usage, Wait, WaitKind, WayOut};
 use crate::operate::live::State;
 use crate::operate::member::names;
 
@@ -32,6 +32,33 @@ impl View<'_, '_> {
         self.progress.nodes[node].is_up || of.is_listed && self.steps().any(|(_, step)| step.starts.contains(&node))
     }
 
+    /// The removed nodes that may have been unable to run `leave`, and so vote until the others forget them.
+    ///
+    /// They count against the stop of a healthy node that stays or moves. Not against a further removal: nothing tells
+    /// them from nodes that have left, so a cluster could not shrink by more than its minority.
+    fn unforgotten(&self, node: usize) -> Vec<usize> {
+        let (nodes, peers) = (&self.wanted.nodes, self.wanted.component_of(node));
+        let stays = |node: usize| {
+            peers.iter().any(|of| !nodes[*of].is_leaving && nodes[*of].place.service == nodes[node].place.service)
+        };
+        let forgets =
+            |step: &Step<'_>| step.task.runs(Hook::Members) && step.services.iter().any(|of| peers.contains(of));
+        let is_due = || {
+            let pending = self.steps().filter(|(_, step)| forgets(step)).count();
+            pending > 0 && pending == self.wanted.steps.iter().filter(|step| forgets(step)).count()
+        };
+        if !nodes[node].member.lists_members || !self.is_healthy(node) || !stays(node) {
+            return Vec::new();
+        }
+        let may_have_joined = |of: &usize| nodes[*of].existed || nodes[*of].origin.is_some();
+        peers
+            .iter()
+            .copied()
+            .filter(may_have_joined)
+            .filter(|of| !self.counts(*of) && !stays(*of) && is_due())
+            .collect()
+    }
+
     /// Whether the other nodes of a member's component are enough for it.
     pub(super) fn serves_without(&self, node: usize) -> bool {
         let others = self.wanted.component_of(node).iter().filter(|other| **other != node && self.counts(**other));
@@ -50,7 +77,8 @@ impl View<'_, '_> {
             }
             let counted =
                 self.wanted.component_of(node).iter().copied().filter(|other| *other == node || self.counts(*other));
-            let (stopping, others): (Vec<usize>, Vec<usize>) = counted.partition(|other| step.stops.contains(other));
+            let (stopping, others): (Vec<usize>, Vec<usize>) =
+                counted.chain(self.unforgotten(node)).partition(|other| step.stops.contains(other));
             // Only an outage counts: a route may assume fewer nodes than an unfinished change has left.
             let is_outage = |kept: &usize| *kept < of.needed(kept + 1);
             let keeps = step.task.keeps.get(&of.place.service).copied().filter(is_outage).unwrap_or(usize::MAX);
@@ -177,7 +205,8 @@ impl View<'_, '_> {
         }
         let (lost, mut members): (Vec<usize>, Vec<usize>) = failing.partition(is_lost);
         let is_leaving = |node: &usize| self.wanted.nodes[*node].is_leaving && !is_lost(node);
-        let removed: Vec<usize> = peers.iter().copied().filter(|node| self.counts(*node) && is_leaving(node)).collect();
+        let counts = |node: &usize| self.counts(*node) || wait.kind == WaitKind::Gate && wait.nodes.contains(node);
+        let removed: Vec<usize> = peers.iter().copied().filter(|node| counts(node) && is_leaving(node)).collect();
         members.retain(|node| !is_leaving(node) || self.state(*node) != State::Absent);
         let way_out = if lost.is_empty() && members.is_empty() && removed.is_empty() {
             WayOut::Retry
