@@ -9,8 +9,9 @@ has_data() {
 has_no_data() { ! has_data; }
 
 remove_and_add() {
-	local before host
+	local before host data
 	before=$(started) host=$(host_of mq3)
+	if packaged "$host"; then data=data/$host/mq3; else data=volume/$host/$cluster-mq3-data; fi
 	sed -i 's|node "mq3"|// &|' "$topology"
 	# From RabbitMQ 4.2 on, two brokers are an error.
 	echo 'allow "even-brokers" reason="mq3 returns"' >>"$topology"
@@ -19,7 +20,7 @@ remove_and_add() {
 	verdict 'its data wait for consent' grep 'NOT DONE' "$work/said"
 	verdict 'and still exist' has_data
 	verdict 'two brokers remain' as_declared
-	verdict 'consent deletes the data' applies --destroy "data/$host/mq3"
+	verdict 'consent deletes the data' applies --destroy "$data"
 	verdict 'they are gone' has_no_data
 	sed -i -e 's|// \(node "mq3"\)|\1|' -e '/^allow "even-brokers"/d' "$topology"
 	verdict 'apply adds mq3' applies
