@@ -27,7 +27,8 @@ const EVENTS: [&str; 9] = [
 
 /// Histories with rare cases that have shown a bug. After a change of the catalogue or the dice, only the full run has them.
 const RARE: &str = "2101,3485,3573,4509,13078,17672,18935,33139,41033,42457,43157,45034,49924,73145,\
-                    1000647,1001089,1001666,1001806,1001918,1002581,1003150,1007087,1008928";
+                    1000647,1001089,1001666,1001806,1001918,1002581,1003150,1007087,1008928,\
+                    1014828,1014921,1017887,1022924,1038265";
 
 #[test]
 fn every_history_keeps_the_invariants_and_ends_healthy() {

@@ -32,31 +32,32 @@ impl View<'_, '_> {
         self.progress.nodes[node].is_up || of.is_listed && self.steps().any(|(_, step)| step.starts.contains(&node))
     }
 
-    /// The removed nodes that may have been unable to run `leave`, and so vote until the others forget them.
-    ///
-    /// They count against the stop of a healthy node that stays or moves. Not against a further removal: nothing tells
-    /// them from nodes that have left, so a cluster could not shrink by more than its minority.
-    fn unforgotten(&self, node: usize) -> Vec<usize> {
-        let (nodes, peers) = (&self.wanted.nodes, self.wanted.component_of(node));
-        let stays = |node: usize| {
-            peers.iter().any(|of| !nodes[*of].is_leaving && nodes[*of].place.service == nodes[node].place.service)
-        };
+    /// Whether a removed node may have been unable to run `leave`, and none of the others has forgotten it yet.
+    fn may_still_vote(&self, node: usize) -> bool {
+        let (of, peers) = (&self.wanted.nodes[node], self.wanted.component_of(node));
+        let may_have_joined = of.member.lists_members && (of.existed || of.origin.is_some());
+        if !of.is_leaving || !may_have_joined || self.namesakes(node).any(|other| self.counts(other)) {
+            return false;
+        }
         let forgets =
             |step: &Step<'_>| step.task.runs(Hook::Members) && step.services.iter().any(|of| peers.contains(of));
-        let is_due = || {
-            let pending = self.steps().filter(|(_, step)| forgets(step)).count();
-            pending > 0 && pending == self.wanted.steps.iter().filter(|step| forgets(step)).count()
-        };
-        if !nodes[node].member.lists_members || !self.is_healthy(node) || !stays(node) {
-            return Vec::new();
-        }
-        let may_have_joined = |of: &usize| nodes[*of].existed || nodes[*of].origin.is_some();
-        peers
-            .iter()
-            .copied()
-            .filter(may_have_joined)
-            .filter(|of| !self.counts(*of) && !stays(*of) && is_due())
-            .collect()
+        let pending = self.steps().filter(|(_, step)| forgets(step)).count();
+        pending > 0 && pending == self.wanted.steps.iter().filter(|step| forgets(step)).count()
+    }
+
+    /// A node, and those of its name on other hosts.
+    fn namesakes(&self, node: usize) -> impl Iterator<Item = usize> {
+        let name = |node: usize| &self.wanted.nodes[node].place.service;
+        self.wanted.component_of(node).iter().copied().filter(move |other| name(*other) == name(node))
+    }
+
+    /// Whether `other` counts when a node stops.
+    fn counts_for(&self, node: usize, other: usize) -> bool {
+        let nodes = &self.wanted.nodes;
+        let stays = |node: usize| self.namesakes(node).any(|of| !nodes[of].is_leaving);
+        // Only a lost node has surely not left. If all counted for a removal, no cluster could lose half of its nodes.
+        let is_at_risk = || self.is_healthy(node) && (nodes[other].is_lost || stays(node) && !stays(other));
+        other == node || self.counts(other) || self.may_still_vote(other) && is_at_risk()
     }
 
     /// Whether the other nodes of a member's component are enough for it.
@@ -75,10 +76,8 @@ impl View<'_, '_> {
             if of.member.is_register || is_done || gates.iter().any(|gate| gate.stopping.contains(&node)) {
                 continue;
             }
-            let counted =
-                self.wanted.component_of(node).iter().copied().filter(|other| *other == node || self.counts(*other));
-            let (stopping, others): (Vec<usize>, Vec<usize>) =
-                counted.chain(self.unforgotten(node)).partition(|other| step.stops.contains(other));
+            let counted = self.wanted.component_of(node).iter().copied().filter(|other| self.counts_for(node, *other));
+            let (stopping, others): (Vec<usize>, Vec<usize>) = counted.partition(|other| step.stops.contains(other));
             // Only an outage counts: a route may assume fewer nodes than an unfinished change has left.
             let is_outage = |kept: &usize| *kept < of.needed(kept + 1);
             let keeps = step.task.keeps.get(&of.place.service).copied().filter(is_outage).unwrap_or(usize::MAX);
@@ -198,14 +197,16 @@ impl View<'_, '_> {
             wait.nodes.iter().flat_map(|node| self.wanted.component_of(*node)).copied().collect();
         // A member that crashes with its new files needs other files.
         let is_bad = |node: &usize| self.progress.nodes[*node].is_changed && self.observed.is_crashing(*node);
-        let failing =
-            peers.iter().copied().filter(|node| self.counts(*node) && self.is_failing(*node) && !is_bad(node));
+        let is_all_down = peers.iter().all(|node| !self.is_healthy(*node));
+        let counts = |node: &usize| {
+            self.counts(*node) || (is_all_down || wait.nodes.contains(node)) && self.may_still_vote(*node)
+        };
+        let failing = peers.iter().copied().filter(|node| counts(node) && self.is_failing(*node) && !is_bad(node));
         if let Some(node) = failing.clone().find(|node| self.is_drained(*node)) {
             return Stop { cause, logs: BTreeSet::new(), way_out: WayOut::Undrain(place(&node).host) };
         }
         let (lost, mut members): (Vec<usize>, Vec<usize>) = failing.partition(is_lost);
         let is_leaving = |node: &usize| self.wanted.nodes[*node].is_leaving && !is_lost(node);
-        let counts = |node: &usize| self.counts(*node) || wait.kind == WaitKind::Gate && wait.nodes.contains(node);
         let removed: Vec<usize> = peers.iter().copied().filter(|node| counts(node) && is_leaving(node)).collect();
         members.retain(|node| !is_leaving(node) || self.state(*node) != State::Absent);
         let way_out = if lost.is_empty() && members.is_empty() && removed.is_empty() {

@@ -19,6 +19,7 @@ pub fn next<'w>(observed: &Observed, wanted: &'w Wanted<'_>, progress: &Progress
     let pending = (0..wanted.steps.len()).filter(is_pending).collect();
     let mut view = View { observed, wanted, progress, consent, pending };
     view.postpone();
+    view.postpone_rejoins();
     view.configure_last();
     let decision = (view.start_members().or_else(|| view.rejoin()))
         .or_else(|| view.replace_down())
@@ -113,6 +114,19 @@ impl<'w> View<'_, 'w> {
         for (n, step) in commands.filter(|(_, step)| step.services.iter().any(is_stuck)).collect::<Vec<_>>() {
             self.put_behind_restarts(n, step);
         }
+    }
+
+    /// A node that may have left its cluster, and is healthy, stops after the hooks and joins: others may need it until then.
+    fn postpone_rejoins(&mut self) {
+        let serves = |step: &Step<'_>| {
+            step.task.id.starts_with(super::repair::REJOIN) && step.stops.iter().all(|node| self.is_healthy(*node))
+        };
+        let stops_none =
+            |step: &Step<'_>| matches!(step.task.kind, Kind::Prepare | Kind::Membership) && step.stops.is_empty();
+        let leading = self.steps().take_while(|(_, step)| serves(step) || stops_none(step));
+        let mut leading: Vec<usize> = leading.map(|(n, _)| n).collect();
+        leading.sort_by_key(|n| serves(&self.wanted.steps[*n]));
+        self.pending[..leading.len()].copy_from_slice(&leading);
     }
 
     fn put_behind_restarts(&mut self, first: usize, step: &Step<'_>) {
@@ -240,11 +254,11 @@ impl<'w> View<'_, 'w> {
         decision
     }
 
-    /// Whether a member has started automatically during this run, with files from a hook, and no step restarts it.
+    /// Whether a member has started again during this run, with files from a hook, and no step restarts it.
     fn has_read_other_files(&self, node: usize) -> bool {
-        let now = &self.observed.members[node].started;
+        let (now, progress) = (&self.observed.members[node].started, self.progress.nodes[node]);
         self.wanted.nodes[node].started_before_hook.is_some_and(|before| !now.is_empty() && now != before)
-            && !self.progress.nodes[node].is_started
+            && (!progress.is_started || progress.attempts > 0 && !progress.is_changed)
             && self.own_step(node).is_none()
     }
 

@@ -129,6 +129,9 @@ pub(super) fn add_repairs(tasks: &mut Vec<Cow<'_, Task>>, wanted: &Wanted<'_>, c
     tasks.splice(0..0, first.into_iter().map(Cow::Owned));
 }
 
+/// The start of the id of [`undo_leave`].
+pub(super) const REJOIN: &str = "repair-join";
+
 /// Recreates a node that stays after all, although an interrupted step may have run its `leave`. It joins when it starts.
 fn undo_leave(&Node { place, newest, .. }: &Node<'_>, change: &Change<'_, '_>) -> Option<Task> {
     let tasks =
@@ -140,7 +143,7 @@ fn undo_leave(&Node { place, newest, .. }: &Node<'_>, change: &Change<'_, '_>) -
     let mut actions = super::restart::handover(change.members, place);
     actions.push(Action::Start { services: vec![&place.service], build: false, recreate: true, upgrade: false });
     let what = format!("recreate {}, which may have left its cluster", place.service);
-    Some(Task::repair("repair-join", (place, newest), Kind::Restart, what, &actions))
+    Some(Task::repair(REJOIN, (place, newest), Kind::Restart, what, &actions))
 }
 
 /// What some members still lack after they have joined their clusters.

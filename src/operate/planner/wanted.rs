@@ -171,7 +171,8 @@ impl<'a> Wanted<'a> {
                 && !tasks.iter().any(|task| !task.surrounds_change() && task.subjects.contains(place));
             node.is_wiped = wiped.contains(&place.host) && node.member.has_storage && node.existed;
             let mut times = earlier.iter().flat_map(Run::begun).filter_map(|task| task.start_times.get(&place.service));
-            node.started_before_hook = times.find(|time| health.0.get(place).is_some_and(|now| now.started == **time));
+            let running = health.0.get(place).filter(|now| now.state != State::Stopped);
+            node.started_before_hook = times.find(|time| running.is_some_and(|now| now.started == **time));
             node.may_configure = node.is_wanted && node.newest.configure.is_some();
             node.is_unconfigured = journal.unconfigured.contains(place)
                 || change.findings.missing_definitions.contains(&node.member.component);
