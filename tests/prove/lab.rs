@@ -66,7 +66,8 @@ fn outages_of_the_lab_follow_from_the_timers() {
             for (n, seen) in cell.split(" / ").enumerate().filter(|(_, seen)| *seen != "–") {
                 // The first message of a new channel gets no confirm before 3.8.10 (docs/rules/confirm-never-comes.md): the
                 // publisher's time-out decides.
-                let is_known = release == "3.8.9" && n == 0 && matches!(scenario, "kill-broker" | "kill-both");
+                let is_known =
+                    release == "3.8.9" && n == 0 && matches!(scenario, "kill-broker" | "kill-both" | "lost-disk");
                 if !is_known && !agrees(seen.parse().unwrap(), times[n]) {
                     wrong.push(format!("{scenario} {release}: seen {seen}, predicted {:?}", times[n]));
                 }

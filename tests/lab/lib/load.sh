@@ -309,13 +309,18 @@ heal() {
 }
 
 # bounds_of_silence: for load_end, when the broker that leads the queues is silent: the longest that the others need to notice it, and
-# 10 s. With releases before 3.8.10 a quorum queue's publisher waits for its confirm in vain (docs/rules/confirm-never-comes.md), until it gives up.
+# 10 s.
 bounds_of_silence() {
 	local ticks
 	ticks=$(sed -n 's/^net_ticktime = //p' "$(folder_of "$(containers broker | head -n 1)")/rabbitmq.conf")
-	ticks=$((${ticks:-60} * 5 / 4 + 10))
+	bounds_of_election $((${ticks:-60} * 5 / 4 + 10))
+}
+
+# bounds_of_election SECONDS: the same for any loss of that broker. Before 3.8.10, a publisher that connects while a quorum queue has
+# no leader waits for its confirm until it gives up (docs/rules/confirm-never-comes.md).
+bounds_of_election() {
 	if [ "$(printf '%s\n' 3.8.10 "$(release_of_tree)" | sort -V | head -n 1)" != 3.8.10 ]; then
-		printf 'quorum %s 0 ' $((ticks + $(sed -n 's/^CONFIRM = //p' "$here/amqp.py")))
+		printf 'quorum %s 0 ' $(($1 + $(sed -n 's/^CONFIRM = //p' "$here/amqp.py")))
 	fi
-	printf 'all %s 0\n' "$ticks"
+	printf 'all %s 0\n' "$1"
 }

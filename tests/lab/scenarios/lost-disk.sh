@@ -3,7 +3,7 @@
 
 scenario() {
 	settled 60 && load_begin || return 0
-	local container host name line volume before
+	local container host name line volume before bounds
 	container=$(leader_of_queue) || { no 'one broker leads all queues'; return; }
 	IFS=$'\t' read -r _ host name _ < <(awk -F '\t' -v container="$container" '$1 == "service" && $4 == container' "$facts")
 	volume=$(docker inspect -f '{{range .Mounts}}{{if eq .Destination "/var/lib/rabbitmq"}}{{.Name}}{{end}}{{end}}' "$container")
@@ -16,5 +16,6 @@ scenario() {
 	settled 120 || true
 	if [ "$(docker volume inspect -f '{{.CreatedAt}}' "$volume")" != "$before" ]; then ok 'its disk is a new one'; else no 'its disk is a new one'; fi
 	sleep 3
-	load_end all "$(after_check 1)" 0
+	read -ra bounds < <(bounds_of_election "$(after_check 1)")
+	load_end "${bounds[@]}"
 }
