@@ -133,6 +133,8 @@ def main():
     links = Links(parser.parse_args(), os.environ["AMQP_PASSWORD"])
     signal.signal(signal.SIGTERM, lambda *_: links.ending.set())
     links.run()
+    # Python drops its handlers while it exits, and a scenario can send the signal twice.
+    signal.signal(signal.SIGTERM, signal.SIG_IGN)
 
 
 if __name__ == "__main__":

@@ -34,11 +34,21 @@ way_end() {
 	[ "$code" -eq 0 ] || { no "$1: the account is written" "$(tail -n 1 "$way/errors")"; return; }
 	IFS=$'\t' read -r confirmed lost duplicated foreign <"$way/out"
 	said="$confirmed confirmed, $lost not arrived, $duplicated twice"
-	if [ "$lost" -ne "$stays" ]; then no "$1" "$said, expected $stays not to arrive"
+	if [ "$lost" -ne "$stays" ]; then
+		no "$1" "$said, expected $stays not to arrive"
+		whereabouts
 	elif [ "$foreign" -ne 0 ]; then no "$1" "$foreign of nobody"
 	elif [ "$most" != any ] && [ "$duplicated" -gt "$most" ]; then no "$1" "$said"
 	else ok "$1" "$said"; fi
 	row "$current" "$(releases_of_tree)" - - - "$confirmed" "$((lost - stays))" "$duplicated" "$1"
+}
+
+# whereabouts: tells lost messages from those that wait for a link.
+whereabouts() {
+	local broker
+	for broker in $(containers broker); do
+		echo "     $broker: $(lengths "$broker" | paste -sd ' '); federation links: $(link_status "$broker" federation)"
+	done
 }
 
 # releases_of_tree: the releases of RabbitMQ, from the first cluster to the last.
