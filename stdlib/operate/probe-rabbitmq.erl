@@ -77,10 +77,16 @@ end},
 {links, fun() ->
     Status = fun(Module) -> case whereis(Module) of undefined -> []; _ -> Module:status() end end,
     Running = [Id || Row <- Status(rabbit_shovel_status), [Id, _, {running, _} | _] <- [tuple_to_list(Row)]],
+    Links = Status(rabbit_federation_status),
+    Linked = maps:from_list([{{Get(vhost, L), Get(exchange, L)}, true} || L <- Links, Get(type, L) =:= exchange]),
     [#{link => [Title("shovel", V, N), lists:member({V, N}, Running)]}
      || P <- rabbit_runtime_parameters:list_component(<<"shovel">>), {V, N} <- [{Get(vhost, P), Get(name, P)}]] ++
     [#{link => [Title("the link to upstream", Get(vhost, L), Get(upstream, L)), false]}
-     || L <- Status(rabbit_federation_status), Get(status, L) =/= running]
+     || L <- Links, Get(status, L) =/= running] ++
+    %% A link that a restart of the cluster has lost has no status on any broker.
+    [#{link => [Title("the federation of exchange", V, N), maps:is_key({V, N}, Linked)]}
+     || whereis(rabbit_federation_exchange_link_sup_sup) =/= undefined, X <- rabbit_exchange:list(),
+        rabbit_federation_exchange:active_for(X) =/= none, rabbit_federation_upstream:for(X) =/= [], {resource, V, _, N} <- [element(2, X)]]
 end},
 
 {definitions, fun() ->

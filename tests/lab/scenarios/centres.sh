@@ -29,6 +29,14 @@ scenario() {
 	way_begin events --from "$north" --to "$north" --exchange events --queue events --count 100 || return 0
 	way_end 'events of the north do not come back' 0
 
+	verdict 'the probe finds the federation' federation_is true s
+	way_begin events --from "$north" --to "$south" --exchange events --queue events --rate 20 || return 0
+	docker exec centres-s1 rabbitmqctl eval '{ok, X} = rabbit_exchange:lookup(rabbit_misc:r(<<"/">>, exchange, <<"events">>)),
+		rabbit_federation_exchange_link_sup_sup:stop_child(X).' >/dev/null
+	verdict 'the probe misses a lost link' federation_is false s
+	restart_federation s
+	way_end 'events wait for the lost link' any
+
 	for side in n s; do
 		both_begin || continue
 		for container in $(of_cluster $side); do
@@ -41,6 +49,7 @@ scenario() {
 		docker restart -t 60 $(of_cluster $side) >/dev/null
 		# shellcheck disable=SC2046
 		back $(of_cluster $side)
+		within 30 federation_is true $side >/dev/null || restart_federation $side
 		both_end "all brokers of $side restart"
 		# Not the federation: a mirrored queue can lose messages when all its brokers are killed.
 		way_begin shovel --from "$north" --to "$south" --publish backup_orders --queue moved || continue
@@ -52,6 +61,21 @@ scenario() {
 		way_end "shovel: kill -9 of all brokers of $side" any
 	done
 	verdict 'all is well at the end' within 120 all_is_well
+}
+
+# federation_is true|false SIDE: whether any broker has the link, by that part of the probe of `hacc status`.
+federation_is() {
+	local part
+	part=$(sed -n '/^{links,/,/^end},/p' "$here/../../stdlib/operate/probe-rabbitmq.erl")
+	docker exec "centres-${2}1" rabbitmqctl eval "Get = fun proplists:get_value/2, Title = fun(What, _, _) -> What end, {_, Probe} = $part
+		{All, []} = rpc:multicall(erlang, apply, [Probe, []]),
+		lists:max([Runs || #{link := [\"the federation of exchange\", Runs]} <- lists:append(All)])." | grep -x "$1"
+}
+
+# restart_federation SIDE: as docs/guides/centres.md says for a link that RabbitMQ has lost.
+restart_federation() {
+	echo "     intervention: $1 has no link"
+	docker exec "centres-${1}1" sh -c 'rabbitmqctl clear_policy federate && rabbitmqctl import_definitions /etc/hacc/definitions.json' >/dev/null
 }
 
 # back CONTAINER…: brokers are healthy again, and the next one may stop.
