@@ -24,7 +24,7 @@ mod witnesses;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::source::Span;
 use crate::system::{
@@ -56,6 +56,8 @@ pub struct Derived {
     pub binds: FxHashMap<Id<ListenClaim>, Vec<IpAddr>>,
     /// The used ports of each host, with their users.
     pub host_ports: BTreeMap<(Id<Host>, i64), Vec<PortUse>>,
+    /// The numbers of the ports on which each unit listens.
+    unit_ports: FxHashSet<(Id<Unit>, i64)>,
     /// Where clients connect, in the order of the components. Only topologies have them.
     pub entries: Vec<ClientEntry>,
     /// For each registered unit, the address and port that are registered.
@@ -75,6 +77,7 @@ impl Derived {
             cookie_groups: groups::cookies(system),
             routes: reach::routes(system, &published),
             host_ports: ports::space(system, &binds),
+            unit_ports: system.listens.values().filter_map(|of| Some((of.unit, *of.port.known()?))).collect(),
             entries: entries::entries(system, &binds),
             binds,
             advertised: advertised::advertised(system, &published),

@@ -34,8 +34,7 @@ pub(crate) fn is_asked_at_vip(system: &System, claim: &VrrpClaim) -> bool {
 
 /// Whether a balancer, or the host of any balancer of its component, has this port for something else.
 pub(crate) fn has_port(system: &System, derived: &Derived, unit: Id<Unit>, port: i64) -> bool {
-    let unit = &system.units[unit];
-    let mut all = system.components[unit.component].units.iter().map(|id| &system.units[*id]);
+    let mut all = system.components[system.units[unit].component].units.iter().map(|id| &system.units[*id]);
     all.any(|of| of.on_host_network && derived.host_ports.contains_key(&(of.host, port)))
-        || unit.listens.iter().any(|id| system.listens[*id].port.known() == Some(&port))
+        || derived.unit_ports.contains(&(unit, port))
 }

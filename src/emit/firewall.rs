@@ -174,7 +174,7 @@ impl Emitter<'_> {
         for source in port.sources.iter().filter(|source| !is_open || **source == Source::Anyone) {
             let networks = networks_text(&self.firewall.networks(host, port, *source), " ");
             let name = match source {
-                Source::Anyone | Source::Lan(_) => "clients",
+                Source::Anyone | Source::Bridges | Source::Lan(_) => "clients",
                 Source::Members(id) => system.components[*id].name.value.as_str(),
                 Source::Adverts(_) => "source=",
                 Source::Prometheus => "Prometheus",

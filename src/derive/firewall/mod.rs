@@ -30,6 +30,8 @@ pub enum Traffic {
 pub enum Source {
     /// Every machine, by IPv4 and IPv6.
     Anyone,
+    /// The clients of a private entry on the bridges of its own host.
+    Bridges,
     /// The clients of a private entry: a subnet of its LAN.
     Lan(IpNet),
     /// The members of a component.
@@ -76,6 +78,8 @@ pub struct Firewall {
     addresses: Vec<BTreeSet<IpAddr>>,
     /// By host.
     public: Vec<Option<IpAddr>>,
+    /// By host: the subnets of its bridges.
+    bridges: Vec<Vec<IpNet>>,
     /// By component.
     members: Vec<Places>,
     /// The host of Prometheus, or the subnets of its LAN.
@@ -90,9 +94,13 @@ impl Firewall {
             ports: vec![Vec::new(); system.hosts.len()],
             addresses: system.hosts.values().map(|host| host.address.known().copied().into_iter().collect()).collect(),
             public: system.hosts.values().map(|host| host.public.map(|ip| ip.value)).collect(),
+            bridges: vec![Vec::new(); system.hosts.len()],
             members: vec![Places::new(); system.components.len()],
             prometheus: prometheus(system),
         };
+        for (host, subnet) in system.segments.values().filter_map(|of| Some((of.host()?, *of.subnet.known()?))) {
+            firewall.bridges[host.index()].push(IpNet::V4(subnet));
+        }
         for (id, unit) in system.units.iter() {
             firewall.addresses[unit.host.index()].extend(system.lan_addresses(id));
             let segments = unit.addresses.iter().map(|id| &system.segments[system.addresses[*id].segment]);
@@ -119,6 +127,7 @@ impl Firewall {
         let (places, subnets) = match source {
             Source::Anyone => return vec![IpNet::V4(ipnet::Ipv4Net::default()), IpNet::V6(ipnet::Ipv6Net::default())],
             Source::Lan(network) | Source::Adverts(network) | Source::Admitted(network) => return vec![network],
+            Source::Bridges => return outermost(self.bridges[host.index()].clone()),
             Source::Members(component) => (&self.members[component.index()], [].as_slice()),
             Source::Prometheus => (&self.prometheus.0, self.prometheus.1.as_slice()),
         };

@@ -7,7 +7,7 @@ use ipnet::IpNet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::derive::Derived;
-use crate::system::{Component, Host, Id, ListenClaim, PortProtocol, Program, Segment, SegmentKind, System, Unit};
+use crate::system::{Component, Id, ListenClaim, PortProtocol, Program, Segment, SegmentKind, System, Unit};
 use crate::values::{CheckKind, CheckPort, Side};
 
 use super::Source;
@@ -27,8 +27,6 @@ pub(super) struct Sources<'a> {
     /// The members with `listen-on="all"`.
     on_all: FxHashSet<Id<Unit>>,
     lans: Vec<&'a Segment>,
-    /// The subnets of the bridges of each host.
-    bridges: FxHashMap<Id<Host>, Vec<IpNet>>,
 }
 
 fn key(system: &System, id: Id<ListenClaim>) -> Key {
@@ -56,11 +54,7 @@ impl<'a> Sources<'a> {
             public: system.public_ports.keys().map(|id| key(system, *id)).collect(),
             on_all: on_all.map(|claim| claim.unit).collect(),
             lans: system.segments.values().filter(|segment| segment.kind == SegmentKind::Lan).collect(),
-            bridges: FxHashMap::default(),
         };
-        for (host, subnet) in system.segments.values().filter_map(|of| Some((of.host()?, *of.subnet.known()?))) {
-            sources.bridges.entry(host).or_default().push(IpNet::V4(subnet));
-        }
         for (id, listen) in system.listens.iter().filter(|(_, listen)| is_between_members(system, listen)) {
             sources.add_member(listen.unit, id);
         }
@@ -210,8 +204,7 @@ impl<'a> Sources<'a> {
             sources.insert(Source::Anyone);
         } else if !subnets.is_empty() {
             // Containers have the address of their host only at other hosts: they would lose a VIP that moves to their own.
-            let bridges = self.bridges.get(&system.units[unit].host).into_iter().flatten().copied();
-            sources.extend(subnets.into_iter().chain(bridges.map(Source::Lan)));
+            sources.extend(subnets.into_iter().chain([Source::Bridges]));
         }
         sources
     }

@@ -219,7 +219,7 @@ impl Emitter<'_> {
 
     /// The variable `yields`. Templates know only the path of HAProxy's check, so nginx gets a script like any other.
     fn yields(&self, claim: &VrrpClaim, lists: &mut Lists, scripts: &mut Vec<Tracked>) -> Option<String> {
-        let vip = self.peering(claim)?.vip;
+        let vip = self.yielded_vip(claim)?;
         if self.system.program(claim.unit) != Program::Nginx {
             return Some(vip.to_string());
         }

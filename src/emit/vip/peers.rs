@@ -49,7 +49,22 @@ pub(in crate::emit) struct Peering {
 impl Emitter<'_> {
     pub(in crate::emit) fn peerings(&self, unit: Id<Unit>) -> Vec<Peering> {
         let claims = self.vrrps_of.get(&unit).into_iter().flatten();
-        claims.filter_map(|claim| self.peering(&self.system.vrrps[*claim])).collect()
+        let interval = self.check_interval(unit);
+        claims.filter_map(|claim| self.peering(&self.system.vrrps[*claim], interval)).collect()
+    }
+
+    /// The VIP that the balancer gives up for a better one; `None` if the balancers do not ask each other.
+    pub(super) fn yielded_vip(&self, claim: &VrrpClaim) -> Option<IpAddr> {
+        self.peering(claim, 0).map(|peering| peering.vip)
+    }
+
+    /// The longest interval of a balancer's checks of its servers, in seconds.
+    fn check_interval(&self, unit: Id<Unit>) -> u64 {
+        if self.system.program(unit) == Program::Nginx {
+            return PROBE;
+        }
+        let checks = self.proxies_of(unit).into_iter().filter_map(|proxy| proxy.check.as_ref());
+        checks.flat_map(|of| [&of.every, &of.down]).filter_map(Fact::known).max().map_or(0, |ms| ms.div_ceil(1_000))
     }
 
     pub(in crate::emit) fn check_script(&mut self, unit: Id<Unit>, nginx: Option<Probed>) -> Check {
@@ -74,17 +89,12 @@ impl Emitter<'_> {
         }
     }
 
-    pub(in crate::emit) fn peering(&self, claim: &VrrpClaim) -> Option<Peering> {
+    fn peering(&self, claim: &VrrpClaim, interval: u64) -> Option<Peering> {
         let system = self.system;
         let port = peer_port(system, self.derived, claim)?;
         let (own, vip) = (system.private_address(claim)?, *claim.vips.first()?.known()?);
         let units = system.components[system.units[claim.unit].component].units.iter();
         let members = units.filter_map(|unit| system.address_on(*unit, claim.segment)).collect();
-        let proxies = self.proxies_of(claim.unit);
-        let checks = proxies.iter().filter_map(|proxy| proxy.check.as_ref());
-        let interval = checks.flat_map(|of| [&of.every, &of.down]).filter_map(Fact::known).max();
-        let is_nginx = system.program(claim.unit) == Program::Nginx;
-        let interval = if is_nginx { PROBE } else { interval.map_or(0, |ms| ms.div_ceil(1_000)) };
         Some(Peering {
             vip,
             own,

@@ -3,7 +3,7 @@ use std::collections::BTreeMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::derive::Way;
-use crate::lint::members::{VipWords, names, place, vip_words};
+use crate::lint::members::{names, place, vip_words};
 use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
 use crate::system::{Id, ListenClaim, PublishClaim, Unit};
@@ -24,12 +24,12 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         return;
     }
     let system = context.system;
-    let mut vips: FxHashMap<Id<Unit>, (Span, VipWords<'_>)> = FxHashMap::default();
+    let mut vips: FxHashMap<Id<Unit>, (Span, String)> = FxHashMap::default();
     for group in context.groups().filter(|group| group.members.len() > 1) {
-        let words = vip_words(context, group);
+        let words = vip_words(context, group).to_string();
         for claim in group.members.iter().map(|id| &system.vrrps[*id]) {
             let at = claim.vips.first().map_or(claim.span, |vip| place(vip, claim.span));
-            vips.entry(claim.unit).or_insert((at, words));
+            vips.entry(claim.unit).or_insert_with(|| (at, words.clone()));
         }
     }
     // A proxy with via="nodes" connects to every balancer, and needs a published port of each if they share no network.
@@ -59,7 +59,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         sink.finding(format!("a published port leads to {} instead of {vip}", names(&who)))
             .confidence(Confidence::Likely)
             .label(span, "leads to one fixed balancer")
-            .label(*at, vip.to_string())
+            .label(*at, vip.clone())
             .note(
                 "clients of this port cannot connect while that balancer is down, although another one has taken the \
                  VIP",
