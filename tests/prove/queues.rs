@@ -58,6 +58,17 @@ fn a_queue_has_the_mirrors_of_its_own_policy() {
     }
 }
 
+#[test]
+fn only_mirrors_assume_that_a_hung_broker_does_not_resume() {
+    let mirrored = r#"policy "ha" pattern="^" { ha-mode "all"; }; queue "orders""#;
+    for (queue, is_assumed) in
+        [(mirrored, true), (r#"queue "orders" type="quorum""#, false), (r#"queue "orders" type="classic""#, false)]
+    {
+        let proof = answer(&written(&CLUSTER.replace("VERSION", "3.10.8").replace("QUEUE", queue)), 1, None);
+        assert_eq!(proof.assumptions.iter().any(|(text, _)| text.contains("if it resumes")), is_assumed, "{queue}");
+    }
+}
+
 /// The verdict if a container stops and that on the data, then the losses and gaps of all kinds of failure.
 fn summary(entry: &Value) -> String {
     let texts = |list: &str, key: &'static str| entry[list].as_array().unwrap().iter().map(move |of| &of[key]);
