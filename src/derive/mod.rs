@@ -58,6 +58,7 @@ pub struct Derived {
     pub host_ports: BTreeMap<(Id<Host>, i64), Vec<PortUse>>,
     /// The numbers of the ports on which each unit listens.
     unit_ports: FxHashSet<(Id<Unit>, i64)>,
+    peer_ports: peer_port::WrittenPorts,
     /// Where clients connect, in the order of the components. Only topologies have them.
     pub entries: Vec<ClientEntry>,
     /// For each registered unit, the address and port that are registered.
@@ -78,6 +79,7 @@ impl Derived {
             routes: reach::routes(system, &published),
             host_ports: ports::space(system, &binds),
             unit_ports: system.listens.values().filter_map(|of| Some((of.unit, *of.port.known()?))).collect(),
+            peer_ports: peer_port::written(system),
             entries: entries::entries(system, &binds),
             binds,
             advertised: advertised::advertised(system, &published),

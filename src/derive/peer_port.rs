@@ -1,6 +1,10 @@
 //! The port on which the balancers of a VIP ask each other.
 
-use crate::system::{Id, Program, System, Unit, VrrpClaim};
+use std::net::IpAddr;
+
+use rustc_hash::FxHashMap;
+
+use crate::system::{Id, Program, Segment, System, Unit, VrrpClaim};
 
 use super::Derived;
 
@@ -10,11 +14,28 @@ const FIRST_PORT: i64 = 28_600;
 /// Each member asks every other one.
 const MOST_MEMBERS: usize = 64;
 
+/// How many VIPs have a `peer-port=` on an address of a network.
+pub(super) type WrittenPorts = FxHashMap<(Id<Segment>, Option<IpAddr>, i64), usize>;
+
+pub(super) fn written(system: &System) -> WrittenPorts {
+    let mut all = WrittenPorts::default();
+    for claim in system.vrrps.values().filter(|claim| asks(claim)) {
+        if let Some(port) = claim.peer_port.known() {
+            *all.entry((claim.segment, system.private_address(claim), *port)).or_default() += 1;
+        }
+    }
+    all
+}
+
+fn asks(claim: &VrrpClaim) -> bool {
+    claim.check.is_some() && claim.yields.known() != Some(&false)
+}
+
 /// The port on which the balancers of a VIP ask each other; `None` if they do not.
 pub(crate) fn peer_port(system: &System, derived: &Derived, claim: &VrrpClaim) -> Option<i64> {
     let units = &system.components[system.units[claim.unit].component].units;
     let vip = *claim.vips.first()?.known()?;
-    let is_off = claim.check.is_none() || claim.yields.known() == Some(&false) || units.len() > MOST_MEMBERS;
+    let is_off = !asks(claim) || units.len() > MOST_MEMBERS;
     // The own address of a member cannot leave it.
     if is_off || units.iter().any(|unit| system.address_on(*unit, claim.segment) == Some(vip)) {
         return None;
@@ -24,7 +45,7 @@ pub(crate) fn peer_port(system: &System, derived: &Derived, claim: &VrrpClaim) -
         .peer_port
         .known()
         .copied()
-        .or_else(|| (first..65_536).step_by(256).find(|port| !has_port(system, derived, claim.unit, *port)))
+        .or_else(|| (first..65_536).step_by(256).find(|port| !has_port(system, derived, claim, *port)))
 }
 
 /// Whether that port is on the VIP too. nginx would need a socket for every address.
@@ -32,9 +53,14 @@ pub(crate) fn is_asked_at_vip(system: &System, claim: &VrrpClaim) -> bool {
     !system.is_public_or_floating(claim) && system.program(claim.unit) != Program::Nginx
 }
 
-/// Whether a balancer, or the host of any balancer of its component, has this port for something else.
-pub(crate) fn has_port(system: &System, derived: &Derived, unit: Id<Unit>, port: i64) -> bool {
-    let mut all = system.components[system.units[unit].component].units.iter().map(|id| &system.units[*id]);
-    all.any(|of| of.on_host_network && derived.host_ports.contains_key(&(of.host, port)))
-        || derived.unit_ports.contains(&(unit, port))
+/// Whether a balancer, the host of any balancer of its component, or another VIP there has this port for something else.
+pub(crate) fn has_port(system: &System, derived: &Derived, claim: &VrrpClaim, port: i64) -> bool {
+    let own = usize::from(claim.peer_port.known() == Some(&port));
+    let is_taken = |id: &Id<Unit>| {
+        let (unit, socket) = (&system.units[*id], (claim.segment, system.address_on(*id, claim.segment), port));
+        unit.on_host_network && derived.host_ports.contains_key(&(unit.host, port))
+            || derived.peer_ports.get(&socket).is_some_and(|vips| *vips > own)
+    };
+    system.components[system.units[claim.unit].component].units.iter().any(is_taken)
+        || derived.unit_ports.contains(&(claim.unit, port))
 }

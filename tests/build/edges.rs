@@ -64,6 +64,19 @@ fn the_port_of_the_balancers_is_free_and_can_be_set() {
 }
 
 #[test]
+fn two_vips_do_not_share_the_port_of_their_balancers() {
+    let other = "}; haproxy \"other\" version=\"3.2.26\" on=\"m2\" { attach \"lan\"; node \"o1\"; node \"o2\" on=\"m3\"; \
+                 listen \"amqp\" port=5601 to=\"mq/amqp\";";
+    for between in ["", other] {
+        let site = Site::three_hosts();
+        site.edit("prefer=\"lb1\"", &format!("vrid=51; {between} vip \"two\" \"192.168.169.101\" peer-port=28651"));
+        has(&site.build()["m1/lb1/haproxy.cfg"].text, "bind 192.168.169.11:28907,192.168.169.100:28907 ");
+        site.edit("vrid=51", "vrid=51 peer-port=28651");
+        has(&site.run(&["build"]).err, "cannot ask each other on port 28651");
+    }
+}
+
+#[test]
 fn plugins_listen_on_the_network_of_their_broker() {
     let site = Site::three_hosts();
     site.edit("node \"mq1\"", "node \"mq1\"; plugin \"rabbitmq_web_mqtt\"");

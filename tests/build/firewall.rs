@@ -56,6 +56,14 @@ fn each_port_has_the_sources_that_connect_to_it() {
 }
 
 #[test]
+fn a_private_entry_admits_the_bridges_of_its_own_host() {
+    let more = "network \"b1\" on=\"m1\" subnet=\"172.30.1.0/24\"\nnetwork \"b2\" on=\"m2\" subnet=\"172.30.2.0/24\"\n";
+    let tree = Site::of(&format!("{WALL}{more}")).build();
+    assert_eq!(sources(&tree, "m1", "tcp 5600"), "10.9.0.0/24 172.30.1.0/24 172.30.9.0/24");
+    assert!(rows(&tree, "m1").contains("|clients|172.30.1.0/24 172.30.9.0/24\n"));
+}
+
+#[test]
 fn a_new_client_changes_only_the_rules() {
     let site = site();
     let before = site.build();

@@ -1,6 +1,5 @@
 //! The port on which the balancers of a VIP ask each other, so that one without servers or without membership yields.
 
-use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use serde::Serialize;
@@ -55,7 +54,8 @@ impl Emitter<'_> {
 
     /// The VIP that the balancer gives up for a better one; `None` if the balancers do not ask each other.
     pub(super) fn yielded_vip(&self, claim: &VrrpClaim) -> Option<IpAddr> {
-        self.peering(claim, 0).map(|peering| peering.vip)
+        peer_port(self.system, self.derived, claim).and(self.system.private_address(claim))?;
+        claim.vips.first()?.known().copied()
     }
 
     /// The longest interval of a balancer's checks of its servers, in seconds.
@@ -76,10 +76,10 @@ impl Emitter<'_> {
 
     /// Reports a `peer-port=` that is not free: the proxy would share it, and give clients the answer for balancers.
     fn check_peer_ports(&mut self, unit: Id<Unit>) {
-        let (tables, mut seen) = (self.tables, BTreeSet::new());
+        let tables = self.tables;
         for claim in tables.vrrps_of.get(&unit).into_iter().flatten().map(|id| &tables.system.vrrps[*id]) {
             let Some(&port) = claim.peer_port.known() else { continue };
-            if has_port(tables.system, tables.derived, unit, port) || !seen.insert(port) {
+            if has_port(tables.system, tables.derived, claim, port) {
                 self.problems.push(
                     Diagnostic::new("cannot-be-written", format!("the balancers cannot ask each other on port {port}"))
                         .label(claim.peer_port.span(), "the topology uses this port for something else")
