@@ -88,6 +88,8 @@ struct Broker {
     /// Whether the release mirrors queues, and whether it has streams.
     mirrors: bool,
     streams: bool,
+    /// Whether it has a maintenance mode that keeps all messages.
+    drains: bool,
     /// Whether it can import definitions while it runs.
     imports: bool,
     /// Whether it waits for the brokers that ran last, after all were stopped.
@@ -218,6 +220,7 @@ impl Emitter<'_> {
                             grow: has("quorum-queues"),
                             mirrors: has("mirrored-queues"),
                             streams: has("streams"),
+                            drains: has("drain-is-safe"),
                             imports: has("load-definitions"),
                             waits: component.units.len() > 1 && !has("khepri-by-default"),
                             service,
