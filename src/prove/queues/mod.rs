@@ -138,11 +138,11 @@ pub(super) fn assumptions(system: &System, queues: &Queues, found: &mut Vec<(Str
     found.extend(open.first().map(|(_, first)| (text, first.name.span)));
 
     // Seen with RabbitMQ 3.8.9 (docs/internals/lab.md).
-    let is_mirrored = |(copies, _): &(Copies, Life)| copies.count > 1 && matches!(copies.kind, Kind::Mirrored(_));
+    let is_mirrored = |(copies, _): &(Copies, Life)| matches!(copies.kind, Kind::Mirrored(_));
     for (id, component) in system.components.iter() {
         if held.get(&id).is_some_and(|of| of.queues.keys().any(is_mirrored)) {
             let text = format!(
-                "a hung broker of `{}` is restarted: if it resumes, mirrored queues can lose confirmed messages",
+                "you restart a hung broker of `{}`: if it resumes, mirrored queues can lose confirmed messages",
                 component.name.value
             );
             found.push((text, component.name.span));
