@@ -53,17 +53,30 @@ def encrypted(plain: socket.socket, host: str | None = None) -> socket.socket:
     return context.wrap_socket(plain, server_side=not host, server_hostname=host, do_handshake_on_connect=bool(host))
 
 
+def read_answer(connection: socket.socket) -> tuple[int, Any]:
+    """Returns when the JSON is complete: etcd's peer port can close 5 s later, and a long answer has no Content-Length."""
+    received = b""
+    while True:
+        chunk = connection.recv(65536)
+        received += chunk
+        head, _, body = received.partition(b"\r\n\r\n")
+        try:
+            return int(head.partition(b" ")[2][:3]), json.loads(body)
+        except ValueError:
+            if not chunk:
+                raise
+
+
 def request(address: str, path: str, method: str = "GET", body: Any = None, login: str = "") -> tuple[int, Any]:
     """The status and the JSON of an answer. `address` is HOST:PORT, and `login` the header Authorization."""
     host, port = address.split(":")
     content = "" if body is None else json.dumps(body)
     headers = f"Content-Length: {len(content)}\r\n" + (f"Authorization: {login}\r\n" if login else "")
     try:
-        # Importing http.client would be most of the work of a health check. HTTP/1.0 ends an answer by closing the connection.
+        # Importing http.client would be most of the work of a health check. With HTTP/1.0, no answer is chunked.
         with socket.create_connection((host, int(port)), 3 if method == "GET" else 10) as plain, encrypted(plain, host) as connection:
             connection.sendall(f"{method} {path} HTTP/1.0\r\nHost: {address}\r\n{headers}\r\n{content}".encode())
-            head, answer = connection.makefile("rb").read().split(b"\r\n\r\n", 1)
-        return int(head.partition(b" ")[2][:3]), json.loads(answer)
+            return read_answer(connection)
     except (OSError, ValueError) as error:
         raise NotReady(f"no valid answer from {address}{path}: {error}") from error
 
