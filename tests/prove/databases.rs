@@ -96,7 +96,7 @@ fn asynchronous_replication_puts_the_last_writes_at_risk() {
 #[test]
 fn measured_failovers_are_near_the_typical_time() {
     for (piece, port, measured) in
-        [("galera", "sql", 3_500), ("patroni", "sql", 12_900), ("redis", "redis", 5_100), ("mongodb", "mongo", 6_400)]
+        [("galera", "sql", 3_500), ("patroni", "sql", 12_600), ("redis", "redis", 4_900), ("mongodb", "mongo", 6_200)]
     {
         let time = entry(&answer(&written(&shop(piece, port)), 1, None), "lb/entry").downtime;
         assert!(time.typical.abs_diff(measured) <= time.typical / 3, "{piece}: {time:?}");
