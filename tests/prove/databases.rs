@@ -92,14 +92,17 @@ fn asynchronous_replication_puts_the_last_writes_at_risk() {
     }
 }
 
-/// The longer of the two downtimes in docs/internals/failover.md, in milliseconds.
 #[test]
 fn measured_failovers_are_near_the_typical_time() {
-    for (piece, port, measured) in
-        [("galera", "sql", 3_500), ("patroni", "sql", 12_600), ("redis", "redis", 4_900), ("mongodb", "mongo", 6_200)]
-    {
+    let page = std::fs::read_to_string("docs/internals/failover.md").unwrap().to_lowercase();
+    for (piece, port) in [("galera", "sql"), ("patroni", "sql"), ("redis", "redis"), ("mongodb", "mongo")] {
+        let row = page.lines().find(|line| line.starts_with(&format!("| {piece} |"))).unwrap();
+        // A cell has the downtime of hacc, then that of the reference.
+        let downtimes = row.split('|').filter_map(|cell| cell.split_once('/'));
+        let longest = downtimes.map(|(own, _)| own.trim().parse().unwrap()).fold(0.0, f64::max);
         let time = entry(&answer(&written(&shop(piece, port)), 1, None), "lb/entry").downtime;
-        assert!(time.typical.abs_diff(measured) <= time.typical / 3, "{piece}: {time:?}");
+        let typical = std::time::Duration::from_millis(time.typical).as_secs_f64();
+        assert!((typical - longest).abs() <= typical / 3.0, "{piece}: measured {longest} s, predicted {time:?}");
     }
 }
 
