@@ -17,6 +17,7 @@ way_begin() {
 	while [ ! -s "$way/state" ]; do
 		if ! kill -0 "$load_pid" 2>/dev/null; then
 			no "$name: a message arrives" "$(tail -n 1 "$way/errors")"
+			whereabouts
 			load_pid=''
 			return 1
 		fi
@@ -43,11 +44,13 @@ way_end() {
 	row "$current" "$(releases_of_tree)" - - - "$confirmed" "$((lost - stays))" "$duplicated" "$1"
 }
 
-# whereabouts: tells lost messages from those that wait for a link.
+# whereabouts: tells lost messages from those that wait for a link, or that no binding routes.
 whereabouts() {
 	local broker
 	for broker in $(containers broker); do
 		echo "     $broker: $(lengths "$broker" | paste -sd ' '); federation links: $(link_status "$broker" federation)"
+		docker exec "$broker" timeout 60 rabbitmqctl --quiet list_bindings --no-table-headers source_name destination_name routing_key |
+			awk -F '\t' '$1 { print "       binding: " $1 " to " $2 " with \"" $3 "\"" }' || true
 	done
 }
 
