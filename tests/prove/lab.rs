@@ -1,4 +1,4 @@
-//! The outages that the lab saw (docs/internals/lab.md), and those that follow from the timers.
+//! The downtimes that the lab saw (docs/internals/lab.md), and those that follow from the timers.
 
 use std::fs;
 
@@ -79,7 +79,7 @@ fn outages_of_the_lab_follow_from_the_timers() {
             wrong.push(format!("docs/internals/lab.md has another line than {line}"));
         }
     }
-    let (results, rest) = page.split_once("### Predicted outages").unwrap();
+    let (results, rest) = page.split_once("### Predicted downtimes").unwrap();
     let predictions = rest.split_once("\n## ").unwrap().0;
     for scenario in results.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next()) {
         if !predictions.contains(&format!("`{scenario}`")) {
