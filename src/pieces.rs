@@ -6,6 +6,9 @@ const FILES: &[(&str, &str)] = &include!(concat!(env!("OUT_DIR"), "/pieces.rs"))
 /// What a topology calls that folder. It is stored in `manifest.json`.
 pub const FOLDER: &str = "hacc:pieces";
 
+/// What the source map calls that folder.
+pub const SOURCE: &str = "stdlib/pieces";
+
 /// The name and text of each piece.
 pub fn all() -> impl Iterator<Item = (&'static str, &'static str)> {
     FILES.iter().filter_map(|(path, text)| Some((path.strip_suffix(".kdl")?, *text)))

@@ -15,7 +15,7 @@ fn write(report: &Report<'_>, style: Style) -> String {
     let mut out = String::new();
     for item in worst_first(&report.items, usize::MAX) {
         let diagnostic = item.diagnostic;
-        let place = diagnostic.labels.first().and_then(|label| report.sources.place_of(label.span));
+        let place = diagnostic.labels.first().and_then(|label| super::editable_place(report.sources, label.span));
         let place = place.map(|at| format!("{}:{}:{}: ", at.path, at.line, at.column)).unwrap_or_default();
         let possible = if item.confidence == Confidence::Possible { " (possible)" } else { "" };
         let line =

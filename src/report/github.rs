@@ -49,9 +49,9 @@ fn command(report: &Report<'_>, cover: &Cover, item: &Item<'_>, out: &mut String
         Level::Advice => "notice",
     };
     let _ = write!(out, "::{word} ");
-    let main = diagnostic.labels.first();
-    if let Some((_, source)) = main.and_then(|label| report.sources.source_of(label.span)) {
-        let span = main.map_or(source.span(), |label| label.span);
+    if let Some(span) = diagnostic.labels.first().map(|label| super::editable(report.sources, label.span))
+        && let Some((_, source)) = report.sources.source_of(span)
+    {
         let (line, column) = source.line_column(span.start);
         let (end_line, end_column) = source.line_column(span.end);
         let path = source.path().as_str();

@@ -45,8 +45,8 @@ fn write(report: &Report<'_>) -> String {
     let somewhere = incomplete.or(report.topologies.first()).map_or(".", |topology| topology.path);
     let violation = |item: &super::Item<'_>| {
         let diagnostic = &*cover.diagnostic(item.diagnostic);
-        let main = diagnostic.labels.first();
-        let place = main.and_then(|label| Some((report.sources.source_of(label.span)?.1, label.span)));
+        let main = diagnostic.labels.first().map(|label| super::editable(report.sources, label.span));
+        let place = main.and_then(|span| Some((report.sources.source_of(span)?.1, span)));
         let (path, begin) =
             place.map_or((somewhere, 1), |(source, span)| (source.path().as_str(), source.line_column(span.start).0));
         // GitLab shows them as one paragraph.

@@ -67,7 +67,7 @@ fn failure(report: &Report<'_>, cover: &Cover, first: &Item<'_>, items: &[&Item<
             out.push_str("\n\n");
         }
         let main = item.diagnostic.labels.first();
-        let place = main.and_then(|label| report.sources.place_of(label.span));
+        let place = main.and_then(|label| super::editable_place(report.sources, label.span));
         let place = place.map(|at| format!("{}:{}:{}: ", at.path, at.line, at.column)).unwrap_or_default();
         escape(&place, out);
         for (n, line) in plain::lines(report.sources, cover, item).split('\n').enumerate() {

@@ -61,7 +61,21 @@ use rustc_hash::{FxBuildHasher, FxHashSet};
 use crate::diagnostic::Diagnostic;
 use crate::lint::{Allowed, Confidence, Finding, Fix, Level};
 use crate::redact::Cover;
-use crate::source::{SourceMap, Span, Spanned};
+use crate::source::{Place, SourceMap, Span, Spanned};
+
+/// The span to name without an excerpt. An installed hacc has no files of its pieces, so those are named by their `use`.
+fn editable(sources: &SourceMap, span: Span) -> Span {
+    match sources.source_of(span) {
+        Some((_, source)) if source.used().is_some() && source.path().starts_with(crate::pieces::SOURCE) => {
+            sources.given(span).unwrap_or(source.used())
+        }
+        _ => span,
+    }
+}
+
+fn editable_place(sources: &SourceMap, span: Span) -> Option<Place> {
+    sources.place_of(editable(sources, span))
+}
 
 /// One thing to render: an error of any phase, or a finding.
 #[derive(Clone, Copy, Debug)]

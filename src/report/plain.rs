@@ -16,7 +16,7 @@ pub(super) fn lines(sources: &SourceMap, cover: &Cover, item: &Item<'_>) -> Stri
         let _ = write!(text, "\nhere: {}", label.text);
     }
     for label in labels {
-        if let Some(place) = sources.place_of(label.span) {
+        if let Some(place) = super::editable_place(sources, label.span) {
             let _ = write!(text, "\n{}:{}:{}: {}", place.path, place.line, place.column, label.text);
         }
     }

@@ -133,6 +133,7 @@ fn result(
 }
 
 fn location(map: &SourceMap, span: Span, text: &str) -> Option<Value> {
+    let span = super::editable(map, span);
     let (_, source) = map.source_of(span)?;
     let physical = json!({ "artifactLocation": artifact(source.path().as_str()), "region": region(map, span) });
     Some(if text.is_empty() {

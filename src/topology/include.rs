@@ -213,7 +213,7 @@ impl Files {
                 let target = value::path(value).ok()?;
                 let is_piece = node.name() == "use";
                 let path = if is_piece && crate::pieces::named(target).is_some() {
-                    format!("stdlib/pieces/{target}.kdl").into()
+                    format!("{}/{target}.kdl", crate::pieces::SOURCE).into()
                 } else {
                     joined(path.parent().unwrap_or(Utf8Path::new("")), target)
                 };

@@ -83,7 +83,8 @@ pub fn told(change: &Change) -> String {
 
 /// The place of a change: `topo.kdl:43`, on the new side if it has one there.
 fn place(compared: &Compared<'_>, change: &Change) -> Option<String> {
-    let place = change.after.iter().chain(&change.before).find_map(|span| compared.sources.place_of(*span))?;
+    let place =
+        change.after.iter().chain(&change.before).find_map(|span| super::editable_place(compared.sources, *span))?;
     Some(format!("{}:{}", place.path, place.line))
 }
 

@@ -226,7 +226,7 @@ impl Page {
             return;
         }
         self.part(
-            "CHANGED BY HAND SINCE THE LAST BUILD; `hacc build` keeps these files (--overwrite-edited replaces them)",
+            "CHANGED BY HAND SINCE THE LAST BUILD; `hacc build` restores removed files, and edited ones with --overwrite-edited",
         );
         for change in changes {
             self.line(2, &format!("{}/{}: {}", change.folder, change.path, done(change)));

@@ -41,7 +41,7 @@ pub fn markdown(answer: &Answer<'_>) -> String {
             .labels
             .iter()
             .filter_map(|label| {
-                let place = answer.sources.place_of(label.span)?;
+                let place = crate::report::editable_place(answer.sources, label.span)?;
                 Some(format!("`{}:{}`: {}", place.path.as_str().replace('`', "'"), place.line, cell(&label.text)))
             })
             .collect();

@@ -6,6 +6,7 @@ use std::hash::Hash;
 use rustc_hash::FxHashMap;
 
 use crate::prove::{Cause, Proved, Verdict, seconds};
+use crate::report::editable_place;
 use crate::source::Span;
 use crate::system::{Doubt, Id, Unit};
 
@@ -132,7 +133,7 @@ impl Answer<'_> {
             let mut entries: Vec<&str> = same.iter().filter_map(|line| line.2).collect();
             entries.dedup();
             let at = self.sources.given(same[0].1).unwrap_or(same[0].1);
-            let place = self.sources.place_of(at).map(|place| format!("{}:{}", place.path, place.line));
+            let place = editable_place(self.sources, at).map(|place| format!("{}:{}", place.path, place.line));
             let entries =
                 (1..self.proof.entries.len()).contains(&entries.len()).then(|| format!("for {}", names(&entries)));
             let notes: Vec<String> = place.into_iter().chain(entries).collect();

@@ -95,7 +95,7 @@ fn galera_options(claim: &ApplicationClaim, is_wide: bool, sink: &mut Sink) {
             "bind-address" => "remove it; listen-on=\"all\" opens the port on every address",
             "max-connections" if claim.variable("CONNECTIONS").is_some() => "remove it: connections= sets it",
             _ if GALERA_OPTIONS.iter().any(|(own, same)| *own == name && differs(same)) => {
-                "remove it, or copy the piece and change its file `options.sh`"
+                "remove it, or copy the piece from hacc's source and change its file `options.sh`"
             }
             _ => continue,
         };

@@ -9,7 +9,7 @@ use crate::lint::members::{Places, few, list, names};
 use crate::lint::proxies::component;
 use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::source::Span;
-use crate::system::{Id, ListenClaim, PublishClaim, Segment, SegmentKind, System, Target, Unit};
+use crate::system::{Engine, Id, ListenClaim, PublishClaim, Segment, SegmentKind, System, Target, Unit};
 
 /// A port that forwards needs a way to each of its servers: a shared network, or a published port.
 pub const RULE: Rule = Rule {
@@ -46,7 +46,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     for (id, publish) in system.publishes.iter() {
         published.entry(publish.listen).or_insert(id);
     }
+    let pieces = system.applications.values().filter(|claim| Engine::of_piece(system, claim).is_some());
+    let pieces: BTreeSet<_> = pieces.map(|claim| claim.application).collect();
     for ((span, to), gap) in gaps {
+        let is_piece = |of: &&Target| pieces.contains(&system.units[system.listens[of.listen].unit].component);
         let from: Vec<&str> = gap.from.iter().map(|id| system.units[*id].name.value.as_str()).collect();
         let mut places = Places::new();
         let mut seen = BTreeSet::new();
@@ -80,7 +83,15 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .labels(few(there))
             .labels(few(local))
             .note("every connection times out, because Docker drops packets between bridge networks")
-            .help(ways_out(system, &gap, &from, !loopback.is_empty()))
+            .help(if gap.targets.iter().any(is_piece) {
+                // A `use` has neither `attach` nor `publish`.
+                format!(
+                    "attach {} to a network, and name it in `network=` of the database's `use`. Between hosts, use the LAN (a network without on=)",
+                    names(&from)
+                )
+            } else {
+                ways_out(system, &gap, &from, !loopback.is_empty())
+            })
             .help_in_files("add a network of the target to `networks` of the proxy, or publish the port of the target")
             .emit();
     }
