@@ -3,4 +3,5 @@
 mod complete;
 mod help;
 mod interrupt;
+mod tasks;
 mod watch;

@@ -61,7 +61,7 @@ pub struct Built {
     pub checked: Option<Arc<Checked>>,
     /// What happened to the files; `None` if findings or errors prevented the build.
     pub written: Option<Written>,
-    /// Sentences about the secret store, about files with secrets that git does not ignore, and about steps that were not kept.
+    /// Sentences about the secret store, about files with secrets that git does not ignore, about edited files, and about steps that were not kept.
     pub warnings: Vec<String>,
     /// Why the build failed.
     pub errors: Vec<Diagnostic>,
@@ -140,7 +140,9 @@ fn run<Guard>(
 
     gitignore::own_files(&checked.system, request.topology, world, &mut built.warnings);
     let private = gitignore::with_secrets(checked, &tree);
+    let edited = write::to_overwrite(request, &out, &tree, &facts);
     let outcome = write::files(request, &out, (&tree, &facts, steps), &inputs, &private, world, &mut built.warnings)?;
+    built.warnings.extend(write::of_edits(request, &out, &edited, &outcome));
     let playbook = playbook.map(|playbook| playbook.write(request.options)).transpose()?;
     let sidecars = write::changed_sidecars(&inputs);
     built.written = Some(Written { outcome, playbook, sidecars, change, had_steps });

@@ -1,11 +1,11 @@
 //! Writes the output folder, the files beside the topology and their `.gitignore`, in an order that survives an interruption.
 
-use camino::Utf8PathBuf;
+use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::diagnostic::Diagnostic;
 use crate::emit::Tree;
 use crate::inputs::BuildInputs;
-use crate::store::{self, AddedSteps, Facts, Options, Outcome, OutputDir, Run};
+use crate::store::{self, AddedSteps, Change, Facts, Options, Outcome, OutputDir, Run};
 use crate::world::{World, plain};
 
 use super::{Request, gitignore};
@@ -70,6 +70,42 @@ pub(super) fn files(
         let _ = std::fs::remove_dir(request.out);
     }
     outcome
+}
+
+/// The edited files that `--overwrite-edited` is about to replace.
+pub(super) fn to_overwrite(request: &Request<'_>, out: &OutputDir, tree: &Tree, facts: &Facts) -> Vec<Utf8PathBuf> {
+    let overwrites = request.options.overwrite_edited && request.options.run == Run::Real;
+    let kept = overwrites.then(|| out.write(tree, facts, Options { run: Run::Dry, ..Options::default() }).ok());
+    kept.flatten().iter().flat_map(edited).map(Utf8Path::to_owned).collect()
+}
+
+/// Warns of the effects of edits that neither the list of files nor the steps tell.
+pub(super) fn of_edits(
+    request: &Request<'_>,
+    out: &OutputDir,
+    overwritten: &[Utf8PathBuf],
+    outcome: &Outcome,
+) -> Option<String> {
+    let named = |path: &Utf8Path| request.out.join(path).as_str().escape_debug().to_string();
+    // The steps come from two topologies, and both may be the same.
+    if let [first, others @ ..] = overwritten {
+        let more = if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
+        return Some(format!(
+            "your edits are gone from `{}`{more}, and no step covers that: reload or restart the members that run \
+             with such a file, one at a time",
+            named(first)
+        ));
+    }
+    let has_crlf = |path: &&Utf8Path| out.text(path.as_str()).is_ok_and(|text| text.ends_with(b"\r\n"));
+    let path = named(edited(outcome).find(has_crlf)?);
+    Some(format!(
+        "`{path}` has Windows line ends (CRLF), with which scripts do not run: build with --overwrite-edited. If git \
+         converted them, write `* -text` into .gitattributes"
+    ))
+}
+
+fn edited(outcome: &Outcome) -> impl Iterator<Item = &Utf8Path> {
+    outcome.with(Change::Edited).chain(outcome.with(Change::Behind))
 }
 
 /// Fails if a file has changed since it was read: the output may be from two states of the topology.

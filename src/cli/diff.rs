@@ -13,7 +13,7 @@ use crate::report::{Compared, difference_brief, difference_json, difference_mark
 use crate::secrets::{FingerprintKey, Need};
 use crate::source::SourceMap;
 use crate::store::{LockFile, MANIFEST, waiting_steps};
-use crate::world::{Revision, World};
+use crate::world::{Revision, World, plain};
 
 use super::ansible::{self, Playbook};
 use super::exit::leave;
@@ -26,7 +26,7 @@ pub(super) struct Arguments {
     /// A topology, an output folder, or a folder with configuration files of your own. Without arguments, hacc compares out with topo.kdl
     #[arg(value_name = "OLD", value_parser = super::file_name(), add = complete::topologies())]
     pub(super) first: Option<Utf8PathBuf>,
-    /// Another topology or output folder; without it, out. Of a topology and a folder, in either order, the folder is the old state
+    /// Another topology or output folder; without it, out, or topo.kdl if OLD is out. Of a topology and a folder, in either order, the folder is the old state
     #[arg(value_name = "NEW", value_parser = super::file_name(), conflicts_with = "reference", add = complete::topologies())]
     second: Option<Utf8PathBuf>,
     /// Compare the topology with itself at a revision of git
@@ -209,7 +209,10 @@ fn read(
         let old = UnrenderedSide::topology(&then, then.topology(), sources)?;
         return Ok((old, UnrenderedSide::topology(world, &first, sources)?));
     }
-    let second = arguments.second.clone().unwrap_or_else(|| Utf8PathBuf::from(super::build::OUT));
+    // A comparison of `out` with itself would say "no difference" after every edit of the topology.
+    let is_out = plain(named) == super::build::OUT && Utf8Path::new(super::TOPOLOGY).exists();
+    let other = if is_out { super::TOPOLOGY } else { super::build::OUT };
+    let second = arguments.second.clone().unwrap_or_else(|| other.into());
     let both = [named, &second];
     let absent = both
         .iter()

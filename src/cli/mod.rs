@@ -52,7 +52,7 @@ use output::Output;
 /// The most columns that a help takes.
 const HELP_WIDTH: usize = 100;
 
-/// A compiler and linter for high-availability clusters: from one KDL file, it writes all files that the hosts need.
+/// Build, check and operate high-availability clusters from one KDL file.
 #[derive(Debug, Parser)]
 #[command(name = "hacc", version = env!("HACC_VERSION"), max_term_width = HELP_WIDTH)]
 struct Arguments {

@@ -31,8 +31,8 @@ use super::{Exit, complete};
 /// Find out which failures a cluster survives, its downtime, and the data at risk.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// A topology; or folders and files of HAProxy, keepalived, RabbitMQ, nginx, Consul and Compose, which are one cluster
-    /// [default: topo.kdl, or else this folder]
+    /// A topology; or folders and files of HAProxy, keepalived, RabbitMQ, nginx, Consul, databases and Compose, which are
+    /// one cluster [default: topo.kdl, or else this folder]
     #[arg(value_name = "PATH", value_parser = super::file_name(), value_hint = ValueHint::AnyPath)]
     pub(super) paths: Vec<Utf8PathBuf>,
     /// How many things fail at the same time
@@ -47,7 +47,7 @@ pub(super) struct Arguments {
     /// How long a program needs from its start until it serves: `rabbitmq=40s`
     #[arg(long, value_name = "PROGRAM=TIME", value_parser = boot, add = complete::programs(Program::ALL))]
     boot: Vec<(String, u64)>,
-    /// After which time clients close an idle connection, and connect again [default: 10s]
+    /// How long clients wait for an answer before they reconnect [default: 10s]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     client: Option<u64>,
     /// How many sets of two or of three failures are tried for an entry at most [default: 50000]
@@ -203,7 +203,15 @@ fn answer(
     // What the topology expects of an entry replaces the question.
     let expected = |names: &[String]| system.expects.iter().any(|expect| names.contains(&expect.entry.value));
     let survives = |proved: &Proved| expected(&proved.entry.names) || proved.verdict == Verdict::Yes;
-    let is_proven = !proof.entries.is_empty() && proof.entries.iter().all(survives) && missed.is_empty();
+    let failing: Vec<_> = proof.entries.iter().filter(|proved| !survives(proved)).collect();
+    // Its row can equal that of an entry which passes.
+    for proved in failing.iter().filter(|_| !system.expects.is_empty()) {
+        let name = proved.entry.name.escape_debug();
+        output::say(&format!(
+            "hacc: `{name}` has no `expect`, so it has to survive every kind of failure; to ask for less, write one with kind=\n"
+        ));
+    }
+    let is_proven = !proof.entries.is_empty() && failing.is_empty() && missed.is_empty();
     let exit = match (errors.is_empty(), is_proven) {
         (false, _) => Exit::Failed,
         (true, false) => Exit::Findings,

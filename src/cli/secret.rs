@@ -192,9 +192,9 @@ impl<'a> Site<'a> {
         let length = form.measure(&value).ok_or_else(|| vec![refused("is not base64").label(secret.form.span, "")])?;
         if length != form.length(declared).map_err(|error| vec![*error])? {
             let found = refused(&format!("has {length} {}", form.unit())).label(declared.span, "the declared length");
-            return Err(vec![
-                found.help(format!("write generate={length} and set it again, or give a value of the declared length")),
-            ]);
+            return Err(vec![found.help(format!(
+                "give a value of the declared length; or write generate={length}, and set it again if `hacc lint` accepts that"
+            ))]);
         }
         kept.secrets.values.insert(name.clone(), value);
         // The files of the programs cannot hold every text.

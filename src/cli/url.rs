@@ -1,7 +1,7 @@
 //! `hacc url`, and the same addresses at the end of `hacc apply`.
 
-use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::IsTerminal as _;
 
 use camino::Utf8Path;
@@ -11,6 +11,7 @@ use super::secret::Site;
 use super::{Exit, Format, Topology, next};
 use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
+use crate::prove;
 use crate::report::entries::{self, Clients, Shown};
 use crate::source::SourceMap;
 use crate::suggest::closest;
@@ -91,7 +92,8 @@ fn text(
     let Checked { system, derived, .. } = &site.checked;
     let side = arguments.side.as_deref().map(|side| if side == "public" { Side::Public } else { Side::Private });
     let clients = Clients { side, are_local: arguments.local, user: arguments.user.as_deref() };
-    let mut all = selected(entries::entries(system, derived, clients), arguments).map_err(|error| vec![*error])?;
+    let all = entries::entries(system, derived, clients);
+    let mut all = selected(all, &site.checked, arguments).map_err(|error| vec![*error])?;
     let mut values = BTreeMap::<_, String>::new();
     for entry in all.iter_mut().filter(|_| arguments.password) {
         let Some(id) = entry.password() else { continue };
@@ -115,7 +117,11 @@ fn text(
 }
 
 /// The entries that the arguments mean: at least one, and exactly one for a name.
-fn selected<'a>(mut all: Vec<Shown<'a>>, arguments: &Arguments) -> Result<Vec<Shown<'a>>, Box<Diagnostic>> {
+fn selected<'a>(
+    mut all: Vec<Shown<'a>>,
+    checked: &Checked,
+    arguments: &Arguments,
+) -> Result<Vec<Shown<'a>>, Box<Diagnostic>> {
     let refuse = |message: String, help: String| Err(Box::new(Diagnostic::new("no-entry", message).help(help)));
     let names = |all: &[Shown<'_>]| all.iter().map(|of| of.name).collect::<Vec<_>>().join(", ");
     all.retain(|entry| !arguments.targets || entry.targets_text().is_some());
@@ -133,7 +139,20 @@ fn selected<'a>(mut all: Vec<Shown<'a>>, arguments: &Arguments) -> Result<Vec<Sh
         let meant = closest(name, all.iter().map(|of| of.name));
         let others = || format!("write one of {}, or forward a port of a proxy to that component", names(&all));
         let help = meant.map_or_else(others, |of| format!("did you mean `{of}`?"));
-        all.retain(|of| of.name == name || of.name.split('/').any(|part| part == name));
+        let is_named = |of: &Shown<'_>| of.name == name || of.name.split('/').any(|part| part == name);
+        if all.iter().any(is_named) {
+            all.retain(is_named);
+        } else {
+            // `hacc prove` and `expect` also name an entry by its VIP.
+            let mut proved = prove::entries(&checked.system, &checked.derived);
+            proved.retain(|entry| entry.names.contains(name));
+            let ports: BTreeSet<String> = proved.into_iter().flat_map(|entry| entry.names).collect();
+            if arguments.side.is_none() && !ports.is_empty() && !all.iter().any(|of| ports.contains(of.name)) {
+                let message = format!("`{name}` has no address for clients");
+                return refuse(message, format!("write one of {}, or publish that port", names(&all)));
+            }
+            all.retain(|of| ports.contains(of.name));
+        }
         match all.len() {
             0 => {
                 let side = arguments.side.as_ref().map(|side| format!(" on the {side} side")).unwrap_or_default();

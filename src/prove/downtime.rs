@@ -36,7 +36,7 @@ impl Downtime {
 pub struct Inputs {
     /// Milliseconds from the start of a container until its program serves, in the order of [`Program::ALL`].
     pub boot: [u64; Program::ALL.len()],
-    /// Milliseconds after which a client gives up an idle connection, and connects again.
+    /// Milliseconds that a client waits for an answer before it reconnects.
     pub client: u64,
     /// The most sets of failures of one size that are tried for an entry; 1 or more.
     pub sets: usize,

@@ -221,6 +221,7 @@ impl<'t> Reader<'t> {
         let known = |text: &str| LANGUAGE.has(text) || self.names.contains(text) || is_harmless(text);
         // `" on="`, where a quotation mark is missing before it.
         known(text.trim_end_matches('=').trim())
+            || matches!(text, "true" | "false" | "null")
             || text.split_once('/').is_some_and(|(component, port)| known(component) && known(port))
     }
 

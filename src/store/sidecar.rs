@@ -32,7 +32,9 @@ impl SidecarFile {
         if path == topology {
             let message =
                 format!("a topology cannot be called `{topology}`: that is the name of a file kept beside it");
-            let help = format!("rename it to `{}`", topology.with_extension("kdl"));
+            let other = topology.with_extension("kdl");
+            let help =
+                if other.exists() { format!("name `{other}` instead") } else { format!("rename it to `{other}`") };
             return Err(Box::new(Diagnostic::new("topology-name", message).help(help)));
         }
         let bytes = match world.read(&path) {
