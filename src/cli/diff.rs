@@ -210,7 +210,8 @@ fn read(
         return Ok((old, UnrenderedSide::topology(world, &first, sources)?));
     }
     // A comparison of `out` with itself would say "no difference" after every edit of the topology.
-    let is_out = plain(named) == super::build::OUT && Utf8Path::new(super::TOPOLOGY).exists();
+    let real = |path: &Utf8Path| path.canonicalize_utf8().unwrap_or_else(|_| plain(path));
+    let is_out = real(named) == real(Utf8Path::new(super::build::OUT)) && Utf8Path::new(super::TOPOLOGY).exists();
     let other = if is_out { super::TOPOLOGY } else { super::build::OUT };
     let second = arguments.second.clone().unwrap_or_else(|| other.into());
     let both = [named, &second];

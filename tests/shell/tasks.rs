@@ -81,7 +81,7 @@ fn diff_of_the_output_folder_alone_sees_an_edit_of_the_topology() {
     edit(&folder, "topo.kdl", |text| text.replace("8101", "8111"));
     let both = folder.run(&["diff", "out", "topo.kdl"]).out;
     assert!(both.contains("8111"), "{both}");
-    for name in ["out", "./out/"] {
+    for name in ["out", "./out/", folder.path("out").to_str().unwrap()] {
         let said = folder.run(&["diff", name]);
         assert!(said.code == Some(1) && said.out.contains("8111"), "{}{}", said.out, said.err);
     }
