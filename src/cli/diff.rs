@@ -20,13 +20,15 @@ use super::exit::leave;
 use super::output::{Output, Results};
 use super::{Exit, complete, next, progress};
 
+const NAME_IT: &str = "name your topology too: `hacc diff FOLDER TOPOLOGY`";
+
 /// Show what a change does to a running cluster, before you apply it.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// A topology, an output folder, or a folder with configuration files of your own. Without arguments, hacc compares out with topo.kdl
     #[arg(value_name = "OLD", value_parser = super::file_name(), add = complete::topologies())]
     pub(super) first: Option<Utf8PathBuf>,
-    /// Another topology or output folder; without it, out, or topo.kdl if OLD is out. Of a topology and a folder, in either order, the folder is the old state
+    /// Another topology or output folder; without it, out, or topo.kdl if OLD is out, or is a folder and there is no out. Of a topology and a folder, in either order, the folder is the old state
     #[arg(value_name = "NEW", value_parser = super::file_name(), conflicts_with = "reference", add = complete::topologies())]
     second: Option<Utf8PathBuf>,
     /// Compare the topology with itself at a revision of git
@@ -130,6 +132,9 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
         if let Some(file) = old.is_built.then(|| waiting_steps(old.name.as_str().into())).flatten() {
             super::output::warn(&[next::waiting(&file, true)]);
         }
+        if old.is_built && new.is_built && arguments.second.is_none() {
+            super::output::warn(&[format!("these are two output folders; to see your edits, {NAME_IT}")]);
+        }
         let has_steps = new.target == Target::Docker && !difference.impact.steps.is_empty();
         let is_pending = has_steps && old.is_built && !new.is_built;
         if is_pending && arguments.format == Format::Text && std::io::stdout().is_terminal() {
@@ -200,6 +205,10 @@ fn read(
     let named = arguments.first.as_deref().unwrap_or_else(|| Utf8Path::new(super::TOPOLOGY));
     let first = super::resolved(named);
     if let Some(revision) = &arguments.reference {
+        if named.is_dir() {
+            let message = format!("`--ref` needs a topology, but `{named}` is a folder");
+            return Err(vec![Diagnostic::new("unreadable", message).help("name the file of your topology")]);
+        }
         // A link may have led to another file then. If the revision lacks the link, today's target counts.
         let then = match Revision::open(world, named, revision) {
             Err(_) if first != named => Revision::open(world, &first, revision),
@@ -209,11 +218,7 @@ fn read(
         let old = UnrenderedSide::topology(&then, then.topology(), sources)?;
         return Ok((old, UnrenderedSide::topology(world, &first, sources)?));
     }
-    // A comparison of `out` with itself would say "no difference" after every edit of the topology.
-    let real = |path: &Utf8Path| path.canonicalize_utf8().unwrap_or_else(|_| plain(path));
-    let is_out = real(named) == real(Utf8Path::new(super::build::OUT)) && Utf8Path::new(super::TOPOLOGY).exists();
-    let other = if is_out { super::TOPOLOGY } else { super::build::OUT };
-    let second = arguments.second.clone().unwrap_or_else(|| other.into());
+    let second = arguments.second.clone().map_or_else(|| counterpart(named), Ok)?;
     let both = [named, &second];
     let absent = both
         .iter()
@@ -242,6 +247,21 @@ fn read(
             (UnrenderedSide::folder(world, out, key, sources)?, new)
         }
     })
+}
+
+/// What a single argument is compared with.
+fn counterpart(named: &Utf8Path) -> Result<Utf8PathBuf, Vec<Diagnostic>> {
+    let (out, topology) = (Utf8Path::new(super::build::OUT), Utf8Path::new(super::TOPOLOGY));
+    // A comparison of `out` with itself would say "no difference" after every edit of the topology.
+    let real = |path: &Utf8Path| path.canonicalize_utf8().unwrap_or_else(|_| plain(path));
+    if real(named) != real(out) && (out.exists() || !named.is_dir()) {
+        return Ok(out.to_owned());
+    }
+    if topology.symlink_metadata().is_err() {
+        let message = format!("there is no `{topology}` to compare `{named}` with");
+        return Err(vec![Diagnostic::new("unreadable", message).help(NAME_IT)]);
+    }
+    Ok(topology.to_owned())
 }
 
 fn nothing(path: &Utf8Path) -> Diagnostic {

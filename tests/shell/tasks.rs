@@ -88,6 +88,31 @@ fn diff_of_the_output_folder_alone_sees_an_edit_of_the_topology() {
 }
 
 #[test]
+fn diff_of_the_output_folder_alone_asks_for_a_topology_of_another_name() {
+    let folder = starter();
+    std::fs::rename(folder.path("topo.kdl"), folder.path("shop.kdl")).unwrap();
+    folder.run(&["build", "shop.kdl"]);
+    let said = folder.run(&["diff", "out"]);
+    assert!(said.code == Some(2) && said.err.contains("`hacc diff FOLDER TOPOLOGY`"), "{}{}", said.out, said.err);
+    assert_eq!(folder.run(&["diff", "out", "shop.kdl"]).code, Some(0));
+}
+
+#[test]
+fn diff_of_another_output_folder_alone_sees_an_edit_or_says_that_it_cannot() {
+    let folder = starter();
+    folder.run(&["build", "-o", "build"]);
+    edit(&folder, "topo.kdl", |text| text.replace("8101", "8111"));
+    let said = folder.run(&["diff", "build"]);
+    assert!(said.code == Some(1) && said.out.contains("build → topo.kdl"), "{}{}", said.out, said.err);
+    folder.run(&["build"]);
+    let said = folder.run(&["diff", "build"]);
+    assert!(said.out.contains("build → out") && said.err.contains("two output folders"), "{}{}", said.out, said.err);
+    assert!(!folder.run(&["diff", "build", "out"]).err.contains("two output folders"));
+    let said = folder.run(&["diff", "--ref", "HEAD", "."]);
+    assert!(said.code == Some(2) && said.err.contains("`.` is a folder"), "{}", said.err);
+}
+
+#[test]
 fn a_build_says_that_members_have_to_load_an_overwritten_file() {
     let folder = starter();
     folder.run(&["build"]);
