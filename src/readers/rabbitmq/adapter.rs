@@ -107,7 +107,11 @@ fn definitions(file: &Sample<'_>) -> Option<Verdict> {
 /// `advanced.config` or `enabled_plugins`.
 fn terms(lines: &[&str]) -> Option<Kind> {
     let first = lines.first()?;
-    if lines.iter().any(|line| line.replace(' ', "").contains("{rabbit")) {
+    // A list of tuples, or one that lacks its bracket. Sources, schemas and build files of Erlang begin otherwise.
+    let is_list = first.strip_prefix('[').map_or(first.starts_with("{rabbit"), |rest| {
+        rest.trim_start().chars().next().is_none_or(|next| matches!(next, '{' | '%'))
+    });
+    if is_list && lines.iter().any(|line| line.replace(' ', "").contains("{rabbit")) {
         return Some(TERMS);
     }
     let atoms =
