@@ -107,10 +107,10 @@ fn definitions(file: &Sample<'_>) -> Option<Verdict> {
 /// `advanced.config` or `enabled_plugins`.
 fn terms(lines: &[&str]) -> Option<Kind> {
     let first = lines.first()?;
-    // A list of tuples, or one that lacks its bracket. Sources, schemas and build files of Erlang begin otherwise.
-    let is_list = first.strip_prefix('[').map_or(first.starts_with("{rabbit"), |rest| {
-        rest.trim_start().chars().next().is_none_or(|next| matches!(next, '{' | '%'))
-    });
+    // A list, or one that lacks its first bracket. Sources, schemas and build files of Erlang are neither.
+    let is_section = first.ends_with(']') && !first.contains('{');
+    let lacks_bracket = first.starts_with("{rabbit") || (first.starts_with('{') && lines.last()?.ends_with("]."));
+    let is_list = (first.starts_with('[') && !is_section) || lacks_bracket;
     if is_list && lines.iter().any(|line| line.replace(' ', "").contains("{rabbit")) {
         return Some(TERMS);
     }
