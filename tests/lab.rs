@@ -3,7 +3,7 @@
 use std::process::Command;
 
 const RUN: &str = r#"set -euo pipefail
-results=results work=. table=table sources=one resume=1 only='' list='' second='counted true'
+results=results record='' work=. table=table sources=one resume=1 only='' list='' second='counted true'
 eval "$1"
 . "$0"
 : >table
@@ -18,13 +18,19 @@ fn a_run_resumes_only_what_has_not_passed_with_these_sources() {
     let folder = crate::common::scratch();
     let library = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/lab/lib/parts.sh");
     for (settings, code, ran, text) in [
+        ("only=^f list=1", 0, "", "open         - s  -             first\n"),
+        ("only=^f record='passed 5 s one first' sources=one-program", 0, "", "1 passed, 0 failed"),
+        ("only=^f list=1 record='passed 5 s two first'", 0, "", "outdated     5 s  two           first\n"),
+        ("only=^f list=1 record='passed 5 s one first of all'", 0, "", "open"),
         ("second='kill $$'", 2, "first", "== second"),
         ("second='counted false'", 1, "third", "2 passed, 1 failed\nrows: row\n"),
         ("second='echo 1 passed, 0 failed; false'", 1, "", "failed: second"),
         ("second='echo 0 passed, 0 failed'", 1, "", "failed: second"),
         ("second=true", 2, "", "aborted: second"),
         ("", 0, "", "3 passed, 0 failed\nrows: row\n"),
-        ("resume=", 0, "first third", "3 passed"),
+        ("only=^f list=1 record='failed 5 s one first'", 0, "", "passed"),
+        ("only=^f list=1 sources=one-program", 0, "", "outdated"),
+        ("resume= record='passed 5 s one first'", 0, "first third", "3 passed"),
         ("sources=two list=1", 0, "", "outdated"),
         ("sources=two only=^th", 0, "third", "1 passed, 0 failed\nrows: \n"),
     ] {

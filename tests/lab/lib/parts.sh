@@ -1,6 +1,7 @@
 # Runs scripts as the parts of a long run, and keeps their results, so that it can continue after an interruption.
 # shellcheck shell=bash disable=SC2154
-# The caller sets $results (a folder), $sources (a digest of what is tested), $work, $table, $resume, $only and $list.
+# The caller sets $results (a folder), $record (a list of earlier results, as $list prints it), $work, $table, $resume, $only and $list.
+# $sources is a digest of what is tested, with that of the program after a hyphen if the caller did not compile it.
 
 parts=0 passed=0 failed=0 worst=0 failures=''
 
@@ -10,27 +11,42 @@ counted() {
 	printf '\n1 passed, 0 failed\n'
 }
 
+# recorded TITLE: the state, sources and seconds of that part in $record.
+recorded() {
+	local state seconds tested title
+	while read -r state seconds _ tested title; do
+		[ "$title" != "$1" ] || { echo "$state $tested $seconds" && return; }
+	done <<<"$record"
+	echo 'open - -'
+}
+
 # part TITLE COMMAND…: the command ends with `N passed, N failed`, and can write lines of the table to $work/rows.
 part() {
-	local title=$1 folder state=open tested='' seconds=- good=0 bad=0
+	local title=$1 folder state tested seconds good=1 bad=0 current=$sources
 	[[ $title =~ $only ]] || return 0
 	parts=$((parts + 1))
 	folder=$results/$(printf '%.50s-%.8s' "${title//[^a-zA-Z0-9]/-}" "$(sha256sum <<<"$title")")
-	[ ! -s "$folder/result" ] || read -r state tested seconds good bad <"$folder/result"
-	[ "$state" != passed ] || [ "$tested" = "$sources" ] || state=outdated
+	if [ -s "$folder/result" ]; then
+		read -r state tested seconds good bad <"$folder/result"
+	else
+		read -r state tested seconds < <(recorded "$title")
+		# Each machine compiles a program of its own.
+		current=${sources%-*}
+	fi
+	[ "$state" != passed ] || [ "$tested" = "$current" ] || state=outdated
 	if [ -n "$list" ]; then
-		printf '%-8s %5s s  %s\n' "$state" "$seconds" "$title"
+		printf '%-8s %5s s  %-12s  %s\n' "$state" "$seconds" "${tested%-?*}" "$title"
 		return 0
 	fi
 	printf '\n== %s\n' "$title"
 	if [ -n "$resume" ] && [ "$state" = passed ]; then
-		echo "has passed: $folder/log"
+		echo "has passed: $([ -s "$folder/result" ] && echo "$folder/log" || echo 'in the recorded run')"
 	else
 		run_part "$folder" "${@:2}"
 		read -r state tested seconds good bad <"$folder/result"
 		echo "$state after $seconds s"
 	fi
-	cat "$folder/rows" >>"$table"
+	[ ! -s "$folder/result" ] || cat "$folder/rows" >>"$table"
 	passed=$((passed + good)) failed=$((failed + bad))
 	[ "$state" = passed ] || failures+="$state: $title: $folder/log"$'\n' worst=$((worst ? worst : 1))
 	[ "$state" != aborted ] || worst=2
