@@ -16,7 +16,8 @@ if [ "$packages" = true ]; then
     [ -d /run/systemd/system ] || echo '== no systemd'
     echo '== active'
     for service in $services; do
-        case $(systemctl is-active "$service") in active | activating | reloading) echo "$service" ;; esac
+        # One that is stopping still has its ports: an interrupted change can leave a restart under way.
+        case $(systemctl is-active "$service") in active | activating | deactivating | reloading) echo "$service" ;; esac
     done
     data=/var/lib/rabbitmq
 elif said=$(docker ps -a --no-trunc --format '{{.ID}}|{{.Names}}|{{.State}}|{{.Ports}}|{{.Label "com.docker.compose.project"}}' 2>&1); then

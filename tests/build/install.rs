@@ -35,7 +35,10 @@ for word; do
     esac
 done
 case $verb in
-    is-active) [ -e "active$services" ] || { echo inactive; exit 3; }; case $* in --quiet*) ;; *) echo active ;; esac ;;
+    is-active)
+        [ -e "active$services" ] || { echo inactive; exit 3; }
+        [ ! -s "active$services" ] || { case $* in --quiet*) ;; *) cat "active$services" ;; esac; exit 3; }
+        case $* in --quiet*) ;; *) echo active ;; esac ;;
     is-enabled) [ -e "enabled$services" ] ;;
     stop) rm -f "active$services" ;;
     enable | disable | start | restart)
@@ -301,6 +304,7 @@ fn services_of_others_are_refused_until_they_are_taken_over() {
     for (path, text, owner) in [
         ("state/active rabbitmq-server", "", "rabbitmq-server runs, and hacc did not install it"),
         ("state/active keepalived", "", "keepalived runs"),
+        ("state/active keepalived", "deactivating", "keepalived runs"),
         ("sockets", "LISTEN 0 9 *:8081 *:* cgroup:/system.slice/haproxy.service\n", "haproxy runs with the ports 8081"),
         ("var/lib/rabbitmq/mnesia/rabbit@m1/schema.DAT", "", "rabbitmq-server has data in"),
         (HAPROXY, "listen billing\n", "haproxy is configured in"),

@@ -115,6 +115,19 @@ fn what_the_cluster_holds_is_no_conflict() {
 }
 
 #[test]
+fn a_service_holds_its_ports_until_it_has_stopped() {
+    let script = include_str!("../../stdlib/operate/preflight.sh");
+    let taken = "error m1: `lb1` cannot listen on 0.0.0.0:5600: another program uses that port";
+    for state in ["activating", "active", "reloading", "deactivating", "inactive", "failed"] {
+        let script = format!("folder=/ packages=true services=haproxy; systemctl() {{ echo {state}; }}\n{script}");
+        let facts = String::from_utf8(Command::new("sh").args(["-c", &script]).output().unwrap().stdout).unwrap();
+        let active = facts.split("== ").find(|section| section.starts_with("active")).unwrap();
+        let found = found(Some(PACKAGES), PACKAGES, "lb1", &format!("== {active}== sockets\ntcp 0.0.0.0:5600"));
+        assert_eq!(found, if matches!(state, "inactive" | "failed") { taken } else { "" }, "{state}");
+    }
+}
+
+#[test]
 fn a_port_that_a_reload_opens_is_checked_by_its_owner() {
     for (process, expected) in [
         ("users:((\"haproxy\",pid=7,fd=3)) 0::/docker/f00d", ""),

@@ -22,6 +22,8 @@ killed_run() {
 	cat
 }
 
+finished() { grep -E '^(applied|nothing to do)' "$work/said" || { tail -n 20 "$work/said" && false; }; }
+
 kill_at_every_step() {
 	local begun=() steps='' kills=0
 	while killed_run >"$work/said" < <(operator apply --yes 2>/dev/null); do
@@ -29,7 +31,7 @@ kill_at_every_step() {
 		[ "$kills" -ne 1 ] || verdict 'status: the change is unfinished' reports 1 unfinished
 		[ "$kills" -lt 100 ] || break
 	done
-	verdict "after $kills kills, a run finishes" grep -E '^(applied|nothing to do)' "$work/said"
+	verdict "after $kills kills, a run finishes" finished
 	verdict "it was killed in each of $steps steps" test "${#begun[@]}" -ge "${steps:-1}"
 }
 
