@@ -38,12 +38,15 @@ packaged() {
     replaced | sed 's#^#replaced|/#'
 }
 
+# running SERVICE: also while it starts or stops, for which `is-active` fails.
+running() { case $(systemctl is-active "$1" 2>/dev/null) in active | activating | deactivating | reloading) ;; *) false ;; esac; }
+
 # data SERVICE NODE PATH: names the node if it has data there, and nothing else has used the service since.
 data() {
     [ -n "$(ls -A "$3" 2>/dev/null)" ] || return 0
     if ! listed | grep -q " service $1\$"; then
         [ "$(cat "$record/last/$1" 2>/dev/null)" = "$topology" ] && ! grep -qs " service $1\$" "$record/installed" &&
-            ! systemctl --quiet is-active "$1" && ! systemctl --quiet is-enabled "$1" 2>/dev/null || return 0
+            ! running "$1" && ! systemctl --quiet is-enabled "$1" 2>/dev/null || return 0
     fi
     echo "data|$2"
 }

@@ -85,7 +85,10 @@ docker_objects() {
 remains() {
     [ "$2" = true ] || exec docker ps -a --filter "label=com.docker.compose.project=$topology-$1" --format '{{.Names}}'
     awk -v t="$topology" '$1 == t && $3 == "service" { print $4 }' /var/lib/hacc/installed | while read -r unit; do
-        if systemctl --quiet is-active "$unit" || systemctl --quiet is-enabled "$unit"; then echo "$unit"; fi
+        case $(systemctl is-active "$unit") in
+            active | activating | deactivating | reloading) echo "$unit" ;;
+            *) if systemctl --quiet is-enabled "$unit"; then echo "$unit"; fi ;;
+        esac
     done
 }
 

@@ -117,7 +117,7 @@ fn what_the_cluster_holds_is_no_conflict() {
 #[test]
 fn a_service_holds_its_ports_until_it_has_stopped() {
     let script = include_str!("../../stdlib/operate/preflight.sh");
-    let taken = "error m1: `lb1` cannot listen on 0.0.0.0:5600: another program uses that port";
+    let taken = "error m1: `lb1` cannot listen on 127.0.0.1:5600: another program uses that port";
     for state in ["activating", "active", "reloading", "deactivating", "inactive", "failed"] {
         let script = format!("folder=/ packages=true services=haproxy; systemctl() {{ echo {state}; }}\n{script}");
         let facts = String::from_utf8(Command::new("sh").args(["-c", &script]).output().unwrap().stdout).unwrap();
