@@ -23,6 +23,7 @@ fn a_run_resumes_only_what_has_not_passed_with_these_sources() {
         ("only=^f list=1 record='passed 5 s two first'", 0, "", "outdated     5 s  two           first\n"),
         ("only=^f list=1 record='passed 5 s one first of all'", 0, "", "open"),
         ("second='kill $$'", 2, "first", "== second"),
+        ("only=^s list=1 record='passed 5 s one second'", 0, "", "aborted"),
         ("second='counted false'", 1, "third", "2 passed, 1 failed\nrows: row\n"),
         ("second='echo 1 passed, 0 failed; false'", 1, "", "failed: second"),
         ("second='echo 0 passed, 0 failed'", 1, "", "failed: second"),
@@ -31,6 +32,7 @@ fn a_run_resumes_only_what_has_not_passed_with_these_sources() {
         ("only=^f list=1 record='failed 5 s one first'", 0, "", "passed"),
         ("only=^f list=1 sources=one-program", 0, "", "outdated"),
         ("resume= record='passed 5 s one first'", 0, "first third", "3 passed"),
+        ("sources=two only=^f record='passed 5 s two first'", 0, "", "1 passed, 0 failed\nrows: \n"),
         ("sources=two list=1", 0, "", "outdated"),
         ("sources=two only=^th", 0, "third", "1 passed, 0 failed\nrows: \n"),
     ] {

@@ -2,6 +2,7 @@
 # shellcheck shell=bash disable=SC2154
 # The caller sets $results (a folder), $record (a list of earlier results, as $list prints it), $work, $table, $resume, $only and $list.
 # $sources is a digest of what is tested, with that of the program after a hyphen if the caller did not compile it.
+# The record has no digests of programs: each machine compiles another.
 
 parts=0 passed=0 failed=0 worst=0 failures=''
 
@@ -22,16 +23,15 @@ recorded() {
 
 # part TITLE COMMAND…: the command ends with `N passed, N failed`, and can write lines of the table to $work/rows.
 part() {
-	local title=$1 folder state tested seconds good=1 bad=0 current=$sources
+	local title=$1 folder state tested seconds good=1 bad=0 current=${sources%-*} log='in the recorded run'
 	[[ $title =~ $only ]] || return 0
 	parts=$((parts + 1))
 	folder=$results/$(printf '%.50s-%.8s' "${title//[^a-zA-Z0-9]/-}" "$(sha256sum <<<"$title")")
-	if [ -s "$folder/result" ]; then
+	read -r state tested seconds < <(recorded "$title")
+	# This machine's result counts, unless only the recorded one is of these sources.
+	if [ -s "$folder/result" ] && { [ "$tested" != "$current" ] || grep -q "^[a-z]* ${current}[ -]" "$folder/result"; }; then
 		read -r state tested seconds good bad <"$folder/result"
-	else
-		read -r state tested seconds < <(recorded "$title")
-		# Each machine compiles a program of its own.
-		current=${sources%-*}
+		current=$sources log=$folder/log
 	fi
 	[ "$state" != passed ] || [ "$tested" = "$current" ] || state=outdated
 	if [ -n "$list" ]; then
@@ -40,23 +40,24 @@ part() {
 	fi
 	printf '\n== %s\n' "$title"
 	if [ -n "$resume" ] && [ "$state" = passed ]; then
-		echo "has passed: $([ -s "$folder/result" ] && echo "$folder/log" || echo 'in the recorded run')"
+		echo "has passed: $log"
 	else
 		run_part "$folder" "${@:2}"
 		read -r state tested seconds good bad <"$folder/result"
 		echo "$state after $seconds s"
+		log=$folder/log
 	fi
-	[ ! -s "$folder/result" ] || cat "$folder/rows" >>"$table"
+	[ "$log" != "$folder/log" ] || cat "$folder/rows" >>"$table"
 	passed=$((passed + good)) failed=$((failed + bad))
 	[ "$state" = passed ] || failures+="$state: $title: $folder/log"$'\n' worst=$((worst ? worst : 1))
 	[ "$state" != aborted ] || worst=2
 }
 
-# run_part FOLDER COMMAND…: an interrupted part has no result.
+# run_part FOLDER COMMAND…: an interrupted part stays aborted.
 run_part() {
 	local folder=$1 begin=$SECONDS code=0 state=aborted good=0 bad=1
 	mkdir -p "$folder"
-	rm -f "$folder/result"
+	echo "$state $sources - $good $bad" >"$folder/result"
 	: >"$work/rows"
 	# A part that cleans up after Ctrl-C would let the run go on. It needs `tee` until then.
 	trap 'exit 2' INT TERM
