@@ -325,6 +325,16 @@ fn services_of_others_are_refused_until_they_are_taken_over() {
 }
 
 #[test]
+fn a_removal_waits_for_a_service_that_an_interrupted_run_has_begun_to_stop() {
+    let machine = Machine::new();
+    good(&machine.install(&[]));
+    machine.site.write("root/state/active haproxy", "deactivating");
+    fs::remove_file(machine.path("state/enabled haproxy")).unwrap();
+    good(&machine.run(&["--remove", "lb1"]));
+    assert_eq!(machine.runs("haproxy"), (false, false));
+}
+
+#[test]
 fn the_data_of_a_removed_broker_stay_those_of_its_topology() {
     let machine = Machine::new();
     good(&machine.install(&[]));

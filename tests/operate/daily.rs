@@ -173,3 +173,19 @@ fn an_empty_disk_deletes_no_volume_that_it_cannot_copy() {
     hosts.says("restart db1 --empty-disk --yes --irreversible", 1, "db1 does not mount");
     assert_eq!(hosts.calls(), "stop db1, start db1");
 }
+
+#[test]
+fn destroy_leaves_the_data_of_a_removed_service_that_somebody_is_restarting() {
+    let functions = include_str!("../../stdlib/operate/destroy.sh");
+    let record = crate::common::scratch();
+    for (state, named) in [("inactive", "data|mq1\n"), ("active", ""), ("activating", ""), ("deactivating", "")] {
+        let script = format!(
+            "topology=a\n{functions}record=.; mkdir -p last; echo a >last/rabbitmq-server
+            systemctl() {{ case $1/$2 in is-active/*) echo {state} ;; */is-active) [ {state} = active ] ;; *) false ;; esac; }}
+            data rabbitmq-server mq1 last"
+        );
+        let mut shell = std::process::Command::new("sh");
+        let output = shell.args(["-c", &script]).env("HOME", record.path()).current_dir(&record).output().unwrap();
+        assert_eq!((output.status.code(), &output.stdout[..]), (Some(0), named.as_bytes()), "{state}");
+    }
+}
