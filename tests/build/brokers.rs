@@ -307,3 +307,35 @@ rabbitmq "mq" version="4.4.1" cookie="cookie" {
     assert_eq!(definitions["permissions"], wanted);
     assert_eq!(site.run(&["diff", "out", "topo.kdl"]).code, Some(0));
 }
+
+/// A queue that a shovel creates on the first broker has one replica. While that broker is away, the others confirm and
+/// drop its messages.
+#[test]
+fn a_shovel_may_not_create_its_queues_before_rabbitmq_4() {
+    for (north, south, configure) in
+        [("3.10.8", "3.13.7", ["", ""]), ("3.8.9", "4.3.6", ["", "^y$"]), ("4.0.5", "3.10.8", ["^x$", ""])]
+    {
+        for way in ["to", "from"] {
+            let site = Site::of(&format!(
+                r#"topology "t"
+host "vm" address="192.168.10.11"
+secret "cookie" generate=32
+rabbitmq "north" version="{north}" cookie="cookie" {{
+    node "n1"
+    vhost "/" {{ queue "x"; shovel "move" queue="x" {way}="south/amqp" other-queue="y"; }}
+}}
+rabbitmq "south" version="{south}" cookie="cookie" {{
+    node "s1"
+    vhost "/" {{ queue "y"; }}
+}}
+"#
+            ));
+            assert_eq!(site.run(&["build", "topo.kdl", "--force"]).code, Some(0));
+            for (broker, configure) in ["n1", "s1"].into_iter().zip(configure) {
+                let text = site.read(&format!("out/vm/{broker}/definitions.json"));
+                let definitions: serde_json::Value = serde_json::from_str(&text).unwrap();
+                assert_eq!(definitions["permissions"][0]["configure"], configure, "{north} {way} {south}: {broker}");
+            }
+        }
+    }
+}

@@ -1,7 +1,7 @@
 //! Shovels and upstreams: what the brokers of a cluster need to know of another one, and the users for it in both.
 //!
-//! A link connects as a user that may declare no queue. So it waits for a missing queue and tries again, instead of
-//! creating one without replicas: definitions import links before queues.
+//! Definitions import links before queues. So a shovel has to wait for a missing queue: one that it creates on the first
+//! broker has no other replica and no arguments.
 
 use std::sync::Arc;
 
@@ -145,15 +145,17 @@ impl<'a> Builder<'a> {
         }
         let user = format!("shovel-{}-{}", home.rabbitmq.name.value, shovel.name.value);
         let (user, password) = self.login(user, &shovel.name);
-        // A shovel asks whether its queues exist. RabbitMQ 4.3.6 refuses that to a user without a permission for them.
-        let takes = |queue: &str| [exactly(queue), String::new(), exactly(queue)];
         // A message goes to a queue through the default exchange.
-        let gives = |queue: &str| [exactly(queue), exactly("amq.default"), String::new()];
-        let (here, far) = if shovel.inward {
-            (gives(&shovel.queue.value), takes(&there.value))
-        } else {
-            (takes(&shovel.queue.value), gives(&there.value))
+        let may = |cluster: Option<Id<Component>>, queue: &str, is_source: bool| {
+            let configure = if self.needs_configure(cluster) { exactly(queue) } else { String::new() };
+            if is_source {
+                [configure, String::new(), exactly(queue)]
+            } else {
+                [configure, exactly("amq.default"), String::new()]
+            }
         };
+        let here = may(Some(home.cluster), &shovel.queue.value, !shovel.inward);
+        let far = may(other.as_ref().map(|other| other.cluster), &there.value, shovel.inward);
         // Older releases ask for no permission to configure.
         let needs = [String::new(), far[1].clone(), far[2].clone()];
         self.problems
@@ -186,6 +188,13 @@ impl<'a> Builder<'a> {
         let link = LinkClaim { home: Some(user), inward: shovel.inward, ..link };
         self.parameter(home, (SHOVEL, &shovel.name, shovel.span), definition, link);
         self.plugins(links, home.cluster, ["rabbitmq_shovel", "rabbitmq_shovel_management"], at);
+    }
+
+    /// Whether a shovel's user may configure its queue in `cluster`. From 4.2.6 on, RabbitMQ asks for a permission to
+    /// say whether a queue exists. Before 4.0, only the lack of this one keeps a shovel from creating the queue.
+    fn needs_configure(&self, cluster: Option<Id<Component>>) -> bool {
+        let version = cluster.and_then(|cluster| self.system.components[cluster].release.version.known());
+        version.is_none_or(|version| rabbitmq_has("shovel-predeclared", *version))
     }
 
     fn upstream(&mut self, links: &mut Links<'a>, home: Home<'a>, upstream: &'a Upstream) {

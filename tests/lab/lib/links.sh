@@ -49,9 +49,25 @@ whereabouts() {
 	local broker
 	for broker in $(containers broker); do
 		echo "     $broker: $(lengths "$broker" | paste -sd ' '); federation links: $(link_status "$broker" federation)"
+		echo "       shovels: $(link_status "$broker" shovel 2>/dev/null)"
+		replicas "$broker" | sed 's/^/       replica: /' || true
 		docker exec "$broker" timeout 60 rabbitmqctl --quiet list_bindings --no-table-headers source_name destination_name routing_key |
 			awk -F '\t' '$1 { print "       binding: " $1 " to " $2 " with \"" $3 "\"" }' || true
+		# Later steps of the scenario push these lines out of the last words.
+		docker logs --since 10m "$broker" 2>&1 | grep -E '[Ss]hovel|queue |\[(error|warning)\] <[0-9.]*> [^ ]' | tail -n 30 | cut -c1-300 | sed 's/^/       log: /' || true
 	done
+}
+
+# replicas CONTAINER: what its replica of each quorum queue holds. `list_queues` shows statistics, and 0 where it has none.
+replicas() {
+	docker exec "$1" timeout 60 rabbitmqctl eval '[begin
+		{Name, _} = Leader = amqqueue:get_pid(Q),
+		Held = case catch ra:local_query({Name, node()}, fun rabbit_fifo:overview/1) of
+			{ok, {_, Overview}, Leads} -> {maps:with([num_messages, num_checked_out, num_consumers], Overview), {leader, Leads}};
+			Other -> Other
+		end,
+		io:format("~w, registered ~w~n", [Held, Leader])
+	end || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_quorum_queue], ok.' | grep -vx ok
 }
 
 # releases_of_tree: the releases of RabbitMQ, from the first cluster to the last.

@@ -17,6 +17,10 @@ scenario() {
 	north=$(entry 1) south=$(entry 2)
 	settled 600 || return 0
 
+	# The shovel starts before its queues are imported. It must not create them on the brokers that run by then.
+	verdict 'the source of the shovel has three replicas' within 120 has_replicas centres-n1 backup_orders 3
+	verdict 'its destination has three replicas' within 120 has_replicas centres-s1 moved 3
+
 	way_begin quiet --from "$north" --to "$south" --publish backup_orders --queue moved --count 100 || return 0
 	way_end 'the shovel moves each message once' 0
 	# 300 orders, of which the queue keeps 100.
@@ -62,6 +66,9 @@ scenario() {
 	done
 	verdict 'all is well at the end' within 120 all_is_well
 }
+
+# has_replicas CONTAINER QUEUE N
+has_replicas() { members_of "$1" "$2" | grep -cE ' (leader|follower)$' | grep -x "$3"; }
 
 # federation_is true|false SIDE: whether any broker has the link, by that part of the probe of `hacc status`.
 federation_is() {
