@@ -17,6 +17,12 @@ scenario() {
 	north=$(entry 1) south=$(entry 2)
 	settled 600 || return 0
 
+	# Before 3.9.13 every declared queue has one replica: what the finding asks for.
+	if grep -q queue-type-too-new "$work/build.log"; then
+		for container in n2 n3 s2 s3; do
+			verdict "$container gets its replicas" within 120 docker exec "centres-$container" rabbitmq-queues grow "rabbit@$container" all
+		done
+	fi
 	# The shovel starts before its queues are imported. It must not create them on the brokers that run by then.
 	verdict 'the source of the shovel has three replicas' within 120 has_replicas centres-n1 backup_orders 3
 	verdict 'its destination has three replicas' within 120 has_replicas centres-s1 moved 3
