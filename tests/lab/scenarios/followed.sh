@@ -11,15 +11,18 @@ scenario() {
 		verdict "$container is healthy" within 120 healthy "$container"
 	done
 	for _ in 1 2 3 4 5; do follows 'all is well' 5; done
+	# Before the kills, which would move nginx's connections away from that server.
+	for server in $(containers server); do
+		docker pause "$server" >/dev/null
+		follows "$server does not respond" 30 "$server"
+		docker unpause "$server" >/dev/null
+		verdict "$server responds" within 90 answers "$server"
+	done
 	for server in $(containers server); do
 		docker kill "$server" >/dev/null
 		follows "$server is killed" 30 "$server"
 		docker start "$server" >/dev/null
 		verdict "$server is back" within 90 answers "$server"
-		docker pause "$server" >/dev/null
-		follows "$server does not respond" 30 "$server"
-		docker unpause "$server" >/dev/null
-		verdict "$server responds" within 90 answers "$server"
 	done
 }
 
