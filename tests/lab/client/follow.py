@@ -33,6 +33,14 @@ def main():
     if is_registered(key) == appears:
         sys.exit(f"the key is as if the instance had already {event[:-1]}ed")
 
+    def instance_answers():
+        with fetch(url, timeout=10) as response:
+            return response.read().decode().strip() == answer
+
+    # Otherwise an instance that nginx never had would disappear at once.
+    if any(instance_answers() for _ in range(OTHERS)) == appears:
+        sys.exit(f"nginx answers as if the instance had already {event[:-1]}ed")
+
     def watch():
         while is_registered(key) != appears:
             time.sleep(0.01)
@@ -42,9 +50,7 @@ def main():
     with subprocess.Popen(command, stdout=subprocess.DEVNULL):
         begin, seen, others = time.monotonic(), 0.0, 0
         while not (changed and (seen if appears else others >= OTHERS)):
-            with fetch(url, timeout=10) as response:
-                is_it = response.read().decode().strip() == answer
-            now = time.monotonic()
+            is_it, now = instance_answers(), time.monotonic()
             others = 0 if is_it or not changed else others + 1
             if is_it and not (appears and seen):
                 seen = now
