@@ -339,3 +339,28 @@ rabbitmq "south" version="{south}" cookie="cookie" {{
         }
     }
 }
+
+/// With Khepri, a link misses the bindings that are made while a broker boots. Earlier releases cannot run the repair.
+#[test]
+fn a_broker_repeats_the_bindings_of_a_federation_from_rabbitmq_3_13_on() {
+    let federation = r#"plugin "rabbitmq_federation""#;
+    for (version, plugin, repeats) in [
+        ("3.12.14", federation, false),
+        ("3.13.7", federation, true),
+        ("4.3.6", r#"plugin "rabbitmq_exchange_federation""#, true),
+        ("4.3.6", "", false),
+    ] {
+        let site = Site::of(&format!(
+            r#"topology "t"
+host "vm" address="192.168.10.11"
+secret "cookie" generate=32
+rabbitmq "mq" version="{version}" cookie="cookie" {{
+    node "n1"
+    {plugin}
+}}
+"#
+        ));
+        assert_eq!(site.run(&["build", "topo.kdl", "--force"]).code, Some(0));
+        assert_eq!(site.read("out/vm/n1/health.erl").contains("RepeatBindings()"), repeats, "{version} {plugin}");
+    }
+}

@@ -157,6 +157,8 @@ struct Health {
 #[derive(Serialize)]
 struct Check {
     across_hosts: bool,
+    /// Whether its boot can hide a new binding from the links of a federated exchange.
+    repeats_bindings: bool,
 }
 
 /// Data that all brokers of a cluster share.
@@ -252,18 +254,18 @@ impl Emitter<'_> {
         let hostname = Hostname { hostname: &self.system.units[unit].name.value };
         let hosts = Hosts { packages, hosts: &cluster.hosts };
         let plugins = Plugins { plugins: cluster.plugins.clone() };
+        let federates = cluster.plugins.iter().any(|name| name.contains("_federation"));
+        let check = Check {
+            across_hosts: start.distribution.is_some(),
+            repeats_bindings: federates && rabbitmq_has("khepri", version),
+        };
         drafts.extend([
             Draft::new(path("rabbitmq.conf"), "rabbitmq/rabbitmq.conf", &conf, &from),
             Draft::new(path("enabled_plugins"), "rabbitmq/enabled_plugins", &plugins, &from),
             Draft::new(path("definitions.json"), "rabbitmq/definitions.json", &cluster.definitions, &from).secret(),
             Draft::new(path("start"), "rabbitmq/start", &start, &from).script(),
             Draft::new(path("health"), "rabbitmq/health", &health, &from).script(),
-            Draft::new(
-                path("health.erl"),
-                "rabbitmq/health.erl",
-                &Check { across_hosts: start.distribution.is_some() },
-                &from,
-            ),
+            Draft::new(path("health.erl"), "rabbitmq/health.erl", &check, &from),
             Draft::new(path("join"), "rabbitmq/join", &join, &from).script(),
             Draft::new(path("update-members"), "rabbitmq/update-members", &hosts, &from).script(),
             Draft::new(path("hosts"), "rabbitmq/hosts", &hosts, &from),
