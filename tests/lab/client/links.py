@@ -14,6 +14,7 @@ import socket
 import sys
 import threading
 import time
+from datetime import datetime, timezone
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), os.pardir))
 
@@ -28,6 +29,7 @@ class Links:
     def __init__(self, args, password):
         self.args, self.password = args, password
         self.account = Account()
+        self.confirmed_at = {}
         self.run_id = os.urandom(4).hex()
         self.ending, self.over, self.arrived = threading.Event(), threading.Event(), threading.Event()
         self.last = time.monotonic()
@@ -55,6 +57,7 @@ class Links:
                     self.account.sent(body)
                 connection.publish(self.args.publish or "a.b", body, self.args.exchange or "")
                 self.account.confirmed(body)
+                self.confirmed_at[body] = datetime.now(timezone.utc)
                 body = None
                 time.sleep(0 if self.args.count else 1 / self.args.rate)
             except FAILED:
@@ -116,6 +119,8 @@ class Links:
         time.sleep(2)
         self.over.set()
         consumer.join(2 * TIMEOUT)
+        for confirmed in sorted(self.confirmed_at[body] for body in self.account.missing())[:5]:
+            print(f"not arrived: a message that was confirmed at {confirmed:%T.%f} UTC", file=sys.stderr)
         with open(self.args.out, "w", encoding="utf-8") as out:
             out.write("\t".join(map(str, self.account.totals().values())) + "\n")
 

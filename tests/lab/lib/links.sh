@@ -37,6 +37,7 @@ way_end() {
 	said="$confirmed confirmed, $lost not arrived, $duplicated twice"
 	if [ "$lost" -ne "$stays" ]; then
 		no "$1" "$said, expected $stays not to arrive"
+		sed 's/^/     /' "$way/errors"
 		whereabouts
 	elif [ "$foreign" -ne 0 ]; then no "$1" "$foreign of nobody"
 	elif [ "$most" != any ] && [ "$duplicated" -gt "$most" ]; then no "$1" "$said"
@@ -50,12 +51,19 @@ whereabouts() {
 	for broker in $(containers broker); do
 		echo "     $broker: $(lengths "$broker" | paste -sd ' '); federation links: $(link_status "$broker" federation)"
 		echo "       shovels: $(link_status "$broker" shovel 2>/dev/null)"
+		dropped "$broker" | sed 's/^/       dropped: /' || true
 		replicas "$broker" | sed 's/^/       replica: /' || true
 		docker exec "$broker" timeout 60 rabbitmqctl --quiet list_bindings --no-table-headers source_name destination_name routing_key |
 			awk -F '\t' '$1 { print "       binding: " $1 " to " $2 " with \"" $3 "\"" }' || true
 		# Later steps of the scenario push these lines out of the last words.
 		docker logs --since 10m "$broker" 2>&1 | grep -E '[Ss]hovel|queue |\[(error|warning)\] <[0-9.]*> [^ ]' | tail -n 30 | cut -c1-300 | sed 's/^/       log: /' || true
 	done
+}
+
+# dropped CONTAINER: its counters of unroutable and dead-lettered messages since its boot, from RabbitMQ 3.9 on.
+dropped() {
+	docker exec "$1" timeout 60 rabbitmqctl eval '[{Name, N} || Counters <- maps:values(rabbit_global_counters:overview()),
+		{Name, N} <- maps:to_list(Counters), N > 0, re:run(atom_to_list(Name), "unroutable|dead_lettered") =/= nomatch].' 2>/dev/null
 }
 
 # replicas CONTAINER: what its replica of each quorum queue holds. `list_queues` shows statistics, and 0 where it has none.
