@@ -8,9 +8,10 @@ use super::existing::Existing;
 use super::names::Names;
 use crate::diff::LeftOut;
 use crate::readers::statements::{Concern, Keys, Reading};
+use crate::readers::{Adopted, claims};
 use crate::redact::{Cover, covered};
 use crate::source::{SourceMap, Span};
-use crate::system::System;
+use crate::system::{Happens, System};
 
 /// The most characters of a statement that are shown.
 pub(super) const LONGEST: usize = 120;
@@ -34,9 +35,11 @@ pub(super) fn left_out(
     built.for_each(|more| keys.extend(more));
     let (adopted, names) = (&files.adopted, Names::of(shaped));
     let sheet = Reading { adopted, names: names.units(), addresses: &FxHashMap::default() }.sheet();
+    let refused = refused_and_ignored(adopted, sources, sheet.statements.iter().map(|of| of.at));
     let missing = sheet.statements.into_iter().filter(|statement| statement.is_missing(&keys));
     let mut left: Vec<Left> =
         missing.map(|of| Left { concern: of.concern, at: of.at, said: of.said, note: of.note }).collect();
+    left.extend(refused);
     for member in &files.dropped {
         if member.service.is_some() {
             let said = Some(format!("service {}", member.name.value));
@@ -61,6 +64,22 @@ pub(super) fn left_out(
         Some(LeftOut { concern: of.concern.word(), place: sources.place_of(of.at)?, text: one_line(&text), means })
     });
     told.collect()
+}
+
+/// Lines that their program refuses, and that gave no statement. Without such a line, its block can seem to have no effect.
+fn refused_and_ignored(adopted: &Adopted, sources: &SourceMap, statements: impl Iterator<Item = Span>) -> Vec<Left> {
+    let line = |at: Span| sources.place_of(at).map(|place| (place.path, place.line));
+    // The system of an import has no problems of files.
+    let problems = claims::build(&adopted.folder, &adopted.machines).problems;
+    let refused = problems.iter().filter(|of| of.refused && of.happens == Happens::Yes);
+    let mut places: Vec<Span> = refused.filter_map(|of| Some(of.text.labels.first()?.span)).collect();
+    if !places.is_empty() {
+        let read: FxHashSet<_> = statements.filter_map(line).collect();
+        places.retain(|at| line(*at).is_some_and(|line| !read.contains(&line)));
+    }
+    // Not its text: in a line that hacc cannot read, it does not recognise a password.
+    let (said, note) = ("a line that its program refuses", "more may be missing: run `hacc lint FOLDER`");
+    places.into_iter().map(|at| Left { concern: Concern::Traffic, at, said: Some(said.to_owned()), note }).collect()
 }
 
 /// A text that a comment of a topology and a terminal can hold.

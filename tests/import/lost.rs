@@ -115,3 +115,10 @@ fn passwords_from_different_variables_and_defaults_are_named() {
     let remarks = outcome.imported.remarks.join("\n");
     assert!(remarks.contains("`COOKIE` has a default") && !remarks.contains("oC3v"), "{remarks}");
 }
+
+#[test]
+fn a_refused_line_is_listed_although_its_block_has_no_effect_without_it() {
+    let outcome = of(&[("lb/haproxy.cfg", &format!("{DEFAULTS}listen web\n\u{a0}bind :80\n{SERVERS}"))]);
+    assert_eq!(left(&outcome), ["a line that its program refuses"]);
+    assert_eq!(outcome.left_out[0].place.line, 7);
+}
