@@ -262,6 +262,12 @@ fn folders_as_people_have_them() {
     }
 }
 
+#[test]
+fn a_folder_alone_is_compared_with_the_topology_beside_it() {
+    let (dir, _) = imported("haproxy-rules");
+    assert_eq!(hacc(dir.path(), &["diff", "old"]), hacc(dir.path(), &["diff", "old", "topo.kdl"]));
+}
+
 /// Every format lists an access rule, until a template of the user has it.
 #[test]
 fn a_rule_is_missed_until_the_built_files_have_it() {

@@ -158,7 +158,9 @@ struct Files {
 
 /// The folder, if that is what was asked for.
 fn files(arguments: &Arguments, world: &dyn World) -> Option<Files> {
-    let (first, second) = (arguments.first.as_ref()?, arguments.second.as_ref()?);
+    let first = arguments.first.as_ref()?;
+    let is_alone = first.is_dir() && arguments.reference.is_none();
+    let second = &arguments.second.clone().or_else(|| counterpart(first).ok().filter(|_| is_alone))?;
     let is_output = |path: &Utf8Path| path.join(MANIFEST).exists();
     let (folder, topology) = match (first.is_dir(), second.is_dir()) {
         (true, false) => (first, second),
