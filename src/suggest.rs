@@ -3,6 +3,12 @@
 /// Longer words are not compared: the distance costs the product of both lengths.
 const LONGEST: usize = 64;
 
+/// The help for a value that begins with a curly quote, as after a copy from a web page.
+#[must_use]
+pub fn straight_quotes(value: &str) -> Option<&'static str> {
+    value.starts_with(['‘', '’', '“', '”', '„']).then_some("replace the curly quotes with `\"`")
+}
+
 /// The candidate that was probably meant by `word`: the nearest, if it is near enough.
 ///
 /// Distance counts insertions, deletions, replacements and swaps of neighbours; letter case is ignored. At most a third

@@ -3,6 +3,7 @@
 use super::strip_word;
 use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
+use crate::suggest::straight_quotes;
 
 /// The name of a rule, and the reason.
 type Read = (Spanned<String>, Spanned<String>);
@@ -31,6 +32,9 @@ pub fn allow_comment(comment: &str, body: &str, span: Span, mark: &str) -> Resul
         return wrong("an allow names one rule", "has no effect", help);
     }
     let reason = rest.trim().strip_prefix("reason").and_then(|rest| rest.trim_start().strip_prefix('='));
+    if let Some(help) = reason.and_then(|rest| straight_quotes(rest.trim_start())) {
+        return wrong("the reason of an allow is not in straight quotes", "has no effect", help);
+    }
     let reason = reason.and_then(|rest| rest.trim_start().strip_prefix('"')?.split_once('"'));
     match reason.map(|(reason, rest)| (reason.trim(), rest.trim_start())) {
         // A further comment may follow.

@@ -123,6 +123,7 @@ fn what_is_wrong_with_one_is_an_error_that_tells_how_to_write_it() {
         "/* hacc: allow(public-subnet) reason=\"x\" */",
         "/** Hacc allow public-subnet, reason = x */",
         "# hacc: allow(public-subnet) reason=\"x\"",
+        "// hacc: allow(public-subnet) reason=“x”",
     ] {
         let folder = Folder::new(&[("topo.kdl", &format!("{HEAD}{NET} {comment}\n"))]);
         let said = folder.lint(&["topo.kdl", "--ignore", "public-subnet"]);

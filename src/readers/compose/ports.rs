@@ -8,6 +8,7 @@ use super::setting::{Setting, Text};
 use super::variables::PLACEHOLDER;
 use crate::diagnostic::Diagnostic;
 use crate::readers::yaml::Kind;
+use crate::suggest::straight_quotes;
 
 /// One or more ports in a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -119,9 +120,10 @@ fn short(map: &Map<'_>, item: Layer) -> Option<Port> {
     };
     let protocol = matches!(port.protocol.as_str(), "tcp" | "udp" | "sctp") || port.protocol.contains(PLACEHOLDER);
     if !(paired && protocol && (complete || port.text.is_unresolved())) {
+        let forms = "write `HOST:CONTAINER`, `ADDRESS:HOST:CONTAINER` or `CONTAINER`, with `/udp` if needed";
         let problem = Diagnostic::new("compose-value", "Compose does not understand this port")
             .label(port.text.span, "here")
-            .help("write `HOST:CONTAINER`, `ADDRESS:HOST:CONTAINER` or `CONTAINER`, with `/udp` if needed");
+            .help(port.text.known().and_then(straight_quotes).unwrap_or(forms));
         map.reader.report(problem);
         return None;
     }

@@ -26,6 +26,15 @@ fn a_value_of_the_wrong_kind_is_reported_with_its_cause() {
 }
 
 #[test]
+fn curly_quotes_are_named() {
+    let outcome =
+        project(&[("docker-compose.yml", "services: {a: {image: x, ports: [“80:80”], restart: “always”}}\n")]);
+    let problems = outcome.problems.iter().chain(outcome.project.problems.iter().map(|problem| &problem.text));
+    let helps: Vec<_> = problems.map(|problem| problem.help.as_deref()).collect();
+    assert_eq!(helps, [Some("replace the curly quotes with `\"`"); 2]);
+}
+
+#[test]
 fn circles_are_errors() {
     let extends = "services:\n  a: {extends: b}\n  b: {extends: c}\n  c: {extends: a, image: x}\n";
     let found = messages(extends);

@@ -10,7 +10,7 @@ use crate::readers::compose::PortRange;
 use crate::readers::compose::map::flag;
 use crate::readers::compose::units::{bytes, duration};
 use crate::readers::template::Dialect;
-use crate::suggest::{closest, is_one_step};
+use crate::suggest::{closest, is_one_step, straight_quotes};
 use crate::system::{Happens, ProblemClaim};
 
 /// As in capabilities(7).
@@ -60,6 +60,7 @@ pub(super) fn problem(format: &'static str, name: &str, text: &Text) -> Option<P
             ..refusal("this mount has an unknown option", place, effect, help)
         });
     };
+    let help = straight_quotes(value).map_or(help, str::to_owned);
     let message = if among("sysctl ulimit", format) {
         format!("a container has no such {format}")
     } else {
