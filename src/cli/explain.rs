@@ -68,7 +68,7 @@ pub(super) fn run(arguments: &Arguments) -> Exit {
                 .map(|near| format!("`{near}`"))
                 .collect();
         let hint = if near.is_empty() {
-            "`hacc explain` lists the rules, `hacc explain language` the nodes".to_owned()
+            "`hacc explain` lists the rules, `hacc explain language` the nodes; other errors have no page".to_owned()
         } else {
             format!("did you mean {}?", near.join(" or "))
         };

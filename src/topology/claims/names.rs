@@ -70,9 +70,11 @@ impl<'a, T: Copy> Names<'a, T> {
         self.guesses.set(left.unwrap_or(0));
         if let Some(near) = left.and_then(|_| closest(name, self.order.iter().copied())) {
             let declared = self.by_name[near].1;
+            // The names of two users' passwords are alike, and sharing one is no repair.
+            let new = if is_secret { " For a new one, declare it: secret \"NAME\" generate=24" } else { "" };
             return report
                 .label(declared, format!("`{near}` is declared here"))
-                .help(format!("did you mean `{near}`?"));
+                .help(format!("did you mean `{near}`?{new}"));
         }
         let report = if is_secret { report.note("write the name of a secret here, never its value") } else { report };
         report.help(match self.order.as_slice() {
