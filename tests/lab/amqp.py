@@ -167,7 +167,7 @@ class Connection:
     def get(self, queue):
         """Takes one message off a queue (acknowledged at once); None when there is none."""
         self.send(1, 60, 70, struct.pack(">H", 0) + short(queue) + b"\x01")
-        _, payload = self.frame()
+        _, payload = self.frame(f"an answer from the queue {queue}")
         if struct.unpack_from(">HH", payload) == (60, 72):
             return None
         return self._content()

@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 """Runs a command that registers or deregisters an instance, and prints the seconds from Consul's change until nginx follows.
 
-usage: follow.py KEY-URL NGINX-URL ANSWER appears|disappears SECONDS COMMAND…
-ANSWER is what only that instance says. Exit code 1: a request to nginx failed, or it did not follow within SECONDS."""
+usage: follow.py KEY-URL NGINX-URL ANSWER appears|disappears|stays SECONDS COMMAND…
+ANSWER is what only that instance says. Exit code 1: a request to nginx failed, or it did not follow within SECONDS.
+With `stays`, the command is a fault of Consul, and ANSWER has the answers of all instances, with spaces between them.
+It prints the longest absence of any instance. All must be back after SECONDS."""
 import subprocess
 import sys
 import threading
@@ -27,19 +29,42 @@ def is_registered(key):
         return None
 
 
+def longest_absence(ask, instances, seconds):
+    begin = time.monotonic()
+    seen, missed, longest = dict.fromkeys(instances, begin), dict.fromkeys(instances, 0), 0.0
+    while time.monotonic() < begin + seconds:
+        instance, now = ask(), time.monotonic()
+        if missed.get(instance, 0) >= OTHERS:
+            longest = max(longest, now - seen[instance])
+        missed = {name: count + 1 for name, count in missed.items()} | {instance: 0}
+        seen[instance] = now
+        time.sleep(0.005)
+    if absent := [name for name, count in missed.items() if count >= OTHERS]:
+        sys.exit(f"nginx still lacks {', '.join(absent)}")
+    return longest
+
+
 def main():
     key, url, answer, event, bound, *command = sys.argv[1:]
     appears, changed = event == "appears", []
     if is_registered(key) == appears:
-        sys.exit(f"the key is as if the instance had already {event[:-1]}ed")
+        sys.exit(f"Consul {'already has' if appears else 'does not have'} the key")
 
-    def instance_answers():
+    def ask():
         with fetch(url, timeout=10) as response:
-            return response.read().decode().strip() == answer
+            return response.read().decode().strip()
 
-    # Otherwise an instance that nginx never had would disappear at once.
-    if any(instance_answers() for _ in range(OTHERS)) == appears:
-        sys.exit(f"nginx answers as if the instance had already {event[:-1]}ed")
+    # Otherwise an instance that nginx does not have would disappear at once.
+    # After a fault of Consul, nginx can lack a running instance until its `register` reaches another server.
+    end = time.monotonic() + float(bound)
+    while ({ask() for _ in range(OTHERS)} >= set(answer.split())) == appears:
+        if appears or time.monotonic() > end:
+            sys.exit(f"nginx {'already has' if appears else 'does not have'} the instance")
+
+    if event == "stays":
+        subprocess.run(command, stdout=subprocess.DEVNULL, check=True)
+        print(f"longest absence: {longest_absence(ask, answer.split(), float(bound)):.2f} s")
+        return
 
     def watch():
         while is_registered(key) != appears:
@@ -50,7 +75,7 @@ def main():
     with subprocess.Popen(command, stdout=subprocess.DEVNULL):
         begin, seen, others = time.monotonic(), 0.0, 0
         while not (changed and (seen if appears else others >= OTHERS)):
-            is_it, now = instance_answers(), time.monotonic()
+            is_it, now = ask() == answer, time.monotonic()
             others = 0 if is_it or not changed else others + 1
             if is_it and not (appears and seen):
                 seen = now
