@@ -44,7 +44,7 @@ def saturated(program: Program[Any]) -> str:
 
     def burn(cleanup: ExitStack) -> None:
         for _ in range(2 * len(os.sched_getaffinity(0))):
-            cleanup.callback(subprocess.Popen(["timeout", "660", "sh", "-c", "while :; do :; done"]).terminate)
+            cleanup.callback(subprocess.Popen(["bash", "-c", "while ((SECONDS < 660)); do :; done"]).terminate)
 
     return withstand(program, 600, burn)
 
