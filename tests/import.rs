@@ -266,6 +266,8 @@ fn folders_as_people_have_them() {
 fn a_folder_alone_is_compared_with_the_topology_beside_it() {
     let (dir, _) = imported("haproxy-rules");
     assert_eq!(hacc(dir.path(), &["diff", "old"]), hacc(dir.path(), &["diff", "old", "topo.kdl"]));
+    std::fs::rename(dir.path().join("old"), dir.path().join("out")).unwrap();
+    assert_eq!(hacc(dir.path(), &["diff", "out"]).0, Some(2));
 }
 
 /// Every format lists an access rule, until a template of the user has it.

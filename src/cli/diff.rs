@@ -159,7 +159,8 @@ struct Files {
 /// The folder, if that is what was asked for.
 fn files(arguments: &Arguments, world: &dyn World) -> Option<Files> {
     let first = arguments.first.as_ref()?;
-    let is_alone = first.is_dir() && arguments.reference.is_none();
+    // An `out` that has lost its manifest is not a folder of the user's files.
+    let is_alone = first.is_dir() && arguments.reference.is_none() && !Utf8Path::new(super::build::OUT).exists();
     let second = &arguments.second.clone().or_else(|| counterpart(first).ok().filter(|_| is_alone))?;
     let is_output = |path: &Utf8Path| path.join(MANIFEST).exists();
     let (folder, topology) = match (first.is_dir(), second.is_dir()) {
