@@ -65,7 +65,7 @@ fn outages_of_the_lab_follow_from_the_timers() {
         for (release, cell) in ["3.8.9", "3.10.8", "4.0.5", "4.3.6"].into_iter().zip(&cells[2..6]) {
             for (n, seen) in cell.split(" / ").enumerate().filter(|(_, seen)| *seen != "–") {
                 // The first message of a new channel gets no confirm before 3.8.10 (docs/rules/confirm-never-comes.md): the
-                // publisher's time-out decides. Reconnects are slow too with that release (docs/internals/lab.md#results).
+                // publisher's time-out decides. Reconnects are slow too with that release.
                 let is_known =
                     release == "3.8.9" && n == 0 && matches!(scenario, "kill-broker" | "kill-both" | "lost-disk");
                 if !is_known && !agrees(seen.parse().unwrap(), times[n]) {
