@@ -77,8 +77,8 @@ pub(super) fn run(arguments: &Arguments) -> Exit {
     }
     output::result(&match arguments.format {
         Form::Text if all => report::language_list(),
-        Form::Text if piece.is_some() && below.is_empty() => report::piece_text(schema),
-        Form::Text => report::language_text(&topics),
+        Form::Text if piece.is_some() && below.is_empty() => report::piece_text(schema, head),
+        Form::Text => report::language_text(schema, piece.is_some().then_some(head), &topics),
         Form::Markdown if all => report::language_index(),
         Form::Markdown => report::language_markdown(schema, &topics),
         Form::Json => report::language_json(schema, &topics),

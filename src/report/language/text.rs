@@ -1,6 +1,6 @@
 use std::fmt::Write as _;
 
-use crate::schema::{Schema, Shape, Slot, Topic};
+use crate::schema::{Schema, Shape, Slot, Topic, Type};
 
 use super::super::text::wrap;
 use super::{first_sentence, takes, times};
@@ -8,19 +8,19 @@ use super::{first_sentence, takes, times};
 /// Columns of a page.
 const WIDTH: usize = 100;
 
-/// One node, argument or property as plain text; several as a list.
+/// One node, argument or property as plain text; several as a list. `piece` names the piece that `schema` describes.
 #[must_use]
-pub fn language_text(topics: &[Topic<'_>]) -> String {
+pub fn language_text(schema: &Schema, piece: Option<&str>, topics: &[Topic<'_>]) -> String {
     let mut out = String::new();
     match topics {
         [Topic::Node(shape)] => {
-            node(shape, &mut out);
-            children(shape, &mut out);
+            node(shape, piece, &mut out);
+            children(schema, shape, piece, &mut out);
         }
-        [Topic::Value(shape, slot)] => value(shape, slot, &mut out),
+        [Topic::Value(shape, slot)] => value(shape, slot, piece, &mut out),
         _ => {
-            list(topics.iter().map(|topic| (topic.name(), first_sentence(topic.doc()))), &mut out);
-            let first = topics.first().map_or(String::new(), |topic| topic.name());
+            list(topics.iter().map(|topic| (name(*topic, piece), first_sentence(topic.doc()))), &mut out);
+            let first = topics.first().map_or(String::new(), |topic| name(*topic, piece));
             let _ = writeln!(out, "\n`hacc explain {first}` shows the first of them.");
         }
     }
@@ -46,17 +46,26 @@ pub fn language_list() -> String {
 
 /// The `use` of a piece, and each node inside it.
 #[must_use]
-pub fn piece_text(schema: &Schema) -> String {
+pub fn piece_text(schema: &Schema, piece: &str) -> String {
     let mut out = String::new();
     for shape in schema.shapes().filter(|shape| shape.path.starts_with("use")) {
         out.extend((!out.is_empty()).then_some('\n'));
-        node(shape, &mut out);
+        node(shape, Some(piece), &mut out);
     }
     out
 }
 
-fn node(shape: &Shape, out: &mut String) {
-    heading(&shape.name(), '=', out);
+/// The name that `hacc explain` takes for a topic: `galera.tls`, where the schema of that piece has `use.tls`.
+fn name(topic: Topic<'_>, piece: Option<&str>) -> String {
+    let name = topic.name();
+    match piece.zip(name.strip_prefix("use")) {
+        Some((piece, below)) => format!("{piece}{below}"),
+        None => name,
+    }
+}
+
+fn node(shape: &Shape, piece: Option<&str>, out: &mut String) {
+    heading(&name(Topic::Node(shape), piece), '=', out);
     paragraph("", &shape.doc, out);
     out.push('\n');
     for line in shape.example.lines() {
@@ -77,8 +86,7 @@ fn node(shape: &Shape, out: &mut String) {
     }
 }
 
-fn children(shape: &Shape, out: &mut String) {
-    let schema = Schema::builtin();
+fn children(schema: &Schema, shape: &Shape, piece: Option<&str>, out: &mut String) {
     if !shape.children.is_empty() {
         out.push('\n');
         heading("Nodes inside it", '-', out);
@@ -90,21 +98,22 @@ fn children(shape: &Shape, out: &mut String) {
             (name, first_sentence(&child.doc))
         });
         list(rows, out);
-        let first = children().next().map_or(String::new(), Shape::name);
+        let first = children().next().map_or(String::new(), |child| name(Topic::Node(child), piece));
         let _ = writeln!(out, "\n`hacc explain {first}` shows the first of them.");
     }
 }
 
-fn value(shape: &Shape, slot: &Slot, out: &mut String) {
-    let schema = Schema::builtin();
-    heading(&Topic::Value(shape, slot).name(), '=', out);
+fn value(shape: &Shape, slot: &Slot, piece: Option<&str>, out: &mut String) {
+    heading(&name(Topic::Value(shape, slot), piece), '=', out);
     paragraph("", &slot.doc, out);
     let _ = writeln!(out, "\n{}", facts(slot));
     choices("", slot, out);
-    if let Some(ty) = schema.types().iter().find(|known| known.ty == slot.ty).filter(|_| slot.values.is_empty()) {
+    // "Any text" would be false where a piece allows only some.
+    let has_form = slot.values.is_empty() && slot.ty != Type::Text;
+    if let Some(ty) = Schema::builtin().types().iter().find(|known| has_form && known.ty == slot.ty) {
         paragraph("", ty.doc, out);
     }
-    let _ = writeln!(out, "\n`hacc explain {}` shows the whole node.", shape.name());
+    let _ = writeln!(out, "\n`hacc explain {}` shows the whole node.", name(Topic::Node(shape), piece));
 }
 
 /// Type, range and default in a line.

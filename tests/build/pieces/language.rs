@@ -166,6 +166,18 @@ fn a_pattern_is_compiled_once() {
 fn a_node_of_a_standard_piece_is_explained_by_itself() {
     let site = Site::of("");
     let [all, one] = ["galera", "galera.set"].map(|topic| site.run(&["explain", topic]).out);
-    assert!(all.contains("use.tls") && one.contains("use.set") && !one.contains("use.tls"), "{one}");
+    assert!(all.contains("galera.tls") && one.contains("galera.set") && !one.contains("galera.tls"), "{one}");
     assert_eq!(site.run(&["explain", "galera.nothing"]).code, Some(2));
+}
+
+#[test]
+fn the_pages_of_a_standard_piece_lead_to_each_other() {
+    let site = Site::of("");
+    for piece in ["galera", "patroni", "redis", "mongodb"] {
+        let page = |below: &str| site.run(&["explain", &format!("{piece}.{below}")]).out;
+        let (database, access) = (page("database"), page("database.user.access"));
+        assert!(database.contains(&format!("`hacc explain {piece}.database.user` shows the first")), "{database}");
+        assert!(access.contains(&format!("`hacc explain {piece}.database.user` shows the whole")), "{access}");
+        assert!(access.contains("\"read-only\"") && !access.contains("Any text"), "{access}");
+    }
 }
