@@ -63,7 +63,8 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
     if existing.is_empty() {
         ansible::hint(world, &Folder::read(world, &paths, &mut SourceMap::new()), "import");
         output::say(
-            "hacc: no configuration of RabbitMQ, HAProxy, keepalived, Consul or an nginx that forwards was found\n",
+            "hacc: no configuration of RabbitMQ, HAProxy, keepalived, Consul or an nginx that forwards was found; \
+             `hacc lint` with the same paths names the lines that cannot be read\n",
         );
         return Exit::Failed;
     }

@@ -166,7 +166,7 @@ fn written(system: &System, derived: &Derived, releases: &BTreeMap<Program, Vers
     let components: Vec<Node> = components.into_iter().filter_map(|id| writer.component(id)).collect();
     if !writer.may_end.is_empty() {
         let names = writer.may_end.join(", ");
-        writer.remarks.push(format!("write once=#true at each task that ends, or its end counts as a fault: {names}"));
+        writer.remarks.push(format!("if one of these is a task that ends, and no server, write once=#true there, or its end counts as a fault: {names}"));
     }
     // Which secrets are used is known only now.
     parts.push(writer.secrets());

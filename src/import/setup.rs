@@ -68,7 +68,8 @@ impl Paths<'_> {
     }
 
     pub(super) fn exists(&self, path: &Utf8Path) -> bool {
-        self.is_file(path) || self.has_files(path)
+        // The empty path is the working folder.
+        path.as_str().is_empty() || self.is_file(path) || self.has_files(path)
     }
 
     fn is_file(&self, path: &Utf8Path) -> bool {
@@ -205,7 +206,7 @@ impl Setup {
             setup.build = folder.and_then(|folder| paths.of(folder));
             if folder.is_some() && setup.build.is_none() {
                 remarks.push(format!(
-                    "`{name}` is built from the folder with the topology: write the topology beside that folder"
+                    "`{name}` is built from the folder with the topology: write the topology beside that folder, with `-o`"
                 ));
             }
         }

@@ -4,6 +4,7 @@ use hacc::import::Outcome;
 use hacc::world::Memory;
 
 use super::outcome;
+use crate::common::folder::Folder;
 
 pub(super) const DEFAULTS: &str = "defaults\n mode http\n timeout connect 3s\n timeout client 1m\n timeout server 1m\n";
 pub(super) const SERVERS: &str = " server a 10.0.0.1:80 check\n server b 10.0.0.2:80 check\n";
@@ -121,4 +122,18 @@ fn a_refused_line_is_listed_although_its_block_has_no_effect_without_it() {
     let outcome = of(&[("lb/haproxy.cfg", &format!("{DEFAULTS}listen web\n\u{a0}bind :80\n{SERVERS}"))]);
     assert_eq!(left(&outcome), ["a line that its program refuses"]);
     assert_eq!(outcome.left_out[0].place.line, 7);
+}
+
+#[test]
+fn the_working_folder_is_not_reported_as_missing() {
+    let folder = Folder::new(&[("compose.yml", "services:\n  web: {build: .}\n"), ("Dockerfile", "FROM debian\n")]);
+    let said = folder.run(&["import"]).out;
+    assert!(said.contains("beside that folder, with `-o`") && !said.contains("is not there"), "{said}");
+}
+
+#[test]
+fn a_file_that_cannot_be_read_leads_to_lint() {
+    let folder = Folder::new(&[("compose.yml", "services:\n  mq:\n\timage: rabbitmq:4.1.2\n")]);
+    let said = folder.run(&["import", "compose.yml"]).err;
+    assert!(said.contains("`hacc lint` with the same paths"), "{said}");
 }
