@@ -52,7 +52,7 @@ pub(super) struct Arguments {
     /// Replace files that were edited by hand since the last build
     #[arg(long)]
     pub(super) overwrite_edited: bool,
-    /// Create generated secrets again that are missing from the file of secrets
+    /// Create generated secrets again that are missing from the secret store
     #[arg(long)]
     pub(super) new_secrets: bool,
     /// Sync everything to disk, so that the result survives a power cut

@@ -43,7 +43,7 @@ pub(super) enum Operation {
         #[command(flatten)]
         consent: Consent,
         /// The generation [default: that before the last change]
-        #[arg(long, value_name = "NUMBER")]
+        #[arg(long, value_name = "GENERATION")]
         to: Option<u32>,
         /// Only list the generations; with --verbose, up to 40 changes of each
         #[arg(long, conflicts_with = "to")]

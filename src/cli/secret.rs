@@ -34,9 +34,9 @@ enum Action {
     Set(Named),
     /// Generate a new value for a secret; `hacc apply` gives it to the cluster
     Rotate(Named),
-    /// Encrypt the store for the recipients of the topology; run it again when they change
+    /// Encrypt the secret store for the recipients of the topology; run it again when they change
     Encrypt(Topology),
-    /// Go back to a store in plain text, after you removed all recipients
+    /// Go back to a secret store in plain text, after you removed all recipients
     Decrypt(Topology),
 }
 
@@ -253,7 +253,7 @@ fn declared_length(secret: &Secret) -> Outcome<Spanned<i64>> {
         return Ok(length);
     }
     let message = format!("hacc does not store the secret `{}`: it comes from {}", secret.name.value, source(secret));
-    let help = "change it there, or write generate=LENGTH to keep it in the store";
+    let help = "change it there, or write generate=LENGTH to keep it in the secret store";
     Err(vec![Diagnostic::new("secret-source", message).label(secret.name.span, "").help(help)])
 }
 

@@ -73,7 +73,7 @@ impl Lowering<'_> {
                 Some(wrong(
                     format!("the application would get the secrets of the cluster with `{}`", watch.value),
                     watch.span,
-                    "holds the file of secrets, or the built files",
+                    "holds the secret store, or the built files",
                     "move the files of the application into a folder of their own, and name it: watch=\"src\"",
                 ))
             } else {
