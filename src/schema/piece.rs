@@ -90,11 +90,12 @@ impl<'d> Parameter<'d> {
     fn slot(&self) -> Slot {
         let of_type = Schema::builtin().types.iter().find(|known| known.ty == self.ty);
         let written = |value: Value<'_>| value.as_str().map_or_else(|| value.raw().to_owned(), quoted);
-        let mut doc = self.doc.to_owned();
-        if !self.choices.is_empty() {
-            let choices: Vec<String> = self.choices.iter().copied().map(quoted).collect();
-            doc = format!("{doc} Values: {}.", choices.join(", ")).trim_start().to_owned();
-        }
+        let choices: Vec<String> = self.choices.iter().copied().map(quoted).collect();
+        let doc = if choices.is_empty() {
+            self.doc.to_owned()
+        } else {
+            format!("{} Values: {}.", self.doc, choices.join(", ")).trim_start().to_owned()
+        };
         Slot {
             name: self.name.to_owned().into(),
             ty: self.ty,
