@@ -81,7 +81,7 @@ def rolling_change(system: System, history: History) -> None:
     (cluster.folder / "note.txt").write_text("one")
     cluster.edit(r"^ +attach .*", r'\g<0>\n    env "LAB" "one"\n    files "note.txt" at="/note"', f"pieces/{system.name}.kdl")
     for image in run("docker", "images", "--format", "{{.Repository}}", "lab/*:1.0").split():
-        run("env", "DOCKER_BUILDKIT=0", "docker", "build", "-t", f"{image}:1.1", "-", stdin=f"FROM {image}:1.0\nENV IMAGE=two")
+        run("docker", "build", "-t", f"{image}:1.1", "-", stdin=f"FROM {image}:1.0\nENV IMAGE=two")
     cluster.edit(r"(lab/\w+):1\.0", r"\1:1.1")
     primary = history.ranked()[0][0]
     roll(history)

@@ -84,7 +84,7 @@ def build(name: str, settings: Json, is_ours: Callable[[str], bool]) -> str:
         return tag
     for base in set(re.findall(r"(?im)^FROM\s+([^\s$]+)(?!\S)", text)) - set(re.findall(r"(?im)^FROM.*\sAS\s+(\S+)", text)):
         load(base)
-    result = run("env", "DOCKER_BUILDKIT=0", "docker", "-H", daemon.HOST, *command, "--network=none")
+    result = run("docker", "-H", daemon.HOST, *command, "--network=none")
     if result.returncode:
         raise Broken(f"the image of {name} does not build: " + " ".join(result.stderr.split())[-300:])
     return result.stdout.strip()

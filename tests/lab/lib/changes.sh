@@ -19,7 +19,7 @@ rebuild() {
 	read_tree
 }
 
-read_tree() { own_shares "$tree" && python3 "$here/lib/tree.py" "$tree" "$(compose_of sid)" "$only" >"$facts"; }
+read_tree() { own_shares "$tree" && python3 "$here/lib/tree.py" "$tree" "$(compose_of current)" "$only" >"$facts"; }
 
 # follow PLAN NAME [LIST]: its steps, or those of another list, one by one.
 follow() {

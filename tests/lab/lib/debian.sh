@@ -126,13 +126,33 @@ remove_machines() {
 # docker_options: for `options_of` a machine that gets a Docker daemon. Its storage needs a file system that is no overlay.
 # It can give its containers only the capabilities that it has; `docker exec` needs SYS_PTRACE.
 docker_options() {
-	printf '%s ' --cap-add DAC_READ_SEARCH --cap-add SYS_PTRACE -v /var/lib/docker -v "$(compose_of sid):/usr/libexec/docker/cli-plugins/docker-compose:ro"
+	printf '%s ' --cap-add DAC_READ_SEARCH --cap-add SYS_PTRACE -v /var/lib/docker -v /var/lib/containerd
+	for part in docker/{bin,plugins,root} trixie/root; do printf -- '-v %s ' "$cache/$part:$cache/$part:ro"; done
 }
 
-# install_docker MACHINE: a daemon of its own, which the user `deploy` may use.
+# install_docker MACHINE [oldest]: a daemon of its own, which the user `deploy` may use. It is that of tests/lab/engine;
+# the oldest is the machine's package, with the first Compose v2 of Debian and no buildx.
 install_docker() {
-	on "$1" sh -c 'apt-get update && apt-get install --yes --no-install-recommends docker.io && usermod -aG docker deploy && docker info' \
-		>"$work/docker.log" 2>&1 || die "Docker does not start on $1: $(tail "$work/docker.log")"
+	docker exec -i "$lab-$1" sh -es "$cache/docker" "${2:-current}" "$(compose_of trixie)" >"$work/docker-$1.log" 2>&1 <<-'END' ||
+		plugins=/usr/libexec/docker/cli-plugins
+		mkdir -p "$plugins" /etc/docker
+		apt-get update
+		if [ "$2" = oldest ]; then
+			apt-get install --yes --no-install-recommends docker.io
+			ln -s "$3" "$plugins"
+		else
+			apt-get install --yes --no-install-recommends iptables
+			groupadd --system docker
+			ln -s "$1"/bin/* /usr/bin && ln -s "$1/bin/dockerd" /usr/sbin && ln -s "$1"/plugins/* "$plugins"
+			cp "$1"/root/usr/lib/systemd/system/docker.s* "$1/root/usr/lib/systemd/system/containerd.service" /etc/systemd/system
+			echo 'DOCKER_OPTS=--feature=containerd-snapshotter=true' >/etc/default/docker
+			systemctl daemon-reload
+			systemctl enable --now containerd docker
+		fi
+		usermod -aG docker deploy
+		docker info
+	END
+		die "Docker does not start on $1: $(tail "$work/docker-$1.log")"
 }
 
 # give_image MACHINE IMAGE: a machine reaches no registry and no mirror. So HAProxy comes with the packages that hacc's Dockerfile asks for.
@@ -140,7 +160,7 @@ give_image() {
 	local image=$2
 	if [ "${image%:*}" = haproxy ]; then
 		image=hacc-pkg/$2
-		DOCKER_BUILDKIT=0 docker build --quiet -t "$image" - >/dev/null 2>"$work/docker.log" <<-END || die "no $image: $(tail "$work/docker.log")"
+		docker build --quiet -t "$image" - >/dev/null 2>"$work/docker.log" <<-END || die "no $image: $(tail "$work/docker.log")"
 			FROM $2
 			USER root
 			RUN apt-get update && apt-get install -y --no-install-recommends keepalived iproute2 socat iputils-arping && rm -r /etc/apt/sources.list*

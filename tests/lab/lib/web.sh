@@ -5,7 +5,7 @@
 . "$here/../programs/lib/common.sh"
 [ "$(id -u)" -eq 0 ] || die 'must run as root'
 need_docker
-compose=$(compose_of sid)
+compose=$(compose_of current)
 hacc=${HACC:-${CARGO_TARGET_DIR:-$here/../../target}/debug/hacc}
 [ -x "$hacc" ] || die "no $hacc: run cargo build"
 [ -z "$(docker ps -aq --filter "name=^$cluster-")" ] || die "containers $cluster-… exist already"

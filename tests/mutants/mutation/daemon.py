@@ -7,19 +7,22 @@ import json
 import os
 import socket
 import subprocess
+import sys
 import time
 from collections.abc import Iterator
+from pathlib import Path
 
 from .images import image_id
 from .process import CACHE, Fatal, output, pipe, run
 
-HOME = CACHE / "mutants" / "daemon"
+HOME = CACHE / "mutants" / "docker"
 SOCKET = HOME / "docker.sock"
 HOST = f"unix://{SOCKET}"
 CLONE_NEWNET = 0x40000000
 SETTINGS = {
     "data-root": str(HOME / "data"),
     "hosts": [HOST],
+    "features": {"containerd-snapshotter": True},
     "cgroup-parent": "hacc-mutants",
     "exec-opts": ["native.cgroupdriver=cgroupfs"],
     "dns": ["127.0.0.1"],
@@ -55,6 +58,13 @@ def remove(query: str = "") -> None:
             api(f"/networks/{network['Id']}", "DELETE")
     for volume in json.loads(api(f"/volumes?{query}"))["Volumes"] or []:
         api(f"/volumes/{volume['Name']}", "DELETE")
+
+
+def need_docker() -> None:
+    """Starts the program again beside the lab's Docker, which has the images."""
+    if not os.environ.get("HACC_LAB_ENGINE"):
+        engine = Path(__file__).resolve().parents[2] / "lab" / "engine"
+        os.execv(engine, [engine, sys.executable, *sys.argv])
 
 
 @contextlib.contextmanager

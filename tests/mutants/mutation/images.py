@@ -29,7 +29,7 @@ def build(dockerfile: str) -> str:
     base = image_id(dockerfile.split()[1])
     tag = "hacc-lab/mutants:" + hashlib.sha256((base + dockerfile).encode()).hexdigest()[:16]
     if run("docker", "image", "inspect", tag).returncode:
-        output("env", "DOCKER_BUILDKIT=0", "docker", "build", "--quiet", "--tag", tag, "-", input=dockerfile)
+        output("docker", "build", "--quiet", "--tag", tag, "-", input=dockerfile)
     return tag
 
 

@@ -36,10 +36,9 @@ need() {
 	command -v "$1" >/dev/null 2>&1 || die "$1 is missing (package $2): run tests/programs/install"
 }
 
-need_docker() {
-	need docker docker.io
-	docker info >/dev/null 2>&1 || die 'the docker daemon does not answer: run tests/programs/install'
-}
+# need_docker: starts the script again, beside the lab's own Docker.
+again=("$(cd "${BASH_SOURCE[0]%/*}/../../lab" && pwd)/engine" env -C "$PWD" "$BASH" "$0" "$@")
+need_docker() { [ -n "${HACC_LAB_ENGINE-}" ] || exec "${again[@]}"; }
 
 # The lines of sources.list of a release; unstable has no security archive.
 sources_of() {
@@ -81,16 +80,11 @@ make_root() {
 	mv "$part" "$target"
 }
 
-# compose_of RELEASE: the path of that release's Compose v2, or of docker-compose 1.29.
+# compose_of RELEASE: the path of that release's Compose v2, or of docker-compose 1.29. `current` is the lab's Compose 5.
 compose_of() {
 	case $1 in
+	current) printf '%s\n' "$cache/docker/plugins/docker-compose" ;;
 	bookworm) command -v docker-compose || die 'docker-compose is missing: run tests/programs/install' ;;
 	*) printf '%s\n' "$cache/$1/root/usr/libexec/docker/cli-plugins/docker-compose" ;;
 	esac
-}
-
-# link_compose FOLDER: with this DOCKER_CONFIG, `docker compose` works on a machine that lacks the plugin.
-link_compose() {
-	mkdir -p "$1/cli-plugins"
-	ln -s "$(compose_of sid)" "$1/cli-plugins/docker-compose"
 }

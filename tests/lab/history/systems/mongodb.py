@@ -25,7 +25,7 @@ class MongoDB(ReplicaSet):
         image = "lab/mongodb:new-kernel"
         uname = r"printf '#!/bin/sh\necho 6.19.0-1-generic\n' >/usr/local/bin/uname && chmod +x /usr/local/bin/uname"
         recipe = f"FROM {IMAGE}\nENV GLIBC_TUNABLES=glibc.pthread.rseq=0\nRUN {uname}"
-        run("env", "DOCKER_BUILDKIT=0", "docker", "build", "-t", image, "-", stdin=recipe)
+        run("docker", "build", "-t", image, "-", stdin=recipe)
         self.cluster.edit(r"lab/mongodb:[\w.]+", image)
         history.change(consents=("--irreversible",))
         for server in self.servers:
