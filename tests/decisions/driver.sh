@@ -24,3 +24,12 @@ answer_row() {
     while [ "${row_table#*-}" != "$row_table" ]; do row_table=${row_table%%-*}_${row_table#*-}; done
     "row_$row_table"
 }
+
+# load_functions FILE NAME…: defines functions of a script without running the rest of it.
+load_functions() {
+    row_file=$1
+    shift
+    eval "$(awk -v names=" $* " '
+        !inside && match($0, /^[A-Za-z0-9_]+\(\) \{/) && index(names, " " substr($0, 1, RLENGTH - 4) " ") { print; inside = !/\}$/; next }
+        inside { print; inside = !/^\}/ }' "$row_file")"
+}

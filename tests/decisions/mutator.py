@@ -54,6 +54,20 @@ def mutants(name: str, source: str) -> list[Mutant]:
     return found
 
 
+def lines_of(function: str, source: str) -> range:
+    """The numbers of the lines of a function; none if it is not found."""
+    name, flags = re.escape(function), re.MULTILINE | re.DOTALL
+    python = rf"^( *)def {name}\(.*?(?=^(?!\1 )[ ]*[^\s)#]|\Z)"
+    # It ends in its first line, or with a brace below its first word.
+    braces = rf"^([ \t]*)(?:(?:async )?function )?{name}\((?:[^\n]*\}}$|.*?^\1\}})"
+    defines = rf"(?=[ \t]*(?:(?:async )?function {name}\(|{name}\(\) \{{))"
+    found = re.search(python, source, flags) or re.search(defines + braces, source, flags)
+    if not found:
+        return range(0)
+    first = source.count("\n", 0, found.start()) + 1
+    return range(first, first + found[0].rstrip().count("\n") + 1)
+
+
 def shifted(edits: Iterator[Edit], offset: int) -> Iterator[Edit]:
     return ((start + offset, end + offset, new) for start, end, new in edits)
 
