@@ -83,6 +83,17 @@ fn only_metrics_of_the_release_are_used() {
 }
 
 #[test]
+fn the_leader_of_consul_is_told_by_a_metric_that_its_release_reports() {
+    for (version, has_raft) in [("1.8.7", true), ("2.0.1", true), ("2.0.2", false), ("2.1.0", false)] {
+        let nodes = "attach \"front\"; node \"kv1\"; node \"kv2\"; node \"kv3\";";
+        let site = example("standby", &format!("monitoring\nconsul \"kv\" version=\"{version}\" {{ {nodes} }}"));
+        let rules = &site.build()[RULES].text;
+        let metrics = ["consul_raft_", "consul_server_isLeader"].map(|metric| rules.contains(metric));
+        assert_eq!(metrics, [has_raft, !has_raft], "{version}");
+    }
+}
+
+#[test]
 fn gaps_are_named() {
     let consul = "consul \"kv\" version=\"2.0.3\" { attach \"front\"; node \"kv1\"; }";
     let site = example("standby", &format!("monitoring remote=#true\n{consul}"));

@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 
 use crate::derive::monitoring::View;
 use crate::emit::milliseconds;
+use crate::releases::consul_has;
 use crate::system::{JOB, MetricsSource, Program};
 
 use super::group::Group;
@@ -62,6 +63,9 @@ impl Group<'_> {
     /// Only the leader measures its contact with the others. Which servers report the gauges of autopilot differs between releases.
     fn consul_leader(&self) -> String {
         let (job, window) = (self.job(self.id), milliseconds(3 * self.every));
+        if self.component.release.version.known().is_some_and(|version| !consul_has("metrics-of-raft", *version)) {
+            return format!("consul_server_isLeader{{{job}}} == 1");
+        }
         format!("changes(consul_raft_leader_lastContact_count{{{job}}}[{window}]) > 0")
     }
 
