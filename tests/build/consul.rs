@@ -177,6 +177,33 @@ fn a_port_that_only_newer_releases_open_is_closed_there_alone() {
     }
 }
 
+/// One key that its release lacks stops a server. The linter has the keys of Consul's source.
+#[test]
+fn each_release_has_the_keys_that_hacc_writes_for_it() {
+    for version in ["1.8.7", "1.11.0", "1.13.9", "1.15.3", "1.22.7", "2.0.3"] {
+        let site = Site::of(
+            &THREE
+                .replace("1.20.6\"", &format!("{version}\" acl=\"acl\""))
+                .replace("consul \"kv\"", "secret \"acl\" generate=32\nconsul \"kv\""),
+        );
+        let written = conf(&site.build(), "web/c1/consul.json");
+        let is_refused = |conf: &Value| {
+            let service = serde_json::json!({
+                "image": format!("hashicorp/consul:{version}"),
+                "command": "agent",
+                "environment": {"CONSUL_LOCAL_CONFIG": conf.to_string()},
+            });
+            site.write("compose.yaml", &format!("services:\n  c1: {service}\n"));
+            let said = site.run(&["lint", "--pedantic", "compose.yaml"]);
+            (said.out + &said.err).contains("[file-refused]")
+        };
+        assert!(!is_refused(&written), "{version}");
+        let mut unknown = written;
+        unknown["acl"]["tokens"]["made_up"] = "x".into();
+        assert!(is_refused(&unknown), "{version}");
+    }
+}
+
 /// What comes from outside is seen when it is there: by a build, never by a lint.
 #[test]
 fn a_key_from_outside_is_measured_when_the_cluster_is_built() {

@@ -92,7 +92,7 @@ impl Command {
             };
             let (name, value) = match option.split_once('=') {
                 Some((name, value)) => (name, Some(Spanned::new(value.to_owned(), word.span))),
-                None if keys("flags").get(option).is_some_and(|(kind, _)| *kind == "bool") => (option, None),
+                None if keys("flags").get(option).is_some_and(|(kind, ..)| *kind == "bool") => (option, None),
                 None => (option, words.next()),
             };
             self.options.push(Argument {

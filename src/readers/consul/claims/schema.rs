@@ -110,7 +110,7 @@ impl Validator {
 
     fn flags(&mut self, command: &Command) {
         for option in command.options.iter().take(MAX_PROBLEMS) {
-            let Some((kind, _)) = keys("flags").get(&*option.name) else {
+            let Some((kind, ..)) = keys("flags").get(&*option.name) else {
                 return self.unknown("flags", &option.name, option.span);
             };
             let wanted = match option.known() {
@@ -139,7 +139,7 @@ impl Validator {
                 return;
             }
             let (name, at) = (entry.key.value.to_ascii_lowercase(), entry.key.span);
-            let Some((name, &(kind, since))) = keys(block).get_key_value(&*name) else {
+            let Some((name, &(kind, since, until))) = keys(block).get_key_value(&*name) else {
                 self.unknown(block, &name, at);
                 continue;
             };
@@ -151,6 +151,9 @@ impl Validator {
                     (at, "unknown"),
                     help,
                 );
+            } else if let Some((until, release)) = until.zip(self.release).filter(|(until, release)| release >= until) {
+                let help = format!("remove it: Consul has not had it since {until}");
+                self.report(self.is_strict, format!("Consul {release} has no key `{name}`"), (at, "removed"), help);
             } else if kind.starts_with('{') && self.repeats_add && seen.insert(name, at).is_some() {
                 let help = "merge the blocks; for several services or checks, write `services` or `checks`".to_owned();
                 self.report(
