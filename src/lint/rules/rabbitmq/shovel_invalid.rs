@@ -14,8 +14,8 @@ pub const RULE: Rule = Rule {
     check: Check::Files(check),
 };
 
-/// The keys of shovels (`rabbit_shovel_parameters.erl` of RabbitMQ 3.7 to 4.2).
-const KEYS: [&str; 35] = [
+/// The keys of shovels (`rabbit_shovel_parameters.erl` of RabbitMQ 3.7 to 4.4, and the module of each protocol).
+const KEYS: [&str; 39] = [
     "ack-mode",
     "add-forward-headers",
     "add-timestamp-header",
@@ -34,12 +34,16 @@ const KEYS: [&str; 35] = [
     "dest-queue",
     "dest-queue-args",
     "dest-uri",
+    "internal",
+    "internal_owner",
     "prefetch-count",
     "publish-properties",
     "reconnect-delay",
     "src-address",
     "src-consumer-args",
+    "src-consumer-name",
     "src-delete-after",
+    "src-delete-after-duration",
     "src-exchange",
     "src-exchange-key",
     "src-predeclared",
