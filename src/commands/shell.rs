@@ -55,10 +55,12 @@ impl Platform<'_> {
                     self.exec(*container, &command_line(*request)),
                     self.is_done(action)?
                 ),
-                // A signal has no result, so the log has to confirm it.
+                // A signal has no result, so the log has to confirm it. Docker reads no further than a line that a power
+                // cut has torn, so tails of several lengths are tried too.
                 (Self::Docker { new, .. }, Request::Reload(Proxy::Balancer)) => format!(
-                    "t=$(date +%s.%N) && {} && timeout 60 sh -c \"until docker logs --since $t {new}-{} 2>&1 | grep -E '(:|not) \
-                     reloaded'; do sleep 0.2; done\" | awk '1; /not reloaded/ {{ no = 1 }} END {{ exit no || !NR }}'",
+                    "t=$(date +%s.%N) && {} && timeout 60 sh -c \"n=1; until for tail in all \\$n; do docker logs --since $t \
+                     --tail \\$tail {new}-{}; done 2>&1 | grep -m1 -E '(:|not) reloaded'; do n=\\$((n > 9999 ? 1 : n * 5 / 4 + 1)); \
+                     sleep 0.2; done\" | awk '1; /not reloaded/ {{ no = 1 }} END {{ exit no || !NR }}'",
                     self.exec(*container, &command_line(*request)),
                     container.service()
                 ),
