@@ -45,7 +45,7 @@ read_state() {
         [ "$other" = "$state" ] && [ -w "$found" ] || echo 'foreign yes'
     fi
     cd "$state" 2>/dev/null || return 0
-    [ ! -f format ] || field format
+    [ ! -s format ] || field format
     [ ! -f host ] || field host
     [ ! -L lock ] || printf 'lock %s\n' "$(readlink lock)"
     [ ! -f journal.json ] || { printf 'journal ' && tr -d '\n' <journal.json && echo; } || exit
@@ -112,21 +112,29 @@ lock() {
     cd "$state"
     exec 9>mutex
     flock -w 20 9
-    [ -s format ] || echo 1 >format
+    [ -s format ] || { echo 1 >"new.$$" && replace "new.$$" ./format; }
     holder=$(readlink lock) || holder=$1
     [ "$holder" = "$1" ] || { printf '%s\n' "$holder"; return; }
     rm -f lock
     [ -z "$2" ] || ln -s "$2" lock
+    # A power cut must not bring back a lock that was freed.
+    [ -n "$2" ] || sync .
 }
 
 # hold HOLDER: what follows runs only for the holder of the lock.
 hold() { [ "$(readlink "$state/lock")" = "$1" ] || fail 'this run has lost its lock'; }
 
-# put PATH BASE64: writes a file of the state, completely or not at all.
+# replace NEW PATH: also after a power cut, PATH is the old file or the whole new one.
+replace() {
+    sync "$1"
+    mv -fT "$1" "$2"
+    sync "${2%/*}"
+}
+
+# put PATH BASE64: writes a file of the state.
 put() {
     (umask 077 && printf %s "$2" | base64 -d >"$state/new.$$")
-    sync "$state/new.$$"
-    mv -f "$state/new.$$" "$state/$1"
+    replace "$state/new.$$" "$state/$1"
 }
 
 # store DIGEST BASE64…: the same for the contents of many files.
@@ -139,7 +147,7 @@ store() (
         printf %s "$2" | base64 -d >"$1"
         shift 2
     done
-    printf '%s\n' * | xargs sh -c 'sync "$@" && exec mv -f "$@" ../objects' sh
+    printf '%s\n' * | xargs sh -c 'sync "$@" && mv -f "$@" ../objects && exec sync ../objects' sh
 )
 
 # place MODE DIGEST PATH: gives a file of the folder this content. Running programs see the old file or the new one.
@@ -147,13 +155,13 @@ place() {
     file=$folder/$3
     [ -d "${file%/*}" ] || (umask 022 && mkdir -p "${file%/*}")
     install -m "$1" "$state/objects/$2" "${file%/*}/.hacc-new"
-    mv -fT "${file%/*}/.hacc-new" "$file"
+    replace "${file%/*}/.hacc-new" "$file"
 }
 
 # back_up PATH: keeps a copy of an edited file.
 back_up() {
     file=$state/edited/$1
-    [ ! -f "$folder/$1" ] || { mkdir -p "${file%/*}" && cp -fp "$folder/$1" "$file"; }
+    [ ! -f "$folder/$1" ] || { mkdir -p "${file%/*}" && cp -fp "$folder/$1" "$file" && sync "$file" "${file%/*}"; }
 }
 
 # run ID SECONDS COMMAND: runs it in the folder, after any command of a killed run, unless it has succeeded with this ID.
