@@ -1,6 +1,7 @@
 # Runs scripts as the parts of a long run, and keeps their results, so that it can continue after an interruption.
 # shellcheck shell=bash disable=SC2154
 # The caller sets $results (a folder), $record (a list of earlier results, as $list prints it), $work, $table, $resume, $only and $list.
+# If $affected has titles, one a line, other parts are left out. With list=commands, a part only prints its title and command.
 # $sources is a digest of what is tested, with that of the program after a hyphen if the caller did not compile it.
 # The record has no digests of programs: each machine compiles another.
 
@@ -25,7 +26,13 @@ recorded() {
 part() {
 	local title=$1 folder state tested seconds good=1 bad=0 current=${sources%-*} log='in the recorded run'
 	[[ $title =~ $only ]] || return 0
+	[[ -z ${affected-} || $'\n'$affected$'\n' == *$'\n'"$title"$'\n'* ]] || return 0
 	parts=$((parts + 1))
+	if [ "$list" = commands ]; then
+		local command=${*:2}
+		printf '%s\t%s\n' "$title" "${command//lab\/..\//}"
+		return 0
+	fi
 	folder=$results/$(printf '%.50s-%.8s' "${title//[^a-zA-Z0-9]/-}" "$(sha256sum <<<"$title")")
 	read -r state tested seconds < <(recorded "$title")
 	# This machine's result counts, unless only the recorded one is of these sources.
