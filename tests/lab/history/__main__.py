@@ -50,6 +50,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--one-cluster", action="store_true", help="run all seeds on one cluster, which saves its starts")
     parser.add_argument("--faults", type=int, default=6, help="in each history, besides a change of the password (default: 6)")
     parser.add_argument("--same-password", dest="password", action="store_false", help="leave that change out")
+    parser.add_argument("--power-cuts", action="store_true", help="each kill drops what the volumes have not synced, as in --scenario power-cut")
     parser.add_argument("--operator", action="store_true", help="changes, mistakes and lost machines instead of faults; implies --lan")
     parser.add_argument("--only", metavar="PATTERN", default="", help="with --operator: only the operations that match, as --plan prints them")
     parser.add_argument("--scenario", nargs="+", metavar="NAME", help="run these on one cluster, before the faults of --seeds")
@@ -77,6 +78,9 @@ def arguments() -> argparse.Namespace:
     if options.members or options.tls or options.ports:
         if options.prove or options.upgrade_from or not options.adapter.client_ports:
             parser.error("--members, --witness, --tls and --ports need a piece, and neither --prove nor --upgrade-from")
+    options.power_cuts |= "power-cut" in (options.scenario or ())
+    if options.power_cuts and (options.operator or options.prove or options.status or options.rollback):
+        parser.error("power cuts cannot be combined with --operator, --prove, --status or --rollback")
     if options.rollback and not options.upgrade_from:
         parser.error("--rollback needs --upgrade-from")
     if options.prove and options.pieces:
@@ -101,6 +105,7 @@ def perform(history: History, options: argparse.Namespace, group: list[int]) -> 
     cluster.hacc, cluster.lan = options.upgrade_from or hacc, options.lan or options.operator or options.witness
     history.system.shape = Shape(options.members, options.witness, options.tls, options.ports)
     cluster.installs = options.rollback or options.operator and not options.upgrade_from
+    cluster.power_cuts = options.power_cuts
     history.begin(None if options.upgrade_from else options.pieces)
     cluster.hacc, cluster.by_hand = hacc, options.by_hand
     cluster.allow_ssh()
@@ -141,7 +146,7 @@ def perform(history: History, options: argparse.Namespace, group: list[int]) -> 
 def passes(options: argparse.Namespace, group: list[int]) -> bool:
     events = "operator" if options.operator else f"{options.faults} faults"
     what = ", ".join(filter(None, (" ".join(options.scenario or ()), group and f"seed {' '.join(map(str, group))}, {events}")))
-    what += f", {options.members} members" * bool(options.members) + "".join(f", {of}" for of in ("witness", "tls", "ports") if vars(options)[of])
+    what += f", {options.members} members" * bool(options.members) + "".join(f", {of}" for of in ("witness", "tls", "ports", "power_cuts") if vars(options)[of])
     title, began = f"{options.system}, {'upgraded, ' if options.upgrade_from else ''}{what}", time.monotonic()
     with ExitStack() as cleanup:
         cluster = Cluster(options.hacc, cleanup, log)

@@ -14,7 +14,7 @@ from typing import Any
 
 import yaml
 
-from . import containers, network
+from . import containers, disks, network
 from .process import Failure, require, run, wait_for
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -50,6 +50,7 @@ class Cluster:
         self.by_hand = False  # whether a change runs the steps of `hacc diff` instead of `hacc apply`
         self.lan = False  # whether a topology for one host is spread over several
         self.installs = False  # whether `hacc apply` creates the first containers
+        self.power_cuts = False  # whether a kill drops what the volumes have not synced
         self._last_unhealthy = ""
         run(ROOT / "tests/lab/images", "base")
         self._remove()
@@ -68,6 +69,7 @@ class Cluster:
     def _remove(self) -> None:
         """Everything with the name of this slot, also what a killed run has left."""
         network.block(self.name, set())
+        disks.remove(f"{self.name}-")
         for kind, listing, removal in (("container", "-aq", "-fv"), ("volume", "-q", "-f"), ("network", "-q", "-f")):
             if names := run("docker", kind, "ls", listing, "--filter", f"name=^(old-)?{self.name}-").split():
                 run("docker", kind, "rm", removal, *names, codes=None)
@@ -99,6 +101,7 @@ class Cluster:
             (self.folder / "home" / host).mkdir(parents=True, exist_ok=True)
             if not self.installs:
                 self.shell(host, "docker compose up --no-start")
+        self.disks("add", *self.hosts)
         self.cleanup.enter_context(network.inside(self._add_namespace("client", self.prefix + "250")))
 
     def _add_namespace(self, name: str, address: str) -> str:
@@ -220,6 +223,10 @@ class Cluster:
     def docker(self, command: str, *nodes: str) -> str:
         return run("docker", command, *map(self.container, nodes)) if nodes else ""
 
+    def disks(self, verb: str, *nodes: str) -> None:
+        if self.power_cuts:
+            disks.operate(verb, *map(self.container, nodes))
+
     def exec(self, node: str, *command: str, stdin: str = "") -> str:
         return run("docker", "exec", "-i", self.container(node), *command, stdin=stdin)
 
@@ -266,7 +273,10 @@ class Cluster:
         require(volumes or not has_data, f"{node} has no volume")
         self.save_logs(node)
         self.docker("rm", node)
+        for volume in volumes:
+            disks.remove(f"{volume}/")
         if volumes:
             run("docker", "volume", "rm", *volumes)
         require(not set(volumes) & set(run("docker", "volume", "ls", "-q").split()), f"{node} has kept a volume")
         self.shell(self.hosts[node], f"docker compose up --no-start --no-deps {node}")
+        self.disks("add", node)

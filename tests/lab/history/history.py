@@ -112,7 +112,20 @@ class History:
             self._bring(command, status, nodes)
 
     def kill(self, *nodes: str) -> None:
-        self._inject("kill", "exited created", nodes)
+        if self.cluster.power_cuts:
+            self._cut_power(nodes)
+        else:
+            self._inject("kill", "exited created", nodes)
+
+    def _cut_power(self, nodes: tuple[str, ...]) -> None:
+        """Paused first: no program may see its disk fail, or confirm a write afterwards."""
+        cluster = self.cluster
+        require(cluster.having("running restarting paused", *nodes), f"a power cut has no effect: none of {nodes} runs")
+        with self.recorded("power-cut", nodes):
+            run("docker", "pause", *map(cluster.container, nodes), codes=None)
+            cluster.disks("cut", *nodes)
+            self._bring("kill", "exited created", nodes)
+        cluster.disks("boot", *nodes)
 
     def stop(self, *nodes: str) -> None:
         self._inject("stop", "exited created", nodes)

@@ -23,6 +23,19 @@ def failover(_: System, history: History) -> None:
         history.recover()
 
 
+def power_cut(_: System, history: History) -> None:
+    """The member with the writes loses power. Then all do at one instant, twice, so that only synced writes are left."""
+    leader = history.ranked()[0]
+    history.kill(*leader)
+    history.write()
+    history.heal(*leader)
+    for _round in range(2):
+        history.recover()
+        history.write(50)
+        history.kill_all()
+        history.heal(*history.nodes)
+
+
 def single_faults(_: System, history: History) -> None:
     """Each kind of fault hits the server with the writes."""
     for inject in (history.kill, history.pause, history.disconnect, history.partition, history.wipe):
@@ -106,7 +119,7 @@ def skipped_step(system: System, history: History) -> None:
 
 def of(adapter: type[System]) -> dict[str, Callable[[System, History], None]]:
     """All scenarios of a system, by name."""
-    found = [getattr(adapter, name) for name in dir(adapter) if name.startswith("scenario_")] + [failover, single_faults, locked_out, stop_and_apply]
+    found = [getattr(adapter, name) for name in dir(adapter) if name.startswith("scenario_")] + [failover, power_cut, single_faults, locked_out, stop_and_apply]
     if len(adapter.members[0]) > 1:
         found.append(two_coordinators)
     if (PIECES / f"{adapter.name}.kdl").exists():

@@ -224,7 +224,7 @@ class System(ABC):
 
 def broken(image: str, program: str) -> str:
     """Builds an image in which a program ends at once, and returns its name."""
-    recipe = f"""FROM {image}\nRUN f=$(command -v {program}) && rm "$f" && printf '#!/bin/sh\\nexit 1\\n' >"$f" && chmod +x "$f\""""
+    recipe = f"FROM {image}\nCOPY --chmod=755 <<END /usr/local/bin/{program}\n#!/bin/sh\nexit 1\nEND\n"
     run("docker", "build", "-q", "-t", f"{image}-broken", "-", stdin=recipe)
     return f"{image}-broken"
 

@@ -169,4 +169,5 @@ give_image() {
 	fi
 	docker save "$image" | docker exec -i "$lab-$1" docker load >/dev/null
 	on "$1" docker tag "$image" "$2"
+	on "$1" sync -f /var/lib/docker
 }

@@ -52,7 +52,8 @@ stop_registries() {
 
 # registry_login ADDRESS:PORT [WORD…]: the words precede `docker`, such as `ssh m1`; they must pass standard input on.
 registry_login() {
-	"${@:2}" docker login --username lab --password-stdin "$1" <"$work/registry/password" >/dev/null 2>&1
+	local said
+	said=$("${@:2}" docker login --username lab --password-stdin "$1" <"$work/registry/password" 2>&1) || die "no login to $1: $said"
 }
 
 # free_port: a TCP port of loopback.

@@ -50,13 +50,26 @@ plug_in() {
 	within 60 booted "$1" >/dev/null || die "$1 does not boot: $(booted "$1")"
 }
 
-# rent_machines IMAGE: in three subnets.
+# All that hacc, Docker and apt's lists write. The programs in /usr survive every power cut.
+# shellcheck disable=SC2016 # the machine's shell expands them
+mount_disk='for place in /etc /home /root /usr/local /var/lib; do
+	[ -d "/disk$place" ] || cp -a --parents "$place" /disk
+	mount --bind "/disk$place" "$place"
+done
+exec /sbin/init'
+
+# rent_machines IMAGE: in three subnets. With a folder $disks, each has a disk there that loses what was not synced.
 rent_machines() {
-	local name
+	local name script=$boot disk=()
 	subnets=3
 	start_routers "$1"
 	while read -r name _; do
-		start_machine "$1" "$name" "until [ -e /run/plugged-in ]; do sleep 0.1; done; $boot" --network none
+		if [ -n "${disks-}" ]; then
+			mkdir -p "$disks/$name"
+			"$here/disk" add "$disks/$name"
+			script=${boot%exec /sbin/init}$mount_disk disk=(-v "$disks/$name:/disk")
+		fi
+		start_machine "$1" "$name" "until [ -e /run/plugged-in ]; do sleep 0.1; done; $script" --network none "${disk[@]}"
 		plug_in "$name"
 	done <<<"$machines"
 }
@@ -71,14 +84,21 @@ wire() {
 	while read -r name _; do plug_in "$name"; done <<<"$machines"
 }
 
-# power_off MACHINE: its cables go first, so that no connection is closed.
+# power_off MACHINE…: all at one instant. Paused first, so that no program sees its disk fail, or closes a connection.
 power_off() {
-	in_network private ip link del "to-$1"
-	in_network outside ip link del "to-$1"
-	machine_goes "$1"
+	local name
+	docker pause "${@/#/$lab-}" >/dev/null
+	"$here/disk" cut "${@/#/$disks/}"
+	for name; do
+		in_network private ip link del "to-$name"
+		in_network outside ip link del "to-$name"
+	done
+	docker kill "${@/#/$lab-}" >/dev/null
+	"$here/disk" boot "${@/#/$disks/}"
 }
 power_on() { docker start "$lab-$1" >/dev/null && plug_in "$1"; }
 
 return_machines() {
 	docker ps -aq --filter "name=^$lab-" | xargs -r docker rm -f --volumes >/dev/null
+	[ -z "${disks-}" ] || "$here/disk" remove "$disks/"
 }

@@ -16,3 +16,6 @@ environment() (
 	fi
 	printf '%s\n' "$folder/bin"
 )
+
+# drivers: prints a Python with clients for RabbitMQ and the databases.
+drivers() { echo "$(environment pika==1.5.2 psycopg2-binary==2.9.13 pymongo==4.20.3 pymysql==1.2.4 pyyaml==6.0.5 redis==8.2.1)/python"; }
