@@ -24,7 +24,7 @@ def passes(name: str, options: argparse.Namespace) -> bool:
                 run(ROOT / "tests/lab/images", *words.split())
             # A compiler may replace the program meanwhile.
             cluster.hacc = Path(shutil.copy(options.hacc, cluster.folder / "hacc"))
-            for step in Trial(PROGRAMS[name](cluster), options.megabytes).steps():
+            for step in Trial(PROGRAMS[name](cluster), options.megabytes).steps(options.short):
                 cluster.log(f"{name}: {step.__name__.replace('_', ' ')}")
                 step()
         except Exception as error:
@@ -40,6 +40,7 @@ def main() -> int:
     parser = argparse.ArgumentParser("tests/lab/backups", description=__doc__)
     parser.add_argument("programs", nargs="*", metavar="PROGRAM", help=f"default: {' '.join(PROGRAMS)}")
     parser.add_argument("--megabytes", type=int, default=64, help="of further data in each database, to measure memory (default: 64)")
+    parser.add_argument("--short", action="store_true", help="end after the first restore")
     parser.add_argument("--hacc", type=Path, default=os.environ.get("HACC", str(ROOT / "target/debug/hacc")))
     options = parser.parse_args()
     if unknown := set(options.programs) - set(PROGRAMS):

@@ -24,8 +24,10 @@ class Trial:
         self.history = History(program, 1)
         self.memory: dict[str, int] = {}  # of the first run of each command, in KiB
 
-    def steps(self) -> list[Callable[[], None]]:
+    def steps(self, short: bool = False) -> list[Callable[[], None]]:
         steps = [self.start, self.back_up, self.destroy, self.restore]
+        if short:
+            return steps
         if isinstance(self.program, Database):
             runbook = Runbook(self.program, self.history).steps()
             # tests/lab/archive does that for PostgreSQL.
