@@ -30,6 +30,6 @@ load_functions() {
     row_file=$1
     shift
     eval "$(awk -v names=" $* " '
-        !inside && match($0, /^[A-Za-z0-9_]+\(\) \{/) && index(names, " " substr($0, 1, RLENGTH - 4) " ") { print; inside = !/\}$/; next }
-        inside { print; inside = !/^\}/ }' "$row_file")"
+        !inside && match($0, /^[A-Za-z0-9_]+\(\) [{(]/) && index(names, " " substr($0, 1, RLENGTH - 4) " ") { print; inside = !/\}$/; next }
+        inside { print; inside = !/^[})]/ }' "$row_file")"
 }

@@ -58,9 +58,9 @@ def lines_of(function: str, source: str) -> range:
     """The numbers of the lines of a function; none if it is not found."""
     name, flags = re.escape(function), re.MULTILINE | re.DOTALL
     python = rf"^( *)def {name}\(.*?(?=^(?!\1 )[ ]*[^\s)#]|\Z)"
-    # It ends in its first line, or with a brace below its first word.
-    braces = rf"^([ \t]*)(?:(?:async )?function )?{name}\((?:[^\n]*\}}$|.*?^\1\}})"
-    defines = rf"(?=[ \t]*(?:(?:async )?function {name}\(|{name}\(\) \{{))"
+    # It ends in its first line, or with a bracket below its first word.
+    braces = rf"^([ \t]*)(?:(?:async )?function )?{name}\((?:[^\n]*\}}$|.*?^\1[}})])"
+    defines = rf"(?=[ \t]*(?:(?:async )?function {name}\(|{name}\(\) [{{(]))"
     found = re.search(python, source, flags) or re.search(defines + braces, source, flags)
     if not found:
         return range(0)
@@ -194,7 +194,7 @@ def shell_edits(source: str) -> Iterator[Edit]:
     for arm in re.finditer(r"(?:\bcase\s[^\n]*?\sin|;;)\s+(?!\s|esac\b)([^)]+)\)", code):
         for pattern in re.compile(r"[^\s|]+").finditer(code, *arm.span(1)):
             yield *pattern.span(), "no-match"
-    for match in re.finditer(r"&&|\|\||(?<!\S)!(?=\s)", code):
+    for match in re.finditer(r"&&|\|\|(?! :)|(?<!\S)!(?=\s)", code):
         yield from ((*match.span(), new) for new in EXCHANGES[match[0]])
     for command in SHELL_COMMAND.finditer(code):
         is_tested = command["chained"] or "if" in command["keywords"] or command["text"].startswith(("[ ", "[[")) or re.match(r"\s*(&&|\|\|)", code[command.end() :])

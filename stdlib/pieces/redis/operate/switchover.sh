@@ -1,10 +1,9 @@
 # shellcheck shell=sh disable=SC2086
 # usage: switchover [ADDRESS]
 # Makes a replica the master, by default any. After a plain stop, the Sentinels would first wait for this server.
-# The files of earlier releases lack connect.sh.
 export REDISCLI_AUTH="$PASSWORD"
 # shellcheck source=stdlib/pieces/redis/connect.sh
-[ ! -e /etc/hacc/files/connect.sh ] || . /etc/hacc/files/connect.sh
+. /etc/hacc/files/connect.sh
 target=${1:-} port=${PORT:-6379}
 cli() { timeout 3 redis-cli ${tls:-} -p "$port" "$@" 2>/dev/null; }
 sentinel() { cli -h "$sentinel" -p "${SENTINEL_PORT:-26379}" sentinel "$1" "$GROUP"; }
