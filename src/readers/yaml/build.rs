@@ -108,24 +108,24 @@ impl Built {
             _ => NONE,
         };
         match event {
-            Event::Scalar(value, style, _, tag) => {
+            Event::Scalar { value, style, tag, .. } => {
                 let properties = properties(self, tag.as_deref());
                 self.scalar(text, &value, style, (start, end), properties);
             }
-            Event::SequenceStart(style, _, tag) => {
+            Event::SequenceStart { style, tag, .. } => {
                 let properties = properties(self, tag.as_deref());
                 // A list that is indented like its key is said to begin with the content of its first item.
                 let dash = style == StructureStyle::Block && text.as_bytes().get(start) != Some(&b'-');
                 let start = if dash { indicator(text, self.last, b"-").unwrap_or(start) } else { start };
                 self.open(Kind::Sequence, style, start, properties);
             }
-            Event::MappingStart(style, _, tag) => {
+            Event::MappingStart { style, tag, .. } => {
                 let properties = properties(self, tag.as_deref());
                 self.open(Kind::Mapping, style, start, properties);
             }
-            Event::SequenceEnd | Event::MappingEnd => self.close(Some(end)),
+            Event::SequenceEnd { .. } | Event::MappingEnd { .. } => self.close(Some(end)),
             // Follows the node that has it.
-            Event::Anchor(id, _) => {
+            Event::Anchor { anchor_id: id, .. } => {
                 let Some(node) = self.nodes.len().checked_sub(1) else { return };
                 if self.anchors.len() <= id {
                     self.anchors.resize(id + 1, NONE);
@@ -140,7 +140,7 @@ impl Built {
                 }
                 self.last = self.last.max(end);
             }
-            Event::Alias(id) => {
+            Event::Alias { anchor_id: id, .. } => {
                 let target = self.anchors.get(id).copied().unwrap_or(NONE);
                 let inside = self.frames.iter().any(|frame| frame.node == target);
                 if inside || target == NONE {
@@ -150,11 +150,11 @@ impl Built {
                 }
                 self.leaf(Kind::Alias, Style::Plain, (start, end), if inside { NONE } else { target }, NONE);
             }
-            Event::UnresolvedAlias(_) => {
+            Event::UnresolvedAlias { .. } => {
                 self.dangling.push((at(start), at(end), false));
                 self.leaf(Kind::Alias, Style::Plain, (start, end), NONE, NONE);
             }
-            Event::DocumentStart(..) => self.last = self.last.max(end),
+            Event::DocumentStart { .. } => self.last = self.last.max(end),
             _ => {}
         }
     }
@@ -163,20 +163,20 @@ impl Built {
         let (start, end) = place;
         let (style, quotes) = match style {
             // A value that is missing comes as `~`, right behind its key.
-            ScalarStyle::Plain if start == end => {
+            ScalarStyle::Plain { .. } if start == end => {
                 let colon = usize::from(text.as_bytes().get(start) == Some(&b':'));
                 return self.leaf(Kind::Scalar, Style::Plain, (start + colon, start + colon), 0, properties);
             }
-            ScalarStyle::Plain => (Style::Plain, 0),
-            ScalarStyle::SingleQuoted => (Style::SingleQuoted, 1),
-            ScalarStyle::DoubleQuoted => (Style::DoubleQuoted, 1),
-            ScalarStyle::Literal | ScalarStyle::Folded => {
-                let style = if matches!(style, ScalarStyle::Literal) { Style::Literal } else { Style::Folded };
+            ScalarStyle::SingleQuoted { .. } => (Style::SingleQuoted, 1),
+            ScalarStyle::DoubleQuoted { .. } => (Style::DoubleQuoted, 1),
+            ScalarStyle::Literal { .. } | ScalarStyle::Folded { .. } => {
+                let style = if matches!(style, ScalarStyle::Literal { .. }) { Style::Literal } else { Style::Folded };
                 let content = DECODED | self.decoded.add(value);
                 let start = indicator(text, self.last, b"|>").unwrap_or(start);
                 let end = start + text.get(start..end).map_or(0, |raw| raw.trim_end().len());
                 return self.leaf(Kind::Scalar, style, (start, end), content, properties);
             }
+            _ => (Style::Plain, 0),
         };
         let literal = text.get(start + quotes..end - quotes) == Some(value);
         let content = if literal { at(quotes) } else { DECODED | self.decoded.add(value) };
