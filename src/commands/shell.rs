@@ -268,6 +268,7 @@ const TRANSIENT: &str = "sh -c 'rabbitmqctl -s list_vhosts | while read -r vhost
 const FEATURE_VERSION: &str = "env HOME=/root mongosh --quiet --norc --nodb --eval '\
     const server = new Mongo(\"mongodb://127.0.0.1:\" + (process.env.PORT || 27017) + \"/?directConnection=true\" + \
     (process.env.TLS_QUERY || \"\")), admin = server.getDB(\"admin\"); \
+    if (admin.runCommand({hello: 1}).arbiterOnly) quit(0); \
     server.getDB(\"local\").auth({user: \"__system\", pwd: process.env.KEY.replace(/ /g, \"\"), mechanism: \"SCRAM-SHA-256\"}); \
     const series = admin.runCommand({buildInfo: 1}).version.split(\".\", 2).join(\".\"); \
     if (admin.runCommand({getParameter: 1, featureCompatibilityVersion: 1}).featureCompatibilityVersion.version === series) quit(0); \

@@ -51,6 +51,15 @@ retry() {
 	done
 }
 
+# The parent of mongod starts it again, with new options and keys.
+restart_mongod() {
+	local server
+	server=$(<"$data/mongod.lock")
+	touch "$runtime/restart"
+	kill "$server"
+	retry 'mongod has not stopped for its restart' test ! -e "$runtime/restart"
+}
+
 # check_key KEY: exits unless mongod accepts it. mongod ignores spaces.
 check_key() {
 	local LC_ALL=C key=${1// /}

@@ -28,7 +28,16 @@ function accepts(database, user, pwd) {
     }
 }
 
+// Each connection is a client of its own, with memory in mongosh and a thread in mongod.
+function acceptsUser(user, pwd) {
+    const admin = open(LOCAL);
+    const isAccepted = accepts(admin, user, pwd);
+    admin.getMongo().close();
+    return isAccepted;
+}
+
 // Logs in with the key, as members do. That works before the first user exists, and whatever its password is.
+// mongosh sends no login to an arbiter, and reports success. Only `hello` works there.
 function login(address) {
     const admin = open(address);
     if (!accepts(admin.getSiblingDB("local"), "__system", env.KEY.replace(/ /g, ""))) throw new Error(`${address} refuses the key, or the address of this server`);

@@ -67,8 +67,21 @@ print_options() (
 		net.tls.allowConnectionsWithoutCertificates: $TLS_ANONYMOUS
 		net.tls.disabledProtocols: $TLS_DISABLED
 	END
-	[ -z "${TLS_QUERY-}" ] || echo "security.clusterIpSourceAllowlist: [127.0.0.1,$SERVERS${WITNESS:+,${WITNESS%:*}}]"
+	# Until its container is recreated, a witness also admits the servers that are leaving.
+	former=${IS_WITNESS:+$(tr , '\n' <<<"$MEMBERS" | cut -d : -f 1 | grep -vxFf <(tr , '\n' <<<"$SERVERS") | sed 's/^/,/' | tr -d '\n')} || :
+	[ -z "${TLS_QUERY-}" ] || echo "security.clusterIpSourceAllowlist: [127.0.0.1,$SERVERS${WITNESS:+,${WITNESS%:*}}$former]"
 )
+
+# No command can change a witness, so it restarts if it has other options or certificates than its files.
+refresh_witness() {
+	local before
+	before=$(cat "$runtime"/{mongod.conf,server.pem,authority.pem} 2>/dev/null) || :
+	[ ! -e "$runtime/server.pem" ] || [ ! -e "$certificates/certificate.pem" ] || copy_certificates
+	[[ $(print_options && cat "$runtime"/{server,authority}.pem 2>/dev/null) != "$before" ]] || return 0
+	log 'Restarting the witness for its new certificates or addresses.'
+	restart_mongod
+	retry 'The witness has not restarted' /etc/hacc/files/health
+}
 
 # Only a start checks all names and values. So an empty mongod, without a port, starts with the next settings.
 try_options() (

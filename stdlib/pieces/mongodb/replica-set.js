@@ -6,9 +6,9 @@ const actions = {
         for (const address of VOTERS) requireHealthy(address);
     },
 
-    // Servers that do not answer get the next key without this one.
+    // Servers that do not answer get the next key without this one. The witness cannot be asked.
     keyIsShared() {
-        for (const address of VOTERS) {
+        for (const address of MEMBERS) {
             try {
                 login(address);
             } catch (error) {
@@ -76,7 +76,7 @@ const actions = {
         awaitTakeover(local);
         requireHealthy(LOCAL);
         if (isPrimary(local)) for (const host of formerMembers(local)) remove(local, host);
-        if (env.HACC_ONLY === "members") return;
+        if (env.HACC_ONLY === "members" || env.IS_WITNESS) return;
         allowMembers(local, false);
         for (const { command } of oplogChanges(local)) local.runCommand(command);
         if (!isPrimary(local)) return;
@@ -115,9 +115,9 @@ const actions = {
         const primary = loginToPrimary();
         // An operator may have replaced `admin` with other users.
         if (primary.runCommand({ usersInfo: "admin" }).users.length === 0) return;
-        if (accepts(open(LOCAL), "admin", env.PASSWORD)) return confirmWrites(primary);
+        if (acceptsUser("admin", env.PASSWORD)) return confirmWrites(primary);
         writeToMajority(primary, { updateUser: "admin", pwd: env.PASSWORD });
-        if (!accepts(open(LOCAL), "admin", env.PASSWORD)) throw new Error("this server has not replicated the password");
+        if (!acceptsUser("admin", env.PASSWORD)) throw new Error("this server has not replicated the password");
     },
 };
 

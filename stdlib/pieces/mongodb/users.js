@@ -62,7 +62,7 @@ function userChanges(primary, deadline) {
         } else {
             if (listed(user.roles) !== listed(roles)) add("has other roles", { updateUser: name, roles });
             if (Date.now() > deadline) untried++;
-            else if (!accepts(open(LOCAL), name, pwd)) add("cannot log in", { updateUser: name, pwd, authenticationRestrictions: [] });
+            else if (!acceptsUser(name, pwd)) add("cannot log in", { updateUser: name, pwd, authenticationRestrictions: [] });
         }
     }
     if (untried > 0) print(`uncompared there was no time to try the passwords of ${untried} users`);

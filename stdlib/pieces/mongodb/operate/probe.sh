@@ -3,20 +3,24 @@
 # mongosh writes a log to its home, which in the official image is the data volume.
 deadline=$(($(date +%s) + 12))
 lines=$(HOME=/root timeout 20 mongosh --quiet --norc --nodb --eval '
-function login(source, user, pwd) {
-    const server = new Mongo(`mongodb://127.0.0.1:${process.env.PORT || 27017}/?directConnection=true&serverSelectionTimeoutMS=5000${process.env.TLS_QUERY || ""}`);
+function connect() {
+    return new Mongo(`mongodb://127.0.0.1:${process.env.PORT || 27017}/?directConnection=true&serverSelectionTimeoutMS=5000${process.env.TLS_QUERY || ""}`);
+}
+function login(server, source, user, pwd) {
     server.getDB(source).auth({ user, pwd, mechanism: "SCRAM-SHA-256" });
     return server.getDB("admin");
 }
-const admin = login("local", "__system", process.env.KEY.replace(/ /g, ""));
+const server = connect();
+// mongosh sends no login to an arbiter.
+if (server.getDB("admin").runCommand({ hello: 1 }).arbiterOnly) {
+    print("role witness");
+    quit(0);
+}
+const admin = login(server, "local", "__system", process.env.KEY.replace(/ /g, ""));
 const set = admin.runCommand({ replSetGetStatus: 1 });
 const own = set.members.find(member => member.self);
 const release = admin.runCommand({ buildInfo: 1 }).version;
 print("release " + release);
-if (own.stateStr === "ARBITER") {
-    print("role witness");
-    quit(0);
-}
 print("role " + own.stateStr.toLowerCase());
 if (own.stateStr === "PRIMARY") {
     print("primary");
@@ -36,7 +40,7 @@ if (admin.runCommand({ currentOp: 1, opid: 0 }).fsyncLock) {
     const users = admin.runCommand({ usersInfo: { forAllDBs: true } }).users;
     try {
         // An operator may have replaced admin with other users.
-        if (users.length === 0 || users.some(user => user._id === "admin.admin")) login("admin", "admin", process.env.PASSWORD);
+        if (users.length === 0 || users.some(user => user._id === "admin.admin")) login(connect(), "admin", "admin", process.env.PASSWORD);
     } catch (error) {
         print("unavailable the user admin cannot log in: " + error.message);
         if (error.code === 18) print("advice the login was changed outside the topology: undo that");
@@ -60,6 +64,7 @@ if (own.stateStr === "PRIMARY" && process.env.HACC_AS_CLIENT) {
 }
 quit(0);')
 status=$?
+[ "$lines" != 'role witness' ] || mongod --version | sed -n 's/^db version v/release /p'
 printf '%s\n' "$lines"
 [ "$status" -eq 0 ] && [ -n "${HACC_AS_CLIENT-}" ] || exit "$status"
 

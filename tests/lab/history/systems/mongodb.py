@@ -76,13 +76,19 @@ class MongoDB(ReplicaSet):
         history.revoked.append(old)
         history.password()
         history.kill_all()
-        history.heal(*self.servers)
+        history.heal(*history.nodes)
         history.recover()
         self.verify()
         self.cluster.set_secret("docs-key", "!" * 64)
         self.require_refusal("6 to 1024 characters")
         self.cluster.set_secret("docs-key", key)
-        (self.cluster.build if self.cluster.by_hand else self.cluster.apply)()
+        if self.cluster.by_hand:
+            return self.cluster.build()
+        # The hosts have recorded the refused key, so the way back needs consent.
+        try:
+            self.cluster.apply()
+        except Failure as error:
+            self.cluster.apply("--revert", *re.findall(r"--revert\s+(\d+)", str(error)))
 
     def scenario_silent_primary(self, history: History) -> None:
         """Three times, the host of the primary stops answering."""
