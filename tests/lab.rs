@@ -62,7 +62,7 @@ fn bash(folder: &Path, script: &str) -> (Option<i32>, String) {
 
 const COPY_LAB: &str = r#"mkdir -p tests/programs; cp -R "$0/tests/lab" tests; cp -R "$0/tests/programs/lib" tests/programs
 git init -q -b main; git config user.name Lab; git config user.email lab@example.com
-mkdir -p src/import docs; echo old >src/import/mod.rs; git add .; git commit -qm first"#;
+mkdir -p src/import docs; echo old | tee src/import/mod.rs >docs/old.md; git add .; git commit -qm first"#;
 
 #[test]
 fn every_row_has_files_and_parts_and_every_part_a_row() {

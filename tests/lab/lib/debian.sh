@@ -155,7 +155,7 @@ install_docker() {
 		die "Docker does not start on $1: $(tail "$work/docker-$1.log")"
 }
 
-# give_image MACHINE IMAGE: a machine reaches no registry and no mirror. So HAProxy comes with the packages that hacc's Dockerfile asks for.
+# give_image MACHINE IMAGE: a machine reaches no registry and no mirror. So HAProxy and PostgreSQL come with what hacc's Dockerfiles ask for.
 give_image() {
 	local image=$2
 	if [ "${image%:*}" = haproxy ]; then
@@ -166,6 +166,9 @@ give_image() {
 			RUN apt-get update && apt-get install -y --no-install-recommends keepalived iproute2 socat iputils-arping && rm -r /etc/apt/sources.list*
 			USER haproxy
 		END
+	elif [ "${image%:*}" = postgres ]; then
+		image=hacc-pkg/$2
+		with_patroni "$2" | docker build --quiet -t "$image" - >/dev/null 2>"$work/docker.log" || die "no $image: $(tail "$work/docker.log")"
 	fi
 	docker save "$image" | docker exec -i "$lab-$1" docker load >/dev/null
 	on "$1" docker tag "$image" "$2"

@@ -42,6 +42,7 @@ rebuild() { on "$1" runuser -u deploy -- sh -c 'cd ~/hacc/*/"$0" && docker compo
 scenario() {
 	local entry python victim
 	python=$(drivers)
+	"$here/images" --as-defaults mariadb redis mongodb >/dev/null
 	wire 3
 	verdict 'init reads the machines' exits 0 . init --host m1 --host m2 --host m3
 	each_machine default_images

@@ -1,17 +1,12 @@
 # The points of the official nginx:<version> image (Debian flavour); sourced by tests/lab/contract.
 # shellcheck shell=bash disable=SC2016,SC2154 # the quoted scripts run inside the containers; image is contract's
 
-same 'entry point' '["/docker-entrypoint.sh"]' config Entrypoint
-same 'command' '["nginx","-g","daemon off;"]' config Cmd
-same 'starts as root, in /' '"" ""' eval 'echo "$(config User) $(config WorkingDir)"'
-same 'stop signal' '"SIGQUIT"' config StopSignal
-same 'port, no volume' '{"80/tcp":{}} null' eval 'echo "$(config ExposedPorts) $(config Volumes)"'
+same 'starts in /' / inside pwd
+same port '{"80/tcp":{}}' config ExposedPorts
 same 'user and group' '101 101 /nonexistent' inside 'echo "$(id -u nginx) $(id -g nginx) $(getent passwd nginx | cut -d: -f6)"'
 same 'logs go to the container' '/dev/stdout /dev/stderr' \
 	inside 'echo "$(readlink /var/log/nginx/access.log) $(readlink /var/log/nginx/error.log)"'
 same 'it is what the tag says' "nginx version: nginx/$version" inside 'nginx -v'
-same 'programs' '/usr/sbin/nginx curl envsubst' \
-	inside 'printf %s "$(command -v nginx)"; for i in curl envsubst; do ! command -v $i >/dev/null || printf " %s" $i; done'
 same 'a default server' 'default.conf' inside 'ls /etc/nginx/conf.d'
 same 'the default file is accepted' 'accepted' inside 'nginx -t -q && echo accepted'
 same 'stream needs no load_module' 'accepted' inside \

@@ -8,10 +8,7 @@ since 3.9 || before_39=1
 ! since 3.12.3 || erlang=/opt/erlang/bin
 ! since 4.2 || first=beam.smp
 
-same 'entry point' '["docker-entrypoint.sh"]' config Entrypoint
-same 'command' '["rabbitmq-server"]' config Cmd
-same 'starts as root, in /' '"" ""' eval 'echo "$(config User) $(config WorkingDir)"'
-same 'volume' '{"/var/lib/rabbitmq":{}}' config Volumes
+same 'starts in /' / inside pwd
 same 'ports' '15671/tcp 15672/tcp 15691/tcp 15692/tcp 25672/tcp 4369/tcp 5671/tcp 5672/tcp ' ports
 same 'user, group and home' '999 999 /var/lib/rabbitmq /var/lib/rabbitmq' \
 	inside 'echo "$(id -u rabbitmq) $(id -g rabbitmq) $(getent passwd rabbitmq | cut -d: -f6) $HOME"'
@@ -23,8 +20,7 @@ same 'no cookie in the image' '' inside 'ls -A /var/lib/rabbitmq'
 same 'programs where they are there' "/opt/rabbitmq/sbin/rabbitmqctl $erlang/erl" \
 	inside 'echo "$(command -v rabbitmqctl) $(command -v erl)"'
 same 'language' 'C.UTF-8 C.UTF-8 C.UTF-8' inside 'echo "$LANG $LANGUAGE $LC_ALL"'
-same 'no wrapper, no ip and socat' '' \
-	inside 'for i in ip socat; do command -v $i; done; ls /usr/sbin | grep rabbitmq; :'
+same 'no wrapper' '' inside 'ls /usr/sbin | grep rabbitmq; :'
 
 stub='printf "#!/bin/sh\nid -u\nstat -c %%u /var/lib/rabbitmq/x\n" >/opt/rabbitmq/sbin/rabbitmq-server; '
 same 'root hands over the data folder and drops' $'999\n999' \

@@ -88,3 +88,14 @@ compose_of() {
 	*) printf '%s\n' "$cache/$1/root/usr/libexec/docker/cli-plugins/docker-compose" ;;
 	esac
 }
+
+# with_patroni IMAGE: a Dockerfile that adds the piece's default release, for tests that do not build the piece's own.
+with_patroni() {
+	local release
+	release=$(sed -n 's/^ *parameter "patroni" .* default="\([^"]*\)".*/\1/p' "${BASH_SOURCE[0]%/*}/../../../stdlib/pieces/patroni.kdl")
+	cat <<-END
+		FROM $1
+		RUN apt-get update && apt-get install -y --no-install-recommends python3-pip python3-psycopg2 && rm -rf /var/lib/apt/lists/*
+		RUN pip install --break-system-packages --no-cache-dir 'patroni[etcd3]==$release'
+	END
+}

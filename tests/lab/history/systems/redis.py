@@ -23,6 +23,7 @@ LAG = 1
 CUT_OFF = 12
 RETURNED = 5
 STALE = 15
+UNSYNCED = 2
 
 CLI = "sh /etc/hacc/client"
 PROMOTE = "/etc/hacc/files/promote"
@@ -223,6 +224,8 @@ class Redis(System):
 
         master = next((server for server in self.servers if self.cluster.addresses[server] == self.masters[write.value]), "")
         for fault, healed in outages(master, faults):
+            if fault.action == "power-cut" and set(self.servers) <= set(fault.nodes) and between(fault.began - UNSYNCED, fault.done):
+                return True
             if fault.action != "stop" and between(fault.began - LAG, fault.done + (CUT_OFF if fault.action == "partition" else 0)):
                 return True
             if fault.action in ("pause", "partition", "disconnect") and between(fault.done, healed + RETURNED) and write.confirmed >= healed - RETURNED:

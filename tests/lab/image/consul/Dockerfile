@@ -1,26 +1,23 @@
-# The contract of the official hashicorp/consul:<version> image on Debian's package.
+# The contract of the official hashicorp/consul image, which is Alpine: BusyBox, and no bash or GNU tools. The C library is Debian's.
 ARG BASE
-FROM ${BASE}
+FROM $BASE AS packages
+RUN apt-get update && apt-get install -y --no-install-recommends busybox ca-certificates curl dumb-init gosu jq
+COPY opt/consul /usr/bin/
+# Debian has no su-exec; gosu does the same.
+RUN set -eu; cd /usr/bin; \
+    mkdir -p /image/bin /image/usr/bin /image/sbin /image/etc/ssl/certs /image/run /image/root /image/var/tmp /image/tmp; \
+    chmod 1777 /image/tmp /image/var/tmp; \
+    cp busybox consul /image/bin/; cp curl dumb-init jq /image/usr/bin/; cp /usr/sbin/gosu /image/sbin/su-exec; \
+    ldd /image/bin/* /image/usr/bin/* /image/sbin/* | grep -o '/lib[^ ]*\.so[^ ]*' | sort -u | xargs cp -L --parents -t /image; \
+    for applet in $(busybox --list); do [ -e "/image/bin/$applet" ] || ln -s busybox "/image/bin/$applet"; done; \
+    ln -s /bin/env /image/usr/bin/env; \
+    cp /etc/ssl/certs/ca-certificates.crt /image/etc/ssl/certs/; \
+    printf '%s\n' root:x:0:0::/root:/bin/sh consul:x:100:1000::/home/consul:/sbin/nologin nobody:x:65534:65534::/:/sbin/nologin >/image/etc/passwd; \
+    printf '%s\n' root:x:0: consul:x:1000: nobody:x:65534: >/image/etc/group
 
-# Alpine's numbers, as the official image has them; Debian gives 100 to apt. Debian's package keeps a user that is there.
-RUN usermod --uid 200 _apt \
- && groupadd --gid 1000 consul \
- && useradd --uid 100 --gid consul --no-create-home --home-dir /home/consul --shell /bin/false consul
-
-RUN printf '#!/bin/sh\nexit 101\n' > /usr/sbin/policy-rc.d && chmod 0755 /usr/sbin/policy-rc.d \
- && apt-get update \
- && apt-get install -y --no-install-recommends consul ca-certificates curl dumb-init gosu iputils-ping jq tzdata \
- && rm -rf /var/lib/apt/lists/* /usr/sbin/policy-rc.d
-
-# Debian has no su-exec; gosu does the same. Debian's own places of Consul go: what counts on them must fail here too.
-RUN set -eu; \
-    ln -s /usr/sbin/gosu /usr/local/bin/su-exec; \
-    [ -x /bin/consul ] || ln -s /usr/bin/consul /bin/consul; \
-    rm -rf /etc/consul.d /var/lib/consul /etc/default/consul /etc/init.d/consul; \
-    install -d -o consul -g consul /consul /consul/data /consul/config; \
-    [ "$(id -u consul):$(id -g consul)" = 100:1000 ]; \
-    consul version
-
+FROM scratch
+COPY --from=packages /image /
+RUN mkdir -p /home/consul /consul/data /consul/config && chown -R consul:consul /home/consul /consul && consul version
 COPY docker-entrypoint.sh /usr/local/bin/
 VOLUME /consul/data
 EXPOSE 8300 8301 8301/udp 8302 8302/udp 8500 8600 8600/udp

@@ -1,6 +1,12 @@
 #!/bin/sh
-# What the piece needs of the official entry point: mongod runs as the user mongodb, which owns the data.
+# As the official entry point, it runs MongoDB's programs as the user mongodb, and gives that user the data of mongod. It creates no users.
 set -eu
-[ "$1" = mongod ] || exec "$@"
-chown -R mongodb /data/db /data/configdb
-exec setpriv --reuid=mongodb --regid=mongodb --init-groups "$@"
+case $1 in
+-*) set -- mongod "$@" ;;
+esac
+case $(id -u):$1 in
+0:mongod) chown -R mongodb /data/db /data/configdb ;;
+0:mongo*) ;;
+*) exec "$@" ;;
+esac
+exec gosu mongodb "$@"

@@ -7,7 +7,11 @@ DB.prototype.runCommand = function (...parameters) {
     if (!reply.ok) throw Object.assign(new Error(reply.errmsg), { code: reply.code });
     return reply;
 };
-DB.prototype.auth = DB.prototype._authOrThrow;
+// Its driver sends no login to an arbiter, and mongosh reports success all the same.
+DB.prototype.auth = function (...login) {
+    if (!this.adminCommand({ hello: 1 }).arbiterOnly) this._authOrThrow(...login);
+    return { ok: 1 };
+};
 
 Mongo = new Proxy(Mongo, {
     construct(target, [uri]) {

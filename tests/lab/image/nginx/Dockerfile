@@ -11,6 +11,9 @@ RUN printf '#!/bin/sh\nexit 101\n' > /usr/sbin/policy-rc.d && chmod 0755 /usr/sb
  && apt-get install -y --no-install-recommends nginx libnginx-mod-stream curl gettext-base \
  && rm -rf /var/lib/apt/lists/* /usr/sbin/policy-rc.d
 
+# Only Debian's package needs it.
+RUN sed -i '/^Depends:/s/, iproute2//' /var/lib/dpkg/status && dpkg --purge iproute2
+
 COPY nginx-with-stream /usr/local/lib/nginx-with-stream
 RUN set -eu; \
     install -d /usr/lib/nginx/program; \

@@ -1,11 +1,17 @@
-# The base of the image that stdlib/pieces/patroni.kdl builds: as the official postgres image, with Debian's release of PostgreSQL.
+# The contract of the official postgres image on Debian's packages. What depends on the major release is in `settings`.
 ARG BASE
 FROM $BASE
-RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends postgresql-common \
- && sed -i 's/#create_main_cluster.*/create_main_cluster = false/' /etc/postgresql-common/createcluster.conf \
- && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends postgresql && rm -rf /var/lib/apt/lists/*
-# The official image has the PostgreSQL project's package source, with a current Patroni. Here, sid offers that one package.
-RUN sed -n 's/ trixie / sid /p' /etc/apt/sources.list >/etc/apt/sources.list.d/sid.list \
- && printf 'Package: %s\nPin: release n=sid\nPin-Priority: %s\n\n' patroni 990 '*' -1 >/etc/apt/preferences.d/sid
+ARG VERSION
+RUN groupadd -r -g 999 postgres && useradd -r -u 999 -g postgres -d /var/lib/postgresql -s /bin/bash postgres \
+ && mkdir /etc/postgresql-common && echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.conf \
+ && echo 'en_US.UTF-8 UTF-8' >/etc/locale.gen \
+ && apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends gosu locales "postgresql-$VERSION" xz-utils zstd \
+ && rm -rf /var/lib/apt/lists/* \
+ && install -d -o postgres -g postgres -m 1777 /var/lib/postgresql && install -d -o postgres -g postgres -m 3777 /run/postgresql
+COPY opt /etc
+COPY docker-entrypoint.sh /usr/local/bin/
+ENV LANG=en_US.utf8 PG_MAJOR=$VERSION PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/lib/postgresql/$VERSION/bin
 STOPSIGNAL SIGINT
+EXPOSE 5432
+ENTRYPOINT ["docker-entrypoint.sh"]
 CMD ["postgres"]

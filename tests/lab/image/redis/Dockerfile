@@ -1,9 +1,10 @@
-# redis-server, redis-sentinel and redis-cli, as in the official redis image.
+# The contract of the official redis image. `programs` has brought the folder opt/.
 ARG BASE
 FROM $BASE
-RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends redis-sentinel redis-server redis-tools \
- && rm -rf /var/lib/apt/lists/* && install -d -o redis -g redis /data
+COPY opt /usr/local
 COPY docker-entrypoint.sh /usr/local/bin/
+RUN groupadd -r -g 999 redis && useradd -r -u 999 -g redis redis && install -d -o redis -g redis /data && redis-server --version
 WORKDIR /data
+EXPOSE 6379
 ENTRYPOINT ["docker-entrypoint.sh"]
 CMD ["redis-server"]
