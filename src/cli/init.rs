@@ -61,10 +61,12 @@ pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> 
 }
 
 fn for_one_host(file: &Utf8Path, name: &str) -> Result<String, Refusal> {
-    write(&[(file.to_owned(), starter::for_one_host(name))])?;
+    let topology = starter::for_one_host(name);
+    let support = starter::past_support(&topology);
+    write(&[(file.to_owned(), topology)])?;
     let [local, remote] = [true, false].map(|local| next::apply(file, OUT.into(), local));
     Ok(format!(
-        "{file} written\nNEXT\n  start the cluster on this machine: {local}\n  \
+        "{file} written\n{support}NEXT\n  start the cluster on this machine: {local}\n  \
          or give the host its address= and ssh=\"USER@HOST\", and start it there: {remote}\n"
     ))
 }
@@ -79,10 +81,11 @@ fn for_hosts(arguments: &Arguments, name: &str) -> Result<String, Refusal> {
     let outputs = outputs.map_err(Refusal::Hosts)?;
     let machines: Vec<Machine> = hosts.iter().zip(&outputs).map(|(host, output)| Machine::read(host, output)).collect();
     let topology = starter::for_hosts(name, &machines, arguments.network).map_err(Refusal::Hosts)?;
+    let support = starter::past_support(&topology.text);
     write(&[(file.clone(), topology.text)])?;
     let (notes, apply) = (topology.notes.join("\n  "), next::apply(file, OUT.into(), false));
     Ok(format!(
-        "{file} written; nothing was changed on the hosts\n  {notes}\nNEXT\n  start the cluster: {apply}\n  \
+        "{file} written; nothing was changed on the hosts\n  {notes}\n{support}NEXT\n  start the cluster: {apply}\n  \
          then close its inner ports: on each host, read firewall.txt in ~/hacc/{name}/HOST, and run `nft -f firewall.nft` as root\n"
     ))
 }
@@ -113,6 +116,7 @@ fn from_example(file: &Utf8Path, name: &str, example: &Example, world: &dyn Worl
         }
     }
     output::warn(&warnings);
+    text += &starter::past_support(&files.iter().map(|(_, text)| text.as_str()).collect::<String>());
     text += "NEXT\n";
     if let Some(step) = example.first {
         let _ = writeln!(text, "  {step}");

@@ -1,6 +1,6 @@
 //! The parts of an image's name.
 
-use crate::releases::{Series, series_of};
+use crate::releases::{Series, repository_and_tag, series_of};
 
 /// `registry/name:tag@digest`, taken apart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,15 +15,8 @@ pub(super) struct Image<'a> {
 
 impl<'a> Image<'a> {
     pub(super) fn of(text: &'a str) -> Self {
-        let (rest, pinned) = match text.split_once('@') {
-            Some((rest, _)) => (rest, true),
-            None => (text, false),
-        };
-        // A colon before the last slash is a registry's port.
-        match rest.rsplit_once(':') {
-            Some((name, tag)) if !tag.contains('/') => Self { name, tag: Some(tag), pinned },
-            _ => Self { name: rest, tag: None, pinned },
-        }
+        let (name, tag) = repository_and_tag(text);
+        Self { name, tag, pinned: text.contains('@') }
     }
 
     /// The numbers with which the tag begins: `[3, 13, 7]` of `3.13.7-management`.

@@ -7,7 +7,8 @@ use crate::diagnostic::Diagnostic;
 use crate::remote::{Session, Shell as _};
 use crate::threads::map_waiting;
 
-const SCRIPT: &str = include_str!("../../stdlib/operate/inspect.sh");
+const SCRIPT: &str =
+    concat!(include_str!("../../stdlib/operate/can-build.sh"), include_str!("../../stdlib/operate/inspect.sh"));
 
 /// Includes the login, for which ssh may ask the user.
 const LIMIT: Duration = Duration::from_secs(90);

@@ -34,6 +34,13 @@ pub struct OfficialImage {
     pub alpine_lacks: &'static str,
 }
 
+/// The parts of `registry/name:tag@digest` before and after the colon of its tag.
+pub fn repository_and_tag(image: &str) -> (&str, Option<&str>) {
+    let name = image.split_once('@').map_or(image, |(name, _)| name);
+    // A colon before the last slash is a registry's port.
+    name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/')).map_or((name, None), |(name, tag)| (name, Some(tag)))
+}
+
 /// The official image with this repository, which is an image reference without tag and digest.
 pub fn official_image(repository: &str) -> Option<&'static OfficialImage> {
     let mirrors = ["docker.io/", "index.docker.io/", "mirror.gcr.io/", "public.ecr.aws/docker/"];

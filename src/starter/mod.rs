@@ -15,6 +15,7 @@ pub use examples::{EXAMPLES, Example};
 pub use machine::Machine;
 
 use crate::diagnostic::Diagnostic;
+use crate::releases::{DefaultImage, default_images, default_version, first_maintained};
 
 /// The name of a topology if nothing gives another.
 pub const NAME: &str = "my-cluster";
@@ -69,6 +70,27 @@ pub fn for_hosts(name: &str, machines: &[Machine], within: Option<Ipv4Net>) -> R
     };
     let plan = text::Plan { name, machines, names: &host_names(machines), lan: &lan, runs: &runs };
     Ok(ForHosts { text: plan.text(), notes: plan.notes() })
+}
+
+/// A line for each default release in a topology of which hacc was tested only with a series past its support.
+pub fn past_support(topology: &str) -> String {
+    let line = |default: DefaultImage| {
+        let (program, tested) = (default.program, default.tested()?);
+        let (version, ended) = (default_version(program)?, tested.ended?);
+        let is_used = |line: &str| line.contains(program) && line.contains(&format!("=\"{version}\""));
+        let other =
+            match first_maintained(program, version).filter(|_| tested.numbers().eq([version.major, version.minor])) {
+                Some(next) => format!("{next} gets the fixes, and was not tried"),
+                None => format!("{version} was not tried"),
+            };
+        topology.lines().any(is_used).then(|| {
+            format!(
+                "  {program} {}, the newest series that hacc was tested with, had support until {ended}; {other}\n",
+                tested.name
+            )
+        })
+    };
+    default_images().filter_map(line).collect()
 }
 
 /// The valid name that is nearest to a text; `None` if no part of it can be used.

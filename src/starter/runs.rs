@@ -13,7 +13,8 @@ pub(super) struct Runs {
 
 /// Docker where it works, else packages. All packages have to be of one system, so that the brokers have one release.
 pub(super) fn of(machines: &[Machine]) -> Result<Runs, Vec<Diagnostic>> {
-    const INSTALL: &str = "install Docker with Compose v2 there, and add the user to the group `docker`";
+    const INSTALL: &str =
+        "install Docker with current plugins for Compose and buildx there, and add the user to the group `docker`";
     let (mut errors, mut first) = (Vec::new(), None::<(&Machine, Distribution)>);
     for machine in machines {
         let Some(no_docker) = &machine.no_docker else { continue };

@@ -6,13 +6,9 @@ use super::FEWEST;
 use super::lan::Lan;
 use super::machine::Machine;
 use super::runs::Runs;
-use crate::releases::packaged;
+use crate::releases::{default_version, packaged};
 use crate::syntax::layout::laid_out;
 use crate::values::Version;
-
-/// The newest releases that the lab has run, as in `stdlib/init.kdl`.
-const RABBITMQ: Version = Version::new(4, 3, 6);
-const HAPROXY: Version = Version::new(3, 2, 26);
 
 /// The brokers for five or more hosts.
 const MOST_BROKERS: usize = 5;
@@ -147,8 +143,9 @@ expect "lb/amqp" kind="process" loses="nothing"
     }
 
     /// The release of a program, and its property. Packages alone need none.
-    fn release(&self, program: &str, tested: Version) -> (Version, String) {
-        let version = self.runs.packages.and_then(|system| packaged(system, program)).map_or(tested, |of| of.newest);
+    fn release(&self, program: &str) -> (Version, String) {
+        let of_system = self.runs.packages.and_then(|system| Some(packaged(system, program)?.newest));
+        let version = of_system.or_else(|| default_version(program)).unwrap_or(Version::new(0, 0, 0));
         let has_docker = self.machines.iter().any(|of| of.no_docker.is_none());
         (version, if has_docker { format!(r#" version="{version}""#) } else { String::new() })
     }
@@ -162,7 +159,7 @@ expect "lb/amqp" kind="process" loses="nothing"
     }
 
     fn rabbitmq(&self) -> String {
-        let (version, written) = self.release("rabbitmq", RABBITMQ);
+        let (version, written) = self.release("rabbitmq");
         // The kernel keeps some of the memory that was rented.
         let fits = |(mib, _): &&(u64, &str)| mib - mib / 8 <= self.half_memory();
         let memory = LIMITS.iter().find(fits).unwrap_or(&LIMITS[2]).1;
@@ -187,7 +184,7 @@ user "app" password="app-password" configure="^app\\." write="^(app\\.|amq\\.def
     }
 
     fn haproxy(&self) -> String {
-        let (_, written) = self.release("haproxy", HAPROXY);
+        let (_, written) = self.release("haproxy");
         let newer =
             if self.runs.packages.is_none() { "// HAProxy 3.4 is the newer series; 3.2 is maintained.\n" } else { "" };
         let vip = if self.lan.is_routed {

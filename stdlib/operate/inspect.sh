@@ -21,6 +21,8 @@ elif ! docker ps -q >/dev/null; then
     echo 'its daemon does not run, or does not admit this user'
 elif ! docker compose version >/dev/null; then
     echo 'it lacks Compose v2'
+elif said=$(why_no_build); then
+    echo "$said"
 else
     exit 0
 fi

@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154  # hacc sets $folder, $packages and $services
+# shellcheck shell=sh disable=SC2154  # hacc sets $folder, $packages, $services and $builds
 # Prints the facts for the checks before a change, each kind after a line `== NAME`. Changes nothing.
 export LC_ALL=C
 
@@ -23,6 +23,7 @@ if [ "$packages" = true ]; then
 elif said=$(docker ps -a --no-trunc --format '{{.ID}}|{{.Names}}|{{.State}}|{{.Ports}}|{{.Label "com.docker.compose.project"}}' 2>&1); then
     printf '== containers\n%s\n' "$said"
     docker compose version >/dev/null || echo '== no compose'
+    if [ "$builds" = true ] && said=$(why_no_build); then printf '== no build\n%s\n' "$said"; fi
     echo '== project'
     grep '^COMPOSE_PROJECT_NAME=' "$folder/.env" | cut -d= -f2 | tr -d "\"'"
     echo '== networks'

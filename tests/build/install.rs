@@ -101,6 +101,7 @@ impl Machine {
             (">/run/", ">$ROOT/run/"),
             ("$(\"$6\" ", "$(false "),
             ("=/var/", "=$ROOT/var/"),
+            ("sync -f /etc /var/lib", "sync $ROOT"),
             ("/etc/hosts", "$ROOT/etc/hosts"),
             (" /etc/os-release", " $ROOT/etc/os-release"),
             ("PATH=/usr/sbin", "PATH=$ROOT/../bin:/usr/sbin"),

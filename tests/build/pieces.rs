@@ -1,6 +1,7 @@
 //! The files beside a piece.
 
 mod galera;
+mod images;
 mod language;
 mod mongodb;
 mod patroni;

@@ -30,6 +30,15 @@ fn each_example_is_a_starter_with_its_files_that_has_no_findings_and_is_proven()
 }
 
 #[test]
+fn a_starter_names_each_of_its_series_that_is_past_its_support() {
+    let site = Site::of("");
+    let said = site.run(&["init", "new.kdl"]).out;
+    assert!(said.contains("rabbitmq 4.3, the newest series that hacc was tested with, had support until 2026-11-30"));
+    assert_eq!(said.matches("had support").count(), 1, "{said}");
+    assert!(!site.run(&["init", "cache.kdl", "--example", "redis"]).out.contains("had support"));
+}
+
+#[test]
 fn balancers_that_reach_the_instance_of_their_own_host_on_its_bridge_have_the_same_servers() {
     let site = Site::of("");
     for command in [&["init", "new.kdl", "--example", "web"][..], &["build", "new.kdl", "-o", "out"], &["lint", "out"]]

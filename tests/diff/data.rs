@@ -234,6 +234,8 @@ fn a_release_has_to_read_the_data() {
     for (name, parameter, from, to, way) in [
         ("patroni", "base", "postgres:16.10", "postgres:17.11", "hacc restore"),
         ("patroni", "base", "postgres:17.11-bookworm", "localhost:5000/postgres:17.2", ""),
+        ("patroni", "base", "postgres:17.11-bookworm", "postgres:17.12", "sort text differently"),
+        ("patroni", "base", "postgres:17.4", "postgres:17.12-bookworm", ""),
         ("patroni", "base", "timescale/timescaledb:2.17.2-pg17", "pgvector/pgvector:pg16", "downgraded"),
         ("patroni", "etcd", "coreos/etcd:v3.4.30", "coreos/etcd:v3.6.14", "Upgrade to etcd 3.5 first"),
         ("patroni", "etcd", "coreos/etcd:v3.4.30", "coreos/etcd:v3.5.20", ""),

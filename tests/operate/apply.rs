@@ -155,6 +155,24 @@ fn dead_containers_edited_files_and_an_empty_host_are_repaired() {
 }
 
 #[test]
+fn a_removed_member_leaves_no_empty_volume_of_its_image() {
+    let hosts = Hosts::installed();
+    let [empty, used] = ["e", "f"].map(|digit| digit.repeat(64));
+    let docker = format!(
+        r"case $* in
+'container inspect --format {{{{if not .State.Running'*) printf '%s\n' '{empty} id:/empty' '{used} id:/used' 'named id:/empty'; exit ;;
+'cp id:/empty -') exec head -c 1536 /dev/zero ;;
+'cp id:/used -') exec head -c 2048 /dev/zero ;;
+esac
+"
+    );
+    hosts.0.write("more-docker", &docker);
+    hosts.0.edit(DB3, "");
+    hosts.run("apply --yes", 0);
+    assert_eq!(hosts.calls(), format!("stop db3, rm db3, volume rm {empty}"));
+}
+
+#[test]
 fn data_are_destroyed_only_by_name_and_the_question_stays_open() {
     let hosts = Hosts::installed();
     hosts.0.edit(DB3, "");

@@ -13,7 +13,7 @@ const INIT: &str = "init new.kdl --name shop --host a --host b --host c";
 const MOCKS: [(&str, &str); 4] = [
     ("ip", "case $* in *addr*) cat addresses ;; *) cat routes ;; esac"),
     ("uname", "cat name"),
-    ("docker", "[ ! -f no-docker ]"),
+    ("docker", "case $* in *--dry-run*) ! cat build-error 2>/dev/null ;; *) [ ! -f no-docker ] ;; esac"),
     // The system is that of the tests, so its part of the script is replaced.
     (
         "ssh",
@@ -190,6 +190,9 @@ fn unfit_hosts_are_refused_with_the_reason() {
     machines.refuses(INIT, "does not know its system (alpine-3.22)");
     machines.0.write("b/no-root", "");
     machines.refuses(INIT, "no sudo without a password");
+    machines.0.write("a/no-root", "");
+    machines.0.write("a/build-error", "compose build requires buildx 0.17.0 or later\n");
+    machines.refuses(INIT, "requires buildx 0.17.0");
 
     let public = Machines::new(3, &["eth0 203.0.113.N/24"], "default via 203.0.113.254 dev eth0");
     public.refuses(INIT, "`b` has no private address");

@@ -79,6 +79,24 @@ fn the_snap_of_docker_is_refused_until_the_option_is_gone() {
 }
 
 #[test]
+fn a_host_that_has_to_build_needs_a_compose_that_can() {
+    let scripts =
+        [include_str!("../../stdlib/operate/can-build.sh"), include_str!("../../stdlib/operate/preflight.sh")];
+    let old = "compose build requires buildx 0.17.0 or later";
+    for (builds, last_line, expected) in [
+        (true, old, format!("error main: Docker cannot build the images: {old}")),
+        (true, "unable to prepare context", String::new()),
+        (false, old, String::new()),
+    ] {
+        let mocks = format!("docker() {{ :; }}; timeout() {{ echo '{last_line}'; false; }}");
+        let script = format!("folder=/ packages=false builds={builds}; {mocks}\n{}", scripts.concat());
+        let facts = String::from_utf8(Command::new("sh").args(["-c", &script]).output().unwrap().stdout).unwrap();
+        let section = facts.split("== ").find(|section| section.starts_with("no build"));
+        assert_eq!(found(None, ONE_HOST, ALL, &section.map(|of| format!("== {of}")).unwrap_or_default()), expected);
+    }
+}
+
+#[test]
 fn all_conflicts_and_risks_are_named_at_once() {
     let facts = "== no compose\n== containers\nf1|web|running|0.0.0.0:8100-8101->80-81/tcp, :::9->9/tcp|shop\n\
         f2|my-cluster-mq2|exited||\n== networks\nhost\nshop_default 172.30.20.128/25\n\

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use camino::Utf8Path;
 
 use crate::emit::{Service, base_images};
-use crate::releases::{Database, DatabaseSeries, Obstacle};
+use crate::releases::{Database, DatabaseSeries, Obstacle, sort_differently};
 use crate::system::{Engine, Id, Unit};
 use crate::world::plain;
 
@@ -13,6 +13,11 @@ use super::Side;
 use super::data::at;
 use super::rollout::Rollout;
 use super::step::{Action, Container, Precondition, Purpose, Step};
+
+const RESTORE_PIECE: &str = "Run `hacc backup FOLDER --verify`. Apply the topology without the piece, with --abandon, and \
+                             --destroy its volumes. Then apply it with the new image, and run `hacc restore FOLDER`";
+const RESTORE_DUMP: &str =
+    "Dump the data, give the volume another name together with the new image, apply with --abandon, and load the dump";
 
 /// What the new images of databases need.
 #[derive(Default)]
@@ -92,7 +97,19 @@ impl<'a> Rollout<'a, '_> {
                 continue;
             }
             let series = was.database.series(&was.image).zip(is.database.series(&is.image));
-            if series.is_none_or(|(from, to)| from.obstacle(to).is_none() && (from.is_floating() || to.is_floating())) {
+            let is_readable = series.is_none_or(|(from, to)| from.obstacle(to).is_none());
+            if is_readable && was.database == Database::Postgres && sort_differently(&was.image, &is.image) {
+                found.refusals.insert(format!(
+                    "`{name}` cannot change from {} to {} on its data, so there are no steps: another C library can sort \
+                     text differently, and indexes then miss rows. Name the present system in the tag, as in \
+                     17.12-bookworm. Or move the data: {}",
+                    was.image,
+                    is.image,
+                    if is.is_piece { RESTORE_PIECE } else { RESTORE_DUMP }
+                ));
+                continue;
+            }
+            if is_readable && series.is_none_or(|(from, to)| from.is_floating() || to.is_floating()) {
                 doubt(&format!("hacc cannot tell the releases of {} from these tags", is.database.title()));
             }
             let Some((from, to)) = series else { continue };
@@ -114,13 +131,9 @@ impl<'a> Rollout<'a, '_> {
 fn refusal(name: &str, [from, to]: [DatabaseSeries; 2], obstacle: &Obstacle, is_piece: bool) -> String {
     let way = match obstacle {
         Obstacle::Skipped(stop) => format!("Upgrade to {stop} first, and complete that change"),
-        Obstacle::Format if is_piece && from.database == to.database => {
-            "Run `hacc backup FOLDER --verify`. Apply the topology without the piece, with --abandon, and --destroy its \
-             volumes. Then apply it with the new image, and run `hacc restore FOLDER`"
-                .to_owned()
-        }
+        Obstacle::Format if is_piece && from.database == to.database => RESTORE_PIECE.to_owned(),
         _ if is_piece => "Keep the image, or add a second database with the other one, and copy the data".to_owned(),
-        _ => "Dump the data, give the volume another name together with the new image, apply with --abandon, and load the dump".to_owned(),
+        _ => RESTORE_DUMP.to_owned(),
     };
     let change = if matches!(obstacle, Obstacle::Downgrade) {
         "downgraded"

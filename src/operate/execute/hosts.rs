@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use super::usage::Rollout;
 use super::wait::Clock;
 use super::{COMMAND_SECONDS, Executor, run};
+use crate::commands::Platform;
 use crate::digest;
 use crate::operate::live::{Member, State};
 use crate::operate::planner::{
@@ -125,6 +126,23 @@ impl Executor<'_> {
         })
     }
 
+    /// Extends a script that removes the containers of services, so that it also deletes their empty unnamed volumes.
+    fn without_empty_volumes(&self, host: &str, services: &[String], script: String) -> String {
+        let container = |service: &String| {
+            let place = Place::new(host, service);
+            let Platform::Docker { old, .. } = self.observer.members.get(&place)?.platform(&place) else { return None };
+            Some(quoted(&format!("{old}-{service}")))
+        };
+        let containers = services.iter().filter_map(container).collect::<Vec<_>>().join(" ");
+        if containers.is_empty() {
+            return script;
+        }
+        format!(
+            "{}empty=$(empty_volumes {containers})\n{script}[ -z \"$empty\" ] || docker volume rm $empty >/dev/null 2>&1 || :\n",
+            include_str!("../../../stdlib/operate/empty-volumes.sh")
+        )
+    }
+
     /// Gives the services of a command their files, and runs it.
     fn command(&self, Job { task, once, .. }: &Job<'_>, command: &Command) -> Result<(), Stop> {
         self.require_uninterrupted()?;
@@ -146,7 +164,7 @@ impl Executor<'_> {
             .or_else
             .as_ref()
             .map_or_else(|| command.script.clone(), |other| format!("{{ {}\n}} || {{ {other}; }}", command.script));
-        script += &run(&id, &line);
+        script += &self.without_empty_volumes(&task.host, &command.removes, run(&id, &line));
 
         let (is_verbose, start) = (self.console.is_verbose(), Instant::now());
         if is_verbose {

@@ -129,6 +129,10 @@ impl<'a> HostCheck<'a> {
             let help = "install the plugin of Compose v2 or later; `docker-compose` 1.x is not enough";
             self.error("host-without-compose", place, "Docker has no command `docker compose`", help);
         }
+        if let [why, ..] = facts.lines("no build") {
+            let help = "upgrade Docker's plugin buildx there, or let the hosts pull built images from a `registry`";
+            self.error("host-cannot-build", place, &format!("Docker cannot build the images: {why}"), help);
+        }
         let compose = self.new.tree.get(format!("{}/docker-compose.yml", self.name).as_str().into());
         // Its AppArmor profile forbids the change of profile that a start needs (Launchpad 1908448).
         if facts.has("snap") && compose.is_some_and(|file| file.text().contains("no-new-privileges")) {

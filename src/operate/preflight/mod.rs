@@ -18,7 +18,8 @@ use crate::system::{Host, Id, System, Unit};
 use facts::Facts;
 use host::HostCheck;
 
-const FACTS: &str = include_str!("../../../stdlib/operate/preflight.sh");
+const FACTS: &str =
+    concat!(include_str!("../../../stdlib/operate/can-build.sh"), include_str!("../../../stdlib/operate/preflight.sh"));
 const DOWNLOAD: &str = include_str!("../../../stdlib/operate/download.sh");
 
 /// How long a host has to print its facts.
@@ -40,7 +41,10 @@ pub fn check(fleet: &Fleet, old: Option<&Side>, new: &Side, starting: &BTreeSet<
         let systems = old.into_iter().chain([new]).map(|side| &side.checked.system);
         let services = systems.flat_map(|of| units_on(of, &machine.name).map(move |unit| systemd_unit(of, unit)));
         let services = services.collect::<Vec<_>>();
-        let script = format!("packages={} services={}\n{FACTS}", machine.packages, quoted(&services.join(" ")));
+        let builds = new.checked.system.registry.is_none()
+            && services_on(new, &machine.name).any(|of| of.has_built_image() && starting.contains(&*of.name));
+        let (packages, names) = (machine.packages, quoted(&services.join(" ")));
+        let script = format!("packages={packages} services={names} builds={builds}\n{FACTS}");
         // A host without nodes needs nothing.
         (!services.is_empty()).then(|| (now(), machine.run(&script, LIMIT), now()))
     });

@@ -8,6 +8,7 @@ use minijinja::{Environment, Error, ErrorKind, UndefinedBehavior, Value};
 
 use super::scope::{Scope, is_unset, items};
 use crate::diagnostic::Diagnostic;
+use crate::releases::{official_image, repository_and_tag};
 use crate::schema::{Type, value::amount};
 use crate::source::Span;
 use crate::values::anchored;
@@ -24,6 +25,7 @@ static ENVIRONMENT: LazyLock<Environment<'static>> = LazyLock::new(|| {
         items(of).into_iter().flatten().flat_map(|item| listed(&item)).collect()
     });
     environment.add_filter("json", |of: &Value| serde_json::to_string(of).map_err(|why| invalid(&why)));
+    environment.add_filter("official", official);
     environment.add_filter("string", text);
     environment.add_test("none", is_unset);
     environment.add_test("matching", matching);
@@ -43,6 +45,12 @@ fn matching(value: &Value, pattern: &str) -> Result<bool, Error> {
         all.insert(pattern.to_owned(), anchored(pattern, r"\z").map_err(|why| invalid(&why))?);
     }
     all[pattern].is_match(text(value).as_str()).map_err(|why| invalid(&why))
+}
+
+/// `NAME:TAG` of an official image, however its registry is written.
+fn official(image: &Value) -> Option<String> {
+    let (repository, tag) = repository_and_tag(image.as_str()?);
+    Some(format!("{}:{}", official_image(repository)?.name, tag.unwrap_or("latest")))
 }
 
 fn invalid(why: &dyn std::fmt::Display) -> Error {

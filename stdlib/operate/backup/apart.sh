@@ -4,13 +4,16 @@
 
 # in_container MEMBER NAME COMMAND…
 in_container() {
-    like=$(docker inspect --format '--memory={{.HostConfig.Memory}} --shm-size={{.HostConfig.ShmSize}} {{.Image}}' "$1") || return
+    like=$(docker inspect --format '--memory={{.HostConfig.Memory}} --shm-size={{.HostConfig.ShmSize}}' "$1") || return
+    image=$(docker inspect --format '{{.Image}}' "$1") || return
+    # The containerd store forgets an image whose name a new build has got, also while a container runs it.
+    docker image inspect "$image" >/dev/null 2>&1 || image=$(docker inspect --format '{{.Config.Image}}' "$1") || return
     name=$2
     shift 2
     # An image that Compose has built has the labels of its project.
-    # shellcheck disable=SC2086  # options and the ID of the image
+    # shellcheck disable=SC2086  # options
     docker run --rm -i --name "$name" --network none --hostname localhost --user 0 --no-healthcheck --log-driver none \
-        --label com.docker.compose.project= --oom-score-adj 1000 --cpu-shares 512 --entrypoint env $like "$@"
+        --label com.docker.compose.project= --oom-score-adj 1000 --cpu-shares 512 --entrypoint env $like "$image" "$@"
 }
 
 # in_namespaces PROGRAM COMMAND…: for hosts with packages. The user of the program has its name.

@@ -10,6 +10,7 @@ from typing import Any
 import yaml
 
 import archiving
+import collation
 import declared
 from common import MEMBER_TLS, TLS_COPIES, TLS_FILES
 
@@ -112,6 +113,7 @@ def write(secrets: dict[str, str], etcd_user: str, initial: Any = None) -> bool:
 
     config = template()
     config["bootstrap"]["dcs"] = initial or current().get("bootstrap", config["bootstrap"])["dcs"]
+    config["bootstrap"]["initdb"].append({"locale": collation.LOCALE})
     config["etcd3"] = login(etcd_user, "DCS_PASSWORD")
     config["restapi"] = {"authentication": login("patroni", "API_PASSWORD")}
     config["postgresql"]["bin_dir"] = str(programs())

@@ -1,4 +1,4 @@
-"""The settings that Patroni keeps in etcd. It ignores the key `hacc` there, which records what was sent, and the servers."""
+"""The settings that Patroni keeps in etcd. It ignores the key `hacc` there, which records what was sent, the servers and the C library."""
 import json
 import re
 import shutil
