@@ -102,6 +102,7 @@ impl Machine {
             ("$(\"$6\" ", "$(false "),
             ("=/var/", "=$ROOT/var/"),
             ("sync -f /etc /var/lib", "sync $ROOT"),
+            ("sync /var/", "sync $ROOT/var/"),
             ("/etc/hosts", "$ROOT/etc/hosts"),
             (" /etc/os-release", " $ROOT/etc/os-release"),
             ("PATH=/usr/sbin", "PATH=$ROOT/../bin:/usr/sbin"),

@@ -3,11 +3,11 @@ ARG BASE
 FROM $BASE AS packages
 RUN apt-get update && apt-get install -y --no-install-recommends busybox ca-certificates curl dumb-init gosu jq
 COPY opt/consul /usr/bin/
-# Debian has no su-exec; gosu does the same.
+# Debian has no su-exec; gosu does the same. Its BusyBox lacks the flock of Alpine's.
 RUN set -eu; cd /usr/bin; \
     mkdir -p /image/bin /image/usr/bin /image/sbin /image/etc/ssl/certs /image/run /image/root /image/var/tmp /image/tmp; \
     chmod 1777 /image/tmp /image/var/tmp; \
-    cp busybox consul /image/bin/; cp curl dumb-init jq /image/usr/bin/; cp /usr/sbin/gosu /image/sbin/su-exec; \
+    cp busybox consul /image/bin/; cp curl dumb-init flock jq /image/usr/bin/; cp /usr/sbin/gosu /image/sbin/su-exec; \
     ldd /image/bin/* /image/usr/bin/* /image/sbin/* | grep -o '/lib[^ ]*\.so[^ ]*' | sort -u | xargs cp -L --parents -t /image; \
     for applet in $(busybox --list); do [ -e "/image/bin/$applet" ] || ln -s busybox "/image/bin/$applet"; done; \
     ln -s /bin/env /image/usr/bin/env; \
