@@ -149,7 +149,7 @@ impl BuildInputs {
             },
             model: hex(&model),
             secrets: self.values.fingerprint(),
-            values: self.values.key().map(|key| self.values.prints(key)).unwrap_or_default(),
+            values: self.values.key().map_or_default(|key| self.values.prints(key)),
             said: checked.said.clone(),
             lock: self.lock.text(),
         }

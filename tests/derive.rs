@@ -44,7 +44,7 @@ fn way(brokers: &str, rest: &str) -> String {
         Way::Routed { ip, port } => format!("routed {ip}:{port}"),
         Way::Published { ip, port, .. } => format!("published {ip}:{port}"),
         Way::Near { port } => format!("near :{port}"),
-        Way::None { ip, port } => format!("none {}:{port}", ip.map(|ip| ip.to_string()).unwrap_or_default()),
+        Way::None { ip, port } => format!("none {}:{port}", ip.map_or_default(|ip| ip.to_string())),
     }
 }
 

@@ -190,7 +190,7 @@ fn with_property(example: &str, name: &str, value: Option<&str>) -> String {
     let (start, end) =
         node.prop(name).map_or((node.name_span().end, node.name_span().end), |old| (old.span().start, old.span().end));
     let [start, end] = [start, end].map(|at| (at - sources.get(id).base()) as usize);
-    let new = value.map(|value| format!(" {name}={value}")).unwrap_or_default();
+    let new = value.map_or_default(|value| format!(" {name}={value}"));
     [&example[..start], &new, &example[end..]].concat()
 }
 

@@ -129,10 +129,9 @@ pub(super) fn read(world: &dyn World, request: &Request<'_>, bytes: &[u8]) -> Re
     let reply: Reply = serde_json::from_slice(bytes)
         .map_err(|_| "Ansible ended without a result: check that `ansible-playbook --syntax-check` works here")?;
     let here = Here(world.real(Utf8Path::new(".")).unwrap_or_default());
-    let playbook = request.playbooks.first().map(|path| here.path(path.as_str())).unwrap_or_default();
+    let playbook = request.playbooks.first().map_or_default(|path| here.path(path.as_str()));
     let file_of = |place: Option<&Place>| here.line(place).map_or_else(|| playbook.clone(), |(path, _)| path);
-    let prefix =
-        |place: Option<&Place>| here.line(place).map(|(path, line)| format!("{path}:{line}: ")).unwrap_or_default();
+    let prefix = |place: Option<&Place>| here.line(place).map_or_default(|(path, line)| format!("{path}:{line}: "));
     let (mut all, mut warnings) = (Rendered::default(), Vec::new());
     if let Some(Failure { message, place, .. }) = &reply.fatal {
         all.errors.push((format!("Ansible cannot load the playbook: {message}"), here.line(place.as_ref())));

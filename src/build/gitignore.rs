@@ -109,6 +109,6 @@ fn is_in_git(folder: &Utf8Path) -> bool {
 /// What `git ls-files` prints in a folder; nothing without git.
 fn listed(folder: &Utf8Path, options: &[&str], world: &dyn World) -> BTreeSet<String> {
     let output = world.git(folder).and_then(|mut git| git.args(["ls-files", "-z"]).args(options).output());
-    let bytes = output.map(|output| output.stdout).unwrap_or_default();
+    let bytes = output.map_or_default(|output| output.stdout);
     String::from_utf8_lossy(&bytes).split_terminator('\0').map(str::to_owned).collect()
 }

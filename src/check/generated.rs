@@ -156,7 +156,7 @@ impl Mover<'_> {
         let told = alike.into_iter().map(|(_, names, values)| part("for", &list(names, ", ")) + &part("with", &values));
         let told = list(told, ";");
         if !told.is_empty() {
-            let effect = text.note.take().map(|note| format!("{}. ", note.trim_end_matches('.'))).unwrap_or_default();
+            let effect = text.note.take().map_or_default(|note| format!("{}. ", note.trim_end_matches('.')));
             text.note = Some(format!("{effect}Generated{told}").into());
         }
         // The report sees only the template, which does not show what is secret in its result.
@@ -170,8 +170,8 @@ impl Mover<'_> {
         let is_secret = self.cover.hides_any(at.start, at.end);
         let told = |Binding { name, value, at }: &Binding| {
             let value = value.as_ref().filter(|value| !is_secret && line.contains(value.as_str()));
-            let value = value.map(|value| format!(" = `{value}`")).unwrap_or_default();
-            let place = at.as_ref().map(|(path, line)| format!(" ({path}:{line})")).unwrap_or_default();
+            let value = value.map_or_default(|value| format!(" = `{value}`"));
+            let place = at.as_ref().map_or_default(|(path, line)| format!(" ({path}:{line})"));
             (!value.is_empty() || !place.is_empty()).then(|| format!("`{name}`{value}{place}"))
         };
         Some(source.origin(span.start)?.variables.iter().take(LISTED).filter_map(told).collect())

@@ -138,7 +138,7 @@ pub(super) fn hint(world: &dyn World, folder: &Folder, command: &str) {
         let is_plain = |text: &String| text.chars().all(|c| c.is_alphanumeric() || "/._-".contains(c));
         path.map(ToString::to_string).filter(is_plain).unwrap_or_else(|| "FILE".to_owned())
     };
-    let cd = home.map(|home| format!("cd {} && ", word(Some(home)))).unwrap_or_default();
+    let cd = home.map_or_default(|home| format!("cd {} && ", word(Some(home))));
     let inventory = word(inventory.and_then(|path| path.strip_prefix(top).ok()));
     let inventory = if has_inventory { String::new() } else { format!(" --inventory {inventory}") };
     output::say(&format!(

@@ -24,7 +24,7 @@ const SHOWN: usize = 10;
 pub(super) fn print(arguments: &Arguments, built: &Built, output: &Output) {
     output::warn(&built.warnings);
     let checked = built.checked.as_deref();
-    let mut items = checked.map(|of| output::items(&of.findings)).unwrap_or_default();
+    let mut items = checked.map_or_default(|of| output::items(&of.findings));
     items.extend(built.errors.iter().map(Item::from));
     let allowed = checked.map_or(0, |of| of.findings.allowed.len());
     if arguments.format == Format::Json {
@@ -210,7 +210,7 @@ fn json(arguments: &Arguments, built: &Built, items: Vec<Item<'_>>, allowed: usi
         },
         dry_run: arguments.writes_nothing(),
         diagnostics: report::Json::new(sources, &items, Summary::of(&items, allowed)),
-        files: outcome.map(files_of).unwrap_or_default(),
+        files: outcome.map_or_default(files_of),
         foreign: outcome.map_or(&[], |outcome| &outcome.foreign),
         ansible: written.and_then(|of| of.playbook.as_ref()).map(files_of),
     };

@@ -57,8 +57,7 @@ fn lint(arguments: &Arguments, world: &dyn World, output: &Output) -> Result<Exi
     let wanted = |finding: &Finding| selection.judge(finding) == Shown::Yes;
     let unwritten = fixer.fix_files(&adopted, &map, &wanted).err().unwrap_or_default();
     let mut own = (!adopted.is_empty()).then(|| lint_mapped(fixer.world(), &adopted, &map, &mut sources));
-    let (found, stray) =
-        own.as_ref().map(|(read, _)| topologies::in_folder(world, &read.folder, &adopted)).unwrap_or_default();
+    let (found, stray) = own.as_ref().map_or_default(|(read, _)| topologies::in_folder(world, &read.folder, &adopted));
     if let Some((read, result)) = &mut own {
         result.unchecked.extend(stray);
         result.errors.extend(unwritten);
@@ -198,8 +197,7 @@ fn together<'j>(judged: &'j [(&str, LintResult)], selection: &Selection) -> Toge
 fn explain_inputs(arguments: &Arguments, world: &dyn World, adopted: &[Utf8PathBuf]) -> Exit {
     let mut sources = SourceMap::new();
     let read = (!adopted.is_empty()).then(|| lint_mapped(world, adopted, &arguments.mappings(), &mut sources).0);
-    let (found, stray) =
-        read.as_ref().map(|read| topologies::in_folder(world, &read.folder, adopted)).unwrap_or_default();
+    let (found, stray) = read.as_ref().map_or_default(|read| topologies::in_folder(world, &read.folder, adopted));
     let has_topologies = !found.is_empty();
     for Meant { path, is_piece } in meant(arguments, adopted, found, world) {
         let kind = if is_piece { "piece" } else { "topology" };

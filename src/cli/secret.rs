@@ -126,7 +126,7 @@ impl<'a> Site<'a> {
         let (secrets, base) = (std::slice::from_ref(secret), self.path.parent().unwrap_or(Utf8Path::new("")));
         let wanted = Wanted { secrets, salts: &[], base, need: Need::All, new_secrets: true };
         let values = secrets::resolve(&wanted, stored, lock, self.world)?;
-        Ok(values.get(&secret.name.value).map(|value| value.text.clone()).unwrap_or_default())
+        Ok(values.get(&secret.name.value).map_or_default(|value| value.text.clone()))
     }
 
     fn list(&self) -> Outcome<String> {

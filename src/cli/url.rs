@@ -155,7 +155,7 @@ fn selected<'a>(
         }
         match all.len() {
             0 => {
-                let side = arguments.side.as_ref().map(|side| format!(" on the {side} side")).unwrap_or_default();
+                let side = arguments.side.as_ref().map_or_default(|side| format!(" on the {side} side"));
                 return refuse(format!("no entry{side} is called `{}`", name.escape_debug()), help);
             }
             1 => {}

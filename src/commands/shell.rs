@@ -123,7 +123,7 @@ impl Platform<'_> {
             Self::Docker { new, .. } => {
                 format!(r"docker logs --tail 20 {new}-{service} 2>&1 | sed 's/\x1b\[[0-9;]*m//g'")
             }
-            Self::Packages { units } => match units.get(service).map(Vec::as_slice).unwrap_or_default() {
+            Self::Packages { units } => match units.get(service).map_or_default(Vec::as_slice) {
                 // Debian's unit sends nothing of RabbitMQ to the journal.
                 ["rabbitmq-server"] => "tail -q -n 10 /var/log/rabbitmq/*.log".to_owned(),
                 units => format!("journalctl --no-pager -q -n 20 -u {}", units.join(" -u ")),

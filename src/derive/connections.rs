@@ -224,7 +224,7 @@ impl Connection<'_> {
 
     /// The path and the query; `several`: there is more than one address.
     fn rest(&self, several: bool) -> String {
-        let database = self.database.map(|name| format!("/{}", encoded(name))).unwrap_or_default();
+        let database = self.database.map_or_default(|name| format!("/{}", encoded(name)));
         let when = |applies: bool, option: &str| applies.then(|| option.to_owned());
         let (path, options) = match self.protocol.unwrap_or_default() {
             "amqp" | "rabbitmq-stream" => (database, Vec::new()),

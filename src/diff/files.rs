@@ -92,7 +92,7 @@ pub fn by_hand(old: &Side, new: &Side, changes: &[FileChange]) -> Vec<HandChange
             let path = by_hand.path.as_str();
             let written = side.tree.get(path.into());
             let texts = || {
-                let (ours, known) = (written.map(Artifact::text).unwrap_or_default(), &side.secrets.known);
+                let (ours, known) = (written.map_or_default(Artifact::text), &side.secrets.known);
                 let now = edited(&String::from_utf8_lossy(&by_hand.text), &ours, by_hand.secret, known);
                 [known.hide(&ours).into(), now.into()]
             };

@@ -95,7 +95,7 @@ pub fn images(input: &Input<'_>) -> Result<Vec<Image>, Vec<Diagnostic>> {
 pub(crate) fn base_images(file: &Artifact) -> Vec<String> {
     let mut sources = SourceMap::new();
     let id = sources.add_as(Kind::Adopted, "Dockerfile", &*file.text());
-    let stages = id.map(|id| dockerfile::read(sources.get(id)).0.stages).unwrap_or_default();
+    let stages = id.map_or_default(|id| dockerfile::read(sources.get(id)).0.stages);
     stages.iter().filter(|stage| stage.base.is_none()).map(|stage| stage.image.text.clone()).collect()
 }
 

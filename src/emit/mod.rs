@@ -403,7 +403,7 @@ impl<'a> Emitter<'a> {
 
     /// The servers to which `listen` forwards.
     fn servers(&self, listen: Id<ListenClaim>) -> Vec<Server> {
-        self.forward_from.get(&listen).map(|forward| self.servers_of(*forward)).unwrap_or_default()
+        self.forward_from.get(&listen).map_or_default(|forward| self.servers_of(*forward))
     }
 
     /// The servers that `forward` leads to.

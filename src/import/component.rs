@@ -197,7 +197,7 @@ fn is_automatic(claim: &PublishClaim) -> bool {
 /// The address of a published port. Docker's default is every address, and hacc's is none but the host's own.
 fn bind(claim: &PublishClaim) -> String {
     let stated = claim.bind.known().filter(|_| !matches!(claim.bind.origin, Origin::Chosen(_)));
-    stated.map(ToString::to_string).unwrap_or_default()
+    stated.map_or_default(ToString::to_string)
 }
 
 fn publish(name: Option<&str>, claim: &PublishClaim) -> Node {

@@ -96,8 +96,7 @@ impl Existing {
             let cause = component.units.iter().find_map(|unit| rest.members.get(&unit.index()));
             if let Some(cause) = cause.filter(|_| own().all(|member| member.service.is_some())) {
                 foreign.extend(own().map(|member| member.name.value.as_str()));
-                let place =
-                    sources.place_of(*cause).map(|place| format!("{}:{}", place.path, place.line)).unwrap_or_default();
+                let place = sources.place_of(*cause).map_or_default(|place| format!("{}:{}", place.path, place.line));
                 let (name, word) = (&component.name.value, component.program.word());
                 remarks.push(format!("`{name}` keeps its own image and files, because a `{word}` would lose {place}: check them with `hacc lint FOLDER`"));
                 if !component.program.is_proxy() {

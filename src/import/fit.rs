@@ -165,7 +165,7 @@ fn replaceable(nodes: &[Node<'_>], sources: &SourceMap, error: &Diagnostic) -> O
     let [used, declared] = error.labels.as_slice() else { return None };
     let is_secret = error.code == "cannot-be-written" && innermost(nodes, declared.span)?.name() == "secret";
     let is_own = matches!(innermost(nodes, used.span)?.name(), "vip" | "member" | "stats" | "rabbitmq" | "node");
-    Some(sources.text_of(used.span)?.rsplit('=').next()?.trim_matches('"').to_owned()).filter(|_| is_secret && is_own)
+    (is_secret && is_own).then_some(sources.text_of(used.span)?.rsplit('=').next()?.trim_matches('"').to_owned())
 }
 
 /// What a text describes.

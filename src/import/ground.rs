@@ -260,7 +260,7 @@ fn guessed(system: &System, id: Id<Segment>) -> Option<Ipv4Net> {
 /// A secret whose value is in the secret store.
 fn kept(name: &str, value: &str) -> Node {
     // A gossip key is bytes in base64.
-    let key = Some(value).filter(|_| name.starts_with("gossip")).and_then(|key| STANDARD.decode(key).ok());
+    let key = name.starts_with("gossip").then_some(value).and_then(|key| STANDARD.decode(key).ok());
     let length = i64::try_from(key.as_ref().map_or_else(|| value.chars().count(), Vec::len)).unwrap_or(PASSWORD);
     let mut node = Node::named("secret", name);
     node.set("generate", number(&length.max(1)));

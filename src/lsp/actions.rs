@@ -103,7 +103,7 @@ pub(super) fn all_safe(files: &Files, client: &Client, analysis: &Analysis) -> W
             let folder = path.parent().unwrap_or(Utf8Path::new(""));
             let may_edit = |file: &Utf8Path| file == path || file.starts_with(folder);
             let limits = Limits { behaviour: false, wanted: &wanted, may_edit: &may_edit };
-            fix_all(world, path, &analysis.lock, limits).map(|fixed| fixed.files).unwrap_or_default()
+            fix_all(world, path, &analysis.lock, limits).map_or_default(|fixed| fixed.files)
         }
         Target::Piece(_) => Vec::new(),
         Target::Folder(folder) => {

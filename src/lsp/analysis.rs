@@ -88,7 +88,7 @@ impl Analysis {
 
     /// Errors and findings.
     pub(super) fn judged(&self) -> &LintResult {
-        self.judged.get_or_init(|| self.understood.as_ref().map(|found| found.lint(&self.sources)).unwrap_or_default())
+        self.judged.get_or_init(|| self.understood.as_ref().map_or_default(|found| found.lint(&self.sources)))
     }
 
     /// Whether the rules have run.

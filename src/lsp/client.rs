@@ -42,8 +42,7 @@ impl Client {
         let path = |uri: &Value| Some(path_of(&Uri(uri.as_str()?.trim_end_matches('/').to_owned())));
         let mut folders: Vec<Utf8PathBuf> = at("/workspaceFolders")
             .and_then(Value::as_array)
-            .map(|folders| folders.iter().filter_map(|folder| path(folder.get("uri")?)).collect())
-            .unwrap_or_default();
+            .map_or_default(|folders| folders.iter().filter_map(|folder| path(folder.get("uri")?)).collect());
         if folders.is_empty() {
             folders.extend(at("/rootUri").and_then(path));
         }

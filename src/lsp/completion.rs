@@ -49,7 +49,7 @@ pub(super) fn completion(
     match here {
         Here::Name(parent) => proposals.nodes(schema, parent),
         Here::Entry(shape, slot) => {
-            let mut items = slot.map(|slot| proposals.values(shape, slot)).unwrap_or_default();
+            let mut items = slot.map_or_default(|slot| proposals.values(shape, slot));
             if !quoted {
                 items.extend(proposals.properties(shape));
             }

@@ -34,7 +34,7 @@ pub(super) fn hover(files: &Files, analysis: &Analysis, path: &Utf8Path, positio
                 &cursor,
                 &source.text()[cursor.word.clone()],
             ));
-            range = Some(files.range(source, word)).filter(|_| !pages.is_empty());
+            range = (!pages.is_empty()).then_some(files.range(source, word));
         }
     }
     // Each finding is shown at its first place in a file.

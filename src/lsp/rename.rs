@@ -119,7 +119,7 @@ fn check(new: &str) -> Result<(), String> {
     let (document, _) = syntax::read(sources.get(id));
     let value = document.nodes().next().and_then(|node| node.arg(0)).ok_or("this is no name")?;
     value::name(value).map(|_| ()).map_err(|problem| {
-        let note = problem.note.map(|note| format!("; {note}")).unwrap_or_default();
+        let note = problem.note.map_or_default(|note| format!("; {note}"));
         format!("a name {}: {}{note}", problem.says, problem.label)
     })
 }

@@ -100,11 +100,7 @@ impl Cluster<'_> {
         }
         self.incomplete_restores().for_each(|message| add(DriftKind::Restore, None, message));
         if let Some(run) = self.journal.runs.last() {
-            let next = run
-                .tasks
-                .get(run.done)
-                .map(|task| format!("; next on {}: {}", task.host, task.what))
-                .unwrap_or_default();
+            let next = run.tasks.get(run.done).map_or_default(|task| format!("; next on {}: {}", task.host, task.what));
             let count = if run.tasks.is_empty() {
                 String::new()
             } else {

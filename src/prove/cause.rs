@@ -194,7 +194,7 @@ pub(super) fn said(
         Reason::Stays(group, holder) => stays(search, group, holder, set, refused),
         Reason::Blind(_, holder) => blind(search.system(), &search.system().vrrps[holder], refused),
         Reason::Route(Stop::Minority(cluster)) => minority(search, cluster, set, refused),
-        Reason::Queue => search.queue(set).map(super::queues::explain).unwrap_or_default(),
+        Reason::Queue => search.queue(set).map_or_default(super::queues::explain),
         Reason::Route(Stop::NoServer(forward)) => routes::no_server(search, forward),
         Reason::Route(Stop::NotAvoided(forward, at, symptom)) => routes::not_avoided(search, forward, at, symptom),
         Reason::Route(Stop::Down) => {

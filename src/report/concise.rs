@@ -16,7 +16,7 @@ fn write(report: &Report<'_>, style: Style) -> String {
     for item in worst_first(&report.items, usize::MAX) {
         let diagnostic = item.diagnostic;
         let place = diagnostic.labels.first().and_then(|label| super::editable_place(report.sources, label.span));
-        let place = place.map(|at| format!("{}:{}:{}: ", at.path, at.line, at.column)).unwrap_or_default();
+        let place = place.map_or_default(|at| format!("{}:{}:{}: ", at.path, at.line, at.column));
         let possible = if item.confidence == Confidence::Possible { " (possible)" } else { "" };
         let line =
             format!("{place}{}[{}]{possible} {}", item.level.word(), diagnostic.code, cover.text(&diagnostic.message));

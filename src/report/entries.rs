@@ -177,7 +177,7 @@ impl Shown<'_> {
         let mut text = format!("{} ({})\n  targets: TCP {}\n", self.name, self.side, listed(&self.targets));
         let Check { protocol, port, .. } = check;
         if let Some(path) = check.path {
-            let host = check.host.map(|name| format!(", Host: {name}")).unwrap_or_default();
+            let host = check.host.map_or_default(|name| format!(", Host: {name}"));
             let _ = writeln!(
                 text,
                 "  check: {} GET {path} on port {port}{host}; healthy with 2xx or 3xx",

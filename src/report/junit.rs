@@ -68,7 +68,7 @@ fn failure(report: &Report<'_>, cover: &Cover, first: &Item<'_>, items: &[&Item<
         }
         let main = item.diagnostic.labels.first();
         let place = main.and_then(|label| super::editable_place(report.sources, label.span));
-        let place = place.map(|at| format!("{}:{}:{}: ", at.path, at.line, at.column)).unwrap_or_default();
+        let place = place.map_or_default(|at| format!("{}:{}:{}: ", at.path, at.line, at.column));
         escape(&place, out);
         for (n, line) in plain::lines(report.sources, cover, item).split('\n').enumerate() {
             if n > 0 {

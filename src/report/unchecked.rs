@@ -93,6 +93,6 @@ impl Report<'_> {
                 "{path}: not checked completely: parts with errors, and parts that refer to them, were left out"
             );
         }
-        out + &unchecked_line(self.unchecked).map(|line| line + "\n").unwrap_or_default()
+        out + &unchecked_line(self.unchecked).map_or_default(|line| line + "\n")
     }
 }

@@ -22,7 +22,7 @@ impl<'a> Hosts<'a> {
 
     /// The hosts with packages on which a component runs. `None`: there is none.
     pub(crate) fn packaged(&self, component: Node<'_>) -> Option<Vec<&'a str>> {
-        let only = Some(*self.0.keys().next()?).filter(|_| self.0.len() == 1);
+        let only = (self.0.len() == 1).then_some(*self.0.keys().next()?);
         // A host that is not declared is not the same as none.
         let on = |node: Node<'_>, usual: Option<&'a str>| match node.prop("on").map(Prop::value) {
             Some(host) => host.as_str().and_then(|host| self.0.get_key_value(host)).map(|(host, _)| *host),

@@ -282,7 +282,7 @@ impl Source {
         let number = |bytes: &[u8]| bytes.iter().filter(|byte| counted(**byte)).count();
         let marks = marks.get_or_init(|| {
             let mut count = 0;
-            let counts = self.text.as_bytes().chunks_exact(MARK).map(|chunk| {
+            let counts = self.text.as_bytes().as_chunks::<MARK>().0.iter().map(|chunk| {
                 count += u32::try_from(number(chunk)).unwrap_or(0);
                 count
             });

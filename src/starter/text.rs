@@ -85,8 +85,7 @@ expect "lb/amqp" kind="process" loses="nothing"
     pub(super) fn notes(&self) -> Vec<String> {
         let mut notes = Vec::new();
         for ((machine, name), address) in self.machines.iter().zip(self.names).zip(&self.lan.addresses) {
-            let public =
-                machine.public().filter(|ip| ip != address).map(|ip| format!(", public {ip}")).unwrap_or_default();
+            let public = machine.public().filter(|ip| ip != address).map_or_default(|ip| format!(", public {ip}"));
             let runs = match machine.no_docker.as_ref().zip(self.runs.packages) {
                 Some((why, system)) => format!("the packages of {system} (Docker: {why})"),
                 None => "Docker".to_owned(),

@@ -68,7 +68,7 @@ fn updated(text: &[u8], folder: &Utf8Path, paths: &[String]) -> Option<Vec<u8>> 
     let block = [BEGIN].into_iter().chain(TEMPORARY).chain(lines.iter().map(String::as_str)).chain([END]);
     // Patterns that the user wrote into the block move behind it.
     for line in block.filter(|_| !lines.is_empty()).chain(added) {
-        out.extend(line.bytes().chain([b'\n']));
+        out.extend(line.bytes().chain(*b"\n"));
     }
     out.extend(&text[place.end..]);
     Some(out)

@@ -180,8 +180,7 @@ impl OutputDir {
         let same = self.past.manifest.as_ref().is_some_and(|written| written.manifest == manifest);
         let changed = decisions.acts() || !self.past.leftovers.is_empty() || !(same || options.run != Run::Real);
         let outcome = || {
-            let foreign =
-                there.map(|root| untracked::list(root, &decisions.ours(), &self.past.names)).unwrap_or_default();
+            let foreign = there.map_or_default(|root| untracked::list(root, &decisions.ours(), &self.past.names));
             Outcome { files: decisions.files(), foreign, changed, manifest: !same }
         };
         if options.run != Run::Real || !changed {

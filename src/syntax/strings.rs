@@ -104,9 +104,8 @@ impl Lexer<'_> {
 
     fn unicode_escape(&mut self, at: usize) -> usize {
         let digits = at + 3;
-        let fault;
         let mut end = at + 2;
-        if self.bytes.get(at + 2) == Some(&b'{') {
+        let fault = if self.bytes.get(at + 2) == Some(&b'{') {
             end = digits;
             while self.bytes.get(end).is_some_and(u8::is_ascii_hexdigit) {
                 end += 1;
@@ -117,7 +116,7 @@ impl Lexer<'_> {
                 end += 1;
             }
             let value = u32::from_str_radix(code, 16);
-            fault = match (code.len(), value) {
+            match (code.len(), value) {
                 _ if !closed => "`}` is missing",
                 (1..=6, Ok(value)) => match char::from_u32(value) {
                     Some(c) => {
@@ -129,10 +128,10 @@ impl Lexer<'_> {
                 },
                 (0, _) => "the number of the code point is missing",
                 _ => "it has at most six digits",
-            };
+            }
         } else {
-            fault = "`{` is missing";
-        }
+            "`{` is missing"
+        };
         self.problems.push(
             error(format!("`{}` is not a code point", clip(self.piece(at, end))))
                 .label(self.problems.span(at, end), fault)

@@ -76,7 +76,7 @@ fn shape(value: &Value) -> String {
             let fields: Vec<String> = map.iter().map(|(key, value)| format!("{key}: {}", shape(value))).collect();
             format!("{{{}}}", fields.join(", "))
         }
-        Value::Array(list) => format!("[{}]", list.first().map(shape).unwrap_or_default()),
+        Value::Array(list) => format!("[{}]", list.first().map_or_default(shape)),
         Value::String(_) => "text".to_owned(),
         Value::Number(_) => "number".to_owned(),
         Value::Bool(_) => "flag".to_owned(),

@@ -180,7 +180,7 @@ fn a_removed_container_keeps_its_files_until_the_first_change_after_its_steps() 
         std::fs::remove_file(site.path("out/vm/README.txt")).unwrap();
         assert!(!build(&site).contains("not written by hacc"));
         assert_eq!([&["build", "--check", "--force"][..], &["diff"]].map(|of| site.run(of).code), [Some(0); 2]);
-        assert!(tree(&site.path(folder)) == files);
+        assert_eq!(tree(&site.path(folder)), files);
         // It can come back with other files.
         site.write("topo.kdl", &SRM.replace("cookie=\"cookie\"", "cookie=\"cookie\" heartbeat=\"20s\""));
         assert!(!build(&site).contains("by hand"));

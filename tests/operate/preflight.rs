@@ -92,7 +92,7 @@ fn a_host_that_has_to_build_needs_a_compose_that_can() {
         let script = format!("folder=/ packages=false builds={builds}; {mocks}\n{}", scripts.concat());
         let facts = String::from_utf8(Command::new("sh").args(["-c", &script]).output().unwrap().stdout).unwrap();
         let section = facts.split("== ").find(|section| section.starts_with("no build"));
-        assert_eq!(found(None, ONE_HOST, ALL, &section.map(|of| format!("== {of}")).unwrap_or_default()), expected);
+        assert_eq!(found(None, ONE_HOST, ALL, &section.map_or_default(|of| format!("== {of}"))), expected);
     }
 }
 

@@ -124,7 +124,7 @@ fn a_check_notices_what_its_command_can_see() {
         let proof = Pair { scripts, ..PAIR }.proof();
         let moves = [Fault::Exits, Fault::Hangs].map(|fault| wait(&proof, fault).is_some());
         assert_eq!(moves, [end, hang], "{scripts:?}");
-        let said = proof.entries[0].breaking.first().map(told).unwrap_or_default();
+        let said = proof.entries[0].breaking.first().map_or_default(told);
         assert!(said.contains(story) && said.is_empty() == story.is_empty(), "{scripts:?}: {said}");
     }
 }

@@ -61,7 +61,7 @@ pub struct World {
 impl World {
     pub fn note(&mut self, line: impl FnOnce() -> String) {
         let now = self.cluster.now;
-        self.log.iter_mut().next().map(|log| log.push(format!("{now:>5} {}", line()))).unwrap_or_default();
+        self.log.iter_mut().next().map_or_default(|log| log.push(format!("{now:>5} {}", line())));
     }
 
     fn may_be_killed(&mut self) -> Result<(), Stop> {
@@ -236,7 +236,7 @@ impl Hosts for World {
     fn save(&mut self, journal: &mut Journal) -> Result<(), Stop> {
         journal.serial += 1;
         // From here on, hacc has to assume that the commands have run.
-        for task in journal.runs.last().map(|run| &run.tasks[run.done..run.begun]).unwrap_or_default() {
+        for task in journal.runs.last().map_or_default(|run| &run.tasks[run.done..run.begun]) {
             let services = task.commands.iter().flat_map(|command| command.starts.iter().chain(&command.stops));
             let mut begun: Vec<usize> = services.map(|name| Cluster::find(&task.host, name)).collect();
             begun

@@ -91,7 +91,7 @@ fn blocks() {
         (&format!("a {{ {}; }}", &long[6..]), &format!("a {{\n    {}\n}}\n", &long[6..])),
         (
             &format!("a {{ b {{ {0}; }}; c; }}", &long[12..]),
-            &format!("a {{\n    b {{ {} }}\n    c\n}}\n", &(long[12..].to_owned() + ";")),
+            &format!("a {{\n    b {{ {} }}\n    c\n}}\n", long[12..].to_owned() + ";"),
         ),
     ]);
 }

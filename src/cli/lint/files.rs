@@ -38,7 +38,7 @@ fn is_hand_written(world: &dyn World, path: &Utf8Path, map: &[Mapping]) -> bool 
     };
     let said = |mapping: &Mapping| matches!(mapping.take, Some(Take::As(_))) && mapping.covers(path);
     let known = || {
-        let text = Encoding::decode_with_others(bytes).map(|(text, _)| text).unwrap_or_default();
+        let text = Encoding::decode_with_others(bytes).map_or_default(|(text, _)| text);
         // A topology may have any name.
         let is_topology = || Root::of(world, path).is_some_and(|root| root.kind == RootKind::Topology);
         FileType::of(path, &text).is_some() && !(text.contains("topology") && is_topology())
@@ -161,7 +161,7 @@ pub(super) fn explain(adopted: &Adopted, stray: Vec<Unchecked>, sources: &Source
     }
     let mut text = String::new();
     for (file, users) in folder.files.iter().zip(&users) {
-        let from = file.generated.as_ref().map(|of| format!(" from {}", shown(&of.template))).unwrap_or_default();
+        let from = file.generated.as_ref().map_or_default(|of| format!(" from {}", shown(&of.template)));
         let _ = writeln!(text, "{}: {} ({}{from})", shown(&file.path), file.kind.description, file.why);
         match users.as_slice() {
             [] => text.push_str("    no member uses it directly\n"),

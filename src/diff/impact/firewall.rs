@@ -48,7 +48,7 @@ impl FirewallChange {
             new.system.components.iter().map(|(id, of)| (&*of.name.value, id)).collect();
         for (name, former) in &old_hosts {
             let host = new_hosts.get(name).copied();
-            let mut kept_out = host.map(|host| kept_out((&was, *former), (&is, host))).unwrap_or_default();
+            let mut kept_out = host.map_or_default(|host| kept_out((&was, *former), (&is, host)));
             // A member that is going to leave still has to answer the new ones.
             for port in was.ports(*former) {
                 let admitted = was.admitted(*former, port);

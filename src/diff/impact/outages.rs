@@ -238,7 +238,7 @@ fn ways_in(side: &Side) -> BTreeMap<String, BTreeSet<&str>> {
         let Some(ip) = system.hosts[*host].address.known() else { continue };
         let public = system.hosts[*host].public.map(|ip| ip.value);
         for of in uses.iter().filter(is_way) {
-            let private = Some(*ip).filter(|_| public != Some(of.bind));
+            let private = (public != Some(of.bind)).then_some(*ip);
             for ip in private.into_iter().chain(public.filter(|ip| *ip == of.bind || of.bind.is_unspecified())) {
                 ways.entry(format!("{ip}:{port}")).or_default().insert(&component(of.unit).name.value);
             }

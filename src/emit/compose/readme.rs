@@ -197,7 +197,7 @@ impl Emitter<'_> {
                     let docker = hosts().filter(|host| host.packages.is_none());
                     let docker_hosts = in_words(docker.map(|host| host.name.value.as_str()).collect());
                     let other_hosts = in_words(hosts().map(|host| host.name.value.as_str()).collect());
-                    let own = self.confs.get(id).map(OwnFile::all).unwrap_or_default();
+                    let own = self.confs.get(id).map_or_default(OwnFile::all);
                     if !own.is_empty() {
                         let folder = |unit: &Id<Unit>| format!("{}/", self.system.units[*unit].name.value);
                         readme.own_files.push(OwnFiles {

@@ -66,7 +66,7 @@ impl Emitter<'_> {
         if self.tls_of(id).is_some_and(|tls| tls.operator.known() != Some(&true)) {
             let prefix =
                 self.confs.get(&id).and_then(|conf| conf.set().find(|line| line.key.value == "management.path_prefix"));
-            let prefix = prefix.map(|line| line.value.value.line()).unwrap_or_default();
+            let prefix = prefix.map_or_default(|line| line.value.value.line());
             let name = &self.system.components[id].name.value;
             let uri = format!("http://{name}.{namespace}.svc:15672/{}", prefix.trim_start_matches('/'));
             all.insert("rabbitmq.com/operator-connection-uri".to_owned(), json!(uri.trim_end_matches('/')));

@@ -25,7 +25,7 @@ impl Emitter<'_> {
         let far = self.far(link, at.0);
         let uris = if is_shovel {
             // Without a host, the broker connects to itself, and needs no password.
-            let home = link.home.as_deref().map(encoded).unwrap_or_default();
+            let home = link.home.as_deref().map_or_default(encoded);
             let home = format!("amqp://{home}@/{}", encoded(&claim.vhost.value));
             if link.inward { json!({"srcUri": far, "destUri": home}) } else { json!({"srcUri": home, "destUri": far}) }
         } else {
@@ -53,7 +53,7 @@ impl Emitter<'_> {
             let cluster = &self.system.components[other].name.value;
             vec![format!("{cluster}.{namespace}.svc:{}", PORTS[usize::from(link.tls)])]
         } else {
-            let servers = link.forwards.first().map(|forward| self.servers_of(*forward)).unwrap_or_default();
+            let servers = link.forwards.first().map_or_default(|forward| self.servers_of(*forward));
             servers.iter().map(|server| format!("{}:{}", server.ip, server.port)).collect()
         };
         // The operator mounts the authority there; as between hosts, names are not compared.

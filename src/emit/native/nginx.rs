@@ -50,7 +50,7 @@ pub(super) fn merge(file: &mut Vec<Statement>, pending: &mut Pending<'_>, emitte
 
 fn upstream(block: &mut Statement, pending: &mut Pending<'_>, emitter: &Emitter<'_>, unit: Id<Unit>) {
     let name = block.word(1).to_owned();
-    let servers = emitter.listen_of.get(&(unit, name.as_str())).map(|id| emitter.servers(*id)).unwrap_or_default();
+    let servers = emitter.listen_of.get(&(unit, name.as_str())).map_or_default(|id| emitter.servers(*id));
     let names: FxHashMap<String, String> =
         servers.into_iter().map(|of| (format!("{}:{}", of.ip, of.port), of.name)).collect();
     let Some(lines) = &mut block.block else { return };
@@ -72,7 +72,7 @@ fn target(block: &Statement) -> Option<String> {
 }
 
 fn server(block: &mut Statement, pending: &mut Pending<'_>) {
-    let mut added = target(block).map(|name| pending.take("server", &name).concat()).unwrap_or_default();
+    let mut added = target(block).map_or_default(|name| pending.take("server", &name).concat());
     let Some(lines) = &mut block.block else { return };
     // A service has one location for each of its paths.
     let mut taken = FxHashMap::default();

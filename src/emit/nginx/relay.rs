@@ -65,7 +65,7 @@ impl Emitter<'_> {
                 .map(|target| &self.system.listens[target.listen])
                 .is_some_and(|listen| listen.name == port && self.system.units[listen.unit].component == registry)
         });
-        let servers = forwards.next().map(|forward| self.servers_of(*forward)).unwrap_or_default();
+        let servers = forwards.next().map_or_default(|forward| self.servers_of(*forward));
         servers.iter().map(|server| format!("{}:{}", server.ip, server.port)).collect()
     }
 

@@ -117,7 +117,7 @@ impl UserFiles {
         let native = super::copies::named(system).map(|(_, of)| (self.native.get(&of.path.value), of.path.clone()));
         let (mut all, mut seen) = (Vec::new(), BTreeSet::new());
         for (files, written) in own.chain(native).filter(|(_, path)| seen.insert((path.span, path.value.clone()))) {
-            let files = files.map(Vec::as_slice).unwrap_or_default();
+            let files = files.map_or_default(Vec::as_slice);
             for (file, body) in files {
                 let is_single = file.is_empty() || (files.len() == 1 && file == name(&written.value));
                 let path = Utf8Path::new(&written.value).join(if is_single { "" } else { file.as_str() });

@@ -114,7 +114,7 @@ impl Emitter<'_> {
             drafts.extend(files);
             for files in own.files.iter().filter(|files| files.private) {
                 let value = self.secrets.get(&private_name(&files.path.value));
-                let lines = value.map(|value| value.text.lines().collect()).unwrap_or_default();
+                let lines = value.map_or_default(|value| value.text.lines().collect());
                 let path = format!("{folder}/{}", files::place(files, files::name(&files.path.value)));
                 drafts.push(Draft::new(path, "application/private", &Private { lines }, &from).secret());
             }
@@ -196,7 +196,7 @@ impl Emitter<'_> {
         };
         let clients = self.clients_of.get(&unit).into_iter().flatten();
         let mut clients = clients.filter(|forward| self.system.forwards[**forward].to.span == told.span);
-        let servers = clients.next().map(|forward| self.servers_of(*forward)).unwrap_or_default();
+        let servers = clients.next().map_or_default(|forward| self.servers_of(*forward));
         if form.contains(Told::ADDRESSES) {
             let addresses: Vec<String> =
                 servers.iter().map(|server| format!("{}:{}", server.ip, server.port)).collect();

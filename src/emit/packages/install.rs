@@ -105,7 +105,7 @@ impl Emitter<'_> {
         Install {
             topology: self.system.name.value.clone(),
             host: declared.name.value.clone(),
-            address: declared.address.known().map(ToString::to_string).unwrap_or_default(),
+            address: declared.address.known().map_or_default(ToString::to_string),
             system: declared.packages.map_or("", |packages| packages.value.word()),
             nodes: units.iter().map(|unit| self.node(host, *unit)).collect(),
             files: files.iter().map(Installed::file).collect(),

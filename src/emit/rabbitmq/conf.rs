@@ -186,7 +186,7 @@ impl Emitter<'_> {
             disk_free_limit: (!own.below("disk_free_limit")).then_some(disk),
             consumer_timeout: (has("consumer-timeout") && writes("consumer_timeout")).then_some(1_800_000),
             log: log.into_iter().filter(|line| writes(&line.key)).collect(),
-            definitions: Some(definitions.0).filter(|_| definitions.1.iter().all(|key| writes(key))),
+            definitions: definitions.1.iter().all(|key| writes(key)).then_some(definitions.0),
             skip_if_unchanged: has("definitions-skip-if-unchanged") && writes("definitions.skip_if_unchanged"),
         }
     }

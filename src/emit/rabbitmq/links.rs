@@ -49,7 +49,7 @@ impl Emitter<'_> {
             claim.definition.iter().map(|(key, value)| (key.value.clone(), json(&value.value))).collect();
         if claim.component.value == SHOVEL {
             // Without a host, the broker connects to itself, and needs no password.
-            let home = link.home.as_deref().map(encoded).unwrap_or_default();
+            let home = link.home.as_deref().map_or_default(encoded);
             let home = Json::Text(format!("amqp://{home}@/{}", encoded(&claim.vhost.value)));
             let (from, to) = if link.inward { (far, home) } else { (home, far) };
             value.insert("src-uri".to_owned(), from);

@@ -102,7 +102,7 @@ impl<'a> Emitter<'a> {
         Moved {
             name: vip.name.value.clone(),
             addresses: addresses.join(" "),
-            own_address: system.address_beside(claim).map(|ip| ip.to_string()).unwrap_or_default(),
+            own_address: system.address_beside(claim).map_or_default(|ip| ip.to_string()),
             timeout: floating.timeout.known().copied().unwrap_or_default() / 1_000,
             has_secret: floating.secret.secret().is_some(),
             is_alone: units.len() == 1,

@@ -186,7 +186,7 @@ fn select<'a, T>(
 }
 
 fn describe(Job { component, tool, place, .. }: &Job<'_>, direction: &str) -> String {
-    let caveat = tool.caveat.map(|caveat| format!("; {caveat}")).unwrap_or_default();
+    let caveat = tool.caveat.map_or_default(|caveat| format!("; {caveat}"));
     format!("{component}: {}, {direction} {} on {}{caveat}", tool.program, place.service, place.host)
 }
 

@@ -101,7 +101,7 @@ fn built_in(system: &System, place: &Place) -> String {
     format!(
         "program={} port={}\n{}",
         unit.map_or("", |(id, _)| system.program(id).word()),
-        port.map(ToString::to_string).unwrap_or_default(),
+        port.map_or_default(ToString::to_string),
         include_str!("../../../stdlib/operate/client.sh")
     )
 }

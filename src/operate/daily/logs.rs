@@ -39,7 +39,7 @@ impl Cluster<'_> {
         let hide = |text: &str| without_secrets(&side.secrets.known.hide(&without_colours(text)));
         let (fleet, silent, is_closed) = (&self.fleet, &self.silent, AtomicBool::new(false));
         let read = |place: &&Place| {
-            let prefix = width.map(|width| format!("{:width$} | ", place.service)).unwrap_or_default();
+            let prefix = width.map_or_default(|width| format!("{:width$} | ", place.service));
             let each = |line: &str| {
                 is_closed.fetch_or(!print(&format!("{prefix}{}", hide(line))), Ordering::Relaxed);
             };
@@ -80,7 +80,7 @@ fn script(place: &Place, member: &Member, LogRange { lines, since, follow }: Log
     format!(
         "lines={} since={} follow={}\n{}show {source}",
         lines.map_or_else(|| "all".to_owned(), |lines| lines.to_string()),
-        since.map(|seconds| seconds.to_string()).unwrap_or_default(),
+        since.map_or_default(|seconds| seconds.to_string()),
         if follow { "yes" } else { "" },
         include_str!("../../../stdlib/operate/logs.sh"),
     )

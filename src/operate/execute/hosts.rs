@@ -55,7 +55,7 @@ impl Hosts for Remote<'_> {
     }
 
     fn announce(&mut self, work: &Work<'_>, number: Option<[usize; 2]>) {
-        let number = number.map(|[n, all]| format!("[{n}/{all}] ")).unwrap_or_default();
+        let number = number.map_or_default(|[n, all]| format!("[{n}/{all}] "));
         self.executor.say(&format!("{number}{}: {}", work.step.task.host, work.step.task.what));
     }
 
@@ -88,8 +88,7 @@ impl Hosts for Remote<'_> {
     fn commit(&mut self, journal: &mut Journal, generation: u32) -> Result<(), Stop> {
         self.executor.switch_all(|_, _| true)?;
         let Holder { operator, time, .. } = self.executor.lock.holder.clone();
-        let (summary, changes) =
-            journal.runs.last().map(|run| (run.summary.clone(), run.changes.clone())).unwrap_or_default();
+        let (summary, changes) = journal.runs.last().map_or_default(|run| (run.summary.clone(), run.changes.clone()));
         journal.complete(Generation { number: generation, time, operator, summary, changes });
         journal.drained.retain(|host| self.executor.target.files.of(host).next().is_some());
         self.executor.save(journal)
@@ -159,7 +158,7 @@ impl Executor<'_> {
             );
         }
         let once = once.as_ref().filter(|_| !command.is_repeated());
-        let id = once.map(|once| digest::hex(&digest::of([once, &command.script]))).unwrap_or_default();
+        let id = once.map_or_default(|once| digest::hex(&digest::of([once, &command.script])));
         let line = command
             .or_else
             .as_ref()
@@ -192,7 +191,7 @@ impl Executor<'_> {
                 cause: format!(
                     "`{}` has failed{} {}",
                     task.id,
-                    subject.map(|name| format!(" in {name}")).unwrap_or_default(),
+                    subject.map_or_default(|name| format!(" in {name}")),
                     stop.cause
                 ),
                 logs: services.iter().map(|service| Place::new(&task.host, service)).collect(),

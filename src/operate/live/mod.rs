@@ -248,7 +248,7 @@ impl Live {
 
     /// Adds a problem of one member.
     fn report_member(&mut self, kind: ProblemKind, name: &str, message: String) {
-        let component = self.members.get(name).map(|member| member.component.clone()).unwrap_or_default();
+        let component = self.members.get(name).map_or_default(|member| member.component.clone());
         self.report(kind, &component, vec![name.to_owned()], message);
     }
 

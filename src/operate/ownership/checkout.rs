@@ -38,7 +38,7 @@ impl Cluster<'_> {
     /// The folder around the topology or the output folder.
     pub(super) fn project(&self) -> String {
         let path = self.request.path.canonicalize_utf8().unwrap_or_default();
-        path.parent().map(Utf8Path::to_string).unwrap_or_default()
+        path.parent().map_or_default(Utf8Path::to_string)
     }
 
     pub(super) fn checkout(&self) -> Checkout {

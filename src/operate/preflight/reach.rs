@@ -24,7 +24,7 @@ pub(super) fn check(
     found: &mut Preflight,
 ) {
     let system = &new.system;
-    let before = old.map(paths::of).unwrap_or_default();
+    let before = old.map_or_default(paths::of);
     let known: BTreeSet<_> = before.iter().map(|path| (path.source, path.address)).collect();
     let in_use: BTreeSet<_> = before.iter().map(|path| path.address).collect();
     let mut all = paths::of(new);
@@ -56,7 +56,7 @@ pub(super) fn check(
         let error = Diagnostic::new("path-blocked", "the network blocks connections that members need");
         let error = error.note(format!("{}\nnothing was changed", fatal.join("\n")));
         let mut help = "let the firewalls on and between these hosts admit these TCP ports".to_owned();
-        let commands = old.map(|old| FirewallChange::between(old, new).before).unwrap_or_default();
+        let commands = old.map_or_default(|old| FirewallChange::between(old, new).before);
         help.extend(commands.iter().map(|line| format!("\nwith firewall.nft loaded: {line}")));
         found.errors.push(error.help(help));
     }

@@ -107,7 +107,7 @@ fn too_light(system: &System, member: &Member<'_>, weight: &Fact<i64>, best: Opt
         }
         _ => "a failed check only lowers its priority, and no other member takes over".to_owned(),
     };
-    let value = weight.known().map(|value| format!(" {value}")).unwrap_or_default();
+    let value = weight.known().map_or_default(|value| format!(" {value}"));
     let label = (
         Some(weight.span()).filter(|at| at.is_some()).unwrap_or(own.span),
         format!("`{}`: weight{value}", name(system, own)),

@@ -66,7 +66,7 @@ fn own(service: &Service) -> OwnClaim {
         })
     });
     let command = service.command.as_ref().filter(|_| service.entrypoint.is_none());
-    let words: Option<Vec<_>> = command.map(|command| command.words.iter().map(text).collect()).unwrap_or_default();
+    let words: Option<Vec<_>> = command.map_or_default(|command| command.words.iter().map(text).collect());
     OwnClaim {
         cpus: service.limits.cpus.as_ref().and_then(|cpus| Some(Spanned::new(cpus.value?.to_string(), cpus.span))),
         files: files.collect(),

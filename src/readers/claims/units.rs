@@ -136,7 +136,7 @@ pub(in crate::readers) fn version(program: Program, image: &str, at: Span) -> Op
     match numbers.as_slice() {
         [_, _, _] => {
             let version = Version::parse(&tag[..end])?;
-            Some(Fact::written(version, at)).filter(|_| !matches!(published(word, version), Published::Never(None)))
+            (!matches!(published(word, version), Published::Never(None))).then_some(Fact::written(version, at))
         }
         // Docker pulls the newest release of the series, or has an older one already.
         [major, minor] => {

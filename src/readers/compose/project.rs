@@ -129,7 +129,7 @@ pub fn read(files: &mut dyn Files, request: &Request) -> (Project, Vec<Diagnosti
                 "services" => {
                     let old = is_v1.then(|| legacy::Keys::take(&mut map));
                     let mut service = Service::read(key, last, map, &mut env_files);
-                    aliases.extend(old.map(|old| old.apply(&mut service)).unwrap_or_default());
+                    aliases.extend(old.map_or_default(|old| old.apply(&mut service)));
                     project.services.push(Service { places, unread: before..unread.borrow().len(), ..service });
                 }
                 "networks" => {

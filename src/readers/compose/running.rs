@@ -136,7 +136,7 @@ pub(super) fn deploy(mut map: Map<'_>) -> Deploy {
         replicas: map.parsed("replicas", |text| text.parse().ok()),
         limits,
         restart_condition: restart.as_mut().and_then(|map| map.text("condition")),
-        constraints: placement.as_mut().map(|map| map.texts("constraints")).unwrap_or_default(),
+        constraints: placement.as_mut().map_or_default(|map| map.texts("constraints")),
         labels: map.pairs("labels"),
     };
     for known in ["endpoint_mode", "update_config", "rollback_config"] {

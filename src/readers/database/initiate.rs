@@ -57,7 +57,7 @@ pub(super) fn all(file: &File) -> Vec<Initiate> {
         for entry in list.split(|of| of.value == "{").skip(1) {
             let value = |key: &str| entry.windows(2).find(|two| two[0].value == key).map(|two| two[1]);
             let address = addresses(value("host").filter(is_quoted)?, Some(27_017)).pop()?;
-            let name = value("_id").map(|id| id.value.to_owned()).unwrap_or_default();
+            let name = value("_id").map_or_default(|id| id.value.to_owned());
             found.members.push(DatabaseAddress { name, ..address });
             let roles = [("votes", "0"), ("arbiterOnly", "true"), ("priority", "0")].into_iter();
             for (key, at) in roles.filter_map(|(key, off)| Some((key, value(key).filter(|of| of.value == off)?))) {

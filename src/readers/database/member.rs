@@ -104,9 +104,7 @@ fn connect(member: &mut DatabaseMember) {
             let announced = port.and_then(|port| number(&format!("{prefix}announce-port"), port));
             member.announced = list(&format!("{prefix}announce-ip"), announced);
             member.peers = match settings.get(primary).map(words).as_deref() {
-                Some([host, port, ..]) => {
-                    port.value.parse().map(|port| addresses(*host, Some(port))).unwrap_or_default()
-                }
+                Some([host, port, ..]) => port.value.parse().map_or_default(|port| addresses(*host, Some(port))),
                 _ => list("image.host", number("image.port", 6_379)),
             };
         }

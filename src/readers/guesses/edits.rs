@@ -47,7 +47,7 @@ impl<'f> Edits<'f> {
             });
             let appended = || command.split_once(">>").or_else(|| command.split_once("tee -a")).map(|(_, to)| to);
             let Some(targets) = sed.map(|_| command).or_else(appended) else { continue };
-            let patterns = sed.map(|(_, rest)| searched(rest)).unwrap_or_default();
+            let patterns = sed.map_or_default(|(_, rest)| searched(rest));
             let marks = patterns.iter().filter(|text| text.contains('_') && !text.contains(char::is_lowercase));
             self.marks.extend(marks.cloned());
             for name in words(targets).filter_map(|word| known(word).or_else(|| variables.get(word).copied())) {

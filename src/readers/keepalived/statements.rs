@@ -141,7 +141,7 @@ fn add(directive: Directive<'_>, concern: Concern, scope: &str, key: &str, sheet
 
 fn instance(block: Directive<'_>, defined: &FxHashMap<String, Directive<'_>>, sheet: &mut Sheet) {
     let addresses = || block.named("virtual_ipaddress").flat_map(Directive::children);
-    let first = addresses().find_map(|line| line.words().next()).map(Word::value).unwrap_or_default();
+    let first = addresses().find_map(|line| line.words().next()).map_or_default(Word::value);
     let scope = format!("vip {}", first.split('/').next().unwrap_or_default());
     sheet.keys.add(ANY, scope.clone());
     sheet.add(head(block), Concern::Traffic, scope.clone()).note("the topology does not have this VIP");
@@ -161,7 +161,7 @@ fn instance(block: Directive<'_>, defined: &FxHashMap<String, Directive<'_>>, sh
             "authentication" => line.children().for_each(|line| say(line, Concern::Access, &scope, sheet)),
             "track_script" | "track_process" => {
                 for entry in line.children().filter(|entry| !is_yield_script(*entry)) {
-                    let name = entry.words().next().map(Word::value).unwrap_or_default();
+                    let name = entry.words().next().map_or_default(Word::value);
                     // keepalived ignores a name that nothing defines.
                     if let Some(definition) = defined.get(&*name) {
                         tracked(entry, *definition, &scope, sheet);

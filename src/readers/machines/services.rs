@@ -64,7 +64,7 @@ pub(super) fn runs(folder: &Folder, paths: &Paths<'_>, project: &Project, servic
     let given = given(folder, paths, project, service, recipe.as_ref(), &named);
     let (program, why, is_guess) = program(folder, service, recipe.as_ref(), &words, &image_words, &given);
     let files = used(folder, program, &given, &named);
-    let variables = recipe.as_ref().map(variables).unwrap_or_default();
+    let variables = recipe.as_ref().map_or_default(variables);
     let base = recipe.and_then(|(_, _, stages)| stages.last().map(|stage| stage.image.clone()));
     Runs { program, why, is_guess, base, variables, files }
 }

@@ -151,7 +151,7 @@ pub(super) fn running(service: &Service, rights: bool, sheet: &mut Sheet) {
         let (name, most) =
             (limit.name.written(), [&limit.soft, &limit.hard].map(|of| of.as_ref().and_then(|of| of.value)));
         let statement = sheet.add(limit.name.span, Concern::Setting, format!("ulimit {name} {most:?}"));
-        statement.said(format!("ulimits: {name}{}", most[0].map(|soft| format!(" {soft}")).unwrap_or_default()));
+        statement.said(format!("ulimits: {name}{}", most[0].map_or_default(|soft| format!(" {soft}"))));
     }
     for Limits { memory, memory_and_swap, memory_reservation, cpus } in
         [&service.limits].into_iter().chain(service.deploy.as_ref().map(|deploy| &deploy.limits))

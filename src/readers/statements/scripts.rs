@@ -53,7 +53,7 @@ impl<'a> Reader<'a> {
             }
         }
         if let Some(file) = dockerfile(&self.of.adopted.folder, member) {
-            for instruction in file.stages.last().map(|stage| file.instructions_of(stage)).unwrap_or_default() {
+            for instruction in file.stages.last().map_or_default(|stage| file.instructions_of(stage)) {
                 self.instruction(member, instruction, &known, sheet);
             }
         }

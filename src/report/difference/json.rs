@@ -219,7 +219,7 @@ pub fn json(compared: &Compared<'_>) -> String {
         },
         planned: change.planned,
         secret: change.secret,
-        hunks: change.texts.as_ref().map(|[old, new]| hunks(old, new)).unwrap_or_default(),
+        hunks: change.texts.as_ref().map_or_default(|[old, new]| hunks(old, new)),
     });
     let left_out = difference.left_out.iter().map(|left| LeftOut {
         concern: left.concern,

@@ -90,7 +90,7 @@ fn impact(compared: &Compared<'_>, out: &mut String) {
     let first = first(compared).replace("`hacc build`", "<code>hacc build</code>");
     let _ = writeln!(out, "<details><summary>In this order, {first}</summary>\n");
     let step = |(n, step): (usize, &Step<'_>)| {
-        let wait = waits(compared, step).map(|wait| format!("; then {wait}")).unwrap_or_default();
+        let wait = waits(compared, step).map_or_default(|wait| format!("; then {wait}"));
         let mut item =
             format!("{}. on {}: {}{}\n", n + 1, cell(step.host), cell(&step.description(compared.new)), cell(&wait));
         if !step.is_manual() {

@@ -59,7 +59,7 @@ impl Texts<'_> {
                 Some(host) => &mut hosts[host.index()],
                 None => &mut corner,
             };
-            let subnet = segment.subnet.known().map(|subnet| format!(" {subnet}")).unwrap_or_default();
+            let subnet = segment.subnet.known().map_or_default(|subnet| format!(" {subnet}"));
             card.push(on(id, format!("{}{subnet}", segment.name.value)));
             card.extend(segment.routed.iter().map(|subnet| on(id, format!("{} {}", segment.name.value, subnet.value))));
             card.extend(self.alarm(Thing::Segment(id)));
@@ -128,7 +128,7 @@ impl Texts<'_> {
         let mut head = vec![Line::new(Tone::Head, &component.name.value)];
         // The word "service" says nothing about what runs.
         if !matches!(component.program, Program::Service | Program::Application) {
-            let version = release.version.known().map(|version| format!(" {version}")).unwrap_or_default();
+            let version = release.version.known().map_or_default(|version| format!(" {version}"));
             head.push(Line::new(Tone::Plain, format!("{}{version}", component.program.word())));
         }
         let image = release.image.known().filter(|_| release.image.is_written());
@@ -176,7 +176,7 @@ impl Texts<'_> {
         let bind = publish.bind.known();
         // An unknown address cannot count as reachable from outside.
         let tone = if bind.is_some_and(|bind| !bind.is_loopback()) { Tone::Open } else { Tone::Quiet };
-        let bind = bind.map(ToString::to_string).unwrap_or_default();
+        let bind = bind.map_or_default(ToString::to_string);
         let at = publish.port.known().map_or_else(|| "published".to_owned(), |port| format!("{bind}:{port}"));
         Line::new(tone, format!("{at} → {}", self.system.listens[publish.listen].name))
     }

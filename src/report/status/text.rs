@@ -28,7 +28,7 @@ impl StatusReport<'_> {
             (_, false, true) => ("NOT HEALTHY", ""),
             (_, false, false) => ("NOT HEALTHY", ", and differs from the topology"),
         };
-        let generation = status.generation.map(|n| format!(" (generation {n})")).unwrap_or_default();
+        let generation = status.generation.map_or_default(|n| format!(" (generation {n})"));
         page.line("", &format!("`{}`{generation} is {health}{comparison}", status.topology));
         self.issues("Problems:", status.problems.iter(), &mut page);
         let is_news = |issue: &&Issue| status.is_installed() || issue.kind != Kind::Drift(DriftKind::NotApplied);

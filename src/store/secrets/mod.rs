@@ -198,7 +198,7 @@ impl SecretsFile {
     pub fn exposed_to(&self, name: &str) -> BTreeSet<String> {
         let is_same = self.before.as_ref().is_none_or(|of| of.values.get(name) == self.secrets.values.get(name));
         let store = self.encrypted.as_ref().filter(|_| is_same);
-        store.map(|store| store.exposed_to(name, &self.recipients)).unwrap_or_default()
+        store.map_or_default(|store| store.exposed_to(name, &self.recipients))
     }
 
     /// The sentence that names the generated secrets which removed recipients know.

@@ -42,7 +42,7 @@ impl<'a> Builder<'a> {
                 },
                 env,
                 init: application.and_then(|of| of.init.as_ref()).map(init_claim),
-                reloads: application.map(|of| of.reloads.clone()).unwrap_or_default(),
+                reloads: application.map_or_default(|of| of.reloads.clone()),
                 weights: weights.collect(),
                 own,
             };
@@ -77,7 +77,7 @@ impl<'a> Builder<'a> {
                         Spanned::new(
                             Told::To {
                                 port: to.value.clone(),
-                                via: via.as_ref().map(|via| via.value.word().to_owned()).unwrap_or_default(),
+                                via: via.as_ref().map_or_default(|via| via.value.word().to_owned()),
                                 form,
                                 separator: separator.map_or_else(|| VARIABLE_SEPARATOR.clone(), |of| of.value.clone()),
                             },
@@ -150,17 +150,17 @@ impl<'a> Builder<'a> {
             url_secrets,
             release_of: application.and_then(|of| of.release_of.clone()),
             after: after.collect(),
-            command: application.map(|of| of.command.clone()).unwrap_or_default(),
+            command: application.map_or_default(|of| of.command.clone()),
             health: application.and_then(|of| of.health.as_ref()).map(health),
             needs: application.and_then(|of| of.needs),
             failover: application.and_then(|of| of.failover),
             shm_size: application.and_then(|of| of.shm_size),
             once: application.and_then(|of| of.once),
-            hooks: application.map(|of| of.hooks.clone()).unwrap_or_default(),
+            hooks: application.map_or_default(|of| of.hooks.clone()),
             binds: ports.iter().filter_map(|port| Some((port.name.value.clone(), port.binds?))).collect(),
             changes: container.env.iter().filter_map(|of| Some((of.name.value.clone(), of.change?))).collect(),
             witness_of: application.and_then(|of| self.witness_of(of)),
-            settings: application.map(|of| of.database.settings.clone()).unwrap_or_default(),
+            settings: application.map_or_default(|of| of.database.settings.clone()),
             preferred: application.and_then(|of| self.preferred(of)),
             roles: roles
                 .map(|port| RoleClaim {

@@ -309,7 +309,7 @@ fn peers(of: &Member<'_>, unicast: &Fact<bool>) -> Vec<Fact<IpAddr>> {
 /// FNV-1a over the names, reduced to 0..=254. Part of what makes output reproducible: never change it.
 fn vrid_seed(topology: &str, key: &str) -> i64 {
     let mut hash: u32 = 0x811c_9dc5;
-    for byte in topology.bytes().chain([b'/']).chain(key.bytes()) {
+    for byte in topology.bytes().chain(*b"/").chain(key.bytes()) {
         hash = (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
     }
     i64::from(hash % 255)

@@ -14,7 +14,7 @@ use super::{At, Lowering};
 impl Lowering<'_> {
     /// Everything but the metrics, whose secrets are not resolved yet.
     pub(super) fn operations(&mut self, at: At<'_>, ports: &[Port]) -> Operations {
-        let service = at.arg("name").name().map(|name| name.value).unwrap_or_default();
+        let service = at.arg("name").name().map_or_default(|name| name.value);
         let mut found = Operations::default();
         for kind in OperationKind::ALL {
             let path = at.child(kind.word()).and_then(|at| at.arg("file").path());

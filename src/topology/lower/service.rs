@@ -118,7 +118,7 @@ impl Lowering<'_> {
     pub(super) fn started(&mut self, at: At<'_>) -> Started {
         let start = at.prop("start").text();
         let words = |at: At<'_>| at.rest("word").filter_map(Field::text).collect();
-        let command: Vec<Spanned<String>> = at.child("command").map(words).unwrap_or_default();
+        let command: Vec<Spanned<String>> = at.child("command").map_or_default(words);
         if let (Some(start), Some(first)) = (&start, command.first()) {
             self.found.push(
                 Diagnostic::new("start-twice", "a container has two commands")

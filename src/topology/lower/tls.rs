@@ -62,9 +62,9 @@ impl Lowering<'_> {
             );
         }
         let asked = match &tls.verify {
-            Some(verify) => Some(verify.span).filter(|_| verify.value != Verify::None),
+            Some(verify) => (verify.value != Verify::None).then_some(verify.span),
             // A server is verified by default.
-            None => Some(tls.word).filter(|_| !ends),
+            None => (!ends).then_some(tls.word),
         };
         let between = tls.inter_node.as_ref().filter(|written| written.value).map(|written| written.span);
         if let Some(span) = asked.or(between).filter(|_| files.file(Part::Authority).is_none()) {

@@ -105,7 +105,7 @@ fn names(git: &Git<'_>, format: &str) -> Vec<String> {
 }
 
 fn lines(git: &Git<'_>, arguments: &[&str]) -> Vec<String> {
-    let output = git.run(arguments).map(|output| output.stdout).unwrap_or_default();
+    let output = git.run(arguments).map_or_default(|output| output.stdout);
     String::from_utf8_lossy(&output).lines().map(str::to_owned).collect()
 }
 
@@ -158,7 +158,7 @@ pub(super) fn absent(git: &Git<'_>, topology: &Utf8Path, revision: &str, root: &
     let found = trouble("not-at-revision", format!("`{topology}` does not exist at `{revision}`"));
     // Only files that were moved without a change, committed or not: that is certain, and needs no comparison of texts.
     let moved = ["diff-index", "--cached", "-z", "-M100%", "--diff-filter=R", "--name-status", root];
-    let moved = git.run(&moved).map(|output| output.stdout).unwrap_or_default();
+    let moved = git.run(&moved).map_or_default(|output| output.stdout);
     let moved = String::from_utf8_lossy(&moved);
     let mut records = moved.split('\0');
     while let (Some(_), Some(old), Some(new)) = (records.next(), records.next(), records.next()) {

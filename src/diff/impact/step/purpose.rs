@@ -138,7 +138,7 @@ fn deletion(resources: &[Resource<'_>]) -> String {
     };
     let names = resources.iter().map(|Resource { vhost, name, route, .. }| {
         let name = route.map_or_else(|| quoted(name), |[to, _]| format!("from {} to {}", quoted(name), quoted(to)));
-        name + &vhost.map(|vhost| format!(" in {}", quoted(vhost))).unwrap_or_default()
+        name + &vhost.map_or_default(|vhost| format!(" in {}", quoted(vhost)))
     });
     let verb = if resources[0].is_connections() { "close" } else { "delete" };
     format!("{verb} the {} {}", if resources.len() == 1 { one } else { many }, listed(names))
@@ -189,7 +189,7 @@ fn describe(purpose: &Purpose<'_>) -> String {
         Purpose::UpdateMembers(broker) => format!("update the list of brokers in {broker}"),
         Purpose::Restart { service, unregistered } => again("restart", service, *unregistered),
         Purpose::Recreate { service, unregistered, series } => {
-            let with = series.map(|version| format!(" with {version}{}", caveat(version))).unwrap_or_default();
+            let with = series.map_or_default(|version| format!(" with {version}{}", caveat(version)));
             again("recreate", service, *unregistered) + &with
         }
         Purpose::Forget { cluster, broker } => format!("let `{cluster}` forget {broker}"),

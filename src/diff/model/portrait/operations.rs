@@ -68,7 +68,7 @@ impl<'a> Painter<'a, '_> {
         for login in &operations.logins {
             let Some(secret) = login.password.secret() else { continue };
             let rights = if login.administrator.is_some() { "administrator " } else { "" };
-            let database = login.database.as_ref().map(|name| format!("to {} ", name.value)).unwrap_or_default();
+            let database = login.database.as_ref().map_or_default(|name| format!("to {} ", name.value));
             let (_, all) = users.entry(login.user.value.as_str()).or_insert((login.user.span, BTreeSet::new()));
             all.insert(format!("{rights}{database}with the secret {}", self.system.secrets[secret].name.value));
         }

@@ -36,7 +36,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             let (Some(span), Some(ms)) = (written(fact), fact.known().copied()) else { continue };
             // Zero is `check-out-of-range`.
             if ms > 0 && ms < SHORTEST && seen.insert(span) {
-                let key = (proxy.unit, Some(span).filter(|_| !files));
+                let key = (proxy.unit, (!files).then_some(span));
                 found.entry(key).or_default().push((span, ms, proxy.servers.len()));
             }
         }

@@ -32,7 +32,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             return None;
         }
         let process = claim.tracks.iter().find(|track| track.what == Tracked::Process)?;
-        Some((process.name.span(), process.name.known().map(String::as_str).unwrap_or_default()))
+        Some((process.name.span(), process.name.known().map_or_default(String::as_str)))
     });
     for (span, process, who) in found {
         sink.finding(format!("tracking the process `{process}` does not work inside a container: {}", names(&who)))

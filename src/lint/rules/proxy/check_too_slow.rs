@@ -44,7 +44,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let name = &context.system.listens[proxy.listen].name;
         if unnoticed(*every, *fast, *timeout, *fall) > longest && *every > 0 {
             // Many ports of a file have the same times: one finding is enough.
-            let own = Some(proxy.span).filter(|_| !files);
+            let own = (!files).then_some(proxy.span);
             slow.entry((proxy.unit, *every, *fast, *timeout, *fall, own)).or_default().push(proxy);
         } else if let Some(span) = written(&probe.fast).filter(|_| fast > every) {
             sink.finding(format!("HAProxy checks a server of `{name}` less often after a failure"))

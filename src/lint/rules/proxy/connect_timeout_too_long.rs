@@ -34,7 +34,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             continue;
         };
         if *ms > LONGEST {
-            found.entry((proxy.unit, *ms, Some(span).filter(|_| !files))).or_default().push(span);
+            found.entry((proxy.unit, *ms, (!files).then_some(span))).or_default().push(span);
         }
     }
     let mut found: Vec<_> = found.into_iter().collect();

@@ -73,7 +73,7 @@ fn endpoints(system: &System, sink: &mut Sink) {
             ),
             _ => continue,
         };
-        let port = endpoint.port.map(|port| format!(":{}", port.value)).unwrap_or_default();
+        let port = endpoint.port.map_or_default(|port| format!(":{}", port.value));
         let finding = sink
             .finding(format!("`{}` cannot reach a server at {}{port}", name(endpoint.from), endpoint.host.value))
             .label(endpoint.host.span, label)

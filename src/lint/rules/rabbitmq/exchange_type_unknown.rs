@@ -71,7 +71,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         if version.is_some_and(is_newer) && plugin.is_none() && near.is_none() {
             continue;
         }
-        let stops = version.map(|old| stops_hint("rabbitmq", old, Version::new(4, 0, 0))).unwrap_or_default();
+        let stops = version.map_or_default(|old| stops_hint("rabbitmq", old, Version::new(4, 0, 0)));
         let help = match (plugin, near) {
             (Some(plugin), _) => format!("write plugin \"{plugin}\" in the cluster"),
             (None, Some(near)) if near == kind => format!("write version=\"4.0.0\" or newer, or another type{stops}"),

@@ -83,7 +83,7 @@ fn in_haproxy(context: &Context<'_>, sink: &mut Sink) {
             .labels(few(places.iter().map(|(span, (_, ms))| (*span, format!("{ms} ms")))))
             .note("HAProxy ends connections that are only a little slow, and clients are disconnected again and again")
             .help_in_files(help)
-            .fix_in_files(Some(fix).filter(|_| seconds))
+            .fix_in_files(seconds.then_some(fix))
             .emit();
     }
 }

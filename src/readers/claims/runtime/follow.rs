@@ -113,7 +113,7 @@ impl Runtime<'_> {
                 (None, [kind, ..]) if kind.masked() == "CMD" => of_compose(test).split_off(1),
                 _ => Vec::new(),
             },
-            None => self.last(Keyword::Healthcheck).map(of_instruction).unwrap_or_default(),
+            None => self.last(Keyword::Healthcheck).map_or_default(of_instruction),
         };
         let mut follower = Follower { runtime: self, trace: Trace::default(), folder: self.working_folder() };
         follower.command(&words, Frame { is_last: true, ..Frame::default() });

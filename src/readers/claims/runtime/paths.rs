@@ -149,7 +149,7 @@ impl Layout {
             let is_archive = source.text.contains(".tar") || source.text.contains(".tgz");
             let context = context.filter(|_| is_certain(source, runtime.service) && !is_archive);
             let path = context.map(|context| clean(&context.join(source.text.trim_start_matches('/'))));
-            let paths = path.map(|path| runtime.matches(path)).unwrap_or_default();
+            let paths = path.map_or_default(|path| runtime.matches(path));
             if paths.is_empty() {
                 put(target.clone(), None);
             }

@@ -21,7 +21,7 @@ impl Builder<'_> {
                 if let Some(port) = checked.and_then(|word| Some(Spanned::new(word.value().parse().ok()?, word.span())))
                     && own
                 {
-                    let name = server.line.word(1).map(|word| word.value().into_owned()).unwrap_or_default();
+                    let name = server.line.word(1).map_or_default(|word| word.value().into_owned());
                     let host = host.clone();
                     self.destinations.push(Destination { from: unit, name, host, port, is_check: true });
                 }

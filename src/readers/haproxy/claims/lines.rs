@@ -150,7 +150,7 @@ fn without_unit(proxy: &Proxy<'_>, found: &mut Vec<Found>) {
             _ => ROUND_TRIP,
         };
         if let Some(ms) = milliseconds(&text).filter(|ms| (1..least).contains(ms)) {
-            let setting = format!("timeout {}", line.word(1).map(Word::value).unwrap_or_default());
+            let setting = format!("timeout {}", line.word(1).map_or_default(Word::value));
             found.push((Effect::Milliseconds { setting, ms }, word.span(), Vec::new()));
         }
     }

@@ -75,7 +75,7 @@ fn qualified(section: Section<'_>, name: Spanned<String>) -> Spanned<String> {
     if name.value.contains('/') {
         return name;
     }
-    Spanned::new(format!("{}/{}", section.name().map(Word::value).unwrap_or_default(), name.value), name.span)
+    Spanned::new(format!("{}/{}", section.name().map_or_default(Word::value), name.value), name.span)
 }
 
 fn definitions<'a>(config: &Config<'a>, with_servers: bool) -> Names<'a> {

@@ -45,7 +45,7 @@ const KEYS: usize = Key::ExpectProxy as usize + 1;
 
 impl Key {
     fn of(line: Line<'_>) -> Option<Self> {
-        let second = line.word(1).map(Word::value).unwrap_or_default();
+        let second = line.word(1).map_or_default(Word::value);
         Some(match (line.keyword(), second.as_ref()) {
             ("mode", _) => Self::Mode,
             ("balance", _) => Self::Balance,

@@ -64,7 +64,7 @@ pub(super) fn missing_files(runtime: &Runtime<'_>, config: &Config<'_>, parsed: 
             "file" => None,
             _ => continue,
         };
-        let path = Utf8Path::new(&*base.map(Word::value).unwrap_or_default()).join(&reference.name.value);
+        let path = Utf8Path::new(&*base.map_or_default(Word::value)).join(&reference.name.value);
         let is_known =
             (path.is_absolute() || default.is_none()) && !path.as_str().contains('@') && !is_placeholder(path.as_str());
         // A certificate can be a bundle of files with these endings.
@@ -164,7 +164,7 @@ fn local_peer(runtime: &Runtime<'_>, config: &Config<'_>, found: &mut Vec<Found>
     let service = runtime.service;
     let own = match (arguments(runtime, "-L").first(), config.global("localpeer"), &service.hostname) {
         (Some(name), ..) => name.value.as_deref(),
-        (_, Some(name), _) => Some(name.raw()).filter(|_| !name.is_quoted()),
+        (_, Some(name), _) => (!name.is_quoted()).then_some(name.raw()),
         (.., Some(name)) => name.known().filter(|name| !name.contains('{')),
         _ => service.network_mode.is_none().then_some(""),
     };

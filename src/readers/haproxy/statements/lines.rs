@@ -40,7 +40,7 @@ pub(super) fn text(line: Line<'_>) -> String {
 }
 
 fn word(line: Line<'_>, number: usize) -> String {
-    line.word(number).map(|word| word.value().into_owned()).unwrap_or_default()
+    line.word(number).map_or_default(|word| word.value().into_owned())
 }
 
 /// The keyword, with its second word if that belongs to it; without `no`.
@@ -152,7 +152,7 @@ pub(super) fn keys(line: Line<'_>, usage: Use) -> Vec<String> {
     {
         return Vec::new();
     }
-    let last = line.words().last().map(Word::value).unwrap_or_default();
+    let last = line.words().last().map_or_default(Word::value);
     match (first, second) {
         _ if line.keyword() == "no" => vec![text(line)],
         ("timeout", _) => vec![milliseconds(&last).map_or_else(|| text(line), |ms| format!("{name} {ms}"))],
@@ -214,7 +214,7 @@ pub(super) fn options(line: Line<'_>, fixed: usize) -> Vec<Opt> {
         let name = word.value().into_owned();
         let value = if has_value(&name) || among(OF_PORTS, &name) { words.next() } else { None };
         let at = value.map_or(word.span(), |value| word.span().to(value.span()));
-        let value = value.map(Word::value).unwrap_or_default();
+        let value = value.map_or_default(Word::value);
         let key = match (name.as_str(), &*value) {
             // hacc finds the addresses of containers automatically.
             ("init-addr" | "resolvers" | "resolve-prefer" | "name" | "enabled", _) | ("weight", "1") => continue,

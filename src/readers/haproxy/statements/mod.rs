@@ -263,7 +263,7 @@ impl<'a> Whole<'_, 'a> {
             match line.keyword() {
                 "default-server" => usual.extend(options(line, 1).into_iter().map(|of| (of.name.clone(), of))),
                 "server" | "server-template" if line.flag("disabled").is_none() => {
-                    let written = line.word(address_at(line)).map(|word| word.value().into_owned()).unwrap_or_default();
+                    let written = line.word(address_at(line)).map_or_default(|word| word.value().into_owned());
                     addresses.extend([" ", written.as_str()]);
                     let names = self.reader.server(self.unit, port, line.span(), written);
                     count += self.reader.count(&names);

@@ -54,7 +54,7 @@ impl<'f> Site<'_, 'f> {
                     if check.command.file.or(inline.as_ref()).is_some_and(|code| code.commands().any(stops)) {
                         stopping.insert(script.name.span);
                     }
-                    files.paths(&check.command, &[]).map(|paths| self.judge(&check, &paths)).unwrap_or_default()
+                    files.paths(&check.command, &[]).map_or_default(|paths| self.judge(&check, &paths))
                 });
                 needed.extend(own.clone());
             }

@@ -87,7 +87,7 @@ impl<'f> ClaimPass<'f> for Pass<'f> {
         let (exact, is_same) = exact(builder.folder, member, &setup, &nginx.config);
         let mut found = self.is_readable(builder, member).then(|| checks::check(unit, &exact, &setup));
         drop(setup);
-        let missing = found.as_mut().map(|found| std::mem::take(&mut found.missing)).unwrap_or_default();
+        let missing = found.as_mut().map_or_default(|found| std::mem::take(&mut found.missing));
         builder.nginx_needs(member, &nginx, missing);
         builder.nginx_pools(&nginx);
         for at in nginx.config.circles() {
@@ -141,7 +141,7 @@ impl<'f> Builder<'f> {
     }
 
     fn nginx_process(&mut self, unit: Id<Unit>, config: &Config<'f>, main: &[Directive<'f>]) {
-        let events = last(main, "events").map(|events| config.children(events)).unwrap_or_default();
+        let events = last(main, "events").map_or_default(|events| config.children(events));
         let connections = last(&events, "worker_connections").and_then(|directive| directive.arg(0));
         let none = || Fact::absent();
         self.system.processes.push(ProcessClaim {

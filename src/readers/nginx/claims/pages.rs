@@ -54,7 +54,7 @@ fn file(config: &Config<'_>, server: &[Directive<'_>], root: Option<&str>, uri: 
         location.arg(0).is_some_and(|word| word.value() == "=")
             && location.arg(1).is_some_and(|word| word.value() == uri)
     };
-    let inside = locations.find(exact).map(|location| config.children(*location)).unwrap_or_default();
+    let inside = locations.find(exact).map_or_default(|location| config.children(*location));
     let below = |root: &str| format!("{}{uri}", root.trim_end_matches('/'));
     let own = || plain(&inside, "root").or_else(|| plain(server, "root"));
     plain(&inside, "alias").or_else(|| own().as_deref().or(root).map(below))

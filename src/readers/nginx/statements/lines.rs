@@ -38,7 +38,7 @@ pub(super) fn text(directive: Directive<'_>) -> String {
 
 /// The key of a directive outside of `http` and `stream`.
 pub(super) fn of_main(directive: Directive<'_>) -> Option<String> {
-    let value = directive.arg(0).map(Word::value).unwrap_or_default();
+    let value = directive.arg(0).map_or_default(Word::value);
     // hacc loads the modules that it needs.
     let loads = directive.is("load_module") && value.ends_with("ngx_stream_module.so");
     key(directive, true).filter(|_| !loads)

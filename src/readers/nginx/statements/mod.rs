@@ -123,7 +123,7 @@ impl<'a> Block<'_, 'a> {
             for line in lines {
                 let at = head(line.unwrap_or(*server));
                 let Some(number) = line.map_or(Some(80), port) else {
-                    sheet.add(at, Concern::Traffic, line.map(text).unwrap_or_default());
+                    sheet.add(at, Concern::Traffic, line.map_or_default(text));
                     continue;
                 };
                 // `listen [::]:80` beside `listen 80` is the same port.
@@ -178,7 +178,7 @@ impl<'a> Block<'_, 'a> {
         let is_setting = |of: &Directive<'a>| !among("listen server_name location", of.name());
         let own: Vec<Directive<'a>> = children.iter().copied().filter(is_setting).collect();
         let around = inherit(around, &own);
-        let root = children.iter().find(|of| is_root(**of)).map(|root| self.config.children(*root)).unwrap_or_default();
+        let root = children.iter().find(|of| is_root(**of)).map_or_default(|root| self.config.children(*root));
         let all = inherit(&around, &root);
         let pass = all.iter().rfind(|of| of.is("proxy_pass")).and_then(|of| of.arg(0));
         self.directives(at, scope, &all, pass.is_some(), 0, sheet);

@@ -19,7 +19,7 @@ const PROXY_PARAMS: &str = "proxy_set_header Host $http_host;\nproxy_set_header 
 
 /// A directive with its block, and with included files in their places; `None`: hacc decides it, or it has no effect.
 pub(super) fn text<'a>(config: &Config<'a>, directive: Directive<'a>, depth: usize) -> Option<String> {
-    let (name, first) = (directive.name(), directive.arg(0).map(Word::value).unwrap_or_default());
+    let (name, first) = (directive.name(), directive.arg(0).map_or_default(Word::value));
     let is_local_log = among("access_log error_log", name) && first != "off" && key(directive, true).is_none();
     if is_local_log || is_followed(config, directive) || (name == "include" && first.contains('*')) {
         return None;
@@ -65,7 +65,7 @@ pub(super) fn default_host<'a>(
     scope: &str,
     sheet: &mut Sheet,
 ) {
-    let first = |of: &Directive<'a>| of.arg(0).map(|word| word.value().to_ascii_lowercase()).unwrap_or_default();
+    let first = |of: &Directive<'a>| of.arg(0).map_or_default(|word| word.value().to_ascii_lowercase());
     let headers = || all.iter().filter(|of| of.is("proxy_set_header"));
     let is_set = headers().any(|of| first(of) == "host") || all.iter().any(|of| first(of).ends_with("proxy_params"));
     let url = first(&pass);

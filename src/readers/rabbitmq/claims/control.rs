@@ -124,7 +124,7 @@ impl<'f> Definer<'_, 'f> {
         };
         let inside = vhost.as_ref().map(|vhost| vhost.value.as_str());
         let arguments = given.get("arguments").and_then(places::read);
-        let pairs = || arguments.as_ref().map(|(tree, places)| places.pairs(tree.root())).unwrap_or_default();
+        let pairs = || arguments.as_ref().map_or_default(|(tree, places)| places.pairs(tree.root()));
         match &*what.text.value {
             "vhost" => {
                 self.vhost(name, call.span);

@@ -204,7 +204,7 @@ impl<'b, 'f> Definer<'b, 'f> {
 
     fn queue_of(&mut self, queue: Json<'_>) {
         let Some(name) = queue.get("name") else { return };
-        let arguments = queue.get("arguments").map(|all| Placement::Same.pairs(all)).unwrap_or_default();
+        let arguments = queue.get("arguments").map_or_default(|all| Placement::Same.pairs(all));
         let typed = |kind: Option<Json<'_>>| kind.map_or_else(Fact::absent, |of| queue_kind(of.text(), of.span()));
         let claim = QueueClaim {
             cluster: self.cluster,
@@ -229,7 +229,7 @@ impl<'b, 'f> Definer<'b, 'f> {
             durable: flag(exchange, "durable", true),
             auto_delete: flag(exchange, "auto_delete", false),
             internal: flag(exchange, "internal", false),
-            arguments: exchange.get("arguments").map(|all| Placement::Same.pairs(all)).unwrap_or_default(),
+            arguments: exchange.get("arguments").map_or_default(|all| Placement::Same.pairs(all)),
             span: exchange.span(),
         };
         self.builder.system.exchanges.push(claim);

@@ -97,11 +97,7 @@ impl Pass<'_> {
                     });
                     let statement =
                         sheet.alone(command.span(), if protects { Concern::Access } else { Concern::Setting });
-                    statement.said(format!(
-                        "{} {}…",
-                        call.program,
-                        verb.map(|verb| format!("{verb} ")).unwrap_or_default()
-                    ));
+                    statement.said(format!("{} {}…", call.program, verb.map_or_default(|verb| format!("{verb} "))));
                 }
             }
         }

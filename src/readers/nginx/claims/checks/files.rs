@@ -55,7 +55,7 @@ impl Checks<'_, '_> {
         if has_own || !self.is_closed || self.has_default_site() != Some(true) {
             return;
         }
-        let http = self.outline.named("http").next().map(|(http, _)| http.all("include")).unwrap_or_default();
+        let http = self.outline.named("http").next().map_or_default(|(http, _)| http.all("include"));
         let include = http.iter().find(|line| line.arg(0).is_some_and(|path| path.content().contains("conf.d/")));
         for (server, head) in self.outline.named("server").filter(|(server, _)| server.is_http()) {
             let names = || server.all("server_name").iter().flat_map(|line| line.args()).map(Word::content);

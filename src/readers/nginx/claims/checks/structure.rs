@@ -163,8 +163,9 @@ impl<'f> Checks<'_, 'f> {
             (&keyless?.0, "ssl_certificate_key")
         };
         let problem = error(format!("a server with TLS has no `{missing}`")).label(ssl.span(), "needs it");
-        Some(problem.label(place(server.head?), "lacks it").help(format!("write `{missing} FILE;` into this server")))
-            .filter(|_| server.lines.iter().all(is_own))
+        server.lines.iter().all(is_own).then_some(
+            problem.label(place(server.head?), "lacks it").help(format!("write `{missing} FILE;` into this server")),
+        )
     }
 }
 

@@ -26,7 +26,7 @@ impl Checks<'_, '_> {
                     continue;
                 }
                 "access_log" | "error_log" | "pid" | "proxy_cache_path" if text.starts_with('/') => {
-                    (Utf8Path::new(text).parent().map(Utf8Path::to_owned).unwrap_or_default(), FOLDERS)
+                    (Utf8Path::new(text).parent().map_or_default(Utf8Path::to_owned), FOLDERS)
                 }
                 _ => continue,
             };
