@@ -48,6 +48,6 @@ jobs:
       - if: github.ref_type == 'tag'
         run: |
           apt-get install --yes --no-install-recommends gh
-          gh release create "$GITHUB_REF_NAME" --draft --notes-file CHANGELOG.md dist/hacc[-_]*
+          gh release create "$GITHUB_REF_NAME" --draft --notes "See CHANGELOG.md." dist/hacc[-_]*
         env:
           GH_TOKEN: ${{ github.token }}

@@ -7,6 +7,6 @@ empty_volumes() {
     timeout 20 docker container inspect --format '{{if not .State.Running}}{{range .Mounts}}{{.Name}} {{$.Id}}:{{println .Destination}}{{end}}{{end}}' \
         -- "$@" 2>/dev/null | grep -E '^[0-9a-f]{64} ' | while read -r volume path; do
         # The archive of an empty folder is its header and the two blocks of the end.
-        if [ "$(timeout 20 docker cp "$path" - </dev/null 2>/dev/null | head -c 2048 | wc -c)" -eq 1536 ]; then echo "$volume"; fi
+        if [ "$(timeout 20 docker cp -L "$path" - </dev/null 2>/dev/null | head -c 2048 | wc -c)" -eq 1536 ]; then echo "$volume"; fi
     done
 }

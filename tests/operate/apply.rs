@@ -161,8 +161,8 @@ fn a_removed_member_leaves_no_empty_volume_of_its_image() {
     let docker = format!(
         r"case $* in
 'container inspect --format {{{{if not .State.Running'*) printf '%s\n' '{empty} id:/empty' '{used} id:/used' 'named id:/empty'; exit ;;
-'cp id:/empty -') exec head -c 1536 /dev/zero ;;
-'cp id:/used -') exec head -c 2048 /dev/zero ;;
+'cp -L id:/empty -') exec head -c 1536 /dev/zero ;;
+'cp -L id:/used -') exec head -c 2048 /dev/zero ;;
 esac
 "
     );

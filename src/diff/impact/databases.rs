@@ -101,8 +101,8 @@ impl<'a> Rollout<'a, '_> {
             if is_readable && was.database == Database::Postgres && sort_differently(&was.image, &is.image) {
                 found.refusals.insert(format!(
                     "`{name}` cannot change from {} to {} on its data, so there are no steps: another C library can sort \
-                     text differently, and indexes then miss rows. Name the present system in the tag, as in \
-                     17.12-bookworm. Or move the data: {}",
+                     text differently, and indexes then miss rows. Choose a tag with the Linux release of the present \
+                     image, which its /etc/os-release names. Or move the data: {}",
                     was.image,
                     is.image,
                     if is.is_piece { RESTORE_PIECE } else { RESTORE_DUMP }

@@ -72,15 +72,21 @@ print_options() (
 	[ -z "${TLS_QUERY-}" ] || echo "security.clusterIpSourceAllowlist: [127.0.0.1,$SERVERS${WITNESS:+,${WITNESS%:*}}$former]"
 )
 
-# No command can change a witness, so it restarts if it has other options or certificates than its files.
+# refresh_witness [CHECK…]: no command can change a witness, so it restarts if it has other options or certificates than its files.
+# The mark lets a repetition finish that.
 refresh_witness() {
 	local before
 	before=$(cat "$runtime"/{mongod.conf,server.pem,authority.pem} 2>/dev/null) || :
+	[ ! -e "$runtime/refreshing" ] || before=''
+	touch "$runtime/refreshing"
 	[ ! -e "$runtime/server.pem" ] || [ ! -e "$certificates/certificate.pem" ] || copy_certificates
-	[[ $(print_options && cat "$runtime"/{server,authority}.pem 2>/dev/null) != "$before" ]] || return 0
-	log 'Restarting the witness for its new certificates or addresses.'
-	restart_mongod
-	retry 'The witness has not restarted' /etc/hacc/files/health
+	if [[ $(print_options && cat "$runtime"/{server,authority}.pem 2>/dev/null) != "$before" ]]; then
+		[ $# -eq 0 ] || retry 'The witness keeps its certificates and addresses, because it cannot restart safely' "$@"
+		log 'Restarting the witness for its new certificates or addresses.'
+		restart_mongod
+		retry 'The witness has not restarted' /etc/hacc/files/health
+	fi
+	rm "$runtime/refreshing"
 }
 
 # Only a start checks all names and values. So an empty mongod, without a port, starts with the next settings.

@@ -30,5 +30,5 @@ def objection(settings: Any) -> str:
         return ""
     return (
         f"the indexes are sorted by {recorded(settings)}, and this image has {LIBC}, with which queries can miss rows. "
-        "Give base= the former release of Debian, with a tag such as 17.12-trixie. For another one, restore a `hacc backup` into a new cluster"
+        "Give base= the former release of Debian, by its name in the tag. For another one, restore a `hacc backup` into a new cluster"
     )

@@ -13,15 +13,19 @@ fn site(piece: &str, properties: &str) -> Site {
 fn an_image_that_a_piece_cannot_use_is_refused_at_its_line() {
     for (piece, parameter, refused, accepted) in [
         ("galera", "image", "mariadb:11.8.9-ubi9", "mariadb:11.8.9-noble"),
+        ("galera", "image", "example.org/mariadb:11.8-ubi", "example.org/ubi/mariadb:11.8.9"),
         ("galera", "image", "mariadb:12.3.1", "mariadb:12.3.10"),
         ("galera", "image", "docker.io/library/mysql:8.4.3", "example.org/mysql:11.8.9"),
         ("galera", "image", "bitnami/mariadb-galera:11.8.2", "mariadb:10.11.9"),
         ("patroni", "base", "postgres:17.12-alpine", "postgres:17.12-bookworm"),
-        ("patroni", "base", "postgis/postgis:17-3.5-alpine", "postgis/postgis:17-3.5"),
-        ("patroni", "base", "postgres:17.5-bullseye", "example.org/alpine/postgres:17.12"),
+        ("patroni", "base", "postgis/postgis:17-3.5-alpine", "pgvector/pgvector:pg17"),
+        ("patroni", "base", "timescale/timescaledb:2.22.1-pg17", "shop/timescaledb:2.22.1-pg17"),
+        ("patroni", "base", "postgres:11.16", "postgres:16.10"),
+        ("patroni", "base", "example.org:5000/postgres:17.5-bullseye", "example.org/alpine/postgres:17.12"),
         ("patroni", "etcd", "bitnamilegacy/etcd:3.6.4", "registry.k8s.io/etcd:v3.6.4"),
         ("redis", "image", "redis:6.0.20", "redis:6.2.20-alpine"),
         ("redis", "image", "memcached:1.6.39", "valkey/valkey:8.1.0"),
+        ("mongodb", "image", "percona/percona-server-mongodb:8.0.4", "example.org/mongo:8.0.38"),
         ("mongodb", "image", "mongo:4.4.29", "mongo:5.0.31"),
         ("mongodb", "image", "mongo:8.0.38-windowsservercore-ltsc2022", "mongo:8.0.38-noble"),
     ] {

@@ -62,7 +62,12 @@ def certify(system: System, name: str = "db", authority: str = "ca") -> None:
         run(*request.format(authority).split(), cwd=folder)
     names = ",".join(f"IP:{address}" for address in system.certified_addresses())
     extensions = f"-addext subjectAltName={names} -addext extendedKeyUsage=serverAuth,clientAuth -addext basicConstraints=CA:FALSE"
-    run(*f"{request.format(name)} -CA {authority}.pem -CAkey {authority}.key {extensions}".split(), cwd=folder)
+    issuer = f"{authority}-intermediate" if system.has_intermediate else authority
+    if not (folder / f"{issuer}.pem").exists():
+        run(*f"{request.format(issuer)} -CA {authority}.pem -CAkey {authority}.key".split(), cwd=folder)
+    run(*f"{request.format(name)} -CA {issuer}.pem -CAkey {issuer}.key {extensions}".split(), cwd=folder)
+    if system.has_intermediate:
+        (folder / f"{name}.pem").write_text((folder / f"{name}.pem").read_text() + (folder / f"{issuer}.pem").read_text())
     (folder / f"{name}.both").write_text((folder / f"{name}.pem").read_text() + (folder / f"{name}.key").read_text())
 
 

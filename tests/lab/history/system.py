@@ -69,6 +69,8 @@ class System(ABC):
     client_ports: tuple[int, ...] = ()
     local_ports: tuple[int, ...] = ()
     member_ports: tuple[int, ...] = ()
+    # Whether a further authority stands between its certificates and the trusted one.
+    has_intermediate = False
     # The default of each parameter for a port.
     port_parameters: dict[str, int] = {}
     # For `set`: values, each with what `read_setting` then returns; and values that hacc or the piece has to refuse.

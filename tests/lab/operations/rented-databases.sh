@@ -6,7 +6,7 @@
 
 default_images() {
 	local image
-	for image in $(operator images --format json | python3 -c 'import json, sys; print(*{name for image in json.load(sys.stdin)["images"] for name in image["from"] or [image["name"]]})'); do
+	for image in $(operator images "$topology" --format json | python3 -c 'import json, sys; print(*{name for image in json.load(sys.stdin)["images"] for name in image["from"] or [image["name"]]})'); do
 		give_image "$1" "$image"
 	done
 }

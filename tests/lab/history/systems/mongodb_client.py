@@ -33,6 +33,7 @@ class ReplicaSet(System):
     # The replica set is no entry. The writer takes the place of this application.
     entry = "api/main"
     client_ports = (27017,)
+    has_intermediate = True
     lockouts = {
         "fsyncLock": (COMMANDS % "{fsync: 1, lock: true}", COMMANDS % "{fsyncUnlock: 1}"),
         "cannot log in": (COMMANDS % '{dropUser: "admin"}, {createUser: "admin", pwd: "x", roles: ["root"]}', "/etc/hacc/files/after-change"),
