@@ -186,8 +186,9 @@ def tls(system: System, history: History) -> None:
     for edit in (shape.certify,) if system.shape.tls else (shape.encrypt, shape.certify):
         edit(system)
         history.change()
-        wanted = ssl.PEM_cert_to_DER_cert((system.certificates / "db.pem").read_text())
-        for server, *_ in system.members:
+        first = (system.certificates / "db.pem").read_text().partition(ssl.PEM_FOOTER)
+        wanted = ssl.PEM_cert_to_DER_cert("".join(first[:2]))
+        for server in system.certified_nodes():
             wait_for(f"{server} shows the new certificate", lambda: system.served_certificate(server) == wanted, 30)
 
 

@@ -173,6 +173,10 @@ class System(ABC):
         """From the running server."""
         raise NotImplementedError
 
+    def certified_nodes(self) -> list[str]:
+        """Those that `served_certificate` can ask."""
+        return [member[0] for member in self.members]
+
     def served_certificate(self, node: str) -> bytes:
         """In DER. A protocol that negotiates TLS needs its own method."""
         address = (self.cluster.addresses[node], self.port(self.client_ports[0]))

@@ -1,5 +1,6 @@
 """The scenarios of MongoDB."""
 import re
+import ssl
 import time
 
 from .. import declared, shape
@@ -12,6 +13,14 @@ from .mongodb_client import IMAGE, INTERNAL, ReplicaSet
 
 class MongoDB(ReplicaSet):
     name = "mongodb"
+
+    def certified_nodes(self) -> list[str]:
+        return [*self.servers, *self.witness]
+
+    def served_certificate(self, node: str) -> bytes:
+        if node not in self.witness:
+            return super().served_certificate(node)
+        return ssl.PEM_cert_to_DER_cert(ssl.get_server_certificate((self.cluster.addresses[node], self.port(27020)), timeout=10))
 
     def require_refusal(self, because: str, destroy: bool = False) -> None:
         try:

@@ -270,6 +270,14 @@ class Redis(System):
         crowd(self, history, master)
         client.config_set("maxclients", limit)
 
+    def scenario_torn_aof(self, history: History) -> None:
+        """A power failure has left the new size of the master's AOF on the disk, but not its new content."""
+        master = self.leader()
+        process = self.connect(master).info("server")["process_id"]
+        self.cluster.exec(master, "sh", "-c", f"kill -STOP {process}; for file in /data/*/*.incr.aof; do truncate -s +300 $file; done")
+        history.kill(master)
+        history.heal(master)
+
     def scenario_unprivileged(self, _: History) -> None:
         """Servers and Sentinels start through the image's entry point."""
         self.verify()
