@@ -102,7 +102,6 @@ impl Machine {
             ("$(\"$6\" ", "$(false "),
             ("=/var/", "=$ROOT/var/"),
             ("sync -f /etc /var/lib", "sync $ROOT"),
-            ("sync /var/", "sync $ROOT/var/"),
             ("/etc/hosts", "$ROOT/etc/hosts"),
             (" /etc/os-release", " $ROOT/etc/os-release"),
             ("PATH=/usr/sbin", "PATH=$ROOT/../bin:/usr/sbin"),
@@ -112,6 +111,7 @@ impl Machine {
         }
         // Only with a VIP.
         script = script.replace("conf=/etc/", "conf=$ROOT/etc/").replace("\" /var/lib/hacc/", "\" $ROOT/var/lib/hacc/");
+        script = script.replace("sync /var/", "sync $ROOT/var/");
         // The test must not write to the machine on which it runs.
         let code = script.lines().filter(|line| !line.trim_start().starts_with('#'));
         for line in code.filter(|line| !line.contains("import_definitions")) {

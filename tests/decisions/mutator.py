@@ -165,7 +165,7 @@ def hide_shell_words(source: str, start: int, end: str, nested: list[Edit]) -> s
         after = part.end()
         if part[0].endswith("(("):
             after = closing(source, part.end() - 2)
-            arithmetic = re.sub(r"\$\{[^}]*\}|\$[#?]", lambda word: "_" * len(word[0]), source[part.end() : after - 2])
+            arithmetic = re.sub(r"\$\{[^}]*\}|\$\([^()]*\)|\$[#?]", lambda word: "_" * len(word[0]), source[part.end() : after - 2])
             nested += shifted(c_like_edits(arithmetic, awk=False), part.end())
         elif part[0] == "$(":
             after += len(hide_shell_words(source, after, ")", [])) + 1

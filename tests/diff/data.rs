@@ -236,7 +236,7 @@ fn a_release_has_to_read_the_data() {
         ("patroni", "base", "postgres:17.11-bookworm", "localhost:5000/postgres:17.2", ""),
         ("patroni", "base", "postgres:17.11-bookworm", "postgres:17.12", "sort text differently"),
         ("patroni", "base", "postgres:17.4", "postgres:17.12-bookworm", ""),
-        ("patroni", "base", "timescale/timescaledb:2.17.2-pg17", "pgvector/pgvector:pg16", "downgraded"),
+        ("patroni", "base", "shop/timescaledb:2.17.2-pg17", "pgvector/pgvector:pg16", "downgraded"),
         ("patroni", "etcd", "coreos/etcd:v3.4.30", "coreos/etcd:v3.6.14", "Upgrade to etcd 3.5 first"),
         ("patroni", "etcd", "coreos/etcd:v3.4.30", "coreos/etcd:v3.5.20", ""),
         ("patroni", "etcd", "coreos/etcd:v3.5.25", "coreos/etcd:v3.6.14", "Upgrade to etcd 3.5.26 first"),

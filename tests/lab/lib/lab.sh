@@ -65,6 +65,13 @@ host_compose() {
 	(cd "$tree/$host" && as_user env -i PATH="$PATH" HOME="$home" "$compose" "$@")
 }
 
+# host_build HOST: as its README says. Several services with one image would build it at once, and collide.
+host_build() {
+	local builders
+	read -ra builders <<<"$(sed -n 's/^ *docker compose build //p' "$tree/$1/README.txt" | head -n 1)"
+	host_compose "$1" build "${builders[@]}"
+}
+
 as_user() {
 	if [ "$run_as" = root ]; then
 		"$@"
