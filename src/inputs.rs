@@ -93,7 +93,12 @@ impl BuildInputs {
             need: options.need,
             new_secrets: options.new_secrets,
         };
-        let files = UserFiles::read(&checked.system, base, options.need != Need::All, world)?;
+        let mut files = UserFiles::read(&checked.system, base, options.need != Need::All, world)?;
+        files.classify(path, world);
+        let exposed = if options.need == Need::All { files.exposed(&checked.system) } else { Vec::new() };
+        if !exposed.is_empty() {
+            return Err(exposed);
+        }
         let private = emit::private_values(&checked.system, base, options.need == Need::All, world)?;
         let tls = secrets::tls_values(&checked.system.tls_files(), base, options.need, world);
         let tls = tls.map(|tls| tls.into_iter().chain(private).collect::<BTreeMap<_, _>>());

@@ -18,11 +18,13 @@ pub fn write_applied(out: &Utf8Path, checked: &Checked, inputs: &BuildInputs, wo
         if folder.built().is_ok_and(|(built, _)| built.topology == facts.topology) {
             store::clear_steps(out).map_err(|error| vec![*error])?;
         }
+        let private = gitignore::with_secrets(checked, &tree);
         let ignore = || {
-            gitignore::files(out, &gitignore::with_secrets(checked, &tree), world, &mut warnings);
+            gitignore::files(out, &private, world, &mut warnings);
             Ok(())
         };
         let outcome = folder.write_after(ignore, &tree, &facts, Options::default())?;
+        super::write::close_if_needed(out, &tree, &private, &mut warnings);
         Ok(outcome.count(Change::Edited) + outcome.count(Change::Behind))
     };
     match write() {

@@ -2,15 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camino::Utf8Path;
+use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::check::Checked;
-use crate::emit::{Tree, top};
+use crate::emit::{Tree, private_files, top};
 use crate::redact::{check_requests, metrics_requests};
 use crate::store;
 use crate::system::System;
 use crate::values::{Part, SecretSource};
-use crate::world::{World, why};
+use crate::world::{World, git_files, why};
 
 /// The files of a build that hold a secret, or may hold a password that is written in the topology.
 pub(super) fn with_secrets(checked: &Checked, tree: &Tree) -> Vec<String> {
@@ -38,7 +38,7 @@ pub(super) fn with_secrets(checked: &Checked, tree: &Tree) -> Vec<String> {
     }
     let has_literal =
         |path: &str| names.get(top(path)).is_some_and(|of| path.split('/').skip(1).any(|name| of.contains(name)));
-    let private = tree.iter().filter(|file| file.mode & 0o004 == 0 || has_literal(file.path().as_str()));
+    let private = tree.iter().filter(|file| file.mode & 0o004 == 0 || file.is_withheld || has_literal(file.path().as_str()));
     private.map(|file| file.path().to_string()).collect()
 }
 
@@ -49,24 +49,30 @@ pub(crate) fn store(kept: &store::SecretsFile, world: &dyn World, warnings: &mut
     }
 }
 
-/// Warns of the user's own private keys and secret files that `git add` would take.
+/// Makes git ignore the user's own keys and secret files that `git add` would take. Another repository only gets a warning.
 ///
-/// A file that git tracks has no warning: a filter such as git-crypt may encrypt it.
+/// A file that git tracks stays: a filter such as git-crypt may encrypt it.
 pub(crate) fn own_files(system: &System, topology: &Utf8Path, world: &dyn World, warnings: &mut Vec<String>) {
     let tls = system.tls_files();
     let secrets = system.secrets.values().filter_map(|secret| match &secret.source {
         SecretSource::File(file) => Some(file),
         _ => None,
     });
-    let named = tls.iter().filter_map(|files| files.file(Part::Key)).chain(secrets);
+    let named = tls.iter().filter_map(|files| files.file(Part::Key)).chain(secrets).chain(private_files(system));
     let paths: BTreeSet<_> =
         named.filter_map(|of| topology.with_file_name(&of.value).canonicalize_utf8().ok()).collect();
     let folders: BTreeSet<_> = paths.iter().filter_map(|path| path.parent()).collect();
-    for folder in folders.into_iter().filter(|folder| is_in_git(folder)) {
-        let untracked = listed(folder, &["--others", "--exclude-standard", "--", ":(glob)*"], world);
-        for name in untracked.iter().filter(|name| paths.contains(&folder.join(name))) {
-            let (folder, name) = (folder.as_str().escape_debug(), name.escape_debug());
-            warnings.push(format!("git does not ignore `{name}`, which holds a secret. Add it to {folder}/.gitignore"));
+    let own = repository(topology);
+    for folder in folders.into_iter().filter(|folder| repository(folder).is_some()) {
+        let untracked = git_files(world, folder, &["--others", "--exclude-standard", "--", ":(glob)*"]);
+        let open: Vec<String> = untracked.into_iter().filter(|name| paths.contains(&folder.join(name))).collect();
+        if repository(folder) != own {
+            warnings.extend(open.iter().map(|name| {
+                let (folder, name) = (folder.as_str().escape_debug(), name.escape_debug());
+                format!("git does not ignore `{name}`, which holds a secret. Add it to {folder}/.gitignore")
+            }));
+        } else if !open.is_empty() {
+            files(folder, &open, world, warnings);
         }
     }
 }
@@ -85,7 +91,7 @@ pub(crate) fn file(path: &Utf8Path, world: &dyn World, warnings: &mut Vec<String
 /// Makes git ignore files of a folder. A failure is only a warning: the folder of a topology may be read-only.
 pub(super) fn files(folder: &Utf8Path, paths: &[String], world: &dyn World, warnings: &mut Vec<String>) {
     let changed = store::ignore(folder, paths);
-    if matches!(changed, Ok(false)) || paths.is_empty() || !is_in_git(folder) {
+    if matches!(changed, Ok(false)) || paths.is_empty() || repository(folder).is_none() {
         return;
     }
     if let Err(error) = changed {
@@ -93,7 +99,7 @@ pub(super) fn files(folder: &Utf8Path, paths: &[String], world: &dyn World, warn
         warnings.push(format!("`{file}` cannot be written: {why}. Keep the files with secrets out of git yourself"));
     }
     // A pattern has no effect on a file that git tracks.
-    let tracked = listed(folder, &[], world);
+    let tracked = git_files(world, folder, &[]);
     for path in paths.iter().filter(|path| tracked.contains(*path)) {
         let path = folder.join(path);
         warnings.push(format!(
@@ -102,13 +108,7 @@ pub(super) fn files(folder: &Utf8Path, paths: &[String], world: &dyn World, warn
     }
 }
 
-fn is_in_git(folder: &Utf8Path) -> bool {
-    folder.canonicalize_utf8().is_ok_and(|real| real.ancestors().any(|of| of.join(".git").exists()))
-}
-
-/// What `git ls-files` prints in a folder; nothing without git.
-fn listed(folder: &Utf8Path, options: &[&str], world: &dyn World) -> BTreeSet<String> {
-    let output = world.git(folder).and_then(|mut git| git.args(["ls-files", "-z"]).args(options).output());
-    let bytes = output.map_or_default(|output| output.stdout);
-    String::from_utf8_lossy(&bytes).split_terminator('\0').map(str::to_owned).collect()
+/// The top folder of the work tree that has this path.
+fn repository(path: &Utf8Path) -> Option<Utf8PathBuf> {
+    path.canonicalize_utf8().ok()?.ancestors().find(|folder| folder.join(".git").exists()).map(Utf8Path::to_owned)
 }

@@ -33,7 +33,7 @@ pub struct Request<'a> {
     pub target: Target,
     /// The folder for a playbook, if one is wanted.
     pub ansible: Option<&'a Utf8Path>,
-    /// Build in spite of findings of level error.
+    /// Build in spite of findings of level error, and of a change for which there are no steps.
     pub force: bool,
     /// Describes the change from the last build to this one. `None`: they are not compared, and no steps are kept.
     pub compare: Option<fn(&SourceMap, &Side, &Side) -> Description>,
@@ -50,6 +50,8 @@ pub struct Description {
     pub printed: String,
     /// For the output folder; `None`: the running cluster needs nothing.
     pub steps: Option<String>,
+    /// Why no steps lead from the last build to this one; `None`: some do.
+    pub refusal: Option<String>,
 }
 
 /// The result of a build, as far as it got.
@@ -133,15 +135,26 @@ fn run<Guard>(
         let (old, new) = diff::sides_of_build(world, &out, path, checked, &inputs, sources).ok()?;
         Some(describe(sources, &old, &new))
     });
-    let Description { printed: change, steps } = description.unwrap_or_default();
+    let Description { printed: change, steps, refusal } = description.unwrap_or_default();
+    if let Some(causes) = refusal.filter(|_| !request.force) {
+        let message = format!("no steps lead from the last build in `{}` to this topology", request.out);
+        let help = "leave out the part that the note names, or split it into several changes. If no cluster runs the last \
+                    build, pass --force";
+        return Err(vec![Diagnostic::new("no-steps", message).note(causes).help(help)]);
+    }
     // The playbook finds its steps when it runs.
     let steps = steps.as_deref().filter(|_| playbook.is_none());
     let had_steps = store::waiting_steps(request.out).is_some();
 
-    gitignore::own_files(&checked.system, request.topology, world, &mut built.warnings);
+    if request.options.run == store::Run::Real {
+        gitignore::own_files(&checked.system, request.topology, world, &mut built.warnings);
+    }
     let private = gitignore::with_secrets(checked, &tree);
     let edited = write::to_overwrite(request, &out, &tree, &facts);
     let outcome = write::files(request, &out, (&tree, &facts, steps), &inputs, &private, world, &mut built.warnings)?;
+    if request.options.run == store::Run::Real {
+        write::close_if_needed(request.out, &tree, &private, &mut built.warnings);
+    }
     built.warnings.extend(write::of_edits(request, &out, &edited, &outcome));
     let playbook = playbook.map(|playbook| playbook.write(request.options)).transpose()?;
     let sidecars = write::changed_sidecars(&inputs);

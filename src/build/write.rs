@@ -1,12 +1,15 @@
 //! Writes the output folder, the files beside the topology and their `.gitignore`, in an order that survives an interruption.
 
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt as _;
+
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::diagnostic::Diagnostic;
 use crate::emit::Tree;
 use crate::inputs::BuildInputs;
 use crate::store::{self, AddedSteps, Change, Facts, Options, Outcome, OutputDir, Run};
-use crate::world::{World, plain};
+use crate::world::{World, plain, why};
 
 use super::{Request, gitignore};
 
@@ -70,6 +73,18 @@ pub(super) fn files(
         let _ = std::fs::remove_dir(request.out);
     }
     outcome
+}
+
+/// Closes the output folder to other users if one of the `private` files has to be readable by the user of a container.
+pub(super) fn close_if_needed(out: &Utf8Path, tree: &Tree, private: &[String], warnings: &mut Vec<String>) {
+    let is_open = |path: &String| tree.get(path.as_ref()).is_some_and(|file| file.mode & 0o004 != 0);
+    if private.iter().any(is_open)
+        && let Ok(mode) = std::fs::metadata(out).map(|folder| folder.permissions().mode())
+        && mode & 0o007 != 0
+        && let Err(error) = std::fs::set_permissions(out, Permissions::from_mode(mode & !0o007))
+    {
+        warnings.push(format!("other users can read secrets in `{out}`, whose mode cannot be changed: {}", why(&error)));
+    }
 }
 
 /// The edited files that `--overwrite-edited` is about to replace.

@@ -27,6 +27,9 @@ pub(super) struct Restore {
     /// Replace the data that these components have
     #[arg(long, value_name = "COMPONENT", value_delimiter = ',')]
     overwrite: Vec<String>,
+    /// Let undeclared users and tokens of the backup log in again, also those that were removed since
+    #[arg(long)]
+    old_logins: bool,
     /// Replace data without loading the backup into a temporary server first
     #[arg(long)]
     no_trial: bool,
@@ -67,7 +70,7 @@ impl Backup {
 impl Restore {
     pub(super) fn run(&self, cluster: &mut Cluster<'_>, console: &dyn Console) -> Result<(), Failure> {
         let Data { folder, only, .. } = &self.data;
-        let overwrite = Overwrite { components: &self.overwrite, with_trial: !self.no_trial, with_copy: !self.no_copy };
+        let overwrite = Overwrite { components: &self.overwrite, with_trial: !self.no_trial, with_copy: !self.no_copy, old_logins: self.old_logins };
         if self.dismiss {
             cluster.dismiss_restore(folder, only, console)
         } else {

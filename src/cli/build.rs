@@ -46,7 +46,7 @@ pub(super) struct Arguments {
     /// How to print the result
     #[arg(long, value_enum, default_value_t)]
     pub(super) format: Format,
-    /// Build in spite of findings of level error
+    /// Build in spite of findings of level error, and of a change for which there are no steps
     #[arg(long)]
     pub(super) force: bool,
     /// Replace files that were edited by hand since the last build

@@ -52,6 +52,7 @@ pub(super) fn describe(sources: &SourceMap, old: &Side, new: &Side) -> Descripti
     Description {
         printed: report::consequences(&compared, Results::detect().style()),
         steps: compared.needs_action().then(|| report::consequences(&compared, Style::default())),
+        refusal: difference.impact.refused.then(|| new.shown(&difference.impact.outages.join("\n")).into_owned()),
     }
 }
 

@@ -45,6 +45,9 @@ pub(super) enum Operation {
         /// The generation [default: that before the last change]
         #[arg(long, value_name = "GENERATION")]
         to: Option<u32>,
+        /// Let the passwords and users return that were revoked since that generation
+        #[arg(long)]
+        old_logins: bool,
         /// Only list the generations; with --verbose, up to 40 changes of each
         #[arg(long, conflicts_with = "to")]
         list: bool,
@@ -176,7 +179,7 @@ impl Operation {
                 Ok(())
             }
             Self::Rollback { list: true, .. } => list(&mut cluster, terminal),
-            Self::Rollback { consent, to, .. } => cluster.rollback(*to, &consent.options(), terminal),
+            Self::Rollback { consent, to, old_logins, .. } => cluster.rollback(*to, *old_logins, &consent.options(), terminal),
             Self::Drain { host, force, .. } => cluster.drain(host, *force, terminal),
             Self::Undrain { host, .. } => cluster.undrain(host, terminal),
             Self::Restart(restart) => restart.run(&mut cluster, terminal),

@@ -17,8 +17,7 @@ pub(crate) use erlang::batches;
 pub(crate) use precondition::OPERATOR_LIMIT_MINUTES;
 pub use precondition::Precondition;
 pub use resource::{Kind, Resource};
-pub(crate) use shell::CONSUL_TOKEN_FILE;
-pub(crate) use shell::quoted;
+pub(crate) use shell::{CONSUL_TOKEN_FILE, READ_SECRETS, SECRETS_FILE, quoted};
 pub use storage::Storage;
 
 use crate::system::Program;
@@ -32,6 +31,8 @@ pub enum Platform<'a> {
         old: &'a str,
         /// The name of the new topology.
         new: &'a str,
+        /// Whether a service of either has `hide-secrets`, so that hooks have to read their variables.
+        hides_secrets: bool,
     },
     /// systemd, with the script `install` in the host's folder.
     Packages {

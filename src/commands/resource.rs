@@ -45,11 +45,14 @@ impl<'a> Resource<'a> {
         matches!(self.kind, Kind::Connections | Kind::VhostConnections)
     }
 
-    /// The id of the deletion of a vhost, exchange or queue, and what is lost with it.
+    /// The id of the deletion of something that holds messages, and what is lost with it.
     pub(crate) fn loss(&self, cluster: &str) -> (String, &'static str) {
+        const WAITING: &str = "the messages that wait at the upstream for its federation links";
         let (word, lost) = match self.kind {
             Kind::Vhost => ("vhost", "all its queues and their messages"),
             Kind::Exchange => ("exchange", "the bindings that clients declared, and messages that it has not routed"),
+            Kind::Upstream => ("upstream", WAITING),
+            Kind::Policy => ("policy", WAITING),
             _ => ("queue", "its messages, and the bindings that clients declared"),
         };
         let parts = [word, cluster].into_iter().chain(self.vhost).chain([self.name]);

@@ -15,6 +15,12 @@ use super::{
 /// Where a running Consul server with ACLs keeps the token that may do everything; the template `consul/acl` writes it.
 pub(crate) const CONSUL_TOKEN_FILE: &str = "/run/hacc/consul/management";
 
+/// Where the container of a service with `hide-secrets` keeps its secret variables.
+pub(crate) const SECRETS_FILE: &str = "/run/hacc-secrets";
+
+/// Begins each script that may run in such a container.
+pub(crate) const READ_SECRETS: &str = "[ ! -r /run/hacc-secrets ] || . /run/hacc-secrets; ";
+
 impl Platform<'_> {
     /// The command for an action, for the folder of its host. `None`: a person does it, or this platform needs none.
     pub fn command(&self, action: &Action<'_>) -> Option<String> {
@@ -27,7 +33,9 @@ impl Platform<'_> {
             }
             Action::Require(Precondition::NoSoleCopies(broker)) => self.exec(*broker, erlang::CHECK_ONLY_COPIES),
             Action::Require(Precondition::NoTransientQueues(broker)) => self.exec(*broker, TRANSIENT),
-            Action::Require(Precondition::FeatureVersion(server)) => self.exec(*server, FEATURE_VERSION),
+            Action::Require(Precondition::FeatureVersion(server)) => {
+                self.exec(*server, &format!("sh -c '{}exec \"$@\"' sh {FEATURE_VERSION}", self.read_secrets()))
+            }
             Action::Require(Precondition::NoStaleData(storage)) => storage.check(),
             Action::Exec(container, request) => match (self, request) {
                 // `install` notices what changed.
@@ -42,17 +50,17 @@ impl Platform<'_> {
                 // Debian has no wrapper for `rabbitmq-streams`.
                 (Self::Packages { .. }, Request::AddStreams(..) | Request::DropStreams(_)) => {
                     let program = "runuser -u rabbitmq -- env -C / /usr/lib/rabbitmq/bin/rabbitmq-streams";
-                    command_line(*request).replacen("rabbitmq-streams", program, 1)
+                    self.command_line(*request).replacen("rabbitmq-streams", program, 1)
                 }
                 (Self::Packages { .. }, Request::UseGossipKey) => {
                     with_token(&use_gossip_key("/etc/consul.d/hacc.json"))
                 }
-                (Self::Packages { .. }, Request::Leave) => with_token(&command_line(*request)),
+                (Self::Packages { .. }, Request::Leave) => with_token(&self.command_line(*request)),
                 (Self::Packages { .. }, Request::Tokens(change)) => tokens_of_package(*change, container.service()),
                 // A program that has left can exit, which kills the command. The others forget one that is down.
                 (_, Request::LeaveService(_)) => format!(
                     "{{ {} || [ $? = 137 ] || {{ {}; }}; }}",
-                    self.exec(*container, &command_line(*request)),
+                    self.exec(*container, &self.command_line(*request)),
                     self.is_done(action)?
                 ),
                 // A signal has no result, so the log has to confirm it. Docker reads no further than a line that a power
@@ -61,16 +69,16 @@ impl Platform<'_> {
                     "t=$(date +%s.%N) && {} && timeout 60 sh -c \"n=1; until for tail in all \\$n; do docker logs --since $t \
                      --tail \\$tail {new}-{}; done 2>&1 | grep -m1 -E '(:|not) reloaded'; do n=\\$((n > 9999 ? 1 : n * 5 / 4 + 1)); \
                      sleep 0.2; done\" | awk '1; /not reloaded/ {{ no = 1 }} END {{ exit no || !NR }}'",
-                    self.exec(*container, &command_line(*request)),
+                    self.exec(*container, &self.command_line(*request)),
                     container.service()
                 ),
-                _ => self.exec(*container, &command_line(*request)),
+                _ => self.exec(*container, &self.command_line(*request)),
             },
             Action::Replicate { broker, vhost, queues } => {
                 let literal =
                     |name: &&str| percent_encode(name.as_bytes(), NON_ALPHANUMERIC).to_string().replace('%', r"\x");
                 let (vhost, queues) = (literal(vhost), queues.iter().map(literal).collect::<Vec<_>>().join("|"));
-                let grow = command_line(Request::AddReplicas(broker));
+                let grow = self.command_line(Request::AddReplicas(broker));
                 self.exec(
                     Container::New(broker),
                     &format!("{grow} --vhost-pattern '^{vhost}$' --queue-pattern '^({queues})$'"),
@@ -84,7 +92,7 @@ impl Platform<'_> {
             }
             Action::DeleteStorage(storage) => storage.delete(),
             _ => match self {
-                Self::Docker { old, new } => docker(old, new, action)?,
+                Self::Docker { old, new, .. } => docker(old, new, self.read_secrets(), action)?,
                 Self::Packages { units } => packages(units, action)?,
                 Self::Kubernetes { namespace } => kubernetes(namespace, action)?,
             },
@@ -132,6 +140,15 @@ impl Platform<'_> {
         }
     }
 
+    /// What a script in a container begins with.
+    const fn read_secrets(&self) -> &'static str {
+        if matches!(self, Self::Docker { hides_secrets: true, .. }) { READ_SECRETS } else { "" }
+    }
+
+    fn command_line(&self, request: Request<'_>) -> String {
+        command_line(request, |script| format!("sh -c {}", quoted(&format!("{}{script}", self.read_secrets()))))
+    }
+
     /// Runs a command where a service runs.
     pub(crate) fn exec(&self, container: Container<'_>, command: &str) -> String {
         match (self, container) {
@@ -147,7 +164,7 @@ impl Platform<'_> {
     }
 }
 
-fn docker(old_topology: &str, new: &str, action: &Action<'_>) -> Option<String> {
+fn docker(old_topology: &str, new: &str, read_secrets: &str, action: &Action<'_>) -> Option<String> {
     let old = |name: &&str| format!("{old_topology}-{name}");
     Some(match action {
         Action::Stop(services) => format!("docker stop {}", words(services.iter().map(old))),
@@ -170,8 +187,9 @@ fn docker(old_topology: &str, new: &str, action: &Action<'_>) -> Option<String> 
             format!("docker compose up -d --no-recreate{alone} {}", services.join(" "))
         }
         Action::Switchover { service, .. } => format!(
-            "{{ docker exec -i {} sh <{service}/switchover || echo 'no switchover: the stop causes a failover'; }}",
-            old(service)
+            "{{ docker exec -i {} sh{} <{service}/switchover || echo 'no switchover: the stop causes a failover'; }}",
+            old(service),
+            if read_secrets.is_empty() { String::new() } else { format!(" -c '{read_secrets}exec sh'") }
         ),
         Action::Start { services, build, recreate, .. } => format!(
             "docker compose up -d --no-deps{}{} {}",
@@ -296,7 +314,7 @@ fn tokens_of_package(change: TokenChange, server: &str) -> String {
 }
 
 /// A program with its arguments, as a shell reads them.
-fn command_line(request: Request<'_>) -> String {
+fn command_line(request: Request<'_>, shell: impl Fn(&str) -> String) -> String {
     let plain = match request {
         Request::Reload(Proxy::Nginx) => "nginx -c /etc/hacc/nginx.conf -s reload",
         Request::Reload(Proxy::Follower) => "/etc/hacc/start reload",
@@ -312,8 +330,8 @@ fn command_line(request: Request<'_>) -> String {
         Request::Hook(command)
         | Request::Configure(command)
         | Request::LeaveService(command)
-        | Request::DropData(command) => return format!("sh -c {}", quoted(command)),
-        Request::ConfigureMembers(command) => return format!("env HACC_ONLY=members sh -c {}", quoted(command)),
+        | Request::DropData(command) => return shell(command),
+        Request::ConfigureMembers(command) => return format!("env HACC_ONLY=members {}", shell(command)),
         Request::UseGossipKey => return use_gossip_key("/etc/hacc/consul.json"),
         Request::Deregister(node, port) => {
             let url = format!("http://127.0.0.1:{port}/v1/catalog/deregister");

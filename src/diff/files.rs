@@ -58,7 +58,7 @@ pub enum Planned {
 pub fn changes(old: &Side, new: &Side) -> Vec<FileChange> {
     // The texts of a side have names in the place of secrets; the same value may also appear as something else.
     let text = |artifact: &Artifact, instead: &str| -> Arc<str> {
-        if is_copy(artifact.path().as_str()) {
+        if is_withheld(artifact.path().as_str(), old, new) {
             format!("{instead}\n").into()
         } else {
             new.secrets.known.hide(&artifact.text()).into()
@@ -102,7 +102,7 @@ pub fn by_hand(old: &Side, new: &Side, changes: &[FileChange]) -> Vec<HandChange
                 hand: by_hand.hand,
                 planned: changes.binary_search_by(|change| change.path.as_str().cmp(path)).is_ok(),
                 secret: by_hand.secret,
-                texts: (by_hand.hand == ManualEdit::Edited && !is_copy(path)).then(texts),
+                texts: (by_hand.hand == ManualEdit::Edited && !is_withheld(path, old, new)).then(texts),
             }
         };
         side.by_hand.iter().map(change).collect()
@@ -110,6 +110,13 @@ pub fn by_hand(old: &Side, new: &Side, changes: &[FileChange]) -> Vec<HandChange
     let mut all = of(old);
     all.extend(of(new));
     all
+}
+
+/// Whether no report shows this file of the user. Only the source of a copy tells how private it is, so one that has lost it counts too.
+fn is_withheld(path: &str, old: &Side, new: &Side) -> bool {
+    let [before, after] = [old, new].map(|side| side.tree.get(path.into()));
+    let is_removed_copy = after.is_none() && before.is_some_and(|file| file.template.starts_with("docker/"));
+    is_copy(path) || is_removed_copy || before.into_iter().chain(after).any(|file| file.is_withheld)
 }
 
 /// Whether a native Compose key names the file. It may hold keys or passwords, in any format. Its mode is that of its source,

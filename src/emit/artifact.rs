@@ -17,6 +17,8 @@ pub struct Artifact {
     /// Whether the body holds the value of a secret: the manifest then has a keyed fingerprint instead of a hash, and
     /// the body is never shown.
     pub secret: bool,
+    /// Whether it is a copy of a file of the user that git must ignore, and that no report shows.
+    pub is_withheld: bool,
     /// The owner of the file after it was written.
     pub keep: Keep,
     /// What makes the program use a new version.
@@ -65,6 +67,7 @@ impl Artifact {
             body: body.into(),
             mode: 0o644,
             secret: false,
+            is_withheld: false,
             keep: Keep::Managed,
             apply: Apply::Restart,
             template: "",
@@ -138,7 +141,7 @@ impl fmt::Debug for Artifact {
         out.field("path", &self.path).field("mode", &format_args!("{:04o}", self.mode));
         let bytes = self.body.bytes();
         match std::str::from_utf8(&bytes) {
-            _ if self.secret => out.field("body", &"(secret)"),
+            _ if self.secret || self.is_withheld => out.field("body", &"(secret)"),
             Ok(text) => out.field("body", &text),
             Err(_) => out.field("body", &bytes),
         };

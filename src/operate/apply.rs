@@ -9,7 +9,7 @@ use super::live::{Live, State};
 use super::ownership::Foreign;
 use super::plan::Plan;
 use super::planner::Task;
-use super::{Access, Cluster, Console, Failure, Takeover, preflight, preview};
+use super::{Cluster, Console, Failure, Takeover, preflight, preview};
 use crate::diagnostic::Diagnostic;
 use crate::values::anchored;
 
@@ -130,7 +130,7 @@ impl Cluster<'_> {
             preview::rest(console, &plan, if plan.is_idle { &situation.live } else { &unknown }, options);
             return if plan.is_idle { self.conclude(&plan, false, console) } else { Ok(()) };
         }
-        plan.require_consent(options, matches!(self.request.access, Access::Relay(_)), console)?;
+        plan.require_consent(options, console)?;
         let (live, has_changed) = self.execute(&plan, options, console)?;
         self.write_output(&plan, console);
         preview::rest(console, &plan, &live, options);

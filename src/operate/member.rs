@@ -71,6 +71,8 @@ pub struct Member {
     pub lists_members: bool,
     /// The command of its `configure`, unless that contains a password.
     pub configure: Option<String>,
+    /// Whether its hooks have to read its secret variables.
+    hides_secrets: bool,
     /// Whether its program or a `volume` says that it has data on disk.
     pub has_data: bool,
     /// Whether it may have data, also in a native mount.
@@ -140,6 +142,7 @@ pub fn members(side: &Side) -> Members {
                 lists_members: component.program.is_store()
                     || needs > 1 && own.is_some_and(|own| own.hooks.leave.is_some()),
                 configure: configure.filter(|line| service == node && !has_or_had_password(line)).cloned(),
+                hides_secrets: own.is_some_and(|own| own.hides_secrets.is_some()),
                 has_data: component.program.is_store() || own.is_some_and(|own| !own.volumes.is_empty()),
                 has_storage: storage[id.index()],
                 rank: (ranks[unit.component.index()], unit.component.index()),
@@ -207,7 +210,7 @@ impl Member {
         if self.is_packaged() {
             Platform::Packages { units: [(place.service.as_str(), self.units.clone())].into() }
         } else {
-            Platform::Docker { old: &self.topology, new: &self.topology }
+            Platform::Docker { old: &self.topology, new: &self.topology, hides_secrets: self.hides_secrets }
         }
     }
 }

@@ -29,12 +29,12 @@ pub struct Plan<'a> {
 
 impl Plan<'_> {
     /// Asks the operator, after the preview.
-    pub fn require_consent(&self, options: &Options, is_playbook: bool, console: &dyn Console) -> Result<(), Failure> {
+    pub fn require_consent(&self, options: &Options, console: &dyn Console) -> Result<(), Failure> {
         if self.is_idle {
             return Ok(());
         }
-        // The steps of a move are irreversible, and have their own question. The playbook answers it by default.
-        let abandoned = Vec::from_iter(self.wanted.abandoned(is_playbook));
+        // The steps of a move are irreversible, and have their own question.
+        let abandoned = Vec::from_iter(self.wanted.abandoned());
         if abandoned.iter().any(|name| options.abandon.iter().all(|other| other != name)) {
             let message =
                 format!("this takes the last copy of the data of `{}` out of service", abandoned.join("`, `"));

@@ -1,9 +1,13 @@
 //! `hacc rollback`: an ordinary change whose target is an earlier generation.
 
+use std::collections::BTreeSet;
+
 use super::build::used_hosts;
 use super::{Cluster, Console, Failure, Generation, Options};
 use crate::diagnostic::Diagnostic;
+use crate::diff::Side;
 use crate::emit::top;
+use crate::system::System;
 
 impl Cluster<'_> {
     /// The complete generations that the hosts keep. The last one is installed.
@@ -21,8 +25,14 @@ impl Cluster<'_> {
     /// Makes the hosts run generation `to`. By default, it undoes an unfinished change, or else the last one.
     ///
     /// # Errors
-    /// As for [`Self::apply`], and if the hosts lack the generation.
-    pub fn rollback(&mut self, to: Option<u32>, options: &Options, console: &dyn Console) -> Result<(), Failure> {
+    /// As for [`Self::apply`], and if the hosts lack the generation. Without `old_logins`, also if revoked ones would return.
+    pub fn rollback(
+        &mut self,
+        to: Option<u32>,
+        old_logins: bool,
+        options: &Options,
+        console: &dyn Console,
+    ) -> Result<(), Failure> {
         let kept: Vec<u32> = self.generations()?.iter().rev().map(|generation| generation.number).collect();
         self.require_hosts()?;
         let chosen = to.or(self.journal.previous());
@@ -58,10 +68,38 @@ impl Cluster<'_> {
             return Err(Diagnostic::new("generation-missing", message).help(help).into());
         }
         self.read_files(None)?;
+        // An unfinished change has revoked nothing for good, so the last complete one counts.
+        let installed = self.journal.installed().and_then(|number| self.builds.get(&number)).unwrap_or(&self.target);
+        let (present, earlier) = self.compare(installed)?;
+        let revoked = Vec::from_iter(revoked(&present, &earlier));
+        if !revoked.is_empty() && !old_logins {
+            let message = format!("generation {number} has logins that were revoked since");
+            let help = "to keep them revoked, undo the other changes in the topology, and run `hacc apply`. To let them \
+                        return, pass --old-logins";
+            let note = format!("nothing was changed. These would work again: {}", revoked.join(", "));
+            return Err(Diagnostic::new("revoked", message).note(note).help(help).into());
+        }
         console.say(&format!(
             "Back to generation {number}, with its passwords. Deleted data do not return, and {} stays as it is.",
             self.request.path
         ));
         self.change(options, console)
     }
+}
+
+/// The passwords and users with which `earlier` admits clients that `present` refuses.
+fn revoked(present: &Side, earlier: &Side) -> BTreeSet<String> {
+    let (now, then) = (logins(&present.checked.system), logins(&earlier.checked.system));
+    let users = then.difference(&now).map(|(user, secret)| format!("the user `{user}` with the secret `{secret}`"));
+    let declared = earlier.checked.system.secrets.values().map(|secret| &secret.name.value);
+    let replaced = declared.filter(|name| earlier.secrets.changed.contains(*name));
+    users.chain(replaced.map(|name| format!("the earlier value of the secret `{name}`"))).map(|of| earlier.shown(&of).into_owned()).collect()
+}
+
+/// Each declared user, with the name of its secret.
+fn logins(system: &System) -> BTreeSet<(&str, &str)> {
+    let of_brokers = system.users.values().map(|user| (&user.name.value, &user.password));
+    let of_services = system.operations.values().flat_map(|of| &of.logins).map(|of| (&of.user.value, &of.password));
+    let all = of_brokers.chain(of_services);
+    all.filter_map(|(user, password)| Some((user.as_str(), system.secrets[password.secret()?].name.value.as_str()))).collect()
 }

@@ -5,14 +5,14 @@ use std::ops::Range;
 use crate::secret_scan::commands::{passwords_in, passwords_in_request, passwords_in_words};
 use crate::secret_scan::harmless::{is_harmless, is_plain};
 use crate::secret_scan::names::{
-    behind_name, has_unnamed_secret, is_swapped, may_be_secret, may_name_secret, names_secret,
+    behind_name, has_unnamed_secret, is_secret_itself, is_swapped, may_be_secret, may_name_secret, names_secret,
 };
 use crate::source::Span;
 use crate::system::{MetricsCheck, MetricsSource, MetricsStep, OwnClaim, ProxyClaim, Secret, StepClaim, System, Told};
 use crate::topology::{Topology, Variable, VariableValue};
 use crate::values::{PolicyValue, Recipe, SecretSource};
 
-use super::{KnownValues, NOT_SHOWN};
+use super::{KnownValues, NOT_SHOWN, is_tried_first};
 
 /// The places of all secrets in plain text in the topology: no output may show them, and an output folder does not
 /// store them with its topology.
@@ -39,6 +39,12 @@ pub fn literals(topology: &Topology) -> Vec<Span> {
 #[must_use]
 pub fn hides_value(name: &str, value: &str) -> bool {
     may_name_secret(name) || has_unnamed_secret(name, value) || value == NOT_SHOWN || !passwords_in(value).is_empty()
+}
+
+/// Whether a variable has a password in plain text, or had one before it was stored.
+#[must_use]
+pub fn is_password(name: &str, value: &str) -> bool {
+    names_secret(name) && is_secret_itself(value) || super::has_or_had_password(value)
 }
 
 /// Names whose values are in plain text although they may be secrets: of variables, settings, arguments and keys of
@@ -138,10 +144,12 @@ pub(super) fn between_placeholders(form: &str) -> impl Iterator<Item = Range<usi
     parts.step_by(2).filter(|place| !place.is_empty())
 }
 
-/// The passwords that can be searched for. A usual word, such as `postgres`, would be hidden everywhere.
+/// The passwords that can be searched for. A short word, or a usual one such as `postgres`, would be hidden everywhere.
 pub(super) fn distinctive<'a>(values: impl Iterator<Item = &'a str>) -> KnownValues {
     let mut passwords = KnownValues::default();
-    values.filter(|value| !is_plain(value) && !is_harmless(value)).for_each(|value| passwords.add(NOT_SHOWN, value));
+    let is_word = |value: &str| is_plain(value) && value.len() < 8 && !value.contains(|c: char| c.is_ascii_digit());
+    let values = values.filter(|value| !is_word(value) && !is_tried_first(value) && !is_harmless(value));
+    values.for_each(|value| passwords.add(NOT_SHOWN, value));
     passwords
 }
 

@@ -37,7 +37,7 @@ pub use crate::secret_scan::names::{
 pub use crate::secret_scan::within::{has_password, secrets_within};
 pub use cover::Cover;
 pub use declared::{
-    check_requests, hides_value, in_commands, in_texts, instead_of_names, literals, metrics_requests,
+    check_requests, hides_value, in_commands, in_texts, instead_of_names, is_password, literals, metrics_requests,
     named_like_secrets, repeated,
 };
 pub use edited::edited;

@@ -6,8 +6,9 @@ mod node;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::schema::{RefKind, Schema, Shape, Slot, Type};
+use crate::secret_scan::commands::passwords_in_words;
 use crate::secret_scan::harmless::{doubtful, is_harmless, is_mixed, suspect};
-use crate::secret_scan::names::{behind_name, is_swapped, may_be_secret, may_have_login};
+use crate::secret_scan::names::{behind_name, is_swapped, may_be_secret, may_have_login, names_secret};
 use crate::secret_scan::within::{secrets_in_commands, secrets_within};
 use crate::source::{Source, Span};
 
@@ -31,6 +32,8 @@ pub(super) struct Reader<'t> {
     referred: FxHashSet<&'t str>,
     /// The word of the language that was probably meant by another one.
     meant: FxHashMap<&'t str, Option<&'static str>>,
+    /// The values of the variables that are named like secrets.
+    passwords: Vec<&'t str>,
     /// The covered places, in no order.
     pub(super) found: Vec<Span>,
     /// The covered texts.
@@ -130,7 +133,8 @@ impl<'t> Reader<'t> {
             }
             rest = behind;
         }
-        for range in secrets_in_commands(text) {
+        let passwords = super::declared::distinctive(self.passwords.iter().copied().filter(|of| !self.is_name(of)));
+        for range in secrets_in_commands(text).into_iter().chain(passwords.found(text).map(|(place, _)| place)) {
             self.hide(source, range.start, range.end, false);
         }
         for (n, token) in tokens.iter().enumerate().filter(|(_, token)| token.kind == Kind::Quoted) {
@@ -153,6 +157,20 @@ impl<'t> Reader<'t> {
         let text = source.text();
         let first = bare(&text[tokens[0].start..tokens[0].end]);
         let node = Node { text, tokens, first, word: None, around };
+        // A password can be a word of its own, after its option.
+        for run in tokens.split(|token| token.kind != Kind::Quoted) {
+            let words: Vec<&str> = run.iter().map(|token| bare(&text[token.start..token.end])).collect();
+            for (n, place) in passwords_in_words(&words).into_iter().filter(|_| first != "native") {
+                let start = run[n].start + text[run[n].start..run[n].end].find(words[n]).unwrap_or_default();
+                self.hide(source, start + place.start, start + place.end, around.comment);
+            }
+        }
+        if let [_, name, value] = tokens
+            && first == "env"
+            && names_secret(bare(&text[name.start..name.end]))
+        {
+            self.passwords.push(bare(&text[value.start..value.end]));
+        }
         let fitting = around.parent.filter(|_| !around.comment && !around.unfinished);
         match fitting.and_then(|parent| Fitting::of(parent, text, tokens)) {
             Some(fitting) => self.fitting(source, &node, &fitting),

@@ -2,6 +2,7 @@
 //! [`redact`](crate::redact), which decides what may be printed.
 
 pub mod commands;
+pub mod files;
 pub mod harmless;
 pub mod names;
 pub mod within;

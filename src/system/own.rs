@@ -38,6 +38,8 @@ pub struct OwnClaim {
     pub shm_size: Option<Spanned<u64>>,
     /// The place that makes it a task that ends.
     pub once: Option<Span>,
+    /// The place that keeps its secret variables out of the settings of its containers.
+    pub hides_secrets: Option<Span>,
     /// Commands around a change.
     pub hooks: Hooks,
     /// Ports at which not every member may get connections.
@@ -91,6 +93,12 @@ impl System {
     #[must_use]
     pub fn tasks(&self) -> BTreeSet<Id<Component>> {
         self.applications.values().filter(|claim| claim.own.once.is_some()).map(|claim| claim.application).collect()
+    }
+
+    /// Whether a service has `hide-secrets`.
+    #[must_use]
+    pub fn hides_secrets(&self) -> bool {
+        self.applications.values().any(|claim| claim.own.hides_secrets.is_some())
     }
 
     /// The services whose nodes are witnesses of this one.

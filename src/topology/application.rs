@@ -28,6 +28,8 @@ pub struct Application {
     pub shm_size: Option<Spanned<u64>>,
     /// Services only: the place that makes it a task that ends.
     pub once: Option<Span>,
+    /// Services only: the place that keeps its secret variables out of the settings of its containers.
+    pub hides_secrets: Option<Span>,
     /// Applications only: the shell command that runs before a release.
     pub before_release: Option<Spanned<String>>,
     /// Of the task that runs such a command: the name of the application.

@@ -3,6 +3,7 @@
 mod disk;
 mod entry;
 mod followed;
+mod git;
 mod memory;
 mod overlay;
 mod path;
@@ -14,6 +15,7 @@ pub use disk::Disk;
 pub(crate) use disk::{LIMIT, read_regular};
 pub use entry::{Entry, EntryKind};
 pub use followed::Followed;
+pub use git::git_files;
 pub use memory::Memory;
 pub use overlay::Overlay;
 pub use path::{from_to, plain};

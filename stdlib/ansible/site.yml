@@ -33,7 +33,7 @@
         lost: "{{ hacc_lost | default('') }}"
         skip: "{{ hacc_skip | default('') }}"
         timeout: "{{ hacc_timeout | default('') }}"
-        irreversible: "{{ hacc_irreversible | default(true) | bool }}"
+        irreversible: "{{ hacc_irreversible | default(false) | bool }}"
         installed: "{{ hacc_installed | default(false) | bool }}"
         take_over: "{{ hacc_take_over | default(false) | bool }}"
         force: "{{ hacc_force | default(false) | bool }}"

@@ -108,6 +108,8 @@ fetch() {
 # lock OLD NEW: replaces the holder OLD, or none, by NEW, or none. Prints the holder if it is another one.
 lock() {
     [ -d "${state%/*}" ] || mkdir -p "${state%/*}"
+    # Files for the user of a container are readable by all, and may hold a password of the topology.
+    chmod o-rwx "${state%/*}" 2>/dev/null || :
     for part in objects generations 'done'; do [ -d "$state/$part" ] || (umask 077 && mkdir -p "$state/$part"); done
     cd "$state"
     exec 9>mutex

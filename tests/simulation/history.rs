@@ -328,7 +328,7 @@ impl History {
         {
             wanted.push(task.clone());
         }
-        assert!(wanted.abandoned(false).is_empty());
+        assert!(wanted.abandoned().is_empty());
         let left = wanted.steps.iter().filter(|step| !wanted.is_done(&step.task));
         world.note(|| left.fold("PLAN".to_owned(), |all, step| format!("{all} {}@{}", step.task.id, step.task.host)));
         let observed = Observed::of(&wanted, &health);

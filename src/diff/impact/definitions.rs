@@ -6,10 +6,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::derive::BrokerConf;
 use crate::diff::model::type_without;
 use crate::source::Spanned;
-use crate::system::{Component, Definitions, Fact, Program, SHOVEL, System};
+use crate::system::{Component, Definitions, Fact, Program, SHOVEL, System, UPSTREAM};
 use crate::values::{BindingTarget, PolicyValue};
 
-use super::Side;
+use super::outages::listed;
+use super::{DataChange, Side};
 pub(super) use crate::commands::{Kind, Resource};
 
 /// What a cluster that stays has beyond its new definitions. The lists are sorted.
@@ -22,6 +23,8 @@ pub(super) struct Leftovers<'a> {
     pub(super) with_data: Vec<Resource<'a>>,
     /// Queues and exchanges with other properties.
     pub(super) changed: Vec<Resource<'a>>,
+    /// The policies of federated exchanges that now lead elsewhere. An import ends their links.
+    pub(super) redirected: Vec<Resource<'a>>,
     /// Whether something declared can disappear: an exchange with its last binding, a classic queue with its broker.
     pub(super) needs_import: bool,
 }
@@ -37,6 +40,11 @@ enum State<'a> {
     },
     /// The patterns for configure, write and read.
     Permissions([&'a str; 3]),
+    /// A policy that federates exchanges. Their upstream keeps the waiting messages in a queue, which it deletes with the link.
+    Federation {
+        pattern: &'a str,
+        upstreams: Arguments<'a>,
+    },
     /// A queue or an exchange.
     Fixed {
         kind: &'a str,
@@ -88,6 +96,8 @@ impl<'a> Leftovers<'a> {
     fn between(cluster: &'a Component, was: &Resources<'a>, is: &Resources<'a>, secrets: &BTreeSet<String>) -> Self {
         let (mut removed, mut with_data, mut changed) = (Vec::new(), Vec::new(), Vec::new());
         let stays = |kind, name| is.contains_key(&Resource::new(kind, None, name));
+        let federations = was.iter().filter(|(_, state)| matches!(state, State::Federation { .. }));
+        let (federated, mut redirected): (BTreeSet<_>, _) = (federations.map(|(of, _)| of.vhost).collect(), Vec::new());
         for (&resource, before) in was {
             // A consumer is checked only when it subscribes, and a password only at the login.
             let connections = |kind| Resource { kind, ..resource };
@@ -102,13 +112,18 @@ impl<'a> Leftovers<'a> {
                         removed.push(connections(Kind::VhostConnections));
                     }
                 }
+                (State::Federation { .. }, Some(now)) => redirected.extend((before != now).then_some(resource)),
+                (State::Imported, Some(_)) => {}
                 (_, Some(now)) => changed.extend((before != now).then_some(resource)),
                 // RabbitMQ deletes permissions and connections with their user.
                 (State::Permissions(_), None) if !stays(Kind::User, resource.name) => {}
                 (State::Permissions(_), None) => removed.extend([resource, connections(Kind::VhostConnections)]),
                 // Until a vhost is deleted, its queues keep their policies, and with them their mirrors.
                 _ if resource.kind >= Kind::Policy && resource.vhost.is_some_and(|of| !stays(Kind::Vhost, of)) => {}
-                (State::Fixed { kind: DELAYED, .. }, None) => with_data.push(resource),
+                (State::Fixed { kind: DELAYED, .. } | State::Federation { .. }, None) => with_data.push(resource),
+                _ if matches!(resource.kind, Kind::Upstream | Kind::Exchange) && federated.contains(&resource.vhost) => {
+                    with_data.push(resource);
+                }
                 _ if resource.kind >= Kind::Queue => with_data.push(resource),
                 _ => removed.push(resource),
             }
@@ -118,7 +133,18 @@ impl<'a> Leftovers<'a> {
             let source = is.get(&Resource::new(Kind::Exchange, binding.vhost, binding.name));
             matches!(source, Some(State::Fixed { auto_delete: true, .. }))
         });
-        Self { cluster, removed, with_data, changed, needs_import }
+        Self { cluster, removed, with_data, changed, redirected, needs_import }
+    }
+
+    /// The messages that the import itself can drop.
+    pub(super) fn data(&self) -> Option<DataChange> {
+        let (component, policies) = (self.cluster.name.value.clone(), listed(self.redirected.iter().map(|of| of.name)));
+        let text = format!(
+            "the last copy of the messages that wait for the federation links of `{component}` is deleted, because these \
+             policies change: {policies}. To keep the messages, wait until the links have moved them"
+        );
+        let change = DataChange { component, nodes: Vec::new(), starts_empty: false, last_copy: true, text, is_move: false };
+        (!self.redirected.is_empty()).then_some(change)
     }
 }
 
@@ -179,6 +205,14 @@ fn contents<'a>(system: &'a System, held: &Definitions<'a>, default: &'a str) ->
     });
     let mut all: Resources<'a> =
         vhosts.chain(policies).chain(links).chain(bindings).map(|resource| (resource, State::Imported)).collect();
+    for policy in held.policies.iter().filter(|policy| matches!(text(&policy.apply_to), "" | "all" | "exchanges")) {
+        let mut upstreams = arguments(&policy.definition);
+        upstreams.retain(|key, _| key.starts_with(UPSTREAM));
+        if !upstreams.is_empty() {
+            let state = State::Federation { pattern: text(&policy.pattern), upstreams };
+            all.insert(inside(Kind::Policy, policy.vhost, &policy.policy), state);
+        }
+    }
     let is_set = |fact: &Fact<bool>| fact.known() == Some(&true);
     for queue in &held.queues {
         let mut arguments = arguments(&queue.arguments);

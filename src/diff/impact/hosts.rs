@@ -11,7 +11,8 @@ impl<'a> Services<'a> {
     /// What runs the services of a host.
     pub(super) fn platform(&self, host: &str) -> Platform<'a> {
         let [old, new] = self.sides.map(|side| side.checked.system.name.value.as_str());
-        self.packaged.platform(host).unwrap_or(Platform::Docker { old, new })
+        let hides_secrets = self.hides_secrets;
+        self.packaged.platform(host).unwrap_or(Platform::Docker { old, new, hides_secrets })
     }
 
     /// A step without waits.

@@ -128,9 +128,11 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     outages.extend(leftovers.iter().flat_map(deletions::outages));
     outages.extend(services.turns.iter().flat_map(|(id, turn)| turn.outages(&system.components[*id])));
     outages::deaf(new, &services, &done, &mut outages);
+    let mut data = services.data.changes([&old.checked.system, system]);
+    data.extend(leftovers.iter().filter_map(super::definitions::Leftovers::data));
     let drops = [rollout.destroy_leftovers(&leftovers), configure::drop_data(&rollout), rollout.destroy_storage()];
     Impact {
-        data: services.data.changes([&old.checked.system, system]),
+        data,
         cut_requests: if refused { Vec::new() } else { cut_requests(&services, &done) },
         fixed_order: fixed_order(&services, &moved),
         packages: !services.all.is_empty() && services.all.keys().all(|(host, _)| services.packaged.has(host)),

@@ -103,6 +103,8 @@ pub(super) struct Services<'a> {
     /// Seconds that the health checks of the topology give each node to become healthy.
     pub(super) startup_seconds: BTreeMap<&'a str, u64>,
     pub(super) sides: [&'a Side; 2],
+    /// Whether a service of either side has `hide-secrets`.
+    pub(super) hides_secrets: bool,
 }
 
 const ENV: &str = "compose/env";
@@ -138,6 +140,7 @@ pub(super) fn services<'a>(old: &'a Side, new: &'a Side) -> Services<'a> {
         units: [units(&old.checked.system), units(&new.checked.system)],
         startup_seconds: startup_seconds(&new.checked.system),
         sides: [old, new],
+        hides_secrets: [old, new].iter().any(|side| side.checked.system.hides_secrets()),
     };
     let projects = [projects(old), projects(new)];
     let none = Stack::default();

@@ -1,5 +1,6 @@
 use serde::Serialize;
 
+use crate::commands::{READ_SECRETS, SECRETS_FILE};
 use crate::diagnostic::Diagnostic;
 use crate::emit::compose::{Healthcheck, Service};
 use crate::emit::draft::Draft;
@@ -24,6 +25,8 @@ struct Start<'a> {
     argument: Option<String>,
     /// Of a `before-release`: the file in its folder with which it does nothing.
     skip: Option<&'a str>,
+    /// With `hide-secrets`: where the container keeps its secret variables.
+    secrets: Option<&'a str>,
 }
 
 /// The call of init.sh.
@@ -90,6 +93,10 @@ impl Emitter<'_> {
         }
         if let Some(health) = &claim.own.health {
             let mut test = vec!["CMD".into()];
+            // In the settings of the container, so that it also holds with the files of another generation.
+            if claim.own.hides_secrets.is_some() {
+                test.extend(["sh".into(), "-c".into(), format!("{READ_SECRETS}exec \"$0\" \"$@\"").into()]);
+            }
             if has_script {
                 let line = Line { line: self.fits(Grammar::Shell, &health.command, "a command") };
                 drafts.push(Draft::new(path("health"), "application/check", &line, &from).script());
@@ -128,6 +135,7 @@ impl Emitter<'_> {
             line: line.trim_end(),
             argument,
             skip: claim.own.release_of.as_ref().map(|_| crate::commands::SKIP_FILE),
+            secrets: claim.own.hides_secrets.map(|_| SECRETS_FILE),
         };
         drafts.push(Draft::new(path("start"), "application/start", &start, &from).script());
         service.entrypoint = Some(vec!["/etc/hacc/start"]);

@@ -99,10 +99,11 @@ impl Emitter<'_> {
         };
         let env = Env { project: format!("{}-{}", self.system.name.value, name.value) };
         let folder = &name.value;
-        let mut drafts = vec![
-            Draft::new(format!("{folder}/docker-compose.yml"), COMPOSE, &file, &from),
-            Draft::new(format!("{folder}/.env"), "compose/env", &env, &from),
-        ];
+        let mut compose = Draft::new(format!("{folder}/docker-compose.yml"), COMPOSE, &file, &from);
+        if services.iter().any(Service::has_password) {
+            compose.mode = 0o600;
+        }
+        let mut drafts = vec![compose, Draft::new(format!("{folder}/.env"), "compose/env", &env, &from)];
         let watched = services.iter().filter(|service| !service.watched.is_empty());
         let watched = watched.map(|service| Developed { name: &service.name, folders: &service.watched });
         let develop = Develop { services: watched.collect() };

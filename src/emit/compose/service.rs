@@ -2,6 +2,7 @@ use std::borrow::Cow;
 
 use serde::Serialize;
 
+use crate::redact::{has_or_had_password, is_password};
 use crate::system::ContainerClaim;
 
 /// One service of a compose file, in the words of the compose specification.
@@ -84,6 +85,13 @@ impl Service {
     /// Whether its image is built from a recipe of the topology.
     pub(crate) fn has_built_image(&self) -> bool {
         self.is_built || self.source.as_ref().is_some_and(|source| source.is_built)
+    }
+
+    /// Whether a password of the topology is written in its variables or commands.
+    pub(super) fn has_password(&self) -> bool {
+        let mut commands = self.command.iter().chain(self.healthcheck.iter().map(|check| &check.test));
+        self.environment.iter().any(|variable| is_password(&variable.name, &variable.value))
+            || commands.any(|words| has_or_had_password(&words.join(" ")))
     }
 
     /// Adds a capability of the container's root; the list stays in order.

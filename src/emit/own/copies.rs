@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::diagnostic::Diagnostic;
 use crate::emit::{Artifact, Keep, rule};
+use crate::secret_scan::files::Privacy;
 use crate::system::System;
 use crate::system::native::{LocalFile, Usage};
 
@@ -37,7 +38,9 @@ pub(in crate::emit) fn copies(system: &System, files: &UserFiles) -> Result<Vec<
             } else if body.starts_with(b"#!") || body.starts_with(b"\x7fELF") {
                 artifact.mode = 0o755;
             }
-            if files.private.contains(&[file.path.value.clone(), name.clone()]) {
+            let privacy = files.privacy_of(&file.path.value, name, body);
+            artifact.is_withheld = privacy != Privacy::Open;
+            if privacy == Privacy::Private {
                 artifact.mode &= 0o700;
             }
             // A writable folder may hold a database, which a later build must not overwrite.

@@ -10,7 +10,7 @@ use sha2::{Digest as _, Sha256};
 use crate::diagnostic::Diagnostic;
 use crate::digest;
 use crate::emit::Artifact;
-use crate::secrets::SecretValue;
+use crate::secret_scan::files::Privacy;
 use crate::source::{Span, Spanned};
 use crate::system::native::Usage;
 use crate::system::{FilesClaim, OwnClaim, System};
@@ -18,6 +18,7 @@ use crate::values::{MANIFEST_START, Recipe, is_manifest};
 use crate::world::{World, plain, why};
 
 use super::HERE;
+use super::dockerignore::DockerIgnore;
 
 /// The most bytes of all files together: 64 MiB. Larger data belongs into a volume or an image.
 pub(super) const LARGEST: usize = 64 << 20;
@@ -35,18 +36,18 @@ const EMPTY: io::ErrorKind = io::ErrorKind::UnexpectedEof;
 const OF_FILES: &str = "cfg cnf conf crt hcl html ini json key pem sh sql toml xml yaml yml";
 
 /// A file: its path below the folder that was named, and its content.
-type Named = (String, Arc<[u8]>);
+pub(super) type Named = (String, Arc<[u8]>);
 
 /// The content of the files and folders that a topology names, by the path as it is written.
 #[derive(Clone, Debug, Default)]
 pub struct UserFiles {
-    by_path: BTreeMap<String, Vec<Named>>,
+    pub(super) by_path: BTreeMap<String, Vec<Named>>,
     /// The scripts and runbooks of services, which are not copied with their folder.
     left_out: BTreeSet<Utf8PathBuf>,
     /// Those of native Compose keys. A single file has an empty name.
     pub(super) native: BTreeMap<String, Vec<Named>>,
-    /// The paths and names of those that other users cannot read.
-    pub(super) private: BTreeSet<[String; 2]>,
+    /// By path and name, of those that are not open.
+    pub(super) privacy: BTreeMap<[String; 2], Privacy>,
 }
 
 impl UserFiles {
@@ -58,6 +59,7 @@ impl UserFiles {
         let (mut found, mut problems) = (Self::default(), Vec::new());
         let mut left = LARGEST;
         found.left_out = super::operations::paths(system);
+        let declared: BTreeSet<_> = super::private_files(system).map(|path| plain(path.value.as_ref())).collect();
         for path in named(system) {
             if found.by_path.contains_key(&path.value) {
                 continue;
@@ -65,7 +67,10 @@ impl UserFiles {
             let files = if let Some(files) = crate::pieces::files(&path.value) {
                 Ok(files.into_iter().map(|(name, text)| (name.to_owned(), text.as_bytes().into())).collect())
             } else {
-                read_beside(base, &path.value, name(&path.value), &mut left, world)
+                read_beside(base, &path.value, name(&path.value), &mut left, world).map(|mut files| {
+                    files.retain(|(file, _)| !declared.contains(&plain(&Utf8Path::new(&path.value).join(file))));
+                    files
+                })
             };
             match files {
                 Ok(files) => drop(found.by_path.insert(path.value.clone(), files)),
@@ -73,6 +78,7 @@ impl UserFiles {
                 Err((place, error)) => problems.push(unreadable(&path, &place, &error)),
             }
         }
+        found.follow_dockerignore(system);
         for (_, file) in super::copies::named(system) {
             let path = &file.path;
             if found.native.contains_key(&path.value) {
@@ -82,15 +88,7 @@ impl UserFiles {
                 Utf8Path::new(&path.value).extension().is_some_and(|end| OF_FILES.split(' ').any(|of| of == end));
             let is_absent = |error: &io::Error| !is_file && matches!(error.kind(), io::ErrorKind::NotFound | EMPTY);
             match read_beside(base, &path.value, "", &mut left, world) {
-                Ok(files) => {
-                    for (name, _) in &files {
-                        let place = base.join(format!("{}/{name}", path.value).trim_end_matches('/'));
-                        if world.mode(&place).is_ok_and(|mode| mode & 0o004 == 0) {
-                            found.private.insert([path.value.clone(), name.clone()]);
-                        }
-                    }
-                    found.native.insert(path.value.clone(), files);
-                }
+                Ok(files) => drop(found.native.insert(path.value.clone(), files)),
                 // Docker creates a folder for data.
                 Err((_, error)) if lenient || (file.usage == Usage::Writable && is_absent(&error)) => {}
                 Err((place, error)) => problems.push(unreadable(path, &plain(&place), &error)),
@@ -103,8 +101,23 @@ impl UserFiles {
         if problems.is_empty() { Ok(found) } else { Err(problems) }
     }
 
+    /// Drops what Docker leaves out of an image, unless `files` names the same folder.
+    fn follow_dockerignore(&mut self, system: &System) {
+        let owns = || system.applications.values().map(|claim| &claim.own);
+        let mounted: BTreeSet<_> = owns().flat_map(|own| &own.files).map(|files| &files.path.value).collect();
+        for recipe in owns().filter_map(|own| own.recipe.as_ref()) {
+            if let Recipe::Folder(folder) = &recipe.value
+                && let Some(files) = self.by_path.get_mut(folder).filter(|_| !mounted.contains(folder))
+                && let Some((_, list)) = files.iter().find(|(name, _)| name == ".dockerignore")
+            {
+                let ignored = DockerIgnore::parse(&String::from_utf8_lossy(list));
+                files.retain(|(name, _)| matches!(&**name, "Dockerfile" | ".dockerignore") || !ignored.has(name));
+            }
+        }
+    }
+
     /// What a `files` with this path copies.
-    fn copied<'a>(&'a self, path: &'a str) -> impl Iterator<Item = &'a Named> {
+    pub(super) fn copied<'a>(&'a self, path: &'a str) -> impl Iterator<Item = &'a Named> {
         let files = self.by_path.get(path).into_iter().flatten();
         files.filter(move |(name, _)| {
             self.left_out.is_empty() || !self.left_out.contains(&plain(&Utf8Path::new(path).join(name)))
@@ -119,9 +132,7 @@ impl UserFiles {
         for (files, written) in own.chain(native).filter(|(_, path)| seen.insert((path.span, path.value.clone()))) {
             let files = files.map_or_default(Vec::as_slice);
             for (file, body) in files {
-                let is_single = file.is_empty() || (files.len() == 1 && file == name(&written.value));
-                let path = Utf8Path::new(&written.value).join(if is_single { "" } else { file.as_str() });
-                all.push((written.span, path, &**body));
+                all.push((written.span, source(&written.value, file, files), &**body));
             }
         }
         all
@@ -223,7 +234,8 @@ impl UserFiles {
     #[must_use]
     pub fn hash(&self) -> Option<String> {
         let mut hash = Sha256::new();
-        digest::add(&mut hash, self.private.iter().flatten());
+        let closed = self.privacy.iter().filter(|(_, privacy)| **privacy == Privacy::Private);
+        digest::add(&mut hash, closed.flat_map(|(file, _)| file));
         for (path, files) in self.by_path.iter().chain(&self.native) {
             digest::add(&mut hash, [path]);
             for (name, body) in files {
@@ -234,56 +246,10 @@ impl UserFiles {
     }
 }
 
-/// The files that hold secrets: they are read and compared like certificates.
-pub fn private_files(system: &System) -> impl Iterator<Item = &Spanned<String>> {
-    let files = system.applications.values().flat_map(|claim| &claim.own.files);
-    files.filter(|files| files.private).map(|files| &files.path)
-}
-
-/// The name of a private file among the values of secrets.
-#[must_use]
-pub fn private_name(path: &str) -> String {
-    format!("files {path}")
-}
-
-/// The values of private files; without `needed`, those that cannot be read are placeholders. A folder is always an error.
-pub(crate) fn private_values(
-    system: &System,
-    base: &Utf8Path,
-    needed: bool,
-    world: &dyn World,
-) -> Result<BTreeMap<String, SecretValue>, Vec<Diagnostic>> {
-    let (mut values, mut problems) = (BTreeMap::new(), Vec::new());
-    for path in private_files(system) {
-        let place = base.join(&path.value);
-        let text = world.read(&place).and_then(|bytes| {
-            String::from_utf8(bytes).map_err(|_| io::Error::other("a private file has to be a text in UTF-8"))
-        });
-        let value = match text {
-            Ok(text) => SecretValue { text, known: true },
-            Err(error) if error.kind() == io::ErrorKind::IsADirectory => {
-                problems.push(
-                    Diagnostic::new("files-unreadable", format!("`{place}` is a folder"))
-                        .label(path.span, "private=#true is for a single file")
-                        .help("write one `files` for each private file, with its path"),
-                );
-                continue;
-            }
-            Err(error) if needed => {
-                problems.push(unreadable(path, &place, &error));
-                continue;
-            }
-            Err(_) => SecretValue { text: "placeholder".to_owned(), known: false },
-        };
-        values.insert(private_name(&path.value), value);
-    }
-    if problems.is_empty() { Ok(values) } else { Err(problems) }
-}
-
 /// The copies of these files for the containers and images of each host.
 pub(in crate::emit) fn artifacts(system: &System, files: &UserFiles) -> Result<Vec<Artifact>, Vec<Diagnostic>> {
     let (mut made, mut problems) = (Vec::new(), Vec::new());
-    let mut add = |at: Span, path: String, body: Arc<[u8]>, from: &str, template| {
+    let mut add = |at: Span, path: String, body: Arc<[u8]>, from: &str, template, privacy| {
         // A script can be run only with this bit, and the mode of the original is not known everywhere.
         let mode = if body.starts_with(b"#!") { 0o755 } else { 0o644 };
         match Artifact::new(path.clone(), body, from) {
@@ -291,6 +257,7 @@ pub(in crate::emit) fn artifacts(system: &System, files: &UserFiles) -> Result<V
                 let apply = crate::emit::rule(template).apply;
                 let mut artifact = artifact.with_mode(mode).with_apply(apply);
                 artifact.template = template;
+                artifact.is_withheld = privacy != Privacy::Open;
                 made.push(artifact);
             }
             Err(error) => problems.push(
@@ -305,12 +272,14 @@ pub(in crate::emit) fn artifacts(system: &System, files: &UserFiles) -> Result<V
         let name = &component.name.value;
         let from = format!("{}/{name}", component.program.word());
         for claimed in claim.own.files.iter().filter(|files| !files.private) {
-            let copied: Vec<_> = files.copied(&claimed.path.value).collect();
+            let written = &claimed.path.value;
+            let copied: Vec<_> =
+                files.copied(written).map(|(file, body)| (file, body, files.privacy_of(written, file, body))).collect();
             for unit in component.units.iter().map(|unit| &system.units[*unit]) {
                 let host = &system.hosts[unit.host].name.value;
-                for (file, body) in &copied {
+                for (file, body, privacy) in &copied {
                     let path = format!("{host}/{}/{}", unit.name.value, place(claimed, file));
-                    add(claimed.path.span, path, Arc::clone(body), &from, "docker/files");
+                    add(claimed.path.span, path, Arc::clone(body), &from, "docker/files", *privacy);
                 }
             }
         }
@@ -319,7 +288,11 @@ pub(in crate::emit) fn artifacts(system: &System, files: &UserFiles) -> Result<V
         for host in hosts {
             if let Some(of) = &claim.own.recipe {
                 for (file, body) in recipe(&of.value, files) {
-                    add(of.span, format!("{host}/images/{name}/{file}"), body, &from, "docker/image");
+                    let privacy = match &of.value {
+                        Recipe::Folder(folder) => files.privacy_of(folder, &file, &body),
+                        Recipe::Text(_) => Privacy::Open,
+                    };
+                    add(of.span, format!("{host}/images/{name}/{file}"), body, &from, "docker/image", privacy);
                 }
             }
         }
@@ -416,6 +389,12 @@ pub(super) fn unreadable(written: &Spanned<String>, place: &Utf8Path, error: &io
     Diagnostic::new("files-unreadable", format!("`{place}` {what}"))
         .label(written.span, "named here")
         .help("name a file or a folder; paths are relative to the folder of the topology")
+}
+
+/// The path from the topology's folder of one of `all`, the files of a written path.
+pub(super) fn source(written: &str, file: &str, all: &[Named]) -> Utf8PathBuf {
+    let is_single = file.is_empty() || (all.len() == 1 && file == name(written));
+    if is_single { written.into() } else { Utf8Path::new(written).join(file) }
 }
 
 /// The path of a file below the folder of its node.

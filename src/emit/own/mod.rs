@@ -2,8 +2,10 @@
 
 mod configuration;
 mod copies;
+mod dockerignore;
 mod files;
 mod operations;
+mod private;
 
 use rustc_hash::FxHashMap;
 use serde::Serialize;
@@ -15,8 +17,9 @@ use crate::values::encoded;
 
 pub(super) use copies::copies;
 pub(super) use files::artifacts;
-pub(crate) use files::private_values;
-pub use files::{UserFiles, private_files, private_name};
+pub use files::UserFiles;
+pub(crate) use private::private_values;
+pub use private::{private_files, private_name};
 pub(crate) use operations::{SCRIPT, read_operations, restore_operations};
 pub(super) use operations::{scripts, unreadable_scripts};
 
@@ -102,7 +105,7 @@ impl Emitter<'_> {
                 let context = Environment { variables: secrets };
                 let path = format!("{folder}/environment");
                 drafts.push(Draft::new(path, "application/environment", &context, &from).secret());
-                service.env_file = Some(format!("./{name}/environment"));
+                service.env_file = own.hides_secrets.is_none().then(|| format!("./{name}/environment"));
             }
             service.cpus = own.cpus.as_ref().map(|cpus| cpus.value.clone());
             service.shm_size = own.shm_size.map(|size| size.value);

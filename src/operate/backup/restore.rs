@@ -27,6 +27,8 @@ pub struct Overwrite<'a> {
     pub with_trial: bool,
     /// Whether the data are saved first.
     pub with_copy: bool,
+    /// Whether users that only the backup has can log in afterwards.
+    pub old_logins: bool,
 }
 
 /// The restore of one component.
@@ -34,6 +36,7 @@ struct Step<'a> {
     load: Load<'a>,
     has_data: bool,
     may_overwrite: bool,
+    old_logins: bool,
 }
 
 impl Cluster<'_> {
@@ -74,7 +77,7 @@ impl Cluster<'_> {
             let (name, effect) = (load.job.component, load.job.tool.effect);
             let (data, may_overwrite) =
                 (present(&load.job, console)?, overwrite.components.iter().any(|of| of == name));
-            steps.push(Step { load, has_data: data.is_some(), may_overwrite });
+            steps.push(Step { load, has_data: data.is_some(), may_overwrite, old_logins: overwrite.old_logins });
             match data {
                 Some(data) if may_overwrite => console.say(&format!("{data}. The restore {effect}")),
                 Some(data) => refusals.push(
@@ -151,7 +154,7 @@ impl Cluster<'_> {
     ) -> Result<(), Failure> {
         let mut journal = self.journal.clone();
         let unsaved = |stop| executor.failure(stop, "remove the cause, and repeat the restore");
-        for (n, Step { load, has_data, may_overwrite }) in steps.iter().enumerate() {
+        for (n, Step { load, has_data, may_overwrite, old_logins }) in steps.iter().enumerate() {
             let name = load.job.component;
             console.say(&format!("[{}/{}] {name}: restore {}", n + 1, steps.len(), amount(load.source.part.bytes)));
             let health = observer.ask(&self.fleet, [&load.job.place]);
@@ -166,7 +169,7 @@ impl Cluster<'_> {
             let record = Restore { backup: path.to_string(), from, copy, operator, time };
             journal.restores.insert(name.to_owned(), record.clone());
             executor.save(&mut journal).map_err(unsaved)?;
-            let loaded = load.restore(*may_overwrite, console);
+            let loaded = load.restore(*may_overwrite, *old_logins, console);
             if loaded.as_ref().err().is_none_or(|of| of.is_untouched && earlier.is_none()) {
                 journal.restores.remove(name);
                 executor.save(&mut journal).map_err(unsaved)?;

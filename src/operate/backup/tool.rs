@@ -3,6 +3,7 @@
 use std::time::UNIX_EPOCH;
 
 use super::{SILENCE_SECONDS, silence};
+use crate::commands::READ_SECRETS;
 use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
 use crate::operate::live::{self, ProblemKind, Scope, State};
@@ -173,7 +174,7 @@ impl<'a> Job<'a> {
 
     fn run_in(&self, enter: &str, call: &str, stream: Stream<'_>) -> Result<(), String> {
         let Tool { script, shell, program, .. } = self.tool;
-        let script = quoted(&format!("{COMMON}{script}main \"$@\""));
+        let script = quoted(&format!("{READ_SECRETS}{COMMON}{script}main \"$@\""));
         let command = format!("{enter} {shell} -c {script} hacc-{program} \"$complete\" {call}");
         let redact = |why: String| why.lines().map(|line| self.redact(line)).collect::<Vec<_>>().join("\n");
         self.machine.stream(&command, stream).map_err(redact)

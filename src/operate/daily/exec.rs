@@ -3,6 +3,7 @@
 use std::process::Command;
 
 use super::named;
+use crate::commands::READ_SECRETS;
 use crate::diagnostic::Diagnostic;
 use crate::operate::live::State;
 use crate::operate::member::Place;
@@ -67,7 +68,7 @@ impl Cluster<'_> {
                 let declared = [system, self.target.system()].into_iter().find_map(|of| client(of, &member.component));
                 let script =
                     declared.filter(|_| !member.is_register).map_or_else(|| built_in(system, place), str::to_owned);
-                format!("sh -c {} hacc-client {}", quoted(&script), words(arguments))
+                format!("sh -c {} hacc-client {}", quoted(&format!("{READ_SECRETS}{script}")), words(arguments))
             }
         };
         let script = if member.is_packaged() {

@@ -315,9 +315,9 @@ impl<'a> Wanted<'a> {
         &self.components[self.nodes[node].component]
     }
 
-    /// The components whose last copy of data leaves the service. A move has its own question, unless `with_moves`.
-    pub fn abandoned(&self, with_moves: bool) -> BTreeSet<&str> {
-        let data = self.data.iter().filter(|of| of.last_copy && (with_moves || !of.is_move) && self.resumed.is_none());
+    /// The components whose last copy of data leaves the service. A move has its own question.
+    pub fn abandoned(&self) -> BTreeSet<&str> {
+        let data = self.data.iter().filter(|of| of.last_copy && !of.is_move && self.resumed.is_none());
         data.map(|of| of.component.as_str()).collect()
     }
 }

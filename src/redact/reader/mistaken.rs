@@ -4,7 +4,7 @@ use super::Reader;
 use super::node::{Around, Node, bare, runs_on};
 use crate::redact::language::{Content, LANGUAGE};
 use crate::schema::{Schema, Shape};
-use crate::secret_scan::harmless::{doubtful, is_number, is_plain, odd};
+use crate::secret_scan::harmless::{doubtful, is_mixed, is_number, is_plain, odd};
 use crate::secret_scan::names::{is_swapped, may_be_secret};
 use crate::source::Source;
 use crate::suggest::closest_within;
@@ -100,6 +100,11 @@ impl<'t> Reader<'t> {
             return false;
         }
         let value = |n: usize| arguments.get(n).map(|at| node.bare(*at));
+        // The word that was probably meant may be another one: `en` is as near to `on` as to `env`.
+        let follows_name = index.checked_sub(1).and_then(value).is_some_and(|name| may_be_secret(name, text));
+        if node.word != Some(node.first) && (follows_name || is_mixed(text)) {
+            return false;
+        }
         let place = match node.word {
             None if node.around.open => return !may_be_secret(node.first, text),
             // A component that hacc does not support, by its properties.

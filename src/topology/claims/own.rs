@@ -156,6 +156,7 @@ impl<'a> Builder<'a> {
             failover: application.and_then(|of| of.failover),
             shm_size: application.and_then(|of| of.shm_size),
             once: application.and_then(|of| of.once),
+            hides_secrets: application.and_then(|of| of.hides_secrets),
             hooks: application.map_or_default(|of| of.hooks.clone()),
             binds: ports.iter().filter_map(|port| Some((port.name.value.clone(), port.binds?))).collect(),
             changes: container.env.iter().filter_map(|of| Some((of.name.value.clone(), of.change?))).collect(),

@@ -65,6 +65,7 @@ impl Lowering<'_> {
             failover: None,
             shm_size: None,
             once: None,
+            hides_secrets: None,
             before_release,
             release_of: None,
             hooks: crate::system::Hooks::default(),

@@ -41,6 +41,14 @@ impl Lowering<'_> {
             let restart = *component.container.restart.get_or_insert(Spanned::new(Restart::No, once));
             self.task(at, once, restart);
         }
+        let hides_secrets = at.prop("hide-secrets").boolean().filter(|hides| hides.value).map(|hides| hides.span);
+        if let Some(hides) = hides_secrets.filter(|_| started.start.is_none() && self.is_sound(at.span())) {
+            self.found.push(
+                Diagnostic::new("missing-property", "`hide-secrets` needs `start=`")
+                    .label(hides, "the entry point of the image would not get the variables")
+                    .help("write start= with the command that starts the program"),
+            );
+        }
         Some(Application {
             component,
             program: Program::Service,
@@ -52,6 +60,7 @@ impl Lowering<'_> {
             failover,
             shm_size,
             once,
+            hides_secrets,
             before_release: None,
             release_of: None,
             hooks,

@@ -22,6 +22,10 @@ settings() { :; }
 
 # For `load`: a line for the operator, and the end of a load that has changed nothing.
 note() { printf 'note %s\n' "$*" >&3; }
+# What a note says of a user that only the backup has, unless HACC_OLD_LOGINS is set.
+# shellcheck disable=SC2034
+locked='cannot log in, because it may have been revoked: declare it, or restore with --old-logins'
+export HACC_OLD_LOGINS=''
 refuse() { printf 'refused %s\n' "$*" >&3; exit 0; }
 
 # Compares $work/expected with $work/arrived. Their lines are `COUNT NAME`, and counts of one name add up.
@@ -39,8 +43,9 @@ require_arrived() {
         }' "$work/expected" "$work/arrived" >&2
 }
 
-# restore SHA256 MAY-OVERWRITE: most tools would load the first part of a cut stream, and report success.
+# restore SHA256 MAY-OVERWRITE [old-logins]: most tools would load the first part of a cut stream, and report success.
 restore() {
+    HACC_OLD_LOGINS=${3-}
     (
         cat >"$work/backup" || refuse "cannot store the file in $work"
         [ "$(sha256sum <"$work/backup")" = "$1  -" ] || refuse 'the file has not arrived completely'

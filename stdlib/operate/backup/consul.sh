@@ -23,6 +23,18 @@ renew_tokens() {
     done
 }
 
+# The user's tokens that only the snapshot has.
+delete_old_tokens() {
+    api acl/tokens -f -o "$work/tokens"
+    jq -r --slurpfile before "$work/tokens-before" '.[] | select((.Description // "") | startswith("hacc: ") | not)
+        | .AccessorID as $id | select(all($before[0][]; .AccessorID != $id)) | "\($id) \(.SecretID // "")"' "$work/tokens" >"$work/old"
+    while read -r id secret; do
+        [ "$secret" != "$(cat "$token")" ] || continue
+        api "acl/token/$id" -f -X DELETE >/dev/null
+        note "the token $id is left out, because it may have been revoked: restore with --old-logins to get it back"
+    done <"$work/old"
+}
+
 dump() {
     consul snapshot save "$work/snapshot" >&2
     cat "$work/snapshot"
@@ -57,8 +69,10 @@ answers() { api 'catalog/node/trial?consistent' -f | grep -q '"ID"'; }
 load() {
     consul snapshot inspect "$work/backup" >/dev/null || refuse 'Consul finds the snapshot damaged'
     inventory "$work/backup" >"$work/expected"
+    [ ! -f "$token" ] || api acl/tokens -f -o "$work/tokens-before"
     consul snapshot restore "$work/backup"
     [ ! -f "$token" ] || renew_tokens
+    [ ! -f "$token" ] || [ -n "$HACC_OLD_LOGINS" ] || delete_old_tokens
     dump >/dev/null
     inventory "$work/snapshot" >"$work/arrived"
     require_arrived

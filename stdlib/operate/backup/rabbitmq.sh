@@ -80,15 +80,29 @@ load() {
     touch "$work/definitions.json"
     chown rabbitmq "$work/backup" "$work/definitions.json"
     erlang '
-        Saved = Read("'"$work"'/backup"), Kept = Loadable(Saved), Now = Present(),
+        Saved = Read("'"$work"'/backup"), All = Loadable(Saved), Now = Present(),
+        Has = fun(List, Name) -> lists:any(fun(Of) -> Get(name, Of) =:= Name end, Get(List, Now)) end,
+        Known = fun(List, Of) -> lists:any(fun(Item) -> {Get(vhost, Item), Get(name, Item)} =:= {Get(vhost, Of), Get(name, Of)} end, Get(List, Now)) end,
+        Links = [{parameters, P} || P <- Get(parameters, All), lists:member(Get(component, P), [<<"shovel">>, <<"federation-upstream">>, <<"federation-upstream-set">>])]
+            ++ [{policies, P} || P <- Get(policies, All), <<"federation-upstream", _/binary>> <- maps:keys(Get(definition, P))],
+        Absent = [U || U <- Get(users, All), not Has(users, Get(name, U))],
+        Rights = fun(List) -> [P || P <- Get(List, All), not (Has(users, Get(user, P)) andalso Has(vhosts, Get(vhost, P)))] end,
+        Locks = "'"$HACC_OLD_LOGINS"'" =:= "",
+        Kept = maps:merge(All#{<<"parameters">> => Get(parameters, All) -- [P || {parameters, P} <- Links],
+                <<"policies">> => Get(policies, All) -- [P || {policies, P} <- Links]},
+            maps:from_list([Entry || Locks, Entry <- [{<<"users">>, [U#{<<"password_hash">> => <<>>} || U <- Absent]},
+                {<<"permissions">>, Rights(permissions)}, {<<"topic_permissions">>, Rights(topic_permissions)}]])),
         ok = file:write_file("'"$work"'/definitions.json", Json(Kept)),
         Shape = fun(Of) -> {Get(type, Of), Get(durable, Of), maps:remove(<<"x-queue-type">>, maps:get(<<"arguments">>, Of, #{}))} end,
         [[["note the binding from ", Get(source, B), " to ", Get(destination, B), " is left out: one of them is temporary, or not in the backup\n"]
             || B <- Get(bindings, Saved) -- Get(bindings, Kept), not Reserved(Get(destination, B))],
+         [["note ", Get(name, Of), " in ", Get(vhost, Of), " is left out, because its link would take messages: declare it to start it\n"]
+            || {List, Of} <- Links, not Known(List, Of)],
+         [["note the user ", Get(name, U), " '"$locked"'\n"] || Locks, U <- Absent],
          [["note ", Get(name, Of), " in ", Get(vhost, Of), " exists with another type or other arguments, and keeps them\n"] || List <- [queues, exchanges],
             Shapes <- [maps:from_list([{{Get(vhost, Item), Get(name, Item)}, Shape(Item)} || Item <- Get(List, Now)])],
             Of <- Get(List, Kept), maps:get({Get(vhost, Of), Get(name, Of)}, Shapes, Shape(Of)) =/= Shape(Of)]]' >&3
-    # Also after a failure: the backup can have passwords that were revoked since.
+    # Also after a failure: the backup can have other policies and passwords.
     (
         [ ! -e "$declared" ] || trap 'import "$declared"' EXIT
         import "$work/definitions.json"

@@ -125,14 +125,16 @@ remember_users() {
 	done >"$run/users"
 }
 
+create_records() {
+	[[ $(sql <<<"SHOW TABLES LIKE 'hacc_declared'") ]] || sql <<<"CREATE TABLE IF NOT EXISTS hacc_declared (kind VARCHAR(8), name VARCHAR(64),
+		revision CHAR(36) NOT NULL DEFAULT 'adopted', PRIMARY KEY (kind, name)) ENGINE = InnoDB COLLATE ascii_bin"
+}
+
 apply_users() {
 	local foreign='' name revision
 	read_wanted
 	read_found
-	if [[ ${#databases[@]} != 0 && -z ${existing[hacc_declared]-} ]]; then
-		sql <<<"CREATE TABLE IF NOT EXISTS hacc_declared (kind VARCHAR(8), name VARCHAR(64), revision CHAR(36) NOT NULL DEFAULT 'adopted',
-			PRIMARY KEY (kind, name)) ENGINE = InnoDB COLLATE ascii_bin"
-	fi
+	[[ ${#databases[@]} == 0 || ${existing[hacc_declared]-} ]] || create_records
 	compare_users repair_user
 	read_found
 	# Another server can have made the change, but each has to end its own sessions.

@@ -102,7 +102,7 @@ const actions = {
         const local = login(LOCAL);
         for (const { text } of oplogChanges(local)) print(`drift ${text}`);
         if (!isPrimary(local)) return;
-        for (const { text } of settingChanges(local).concat(userChanges(local, Date.now() + 5000))) print(`drift ${text}`);
+        for (const { text } of settingChanges(local).concat(userChanges(local, Date.now() + 5000))) if (text) print(`drift ${text}`);
         const former = formerMembers(local);
         for (const { host } of storedConfig(local).members) {
             if (!VOTERS.includes(host)) print(`${former.includes(host) ? "drift" : "note"} the member ${host} is not in the topology`);

@@ -55,14 +55,19 @@ function userChanges(primary, deadline) {
     for (const { name, pwd, roles } of Object.values(declared)) {
         const user = byId[`admin.${name}`];
         const add = (text, command) => changes.push({ text: `the user ${name} ${text}`, command });
+        const creation = { createUser: name, pwd, roles, customData: { hacc: true } };
         if (!user) {
-            add("is missing", { createUser: name, pwd, roles, customData: { hacc: true } });
+            add("is missing", creation);
         } else if (!isMarked(user)) {
             add(`was not created by hacc. Declare another name, or run db.getSiblingDB("admin").updateUser("${name}", {customData: {hacc: true}})`);
         } else {
             if (listed(user.roles) !== listed(roles)) add("has other roles", { updateUser: name, roles });
             if (Date.now() > deadline) untried++;
-            else if (!acceptsUser(name, pwd)) add("cannot log in", { updateUser: name, pwd, authenticationRestrictions: [] });
+            else if (!acceptsUser(name, pwd)) {
+                // A session outlives its password, but not its user.
+                add("cannot log in", { dropUser: name });
+                changes.push({ command: creation });
+            }
         }
     }
     if (untried > 0) print(`uncompared there was no time to try the passwords of ${untried} users`);

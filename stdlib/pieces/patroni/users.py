@@ -17,6 +17,10 @@ from server import rows, session
 FIRST = os.environ["DATABASE"]
 # The comment of the roles and databases that hacc may change. A dump keeps it.
 MARK = "Managed by hacc"
+# That of the role of database=, which stays when database= changes.
+FIRST_MARK = "The first user of hacc"
+# A setting of a role: its sessions from before this time have another password.
+CHANGED_AT, TIME = "hacc.password_changed", "to_char({} AT TIME ZONE 'UTC', 'YYYYMMDDHH24MISSUS')"
 # The level of each user, by database.
 ACCESS = {of["name"]: dict(zip(of["users"], of["access"])) for of in map(json.loads, declared.starting_with("DATABASE_"))}
 PASSWORDS = {user: declared.variables()[f"PASSWORD_{user.replace('_', '__').replace('-', '_H')}"] for access in ACCESS.values() for user in access}
@@ -72,8 +76,20 @@ def set_logins(sql: cursor, passwords: dict[str, str]) -> None:
         sql.execute(f"CREATE ROLE {quoted(FIRST)} LOGIN")
     if not rows(sql, "SELECT FROM pg_database WHERE datname = %s", [FIRST]):
         sql.execute(f"CREATE DATABASE {quoted(FIRST)} OWNER {quoted(FIRST)}")
+    sql.execute(f"ALTER ROLE {quoted(FIRST)} LOGIN; COMMENT ON ROLE {quoted(FIRST)} IS '{FIRST_MARK}'")
     for role, password in passwords.items():
         sql.execute(set_password(sql, role, password))
+
+
+def former_first_users(sql: cursor) -> list[str]:
+    query = "SELECT rolname FROM pg_roles WHERE shobj_description(oid, 'pg_authid') = %s AND rolname != %s"
+    return [name for (name,) in rows(sql, query, [FIRST_MARK, FIRST])]
+
+
+def revoke_former_first_users(sql: cursor) -> None:
+    """Each keeps its database."""
+    for name in former_first_users(sql):
+        sql.execute(f"ALTER ROLE {quoted(name)} NOLOGIN PASSWORD NULL")
 
 
 def of_roles(sql: cursor) -> Iterator[Difference]:
@@ -91,7 +107,11 @@ def of_roles(sql: cursor) -> Iterator[Difference]:
             if can_log_in:
                 yield f"the user {name} is no longer declared", f"{alter} NOLOGIN PASSWORD NULL"
         elif has_expired or not can_log_in or not scram.matches(PASSWORDS[name], stored):
-            yield f"the user {name} cannot log in with its secret", f"{alter} LOGIN VALID UNTIL 'infinity'; {set_password(sql, name, PASSWORDS[name])}"
+            # The time is taken after the commit of the password: until then, the old one opens sessions.
+            text = f"the user {name} cannot log in with its secret"
+            yield text, f"{alter} LOGIN VALID UNTIL 'infinity'; {set_password(sql, name, PASSWORDS[name])}"
+            if stored:
+                yield text, f"{alter} SET {CHANGED_AT} = '{rows(sql, 'SELECT ' + TIME.format('clock_timestamp()'))[0][0]}'"
 
 
 def of_databases(sql: cursor) -> Iterator[Difference]:
@@ -146,10 +166,12 @@ def drop_role(sql: cursor, name: str) -> None:
 def end_sessions(sql: cursor) -> None:
     """Those of users who could no longer open them. A dropped user has no name."""
     sql.execute(
-        """SELECT pg_terminate_backend(pid) FROM pg_stat_activity LEFT JOIN pg_roles r ON r.oid = usesysid
+        f"""SELECT pg_terminate_backend(pid) FROM pg_stat_activity LEFT JOIN pg_roles r ON r.oid = usesysid
         WHERE backend_type = 'client backend' AND usesysid IS NOT NULL
-        AND (rolname IS NULL OR rolname = ANY(%s) AND NOT (rolcanlogin AND has_database_privilege(r.oid, datid, 'CONNECT')))""",
-        [own_users(sql)],
+        AND (rolname IS NULL OR rolname = ANY(%s) AND (NOT (rolcanlogin AND has_database_privilege(r.oid, datid, 'CONNECT'))
+            OR EXISTS (SELECT FROM unnest(rolconfig) setting
+                WHERE split_part(setting, '=', 1) = '{CHANGED_AT}' AND split_part(setting, '=', 2) > {TIME.format('backend_start')})))""",
+        [own_users(sql) + former_first_users(sql)],
     )
 
 
@@ -158,6 +180,7 @@ def reconcile(first_password: str, password: str = "") -> str:
     with session(password=password) as sql:
         check(sql)
         set_logins(sql, {FIRST: first_password})
+        revoke_former_first_users(sql)
         for where, _, statements in differences(sql, password):
             where.execute(statements)
         end_sessions(sql)
@@ -167,6 +190,13 @@ def reconcile(first_password: str, password: str = "") -> str:
                     # After REASSIGN, DROP OWNED finds only privileges.
                     inside.execute(f"{grants.reassign(inside, name, user)}; DROP OWNED BY {quoted(user)}")
             drop_role(sql, user)
+        return str(rows(sql, "SELECT pg_current_wal_flush_lsn()")[0][0])
+
+
+def revoke_first(password: str) -> str:
+    """For a change of database= alone, which runs no `configure`. Returns a position, as `reconcile` does."""
+    with session(password=password) as sql:
+        revoke_former_first_users(sql)
         return str(rows(sql, "SELECT pg_current_wal_flush_lsn()")[0][0])
 
 

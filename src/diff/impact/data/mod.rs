@@ -10,7 +10,7 @@ use camino::Utf8Path;
 use crate::diff::{Side, renames};
 use crate::system::{Component, Id, OwnClaim, System, Unit};
 
-use self::mounts::{Disk, Location, PGDATA, disks};
+use self::mounts::{Disk, Location, disks};
 use super::networks::Remade;
 
 pub use tell::DataChange;
@@ -79,9 +79,9 @@ impl Data {
         let [before, after] = &mut data.disks;
         for (is, was) in &data.former {
             let (old, new) = (&mut before[was.index()], &mut after[is.index()]);
-            if old.pgdata != new.pgdata {
+            if old.folder != new.folder && old.folder.is_some() && new.folder.is_some() {
                 for disk in [old, new] {
-                    disk.store = Some(disk.pgdata.clone().unwrap_or_else(|| Utf8Path::new(PGDATA).to_owned()));
+                    disk.store.clone_from(&disk.folder);
                 }
             }
         }

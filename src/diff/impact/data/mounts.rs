@@ -21,8 +21,26 @@ const MACHINE: [&str; 8] =
 /// Folders of a container whose content needs no consent, unless it is in a named volume.
 const DISPOSABLE: [&str; 6] = ["/etc", "/var/log", "/var/cache", "/tmp", "/run", "/var/run"];
 
-/// The data folder of the image of PostgreSQL without `PGDATA`, up to release 17.
-pub(super) const PGDATA: &str = "/var/lib/postgresql/data";
+/// The data folder of a database's image, and the options and the variable that move it.
+const fn data_folder(database: Database) -> (&'static str, &'static [&'static str], &'static str) {
+    match database {
+        // Up to release 17.
+        Database::Postgres => ("/var/lib/postgresql/data", &["-D", "--data-directory", "data_directory"], "PGDATA"),
+        Database::Mariadb | Database::Mysql => ("/var/lib/mysql", &["--datadir"], ""),
+        Database::Mongo => ("/data/db", &["--dbpath"], ""),
+        Database::Redis | Database::Valkey => ("/data", &["--dir"], ""),
+        Database::Etcd => ("/default.etcd", &["--data-dir"], "ETCD_DATA_DIR"),
+    }
+}
+
+/// The value of the last of these options, after a blank or a `=`.
+fn option<'w>(words: &[&'w str], names: &[&str]) -> Option<&'w str> {
+    let value = |(n, word): (usize, &&'w str)| match word.split_once('=') {
+        Some((name, value)) => names.contains(&name).then_some(value),
+        None => words.get(n + 1).copied().filter(|_| names.contains(word)),
+    };
+    words.iter().enumerate().rev().find_map(value).map(|value| value.trim_matches(['"', '\'']))
+}
 
 /// How many `volumes_from` are followed in a row.
 const DEPTH: usize = 3;
@@ -60,10 +78,10 @@ struct Mount {
 pub(in crate::diff::impact) struct Disk {
     /// By the path in the container.
     mounts: BTreeMap<Utf8PathBuf, Mount>,
-    /// The folder in which a broker or Consul server has the data of its cluster, or a PostgreSQL whose `pgdata` changes.
+    /// The folder in which a broker or Consul server has the data of its cluster, or a database whose `folder` changes.
     pub(super) store: Option<Utf8PathBuf>,
-    /// The variable `PGDATA`.
-    pub(super) pgdata: Option<Utf8PathBuf>,
+    /// The data folder of a database.
+    pub(super) folder: Option<Utf8PathBuf>,
 }
 
 impl Disk {
@@ -168,17 +186,24 @@ impl File<'_> {
         let name = system.units[id].name.value.as_str();
         let Some(service) = self.services.get(name).copied() else { return };
         let variable = |key: &str| get(get(service, "environment")?, key).map(|of| plain(Utf8Path::new(of.text())));
-        disk.pgdata = variable("PGDATA");
         let base = variable("RABBITMQ_MNESIA_BASE").map(|base| base.join(format!("rabbit@{name}")));
         if let Some(folder) = variable("RABBITMQ_MNESIA_DIR").or(base).filter(|_| disk.store.is_some()) {
             disk.store = Some(folder);
         }
-        let folder = Utf8Path::new(match get(service, "image").and_then(|image| Database::of_image(image.text())) {
-            Some(Database::Postgres) => PGDATA,
-            Some(Database::Mariadb | Database::Mysql) => "/var/lib/mysql",
-            Some(Database::Mongo) => "/data/db",
-            _ => return,
-        });
+        let database = get(service, "image").and_then(|image| Database::of_image(image.text()));
+        let own = system.applications.values().find(|of| of.application == system.units[id].component);
+        let command = get(service, "command").into_iter().flat_map(|of| std::iter::once(of).chain(of.children()));
+        let lines = command.map(Entry::text).chain(own.and_then(|of| of.start.known()).map(String::as_str));
+        let words: Vec<&str> = lines.flat_map(|line| line.split(' ')).collect();
+        // An image that hacc builds, or that has another name, can be PostgreSQL too.
+        let (folder, options, moving) = data_folder(database.unwrap_or(Database::Postgres));
+        let moved = option(&words, options).filter(|_| database.is_some()).map(|path| plain(path.into()));
+        let folder = Utf8Path::new(folder);
+        disk.folder = Some(moved.or_else(|| variable(moving)).map_or_else(|| folder.to_owned(), |path| folder.join(path)));
+        let is_cache = option(&words, &["--save"]) == Some("") && option(&words, &["--appendonly"]) != Some("yes");
+        if database.is_none() || is_cache {
+            return;
+        }
         if !folder.ancestors().any(|path| disk.mounts.contains_key(path)) {
             // With other storage, its data are there. Without a port, it only uses the tools of the image.
             let is_writable = disk.data().next().is_none() && !system.units[id].listens.is_empty();

@@ -54,7 +54,7 @@ struct Node {
 
 /// All commands of a runbook, for the folder of the host. Each member has its volumes beside it.
 fn commands<'a>(topology: &str, name: &'a str, members: &[(Member, Vec<String>)], has_switchover: bool) -> Runbook<'a> {
-    let platform = Platform::Docker { old: topology, new: topology };
+    let platform = Platform::Docker { old: topology, new: topology, hides_secrets: false };
     let command = |action| platform.command(&action).unwrap_or_default();
     let node = |(Member { container, service, .. }, volumes): &(Member, Vec<String>)| {
         let mut rebuild = vec![format!("docker compose rm --stop --force {service}")];

@@ -105,6 +105,16 @@ lend_definers() {
     done
 }
 
+list_logins() { sql -e "SELECT CONCAT(QUOTE(user), '@', QUOTE(host)) FROM $accounts AND is_role = 'N'" | sort; }
+
+# Those that only the backup has.
+lock_new_logins() {
+    list_logins | comm -13 "$work/logins" - | while IFS= read -r login; do
+        sql -e "SET sql_mode = ''; ALTER USER $login ACCOUNT LOCK"
+        note "the user $login $locked"
+    done
+}
+
 load() {
     sed -n "/^$divider\$/,\$p" "$work/backup" >"$work/accounts"
     [[ -s $work/accounts ]] || refuse 'the file is not a whole dump of hacc'
@@ -118,7 +128,9 @@ load() {
     list_databases
     for name in "${databases[@]}"; do sql -e "SET foreign_key_checks = 0; DROP DATABASE \`${name//\`/\`\`}\`"; done
     # A table can use a sequence of a later database. A view needs its definer, whose grants need the tables and routines.
+    list_logins >"$work/logins"
     { cat "$work/accounts" && statements sequences; } | attempt >/dev/null
+    [[ $HACC_OLD_LOGINS ]] || lock_new_logins
     statements tables | attempt >"$work/errors"
     sql -e "CREATE DATABASE IF NOT EXISTS \`$DATABASE\`"
     # MariaDB keeps the grants on a dropped table, column or routine, but refuses to give them again.

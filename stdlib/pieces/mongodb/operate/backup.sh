@@ -86,8 +86,17 @@ load() {
         }
         const last = server.getDB("local").getCollection("oplog.rs").find().sort({ $natural: -1 }).limit(1).next();
         print(String(last.wall.getTime()));')
+    on_primary 'print(JSON.stringify(admin.runCommand({ usersInfo: { forAllDBs: true } }).users.map(user => user._id)));' >"$work/users"
     # Without --drop, existing users keep their passwords. Documents can be older than the validator of their collection.
-    tool mongorestore --archive="$work/backup" --oplogReplay --bypassDocumentValidation 2>"$work/restored" || die "$(tail -n 3 "$work/restored")"
+    tool mongorestore --archive="$work/backup" --oplogReplay --bypassDocumentValidation 2>"$work/restored" && failure='' || failure=$(tail -n 3 "$work/restored")
+    # Also after a failure. No client has this address.
+    [[ $HACC_OLD_LOGINS ]] || on_primary "const before = $(<"$work/users"), locked = '$locked';"'
+        for (const { _id, db, user } of admin.runCommand({ usersInfo: { forAllDBs: true } }).users) {
+            if (before.includes(_id)) continue;
+            server.getDB(db).runCommand({ updateUser: user, authenticationRestrictions: [{ clientSource: ["0.0.0.0/32"] }] });
+            print("note the user " + JSON.stringify(_id) + " " + locked);
+        }' >&3
+    [[ -z $failure ]] || die "$failure"
     grep -q 'restored successfully' "$work/restored" || die 'mongorestore has ended early'
     inventory >"$work/expected"
     count_arrived "$since" >"$work/arrived"

@@ -113,7 +113,7 @@ export return_paths="ANALYZE; SET session_replication_role = replica; DO \$\$ DE
 
 # Gives each database to a psql of its own, so that an error in one spares the others.
 run_dump() {
-    awk '
+    awk -v locked="$locked" '
         BEGIN { psql = "psql -Xq -v ON_ERROR_STOP=1 -v VERBOSITY=terse >/dev/null || echo \"ERROR:  psql has stopped\" >&2; cat >/dev/null" }
         FILENAME == ARGV[1] { exists[$0]; next }
         function lacks(space) { return !(("tablespace " space) in exists) }
@@ -125,6 +125,7 @@ run_dump() {
         /^\\restrict / { key = $2 }
         # Existing roles keep their passwords. With an old one, replication would stop, and with it all commits.
         /^(CREATE|ALTER) ROLE / && ("role " name_after(" ROLE ")) in exists { skips = /^CREATE/; sub(/ PASSWORD \047[^\047]*\047/, "") }
+        /^ALTER ROLE / && ENVIRON["HACC_OLD_LOGINS"] == "" && sub(/ PASSWORD \047[^\047]*\047/, "") { print "note the user " name_after(" ROLE ") " " locked }
         # A replica that lacks the folder of a new tablespace would crash.
         /^(CREATE|ALTER|(COMMENT|GRANT|REVOKE|SECURITY LABEL)[^"]* ON) TABLESPACE / {
             skips = lacks(space = name_after(" TABLESPACE "))
