@@ -12,6 +12,7 @@ use crate::emit::{self, Input, Tree, UserFiles};
 use crate::secrets::{self, Need, SecretValues, Wanted};
 use crate::source::SourceMap;
 use crate::store::{Facts, LockFile, SecretsFile};
+use crate::values::AUTHORITY_SECRET;
 use crate::world::World;
 
 /// Name and version of this program, for the manifest.
@@ -111,7 +112,9 @@ impl BuildInputs {
         let pages = secrets::error_pages(&checked.system.error_pages(), base, options.need, world);
         let values = match (values, tls, pages) {
             (Ok(values), Ok(tls), Ok(pages)) => {
-                let files = tls.into_iter().chain(pages).collect();
+                let seed = values.get(AUTHORITY_SECRET);
+                let issued = secrets::issued_values(&checked.system, seed, options.need, &mut kept.secrets, world.now())?;
+                let files = tls.into_iter().chain(pages).chain(issued).collect();
                 values.with_files(files, options.need, &mut kept.secrets, world)?
             }
             (values, tls, pages) => {

@@ -3,6 +3,7 @@ use std::net::IpAddr;
 
 use rustc_hash::FxHashMap;
 
+use crate::releases::SERVICES;
 use crate::system::{Bind, ContainerClaim, Fact, Id, ListenClaim, PortBinds, Program, System, Unit, VrrpClaim};
 use crate::values::{ANY_ADDRESS, LOOPBACK};
 
@@ -21,10 +22,27 @@ pub(super) fn binds(system: &System) -> FxHashMap<Id<ListenClaim>, Vec<IpAddr>> 
     let containers = system.containers.values().filter(|claim| system.units[claim.unit].on_host_network);
     let containers: FxHashMap<_, _> = containers.map(|claim| (claim.unit, claim)).collect();
     let mut declared = declared(system, &containers);
+    let encrypting = system.brokers.values().filter(|claim| claim.tls.is_some()).map(|claim| claim.unit);
+    let encrypting: BTreeSet<_> = encrypting.filter(|_| system.closes_plain_ports).collect();
+    let published: BTreeSet<_> = system.publishes.values().map(|claim| claim.listen).collect();
+    let checks = system.proxies.values().filter_map(|of| Some((of.check.as_ref()?, &system.forwards[of.forward].targets)));
+    let checked = checks.filter(|_| !encrypting.is_empty()).flat_map(|(check, targets)| {
+        targets.iter().filter_map(|to| system.checked_port(&system.listens[to.listen], check.asks.port.as_ref()))
+    });
+    let checked: BTreeSet<_> = checked.map(|listen| (listen.unit, &listen.name)).collect();
+    // With `tls`, a broker's port in plain text stays open only if the topology names it.
+    let is_closed = |id: Id<ListenClaim>, claim: &ListenClaim| {
+        encrypting.contains(&claim.unit)
+            && SERVICES.iter().any(|service| service.name == claim.name && service.name != "prometheus")
+            && !(asked[id.index()] || published.contains(&id) || checked.contains(&(claim.unit, &claim.name)))
+            && !(claim.is_moved() || claim.bind.is_some() || system.public_ports.contains_key(&id))
+    };
     let mut binds = FxHashMap::default();
     for (id, claim) in system.listens.iter() {
         let unit = &system.units[claim.unit];
-        if unit.on_host_network {
+        if is_closed(id, claim) {
+            binds.insert(id, vec![LOOPBACK]);
+        } else if unit.on_host_network {
             let lan = system.lan_addresses(claim.unit);
             let program = system.components[unit.component].program;
             // A line of the user that opens a port for TLS also sets the address, or means all addresses.

@@ -19,7 +19,7 @@ use crate::secrets::{FingerprintKey, Need};
 use crate::source::SourceMap;
 use crate::store::{LockFile, ManualEdit, OutputDir, SecretsFile};
 use crate::system::{Secret, System};
-use crate::values::SecretSource;
+use crate::values::{Part, SecretSource};
 use crate::world::{World, why};
 
 use super::hidden::hide_clear;
@@ -217,6 +217,8 @@ pub fn sides(old: UnrenderedSide, new: UnrenderedSide) -> Result<(Side, Side), V
     let mut changed: BTreeSet<String> = after.keys().filter(differs).cloned().collect();
     changed.extend(new.made.iter().filter(|name| before.contains_key(*name)).cloned());
     changed.extend(generated_again(old.system(), new.system()));
+    let has_other_names = |(file, now): &(&String, _)| old.system().issued.get(*file).is_some_and(|was| was != *now);
+    changed.extend(new.system().issued.iter().filter(has_other_names).map(|(file, _)| Part::Certificate.name(file)));
     // A folder does not store the user's templates: if it was built with some, those of the other side stand in.
     let standard = Templates::standard();
     let [here, there] = [(&old, &new), (&new, &old)].map(|(own, other)| {
@@ -374,6 +376,10 @@ impl World for Built<'_> {
 
     fn is_past(&self) -> bool {
         true
+    }
+
+    fn has_earlier_defaults(&self) -> bool {
+        !self.said.ends_with(crate::topology::PRESENT_DEFAULTS)
     }
 
     fn list(&self, dir: &Utf8Path) -> io::Result<Vec<Utf8PathBuf>> {

@@ -113,7 +113,7 @@ impl Artifact {
 
     /// Whether a comparison has a [name](crate::redact::by_name) in the place of a part of its text: of a secret, or of an error page.
     pub fn is_masked(&self) -> bool {
-        self.secret || matches!(self.template, "haproxy/error.http" | "nginx/error.html")
+        self.secret || matches!(self.template, "haproxy/error.http" | "nginx/error.html" | "application/authority.pem")
     }
 
     /// The text; invalid characters are replaced.

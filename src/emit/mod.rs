@@ -69,7 +69,7 @@ use crate::system::{
     Component, Fact, ForwardClaim, Host, Id, ListenClaim, MEMBER_PORT, OPEN_FILES, Program, ProxyClaim, System,
     Transport, Unit,
 };
-use crate::values::{ErrorPage, Restart, Version};
+use crate::values::{AUTHORITY_FILE, ErrorPage, Part, Restart, Version};
 
 use compose::{Log, ServiceNetwork};
 use draft::{Draft, Provenance};
@@ -183,7 +183,7 @@ pub(crate) fn masks(system: &System, changed: &BTreeSet<String>) -> SecretValues
     let pages = system.error_pages();
     let pages = pages.iter().map(|file| ErrorPage::name(&file.value));
     let private = private_files(system).map(|file| private_name(&file.value));
-    let files: Vec<String> = tls.chain(pages).chain(private).collect();
+    let files: Vec<String> = tls.chain(pages).chain(private).chain([Part::Authority.name(AUTHORITY_FILE)]).collect();
     SecretValues::masks(names.chain(files.iter().map(String::as_str)), changed)
 }
 

@@ -28,6 +28,7 @@ pub(super) fn files(word: &str, claim: &TlsClaim) -> Node {
         verify: crate::system::Fact::absent(),
         minimum: crate::system::Fact::absent(),
         inter_node: crate::system::Fact::absent(),
+        names: Vec::new(),
         operator: crate::system::Fact::absent(),
         span: claim.span,
     };

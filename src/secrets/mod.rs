@@ -1,6 +1,7 @@
 //! Secrets: from what a topology declares and what was generated before to the values that files need. No value is ever
 //! shown.
 
+mod authority;
 pub(crate) mod cipher;
 mod gossip;
 mod kept;
@@ -11,6 +12,7 @@ mod resolve;
 mod tls;
 mod values;
 
+pub use authority::{authority_certificate, issued_values};
 pub use gossip::{GOSSIP_KEY_BYTES, gossip_key_bytes};
 pub use kept::Secrets;
 pub use key::FingerprintKey;

@@ -11,7 +11,7 @@ use crate::diagnostic::Diagnostic;
 use crate::source::{Encoding, Spanned};
 use crate::system::{CertificateFile, Certificates, System, UnusableFile};
 use crate::values::x509::Certificate;
-use crate::values::{ErrorPage, Part, TlsFiles};
+use crate::values::{ErrorPage, Part, TlsFiles, is_issued};
 use crate::world::{World, why};
 
 use super::{Need, SecretValue, SecretValues, Secrets, pem};
@@ -29,7 +29,7 @@ pub fn certificates(system: &System, base: &Utf8Path, world: &dyn World) -> Cert
     let mut found = Certificates { now: world.now(), ..Certificates::default() };
     let (all, mut texts, mut compared) = (system.tls_files(), BTreeMap::new(), BTreeSet::new());
     for files in &all {
-        for (part, file) in files.parts() {
+        for (part, file) in files.parts().filter(|(_, file)| !is_issued(&file.value)) {
             let Entry::Vacant(entry) = texts.entry(part.name(&file.value)) else { continue };
             match entry.insert(read(part, file, base, world)) {
                 Ok(_) if part == Part::Key => {}
@@ -137,7 +137,7 @@ pub fn tls_values(
     let (mut values, mut found) = (BTreeMap::new(), Vec::new());
     let (mut refused, mut compared) = (BTreeSet::new(), BTreeSet::new());
     for files in all {
-        for (part, file) in files.parts() {
+        for (part, file) in files.parts().filter(|(_, file)| !is_issued(&file.value)) {
             let name = part.name(&file.value);
             if values.contains_key(&name) || refused.contains(&name) {
                 continue;

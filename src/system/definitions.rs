@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::releases::Kinds;
 use crate::source::{Span, Spanned};
 use crate::values::{BindingTarget, Permission, PolicyValue, QueueKind};
 
@@ -63,6 +64,15 @@ pub struct PolicyClaim {
 }
 
 impl PolicyClaim {
+    /// Whether it can apply to this type. Other queues than classic ones skip a policy with a key that only those have.
+    #[must_use]
+    pub fn applies(&self, kind: Kinds) -> bool {
+        self.apply_to.known().is_none_or(|to| Kinds::of_policy(to).meets(kind))
+            && (kind == Kinds::CLASSIC
+                || kind == Kinds::EXCHANGES
+                || ["ha-mode", "queue-mode", "queue-master-locator"].iter().all(|key| self.get(key).is_none()))
+    }
+
     /// The value of a key, and its place.
     #[must_use]
     pub fn get(&self, key: &str) -> Option<&Spanned<PolicyValue>> {
@@ -198,6 +208,8 @@ pub struct LinkClaim {
     pub inward: bool,
     /// Whether the port there expects TLS.
     pub tls: bool,
+    /// The name that the certificate there must have, or [any](crate::values::ANY_NAME); `None`: its address.
+    pub server_name: Option<String>,
 }
 
 /// A queue: its cluster, its virtual host and its name.
@@ -234,6 +246,8 @@ pub struct Definitions<'a> {
     pub users: Vec<&'a UserClaim>,
     /// Policies.
     pub policies: Vec<&'a PolicyClaim>,
+    /// Those that hacc adds.
+    pub added_policies: Vec<&'a PolicyClaim>,
     /// Queues.
     pub queues: Vec<&'a QueueClaim>,
     /// Exchanges.
@@ -257,6 +271,9 @@ impl System {
             };
         }
         group! { vhosts users policies queues exchanges bindings parameters }
+        for claim in &self.added_policies {
+            all.entry(claim.cluster).or_default().added_policies.push(claim);
+        }
         all
     }
 

@@ -96,7 +96,7 @@ pub use secret::{FileReference, Secret, SecretId};
 pub use service::{RedefinedClaim, ServiceClaim};
 pub use settings::Visitor;
 pub use sides::Floating;
-pub use tls::{CertificateFile, Certificates, PortTls, TlsClaim, UnusableFile};
+pub use tls::{Issued, CertificateFile, Certificates, PortTls, TlsClaim, UnusableFile};
 pub use unit::{Component, Coverage, Host, Segment, SegmentKind, Unit};
 pub use volumes::VolumeNames;
 pub use vrrp::{CheckClaim, GarpClaim, REVERSED, SyncGroup, TrackClaim, Vip, VrrpClaim, VrrpSettings};
@@ -207,6 +207,18 @@ pub struct System {
     pub users: Arena<UserClaim>,
     /// Broker policies.
     pub policies: Arena<PolicyClaim>,
+    /// Those that hacc adds. Brokers get them, and no rule judges them.
+    pub added_policies: Vec<PolicyClaim>,
+    /// The certificates that hacc issues, by what stands for their paths.
+    pub issued: BTreeMap<String, Issued>,
+    /// Those with which brokers and Consul servers know each other, by cluster.
+    pub member_tls: BTreeMap<Id<Component>, TlsFiles>,
+    /// The places at which clusters of brokers demand TLS between them.
+    pub member_tls_written: BTreeMap<Id<Component>, Span>,
+    /// Whether a member gets the certificate of hacc's authority, or one that it has signed.
+    pub uses_authority: bool,
+    /// Whether `tls` of a broker closes the ports in plain text that nothing names.
+    pub closes_plain_ports: bool,
     /// Queues that exist from the start.
     pub queues: Arena<QueueClaim>,
     /// Exchanges that exist from the start.
@@ -340,6 +352,12 @@ impl System {
             vhosts: Arena::default(),
             users: Arena::default(),
             policies: Arena::default(),
+            added_policies: Vec::new(),
+            issued: BTreeMap::new(),
+            member_tls: BTreeMap::new(),
+            member_tls_written: BTreeMap::new(),
+            uses_authority: false,
+            closes_plain_ports: false,
             queues: Arena::default(),
             exchanges: Arena::default(),
             bindings: Arena::default(),
@@ -412,6 +430,7 @@ impl System {
         let services = self.operations.values().filter_map(|of| of.tls.as_ref());
         let mut files: Vec<TlsFiles> = brokers.chain(proxies).chain(services).map(|tls| tls.files.clone()).collect();
         files.dedup();
+        files.extend(self.member_tls.values().cloned());
         files
     }
 }

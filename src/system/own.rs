@@ -64,6 +64,13 @@ impl OwnClaim {
         self.told.iter().find(|(_, told)| has_word(&told.value)).map(|(_, told)| told.span)
     }
 
+    /// The place of the variable that tells the program the file of hacc's authority.
+    #[must_use]
+    pub fn authority_variable(&self) -> Option<Span> {
+        let has_word = |told: &Told| matches!(told, Told::Own(text) if text.contains(Told::AUTHORITY));
+        self.told.iter().find(|(_, told)| has_word(&told.value)).map(|(_, told)| told.span)
+    }
+
     /// The number of [`needs`](Self::needs), written or not.
     #[must_use]
     pub fn needed(&self) -> usize {
@@ -218,6 +225,8 @@ pub enum Told {
 impl Told {
     /// Stands for each address on which the program has to listen.
     pub const LISTEN: &'static str = "{listen}";
+    /// Stands for the path of the certificate of hacc's authority.
+    pub const AUTHORITY: &'static str = "{authority}";
     /// Stands for the address and port of all nodes.
     pub const ADDRESSES: &'static str = "{addresses}";
     /// Begins the name of a secret.

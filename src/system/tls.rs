@@ -1,11 +1,12 @@
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 
 use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
 use crate::values::x509::Certificate;
 use crate::values::{Part, TlsFiles, TlsVersion, Verify};
 
-use super::Fact;
+use super::{Fact, Id, ListenClaim, System};
 
 /// How a broker, a service or a proxy uses TLS.
 #[derive(Clone, Debug)]
@@ -20,8 +21,48 @@ pub struct TlsClaim {
     pub inter_node: Fact<bool>,
     /// Of brokers on Kubernetes: whether the messaging topology operator connects with TLS too.
     pub operator: Fact<bool>,
+    /// Further names of an issued certificate. Of `send-tls`: the name that the certificate of the servers must have.
+    pub names: Vec<String>,
     /// The word that turns TLS on.
     pub span: Span,
+}
+
+impl TlsClaim {
+    /// Whether a certificate can have this DNS name or address.
+    #[must_use]
+    pub fn is_name(text: &str) -> bool {
+        let is_label = |label: &str| !label.is_empty() && label.bytes().all(|of| of.is_ascii_alphanumeric() || of == b'-');
+        text.parse::<IpAddr>().is_ok() || text.strip_prefix("*.").unwrap_or(text).split('.').all(is_label)
+    }
+}
+
+/// A certificate that hacc issues.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Issued {
+    /// The DNS name that no other one has.
+    pub name: String,
+    /// Its other DNS names, and its addresses.
+    pub names: BTreeSet<String>,
+    /// Whether its holders also connect with it. That of a proxy's port admits to no cluster.
+    pub is_member: bool,
+}
+
+impl Issued {
+    /// An entry of [`System::issued`]; `None`: these are files.
+    pub(crate) fn of(files: &TlsFiles, names: BTreeSet<String>, is_member: bool) -> Option<(String, Self)> {
+        Some((files.certificate.clone()?.value, Self { name: files.issued_name()?, names, is_member }))
+    }
+}
+
+impl System {
+    /// The `tls` whose certificate a port shows, if the port is that of a broker, a service or a proxy.
+    #[must_use]
+    pub fn tls_at(&self, id: Id<ListenClaim>) -> Option<&TlsClaim> {
+        let unit = self.listens[id].unit;
+        let of_broker = || self.brokers.values().find(|claim| claim.unit == unit)?.tls.as_deref();
+        let of_proxy = || self.proxies.values().find(|claim| claim.listen == id)?.tls.as_ref();
+        self.operations.get(&self.units[unit].component).and_then(|of| of.tls.as_ref()).or_else(of_broker).or_else(of_proxy)
+    }
 }
 
 /// `tls=` of a port of a service.

@@ -12,6 +12,10 @@ pub struct Consul {
     pub version: Spanned<Version>,
     /// The secret from which the tokens are derived; `None`: there are no ACLs.
     pub acl: Option<Ref>,
+    /// Whether hacc generates the gossip key and the secret of the ACLs, unless they are named.
+    pub generate_secrets: Option<Spanned<bool>>,
+    /// Whether the servers use TLS between each other.
+    pub inter_node_tls: Option<Spanned<bool>>,
     /// The settings of all servers that do not have their own.
     pub settings: ConsulSettings,
 }

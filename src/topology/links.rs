@@ -49,6 +49,8 @@ pub struct Far {
     pub password: Option<Ref>,
     /// Whether the connection is encrypted; by default as the port is. Only for a cluster that runs elsewhere.
     pub tls: Option<Spanned<bool>>,
+    /// The name that the certificate there must have; by default its address.
+    pub server_name: Option<Spanned<String>>,
     /// Messages that may be under way.
     pub prefetch: Option<Spanned<i64>>,
     /// Milliseconds between two attempts to connect.

@@ -93,6 +93,7 @@ pub fn read(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> Read
     faults.sort_unstable();
     found.extend(said.into_iter().filter(|diagnostic| !follows(diagnostic)));
     let (mut topology, said) = lower(schema, &nodes, faults);
+    topology.has_earlier_defaults = world.has_earlier_defaults();
     topology.piece_findings.clone_from(&files.findings);
     files.widen(&mut topology.allows);
     found.extend(said.into_iter().filter(|diagnostic| !follows(diagnostic)));

@@ -44,7 +44,7 @@ pub use nginx::{Followed, Http, Nginx, Stream, Via};
 pub use piece::at_their_use;
 pub use rabbitmq::{Binding, Exchange, Policy, Queue, Rabbitmq, Setting, User, Vhost};
 pub use roots::{Root, RootKind, Roots, kdl_files, read_piece};
-pub use said::said;
+pub use said::{PRESENT_DEFAULTS, said};
 pub use servers::ServerSettings;
 pub use tls::Tls;
 pub use vip::{Move, Track, Vip, VipMember, VipSettings};
@@ -97,6 +97,8 @@ pub struct Topology {
     pub unfilled_references: Vec<Span>,
     /// What its pieces report with `warn`.
     pub piece_findings: Vec<crate::system::Finding>,
+    /// Whether it is the stored one of a build that lacks [`PRESENT_DEFAULTS`].
+    pub has_earlier_defaults: bool,
     /// The span of the `topology` node.
     pub span: Span,
 }

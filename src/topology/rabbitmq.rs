@@ -38,6 +38,8 @@ pub struct Rabbitmq {
     pub storage_class: Option<Spanned<String>>,
     /// Encryption of connections.
     pub tls: Option<Tls>,
+    /// Whether the brokers use TLS between each other, unless `tls` says that.
+    pub inter_node_tls: Option<Spanned<bool>>,
 }
 
 impl Rabbitmq {

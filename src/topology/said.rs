@@ -3,6 +3,9 @@ use std::collections::BTreeMap;
 use crate::source::Span;
 use crate::syntax::{Document, Node, print};
 
+/// Ends the text. One without it was built before members got certificates, and the other defaults that came with them.
+pub const PRESENT_DEFAULTS: &str = "// defaults 2\n";
+
 /// A topology as one canonical text: without comments and layout, and with the content of each included file in the
 /// place of its `include`. `documents` are its texts, in the order of reading. Values in `hidden` (sorted) are left out,
 /// and those in `redacted` get that text.
@@ -14,7 +17,7 @@ pub fn said(documents: &[Document], hidden: &[Span], redacted: &BTreeMap<Span, S
     for node in nodes(documents) {
         print::canonical_node(&mut out, node, hidden, redacted);
     }
-    out
+    out + PRESENT_DEFAULTS
 }
 
 /// The nodes of the top level of all texts.

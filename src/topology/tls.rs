@@ -20,6 +20,8 @@ pub struct Tls {
     pub inter_node: Option<Spanned<bool>>,
     /// Of brokers on Kubernetes: whether the messaging topology operator connects with TLS too.
     pub operator: Option<Spanned<bool>>,
+    /// Further names of an issued certificate. Of `send-tls`: the name that the certificate of the servers must have.
+    pub names: Vec<String>,
     /// Proxies only: a port for plain HTTP that leads here.
     pub redirect: Option<Redirect>,
     /// RabbitMQ only: the lines of rabbitmq.conf that follow from it.
@@ -31,6 +33,13 @@ pub struct Tls {
 }
 
 impl Tls {
+    /// Gives it a certificate of hacc's authority, unless it names a certificate or a key.
+    pub(super) fn issue_unless_named(&mut self, holder: &str) {
+        if self.files.certificate.is_none() && self.files.key.is_none() {
+            self.files = self.files.or(&TlsFiles::issued(holder, self.word));
+        }
+    }
+
     /// The files of one broker: its own, and those of the cluster.
     pub fn files_of(&self, node: &Node) -> TlsFiles {
         node.tls.as_ref().map_or_else(|| self.files.clone(), |own| own.or(&self.files))

@@ -1,6 +1,6 @@
 //! Files of certificates, and how strictly TLS is used.
 
-use crate::source::Spanned;
+use crate::source::{Span, Spanned};
 
 /// Files in PEM, relative to the topology.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -13,7 +13,39 @@ pub struct TlsFiles {
     pub authority: Option<Spanned<String>>,
 }
 
+/// The secret from which hacc's authority and all its keys follow.
+pub const AUTHORITY_SECRET: &str = "hacc-authority";
+
+/// Stands for the certificate of that authority, in the place of a path.
+pub const AUTHORITY_FILE: &str = "(issued by hacc)";
+
+/// Around the name of a certificate that hacc issues, in the place of a path.
+const ISSUED: [&str; 2] = ["(issued for ", ")"];
+
+/// The `server-name=` that accepts every certificate of the authority.
+pub const ANY_NAME: &str = "*";
+
+/// Whether a path stands for something that hacc issues.
+#[must_use]
+pub fn is_issued(path: &str) -> bool {
+    path == AUTHORITY_FILE || path.starts_with(ISSUED[0])
+}
+
 impl TlsFiles {
+    /// A certificate that hacc issues for `holder`, with its key and authority.
+    #[must_use]
+    pub fn issued(holder: &str, at: Span) -> Self {
+        let [certificate, authority] = [ISSUED.join(holder), AUTHORITY_FILE.to_owned()].map(|of| Some(Spanned::new(of, at)));
+        Self { certificate, key: None, authority }
+    }
+
+    /// The DNS name that only this issued certificate has; `None`: it is a file.
+    #[must_use]
+    pub fn issued_name(&self) -> Option<String> {
+        let holder = self.certificate.as_ref()?.value.strip_prefix(ISSUED[0])?.strip_suffix(ISSUED[1])?;
+        Some(format!("{holder}.hacc.internal"))
+    }
+
     /// The file of a part. A key that is not written is in the file of its certificate.
     #[must_use]
     pub fn file(&self, part: Part) -> Option<&Spanned<String>> {
@@ -120,3 +152,7 @@ pub(crate) const IN_CONTAINER: [(Part, &str, &str); 3] = [
     (Part::Certificate, "certfile", "/etc/hacc/tls.pem"),
     (Part::Key, "keyfile", "/etc/hacc/tls.key"),
 ];
+
+/// The names of the files with which brokers, and Consul servers, know each other.
+pub(crate) const MEMBER_FILES: [(Part, &str); 3] =
+    [(Part::Authority, "members-authority.pem"), (Part::Certificate, "members.pem"), (Part::Key, "members.key")];

@@ -88,7 +88,8 @@ pub trait World: Sync {
         None
     }
 
-    /// Seconds since 1970; `None` in worlds without a clock. Only warnings may depend on it, never a file.
+    /// Seconds since 1970; `None` in worlds without a clock. Only warnings may depend on it, and the date of issued certificates, which
+    /// the secret store keeps.
     fn now(&self) -> Option<u64> {
         None
     }
@@ -116,6 +117,11 @@ pub trait World: Sync {
     /// Whether the topologies here are old ones, which an earlier release may have built. Values that this release
     /// refuses, but the earlier one accepted, are not errors then.
     fn is_past(&self) -> bool {
+        false
+    }
+
+    /// Whether the topology here was built with the defaults of hacc 0.2.0 or earlier, which its cluster still has.
+    fn has_earlier_defaults(&self) -> bool {
         false
     }
 

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::releases::Kinds;
 use crate::derive::BrokerConf;
 use crate::diff::model::type_without;
 use crate::source::Spanned;
@@ -191,7 +192,7 @@ fn access<'a>(system: &'a System, held: &Definitions<'a>) -> Resources<'a> {
 fn contents<'a>(system: &'a System, held: &Definitions<'a>, default: &'a str) -> Resources<'a> {
     let inside = |kind, vhost, name: &'a Spanned<String>| Resource::new(kind, Some(system.vhost(vhost)), &name.value);
     let vhosts = held.vhosts.iter().map(|vhost| Resource::new(Kind::Vhost, None, &vhost.name.value));
-    let policies = held.policies.iter().map(|policy| inside(Kind::Policy, policy.vhost, &policy.policy));
+    let policies = held.policies.iter().chain(&held.added_policies).map(|policy| inside(Kind::Policy, policy.vhost, &policy.policy));
     let links = held.parameters.iter().map(|link| {
         let kind = if link.component.value == SHOVEL { Kind::Shovel } else { Kind::Upstream };
         Resource::new(kind, Some(&link.vhost.value), &link.name.value)
@@ -205,7 +206,7 @@ fn contents<'a>(system: &'a System, held: &Definitions<'a>, default: &'a str) ->
     });
     let mut all: Resources<'a> =
         vhosts.chain(policies).chain(links).chain(bindings).map(|resource| (resource, State::Imported)).collect();
-    for policy in held.policies.iter().filter(|policy| matches!(text(&policy.apply_to), "" | "all" | "exchanges")) {
+    for policy in held.policies.iter().filter(|policy| policy.applies(Kinds::EXCHANGES)) {
         let mut upstreams = arguments(&policy.definition);
         upstreams.retain(|key, _| key.starts_with(UPSTREAM));
         if !upstreams.is_empty() {

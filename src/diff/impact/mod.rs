@@ -6,6 +6,7 @@
 
 mod acl;
 mod addresses;
+mod authority;
 mod brokers;
 mod configure;
 mod data;
@@ -157,6 +158,7 @@ fn on_hosts<'a>(old: &'a Side, new: &'a Side) -> Impact<'a> {
     places::places(old, new, &mut services);
     configure::note_commands(&mut services);
     variables::note_together(&mut services);
+    authority::note_replaced(&mut services);
     distributions::upgraded([&old.checked.system, &new.checked.system], &mut services);
     addresses::renumbered(old, new, &mut services);
     vips::vips(old, new, &mut services);

@@ -58,7 +58,7 @@ pub(super) enum Shared {
     Cookie,
     /// Other addresses of several brokers.
     Addresses,
-    /// TLS between brokers is new, or removed.
+    /// TLS between brokers or Consul servers is new, is removed, or has another authority.
     InterNodeTls,
     /// The gossip key is new, or removed.
     Gossip,
@@ -349,7 +349,7 @@ impl<'a> Services<'a> {
         match after.or(before)?.template {
             COOKIE => (before?.body != after?.body).then_some(Shared::Cookie),
             // It exists if brokers use TLS between each other.
-            INTER_NODE_TLS => (before.is_some() != after.is_some()).then_some(Shared::InterNodeTls),
+            INTER_NODE_TLS | "consul/tls.pem" => (before.is_some() != after.is_some()).then_some(Shared::InterNodeTls),
             CONSUL if self.protected[0].contains(member) != self.protected[1].contains(member) => {
                 Some(if self.protected[1].contains(member) { Shared::AclOn } else { Shared::AclOff })
             }

@@ -11,7 +11,7 @@ use crate::releases::consul_has;
 use crate::secrets::{GOSSIP_KEY_BYTES, gossip_key_bytes};
 use crate::source::Spanned;
 use crate::system::{Fact, Id, Unit};
-use crate::values::{LOOPBACK, SecretSource, Version};
+use crate::values::{LOOPBACK, MEMBER_FILES, SecretSource, Version};
 
 /// The variables of consul.json.
 #[derive(Clone, Serialize)]
@@ -32,11 +32,22 @@ pub(super) struct Conf {
     /// The others.
     retry_join: Vec<String>,
     encrypt: Option<String>,
+    tls: Option<Tls>,
     /// Whether Prometheus reads its metrics.
     metrics: bool,
     acl: Option<super::acl::Settings>,
     /// The path of acl.json where the server runs, if there are ACLs.
     acl_file: Option<&'static str>,
+}
+
+/// TLS between the servers.
+#[derive(Clone, Serialize)]
+struct Tls {
+    /// Whether the release has the block `tls`.
+    has_block: bool,
+    ca_file: String,
+    cert_file: String,
+    key_file: String,
 }
 
 /// Consul's own names for its ports.
@@ -99,6 +110,11 @@ impl Emitter<'_> {
                 .map(|(_, ip)| ip.to_string())
                 .collect(),
             encrypt,
+            tls: self.system.member_tls.contains_key(&claim.cluster).then(|| {
+                let place = if self.system.is_packaged(unit) { "/etc/consul.d/hacc-" } else { "/run/hacc/" };
+                let [ca_file, cert_file, key_file] = MEMBER_FILES.map(|(_, name)| format!("{place}{name}"));
+                Tls { has_block: consul_has("tls-block", version), ca_file, cert_file, key_file }
+            }),
             acl: self.acl_settings(version, unit),
             acl_file: claim.acl.secret().map(|_| acl_file),
             metrics: self.derived.monitored.as_ref().is_some_and(|monitored| monitored.is_scraped(claim.cluster)),

@@ -11,6 +11,7 @@ use serde::Serialize;
 use crate::commands::CONSUL_TOKEN_FILE;
 use crate::derive::availability::majority;
 use crate::system::{Component, Id, Unit};
+use crate::values::MEMBER_FILES;
 
 use super::compose::{Healthcheck, Variable};
 use super::draft::Draft;
@@ -33,6 +34,7 @@ struct Health<'a> {
 struct Start {
     across_hosts: bool,
     has_acl: bool,
+    has_tls: bool,
 }
 
 impl Emitter<'_> {
@@ -42,7 +44,7 @@ impl Emitter<'_> {
         let image = self.image(component);
         let addresses = self.common_addresses(&units);
         let wanted = self.wanted_tokens(component, version);
-        let has_acl = wanted.is_some();
+        let (has_acl, tls) = (wanted.is_some(), self.tables.system.member_tls.get(&component));
         for unit in units.iter().copied() {
             let claim = self.consul_of.get(&unit).map(|claim| &self.system.consuls[*claim]);
             let encrypt = claim.and_then(|claim| self.gossip_key(&claim.gossip));
@@ -60,9 +62,12 @@ impl Emitter<'_> {
             }
             drafts.extend([
                 json.secret_if(is_private),
-                Draft::new(path("start"), "consul/start", &Start { across_hosts, has_acl }, &from).script(),
+                Draft::new(path("start"), "consul/start", &Start { across_hosts, has_acl, has_tls: tls.is_some() }, &from).script(),
                 Draft::new(path("health"), "consul/health", &health, &from).script(),
             ]);
+            for (part, name) in MEMBER_FILES {
+                drafts.extend(tls.and_then(|files| self.pem(path(name), "consul/tls.pem", files, &[part], &from)));
+            }
             drafts.extend(wanted.iter().flat_map(|wanted| self.acl_files(unit, conf.ports.http, wanted)));
             self.consul_service(unit, image.clone(), services);
         }

@@ -8,7 +8,7 @@ use serde::Serialize;
 use crate::schema::default;
 use crate::source::Spanned;
 use crate::system::{Fact, Id, ProbeClaim, ProxyClaim, StatsClaim, StepClaim, TimeoutClaims, TlsClaim, Unit};
-use crate::values::{CheckKind, CheckPort, Mode, STANDBY, TlsVersion, Verify, Version};
+use crate::values::{ANY_NAME, CheckKind, CheckPort, Mode, STANDBY, TlsVersion, Verify, Version};
 
 use super::super::grammar::Grammar;
 use super::super::monitoring::HaproxyMetrics;
@@ -87,6 +87,8 @@ pub(in crate::emit) struct Encryption {
     authority: Option<String>,
     verify: &'static str,
     minimum: &'static str,
+    /// The name that the certificate of the servers must have.
+    server_name: Option<String>,
 }
 
 impl Encryption {
@@ -97,6 +99,7 @@ impl Encryption {
             certificate: tls.files.certificate.is_some().then(|| path("tls")),
             authority: (verify != Verify::None && tls.files.authority.is_some()).then(|| path("authority")),
             verify: verify.word(),
+            server_name: tls.names.first().filter(|name| !prefix.is_empty() && verify != Verify::None && *name != ANY_NAME).cloned(),
             minimum: match tls.minimum.known() {
                 Some(TlsVersion::V13) => "TLSv1.3",
                 Some(TlsVersion::V12) | None => "TLSv1.2",

@@ -7,7 +7,7 @@ use crate::emit::draft::Draft;
 use crate::emit::templates::Templates;
 use crate::emit::{Emitter, native};
 use crate::system::{Component, Fact, Id, ProxyClaim, TlsClaim, Unit};
-use crate::values::{Part, Verify};
+use crate::values::{AUTHORITY_FILE, Part, Verify};
 
 use super::cfg::Encryption;
 
@@ -35,11 +35,13 @@ impl<'a> Emitter<'a> {
     fn as_client(&self, (service, port): Asked<'_>) -> Option<(String, TlsClaim)> {
         let operations = self.system.operations.get(&service)?;
         let mut tls = operations.handshake_at(port)?.clone();
+        tls.names = Vec::from_iter(tls.files.issued_name());
         if !operations.demands_certificate(port) {
             (tls.files.certificate, tls.files.key) = (None, None);
         }
         // Otherwise the authority may be only that of the clients.
-        let is_verified = tls.inter_node.known() == Some(&true);
+        let is_verified = tls.inter_node.known() == Some(&true)
+            || !tls.names.is_empty() && tls.files.authority.as_ref().is_some_and(|file| file.value == AUTHORITY_FILE);
         tls.files.authority.take_if(|_| !is_verified);
         tls.verify = Fact::chosen(if is_verified { Verify::Required } else { Verify::None }, tls.span);
         Some((format!("{}.{port}", self.system.components[service].name.value), tls))

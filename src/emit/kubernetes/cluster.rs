@@ -62,7 +62,7 @@ impl Emitter<'_> {
         if !rabbitmq_has("api-target-cluster-size", version) {
             all.insert("rabbitmq.com/legacy-startup-probe".to_owned(), json!("true"));
         }
-        // The topology operator would use HTTPS, and trust only its system's authorities (its `cluster_reference.go`).
+        // By default, the topology operator uses HTTPS, and trusts only its system's authorities (its `cluster_reference.go`).
         if self.tls_of(id).is_some_and(|tls| tls.operator.known() != Some(&true)) {
             let prefix =
                 self.confs.get(&id).and_then(|conf| conf.set().find(|line| line.key.value == "management.path_prefix"));
@@ -142,7 +142,9 @@ impl Emitter<'_> {
         let mut object = secret(&name, namespace, &data);
         object["type"] = json!("kubernetes.io/tls");
         objects.secret.push(object);
-        json!({"secretName": name, "caSecretName": authority.map(|_| name)})
+        let is_closed = self.tls_of(id).is_some_and(|tls| tls.operator.known() == Some(&true))
+            && component.units.first().is_some_and(|unit| self.binds_of(*unit, "amqp") == [crate::values::LOOPBACK]);
+        json!({"secretName": name, "caSecretName": authority.map(|_| name), "disableNonTLSListeners": is_closed.then_some(true)})
     }
 }
 

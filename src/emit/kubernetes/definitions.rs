@@ -56,7 +56,7 @@ impl Emitter<'_> {
                 plain.push(object("Permission", &name(&[cluster, "may", &user.name.value, vhost]), at, spec));
             }
         }
-        for policy in &held.policies {
+        for policy in held.policies.iter().chain(&held.added_policies) {
             let vhost = system.vhost(policy.vhost);
             let spec = json!({
                 "name": policy.policy.value,

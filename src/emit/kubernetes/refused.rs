@@ -96,6 +96,13 @@ impl Emitter<'_> {
                     .help("write a name that `kubectl get storageclass` shows, or remove storage-class="),
             );
         }
+        if let Some(at) = self.system.member_tls_written.get(&id) {
+            self.problems.push(
+                refusal("hacc cannot encrypt the connections between brokers on Kubernetes", *at, "only for hosts")
+                    .note("the operator has no setting for inter-node TLS, so they would talk in plain text")
+                    .help("remove it, and encrypt the traffic between pods in your network plugin"),
+            );
+        }
         self.refuse_settings(id);
         let system = self.tables.system;
         for native in system.components[id].units.iter().filter_map(|unit| system.natives.get(unit)).flatten() {

@@ -13,7 +13,7 @@ use serde::Serialize;
 use crate::diagnostic::Diagnostic;
 use crate::source::Spanned;
 use crate::system::{Component, Host, Id, OwnClaim, Told, Unit};
-use crate::values::encoded;
+use crate::values::{Part, TlsFiles, encoded};
 
 pub(super) use copies::copies;
 pub(super) use files::artifacts;
@@ -110,7 +110,12 @@ impl Emitter<'_> {
             service.cpus = own.cpus.as_ref().map(|cpus| cpus.value.clone());
             service.shm_size = own.shm_size.map(|size| size.value);
             self.mounts(own, &name, service);
-            let (files, whole) = (self.reloaded_files(own, unit, configured), mount(&name, "/etc/hacc"));
+            let (mut files, whole) = (self.reloaded_files(own, unit, configured), mount(&name, "/etc/hacc"));
+            if let Some(at) = own.authority_variable() {
+                let (path, issued) = (format!("{folder}/authority.pem"), TlsFiles::issued("", at));
+                let lines = self.pem_lines(&issued, &[Part::Authority]);
+                files.push(Draft::new(path, "application/authority.pem", &Private { lines }, &from));
+            }
             if !files.is_empty() && !service.volumes.contains(&whole) {
                 service.volumes.push(whole);
             }
@@ -184,6 +189,7 @@ impl Emitter<'_> {
                 let text = form
                     .replace("{name}", &self.system.units[unit].name.value)
                     .replace("{address}", &self.own_address(unit).unwrap_or_default())
+                    .replace(Told::AUTHORITY, "/etc/hacc/authority.pem")
                     .replace("{number}", &(number + 1).to_string());
                 let Some(id) = self.container_of.get(&unit).filter(|_| text.contains(Told::LISTEN)) else {
                     return text;

@@ -104,10 +104,9 @@ impl Emitter<'_> {
     }
 
     fn broker_environment(&self, host: &str, unit: Id<Unit>, from: &Provenance) -> Draft {
-        let tls = self.broker_of.get(&unit).and_then(|broker| broker.tls.as_deref());
         let environment = BrokerEnvironment {
             node: format!("rabbit@{}", self.system.units[unit].name.value),
-            inter_node_tls: tls.is_some_and(|tls| tls.inter_node.known() == Some(&true)),
+            inter_node_tls: self.has_inter_node_tls(unit),
         };
         let path = format!("{host}/etc/rabbitmq/rabbitmq-env.conf");
         Draft::new(path, "packages/rabbitmq-env.conf", &environment, from)

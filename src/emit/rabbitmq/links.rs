@@ -8,7 +8,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::releases::rabbitmq_has;
 use crate::system::{ForwardClaim, Id, LinkClaim, ParameterClaim, SHOVEL};
-use crate::values::{IN_CONTAINER, encoded};
+use crate::values::{ANY_NAME, IN_CONTAINER, encoded};
 
 use super::super::Emitter;
 use super::super::grammar::Grammar;
@@ -38,7 +38,7 @@ impl Emitter<'_> {
         let secret = link.password.secret().map(|id| &self.system.secrets[id].name.value);
         let is_known = secret.and_then(|name| self.secrets.get(name)).is_none_or(|value| value.known);
         let login = format!("{}:{}", encoded(&link.user.value), if is_known { encoded(&password) } else { password });
-        let (scheme, options) = if link.tls { ("amqps", self.verified(claim)) } else { ("amqp", String::new()) };
+        let (scheme, options) = if link.tls { ("amqps", self.verified(claim, link)) } else { ("amqp", String::new()) };
         let vhost = encoded(&link.vhost.value);
         let uri = |(ip, port): (IpAddr, i64)| {
             let host = if ip.is_ipv6() { format!("[{ip}]") } else { ip.to_string() };
@@ -90,13 +90,15 @@ impl Emitter<'_> {
         Some((format!("{end}-queue-args"), Json::Object([("x-queue-type", kind.word())].into())))
     }
 
-    /// The options with which a broker verifies the other side, and shows its own certificate if it has one. As between
-    /// HAProxy and its servers, names are not compared: a certificate rarely has the address.
-    fn verified(&self, claim: &ParameterClaim) -> String {
+    /// The options with which a broker verifies the other side, and shows its own certificate if it has one. Without a
+    /// name, Erlang compares the address.
+    fn verified(&self, claim: &ParameterClaim, link: &LinkClaim) -> String {
         let units = self.system.components[claim.cluster].units.iter();
         let tls = units.filter_map(|unit| self.broker_of.get(unit)?.tls.as_deref());
         let files: Vec<_> = tls.map(|tls| &tls.files).collect();
-        let mut options = "&verify=verify_peer&server_name_indication=disable".to_owned();
+        let name = link.server_name.as_deref().map(|name| if name == ANY_NAME { "disable" } else { name });
+        let mut options = "&verify=verify_peer".to_owned();
+        options.extend(name.map(|name| format!("&server_name_indication={}", encoded(name))));
         for (part, key, path) in IN_CONTAINER {
             let has = files.iter().any(|files| files.file(part).is_some());
             if let Some(file) = OwnFile::of(&format!("ssl_options.{key}"), path).filter(|_| has) {

@@ -19,7 +19,7 @@ use serde::Serialize;
 use crate::derive::{BrokerConf, availability};
 use crate::releases::{rabbitmq_has, tls_versions};
 use crate::system::{Component, Id, Unit};
-use crate::values::{IN_CONTAINER, NodeKind, Version};
+use crate::values::{IN_CONTAINER, MEMBER_FILES, NodeKind, Version};
 
 use super::compose::{ExtraHost, Healthcheck, Service};
 use super::draft::Draft;
@@ -124,6 +124,8 @@ struct Cookie {
 /// The variables of the file for TLS between brokers.
 #[derive(Serialize)]
 struct InterNode {
+    /// What the names of its files begin with.
+    files: &'static str,
     /// Versions of TLS in the words of Erlang.
     versions: Vec<&'static str>,
     /// Whether its Erlang may compare the names in a certificate in spite of `server_name_indication`.
@@ -215,7 +217,8 @@ impl Emitter<'_> {
         let (Some(broker), Some(cookie)) = (tables.broker_of.get(&unit), tables.cookie_of.get(&unit)) else { return };
         let ram = broker.kind.known() == Some(&NodeKind::Ram);
         let tls = broker.tls.as_deref();
-        let inter_node_tls = tls.is_some_and(|tls| tls.inter_node.known() == Some(&true));
+        let (inter_node_tls, members) = (self.has_inter_node_tls(unit), tables.system.member_tls.get(&broker.cluster));
+        let of_members = members.iter().flat_map(|_| MEMBER_FILES);
         let cookie = Cookie { cookie: self.secret_of(Grammar::Cookie, &cookie.cookie, "a cookie") };
         let path = |file: &str| [&folder, "/", file].concat();
         drafts.push(Draft::new(path(".erlang.cookie"), "rabbitmq/.erlang.cookie", &cookie, &from).secret());
@@ -231,7 +234,9 @@ impl Emitter<'_> {
             packages,
             conf_d: rabbitmq_has("conf-d", version),
             definitions: true,
-            extra_files: OwnFile::among(cluster.conf.set().chain(cluster.conf.by_tls())),
+            extra_files: (OwnFile::among(cluster.conf.set().chain(cluster.conf.by_tls())).into_iter())
+                .chain(of_members.map(|(_, name)| OwnFile::beside(name)))
+                .collect(),
             inter_node_tls,
             long_names: false,
             environment: [],
@@ -271,18 +276,29 @@ impl Emitter<'_> {
             Draft::new(path("hosts"), "rabbitmq/hosts", &hosts, &from),
             Draft::new(path("hostname"), "rabbitmq/hostname", &hostname, &from),
         ]);
-        let Some(tls) = tls else { return };
         for (part, _, target) in IN_CONTAINER {
             let name = target.rsplit('/').next().unwrap_or_default();
-            drafts.extend(self.pem(path(name), "rabbitmq/tls.pem", &tls.files, &[part], &from));
+            drafts.extend(tls.and_then(|tls| self.pem(path(name), "rabbitmq/tls.pem", &tls.files, &[part], &from)));
+        }
+        for (part, name) in MEMBER_FILES {
+            drafts.extend(members.and_then(|files| self.pem(path(name), "rabbitmq/tls.pem", files, &[part], &from)));
         }
         if inter_node_tls {
             let options = InterNode {
-                versions: tls_versions(version, tls.minimum.known().copied()),
+                files: if members.is_some() { "members" } else { "tls" },
+                versions: tls_versions(version, tls.and_then(|tls| tls.minimum.known().copied())),
                 compares_names: rabbitmq_has("distribution-compares-names", version),
             };
             drafts.push(Draft::new(path("inter-node.config"), "rabbitmq/inter-node.config", &options, &from));
         }
+    }
+
+    /// Whether a broker uses TLS with the others: with the files of `tls`, or with a certificate that only they have.
+    pub(super) fn has_inter_node_tls(&self, unit: Id<Unit>) -> bool {
+        self.broker_of.get(&unit).is_some_and(|broker| {
+            self.system.member_tls.contains_key(&broker.cluster)
+                || broker.tls.as_deref().is_some_and(|tls| tls.inter_node.known() == Some(&true))
+        })
     }
 
     fn broker_service(&self, cluster: &Cluster<'_>, unit: Id<Unit>) -> Service {

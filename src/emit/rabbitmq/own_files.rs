@@ -37,6 +37,11 @@ impl OwnFile {
         })
     }
 
+    /// A file of hacc's own in the folder.
+    pub(super) fn beside(name: &str) -> Self {
+        Self { source: name.to_owned(), target: format!("/etc/rabbitmq/own-{name}") }
+    }
+
     /// The files that the user has to copy there, each once.
     pub(crate) fn all(conf: &BrokerConf<'_>) -> Vec<Self> {
         Self::among(conf.set())

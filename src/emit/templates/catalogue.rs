@@ -33,6 +33,7 @@ macro_rules! catalogue {
 }
 
 catalogue! {
+    "application/authority.pem" Text,
     "application/check" Shell,
     "application/deregister" Shell,
     "application/environment" EnvFile,
@@ -51,6 +52,7 @@ catalogue! {
     "consul/health" Shell,
     "consul/may-start" Shell,
     "consul/start" Shell,
+    "consul/tls.pem" Text,
     "haproxy/Dockerfile" Dockerfile,
     "haproxy/check" Shell,
     "haproxy/error.http" Text,

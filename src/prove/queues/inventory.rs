@@ -8,10 +8,10 @@ use super::copies::{Copies, Queue, Replication, is};
 use super::policies::Policies;
 use crate::derive::BrokerConf;
 use crate::derive::availability::meeting;
-use crate::releases::Kinds;
+use crate::releases::{Kinds, rabbitmq_has};
 use crate::source::{Span, Spanned};
 use crate::system::{
-    BrokerClaim, Component, Definitions, Doubt, Gap, Id, Origin, ParameterClaim, Part, PolicyClaim, QueueClaim,
+    BrokerClaim, Component, Definitions, Doubt, Fact, Gap, Id, Origin, ParameterClaim, Part, PolicyClaim, QueueClaim,
     QueuePlace, SHOVEL, Segment, System, UPSTREAM, Unit,
 };
 use crate::values::NodeKind;
@@ -33,7 +33,7 @@ pub(super) enum Life {
 pub(super) struct Held {
     /// Queues that fail alike, each as "queue `orders`".
     pub queues: BTreeMap<(Copies, Life), Vec<Spanned<String>>>,
-    /// Messages that brokers pass on without confirms.
+    /// Confirmed messages that brokers can drop without the loss of a disk.
     pub unconfirmed: Vec<Spanned<String>>,
     /// Queues of other clusters to which shovels move its messages.
     pub shovelled: Vec<(Id<Component>, Copies, Spanned<String>)>,
@@ -68,6 +68,12 @@ fn kind_of(word: &str) -> Option<Kinds> {
     }
 }
 
+/// Whether a client may declare a queue.
+fn may_declare(own: &Definitions<'_>) -> bool {
+    let mut patterns = own.users.iter().filter_map(|user| user.permission.as_ref()).map(|of| &*of.configure.value);
+    own.users.is_empty() || patterns.any(|pattern| !matches!(pattern, "" | "^$"))
+}
+
 impl<'a> Inventory<'a> {
     pub fn of(system: &'a System) -> Self {
         let types = system
@@ -96,7 +102,7 @@ impl<'a> Inventory<'a> {
         }
         all.clusters();
         let federates = |claim: &&PolicyClaim| {
-            Policies::applies(claim, Kinds::EXCHANGES)
+            claim.applies(Kinds::EXCHANGES)
                 && claim.definition.iter().any(|(key, _)| key.value.starts_with(UPSTREAM))
         };
         let federated: FxHashSet<_> =
@@ -155,6 +161,12 @@ impl<'a> Inventory<'a> {
     ) -> Option<Copies> {
         let copies = self.clusters.get(&cluster)?.0.copies(queue, is_loaded);
         let held = self.held.get_mut(&cluster)?;
+        let component = &self.system.components[cluster];
+        let version = Some(&component.release.version).filter(|_| !component.defaults.lifts_delivery_limit);
+        let limited = version.filter(|of| of.known().is_some_and(|of| rabbitmq_has("default-delivery-limit", *of)));
+        if let Some(at) = queue.drops_redelivered(limited.map(Fact::span)) {
+            held.unconfirmed.push(Spanned::new(format!("messages of {} that reach the delivery limit", name.value), at));
+        }
         if let Some(at) = queue.dead_letters_at_most_once() {
             held.unconfirmed.push(Spanned::new(format!("dead-lettered messages of {}", name.value), at));
         }
@@ -210,14 +222,13 @@ impl<'a> Inventory<'a> {
                 self.add(id, queue, Life::Durable, false, Spanned::new("queues that clients declare".to_owned(), at));
             } else {
                 self.held.entry(id).or_default().clients_choose = true;
-                // Where queues are declared, an assumption covers further ones.
-                open = own.queues.is_empty().then_some(component.name.span);
+                open = (own.queues.is_empty() || may_declare(own)).then_some(component.name.span);
             }
         }
         for policy in own.policies.iter().copied().filter(|policy| !used.contains(&policy.span)) {
             let place = any(system.vhost(policy.vhost));
             let kinds = [self.queue(place, None).kind, Kinds::CLASSIC, Kinds::QUORUM, Kinds::STREAMS];
-            let Some(kind) = kinds.into_iter().find(|kind| Policies::applies(policy, *kind)) else { continue };
+            let Some(kind) = kinds.into_iter().find(|kind| policy.applies(*kind)) else { continue };
             let others = self.queue(place, Some(kind));
             let queue = Queue { policy: Some(policy), ..others };
             if others.policy.is_some_and(|all| {
@@ -245,6 +256,11 @@ impl<'a> Inventory<'a> {
             self.held.entry(claim.cluster).or_default().unconfirmed.push(what);
         }
         let link = claim.link.as_deref();
+        // Seen in the lab (docs/guides/centres.md).
+        for cluster in [Some(claim.cluster), link.and_then(|link| link.other)].into_iter().flatten().filter(|_| !is_shovel && has_exchanges) {
+            let what = Spanned::new(format!("messages that {name} is moving if its link fails while it starts"), claim.name.span);
+            self.held.entry(cluster).or_default().unconfirmed.push(what);
+        }
         // A URI without a host is the broker itself.
         let is_local = |uri: String| uri == "amqp://" || uri.starts_with("amqp:///");
         let is_inward =

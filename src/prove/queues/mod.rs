@@ -17,7 +17,7 @@ use crate::source::{Span, Spanned};
 use crate::system::line::consul::ConsulEffect;
 use crate::system::{Component, Effect, Gap, Id, ListenClaim, System};
 use crate::values::CheckKind;
-use copies::{Copies, Kind};
+use copies::Copies;
 use inventory::{Held, Inventory, Life};
 pub(super) use losses::losses;
 
@@ -128,7 +128,7 @@ pub(super) fn explain(outage: Outage<'_>) -> Explanation {
     Explanation { steps, labels: outage.unusable().take(NAMED).map(label).collect(), help: first.help.to_owned() }
 }
 
-/// What is assumed of clusters in which clients decide how queues are replicated, and of mirrored queues.
+/// What is assumed of clusters in which clients decide how queues are replicated.
 pub(super) fn assumptions(system: &System, queues: &Queues, found: &mut Vec<(String, Span)>) {
     let held = &queues.held;
     let open: Vec<_> =
@@ -136,16 +136,4 @@ pub(super) fn assumptions(system: &System, queues: &Queues, found: &mut Vec<(Str
     let names: Vec<&str> = open.iter().map(|(_, component)| component.name.value.as_str()).collect();
     let text = format!("clients of {} declare quorum queues: others are on one broker only", few(&names));
     found.extend(open.first().map(|(_, first)| (text, first.name.span)));
-
-    // Seen with RabbitMQ 3.8.9 (docs/internals/lab.md).
-    let is_mirrored = |(copies, _): &(Copies, Life)| matches!(copies.kind, Kind::Mirrored(_));
-    for (id, component) in system.components.iter() {
-        if held.get(&id).is_some_and(|of| of.queues.keys().any(is_mirrored)) {
-            let text = format!(
-                "you restart a hung broker of `{}`: if it resumes, mirrored queues can lose confirmed messages",
-                component.name.value
-            );
-            found.push((text, component.name.span));
-        }
-    }
 }

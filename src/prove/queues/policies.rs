@@ -42,20 +42,12 @@ impl<'a> Policies<'a> {
         let mut all: FxHashMap<_, Self> = FxHashMap::default();
         for claim in system.policies.values() {
             for kind in
-                [Kinds::CLASSIC, Kinds::QUORUM, Kinds::STREAMS].into_iter().filter(|kind| Self::applies(claim, *kind))
+                [Kinds::CLASSIC, Kinds::QUORUM, Kinds::STREAMS].into_iter().filter(|kind| claim.applies(*kind))
             {
                 all.entry((claim.cluster, system.vhost(claim.vhost), kind)).or_default().add(claim);
             }
         }
         all
-    }
-
-    /// Whether a policy can apply to this type. Other queues than classic ones skip a policy with a key that only those have.
-    pub fn applies(claim: &PolicyClaim, kind: Kinds) -> bool {
-        claim.apply_to.known().is_none_or(|to| Kinds::of_policy(to).meets(kind))
-            && (kind == Kinds::CLASSIC
-                || kind == Kinds::EXCHANGES
-                || ["ha-mode", "queue-mode", "queue-master-locator"].iter().all(|key| claim.get(key).is_none()))
     }
 
     fn add(&mut self, claim: &'a PolicyClaim) {

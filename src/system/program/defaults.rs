@@ -36,6 +36,8 @@ pub struct Defaults {
     pub election_timeout: Fact<u64>,
     /// Whether each broker has the membership check, which refuses clients in a minority.
     pub has_membership_check: bool,
+    /// Whether hacc adds policies that lift the delivery limit of quorum queues.
+    pub lifts_delivery_limit: bool,
     /// Whether a port with host networking listens on all addresses, and not only on those that its clients need.
     pub listens_on_all: bool,
 }

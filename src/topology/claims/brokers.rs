@@ -1,3 +1,5 @@
+use std::collections::BTreeSet;
+
 use crate::system::{BrokerClaim, CookieClaim, Fact, Known, PluginClaim, TlsClaim};
 use crate::topology::{Node, Tls};
 use crate::values::QueueKind;
@@ -35,7 +37,16 @@ impl Builder<'_> {
                 self.system.plugins.push(PluginClaim { cluster, name: plugin.clone(), unit: None });
             }
             let before = self.system.queues.len();
+            let first = [self.system.vhosts.len(), self.system.policies.len()];
             self.definitions(rabbitmq, cluster);
+            self.keep_deliveries(cluster, first);
+            let (tls, inter_node) = (rabbitmq.tls.as_ref(), rabbitmq.tls.as_ref().and_then(|tls| tls.inter_node));
+            let demanded = inter_node.or(rabbitmq.inter_node_tls).filter(|written| written.value);
+            self.system.member_tls_written.extend(demanded.map(|written| (cluster, written.span)));
+            let has_own = inter_node.is_some() && tls.is_some_and(|tls| tls.files.issued_name().is_none());
+            if !has_own && self.has_member_tls(cluster, [inter_node, rabbitmq.inter_node_tls]) {
+                self.issue_to_members(cluster, BTreeSet::new());
+            }
             let has_streams =
                 self.system.queues.values().skip(before).any(|of| of.kind.known() == Some(&QueueKind::Stream));
             choose_size_hint(&mut self.system.components[cluster], has_streams);
@@ -47,6 +58,6 @@ impl Builder<'_> {
 fn tls_of(all: &Tls, node: &Node) -> TlsClaim {
     let claim = tls_claim(all, *VERIFY_CLIENTS);
     let inter_node = written_or(all.inter_node.as_ref(), false, all.word);
-    let operator = written_or(all.operator.as_ref(), false, all.word);
+    let operator = written_or(all.operator.as_ref(), true, all.word);
     TlsClaim { files: all.files_of(node), inter_node, operator, ..claim }
 }

@@ -4,9 +4,11 @@
 //! broker has no other replica and no arguments.
 
 use std::sync::Arc;
+use std::net::IpAddr;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::values::{ANY_NAME, AUTHORITY_FILE};
 use crate::diagnostic::Diagnostic;
 use crate::releases::{Protocol, rabbitmq_has};
 use crate::source::{Span, Spanned};
@@ -264,6 +266,7 @@ impl<'a> Builder<'a> {
         let (Some(to), Some(first)) = (&far.to, resolved.targets.first()) else {
             let tls = far.tls.as_ref().is_some_and(|tls| tls.value);
             self.authority(home.rabbitmq, far, tls);
+            self.in_public(far);
             return Some((resolved, None, tls));
         };
         let (mut at, mut tls) = (first.listen, None);
@@ -300,10 +303,29 @@ impl<'a> Builder<'a> {
         Some((resolved, Some(Other { cluster, vhost }), tls))
     }
 
+    /// Reports a link that would send its password to a public address in plain text, unless the topology says so.
+    fn in_public(&mut self, far: &Far) {
+        let is_private = |ip: IpAddr| match ip {
+            // Providers and VPNs also take private addresses from 100.64.0.0/10.
+            IpAddr::V4(ip) => ip.is_private() || ip.is_loopback() || matches!(ip.octets(), [100, 64..=127, ..]),
+            IpAddr::V6(ip) => ip.is_unique_local() || ip.is_loopback(),
+        };
+        let mut addresses = far.servers.iter().filter_map(|server| server.address.as_ref());
+        let public = addresses.find(|address| !is_private(address.value.ip()));
+        if let Some(public) = public.filter(|_| far.tls.is_none() && !self.topology.has_earlier_defaults) {
+            self.problems.push(
+                Diagnostic::new("link-tls", "this link would send its password and its messages in plain text")
+                    .label(public.span, "a public address")
+                    .help("write tls=#true, with the port for TLS. If the network between is your own, write tls=#false"),
+            );
+        }
+    }
+
     /// Reports a link over TLS whose brokers cannot verify the other side.
     fn authority(&mut self, home: &Rabbitmq, far: &Far, tls: bool) {
         let all = home.tls.as_ref().and_then(|tls| tls.files.authority.as_ref());
-        if !tls || all.is_some() {
+        // hacc's authority has signed nothing that runs elsewhere.
+        if !tls || all.is_some_and(|file| far.to.is_some() || file.value != AUTHORITY_FILE) {
             return;
         }
         let at = far.to.as_ref().map_or_else(|| far.servers.first().map_or(Span::NONE, |of| of.span), |to| to.span);
@@ -311,7 +333,7 @@ impl<'a> Builder<'a> {
             Diagnostic::new("link-tls", format!("`{}` cannot verify the other cluster", home.name.value))
                 .label(at, "expects TLS")
                 .label(home.name.span, "has no `authority`")
-                .help("write tls { certificate file=\"…\"; key file=\"…\"; authority file=\"…\"; } in this cluster"),
+                .help("write tls { authority file=\"…\"; } in this cluster, or only `tls` if hacc issues the other's certificate"),
         );
     }
 
@@ -394,6 +416,7 @@ impl<'a> Builder<'a> {
             home: None,
             inward: true,
             tls,
+            server_name: far.server_name.clone().map(|name| name.value).or_else(|| self.topology.has_earlier_defaults.then(|| ANY_NAME.to_owned())),
         }
     }
 

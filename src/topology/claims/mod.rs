@@ -17,9 +17,11 @@ mod declared;
 mod default_network;
 pub(super) mod defaults;
 mod definitions;
+mod deliveries;
 mod forwards;
 mod gaps;
 mod link_logins;
+mod issued;
 mod links;
 mod monitoring;
 mod names;
@@ -66,6 +68,7 @@ pub struct Built {
 /// All unknown names, circles of references and allocations that cannot be made.
 pub fn build(topology: &Topology, lock: &Lock) -> Result<Built, Vec<Diagnostic>> {
     let mut builder = Builder::new(topology, lock);
+    builder.system.closes_plain_ports = !topology.has_earlier_defaults;
     builder.hosts_and_networks();
     builder.zones();
     builder.units();
@@ -88,6 +91,7 @@ pub fn build(topology: &Topology, lock: &Lock) -> Result<Built, Vec<Diagnostic>>
     builder.proxies();
     builder.shared_ports();
     builder.links();
+    builder.issued();
     builder.publish_to_readers();
     builder.monitoring();
     builder.admits();

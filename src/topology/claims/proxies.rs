@@ -471,6 +471,7 @@ pub(super) fn tls_claim(tls: &Tls, usual: Verify) -> TlsClaim {
         verify: written_or(tls.verify.as_ref(), usual, at),
         minimum: written_or(tls.minimum.as_ref(), *TLS_MINIMUM, at),
         inter_node: Fact::absent(),
+        names: tls.names.clone(),
         operator: Fact::absent(),
         span: at,
     }

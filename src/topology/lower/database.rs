@@ -10,7 +10,7 @@ use crate::system::{Configure, DeclaredData, Hooks, ServiceLogin};
 use super::super::{Database, Port, Ref, Tls, Topology, Variable};
 use super::at::Field;
 use super::container::as_text;
-use super::{At, Lowering, tls};
+use super::{At, Lowering};
 
 impl Lowering<'_> {
     /// The hooks, and the variables of `configure`.
@@ -59,11 +59,12 @@ impl Lowering<'_> {
             self.found.push(
                 Diagnostic::new("tls-file-missing", format!("{name} has a port with TLS, but no certificate"))
                     .label(port.span, "needs `tls` in the service")
-                    .help("write tls { certificate file=\"…\"; key file=\"…\"; } beside the port"),
+                    .help("write `tls` beside the port"),
             );
             return None;
         };
-        let tls = Tls { inter_node: at.prop("inter-node").boolean(), ..tls::tls(at) };
+        let mut tls = Tls { inter_node: at.prop("inter-node").boolean(), ..self.tls(at) };
+        tls.issue_unless_named(&service.arg("name").name().map_or_default(|name| name.value));
         self.tls_is_complete(&tls, &tls.files, &name, true);
         Some(tls)
     }

@@ -73,8 +73,8 @@ impl Lowering<'_> {
                 );
             }
         }
-        let servers = server.into_iter().collect();
-        Some(Far { to, via, servers, vhost, user, password, tls, prefetch, reconnect })
+        let (servers, server_name) = (server.into_iter().collect(), self.server_name(at));
+        Some(Far { to, via, servers, vhost, user, password, tls, server_name, prefetch, reconnect })
     }
 
     /// Reports a number that its program cannot use.

@@ -74,7 +74,7 @@ fn http(at: At<'_>) -> Option<Http> {
         side: super::common::side(at),
         to,
         via,
-        tls: at.child("tls").map(tls::of_port),
+        tls: None,
         server_name,
         path: at.prop("path").text(),
         max_body,

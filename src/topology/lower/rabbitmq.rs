@@ -37,12 +37,17 @@ impl Lowering<'_> {
             disk_free_limit: at.prop("disk-free-limit").size(),
             storage: at.prop("storage").size(),
             storage_class: at.prop("storage-class").text(),
+            inter_node_tls: at.prop("inter-node-tls").boolean(),
             tls: at.child("tls").map(|at| Tls {
                 inter_node: at.prop("inter-node").boolean(),
                 operator: at.prop("operator").boolean(),
-                ..tls::tls(at)
+                ..self.tls(at)
             }),
         };
+        let has_own = declared.nodes.iter().any(|node| node.tls.as_ref().is_some_and(|own| own.certificate.is_some()));
+        if let Some(tls) = declared.tls.as_mut().filter(|_| !has_own) {
+            tls.issue_unless_named(&declared.component.name.value);
+        }
         self.tls_of_brokers(&declared);
         let lines = declared.tls.as_ref().map(|tls| super::super::tls::lines(&declared, tls));
         if let (Some(tls), Some(lines)) = (&mut declared.tls, lines) {

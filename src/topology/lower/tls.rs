@@ -3,7 +3,9 @@ use crate::releases::{rabbitmq_has, stops_hint};
 
 use super::super::{Rabbitmq, Tls};
 use super::{At, Lowering, web};
-use crate::values::{Part, TlsFiles, TlsVersion, Verify, Version};
+use crate::source::{Span, Spanned};
+use crate::system::TlsClaim;
+use crate::values::{ANY_NAME, AUTHORITY_FILE, Part, TlsFiles, TlsVersion, Verify, Version};
 
 /// `certificate`, `key` and `authority` in `at`.
 pub(super) fn files(at: At<'_>) -> TlsFiles {
@@ -11,19 +13,14 @@ pub(super) fn files(at: At<'_>) -> TlsFiles {
     TlsFiles { certificate: file("certificate"), key: file("key"), authority: file("authority") }
 }
 
-/// `tls`, with what all of them have.
-pub(super) fn tls(at: At<'_>) -> Tls {
-    verifying(at, &[Verify::None, Verify::Optional, Verify::Required])
-}
-
-/// The same at a port of a proxy.
-pub(super) fn of_port(at: At<'_>) -> Tls {
-    Tls { redirect: web::redirect(at), ..tls(at) }
-}
-
-/// `send-tls`: a server always has a certificate.
-pub(super) fn send_tls(at: At<'_>) -> Tls {
-    verifying(at, &[Verify::None, Verify::Required])
+/// `send-tls`: a server always has a certificate, by default of hacc's authority.
+pub(super) fn send_tls(at: At<'_>, name: Option<Spanned<String>>) -> Tls {
+    let mut tls = verifying(at, &[Verify::None, Verify::Required]);
+    tls.names.extend(name.map(|name| name.value));
+    if tls.verify.is_none_or(|verify| verify.value != Verify::None) {
+        tls.files.authority.get_or_insert(Spanned::new(AUTHORITY_FILE.to_owned(), tls.word));
+    }
+    tls
 }
 
 fn verifying(at: At<'_>, choices: &[Verify]) -> Tls {
@@ -35,6 +32,7 @@ fn verifying(at: At<'_>, choices: &[Verify]) -> Tls {
         minimum: at.prop("minimum").choice(&versions),
         inter_node: None,
         operator: None,
+        names: Vec::new(),
         redirect: None,
         lines: Vec::new(),
         word: at.node.name_span(),
@@ -43,6 +41,51 @@ fn verifying(at: At<'_>, choices: &[Verify]) -> Tls {
 }
 
 impl Lowering<'_> {
+    /// `tls`, with what all of them have.
+    pub(super) fn tls(&mut self, at: At<'_>) -> Tls {
+        let mut tls = verifying(at, &[Verify::None, Verify::Optional, Verify::Required]);
+        if let Some(written) = at.prop("names").text() {
+            tls.names = written.value.split([' ', ',']).filter(|name| !name.is_empty()).map(str::to_lowercase).collect();
+            self.names_fit(&tls.names, written.span);
+            if let Some(file) = &tls.files.certificate {
+                self.found.push(
+                    Diagnostic::new("invalid-value", "names= is only for a certificate that hacc issues")
+                        .label(written.span, "has no effect")
+                        .label(file.span, "has its own names")
+                        .help("remove one of them"),
+                );
+            }
+        }
+        tls
+    }
+
+    /// The same at a port of a proxy. `holder` names an issued certificate.
+    pub(super) fn tls_of_port(&mut self, at: At<'_>, holder: &str) -> Tls {
+        let mut tls = Tls { redirect: web::redirect(at), ..self.tls(at) };
+        tls.issue_unless_named(holder);
+        tls
+    }
+
+    /// Reports a text that no certificate can have as a name.
+    pub(super) fn names_fit(&mut self, names: &[String], at: Span) {
+        if !names.iter().all(|name| TlsClaim::is_name(name)) {
+            self.found.push(
+                Diagnostic::new("invalid-value", "a certificate cannot have this name")
+                    .label(at, "no DNS name, and no address")
+                    .help("write a name such as mq.example.com"),
+            );
+        }
+    }
+
+    /// The `server-name=` of a connection to a server.
+    pub(super) fn server_name(&mut self, at: At<'_>) -> Option<Spanned<String>> {
+        let name = at.prop("server-name").text()?;
+        if name.value != ANY_NAME {
+            self.names_fit(std::slice::from_ref(&name.value), name.span);
+        }
+        Some(name)
+    }
+
     /// Reports missing files: without them a port with TLS does not open.
     pub(super) fn tls_is_complete(&mut self, tls: &Tls, files: &TlsFiles, of: &str, ends: bool) {
         if !self.is_sound(tls.span) {
@@ -67,6 +110,17 @@ impl Lowering<'_> {
             None => (!ends).then_some(tls.word),
         };
         let between = tls.inter_node.as_ref().filter(|written| written.value).map(|written| written.span);
+        if let Some((between, own)) = between.zip(files.authority.as_ref())
+            && files.issued_name().is_some()
+            && own.value != AUTHORITY_FILE
+        {
+            self.found.push(
+                Diagnostic::new("tls-file-missing", format!("the members of {of} would not trust each other"))
+                    .label(own.span, "has not signed the certificate that hacc issues")
+                    .label(between, "they verify each other")
+                    .help("remove `authority`, or name a certificate and a key of that authority"),
+            );
+        }
         if let Some(span) = asked.or(between).filter(|_| files.file(Part::Authority).is_none()) {
             self.found.push(
                 Diagnostic::new("tls-file-missing", format!("{of} cannot verify certificates: no authority is given"))

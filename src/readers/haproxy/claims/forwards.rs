@@ -200,6 +200,7 @@ fn send_tls(pool: &[&Entry<'_>]) -> Option<TlsClaim> {
         verify: verified(verify, Verify::Required),
         minimum: Fact::absent(),
         inter_node: Fact::absent(),
+        names: Vec::new(),
         operator: Fact::absent(),
         span: word.span(),
     })
@@ -224,6 +225,7 @@ fn certificate(port: &Port<'_>, word: Word<'_>) -> TlsClaim {
         verify: verified(line.value_of("verify").map(|word| text(line, word)), Verify::None),
         minimum: minimum.unwrap_or_else(Fact::absent),
         inter_node: Fact::absent(),
+        names: Vec::new(),
         operator: Fact::absent(),
         span: word.span(),
     }

@@ -144,6 +144,7 @@ fn server_tls(scope: &Scope<'_>, at: Span) -> TlsClaim {
         verify,
         minimum: minimum(scope.directive("ssl_protocols")),
         inter_node: Fact::absent(),
+        names: Vec::new(),
         operator: Fact::absent(),
         span: at,
     }
@@ -160,6 +161,7 @@ fn client_tls(scope: &Scope<'_>, at: Span) -> TlsClaim {
         verify,
         minimum: minimum(scope.directive("proxy_ssl_protocols")),
         inter_node: Fact::absent(),
+        names: Vec::new(),
         operator: Fact::absent(),
         span: at,
     }
