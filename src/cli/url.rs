@@ -6,6 +6,8 @@ use std::io::IsTerminal as _;
 
 use camino::Utf8Path;
 
+use crate::secrets::authority_certificate;
+use crate::values::AUTHORITY_SECRET;
 use super::output::{self, Output};
 use super::secret::Site;
 use super::{Exit, Format, Topology, next};
@@ -20,6 +22,7 @@ use crate::world::World;
 
 /// Print the connection strings for clients.
 #[derive(Debug, clap::Args)]
+#[allow(clippy::struct_excessive_bools)] // each is a flag of the command line
 pub(super) struct Arguments {
     /// Print only the strings of this entry, one on each line: COMPONENT/PORT, or one of the two
     entry: Option<String>,
@@ -40,6 +43,9 @@ pub(super) struct Arguments {
     /// Print the targets and the health check for a provider's load balancer
     #[arg(long, conflicts_with_all = ["password", "user", "local"])]
     targets: bool,
+    /// Print the certificate of hacc's authority, with which clients verify each `tls` that names no files
+    #[arg(long, conflicts_with_all = ["password", "user", "local", "targets", "side", "format"])]
+    authority: bool,
     /// How the result is printed
     #[arg(long, value_enum, default_value_t)]
     format: Format,
@@ -78,6 +84,9 @@ pub(super) fn after_apply(checked: &Checked, topology: &Utf8Path, are_local: boo
     }
     if !topology.is_dir() && all.iter().any(|entry| entry.password().is_some()) {
         lines.push(format!("  with the passwords: {} --password", next::url(topology, are_local)));
+    }
+    if !topology.is_dir() && checked.system.uses_authority && all.iter().any(Shown::has_tls) {
+        lines.push(format!("  the authority for TLS: {} --authority", next::url(topology, false)));
     }
     lines
 }

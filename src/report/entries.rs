@@ -130,6 +130,11 @@ fn check<'a>(
 }
 
 impl Shown<'_> {
+    /// Whether its clients use TLS.
+    pub const fn has_tls(&self) -> bool {
+        self.tls || self.negotiates_tls
+    }
+
     /// The secret that [`Self::add_password`] needs.
     pub fn password(&self) -> Option<SecretId> {
         self.connection.secret.filter(|_| self.user.is_some())

@@ -23,6 +23,8 @@ pub struct Operations {
     pub needs_no_backup: Option<Span>,
     /// How Prometheus learns its state.
     pub metrics: Option<Metrics>,
+    /// A `PromQL` expression with a result for each node whose archive fails.
+    pub archive_fails: Option<String>,
     /// The name of its program for templates, if it has a runbook.
     pub engine: Option<String>,
     /// The protocols of its ports, by their names.

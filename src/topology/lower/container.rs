@@ -103,7 +103,7 @@ impl Lowering<'_> {
             );
         }
         let (own, form, via) = (own.text(), at.prop("as").text(), via(at));
-        self.facts("own", own.as_ref(), &["{name}", "{address}", "{number}", Told::LISTEN]);
+        self.facts("own", own.as_ref(), &["{name}", "{address}", "{number}", Told::LISTEN, Told::AUTHORITY]);
         self.facts("as", form.as_ref(), &["{name}", "{address}", "{port}", Told::ADDRESSES]);
         if let Some(form) = form.as_ref().filter(|form| form.value.contains(Told::ADDRESSES))
             && let Some(fact) = ["{name}", "{address}", "{port}"].into_iter().find(|fact| form.value.contains(fact))

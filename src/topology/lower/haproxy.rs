@@ -38,7 +38,7 @@ impl Lowering<'_> {
             version: self.version(at)?,
             maxconn: at.prop("maxconn").integer(),
             drain: at.prop("drain").duration(),
-            listens: at.list("listen", |at| self.listen(at)),
+            listens: at.list("listen", |listen| self.listen(listen, at)),
             stats: at.child("stats").and_then(stats),
             vips,
             timeouts: timeouts(at),
@@ -48,8 +48,10 @@ impl Lowering<'_> {
         Some(declared)
     }
 
-    fn listen(&mut self, at: At<'_>) -> Option<Listen> {
-        let listen = listen(at)?;
+    fn listen(&mut self, at: At<'_>, proxy: At<'_>) -> Option<Listen> {
+        let tls = self.tls_of_port(at, proxy);
+        let send_tls = at.child("send-tls").map(|at| tls::send_tls(at, self.server_name(at)));
+        let listen = Listen { tls, send_tls, ..listen(at)? };
         self.paths(listen.path.as_ref(), listen.mode.as_ref().is_some_and(|mode| mode.value == Mode::Http));
         let name = format!("`{}`", listen.name.value);
         for (tls, ends) in [(&listen.tls, true), (&listen.send_tls, false)] {

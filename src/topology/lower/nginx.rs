@@ -4,13 +4,14 @@ use crate::source::Spanned;
 use super::super::{Followed, Http, Nginx, Stream, Timeouts, Via};
 use super::common::{member, publishes};
 use super::servers::servers;
-use super::{At, Lowering, tls};
+use super::{At, Lowering};
 use crate::values::{Balance, Follow};
 
 impl Lowering<'_> {
     pub(super) fn nginx(&mut self, at: At<'_>) -> Option<Nginx> {
         let nodes = at.list("node", member);
-        let (streams, https) = (at.list("stream", stream), at.list("http", http));
+        let streams = at.list("stream", stream);
+        let https = at.list("http", |site| Some(Http { tls: self.tls_of_port(site, at), ..http(site)? }));
         for http in &https {
             self.paths(http.path.as_ref(), true);
             let names = http.server_name.as_ref().filter(|names| !names.value.is_empty());

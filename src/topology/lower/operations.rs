@@ -28,6 +28,7 @@ impl Lowering<'_> {
             found.needs_no_backup = at.prop("needed").boolean().filter(|needed| !needed.value).map(|of| of.span);
             found.backup = self.backup(at, &service, found.needs_no_backup);
         }
+        found.archive_fails = at.child("metrics").and_then(|at| self.expression(at.prop("archive-fails")));
         let addresses = at.child("tls").and_then(|at| at.prop("addresses").boolean());
         found.compares_addresses = addresses.filter(|of| of.value).map(|of| of.span);
         for port in ports {

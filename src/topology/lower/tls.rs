@@ -59,11 +59,12 @@ impl Lowering<'_> {
         tls
     }
 
-    /// The same at a port of a proxy. `holder` names an issued certificate.
-    pub(super) fn tls_of_port(&mut self, at: At<'_>, holder: &str) -> Tls {
+    /// That of a port of a proxy.
+    pub(super) fn tls_of_port(&mut self, port: At<'_>, proxy: At<'_>) -> Option<Tls> {
+        let at = port.child("tls")?;
         let mut tls = Tls { redirect: web::redirect(at), ..self.tls(at) };
-        tls.issue_unless_named(holder);
-        tls
+        tls.issue_unless_named(&[port, proxy].map(|of| of.arg("name").name().map_or_default(|name| name.value)).join("."));
+        Some(tls)
     }
 
     /// Reports a text that no certificate can have as a name.

@@ -27,8 +27,9 @@ provider=$(provider_settings SET_)
 	# The further ones are for checks, backups and state transfers.
 	[[ -z ${CONNECTIONS-} ]] || echo "max-connections=$((CONNECTIONS + 10))"
 	echo "port=$SQL_PORT"
-	if [[ ${TLS_MINIMUM-} ]]; then
-		copy_certificates
+	[[ -z ${TLS_MINIMUM-} ]] || copy_certificates
+	# Otherwise only the members use TLS.
+	if [[ ${TLS_VERIFY-} ]]; then
 		printf '%s\n' "ssl-cert=$run/certificate.pem" "ssl-key=$run/key.pem" "tls-version=TLSv$TLS_MINIMUM,TLSv1.3"
 		[[ $TLS_VERIFY == none ]] || echo "ssl-ca=$run/authority.pem"
 	fi

@@ -19,7 +19,7 @@ SCOPE, NAME = os.environ.get("PATRONI_SCOPE", ""), os.environ.get("PATRONI_NAME"
 DATA = Path("/var/lib/patroni/data")
 FILE = "/tmp/patroni.yml"
 CERTIFICATE, KEY, AUTHORITY = (f"{TLS_COPIES}/{name}.pem" for name in ("certificate", "key", "authority"))
-# Both are empty without TLS.
+# Both are empty without TLS, and the second if only the members have to use it.
 TLS_MINIMUM, TLS_VERIFY = os.environ.get("TLS_MINIMUM", ""), os.environ.get("TLS_VERIFY", "")
 PID_FILE = Path("/run/patroni.pid")
 # Exists once the cluster has listed this container, or has had no list.
@@ -64,7 +64,7 @@ def libpq_tls() -> dict[str, str]:
 def with_tls(rule: str) -> str:
     """What a line of pg_hba.conf becomes."""
     kind, database, *_ = rule.split()
-    if kind != "host" or database == "replication" and not MEMBER_TLS:
+    if kind != "host" or not (MEMBER_TLS if database == "replication" else TLS_VERIFY):
         return rule
     encrypted, certified = rule.replace("host", "hostssl", 1), " clientcert=verify-ca"
     return encrypted + certified * (database == "replication" or TLS_VERIFY == "required")
@@ -73,7 +73,7 @@ def with_tls(rule: str) -> str:
 def add_tls(config: Any) -> None:
     server = config["postgresql"]
     server["parameters"] |= {"ssl": "on", "ssl_cert_file": CERTIFICATE, "ssl_key_file": KEY, "ssl_min_protocol_version": f"TLSv{TLS_MINIMUM}"}
-    if MEMBER_TLS or TLS_VERIFY != "none":
+    if MEMBER_TLS or TLS_VERIFY not in ("", "none"):
         server["parameters"]["ssl_ca_file"] = AUTHORITY
     # For the probe and `hacc exec`.
     first = ["host all all 127.0.0.1/32 scram-sha-256"]

@@ -39,9 +39,10 @@ def tls_variables() -> dict[str, str]:
         return {}
     folder = TLS_FILES if MEMBER_TLS else FORMER_TLS
     own = {"CERT_FILE": f"{folder}/certificate.pem", "KEY_FILE": f"{folder}/key.pem"}
-    # The members share a certificate. One that the same authority has given to a client lacks this address.
-    peer = own | {"TRUSTED_CA_FILE": f"{folder}/authority.pem", "CLIENT_CERT_AUTH": "true", "CERT_ALLOWED_HOSTNAME": HOST}
-    return {f"ETCD_PEER_{name}": value for name, value in peer.items()} | {f"ETCD_{name}": value for name, value in own.items() if MEMBER_TLS}
+    # The members share a certificate. One that the same authority has given to a client lacks this name or address.
+    name = os.environ.get("PEER_NAME", HOST)
+    peer = own | {"TRUSTED_CA_FILE": f"{folder}/authority.pem", "CLIENT_CERT_AUTH": "true", "CERT_ALLOWED_HOSTNAME": name if MEMBER_TLS else HOST}
+    return {f"ETCD_PEER_{key}": value for key, value in peer.items()} | {f"ETCD_{key}": value for key, value in own.items() if MEMBER_TLS}
 
 
 def move() -> None:

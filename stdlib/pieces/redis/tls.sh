@@ -31,7 +31,7 @@ tls_settings() {
 port_settings() {
     echo "bind ${LISTEN:-0.0.0.0}" | tr , ' '
     if [ -n "$tls" ]; then
-        printf '%s\n' 'port 0' "tls-port $1"
+        printf '%s\n' "port ${PLAIN_PORT:-0}" "tls-port $1"
     else
         printf '%s\n' "port $1" ${TLS_PORT:+"tls-port $TLS_PORT"}
     fi

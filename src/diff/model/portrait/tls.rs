@@ -19,6 +19,9 @@ pub(super) fn of_member<'a>(
             thing.facts.push(written(What(word, part.word()), FactValue::Text(&file.value), file.span));
         }
     }
+    for name in &claim.names {
+        thing.facts.push(written(What(word, "name"), FactValue::Text(name), claim.span));
+    }
     let of = (system, member);
     thing.claimed(of, What(word, "verify"), &claim.verify, |verify| FactValue::Text(verify.word()));
     thing.claimed(of, What(word, "minimum"), &claim.minimum, |version| FactValue::Text(version.word()));

@@ -24,6 +24,8 @@ def start_keeper() -> None:
         STATE.mkdir(0o700)
         shutil.chown(STATE, "postgres")
         subprocess.Popen([SCRIPTS / "archive", "keep"])
+        if "ARCHIVE_METRICS" in os.environ:
+            subprocess.Popen([SCRIPTS / "archive", "metrics"])
 
 
 def recover(secrets: dict[str, str]) -> None:
