@@ -3,6 +3,7 @@
 mod applied;
 pub(crate) mod gitignore;
 mod playbook;
+mod public;
 mod write;
 
 use std::sync::Arc;
@@ -117,6 +118,13 @@ fn run<Guard>(
     let checked = &*built.checked.insert(Arc::new(checked));
     if checked.findings.worst() == Some(Level::Error) && !request.force {
         return Ok(());
+    }
+
+    if request.target == Target::Docker && request.ansible.is_none() && !request.force {
+        let exposed = public::exposed(checked);
+        if !exposed.is_empty() {
+            return Err(exposed);
+        }
     }
 
     // Before the guard starts its clock: this can wait for a passphrase.

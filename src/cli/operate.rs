@@ -102,6 +102,9 @@ pub(super) struct Consent {
     /// Run the steps that a rollback cannot undo, such as an upgrade
     #[arg(long)]
     irreversible: bool,
+    /// Load the firewall on hosts whose members have run without it
+    #[arg(long)]
+    close_ports: bool,
     /// Take the last copy of these components' data out of service
     #[arg(long, value_name = "COMPONENT", value_delimiter = ',')]
     abandon: Vec<String>,
@@ -126,6 +129,7 @@ impl Consent {
             destroy: self.destroy.clone(),
             keep: self.keep.clone(),
             irreversible: self.irreversible,
+            close_ports: self.close_ports,
             skip: self.skip.clone(),
             take_over: self.take_over,
             ..Options::default()

@@ -99,6 +99,13 @@ fn text(
 ) -> Result<String, Vec<Diagnostic>> {
     let site = Site::read(world, path, sources)?;
     let Checked { system, derived, .. } = &site.checked;
+    if arguments.authority {
+        let Some(seed) = system.secrets.values().find(|of| of.name.value == AUTHORITY_SECRET) else {
+            let error = Diagnostic::new("no-authority", "hacc issues no certificate for this topology");
+            return Err(vec![error.help("give clients the authority of your own files, or write `tls` without files")]);
+        };
+        return authority_certificate(&site.value(seed)?);
+    }
     let side = arguments.side.as_deref().map(|side| if side == "public" { Side::Public } else { Side::Private });
     let clients = Clients { side, are_local: arguments.local, user: arguments.user.as_deref() };
     let all = entries::entries(system, derived, clients);

@@ -24,6 +24,8 @@ pub struct Options {
     pub keep: Vec<String>,
     /// Consent to the steps that no rollback undoes.
     pub irreversible: bool,
+    /// Consent to close the ports of running members for the first time.
+    pub close_ports: bool,
     /// Consent to use what is not the cluster's.
     pub take_over: bool,
     /// The generations whose changes are undone on purpose.
@@ -156,17 +158,19 @@ impl Cluster<'_> {
         if plan.is_idle && situation.live.members.values().all(|member| member.state != State::Unknown) {
             return Ok(());
         }
-        let mut checks = preflight::check(
-            &self.fleet,
-            self.journal.installed().map(|_| &situation.old),
-            &situation.new,
-            &plan.starting(),
-        );
+        let mut checks = self.preflight(plan);
+        // hacc's own rules may be in the way. The run checks again when it has changed them.
+        checks.errors.retain(|error| error.code != preflight::PATH_BLOCKED || !plan.firewall.admits_members());
         checks.warnings.iter().for_each(|warning| console.say(&format!("warning: {warning}")));
         for taken in checks.errors.extract_if(.., |error| options.take_over && error.code == "vip-in-use") {
             console.say(&format!("TO TAKE OVER: {}", taken.message));
         }
         if checks.errors.is_empty() { Ok(()) } else { Err(checks.errors.into()) }
+    }
+
+    pub(super) fn preflight(&self, plan: &Plan<'_>) -> preflight::Preflight {
+        let old = self.journal.installed().map(|_| &plan.situation.old);
+        preflight::check(&self.fleet, old, &plan.situation.new, &plan.starting())
     }
 
     /// Gives the output folder the files of the hosts.

@@ -17,6 +17,7 @@ mod daily;
 mod delivery;
 mod detour;
 mod execute;
+mod firewall;
 mod inspect;
 pub mod live;
 mod lost;

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::firewall::FirewallPlan;
 use super::live::State;
 use super::lost::Returned;
 use super::maintenance::hopeless;
@@ -21,6 +22,8 @@ pub struct Plan<'a> {
     pub taken: BTreeSet<Foreign>,
     /// The lost hosts whose old members it removes.
     pub returned: Vec<Returned>,
+    /// What it does with the rules of the hosts.
+    pub firewall: FirewallPlan,
     /// The values of `--skip` that leave nothing out.
     pub unmatched_skips: Vec<String>,
     /// Whether it changes no member and no file.
@@ -43,6 +46,7 @@ impl Plan<'_> {
                 .help(format!("to go on without them, pass --abandon {}", abandoned.join(",")));
             return Err(Failure::Stopped(vec![refusal]));
         }
+        self.firewall.require_consent(options)?;
         console.confirm("Apply this?", false)?;
         if !options.irreversible
             && self.preview.tasks.iter().any(|task| task.irreversible && task.kind != Kind::Destroy)
@@ -119,8 +123,10 @@ impl Cluster<'_> {
         journal.lost.retain(|host| !options.forget.contains(&host.name) && returned.iter().all(|of| of.host != *host));
         returned.retain(|host| !host.remains.is_empty());
         let is_installed = journal.installed() == Some(*generation) && journal.runs.is_empty();
-        let is_idle = preview.tasks.is_empty() && returned.is_empty() && is_installed && self.outdated().is_empty();
-        Ok(Plan { situation, wanted, preview, journal, taken, returned, unmatched_skips, is_idle })
+        let firewall = self.plan_firewall(situation, !preview.tasks.is_empty())?;
+        let has_work = !preview.tasks.is_empty() || !returned.is_empty() || !firewall.is_idle();
+        let is_idle = !has_work && is_installed && self.outdated().is_empty();
+        Ok(Plan { situation, wanted, preview, journal, taken, returned, firewall, unmatched_skips, is_idle })
     }
 
     fn no_steps(&self, causes: &[String]) -> Diagnostic {

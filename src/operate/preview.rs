@@ -13,6 +13,7 @@ use crate::check::Checked;
 use crate::diff::Turn;
 use crate::diff::impact::FirewallChange;
 use crate::prove::{Observed, Thing, forecast, seconds};
+use crate::system::FirewallOwner;
 
 /// The most lines of a list, other than that of the steps.
 const SHOWN: usize = 12;
@@ -125,8 +126,11 @@ impl Cluster<'_> {
             downtime,
             usize::MAX,
         );
-        let firewall = FirewallChange::between(&situation.old.checked, &situation.new.checked);
-        section(console, FirewallChange::TITLE, firewall.lines().cloned(), usize::MAX);
+        plan.firewall.preview(console);
+        if situation.new.checked.system.hosts.values().any(|host| host.firewall == FirewallOwner::External) {
+            let firewall = FirewallChange::between(&situation.old.checked, &situation.new.checked);
+            section(console, FirewallChange::TITLE, firewall.lines().cloned(), usize::MAX);
+        }
         for of in &plan.taken {
             console.say(&format!("TO TAKE OVER: {}: {of}; {}", of.host, of.takeover().unwrap_or_default()));
         }

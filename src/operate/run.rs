@@ -34,6 +34,14 @@ impl Cluster<'_> {
         let prepared = self.prepare(&executor, plan);
         images.record(false);
         prepared.map_err(|stop| executor.failure(stop, help))?;
+        plan.firewall.begin(&executor).map_err(|stop| executor.failure(stop, help))?;
+        if plan.firewall.admits_members() {
+            let mut blocked = self.preflight(plan).errors;
+            blocked.retain(|error| error.code == preflight::PATH_BLOCKED);
+            if !blocked.is_empty() {
+                return Err(blocked.into());
+            }
+        }
         let help = if self.journal.installed().is_some_and(|number| number != situation.generation)
             && self.journal.rollback_to.is_none()
         {
@@ -122,6 +130,7 @@ impl Cluster<'_> {
         })?;
         let consent = plan.preview.consent(options.irreversible, console.timeout());
         executor.reach(&plan.wanted, &consent, &mut journal)?;
+        plan.firewall.finish(executor)?;
         executor.prune(&journal)?;
         let live = executor.settle(&situation.new.checked)?;
 

@@ -46,6 +46,8 @@ pub enum DriftKind {
     NotApplied,
     /// A file on a host was edited or deleted.
     EditedFile,
+    /// A host lacks the rules of the firewall.
+    Firewall,
     /// A change has begun, and is not complete.
     Unfinished,
     /// An operator holds the lock.
@@ -129,6 +131,9 @@ impl Cluster<'_> {
             edited.iter().filter_map(|path| path.split_once('/')).chain(self.edited_in_etc()).filter(is_kept)
         {
             add(DriftKind::EditedFile, Some(host), format!("{path} was edited or deleted"));
+        }
+        for (host, message) in self.firewall_drift().into_iter().filter(|(host, _)| !wiped.contains(host)) {
+            add(DriftKind::Firewall, Some(&host), message);
         }
         for change in &changes {
             add(differs, None, describe(change));

@@ -169,8 +169,10 @@ expect "lb/amqp" kind="process" loses="nothing"
             r#"// Each broker is on another host, so that a majority survives the loss of one.
 rabbitmq "mq"{written} cookie="cookie" memory="{memory}" {{
 attach "lan"
-{newer}{nodes}// The balancers have port 5672 of the hosts.
-port "amqp" 5673
+{newer}{nodes}// Clients need TLS. hacc issues the certificate, and `hacc url --authority` prints what they verify it with.
+tls
+// The balancers have port 5671 of the hosts.
+port "amqps" 5673
 // For people: the management pages are on port 15672 of 127.0.0.1 of each host (use `ssh -L`).
 user "admin" password="admin-password" tags="administrator"
 vhost "/" {{
@@ -198,7 +200,7 @@ haproxy "lb"{written} {{
 attach "lan"
 {newer}{nodes}// Brokers see the address of the balancer, not of the client. Accept findings that do not matter for you like this.
 allow "client-address-lost" reason="every client gives its connection a name"
-listen "amqp" port=5672 to="mq/amqp" {{ check every="2s" rise=2 fall=2; }}
+listen "amqp" port=5671 to="mq/amqps" {{ check every="2s" rise=2 fall=2; }}
 {vip}
 }}
 "#

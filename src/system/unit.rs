@@ -34,9 +34,22 @@ pub struct Host {
     pub ssh: Option<Spanned<String>>,
     /// The distribution, if its programs run as packages; `None`: they run in containers, or the files do not tell.
     pub packages: Option<Spanned<Distribution>>,
+    /// What closes its ports.
+    pub firewall: FirewallOwner,
     /// Hosts with the same number are certainly different machines. Those with other numbers may be one machine, of which the files do
     /// not tell. In a topology, all have the same number.
     pub row: usize,
+}
+
+/// What closes the ports of a host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FirewallOwner {
+    /// `hacc apply` loads its rules.
+    Hacc,
+    /// Another firewall, or the operator.
+    External,
+    /// The generation is from before hacc loaded rules. It gets them only where hacc has loaded some since.
+    Earlier,
 }
 
 impl System {

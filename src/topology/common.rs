@@ -25,6 +25,8 @@ pub struct Host {
     pub ssh: Option<Spanned<String>>,
     /// With `runs="packages"`: the distribution whose packages it runs. `None`: it runs Docker.
     pub packages: Option<Spanned<Distribution>>,
+    /// What closes its ports.
+    pub firewall: crate::system::FirewallOwner,
     /// The whole node.
     pub span: Span,
 }

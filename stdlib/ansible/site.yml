@@ -34,6 +34,7 @@
         skip: "{{ hacc_skip | default('') }}"
         timeout: "{{ hacc_timeout | default('') }}"
         irreversible: "{{ hacc_irreversible | default(false) | bool }}"
+        close_ports: "{{ hacc_close_ports | default(false) | bool }}"
         installed: "{{ hacc_installed | default(false) | bool }}"
         take_over: "{{ hacc_take_over | default(false) | bool }}"
         force: "{{ hacc_force | default(false) | bool }}"

@@ -74,7 +74,8 @@ left_images() {
 # left_rules TABLE: only root sees which are loaded, and a failed sudo would raise an alarm.
 left_rules() (
     PATH=$PATH:/usr/sbin:/sbin
-    command -v nft >/dev/null || return 0
+    # Otherwise hacc has loaded them, and removes them.
+    command -v nft >/dev/null && [ ! -e "$(systemd-path system-configuration 2>/dev/null)/hacc-$topology.nft.sum" ] || return 0
     if ! tables=$(nft list tables 2>/dev/null); then
         echo "the rules of firewall.nft, if you have loaded them: only root can tell. As root: nft delete table $1"
     elif printf '%s\n' "$tables" | grep -qxF "table $1"; then

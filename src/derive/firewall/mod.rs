@@ -122,6 +122,21 @@ impl Firewall {
         &self.ports[host.index()]
     }
 
+    /// Whether other machines could reach a port of a host that is not for all of them.
+    pub fn closes(&self, host: Id<Host>) -> bool {
+        let is_closed = |port: &Port| !port.sources.contains(&Source::Anyone);
+        self.ports(host).iter().any(|port| is_closed(port) && !port.addresses.iter().any(IpAddr::is_loopback))
+    }
+
+    /// The addresses and subnets from which any member connects.
+    pub fn members(&self) -> impl Iterator<Item = IpNet> {
+        let hosts = self.members.iter().flat_map(Places::keys).map(|host| host.index()).collect::<BTreeSet<_>>();
+        hosts.into_iter().flat_map(|host| {
+            let own = self.addresses[host].iter().chain(&self.public[host]).map(|ip| IpNet::from(*ip));
+            own.chain(self.bridges[host].iter().copied())
+        })
+    }
+
     /// The addresses and subnets from which a source reaches a port of a host. The host's own processes need none.
     pub fn networks(&self, host: Id<Host>, port: &Port, source: Source) -> Vec<IpNet> {
         let (places, subnets) = match source {

@@ -1,5 +1,5 @@
-//! What the operator does with the rules of firewall.nft around a change. hacc does not know whether they are loaded, and runs
-//! none of it.
+//! What the operator does with the rules of firewall.nft around a change, without `hacc apply` or with
+//! `firewall="external"`.
 //!
 //! The old rules keep a new member out, and the new ones one that is leaving. So the old ones stay, and admit the new addresses
 //! until the change is complete.
@@ -24,7 +24,7 @@ pub struct FirewallChange {
 
 impl FirewallChange {
     /// Its heading in reports.
-    pub const TITLE: &'static str = "FIREWALL, as root on the hosts that have loaded firewall.nft";
+    pub const TITLE: &'static str = "FIREWALL, as root on the hosts where you load firewall.nft yourself";
 
     /// Compares the rules of two sides.
     #[must_use]

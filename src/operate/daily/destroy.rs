@@ -68,7 +68,9 @@ impl Cluster<'_> {
             )
         });
         let all: Vec<Task> = tasks.iter().cloned().chain(last).collect();
+        let firewall = self.plan_firewall_removal();
         preview::steps(console, &all, 0);
+        firewall.preview(console);
         if !is_whole {
             remains.extend(inventories.iter().map(|(host, inventory)| {
                 let data = inventory.data().into_iter().map(Storage::name);
@@ -76,7 +78,7 @@ impl Cluster<'_> {
                 format!("{host}: {}", data.chain([folder]).collect::<Vec<_>>().join(", "))
             }));
         }
-        if console.is_dry_run() || all.is_empty() {
+        if console.is_dry_run() || all.is_empty() && firewall.is_idle() {
             report(console, &name, &remains, is_whole);
             return Ok(());
         }
@@ -91,6 +93,7 @@ impl Cluster<'_> {
         let mut unsaved = Journal { runs: vec![Run { tasks: all, ..Run::default() }], ..Journal::default() };
         let consent = Consent { timeout: console.timeout(), ..Consent::default() };
         (executor.save(&mut journal).and_then(|()| executor.reach(&wanted, &consent, &mut unsaved)))
+            .and_then(|()| firewall.finish(&executor))
             .map_err(|stop| executor.failure(stop, AGAIN))?;
         for (host, inventory) in self.inventories()? {
             remains.extend(

@@ -94,7 +94,8 @@ impl<'a> Executor<'a> {
         map_waiting(&self.lock.machines, call).into_iter().collect()
     }
 
-    fn call(&self, host: &str, script: &str, limit: Duration) -> Result<String, Stop> {
+    /// Runs a script that changes a host.
+    pub fn call(&self, host: &str, script: &str, limit: Duration) -> Result<String, Stop> {
         let machine = self.fleet.machines.get(host).ok_or_else(|| format!("the topology has no way to {host}"))?;
         if script.is_empty() {
             return Ok(String::new());

@@ -18,6 +18,9 @@ use crate::system::{Host, Id, System, Unit};
 use facts::Facts;
 use host::HostCheck;
 
+/// The code of the error for connections between members that do not arrive.
+pub(super) const PATH_BLOCKED: &str = "path-blocked";
+
 const FACTS: &str =
     concat!(include_str!("../../../stdlib/operate/can-build.sh"), include_str!("../../../stdlib/operate/preflight.sh"));
 const DOWNLOAD: &str = include_str!("../../../stdlib/operate/download.sh");

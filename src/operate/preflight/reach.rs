@@ -53,7 +53,7 @@ pub(super) fn check(
         if is_fatal(path) { &mut fatal } else { &mut found.warnings }.extend(path.blocked(system, &answers));
     }
     if !fatal.is_empty() {
-        let error = Diagnostic::new("path-blocked", "the network blocks connections that members need");
+        let error = Diagnostic::new(super::PATH_BLOCKED, "the network blocks connections that members need");
         let error = error.note(format!("{}\nnothing was changed", fatal.join("\n")));
         let mut help = "let the firewalls on and between these hosts admit these TCP ports".to_owned();
         let commands = old.map_or_default(|old| FirewallChange::between(old, new).before);

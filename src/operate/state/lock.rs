@@ -59,7 +59,7 @@ impl fmt::Display for Holder {
 pub struct Lock<'a> {
     pub holder: Holder,
     pub machines: Vec<&'a Machine>,
-    topology: &'a str,
+    pub topology: &'a str,
     text: String,
 }
 

@@ -36,6 +36,7 @@ impl Builder<'_> {
                 zone: None,
                 ssh: None,
                 packages: None,
+                firewall: crate::system::FirewallOwner::External,
                 row: machine.row,
             };
             self.hosts.push(self.system.hosts.push(host));

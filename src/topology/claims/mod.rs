@@ -46,7 +46,7 @@ use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
 
 use crate::system::{
-    self, Component, Fact, Form, Host, Id, ListenClaim, Lock, Secret, Segment, SegmentKind, System, Unit,
+    self, Component, Fact, FirewallOwner, Form, Host, Id, ListenClaim, Lock, Secret, Segment, SegmentKind, System, Unit,
 };
 use names::{Names, UNKNOWN_SECRET};
 
@@ -202,6 +202,7 @@ impl<'a> Builder<'a> {
                 zone: host.zone.clone(),
                 ssh: host.ssh.clone(),
                 packages: host.packages,
+                firewall: if self.topology.has_earlier_defaults { FirewallOwner::Earlier } else { host.firewall },
                 row: 0,
             });
             self.hosts.add(&host.name, id);
@@ -243,6 +244,7 @@ impl<'a> Builder<'a> {
                 zone: None,
                 ssh: None,
                 packages: None,
+                firewall: FirewallOwner::External,
                 row: 0,
             })
         })

@@ -1,3 +1,4 @@
+use crate::system::FirewallOwner;
 use crate::diagnostic::Diagnostic;
 use crate::schema::RefKind;
 use crate::source::{Span, Spanned};
@@ -10,6 +11,7 @@ use super::{At, Lowering, packages, remarks};
 use crate::values::{FailureKind, PublicKey, Recipient, SecretForm, SecretSource, Side};
 
 pub(super) fn host(at: At<'_>) -> Option<Host> {
+    let owners = [("hacc", FirewallOwner::Hacc), ("external", FirewallOwner::External)];
     Some(Host {
         name: at.arg("name").name()?,
         address: at.prop("address").ipv4()?,
@@ -17,6 +19,7 @@ pub(super) fn host(at: At<'_>) -> Option<Host> {
         zone: at.prop("zone").name(),
         ssh: at.prop("ssh").text(),
         packages: packages::distribution(at),
+        firewall: at.prop("firewall").choice(&owners).map_or(FirewallOwner::Hacc, |owner| owner.value),
         span: at.span(),
     })
 }

@@ -31,6 +31,7 @@ echo "$errors:"
 VARIABLES = {
     "--(abandon|destroy|forget|keep|lost|revert|skip|timeout) (?!and |names )": r"-e hacc_\1=",
     "(?:(?<=pass )--|hacc )(force|irreversible|unlock)": r"-e hacc_\1=true",
+    "--close-ports": "-e hacc_close_ports=true",
     "(?:hacc apply )?--take-over": "-e hacc_take_over=true",
     "hacc apply --deployed [^`]*`": "-e hacc_installed=true` for the last build",
 }
@@ -79,7 +80,7 @@ class ActionModule(ActionBase):
         given, check = self._task.args, self._task.check_mode
         self.folder = Path(task_vars["playbook_dir"])
         options = [f"--{name}={given[name]}" for name in ("abandon", "destroy", "forget", "keep", "lost", "revert", "timeout") if given.get(name)]
-        options += [f"--{name.replace('_', '-')}" for name in ("irreversible", "force", "take_over") if given.get(name)]
+        options += [f"--{name.replace('_', '-')}" for name in ("irreversible", "close_ports", "force", "take_over") if given.get(name)]
         options += [f"--skip={given['skip']}"] if given["skip"] else []
         options += ["--dry-run" if check else "--yes"]
 

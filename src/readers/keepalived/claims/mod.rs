@@ -186,6 +186,7 @@ impl<'f> Builder<'f> {
                 zone: None,
                 ssh: None,
                 packages: None,
+                firewall: crate::system::FirewallOwner::External,
                 row,
             });
             let component = self.system.units[unit].component;
