@@ -113,7 +113,8 @@ impl BuildInputs {
         let values = match (values, tls, pages) {
             (Ok(values), Ok(tls), Ok(pages)) => {
                 let seed = values.get(AUTHORITY_SECRET);
-                let issued = secrets::issued_values(&checked.system, seed, options.need, &mut kept.secrets, world.now())?;
+                let issued =
+                    secrets::issued_values(&checked.system, seed, options.need, &mut kept.secrets, world.now())?;
                 let files = tls.into_iter().chain(pages).chain(issued).collect();
                 values.with_files(files, options.need, &mut kept.secrets, world)?
             }

@@ -38,7 +38,8 @@ pub(super) fn with_secrets(checked: &Checked, tree: &Tree) -> Vec<String> {
     }
     let has_literal =
         |path: &str| names.get(top(path)).is_some_and(|of| path.split('/').skip(1).any(|name| of.contains(name)));
-    let private = tree.iter().filter(|file| file.mode & 0o004 == 0 || file.is_withheld || has_literal(file.path().as_str()));
+    let private =
+        tree.iter().filter(|file| file.mode & 0o004 == 0 || file.is_withheld || has_literal(file.path().as_str()));
     private.map(|file| file.path().to_string()).collect()
 }
 

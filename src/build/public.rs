@@ -17,7 +17,9 @@ pub(super) fn exposed(Checked { system, derived, .. }: &Checked) -> Vec<Diagnost
     let (firewall, mut found) = (Firewall::of(system, derived), BTreeMap::new());
     for (host, address) in public {
         let wide = firewall.ports(host).iter().filter(|port| port.addresses.is_empty() && !port.is_published);
-        for port in wide.filter(|port| system.program(port.unit).is_foreign() && !port.sources.contains(&Source::Anyone)) {
+        for port in
+            wide.filter(|port| system.program(port.unit).is_foreign() && !port.sources.contains(&Source::Anyone))
+        {
             found.entry(system.units[port.unit].component).or_insert(address);
         }
     }

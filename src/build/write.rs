@@ -83,7 +83,8 @@ pub(super) fn close_if_needed(out: &Utf8Path, tree: &Tree, private: &[String], w
         && mode & 0o007 != 0
         && let Err(error) = std::fs::set_permissions(out, Permissions::from_mode(mode & !0o007))
     {
-        warnings.push(format!("other users can read secrets in `{out}`, whose mode cannot be changed: {}", why(&error)));
+        warnings
+            .push(format!("other users can read secrets in `{out}`, whose mode cannot be changed: {}", why(&error)));
     }
 }
 

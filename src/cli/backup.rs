@@ -70,7 +70,12 @@ impl Backup {
 impl Restore {
     pub(super) fn run(&self, cluster: &mut Cluster<'_>, console: &dyn Console) -> Result<(), Failure> {
         let Data { folder, only, .. } = &self.data;
-        let overwrite = Overwrite { components: &self.overwrite, with_trial: !self.no_trial, with_copy: !self.no_copy, old_logins: self.old_logins };
+        let overwrite = Overwrite {
+            components: &self.overwrite,
+            with_trial: !self.no_trial,
+            with_copy: !self.no_copy,
+            old_logins: self.old_logins,
+        };
         if self.dismiss {
             cluster.dismiss_restore(folder, only, console)
         } else {

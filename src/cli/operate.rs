@@ -183,7 +183,9 @@ impl Operation {
                 Ok(())
             }
             Self::Rollback { list: true, .. } => list(&mut cluster, terminal),
-            Self::Rollback { consent, to, old_logins, .. } => cluster.rollback(*to, *old_logins, &consent.options(), terminal),
+            Self::Rollback { consent, to, old_logins, .. } => {
+                cluster.rollback(*to, *old_logins, &consent.options(), terminal)
+            }
             Self::Drain { host, force, .. } => cluster.drain(host, *force, terminal),
             Self::Undrain { host, .. } => cluster.undrain(host, terminal),
             Self::Restart(restart) => restart.run(&mut cluster, terminal),

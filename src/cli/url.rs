@@ -6,8 +6,6 @@ use std::io::IsTerminal as _;
 
 use camino::Utf8Path;
 
-use crate::secrets::authority_certificate;
-use crate::values::AUTHORITY_SECRET;
 use super::output::{self, Output};
 use super::secret::Site;
 use super::{Exit, Format, Topology, next};
@@ -15,8 +13,10 @@ use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
 use crate::prove;
 use crate::report::entries::{self, Clients, Shown};
+use crate::secrets::authority_certificate;
 use crate::source::SourceMap;
 use crate::suggest::closest;
+use crate::values::AUTHORITY_SECRET;
 use crate::values::{Side, is_kdl};
 use crate::world::World;
 

@@ -25,7 +25,8 @@ pub(super) fn binds(system: &System) -> FxHashMap<Id<ListenClaim>, Vec<IpAddr>> 
     let encrypting = system.brokers.values().filter(|claim| claim.tls.is_some()).map(|claim| claim.unit);
     let encrypting: BTreeSet<_> = encrypting.filter(|_| system.closes_plain_ports).collect();
     let published: BTreeSet<_> = system.publishes.values().map(|claim| claim.listen).collect();
-    let checks = system.proxies.values().filter_map(|of| Some((of.check.as_ref()?, &system.forwards[of.forward].targets)));
+    let checks =
+        system.proxies.values().filter_map(|of| Some((of.check.as_ref()?, &system.forwards[of.forward].targets)));
     let checked = checks.filter(|_| !encrypting.is_empty()).flat_map(|(check, targets)| {
         targets.iter().filter_map(|to| system.checked_port(&system.listens[to.listen], check.asks.port.as_ref()))
     });

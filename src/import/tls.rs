@@ -15,7 +15,10 @@ pub(super) fn node(word: &str, claim: &TlsClaim) -> Node {
     node.maybe("minimum", said(&claim.minimum).map(|version| version.word()));
     node.maybe("inter-node", said(&claim.inter_node).copied());
     node.maybe("operator", said(&claim.operator).copied());
-    if word == "send-tls" && claim.verify.known() != Some(&Verify::None) && claim.files.authority.as_ref().is_some_and(is_file) {
+    if word == "send-tls"
+        && claim.verify.known() != Some(&Verify::None)
+        && claim.files.authority.as_ref().is_some_and(is_file)
+    {
         node.set("server-name", claim.names.first().map_or(ANY_NAME, String::as_str));
     } else if word == "tls" && !claim.names.is_empty() {
         node.set("names", claim.names.join(" ").as_str());

@@ -93,7 +93,10 @@ fn revoked(present: &Side, earlier: &Side) -> BTreeSet<String> {
     let users = then.difference(&now).map(|(user, secret)| format!("the user `{user}` with the secret `{secret}`"));
     let declared = earlier.checked.system.secrets.values().map(|secret| &secret.name.value);
     let replaced = declared.filter(|name| earlier.secrets.changed.contains(*name));
-    users.chain(replaced.map(|name| format!("the earlier value of the secret `{name}`"))).map(|of| earlier.shown(&of).into_owned()).collect()
+    users
+        .chain(replaced.map(|name| format!("the earlier value of the secret `{name}`")))
+        .map(|of| earlier.shown(&of).into_owned())
+        .collect()
 }
 
 /// Each declared user, with the name of its secret.
@@ -101,5 +104,6 @@ fn logins(system: &System) -> BTreeSet<(&str, &str)> {
     let of_brokers = system.users.values().map(|user| (&user.name.value, &user.password));
     let of_services = system.operations.values().flat_map(|of| &of.logins).map(|of| (&of.user.value, &of.password));
     let all = of_brokers.chain(of_services);
-    all.filter_map(|(user, password)| Some((user.as_str(), system.secrets[password.secret()?].name.value.as_str()))).collect()
+    all.filter_map(|(user, password)| Some((user.as_str(), system.secrets[password.secret()?].name.value.as_str())))
+        .collect()
 }

@@ -140,7 +140,13 @@ impl Authority {
     }
 
     /// `content` is all that makes it another certificate.
-    fn builder(&self, subject: Name, key: &SigningKey, content: &str, until: Time) -> Outcome<CertificateBuilder<Names>> {
+    fn builder(
+        &self,
+        subject: Name,
+        key: &SigningKey,
+        content: &str,
+        until: Time,
+    ) -> Outcome<CertificateBuilder<Names>> {
         let serial = SerialNumber::new(&self.seed.hmac(format!("serial {content}").as_bytes())[..16])?;
         let (names, public) = (Names { subject, issuer: self.name.clone() }, key.verifying_key());
         let validity = Validity::new(time(FROM)?, until);

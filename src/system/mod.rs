@@ -96,8 +96,8 @@ pub use secret::{FileReference, Secret, SecretId};
 pub use service::{RedefinedClaim, ServiceClaim};
 pub use settings::Visitor;
 pub use sides::Floating;
-pub use tls::{Issued, CertificateFile, Certificates, PortTls, TlsClaim, UnusableFile};
-pub use unit::{FirewallOwner, Component, Coverage, Host, Segment, SegmentKind, Unit};
+pub use tls::{CertificateFile, Certificates, Issued, PortTls, TlsClaim, UnusableFile};
+pub use unit::{Component, Coverage, FirewallOwner, Host, Segment, SegmentKind, Unit};
 pub use volumes::VolumeNames;
 pub use vrrp::{CheckClaim, GarpClaim, REVERSED, SyncGroup, TrackClaim, Vip, VrrpClaim, VrrpSettings};
 

@@ -31,7 +31,8 @@ impl TlsClaim {
     /// Whether a certificate can have this DNS name or address.
     #[must_use]
     pub fn is_name(text: &str) -> bool {
-        let is_label = |label: &str| !label.is_empty() && label.bytes().all(|of| of.is_ascii_alphanumeric() || of == b'-');
+        let is_label =
+            |label: &str| !label.is_empty() && label.bytes().all(|of| of.is_ascii_alphanumeric() || of == b'-');
         text.parse::<IpAddr>().is_ok() || text.strip_prefix("*.").unwrap_or(text).split('.').all(is_label)
     }
 }
@@ -61,7 +62,11 @@ impl System {
         let unit = self.listens[id].unit;
         let of_broker = || self.brokers.values().find(|claim| claim.unit == unit)?.tls.as_deref();
         let of_proxy = || self.proxies.values().find(|claim| claim.listen == id)?.tls.as_ref();
-        self.operations.get(&self.units[unit].component).and_then(|of| of.tls.as_ref()).or_else(of_broker).or_else(of_proxy)
+        self.operations
+            .get(&self.units[unit].component)
+            .and_then(|of| of.tls.as_ref())
+            .or_else(of_broker)
+            .or_else(of_proxy)
     }
 }
 

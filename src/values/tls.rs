@@ -35,7 +35,8 @@ impl TlsFiles {
     /// A certificate that hacc issues for `holder`, with its key and authority.
     #[must_use]
     pub fn issued(holder: &str, at: Span) -> Self {
-        let [certificate, authority] = [ISSUED.join(holder), AUTHORITY_FILE.to_owned()].map(|of| Some(Spanned::new(of, at)));
+        let [certificate, authority] =
+            [ISSUED.join(holder), AUTHORITY_FILE.to_owned()].map(|of| Some(Spanned::new(of, at)));
         Self { certificate, key: None, authority }
     }
 

@@ -3,9 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::releases::Kinds;
 use crate::derive::BrokerConf;
 use crate::diff::model::type_without;
+use crate::releases::Kinds;
 use crate::source::Spanned;
 use crate::system::{Component, Definitions, Fact, Program, SHOVEL, System, UPSTREAM};
 use crate::values::{BindingTarget, PolicyValue};
@@ -122,7 +122,9 @@ impl<'a> Leftovers<'a> {
                 // Until a vhost is deleted, its queues keep their policies, and with them their mirrors.
                 _ if resource.kind >= Kind::Policy && resource.vhost.is_some_and(|of| !stays(Kind::Vhost, of)) => {}
                 (State::Fixed { kind: DELAYED, .. } | State::Federation { .. }, None) => with_data.push(resource),
-                _ if matches!(resource.kind, Kind::Upstream | Kind::Exchange) && federated.contains(&resource.vhost) => {
+                _ if matches!(resource.kind, Kind::Upstream | Kind::Exchange)
+                    && federated.contains(&resource.vhost) =>
+                {
                     with_data.push(resource);
                 }
                 _ if resource.kind >= Kind::Queue => with_data.push(resource),
@@ -144,7 +146,8 @@ impl<'a> Leftovers<'a> {
             "the last copy of the messages that wait for the federation links of `{component}` is deleted, because these \
              policies change: {policies}. To keep the messages, wait until the links have moved them"
         );
-        let change = DataChange { component, nodes: Vec::new(), starts_empty: false, last_copy: true, text, is_move: false };
+        let change =
+            DataChange { component, nodes: Vec::new(), starts_empty: false, last_copy: true, text, is_move: false };
         (!self.redirected.is_empty()).then_some(change)
     }
 }
@@ -192,7 +195,11 @@ fn access<'a>(system: &'a System, held: &Definitions<'a>) -> Resources<'a> {
 fn contents<'a>(system: &'a System, held: &Definitions<'a>, default: &'a str) -> Resources<'a> {
     let inside = |kind, vhost, name: &'a Spanned<String>| Resource::new(kind, Some(system.vhost(vhost)), &name.value);
     let vhosts = held.vhosts.iter().map(|vhost| Resource::new(Kind::Vhost, None, &vhost.name.value));
-    let policies = held.policies.iter().chain(&held.added_policies).map(|policy| inside(Kind::Policy, policy.vhost, &policy.policy));
+    let policies = held
+        .policies
+        .iter()
+        .chain(&held.added_policies)
+        .map(|policy| inside(Kind::Policy, policy.vhost, &policy.policy));
     let links = held.parameters.iter().map(|link| {
         let kind = if link.component.value == SHOVEL { Kind::Shovel } else { Kind::Upstream };
         Resource::new(kind, Some(&link.vhost.value), &link.name.value)

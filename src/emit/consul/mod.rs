@@ -62,7 +62,13 @@ impl Emitter<'_> {
             }
             drafts.extend([
                 json.secret_if(is_private),
-                Draft::new(path("start"), "consul/start", &Start { across_hosts, has_acl, has_tls: tls.is_some() }, &from).script(),
+                Draft::new(
+                    path("start"),
+                    "consul/start",
+                    &Start { across_hosts, has_acl, has_tls: tls.is_some() },
+                    &from,
+                )
+                .script(),
                 Draft::new(path("health"), "consul/health", &health, &from).script(),
             ]);
             for (part, name) in MEMBER_FILES {

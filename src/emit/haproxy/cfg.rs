@@ -99,7 +99,11 @@ impl Encryption {
             certificate: tls.files.certificate.is_some().then(|| path("tls")),
             authority: (verify != Verify::None && tls.files.authority.is_some()).then(|| path("authority")),
             verify: verify.word(),
-            server_name: tls.names.first().filter(|name| !prefix.is_empty() && verify != Verify::None && *name != ANY_NAME).cloned(),
+            server_name: tls
+                .names
+                .first()
+                .filter(|name| !prefix.is_empty() && verify != Verify::None && *name != ANY_NAME)
+                .cloned(),
             minimum: match tls.minimum.known() {
                 Some(TlsVersion::V13) => "TLSv1.3",
                 Some(TlsVersion::V12) | None => "TLSv1.2",

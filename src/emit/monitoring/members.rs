@@ -59,7 +59,8 @@ impl Group<'_> {
         self.alert("AllMembersDown", has_votes_left.then(|| format!("sum({health}) < 1")));
         self.alert("NoPrimary", no_primary);
         let archive = self.tables.system.operations.get(&self.id).and_then(|of| of.archive_fails.as_ref());
-        let archive = archive.filter(|_| matches!(view, View::Scraped(_))).map(|of| of.replace(JOB, &self.job(self.id)));
+        let archive =
+            archive.filter(|_| matches!(view, View::Scraped(_))).map(|of| of.replace(JOB, &self.job(self.id)));
         self.alert("ArchiveFailing", archive);
     }
 

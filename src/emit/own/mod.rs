@@ -16,12 +16,12 @@ use crate::system::{Component, Host, Id, OwnClaim, Told, Unit};
 use crate::values::{Part, TlsFiles, encoded};
 
 pub(super) use copies::copies;
-pub(super) use files::artifacts;
 pub use files::UserFiles;
-pub(crate) use private::private_values;
-pub use private::{private_files, private_name};
+pub(super) use files::artifacts;
 pub(crate) use operations::{SCRIPT, read_operations, restore_operations};
 pub(super) use operations::{scripts, unreadable_scripts};
+pub(crate) use private::private_values;
+pub use private::{private_files, private_name};
 
 use super::Emitter;
 use super::compose::{Dependency, Service, Variable, mount};

@@ -57,7 +57,8 @@ impl UserFiles {
     pub(crate) fn exposed(&self, system: &System) -> Vec<Diagnostic> {
         let mut found = Vec::new();
         for own in system.applications.values().map(|claim| &claim.own) {
-            let mounted = own.files.iter().filter(|files| !files.private).map(|of| (&of.path.value, of.path.span, false));
+            let mounted =
+                own.files.iter().filter(|files| !files.private).map(|of| (&of.path.value, of.path.span, false));
             let built = own.recipe.iter().filter_map(|recipe| match &recipe.value {
                 Recipe::Folder(folder) => Some((folder, recipe.span, true)),
                 Recipe::Text(_) => None,
@@ -65,18 +66,24 @@ impl UserFiles {
             for (path, span, is_image) in mounted.chain(built) {
                 let all = self.by_path.get(path).map_or_default(Vec::as_slice);
                 let copied: Vec<_> = if is_image { all.iter().collect() } else { self.copied(path).collect() };
-                let private = copied.iter().filter(|(name, body)| self.privacy_of(path, name, body) == Privacy::Private);
+                let private =
+                    copied.iter().filter(|(name, body)| self.privacy_of(path, name, body) == Privacy::Private);
                 found.extend(private.take(MOST_REPORTED).map(|(name, _)| {
                     let file = source(path, name, all);
                     let declare = format!("write files \"{file}\" private=#true, which only root can read");
                     let (note, help) = if is_image {
-                        ("anyone who gets the image could read it", format!("list it in `{path}/.dockerignore`, or {declare}"))
+                        (
+                            "anyone who gets the image could read it",
+                            format!("list it in `{path}/.dockerignore`, or {declare}"),
+                        )
                     } else {
                         ("all users could read the copy", declare)
                     };
                     Diagnostic::new("private-file", format!("`{file}` is private, and would be copied"))
                         .label(span, "has this file")
-                        .note(format!("{note}. Other users cannot read the original, or git ignores it and it looks like a secret"))
+                        .note(format!(
+                            "{note}. Other users cannot read the original, or git ignores it and it looks like a secret"
+                        ))
                         .help(format!("{help}. If it holds no secret, let all users read it, and add it to git"))
                 }));
             }

@@ -165,7 +165,12 @@ impl Emitter<'_> {
             vhosts: held.vhosts.iter().map(|vhost| VhostEntry::of(vhost, queue_type)).collect(),
             users,
             permissions: held.users.iter().filter_map(|user| PermissionEntry::of(system, user)).collect(),
-            policies: held.policies.iter().chain(&held.added_policies).map(|policy| PolicyEntry::of(system, policy)).collect(),
+            policies: held
+                .policies
+                .iter()
+                .chain(&held.added_policies)
+                .map(|policy| PolicyEntry::of(system, policy))
+                .collect(),
             queues: held.queues.iter().map(|queue| QueueEntry::of(system, queue)).collect(),
             exchanges: held.exchanges.iter().map(|exchange| ExchangeEntry::of(system, exchange)).collect(),
             bindings: held.bindings.iter().map(|binding| BindingEntry::of(system, binding)).collect(),

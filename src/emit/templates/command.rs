@@ -18,8 +18,8 @@ pub(super) fn command(
     let topology = topology.as_ref().and_then(Value::as_str).unwrap_or_default();
     let unit: Option<&str> = options.get("unit")?;
     options.assert_all_used()?;
-    let platform = unit.map_or(Platform::Docker { old: topology, new: topology, hides_secrets: false }, |unit| Platform::Packages {
-        units: [(node, vec![unit])].into(),
+    let platform = unit.map_or(Platform::Docker { old: topology, new: topology, hides_secrets: false }, |unit| {
+        Platform::Packages { units: [(node, vec![unit])].into() }
     });
     let (member, nodes) = (Container::New(node), || node.split(' ').collect());
     let exec = |request| Action::Exec(member, request);

@@ -83,7 +83,8 @@ impl<'a> Load<'a> {
 
     /// Loads the file into the member.
     pub fn restore(&self, may_overwrite: bool, old_logins: bool, console: &dyn Console) -> Result<(), Unloaded> {
-        let call = format!("restore {} {may_overwrite}{}", self.source.digest, if old_logins { " old-logins" } else { "" });
+        let call =
+            format!("restore {} {may_overwrite}{}", self.source.digest, if old_logins { " old-logins" } else { "" });
         self.send(&self.job.place.service, console, |stream| self.job.run(&call, stream))
     }
 

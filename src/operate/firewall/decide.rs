@@ -31,7 +31,9 @@ impl Observed {
         for line in output.lines() {
             match line.split(' ').collect::<Vec<_>>()[..] {
                 ["rules", digest, state] => observed.rules = Some((digest.to_owned(), state == "intact")),
-                ["connection", own, peer] => observed.connections.extend(socket(own).zip(socket(peer)).map(<[_; 2]>::from)),
+                ["connection", own, peer] => {
+                    observed.connections.extend(socket(own).zip(socket(peer)).map(<[_; 2]>::from))
+                }
                 _ => {}
             }
         }
@@ -139,7 +141,9 @@ mod tests {
 
     #[test]
     fn connections_are_read_in_each_form_of_ss() {
-        let observed = Observed::parse("connection [::ffff:10.0.0.1]:80 [::ffff:10.0.0.9]:5\nconnection 10.0.0.1%eth0:80 10.0.0.8:6\nconnection x y\n");
+        let observed = Observed::parse(
+            "connection [::ffff:10.0.0.1]:80 [::ffff:10.0.0.9]:5\nconnection 10.0.0.1%eth0:80 10.0.0.8:6\nconnection x y\n",
+        );
         let peers: Vec<String> = observed.connections.iter().map(|[_, peer]| peer.to_string()).collect();
         assert_eq!(peers, ["10.0.0.9:5", "10.0.0.8:6"]);
     }

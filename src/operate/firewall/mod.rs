@@ -53,7 +53,9 @@ impl FirewallPlan {
         for (host, decision) in &self.decisions {
             let work = match (&decision.before, &decision.after) {
                 (_, Some(Work::Remove)) => "remove the rules after the last step",
-                (_, Some(Work::Load(_))) => "load the new rules; they admit the old and new members until the last step",
+                (_, Some(Work::Load(_))) => {
+                    "load the new rules; they admit the old and new members until the last step"
+                }
                 (_, None) => "load the rules first, and at each boot",
             };
             hosts.entry(work).or_default().push(host);
@@ -95,7 +97,10 @@ fn run(executor: &Executor<'_>, host: &str, work: &Work) -> Result<(), Stop> {
     };
     executor.say(&format!("{host}: load the rules of the firewall"));
     let loaded = call(&format!("try {} {UNDO_SECONDS}", quoted(rules)), LOAD_LIMIT).and_then(|()| call("keep", LIMIT));
-    loaded.map_err(|stop| Stop { cause: format!("{}\n{host} has its earlier rules, at the latest in {UNDO_SECONDS} s", stop.cause), ..stop })
+    loaded.map_err(|stop| Stop {
+        cause: format!("{}\n{host} has its earlier rules, at the latest in {UNDO_SECONDS} s", stop.cause),
+        ..stop
+    })
 }
 
 /// A script that calls a function of [`SCRIPT`] as root.
@@ -112,7 +117,8 @@ fn observe(machine: &Machine, topology: &str) -> Result<Observed, String> {
 
 /// The hosts of a topology that have something to close, unless another firewall does that.
 fn protected<'s>(system: &'s System, firewall: &Firewall) -> BTreeMap<&'s str, (Id<Host>, FirewallOwner)> {
-    let hosts = system.hosts.iter().filter(|(id, host)| host.firewall != FirewallOwner::External && firewall.closes(*id));
+    let hosts =
+        system.hosts.iter().filter(|(id, host)| host.firewall != FirewallOwner::External && firewall.closes(*id));
     hosts.map(|(id, host)| (host.name.value.as_str(), (id, host.firewall))).collect()
 }
 
@@ -198,23 +204,33 @@ impl Cluster<'_> {
 }
 
 fn without_rules(host: &Host, why: &str) -> Diagnostic {
-    Diagnostic::new("host-without-firewall", format!("hacc cannot load the rules of the firewall on {}", host.name.value))
-        .label(host.name.span, why.to_owned())
-        .note("every machine that reaches this host could use the ports between the members; nothing was changed")
-        .help(
-            "hacc needs systemd, nftables, and root or `sudo` without a password. If another firewall closes the ports in \
+    Diagnostic::new(
+        "host-without-firewall",
+        format!("hacc cannot load the rules of the firewall on {}", host.name.value),
+    )
+    .label(host.name.span, why.to_owned())
+    .note("every machine that reaches this host could use the ports between the members; nothing was changed")
+    .help(
+        "hacc needs systemd, nftables, and root or `sudo` without a password. If another firewall closes the ports in \
              firewall.txt, write firewall=\"external\" at the host",
-        )
+    )
 }
 
 /// The open connections of a host that its rules would drop, other than those of `members`.
-fn cut(system: &System, firewall: &Firewall, host: Id<Host>, observed: &Observed, members: &BTreeSet<IpNet>) -> Vec<String> {
+fn cut(
+    system: &System,
+    firewall: &Firewall,
+    host: Id<Host>,
+    observed: &Observed,
+    members: &BTreeSet<IpNet>,
+) -> Vec<String> {
     let (name, mut counts) = (&system.hosts[host].name.value, BTreeMap::new());
     let ports = firewall.ports(host).iter().filter(|port| port.traffic != Traffic::Vrrp);
     for port in ports.filter(|port| !port.sources.contains(&Source::Anyone)) {
         let admitted = firewall.admitted(host, port);
         for [own, peer] in observed.connections.iter().filter(|[own, _]| i64::from(own.port()) == port.number) {
-            let (is_there, from) = (port.addresses.is_empty() || port.addresses.contains(&own.ip()), IpNet::from(peer.ip()));
+            let (is_there, from) =
+                (port.addresses.is_empty() || port.addresses.contains(&own.ip()), IpNet::from(peer.ip()));
             let is_local = peer.ip().is_loopback() || peer.ip() == own.ip();
             if is_there && !is_local && !covers(&admitted, &from) && !members.iter().any(|of| of.contains(&from)) {
                 let target = &system.components[system.units[port.unit].component].name.value;
@@ -222,6 +238,8 @@ fn cut(system: &System, firewall: &Firewall, host: Id<Host>, observed: &Observed
             }
         }
     }
-    let line = |((target, port, number, peer), count): (_, u32)| format!("{name}: {count} from {peer} to {target}/{port}, port {number}");
+    let line = |((target, port, number, peer), count): (_, u32)| {
+        format!("{name}: {count} from {peer} to {target}/{port}, port {number}")
+    };
     counts.into_iter().map(line).collect()
 }

@@ -24,7 +24,8 @@ fn probe<'a>(system: &'a System, unit: &Unit) -> Option<(&'a str, &'a Applicatio
 /// The script for the container of a unit; `None`: it has no probe.
 pub(super) fn question(system: &System, unit: Id<Unit>, scope: Scope<'_>) -> Option<String> {
     let (script, claim) = probe(system, &system.units[unit])?;
-    let mut lines = vec![format!("{READ_SECRETS}export HACC_AS_CLIENT={}", if scope == Scope::All { "yes" } else { "" })];
+    let mut lines =
+        vec![format!("{READ_SECRETS}export HACC_AS_CLIENT={}", if scope == Scope::All { "yes" } else { "" })];
     lines.extend(claim.own.volumes.iter().map(|(_, at)| format!("df -Pk {} | {DISK}", quoted(&at.value))));
     lines.push(script.to_owned());
     Some(lines.join("\n"))

@@ -80,11 +80,15 @@ impl<'a> Queue<'a> {
 
     /// Where it is set to drop a message after some deliveries. `by_default`: the place of a release that does that unasked.
     pub fn drops_redelivered(&self, by_default: Option<Span>) -> Option<Span> {
-        if self.kind != Kinds::QUORUM || self.argument("dead-letter-exchange").or(self.key("dead-letter-exchange")).is_some() {
+        if self.kind != Kinds::QUORUM
+            || self.argument("dead-letter-exchange").or(self.key("dead-letter-exchange")).is_some()
+        {
             return None;
         }
         let mut limits = [self.argument("delivery-limit"), self.key("delivery-limit")].into_iter().flatten().peekable();
-        let is_limit = |of: &&Spanned<PolicyValue>| of.value.whole().is_some_and(|limit| (0..i64::from(i32::MAX)).contains(&limit));
+        let is_limit = |of: &&Spanned<PolicyValue>| {
+            of.value.whole().is_some_and(|limit| (0..i64::from(i32::MAX)).contains(&limit))
+        };
         if limits.peek().is_none() { by_default } else { limits.find(is_limit).map(|limit| limit.span) }
     }
 

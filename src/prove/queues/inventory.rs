@@ -102,8 +102,7 @@ impl<'a> Inventory<'a> {
         }
         all.clusters();
         let federates = |claim: &&PolicyClaim| {
-            claim.applies(Kinds::EXCHANGES)
-                && claim.definition.iter().any(|(key, _)| key.value.starts_with(UPSTREAM))
+            claim.applies(Kinds::EXCHANGES) && claim.definition.iter().any(|(key, _)| key.value.starts_with(UPSTREAM))
         };
         let federated: FxHashSet<_> =
             system.policies.values().filter(federates).map(|of| (of.cluster, system.vhost(of.vhost))).collect();
@@ -165,7 +164,8 @@ impl<'a> Inventory<'a> {
         let version = Some(&component.release.version).filter(|_| !component.defaults.lifts_delivery_limit);
         let limited = version.filter(|of| of.known().is_some_and(|of| rabbitmq_has("default-delivery-limit", *of)));
         if let Some(at) = queue.drops_redelivered(limited.map(Fact::span)) {
-            held.unconfirmed.push(Spanned::new(format!("messages of {} that reach the delivery limit", name.value), at));
+            held.unconfirmed
+                .push(Spanned::new(format!("messages of {} that reach the delivery limit", name.value), at));
         }
         if let Some(at) = queue.dead_letters_at_most_once() {
             held.unconfirmed.push(Spanned::new(format!("dead-lettered messages of {}", name.value), at));
@@ -257,8 +257,15 @@ impl<'a> Inventory<'a> {
         }
         let link = claim.link.as_deref();
         // Seen in the lab (docs/guides/centres.md).
-        for cluster in [Some(claim.cluster), link.and_then(|link| link.other)].into_iter().flatten().filter(|_| !is_shovel && has_exchanges) {
-            let what = Spanned::new(format!("messages that {name} is moving if its link fails while it starts"), claim.name.span);
+        for cluster in [Some(claim.cluster), link.and_then(|link| link.other)]
+            .into_iter()
+            .flatten()
+            .filter(|_| !is_shovel && has_exchanges)
+        {
+            let what = Spanned::new(
+                format!("messages that {name} is moving if its link fails while it starts"),
+                claim.name.span,
+            );
             self.held.entry(cluster).or_default().unconfirmed.push(what);
         }
         // A URI without a host is the broker itself.

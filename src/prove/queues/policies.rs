@@ -41,8 +41,7 @@ impl<'a> Policies<'a> {
     pub fn all(system: &'a System) -> FxHashMap<(Id<Component>, &'a str, Kinds), Self> {
         let mut all: FxHashMap<_, Self> = FxHashMap::default();
         for claim in system.policies.values() {
-            for kind in
-                [Kinds::CLASSIC, Kinds::QUORUM, Kinds::STREAMS].into_iter().filter(|kind| claim.applies(*kind))
+            for kind in [Kinds::CLASSIC, Kinds::QUORUM, Kinds::STREAMS].into_iter().filter(|kind| claim.applies(*kind))
             {
                 all.entry((claim.cluster, system.vhost(claim.vhost), kind)).or_default().add(claim);
             }

@@ -81,6 +81,7 @@ impl StatusReport<'_> {
             Kind::Drift(DriftKind::EditedFile) => {
                 format!("to keep the edit, put it into the topology; {apply} to restore the file")
             }
+            Kind::Drift(DriftKind::Firewall) => format!("{apply} to load the rules"),
             Kind::Drift(DriftKind::Unfinished) => {
                 format!("to continue a change, {apply}; to undo it, or to continue a rollback, {}", run("rollback"))
             }

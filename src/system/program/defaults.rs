@@ -69,6 +69,7 @@ impl Program {
             election_timeout: self.info().election_timeout.map_or_else(Fact::absent, |(_, own)| Fact::usual(own)),
             has_membership_check: false,
             listens_on_all: true,
+            lifts_delivery_limit: false,
         }
     }
 }

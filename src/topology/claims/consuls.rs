@@ -14,11 +14,14 @@ impl Builder<'_> {
             let all = &consul.settings;
             let mut units = self.system.components[cluster].units.iter();
             let is_on_lan = units.any(|unit| self.system.units[*unit].on_host_network);
-            let by_default = !self.topology.has_earlier_defaults && is_on_lan || self.has_member_tls(cluster, [None; 2]);
+            let by_default =
+                !self.topology.has_earlier_defaults && is_on_lan || self.has_member_tls(cluster, [None; 2]);
             let generates = consul.generate_secrets.map_or(by_default, |written| written.value);
             let mut secret = |written: Option<&Ref>, is_wanted: bool, ending: &str, form| match written {
                 Some(secret) => self.secret_fact(secret),
-                None if is_wanted => self.implied_secret(format!("{}-{ending}", consul.name.value), form, consul.name.span),
+                None if is_wanted => {
+                    self.implied_secret(format!("{}-{ending}", consul.name.value), form, consul.name.span)
+                }
                 None => Fact::absent(),
             };
             let has_acls = generates && consul_has("chosen-tokens", consul.version.value);
@@ -26,7 +29,10 @@ impl Builder<'_> {
             let has_no_key = consul.nodes.iter().all(|node| node.server.settings.encrypt.is_none());
             let key = secret(all.encrypt.as_ref(), generates && has_no_key, "gossip", SecretForm::Base64);
             if self.has_member_tls(cluster, [consul.inter_node_tls, None]) {
-                let written = consul.nodes.iter().map(|node| node.server.settings.datacenter.as_ref().or(all.datacenter.as_ref()));
+                let written = consul
+                    .nodes
+                    .iter()
+                    .map(|node| node.server.settings.datacenter.as_ref().or(all.datacenter.as_ref()));
                 // The name that `verify_server_hostname` expects.
                 let names = written.map(|of| format!("server.{}.consul", of.map_or(&*DATACENTER, |of| &of.value)));
                 self.issue_to_members(cluster, names.collect());

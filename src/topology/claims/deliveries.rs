@@ -49,8 +49,12 @@ impl Builder<'_> {
                 added.extend(own.iter().map(|claim| PolicyClaim {
                     policy: claim.policy.clone().map(|name| format!("{NAME}-{name}")),
                     apply_to: for_all.apply_to.clone(),
-                    priority: Fact::chosen(priority(claim).saturating_sub(least).saturating_add(most).saturating_add(1), at),
-                    definition: claim.definition.iter().chain((!has_choice(claim)).then_some(&limit)).cloned().collect(),
+                    priority: Fact::chosen(
+                        priority(claim).saturating_sub(least).saturating_add(most).saturating_add(1),
+                        at,
+                    ),
+                    definition:
+                        claim.definition.iter().chain((!has_choice(claim)).then_some(&limit)).cloned().collect(),
                     ..(*claim).clone()
                 }));
             }

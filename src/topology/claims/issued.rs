@@ -64,7 +64,8 @@ impl Builder<'_> {
 
     /// Finds the name that each `send-tls` expects of its servers.
     fn verified_servers(&mut self) {
-        let ids: Vec<_> = self.system.proxies.iter().filter(|(_, of)| of.send_tls.is_some()).map(|(id, _)| id).collect();
+        let ids: Vec<_> =
+            self.system.proxies.iter().filter(|(_, of)| of.send_tls.is_some()).map(|(id, _)| id).collect();
         for id in ids {
             let system = &self.system;
             let target = system.forwards[system.proxies[id].forward].targets.first();
@@ -98,7 +99,8 @@ impl Builder<'_> {
         let informed = system.applications.values().filter(|of| of.own.authority_variable().is_some());
         let members = system.operations.iter().filter(|(_, of)| of.tls.is_some()).map(|(id, _)| *id);
         let informed: BTreeSet<_> = informed.map(|of| of.application).chain(members).collect();
-        for forward in system.forwards.values().filter(|of| of.listen.is_none() && system.program(of.unit).is_foreign()) {
+        for forward in system.forwards.values().filter(|of| of.listen.is_none() && system.program(of.unit).is_foreign())
+        {
             let Some(listen) = forward.targets.first().map(|target| &system.listens[target.listen]) else { continue };
             let Some(server) = system.operations.get(&system.units[listen.unit].component) else { continue };
             let is_required = server.tls_ports.get(&listen.name).is_some_and(|of| of.value == PortTls::Required);

@@ -3,12 +3,11 @@
 //! Definitions import links before queues. So a shovel has to wait for a missing queue: one that it creates on the first
 //! broker has no other replica and no arguments.
 
-use std::sync::Arc;
 use std::net::IpAddr;
+use std::sync::Arc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::values::{ANY_NAME, AUTHORITY_FILE};
 use crate::diagnostic::Diagnostic;
 use crate::releases::{Protocol, rabbitmq_has};
 use crate::source::{Span, Spanned};
@@ -17,6 +16,7 @@ use crate::system::{
     PluginClaim, Program, SHOVEL, Secret, UPSTREAM, Unit, UserClaim, Value, VhostClaim,
 };
 use crate::topology::{Far, Rabbitmq, Shovel, Upstream, Vhost};
+use crate::values::{ANY_NAME, AUTHORITY_FILE};
 use crate::values::{Permission, PolicyValue, SecretForm, SecretSource};
 
 use super::Builder;
@@ -316,7 +316,9 @@ impl<'a> Builder<'a> {
             self.problems.push(
                 Diagnostic::new("link-tls", "this link would send its password and its messages in plain text")
                     .label(public.span, "a public address")
-                    .help("write tls=#true, with the port for TLS. If the network between is your own, write tls=#false"),
+                    .help(
+                        "write tls=#true, with the port for TLS. If the network between is your own, write tls=#false",
+                    ),
             );
         }
     }
@@ -416,7 +418,11 @@ impl<'a> Builder<'a> {
             home: None,
             inward: true,
             tls,
-            server_name: far.server_name.clone().map(|name| name.value).or_else(|| self.topology.has_earlier_defaults.then(|| ANY_NAME.to_owned())),
+            server_name: far
+                .server_name
+                .clone()
+                .map(|name| name.value)
+                .or_else(|| self.topology.has_earlier_defaults.then(|| ANY_NAME.to_owned())),
         }
     }
 

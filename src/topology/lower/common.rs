@@ -1,8 +1,8 @@
-use crate::system::FirewallOwner;
 use crate::diagnostic::Diagnostic;
 use crate::schema::RefKind;
 use crate::source::{Span, Spanned};
 use crate::syntax::{Document, Node};
+use crate::system::FirewallOwner;
 
 use crate::system::{Allow, ExpectClaim, Scope, Secret};
 

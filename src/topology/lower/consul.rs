@@ -8,7 +8,8 @@ pub(super) fn consul(lowering: &mut Lowering<'_>, at: At<'_>) -> Option<Consul> 
     let nodes = at.list("node", server);
     let settings = settings(at);
     let acl = at.prop("acl").reference(RefKind::Secret);
-    let (generate_secrets, inter_node_tls) = (at.prop("generate-secrets").boolean(), at.prop("inter-node-tls").boolean());
+    let (generate_secrets, inter_node_tls) =
+        (at.prop("generate-secrets").boolean(), at.prop("inter-node-tls").boolean());
     let (component, version) = (lowering.component(at, nodes)?, lowering.version(at)?);
     Some(Consul { component, version, acl, generate_secrets, inter_node_tls, settings })
 }

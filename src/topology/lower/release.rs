@@ -107,6 +107,7 @@ fn task(application: &Application) -> Option<Application> {
         database: Database::default(),
         register: None,
         init: None,
+        hides_secrets: application.hides_secrets,
         reloads: Vec::new(),
     })
 }

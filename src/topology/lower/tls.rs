@@ -45,7 +45,8 @@ impl Lowering<'_> {
     pub(super) fn tls(&mut self, at: At<'_>) -> Tls {
         let mut tls = verifying(at, &[Verify::None, Verify::Optional, Verify::Required]);
         if let Some(written) = at.prop("names").text() {
-            tls.names = written.value.split([' ', ',']).filter(|name| !name.is_empty()).map(str::to_lowercase).collect();
+            tls.names =
+                written.value.split([' ', ',']).filter(|name| !name.is_empty()).map(str::to_lowercase).collect();
             self.names_fit(&tls.names, written.span);
             if let Some(file) = &tls.files.certificate {
                 self.found.push(
@@ -63,7 +64,9 @@ impl Lowering<'_> {
     pub(super) fn tls_of_port(&mut self, port: At<'_>, proxy: At<'_>) -> Option<Tls> {
         let at = port.child("tls")?;
         let mut tls = Tls { redirect: web::redirect(at), ..self.tls(at) };
-        tls.issue_unless_named(&[port, proxy].map(|of| of.arg("name").name().map_or_default(|name| name.value)).join("."));
+        tls.issue_unless_named(
+            &[port, proxy].map(|of| of.arg("name").name().map_or_default(|name| name.value)).join("."),
+        );
         Some(tls)
     }
 

@@ -199,7 +199,8 @@ impl File<'_> {
         let (folder, options, moving) = data_folder(database.unwrap_or(Database::Postgres));
         let moved = option(&words, options).filter(|_| database.is_some()).map(|path| plain(path.into()));
         let folder = Utf8Path::new(folder);
-        disk.folder = Some(moved.or_else(|| variable(moving)).map_or_else(|| folder.to_owned(), |path| folder.join(path)));
+        disk.folder =
+            Some(moved.or_else(|| variable(moving)).map_or_else(|| folder.to_owned(), |path| folder.join(path)));
         let is_cache = option(&words, &["--save"]) == Some("") && option(&words, &["--appendonly"]) != Some("yes");
         if database.is_none() || is_cache {
             return;

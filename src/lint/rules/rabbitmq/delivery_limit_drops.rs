@@ -43,7 +43,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .emit();
     }
     for (id, component) in system.components.iter() {
-        if component.program != crate::system::Program::Rabbitmq || component.defaults.lifts_delivery_limit || thought_of.contains(&id) {
+        if component.program != crate::system::Program::Rabbitmq
+            || component.defaults.lifts_delivery_limit
+            || thought_of.contains(&id)
+        {
             continue;
         }
         let Some((version, at)) =
