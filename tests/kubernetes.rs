@@ -338,7 +338,7 @@ fn what_tls_demands_of_clients_holds_and_the_rest_is_said() {
     for file in ["ca.pem", "mq.pem", "mq.key"] {
         fs::copy(files.join(file), folder.path().join(file)).unwrap();
     }
-    let tls = "tls verify=\"required\" minimum=\"1.3\" inter-node=#true { certificate file=\"mq.pem\"; key file=\"mq.key\"; \
+    let tls = "tls verify=\"required\" minimum=\"1.3\" { certificate file=\"mq.pem\"; key file=\"mq.key\"; \
                authority file=\"ca.pem\"; }\n env \"A\" \"b\"\n plugin";
     fs::write(folder.path().join("topo.kdl"), ODD.replace("plugin", tls)).unwrap();
     let output = hacc(folder.path(), &["build", "--target", "kubernetes", "--force"]);
@@ -350,18 +350,27 @@ fn what_tls_demands_of_clients_holds_and_the_rest_is_said() {
     }
     assert!(!conf.contains("/etc/hacc") && !conf.contains("tlsv1.2"), "{conf}");
     let readme = fs::read_to_string(folder.path().join("kubernetes/README.txt")).unwrap();
-    for part in ["or 5671 with TLS", "inter-node= has no effect", "these have no effect: env"] {
+    for part in ["or 5671 with TLS", "these have no effect: env"] {
         assert!(readme.contains(part), "{part}: {readme}");
     }
+    let between = tls.replace("minimum=", "inter-node=#true minimum=");
+    fs::write(folder.path().join("topo.kdl"), ODD.replace("plugin", &between)).unwrap();
+    let refused = hacc(folder.path(), &["build", "--target", "kubernetes", "--force"]);
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("error[not-on-kubernetes]"), "{refused:?}");
 }
 
 #[test]
 fn the_topology_operator_reaches_brokers_with_a_private_authority() {
     let files = fs::canonicalize("tests/data/lab/tls").unwrap();
     for (property, setting, uri, said) in [
-        ("", "", json!("http://mq.shop.svc:15672"), "without TLS"),
-        ("", r#"set "management.path_prefix" "/ui""#, json!("http://mq.shop.svc:15672/ui"), "without TLS"),
-        ("operator=#true", "", Value::Null, "unless it trusts the authority"),
+        ("operator=#false", "", json!("http://mq.shop.svc:15672"), "without TLS"),
+        (
+            "operator=#false",
+            r#"set "management.path_prefix" "/ui""#,
+            json!("http://mq.shop.svc:15672/ui"),
+            "without TLS",
+        ),
+        ("", "", Value::Null, "unless it trusts the authority"),
     ] {
         let tls = format!(
             "tls {property} {{ certificate file=\"{0}/mq.pem\"; key file=\"{0}/mq.key\"; }}\n{setting}\nplugin",

@@ -193,7 +193,13 @@ fn of_members(
             let vips = vrrp.vips.iter().filter_map(|ip| address(system, id, *ip.known()?, &claim.port));
             all.extend(vips.map(|of| ClientAddress { kind, side: system.vip_side(vrrp), ..of }));
         }
-        let Some(binds) = binds.get(&id) else { continue };
+        // Beside ports with TLS, one in plain text on the loopback address is closed.
+        let has_tls = || system.units[claim.unit].listens.iter().any(|other| system.listens[*other].tls);
+        let is_closed = |binds: &[IpAddr]| binds == [LOOPBACK] && claim.protocol.is_some() && !claim.tls && has_tls();
+        let Some(binds) = binds.get(&id).filter(|binds| !is_closed(binds)) else { continue };
+        if !system.units[claim.unit].on_host_network {
+            continue;
+        }
         let host = &system.hosts[system.units[claim.unit].host];
         let public = host.public.map(|ip| ip.value);
         let own = || system.lan_addresses(claim.unit).first().or(host.address.known()).copied();

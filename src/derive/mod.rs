@@ -52,7 +52,7 @@ pub struct Derived {
     /// For each target of each forward, the route to it.
     pub routes: Vec<Route>,
     /// For each port of a unit with host networking, the addresses of the host on which it listens; `0.0.0.0` is all of
-    /// them.
+    /// them. Also, for a port of a container that `tls` closes, its own loopback address.
     pub binds: FxHashMap<Id<ListenClaim>, Vec<IpAddr>>,
     /// The used ports of each host, with their users.
     pub host_ports: BTreeMap<(Id<Host>, i64), Vec<PortUse>>,

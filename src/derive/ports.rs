@@ -37,7 +37,8 @@ pub(super) fn space(
     let databases: FxHashSet<_> = system.databases.iter().map(|(unit, _)| *unit).collect();
     for (listen, claim) in system.listens.iter().filter(|(_, of)| !databases.contains(&of.unit)) {
         let unit = &system.units[claim.unit];
-        let (Some(port), Some(binds)) = (claim.port.known(), binds.get(&listen)) else { continue };
+        let binds = binds.get(&listen).filter(|_| unit.on_host_network);
+        let (Some(port), Some(binds)) = (claim.port.known(), binds) else { continue };
         for bind in binds {
             let used = PortUse { unit: claim.unit, listen, publish: None, bind: *bind };
             uses.push(((unit.host, *port), used));

@@ -18,8 +18,8 @@ pub enum ProviderCheck<'a> {
     },
     /// A connection to the entry. A proxy without a server accepts it too.
     Connection {
-        /// `component/port` and the path for a further port in HTTP mode that would tell.
-        better: Option<(String, &'a str)>,
+        /// `component/port` and the path for a further port in HTTP mode that would tell, and whether that server has TLS.
+        better: Option<(String, &'a str, bool)>,
     },
 }
 
@@ -59,7 +59,12 @@ impl<'a> Connections<'a> {
             format!("{}/{}", system.components[system.units[to.unit].component].name.value, to.name)
         };
         let is_haproxy = system.program(proxy.unit) == Program::Haproxy;
-        ProviderCheck::Connection { better: asked.first().filter(|_| is_haproxy).map(|to| (name(to), wanted)) }
+        ProviderCheck::Connection {
+            better: asked
+                .first()
+                .filter(|_| is_haproxy)
+                .map(|to| (name(to), wanted, to.tls || super::takes_handshake(system, to))),
+        }
     }
 
     /// The port of each server at which a proxy checks it by HTTP, without a login.

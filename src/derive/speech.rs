@@ -131,7 +131,10 @@ impl<'a> Speakers<'a> {
             _ => false,
         };
         let has_tls = end.is_some_and(|end| self.system.declared_tls(end).is_some());
-        let refuses_tls = only_negotiates || !has_tls && lacks(&["tls", "ssl", "https", "cert"]);
+        // A piece declares TLS at each port that has it.
+        let claim = self.claims.get(&self.system.units[unit].component);
+        let is_piece = claim.is_some_and(|claim| Engine::of_piece(self.system, claim).is_some());
+        let refuses_tls = only_negotiates || !has_tls && (is_piece || lacks(&["tls", "ssl", "https", "cert"]));
         Some(Speech { protocol, is_certain: true, refuses_proxy, refuses_tls })
     }
 

@@ -5,7 +5,7 @@ use std::ops::Range;
 use crate::secret_scan::commands::{passwords_in, passwords_in_request, passwords_in_words};
 use crate::secret_scan::harmless::{is_harmless, is_plain};
 use crate::secret_scan::names::{
-    behind_name, has_unnamed_secret, is_secret_itself, is_swapped, may_be_secret, may_name_secret, names_secret,
+    behind_name, has_unnamed_secret, is_swapped, may_be_secret, may_name_secret, names_secret,
 };
 use crate::source::Span;
 use crate::system::{MetricsCheck, MetricsSource, MetricsStep, OwnClaim, ProxyClaim, Secret, StepClaim, System, Told};
@@ -44,7 +44,7 @@ pub fn hides_value(name: &str, value: &str) -> bool {
 /// Whether a variable has a password in plain text, or had one before it was stored.
 #[must_use]
 pub fn is_password(name: &str, value: &str) -> bool {
-    names_secret(name) && is_secret_itself(value) || super::has_or_had_password(value)
+    hides_value(name, value) || super::has_or_had_password(value)
 }
 
 /// Names whose values are in plain text although they may be secrets: of variables, settings, arguments and keys of
@@ -147,7 +147,7 @@ pub(super) fn between_placeholders(form: &str) -> impl Iterator<Item = Range<usi
 /// The passwords that can be searched for. A short word, or a usual one such as `postgres`, would be hidden everywhere.
 pub(super) fn distinctive<'a>(values: impl Iterator<Item = &'a str>) -> KnownValues {
     let mut passwords = KnownValues::default();
-    let is_word = |value: &str| is_plain(value) && value.len() < 8 && !value.contains(|c: char| c.is_ascii_digit());
+    let is_word = |value: &str| is_plain(value) && value.len() <= 8 && !value.contains(|c: char| c.is_ascii_digit());
     let values = values.filter(|value| !is_word(value) && !is_tried_first(value) && !is_harmless(value));
     values.for_each(|value| passwords.add(NOT_SHOWN, value));
     passwords

@@ -120,9 +120,10 @@ fn check<'a>(
         ProviderCheck::Connection { better } => {
             let (port, own) = (port(entry)?, entry.name.rsplit('/').next().unwrap_or_default());
             let side = if side == Side::Public { r#" side="public""# } else { "" };
-            let better = better.map(|(to, path)| {
-                let path = path.escape_default();
-                format!(r#"listen "{own}-ready" port=PORT to="{to}" mode="http"{side} {{ check kind="http" path="{path}"; }}"#)
+            let better = better.map(|(to, path, has_tls)| {
+                // The request has no login.
+                let (path, tls) = (path.escape_default(), if has_tls { r#" send-tls verify="none";"# } else { "" });
+                format!(r#"listen "{own}-ready" port=PORT to="{to}" mode="http"{side} {{ check kind="http" path="{path}";{tls} }}"#)
             });
             Check { protocol: "tcp", port, path: None, host: None, needs_server: false, better }
         }

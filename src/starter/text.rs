@@ -20,7 +20,9 @@ const NEWER_RABBITMQ: &str = r#"// RabbitMQ 4.4 is the newer series, and gets th
 allow "release-unmaintained" reason="4.3.6 is the newest release that hacc was tested with"
 "#;
 
-const DEAD_LETTERS: &str = r#"// A message that was delivered 20 times without success goes to the queue `failed` instead of being dropped.
+const DEAD_LETTERS: &str = r#"// It may declare, publish to and consume from names that begin with `app.`; `amq.default` allows publishing to a queue by name.
+user "app" password="app-password" configure="^app\\." write="^(app\\.|amq\\.default$)" read="^app\\."
+// A message that was delivered 20 times without success goes to the queue `failed` instead of being dropped.
 policy "keep-failed" pattern="^app\\." apply-to="quorum_queues" {
 dead-letter-exchange ""
 dead-letter-routing-key "failed"
@@ -31,8 +33,10 @@ overflow "reject-publish"
 queue "failed" type="quorum"
 "#;
 
-/// Before RabbitMQ 4, no message is dropped after 20 deliveries.
-const OWN_QUEUE: &str = r#"// Only quorum queues survive the loss of a host. Declare yours here, or in the client with x-queue-type=quorum.
+/// The distributions' releases before RabbitMQ 4 give a client's queue one copy.
+const OWN_QUEUE: &str = r#"// It may publish to and consume from names that begin with `app.`; `amq.default` allows publishing to a queue by name.
+user "app" password="app-password" configure="" write="^(app\\.|amq\\.default$)" read="^app\\."
+// Only quorum queues survive the loss of a host, and this release gives clients others. So declare your queues here.
 queue "app.orders" type="quorum"
 "#;
 
@@ -176,8 +180,6 @@ port "amqps" 5673
 // For people: the management pages are on port 15672 of 127.0.0.1 of each host (use `ssh -L`).
 user "admin" password="admin-password" tags="administrator"
 vhost "/" {{
-// It may declare, publish to and consume from names that begin with `app.`; `amq.default` allows publishing to a queue by name.
-user "app" password="app-password" configure="^app\\." write="^(app\\.|amq\\.default$)" read="^app\\."
 {queues}}}
 }}
 "#

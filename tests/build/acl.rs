@@ -92,6 +92,7 @@ fn a_server_does_not_join_while_acls_are_turned_on() {
 fn the_release_and_the_templates_have_to_take_tokens() {
     let site = protected();
     assert!(site.build()["vm/kv1/consul.json"].text.contains(" \"master\": "));
+    let site = protected();
     site.edit("1.8.7", "1.11.0");
     assert!(site.build()["vm/kv1/consul.json"].text.contains(" \"initial_management\": "));
     let site = protected();

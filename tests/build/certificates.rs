@@ -60,7 +60,9 @@ fn chains_are_judged_as_by_openssl() {
 
 #[test]
 fn a_chain_counts_where_a_program_verifies_it() {
-    let sends = |verify: &str, own, authority| format!("send-tls verify=\"{verify}\" {};", files(own, authority));
+    let sends = |verify: &str, own, authority| {
+        format!("send-tls server-name=\"*\" verify=\"{verify}\" {};", files(own, authority))
+    };
     for (verify, listen, code) in [
         // The authority is that of the clients.
         ("required", String::new(), 0),

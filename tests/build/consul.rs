@@ -45,17 +45,20 @@ pub fn three() -> Site {
     site
 }
 
+fn declined() -> Site {
+    Site::of(&ONE.replace("consul \"kv\"", "consul \"kv\" generate-secrets=#false"))
+}
+
 fn conf(tree: &Tree, path: &str) -> Value {
     serde_json::from_str(&tree[path].text).unwrap()
 }
 
 #[test]
-fn both_have_no_findings_once_the_lan_has_acls() {
-    let one = Site::of(ONE);
-    let open = one.run(&["lint", "topo.kdl", "--fail-on", "advice"]);
+fn both_have_no_findings_unless_the_lan_declines_acls() {
+    let open = declined().run(&["lint", "topo.kdl", "--fail-on", "advice"]);
     assert_eq!(open.code, Some(1));
     assert!((open.out + &open.err).contains("advice[consul-api-public]"));
-    one.edit("consul \"kv\"", "secret \"acl\" generate=32\nconsul \"kv\" acl=\"acl\"");
+    let one = Site::of(ONE);
     for site in [three(), one] {
         let Said { code, err, .. } = site.run(&["lint", "topo.kdl", "--fail-on", "advice"]);
         assert_eq!(code, Some(0), "{err}");
@@ -70,7 +73,7 @@ fn the_key_is_in_the_configuration_alone_and_nobody_else_may_read_it() {
         assert_eq!(file.text.contains("ICEiIyQlJicoKSor"), secret, "{path}");
         assert_eq!(file.mode == 0o600, secret, "{path}");
     }
-    let tree = Site::of(ONE).build();
+    let tree = declined().build();
     assert_eq!(tree["web/c1/consul.json"].mode, 0o644);
     let text = &tree["web/c1/consul.json"].text;
     assert!(!text.contains("encrypt") && !text.contains("retry_join"), "{text}");

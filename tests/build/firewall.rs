@@ -2,7 +2,10 @@
 
 use crate::common::site::{Site, Tree, changed};
 
-const WALL: &str = include_str!("../data/lab/firewall.kdl");
+/// `hacc build` refuses a program on a public address, unless the user loads the rules.
+fn wall() -> String {
+    include_str!("../data/lab/firewall.kdl").replace(" public=", " firewall=\"external\" public=")
+}
 
 /// The table of a host, with `|` between its columns.
 pub fn rows(tree: &Tree, host: &str) -> String {
@@ -23,7 +26,7 @@ fn sources(tree: &Tree, host: &str, port: &str) -> String {
 }
 
 fn site() -> Site {
-    Site::of(WALL)
+    Site::of(&wall())
 }
 
 fn notes(site: &Site) -> Vec<String> {
@@ -58,7 +61,7 @@ fn each_port_has_the_sources_that_connect_to_it() {
 #[test]
 fn a_private_entry_admits_the_bridges_of_its_own_host() {
     let more = "network \"b1\" on=\"m1\" subnet=\"172.30.1.0/24\"\nnetwork \"b2\" on=\"m2\" subnet=\"172.30.2.0/24\"\n";
-    let tree = Site::of(&format!("{WALL}{more}")).build();
+    let tree = Site::of(&(wall() + more)).build();
     assert_eq!(sources(&tree, "m1", "tcp 5600"), "10.9.0.0/24 172.30.1.0/24 172.30.9.0/24");
     assert!(rows(&tree, "m1").contains("|clients|172.30.1.0/24 172.30.9.0/24\n"));
 }
@@ -125,6 +128,7 @@ fn the_clients_of_sentinels_reach_the_servers() {
             attach "front"
             instance "web1" on="a" port=8000
             env "SENTINELS" to="cache-sentinel/sentinel"
+            env "CA_FILE" own="{authority}"
         }
         haproxy "lb" version="3.2.26" {
             attach "lan"; node "lb1" on="a"; node "lb2" on="b"

@@ -82,7 +82,7 @@ fn git_takes_no_file_with_a_secret() {
 }
 
 #[test]
-fn a_build_names_the_keys_that_git_would_take() {
+fn git_takes_no_key_and_no_file_of_a_secret() {
     let site = Site::of(TOPOLOGY);
     site.edit("\"app\" generate=24", "\"app\" file=\"app [1].txt\"");
     site.edit(
@@ -94,18 +94,11 @@ fn a_build_names_the_keys_that_git_would_take() {
     site.write("mq.pem", include_str!("../data/tls/shop.pem"));
     site.write("keys/mq.key", include_str!("../data/tls/shop.key"));
     site.write("ca.pem", include_str!("../data/tls/ca.pem"));
-    let named = || {
-        let said = said(site.command(&["build"]).env("PATH", std::env::var_os("PATH").unwrap()));
-        assert_eq!(said.code, Some(0), "{said:?}");
-        ["app [1].txt", "mq.key", "mq.pem"].map(|file| said.err.contains(&format!("`{file}`, which holds a secret")))
-    };
-    assert_eq!(named(), [false; 3], "no repository");
     git(&site, &["init"]);
-    assert_eq!(named(), [true, true, false]);
-    site.write("keys/.gitignore", "*.key");
-    assert_eq!(named(), [true, false, false]);
-    staged(&site);
-    assert_eq!(named(), [false; 3], "tracked on purpose");
+    let built = said(site.command(&["build"]).env("PATH", std::env::var_os("PATH").unwrap()));
+    assert_eq!(built.code, Some(0), "{built:?}");
+    let staged = staged(&site);
+    assert_eq!(["app [1].txt", "mq.key", "mq.pem"].map(|file| staged.contains(file)), [false, false, true], "{staged}");
 }
 
 #[test]

@@ -217,8 +217,9 @@ fn what_reaches_the_public_side_without_a_need_is_found() {
     for (text, rule, count) in [
         (vip(r#""203.0.113.100""#), "private-port-public", 1),
         (vip(r#""10.9.9.9""#), "private-port-public", 0),
-        (kv("", lan) + &to("kv/http", "public"), "consul-api-public", 1),
-        (kv("", lan) + &to("kv/http", "private"), "consul-api-public", 0),
+        (kv("", lan) + &to("kv/http", "public"), "consul-api-public", 0),
+        (kv("generate-secrets=#false", lan) + &to("kv/http", "public"), "consul-api-public", 1),
+        (kv("generate-secrets=#false", lan) + &to("kv/http", "private"), "consul-api-public", 0),
         (kv(r#"acl="s""#, lan) + &to("kv/http", "public"), "consul-api-public", 0),
         (kv("", &bound("http", "203.0.113.12")), "consul-api-public", 1),
         (mq(lan) + &to("mq/management", "public"), "admin-port-public", 1),

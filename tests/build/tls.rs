@@ -227,7 +227,7 @@ fn what_is_set_counts_more_than_what_tls_stands_for() {
 fn a_balancer_decrypts_and_encrypts_again() {
     let listen = "listen \"amqps\" port=5671 to=\"mq/amqps\" {
         tls minimum=\"1.3\" verify=\"optional\" { certificate file=\"both.pem\"; authority file=\"ca.pem\"; }
-        send-tls { authority file=\"ca.pem\"; certificate file=\"mq.pem\"; key file=\"mq.key\"; }
+        send-tls server-name=\"*\" { authority file=\"ca.pem\"; certificate file=\"mq.pem\"; key file=\"mq.key\"; }
     }";
     let site = with_files(TLS, listen);
     site.write("both.pem", &format!("{}{}", RSA[1], RSA[0]));
@@ -319,9 +319,9 @@ nginx \"edge\" version=\"1.30.4\" on=\"vm\" {
     attach \"mq\"
     node \"edge1\"
     http \"web\" port=8000 to=\"lb/m\"";
-    let again = "listen \"a\" port=5600 to=\"mq/amqps\" { send-tls { authority file=\"ca.pem\"; }; }";
+    let again = "listen \"a\" port=5600 to=\"mq/amqps\" { send-tls server-name=\"*\" { authority file=\"ca.pem\"; }; }";
     let with = again.replace("; }; }", "; certificate file=\"mq.pem\"; key file=\"mq.key\"; }; }");
-    let encrypted = requests.to_owned() + " { send-tls { authority file=\"ca.pem\"; }; }";
+    let encrypted = requests.to_owned() + " { send-tls server-name=\"*\" { authority file=\"ca.pem\"; }; }";
     let optional = TLS.replace("\"required\"", "\"optional\"");
     for (brokers, listen, level) in [
         (TLS, again, "error"),

@@ -186,7 +186,7 @@ fn a_new_piece_starts_after_the_old_one_and_before_any_wait() {
         assert!(data(&plan)[0].contains("store1 store2 store3") && data(&plan)[1].contains("db1 db2 db3"));
         let verbs: Vec<_> = steps(&plan).iter().filter_map(|step| step.split(' ').next()).collect();
         assert_eq!(verbs[..6], ["remove", "remove", "remove", "start", "start", "start"], "{name}");
-        assert_eq!(verbs[6..], vec!["configure"; if name == "redis" { 6 } else { 3 }], "{name}");
+        assert_eq!(verbs[6..], vec!["configure"; if matches!(name, "redis" | "patroni") { 6 } else { 3 }], "{name}");
         assert_eq!(list(&plan, "steps").position(|step| list(step, "waits").count() > 0), Some(5));
     }
 }

@@ -21,7 +21,7 @@ fn topology(platform: &str, size: usize, setting: &str) -> String {
     let version = if platform == PACKAGES { "" } else { "version=\"4.1.3\"" };
     format!(
         "topology \"t\"\n{hosts}network \"net\" {on} subnet=\"10.2.0.0/24\"\nsecret \"cookie\" generate=32\n\
-         rabbitmq \"mq\" {version} cookie=\"cookie\" {{\nattach \"net\"\n{nodes}{setting}\n}}\n"
+         rabbitmq \"mq\" {version} cookie=\"cookie\" inter-node-tls=#true {{\nattach \"net\"\n{nodes}{setting}\n}}\n"
     )
 }
 

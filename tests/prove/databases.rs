@@ -167,10 +167,11 @@ fn pages_of_another_protocol_than_patronis_are_unknown() {
 fn clients_have_to_reach_whichever_node_takes_over() {
     let without = |piece, port| proxied(piece, port).replace("/sql\"", "/sql\" { server \"db3\" weight=0; }");
     let beside = proxied("patroni", "sql").replace("/sql\"", "/sql\" { server \"far\" \"10.9.0.1:5432\"; }");
-    let asking = with_client(&proxied("redis", "redis"), "db-sentinel/sentinel");
+    let trusting = |text: String| text.replace("env \"STORE\"", "env \"CA\" own=\"{authority}\"; env \"STORE\"");
+    let asking = trusting(with_client(&proxied("redis", "redis"), "db-sentinel/sentinel"));
     let direct = |piece, port: &str, more: &str| {
         let text = with_client(&proxied(piece, port), &format!("db/{port}"));
-        text.replace("env \"STORE\"", &format!("env {more}; env \"STORE\""))
+        trusting(text.replace("env \"STORE\"", &format!("env {more}; env \"STORE\"")))
     };
     let own = |hosts: [&str; 3], more: &str| {
         let [x, y, z] = hosts;
@@ -197,7 +198,7 @@ fn clients_have_to_reach_whichever_node_takes_over() {
     };
     for (text, cause) in [
         (asking.clone(), None),
-        (asking.replace(r#"{ on "a" "b" "c"; }"#, r#"witness="c" { on "a" "b"; }"#), None),
+        (asking.replace(r#"{ on "a" "b" "c"; }"#, r#"witness="c" writes-alone=#true { on "a" "b"; }"#), None),
         (own(["a", "b", "c"], ""), None),
         (own(["a", "a", "c"], ""), Some("failover of `db-sentinel`")),
         (own(["a", "b", "c"], r#"env "ARGS" "--min-replicas-to-write 2""#), Some("min-replicas-to-write")),

@@ -20,7 +20,8 @@ fn losses_follow_the_copies_of_queues() {
     assert_eq!(survives, Some(0), "its broker is the only one that has it");
     assert!(lost[0].contains("orders"), "{lost:?}");
     let mirrored = |more: &str| format!(r#"policy "ha" pattern="^" {{ ha-mode "all"; {more} }}; queue "orders""#);
-    assert_eq!(asked("3.10.8", &mirrored(r#"ha-sync-mode "automatic""#), 1), (Some(1), Vec::new()));
+    let (survives, lost) = asked("3.10.8", &mirrored(r#"ha-sync-mode "automatic""#), 1);
+    assert!(survives == Some(1) && lost.len() == 2 && lost.iter().all(|what| what.ends_with(RESUMES)), "{lost:?}");
     let (_, lost) = asked("3.10.8", &mirrored(""), 2);
     assert!(lost.iter().any(|what| what.contains("older than the last restart")), "{lost:?}");
 }
@@ -54,18 +55,23 @@ fn a_queue_has_the_mirrors_of_its_own_policy() {
         let proof = answer(&written(&text), 1, None);
         let amqp = entry(&proof, "lb/entry");
         assert_eq!(amqp.survives, Some(usize::from(is_mirrored)), "{policies}");
-        assert_eq!(amqp.losses.iter().any(|loss| loss.what.contains("orders")), !is_mirrored, "{policies}");
+        let is_lost = |what: &str| what.contains("orders") && !what.ends_with(RESUMES);
+        assert_eq!(amqp.losses.iter().any(|loss| is_lost(&loss.what)), !is_mirrored, "{policies}");
     }
 }
 
 #[test]
-fn only_mirrors_assume_that_a_hung_broker_does_not_resume() {
+fn only_mirrors_lose_messages_when_a_hung_broker_resumes() {
     let mirrored = r#"policy "ha" pattern="^" { ha-mode "all"; }; queue "orders""#;
-    for (queue, is_assumed) in
+    for (queue, is_lost) in
         [(mirrored, true), (r#"queue "orders" type="quorum""#, false), (r#"queue "orders" type="classic""#, false)]
     {
         let proof = answer(&written(&CLUSTER.replace("VERSION", "3.10.8").replace("QUEUE", queue)), 1, None);
-        assert_eq!(proof.assumptions.iter().any(|(text, _)| text.contains("if it resumes")), is_assumed, "{queue}");
+        assert_eq!(
+            entry(&proof, "lb/entry").losses.iter().any(|loss| loss.what.ends_with(RESUMES)),
+            is_lost,
+            "{queue}"
+        );
     }
 }
 
@@ -101,6 +107,8 @@ fn topology(version: &str, settings: &str, queues: &str) -> String {
 }
 
 const MIRRORS: &str = r#"policy "ha" pattern="^" { ha-mode "all"; ha-sync-mode "automatic"; }"#;
+const RESUMES: &str = " when the hung broker resumes";
+const MIRRORED: &str = "yes; at-risk; messages of queues that clients declare when the hung broker resumes";
 const SAFE: &str = "yes; safe";
 const ONE_COPY: &str = "no; at-risk; messages of queue `a`*";
 const DEAD_LETTERS: &str = "yes; at-risk; dead-lettered messages of queue `a`";
@@ -126,8 +134,18 @@ fn topologies_decide_the_copies_of_each_queue() {
         ("4.3.6", "", &dead(r#"dead-letter-strategy "at-least-once";"#), DEAD_LETTERS),
         ("4.3.6", "", &dead(r#"dead-letter-strategy "at-least-once"; overflow "reject-publish";"#), SAFE),
         ("3.10.8", "", r#"exchange "e""#, "yes; unknown; clients of `mq` choose*"),
-        ("3.10.8", "", &format!(r#"{MIRRORS}; queue "a" durable=#false"#), SAFE),
-        ("3.10.8", "", &format!(r#"{MIRRORS}; queue "a" auto-delete=#true"#), "yes; at-risk; messages of queue `a`"),
+        (
+            "3.10.8",
+            "",
+            &format!(r#"{MIRRORS}; queue "a" durable=#false"#),
+            "yes; at-risk; * resumes; messages of queue `a` when the hung broker resumes",
+        ),
+        (
+            "3.10.8",
+            "",
+            &format!(r#"{MIRRORS}; queue "a" auto-delete=#true"#),
+            "yes; at-risk; messages of queue `a`; * resumes",
+        ),
     ]
     .map(|(version, settings, queues, expected)| ([("topo.kdl", topology(version, settings, queues))], expected));
     compare(cases);
@@ -142,16 +160,16 @@ fn members_and_checks_decide_what_a_partition_loses() {
     let ram = |text: &str, name: &str| text.replace(name, &format!(r#"{name} kind="ram""#));
     let split = "yes; at-risk;*disconnected broker still accepts";
     let cases = [
-        (heals(&mirrored), SAFE),
-        (tcp(&mirrored), SAFE),
+        (heals(&mirrored), MIRRORED),
+        (tcp(&mirrored), MIRRORED),
         (tcp(&heals(&mirrored)), split),
         (tcp(&heals(&topology("4.0.5", "", r#"queue "a""#))), SAFE),
         (two(&mirrored), split),
         (two(&topology("4.0.5", "", r#"queue "a""#)), ONE_COPY),
-        (ram(&mirrored, r#""mq2""#), SAFE),
+        (ram(&mirrored, r#""mq2""#), MIRRORED),
         (
             ram(&ram(&mirrored, r#""mq2""#), r#""mq3""#),
-            "unknown; at-risk; the definitions and queues of `mq`; only `mq1`*",
+            "unknown; at-risk; * resumes; the definitions and queues of `mq`; only `mq1`*",
         ),
     ];
     compare(cases.map(|(text, expected)| ([("topo.kdl", text)], expected)));
@@ -161,7 +179,10 @@ fn members_and_checks_decide_what_a_partition_loses() {
 fn links_between_centres_put_messages_at_risk() {
     let example = include_str!("../../examples/two-centres/topo.kdl");
     let cases = [
-        (example.to_owned(), "yes; at-risk; dead-lettered messages of queue `orders` of `north`"),
+        (
+            example.to_owned(),
+            "yes; at-risk; dead-lettered messages of queue `orders` of `north`; messages that upstream `south` is moving if its link fails while it starts; * `north` is moving *",
+        ),
         (
             example.replace("queue \"orders\"\n\n", "queue \"orders\" type=\"classic\"\n"),
             "yes;*queue `orders` of `south`*",
@@ -216,7 +237,10 @@ fn files_of_brokers_are_modelled_or_unknown() {
             &[(HINT, ""), ("rabbitmqctl status", "rabbitmq-queues grow rabbit@mq2 all")],
             "unknown; unknown;*this command*",
         ),
-        (&[("status", shovel)], "yes; at-risk; messages that shovel `s` is moving; messages of queue `a`"),
+        (
+            &[("status", shovel)],
+            "yes; at-risk; messages that shovel `s` is moving; messages of queue `a`; clients of `mq` choose*",
+        ),
         (&[("abc", "abc, RABBITMQ_FEATURE_FLAGS: khepri_db")], "unknown;*`RABBITMQ_FEATURE_FLAGS`"),
         (&[("abc", "abc, RABBITMQ_SERVER_START_ARGS: -rabbit quorum_cluster_size 1")], "unknown;*_START_ARGS`"),
         (

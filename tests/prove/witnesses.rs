@@ -98,7 +98,8 @@ fn a_host_may_stop_while_the_other_voters_run() {
 #[test]
 fn each_piece_survives_the_loss_of_one_of_two_rooms() {
     for (piece, port) in PIECES {
-        let text = shop(piece, port).replace(r#"{ on "a" "b" "c"; }"#, r#"witness="c" { on "a" "b"; }"#);
+        let text =
+            shop(piece, port).replace(r#"{ on "a" "b" "c"; }"#, r#"witness="c" writes-alone=#true { on "a" "b"; }"#);
         let proof = answer(&written(&text), 1, None);
         let proved = entry(&proof, "lb/entry");
         let keeps = if port == "sql" { Verdict::Yes } else { Verdict::No };

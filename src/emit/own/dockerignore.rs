@@ -42,7 +42,7 @@ mod tests {
         for file in [".env", "a.key", "deep/er/a.key", "cache/a/b", "notes.md"] {
             assert!(list.has(file), "{file}");
         }
-        for file in ["app/.env", "app/cache/a", "docs/notes.md", "README.md", "main.py"] {
+        for file in ["app/.env", "app/cache/a", "texts/notes.txt", "README.md", "main.py"] {
             assert!(!list.has(file), "{file}");
         }
         assert!(!DockerIgnore::parse("*\n!{a,b}\n").has("a"));

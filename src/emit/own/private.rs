@@ -28,8 +28,9 @@ impl UserFiles {
         };
         let is_topology_ignored = std::cell::LazyCell::new(|| !ignored(topology).is_empty());
         let copies = self.by_path.iter().filter(|(path, _)| crate::pieces::files(path).is_none());
-        // A native mount keeps the mode of its source, also that of a umask.
-        let copies = copies.map(|(path, files)| (path, files, is_closed(topology)));
+        // An import has not written its topology yet. A native mount keeps the mode of its source, also that of a umask.
+        let is_topology_closed = is_closed(topology) || world.mode(topology).is_err();
+        let copies = copies.map(|(path, files)| (path, files, is_topology_closed));
         for (path, files, is_topology_closed) in copies.chain(self.native.iter().map(|(path, of)| (path, of, false))) {
             let ignored = ignored(&plain(&base.join(path)));
             for (name, body) in files {

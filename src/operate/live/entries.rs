@@ -76,7 +76,8 @@ fn all(running: &Checked) -> Vec<Entry> {
         }
         let claims = system.vrrps.values().filter(|claim| claim.unit == listen.unit && system.serves(claim, id));
         let vips: Vec<_> = claims.flat_map(|claim| &claim.vips).filter_map(|ip| ip.known().copied()).collect();
-        for ip in running.derived.binds.get(&id).into_iter().flatten().filter(|ip| !vips.contains(ip)) {
+        let binds = running.derived.binds.get(&id).filter(|_| system.units[listen.unit].on_host_network);
+        for ip in binds.into_iter().flatten().filter(|ip| !vips.contains(ip)) {
             add(id, *ip, listen.port.known(), false);
         }
         for ip in vips.into_iter().filter(|ip| listen.is_at(*ip)) {

@@ -12,7 +12,7 @@ use crate::suggest::closest;
 use crate::syntax::{Document, Node, Prop, Value};
 
 /// The nodes that only a piece has, and that never reach the topology.
-pub(in crate::topology) const DIRECTIVES: [&str; 5] = ["each", "when", "let", "refuse", "warn"];
+pub(in crate::topology) const DIRECTIVES: [&str; 6] = ["each", "when", "let", "refuse", "demand", "warn"];
 
 /// The expression of an `each`, a `when` or a `let`.
 pub(super) fn expression_of(node: Node<'_>) -> Option<Value<'_>> {
@@ -46,7 +46,7 @@ fn malformed(node: Node<'_>) -> Option<Diagnostic> {
         "each" => (1, &["in"], r#""NAME" in="LIST" { … }"#),
         "when" => (1, &[], r#""CONDITION" { … }"#),
         "let" => (2, &[], r#""NAME" "EXPRESSION""#),
-        "refuse" => (1, &REPORT[..4], r#""MESSAGE", with any of at=, label=, note= and help="#),
+        "refuse" | "demand" => (1, &REPORT[..4], r#""MESSAGE", with any of at=, label=, note= and help="#),
         "warn" => {
             (1, &REPORT, r#""MESSAGE", with any of at=, label=, note=, help= and level= (error, warning or advice)"#)
         }

@@ -174,7 +174,11 @@ impl<'d> Filler<'d> {
         // A default has no place, but its block has.
         let mut paths = std::iter::successors(Some(path.as_str()), |path| Some(path.rsplit_once('.')?.0));
         let at = paths.find_map(|path| scope.path(path).and_then(|(value, at)| at.or_else(|| self.place(&value))));
-        let code = if node.is("warn") { RULE } else { "invalid-value" };
+        let code = match node.name() {
+            "warn" => RULE,
+            "demand" => "choice-needed",
+            _ => "invalid-value",
+        };
         let mut diagnostic = Diagnostic::new(code, said(node.arg(0))?.unwrap_or_default())
             .label(at.unwrap_or(scope.span), prop("label")?.unwrap_or_else(|| "written here".to_owned()))
             .maybe_help(prop("help")?);

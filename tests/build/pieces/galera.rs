@@ -65,8 +65,9 @@ fn mistakes_are_reported_at_the_line_of_the_user() {
 
 #[test]
 fn a_witness_needs_a_host_of_its_own() {
-    let site =
-        Site::of(&format!("{LAN}use \"galera\" name=\"db\" network=\"lan\" witness=\"c\" {{ on \"a\" \"b\"; }}\n"));
+    let site = Site::of(&format!(
+        "{LAN}use \"galera\" name=\"db\" network=\"lan\" writes-alone=#true witness=\"c\" {{ on \"a\" \"b\"; }}\n"
+    ));
     site.build();
     assert!(site.read("out/a/db1/configuration").contains("192.168.10.13"));
     assert!(!site.read("out/c/docker-compose.yml").contains("/var/lib/mysql"));

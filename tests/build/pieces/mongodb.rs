@@ -63,7 +63,8 @@ fn the_cache_and_the_write_concern_follow_from_the_topology() {
         (r#"memory="4GiB""#, "cacheSizeGB\": \"1.5\""),
         (r#"memory="1GiB""#, "cacheSizeGB\": \"0.25\""),
         (r#"memory="4GiB" { set "storage.wiredTiger.engineConfig.cacheSizeGB" 2; }"#, "cacheSizeGB\": \"2\""),
-        (r#"members=2 witness="vm""#, "WRITE_CONCERN=1\n"),
+        (r#"members=2 witness="vm" writes-alone=#true"#, "WRITE_CONCERN=1\n"),
+        (r#"members=2 witness="vm" writes-alone=#false"#, "WRITE_CONCERN=majority\n"),
         (r#"members=4 witness="vm""#, "WRITE_CONCERN=majority\n"),
     ] {
         let site = site(words);

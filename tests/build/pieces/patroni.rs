@@ -40,7 +40,13 @@ fn caches_and_the_limit_of_the_proxy_follow_from_the_memory() {
 fn etcd_has_an_odd_number_of_members_and_a_witness_no_server() {
     for (properties, on, nodes, mode) in [
         (
-            r#"witness="c""#,
+            r#"witness="c" writes-alone=#false"#,
+            r#"on "a" "b""#,
+            "a/pg-etcd1 a/pg1 b/pg-etcd2 b/pg2 c/pg-etcd3",
+            "true, synchronous_node_count: 1",
+        ),
+        (
+            r#"witness="c" writes-alone=#true"#,
             r#"on "a" "b""#,
             "a/pg-etcd1 a/pg1 b/pg-etcd2 b/pg2 c/pg-etcd3",
             "false, synchronous_node_count: 1",

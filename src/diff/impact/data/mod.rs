@@ -168,6 +168,8 @@ impl Data {
                 }
                 let writers = writers.get(&(host, place.clone())).filter(|_| !is_dropped);
                 let is_served = writers.is_some_and(|all| match heir {
+                    // The volume can stay where it was, while the data folder leaves it.
+                    Some(_) if is_store && new.is_some_and(|new| new.store != old.store) => false,
                     Some(heir) => all.contains(&(heir, path)),
                     // A backup job that mounts the files of a server does not serve them.
                     None => unit.listens.is_empty() || all.iter().any(|(_, other)| *other == path),
