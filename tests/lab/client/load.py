@@ -8,6 +8,7 @@ TYPE is quorum, or mirrored (a classic queue: a policy of the cluster mirrors it
 --state  gets the word `ready` once every publisher has a confirmed message and every consumer a delivery.
 --out    one line a queue at the end: TYPE OUTAGE CONFIRMED LOST DUPLICATED FOREIGN CONNECTIONS, with tabs. The outage is the longest time
          that any one publisher was without a confirmed message, in seconds.
+--authority FILE  connects with TLS, and verifies the server against it.
 --steal N   takes N messages off each queue and forgets them, before anybody consumes: the account must call N lost.
 --repeat N  publishes N confirmed messages again: the account must call N duplicated.
 Beside each queue a second one has 100 messages that nobody takes before the end.
@@ -89,7 +90,7 @@ class Load:
 
     def open(self):
         host, port = self.args.entry.rsplit(":", 1)
-        connection = Connection(host, int(port), self.args.user, self.password, self.args.vhost, TIMEOUT, HEARTBEAT)
+        connection = Connection(host, int(port), self.args.user, self.password, self.args.vhost, TIMEOUT, HEARTBEAT, self.args.authority)
         try:
             connection.open_channel()
         except BaseException:
@@ -281,6 +282,7 @@ def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--entry", required=True)
     parser.add_argument("--user", required=True)
+    parser.add_argument("--authority")
     parser.add_argument("--vhost", default="/")
     parser.add_argument("--queue", action="append", required=True)
     parser.add_argument("--state", required=True)

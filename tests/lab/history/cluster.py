@@ -92,7 +92,7 @@ class Cluster:
         if pieces:
             self.use_pieces(pieces)
         if several:
-            self.machines = dict(re.findall(r'^host "([^"]*)" +address="([^"]*)"', topology, re.M))
+            self.machines = dict(re.findall(r'^host "([^"]*)" .*?address="([^"]*)"', topology, re.M))
             run("docker", "network", "create", "--subnet", self.prefix + "0/24", f"{self.name}-front")
         self.build()
         for host, address in list(self.machines.items()):
@@ -116,9 +116,18 @@ class Cluster:
         (home / "net").symlink_to(self._add_namespace(f"host-{host}", address))
 
     def allow_ssh(self) -> None:
-        """Not part of `create`: an older hacc does not know `ssh=`."""
+        """Not part of `create`: an older hacc does not know these words. A namespace has no systemd to load a firewall."""
         if self.machines and " ssh=" not in (self.folder / "topo.kdl").read_text():
             self.edit(r'^host ("[^"]*")', r"\g<0> ssh=\1")
+        if self.machines and " firewall=" not in (self.folder / "topo.kdl").read_text() and "--close-ports" in run(self.hacc, "apply", "--help"):
+            self.edit(r'^host "[^"]*"', r'\g<0> firewall="external"')
+
+    def authority(self) -> Path | None:
+        """The certificate of hacc's authority, if the topology has one."""
+        path = self.folder / "authority.pem"
+        if not path.exists() and '"hacc-authority"' in (self.folder / "topo.secrets").read_text():
+            path.write_text(run(self.hacc, "url", "--authority", cwd=self.folder))
+        return path if path.exists() else None
 
     def use_pieces(self, folder: Path) -> None:
         """Replaces the pieces of hacc with a copy of those in a folder, `pieces/` beside the topology."""
@@ -230,9 +239,13 @@ class Cluster:
     def exec(self, node: str, *command: str, stdin: str = "") -> str:
         return run("docker", "exec", "-i", self.container(node), *command, stdin=stdin)
 
+    def hook(self, node: str, *command: str, stdin: str = "") -> str:
+        """As hacc runs a script of a piece: with the secrets of the container."""
+        return self.exec(node, "sh", "-c", '[ ! -r /run/hacc-secrets ] || . /run/hacc-secrets; exec "$@"', "sh", *command, stdin=stdin)
+
     def refuses(self, node: str, command: str, because: str) -> None:
         """Checks that a command fails in a container, with this text."""
-        output = self.exec(node, "sh", "-c", f"! {command} 2>&1")
+        output = self.hook(node, "sh", "-c", f"! {command} 2>&1")
         require(because in output, f"{command} fails for another reason: {output}")
 
     def logs(self, node: str, since: str = "24h") -> str:

@@ -121,7 +121,7 @@ def replaced(system: System, history: History) -> None:
 
     def complete() -> None:
         if system.name == "patroni":
-            cluster.exec(others[0], "/etc/hacc/files/apply", "after")
+            cluster.hook(others[0], "/etc/hacc/files/apply", "after")
 
     # The third server keeps the cluster in service meanwhile.
     recreate_others(f"sed -Ei.old '/MEMBERS|SERVERS/s/,({last}=)?{cluster.addresses[last]}//' docker-compose.yml")

@@ -61,10 +61,10 @@ def locked_out(system: System, history: History) -> None:
     """All containers run, but the server refuses the writer. `hacc status` has to name the cause."""
     for words, (lock, unlock) in system.lockouts.items():
         server = history.ranked()[0][0]
-        history.cluster.exec(server, "sh", "-c", lock)
+        history.cluster.hook(server, "sh", "-c", lock)
         wait_for("the writer is locked out", lambda: not history.writer.succeeds(attempts=2), 60)
         Status(history.writer).expect(words, lambda report: not report["healthy"] and words in summary(report))
-        history.cluster.exec(server, "sh", "-c", unlock)
+        history.cluster.hook(server, "sh", "-c", unlock)
         history.recover()
 
 

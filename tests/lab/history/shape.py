@@ -44,7 +44,7 @@ def place(system: System, size: int) -> None:
         return parameter(cluster, "members", size)
     for number, host in enumerate(HOSTS[: size + system.shape.witness], 41):
         if f'host "{host}"' not in text(cluster):
-            address, ssh = f"{cluster.prefix}{number}", f' ssh="{host}"' * (" ssh=" in text(cluster))
+            address, ssh = f"{cluster.prefix}{number}", f' ssh="{host}" firewall="external"' * (" ssh=" in text(cluster))
             cluster.edit("^network ", rf'host "{host}" address="{address}"{ssh}\n\g<0>', count=1)
             if cluster.machines:
                 cluster.add_machine(host, address)
@@ -52,6 +52,7 @@ def place(system: System, size: int) -> None:
     cluster.edit('^    on ".*', "    on " + " ".join(map(literal, hosts[:size])), count=1)
     if system.shape.witness:
         parameter(cluster, "witness", WITNESS)
+        parameter(cluster, "writes-alone", True)
 
 
 def certify(system: System, name: str = "db", authority: str = "ca") -> None:

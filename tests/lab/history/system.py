@@ -103,6 +103,11 @@ class System(ABC):
         """The folder with ca.pem, db.pem, db.key and db.both."""
         return self.cluster.folder / "certs"
 
+    @property
+    def authority(self) -> Path:
+        """That of the lab's certificates, or hacc's."""
+        return (None if self.shape.tls else self.cluster.authority()) or self.certificates / "ca.pem"
+
     def certified_addresses(self) -> list[str]:
         """Only those to which applications connect: members must not depend on further names."""
         return [self.cluster.vip]
@@ -111,7 +116,7 @@ class System(ABC):
         """It verifies the authority, and no name."""
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname = False
-        context.load_verify_locations(self.certificates / "ca.pem")
+        context.load_verify_locations(self.authority)
         return context
 
     @property

@@ -16,7 +16,7 @@ release_of_tree() {
 }
 
 # load_begin [OPTION…]: clients that have published and consumed when this returns. Fails when they cannot.
-# $client_in has words that precede the program, and $queue_prefix begins the names of its queues.
+# $client_in has words that precede the program, $queue_prefix begins the names of its queues, and $authority turns TLS on.
 load_begin() {
 	local kind queues=()
 	load=$work/load/$current load_began=$EPOCHSECONDS
@@ -25,7 +25,7 @@ load_begin() {
 	for kind in $(kinds); do queues+=(--queue "$kind=${queue_prefix-}lab-$kind-$current"); done
 	# shellcheck disable=SC2086 # words
 	AMQP_PASSWORD=$password ${client_in-} python3 "$here/client/load.py" --entry "$entry_address:$entry_port" --user "$user" "${queues[@]}" \
-		--state "$load/state" --out "$load/out" --trace "$load/trace" "$@" 2>"$load/errors" &
+		--state "$load/state" --out "$load/out" --trace "$load/trace" ${authority:+--authority "$authority"} "$@" 2>"$load/errors" &
 	load_pid=$!
 	while [ ! -s "$load/state" ]; do
 		if ! kill -0 "$load_pid" 2>/dev/null; then

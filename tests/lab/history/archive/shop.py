@@ -10,9 +10,9 @@ from ..process import require, wait_for
 
 USERS = 'database "wiki" { user "wiki" password="wiki-db" access="owner"; user "report" password="report-db" access="read-only"; }'
 TOPOLOGY = f"""topology "shop"
-host "a" address="192.168.10.11" ssh="a"
-host "b" address="192.168.10.12" ssh="b"
-host "c" address="192.168.10.13" ssh="c"
+host "a" address="192.168.10.11" ssh="a" firewall="external"
+host "b" address="192.168.10.12" ssh="b" firewall="external"
+host "c" address="192.168.10.13" ssh="c" firewall="external"
 network "lan" subnet="192.168.10.0/24"
 secret "wiki-db" generate=24
 secret "report-db" generate=24

@@ -107,7 +107,7 @@ class Declared(System):
             require(not self.joins(node, "stranger"), f"a certificate of another authority has JOINED through {node}")
         require(self.joins("db1", "db"), "the control: a listed address cannot join either")
         for server, in self.members:
-            self.cluster.exec(server, "/etc/hacc/files/configure", "declared")
+            self.cluster.hook(server, "/etc/hacc/files/configure", "declared")
 
     def scenario_client_certificates(self, history: History) -> None:
         """Plain text is refused; with `verify="required"` also a client without a certificate, until that word is removed."""

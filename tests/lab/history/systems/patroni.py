@@ -116,7 +116,7 @@ class Patroni(Declared):
         lists = {node: [of["host"] for of in json.loads(self.http(node, 8008, "GET /cluster")[1])["members"]] for node in self.servers}
         client = (ROOT / "stdlib/pieces/patroni/operate/etcd-client.sh").read_text()
         for node in self.coordinators:
-            listing = self.cluster.exec(node, "sh", "-s", "member", "list", "-w", "json", stdin=client)
+            listing = self.cluster.hook(node, "sh", "-s", "member", "list", "-w", "json", stdin=client)
             lists[node] = [urlsplit(of["peerURLs"][0]).hostname for of in json.loads(listing)["members"]]
         return lists
 

@@ -65,13 +65,14 @@ class Client(System):
 
     def context_with(self, certificate: str) -> ssl.SSLContext:
         context = self.tls_context()
-        if certificate:
+        if certificate and self.shape.tls:
             context.load_cert_chain(self.certificates / f"{certificate}.both")
         return context
 
     def http(self, node: str, port: int, request: str, body: Any = None, login: Login | None = None, certificate: str = "db") -> tuple[int, str]:
         headers = {"Authorization": "Basic " + base64.b64encode(f"{login.user}:{login.password}".encode()).decode()} if login else {}
-        kind, options = (http.client.HTTPSConnection, {"context": self.context_with(certificate)}) if self.shape.tls else (http.client.HTTPConnection, {})
+        has_tls = self.shape.tls or self.cluster.authority()
+        kind, options = (http.client.HTTPSConnection, {"context": self.context_with(certificate)}) if has_tls else (http.client.HTTPConnection, {})
         with closing(kind(self.cluster.addresses[node], self.port(port), timeout=15, **options)) as server:
             method, path = request.split()
             server.request(method, path, None if body is None else json.dumps(body), headers)

@@ -20,7 +20,8 @@ from ..system import Fault, Login, System, Write, broken, example
 
 # Seconds, from "What can be lost" in docs/guides/databases/redis.md.
 LAG = 1
-CUT_OFF = 12
+CUT_OFF = 3
+WITHOUT_MAJORITY = 12
 RETURNED = 5
 STALE = 15
 UNSYNCED = 2
@@ -88,8 +89,8 @@ class Redis(System):
         usual = {
             "host": self.cluster.addresses[node] if node else self.cluster.vip,
             "port": self.port(26379 if node in self.sentinels else 6379) if node else 6379,
-            "ssl": self.shape.tls,
-            "ssl_ca_certs": str(self.certificates / "ca.pem"),
+            "ssl": self.shape.tls or bool(node in self.sentinels and self.cluster.authority()),
+            "ssl_ca_certs": str(self.authority),
             "ssl_check_hostname": not node,
             "socket_timeout": 3,
             "decode_responses": True,
@@ -226,7 +227,7 @@ class Redis(System):
         for fault, healed in outages(master, faults):
             if fault.action == "power-cut" and set(self.servers) <= set(fault.nodes) and between(fault.began - UNSYNCED, fault.done):
                 return True
-            if fault.action != "stop" and between(fault.began - LAG, fault.done + (CUT_OFF if fault.action == "partition" else 0)):
+            if fault.action != "stop" and between(fault.began - LAG, fault.done + ((CUT_OFF if len(self.servers) > 2 else WITHOUT_MAJORITY) if fault.action == "partition" else 0)):
                 return True
             if fault.action in ("pause", "partition", "disconnect") and between(fault.done, healed + RETURNED) and write.confirmed >= healed - RETURNED:
                 return True
@@ -356,7 +357,7 @@ class Redis(System):
         history.kill(*replica)
         history.write(150)
         history.kill(*witness)
-        time.sleep(CUT_OFF)
+        time.sleep(WITHOUT_MAJORITY)
         require(declared.fails(lambda: self.connect(master).set("alone", 1)), f"{master} writes without a majority")
         wait_for(f"{master} is fenced", lambda: not self.is_master(master), 60)
         history.heal(*witness)
