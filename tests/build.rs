@@ -2,6 +2,7 @@
 
 mod acl;
 mod applications;
+mod authority;
 mod brokers;
 mod certificates;
 mod check;
@@ -10,6 +11,8 @@ mod commands;
 mod configured;
 mod constructions;
 mod consul;
+mod copies;
+mod deliveries;
 mod docker;
 mod edges;
 mod elsewhere;

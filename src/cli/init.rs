@@ -85,8 +85,7 @@ fn for_hosts(arguments: &Arguments, name: &str) -> Result<String, Refusal> {
     write(&[(file.clone(), topology.text)])?;
     let (notes, apply) = (topology.notes.join("\n  "), next::apply(file, OUT.into(), false));
     Ok(format!(
-        "{file} written; nothing was changed on the hosts\n  {notes}\n{support}NEXT\n  start the cluster: {apply}\n  \
-         then close its inner ports: on each host, read firewall.txt in ~/hacc/{name}/HOST, and run `nft -f firewall.nft` as root\n"
+        "{file} written; nothing was changed on the hosts\n  {notes}\n{support}NEXT\n  start the cluster: {apply}\n"
     ))
 }
 

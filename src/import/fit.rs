@@ -121,12 +121,13 @@ pub(super) fn made(text: &str, secrets: &BTreeMap<String, String>) -> Result<(Ch
         Recipe::Text(_) => None,
     });
     let mounted = own.flat_map(|own| &own.files).map(|files| files.path.value.clone());
+    let read: BTreeSet<String> = read_files(&checked.system).into_iter().collect();
     let files: BTreeSet<String> =
-        read_files(&checked.system).into_iter().chain(mounted).chain(recipes).chain(native_paths(text)).collect();
+        read.iter().cloned().chain(mounted).chain(recipes).chain(native_paths(text)).collect();
     // What has other files in it is a folder.
     let folders: BTreeSet<&Utf8Path> = files.iter().flat_map(|file| Utf8Path::new(file).ancestors().skip(1)).collect();
     for file in files.iter().filter(|file| !folders.contains(Utf8Path::new(file))) {
-        world = world.file(file.as_str(), STAND_IN);
+        world = world.file(file.as_str(), if read.contains(file) { STAND_IN } else { "stand-in\n" });
     }
     for page in checked.system.error_pages() {
         world = world.file(page.value.as_str(), "<p>stand-in\n");

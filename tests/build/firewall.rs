@@ -137,3 +137,9 @@ fn the_clients_of_sentinels_reach_the_servers() {
     );
     assert_eq!(sources(&site.build(), "a", "tcp 6379"), "10.0.0.0/24 10.0.0.3 10.0.0.4 10.8.0.0/24 172.30.0.0/24");
 }
+
+#[test]
+fn a_build_refuses_a_program_that_only_unloaded_rules_keep_off_a_public_address() {
+    let site = Site::of(&wall().replace(" firewall=\"external\"", ""));
+    site.refuses("`cache` would be open on the public address");
+}

@@ -182,3 +182,14 @@ fn for_a_generated_secret_with_another_length() {
     assert!(compared.contains("IN THIS ORDER"), "{compared}");
     assert_eq!(told(&site.run(&["build", "topo.kdl", "--new-secrets"]).out), told(&compared));
 }
+
+#[test]
+fn a_build_refuses_a_change_that_apply_refuses() {
+    let site = Site::quorum();
+    let before = site.build();
+    site.edit("4.3.6", "3.13.7");
+    let refused = site.run(&["build", "topo.kdl", "-o", "out"]);
+    assert!(refused.code == Some(2) && refused.err.contains("error[no-steps]"), "{refused:?}");
+    assert_eq!(crate::common::site::tree(&site.path("out")).keys().len(), before.len());
+    assert!(site.read("out/vm/docker-compose.yml").contains("rabbitmq:4.3.6"));
+}

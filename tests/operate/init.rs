@@ -122,7 +122,7 @@ fn routed_subnets_with_public_addresses_lead_to_all_balancers() {
     assert_eq!(machines.run("fmt --check new.kdl").code, Some(0));
     let url: Value = serde_json::from_str(&machines.run("url new.kdl --format json").out).unwrap();
     assert_eq!(url["entries"].as_array().unwrap().len(), 1);
-    assert_eq!(url["entries"][0]["urls"], json!([1, 2, 3].map(|n| format!("amqp://app@10.77.{n}.11:5672/%2F"))));
+    assert_eq!(url["entries"][0]["urls"], json!([1, 2, 3].map(|n| format!("amqps://app@10.77.{n}.11:5671/%2F"))));
 }
 
 #[test]

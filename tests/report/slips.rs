@@ -20,8 +20,12 @@ use rayon::prelude::*;
 use crate::common::sweep::{sample, scaled};
 
 /// Small ones: there are thousands of variants.
-const TOPOLOGIES: [&str; 3] =
-    [include_str!("slips/brokers.kdl"), include_str!("slips/balancers.kdl"), include_str!("slips/application.kdl")];
+const TOPOLOGIES: [&str; 4] = [
+    include_str!("slips/brokers.kdl"),
+    include_str!("slips/balancers.kdl"),
+    include_str!("slips/application.kdl"),
+    include_str!("slips/service.kdl"),
+];
 
 /// What must not be seen, in small letters. Of those that nobody takes for a word each half counts: one slip leaves one of them as
 /// it is.
@@ -268,6 +272,21 @@ fn no_slip_of_the_pen_shows_a_secret() {
     let found = found.into_inner().unwrap();
     let shown: Vec<String> = found.iter().take(60).map(|(slip, line)| format!("{slip}\n    {line}")).collect();
     assert!(found.is_empty(), "{} of {} variants show a secret:\n{}", found.len(), variants.len(), shown.join("\n"));
+}
+
+/// A mistyped word can be as near to another one: `en` to `on`.
+#[test]
+fn no_word_that_lacks_a_letter_shows_a_secret() {
+    for topology in TOPOLOGIES {
+        let letters = topology.match_indices(|c: char| c.is_ascii_lowercase()).map(|(at, _)| at);
+        let line_of = |at: usize| topology[..at].rsplit('\n').next().unwrap_or_default().trim_start();
+        for at in letters.filter(|at| !line_of(*at).contains(' ')) {
+            let text = [&topology[..at], &topology[at + 1..]].concat();
+            for (output, said) in outputs(&text, None) {
+                assert_eq!(leaks(&said).next(), None, "{output}: {text}");
+            }
+        }
+    }
 }
 
 /// What people write with a secret in it, as it is meant or with one slip, and what it stands instead of.

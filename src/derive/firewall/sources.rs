@@ -130,7 +130,8 @@ impl<'a> Sources<'a> {
 
     fn add_entries(&mut self, derived: &Derived) {
         let system = self.system;
-        let protected = system.consuls.values().filter(|claim| claim.acl.secret().is_some());
+        // With the ACLs that hacc adds, no client outside has a token yet.
+        let protected = system.consuls.values().filter(|claim| claim.acl.secret().is_some() && claim.acl.is_written());
         let protected: FxHashSet<_> = protected.map(|claim| claim.unit).collect();
         let proxied = system.forwards.values().filter(|claim| claim.listen.is_some()).flat_map(|claim| &claim.targets);
         let proxied: FxHashSet<Key> = proxied.map(|target| key(system, target.listen)).collect();

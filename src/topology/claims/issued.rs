@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
-use crate::system::{self, Component, Fact, Id, Issued, PortTls, Secret, System, TlsClaim, Told};
+use crate::system::{self, Component, Fact, Id, Issued, Origin, PortTls, Secret, System, TlsClaim, Told};
 use crate::values::{AUTHORITY_FILE, AUTHORITY_SECRET, SecretForm, SecretSource, TlsFiles, Verify};
 
 use super::Builder;
@@ -31,7 +31,7 @@ impl Builder<'_> {
             let (source, form) = (SecretSource::Generate(Spanned::new(32, at)), Spanned::new(form, at));
             self.system.secrets.push(Secret { name: Spanned::new(name, at), source, form, span: at })
         });
-        system::secret_fact(id, at)
+        Fact { origin: Origin::Chosen(at), ..system::secret_fact(id, at) }
     }
 
     /// Adds the certificates of each `tls` without files, and the authority's secret.

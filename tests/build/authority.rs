@@ -1,0 +1,97 @@
+//! The certificates that hacc issues. The lab's clusters on several hosts run with them.
+
+use crate::common::site::{Site, changed};
+
+const HOSTS: &str = r#"topology "shop"
+host "a" address="10.0.0.2"
+host "b" address="10.0.0.3"
+host "c" address="10.0.0.4"
+network "lan" subnet="10.0.0.0/24"
+"#;
+
+const BROKERS: &str = r#"secret "cookie" generate=32
+rabbitmq "x" version="4.3.6" cookie="cookie" CHOICE { attach "lan"; node "x1" on="a"; node "x2" on="b"; node "x3" on="c"; }"#;
+const CONSUL: &str =
+    r#"consul "x" version="2.0.3" CHOICE { attach "lan"; node "x1" on="a"; node "x2" on="b"; node "x3" on="c"; }"#;
+
+fn clusters(choice: &str) -> impl Iterator<Item = Site> {
+    let piece = |name| format!(r#"use "{name}" name="x" network="lan" CHOICE {{ on "a" "b" "c"; }}"#);
+    let all =
+        ["patroni", "galera", "redis", "mongodb"].map(piece).into_iter().chain([BROKERS, CONSUL].map(String::from));
+    all.map(move |text| Site::of(&format!("{HOSTS}{}\n", text.replace("CHOICE", choice))))
+}
+
+fn stored(site: &Site, name: &str) -> String {
+    let store = site.read("topo.secrets");
+    store.lines().find_map(|line| line.strip_prefix(&format!("secret \"{name}\" "))).unwrap().replace('"', "")
+}
+
+#[test]
+fn members_on_several_hosts_have_certificates_unless_they_decline() {
+    for site in clusters("") {
+        let (tree, authority) = (site.build(), site.run(&["url", "--authority"]).out);
+        let of_member =
+            |part: &str| tree.iter().any(|(path, file)| path.starts_with("b/x2/") && file.text.contains(part));
+        assert!(
+            authority.contains("CERTIFICATE") && of_member(&authority) && of_member("PRIVATE KEY"),
+            "{:?}",
+            tree.keys()
+        );
+        let seed = stored(&site, "hacc-authority");
+        for (path, file) in &tree {
+            assert!(
+                !file.text.contains(&seed) && (file.mode == 0o600 || !file.text.contains("PRIVATE KEY-")),
+                "{path}"
+            );
+        }
+        assert_eq!(changed(&tree, &site.build()), [""; 0]);
+    }
+    for site in clusters("inter-node-tls=#false") {
+        assert!(site.build().values().all(|file| !file.text.contains("PRIVATE KEY-")));
+        assert!(site.run(&["url", "--authority"]).err.contains("error[no-authority]"));
+    }
+}
+
+#[test]
+fn a_renewal_keeps_the_authority_and_stops_no_cluster() {
+    for site in clusters("") {
+        site.build();
+        let until: u64 = stored(&site, "hacc-authority:until").parse().unwrap();
+        let years = |n: u64| (until - n * 366 * 86_400).to_string();
+        let authority = site.run(&["url", "--authority"]).out;
+        // Six years are left, then four.
+        site.write("topo.secrets", &site.read("topo.secrets").replace(&until.to_string(), &years(4)));
+        let before = site.build();
+        assert_eq!(stored(&site, "hacc-authority:until"), years(4));
+        site.write("topo.secrets", &site.read("topo.secrets").replace(&years(4), &years(6)));
+        let diff = site.run(&["diff"]).out;
+        assert!(
+            diff.contains(": reload") || diff.contains(": configure") || site.read("topo.kdl").contains("consul"),
+            "{diff}"
+        );
+        assert!(!diff.contains("down together") && !diff.contains(": recreate"), "{diff}");
+        let renewed = changed(&before, &site.build());
+        assert!(renewed.iter().any(|path| path.starts_with("b/x2/")), "{renewed:?}");
+        assert!(renewed.iter().all(|path| !path.contains("key") && !path.contains("authority")), "{renewed:?}");
+        assert!(stored(&site, "hacc-authority:until").parse::<u64>().unwrap() >= until);
+        assert_eq!(site.run(&["url", "--authority"]).out, authority);
+    }
+}
+
+#[test]
+fn tls_closes_the_plain_port_unless_the_topology_names_it() {
+    for (more, address) in [("", "127.0.0.1"), (r#"admit "10.0.0.9" to="x/amqp""#, "10.0.0.2")] {
+        let brokers = BROKERS.replace("CHOICE {", "{ tls;");
+        let conf = Site::of(&format!("{HOSTS}{more}\n{brokers}\n")).build().remove("a/x1/rabbitmq.conf").unwrap().text;
+        let plain = conf.lines().rfind(|line| line.starts_with("listeners.tcp")).unwrap();
+        assert!(plain.ends_with(&format!(" {address}:5672")) && conf.contains("10.0.0.2:5671"), "{conf}");
+    }
+}
+
+#[test]
+fn two_servers_and_a_witness_have_to_choose() {
+    for piece in ["patroni", "galera", "redis", "mongodb"] {
+        let text = format!("{HOSTS}use \"{piece}\" name=\"x\" network=\"lan\" witness=\"c\" {{ on \"a\" \"b\"; }}\n");
+        Site::of(&text).refuses("error[choice-needed]");
+    }
+}

@@ -1,0 +1,90 @@
+//! `hacc apply` loads the rules of each host. `tests/lab/rented` does that with nftables and systemd.
+
+use super::hosts::Hosts;
+
+/// The members get a port between each other.
+fn with_port(hosts: &Hosts, firewall: &str) {
+    hosts.0.edit("secret \"token\"", "network \"lan\" subnet=\"192.0.2.0/24\"\nsecret \"token\"");
+    hosts.0.edit("    volume", "    attach \"lan\"\n    port \"peer\" 7000 peers=#true\n    volume");
+    hosts.0.write("topo.kdl", &hosts.0.read("topo.kdl").replace(" ssh=", &format!("{firewall} ssh=")));
+}
+
+const EXTERNAL: &str = " firewall=\"external\"";
+
+fn started(firewall: &str) -> Hosts {
+    let hosts = Hosts::new();
+    with_port(&hosts, firewall);
+    hosts.run("apply --yes", 0);
+    hosts
+}
+
+#[test]
+fn the_rules_come_before_the_members_and_go_with_them() {
+    let hosts = started("");
+    assert_eq!(hosts.0.read("loads"), "a: 0 \nb: 0 \nc: 0 \n", "once each, before any container");
+    hosts.shell("for h in a b c; do cmp $h/rules out/$h/firewall.nft; test -e $h/enabled; test ! -e $h/timer; done");
+    hosts.says("apply", 0, "nothing to do");
+    hosts.run("destroy --yes", 0);
+    assert_eq!(hosts.shell("cat ?/rules; find . -name enabled -o -path '*system-*' -type f"), "");
+}
+
+#[test]
+fn status_reports_changed_rules_and_apply_restores_them() {
+    let hosts = started("");
+    for harm in [": >b/rules", "echo accept >>b/rules", "rm b/enabled"] {
+        hosts.shell(harm);
+        let report = hosts.command("status").output().unwrap();
+        assert!(String::from_utf8_lossy(&report.stdout).contains("the rules of the firewall were changed"), "{harm}");
+        hosts.run("apply --yes", 0);
+        hosts.shell("cmp b/rules out/b/firewall.nft; test -e b/enabled");
+    }
+}
+
+#[test]
+fn a_host_that_cannot_load_them_is_refused_before_any_change() {
+    let hosts = Hosts::new();
+    with_port(&hosts, "");
+    hosts.0.write("b/no-systemd", "");
+    hosts.says("apply --yes", 2, "hacc cannot load the rules of the firewall on b");
+    assert_eq!(hosts.shell("find . -name rules -o -name containers"), "");
+    hosts.0.edit(" ssh=\"b\"", &format!("{EXTERNAL} ssh=\"b\""));
+    hosts.run("apply --yes", 0);
+    assert_eq!(hosts.shell("ls ?/rules"), "a/rules\nc/rules\n");
+}
+
+#[test]
+fn running_members_get_them_only_with_consent_after_a_list_of_their_clients() {
+    let hosts = started(EXTERNAL);
+    hosts.0.write("topo.kdl", &hosts.0.read("topo.kdl").replace(EXTERNAL, ""));
+    hosts.0.write("a/connections", "0 0 192.0.2.1:7000 192.0.2.2:40000\n0 0 192.0.2.1:7000 198.51.100.7:40000\n");
+    let refused = hosts.run("apply --yes", 1);
+    assert!(refused.contains("a: 1 from 198.51.100.7 to db/peer, port 7000"), "{refused}");
+    assert!(refused.contains("--close-ports") && !refused.contains("from 192.0.2.2"), "{refused}");
+    assert!(!hosts.0.path("loads").exists());
+    hosts.calls();
+    hosts.run("apply --yes --close-ports", 0);
+    hosts.shell("cmp a/rules out/a/firewall.nft");
+    assert_eq!(hosts.calls(), "", "no member restarts");
+}
+
+#[test]
+fn a_timer_undoes_rules_that_lock_hacc_out_and_no_other_host_gets_them() {
+    let hosts = Hosts::new();
+    with_port(&hosts, "");
+    hosts.0.write("a/locks-out", "");
+    hosts.says("apply --yes", 1, "a has its earlier rules");
+    assert_eq!(hosts.shell("ls ?/rules; find . -name enabled"), "a/rules\n");
+    assert_eq!(hosts.shell("rm a/locks-out; sh a/timer; cat a/rules"), "");
+    hosts.run("apply --yes", 0);
+}
+
+#[test]
+fn a_member_that_moves_is_admitted_until_the_last_step() {
+    let hosts = started("");
+    hosts.shell("mkdir d; rm loads");
+    hosts.0.edit("network", "host \"d\" address=\"192.0.2.4\" ssh=\"d\"\nnetwork");
+    hosts.0.edit("node \"db3\" on=\"c\"", "node \"db3\" on=\"d\"");
+    hosts.run("apply --yes", 0);
+    assert_eq!(hosts.shell("grep ^a: loads | cut -c 1-4"), "a: 2\na: 0\n");
+    assert_eq!(hosts.shell("cmp a/rules out/a/firewall.nft; cmp d/rules out/d/firewall.nft; cat c/rules"), "");
+}
