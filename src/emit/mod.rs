@@ -26,6 +26,7 @@ mod native;
 mod nginx;
 mod own;
 mod packages;
+mod protections;
 mod rabbitmq;
 mod render;
 mod sockets;
@@ -152,6 +153,7 @@ fn render_all(tables: &Tables<'_>, templates: &Templates, files: &UserFiles) -> 
     merger.check_metrics_templates(templates);
     merger.check_acl_templates(templates);
     merger.check_tls_templates(templates);
+    merger.check_protection_templates(templates);
     let mut origins = merger.merge_natives(&mut output.artifacts);
     output.artifacts.extend(vip::move_scripts(system));
     let done = output.artifacts.len();

@@ -95,3 +95,11 @@ fn two_servers_and_a_witness_have_to_choose() {
         Site::of(&text).refuses("error[choice-needed]");
     }
 }
+
+#[test]
+fn a_template_that_would_drop_tls_is_refused() {
+    let site = Site::of(&format!("{HOSTS}templates \"mine\"\n{}\n", BROKERS.replace("CHOICE", "")));
+    std::fs::create_dir_all(site.path("mine/rabbitmq")).unwrap();
+    site.write("mine/rabbitmq/inter-node.config.j2", "[].\n");
+    site.refuses("`rabbitmq/inter-node.config` has no place");
+}

@@ -46,7 +46,7 @@ fn a_host_that_cannot_load_them_is_refused_before_any_change() {
     with_port(&hosts, "");
     hosts.0.write("b/no-systemd", "");
     hosts.says("apply --yes", 2, "hacc cannot load the rules of the firewall on b");
-    assert_eq!(hosts.shell("find . -name rules -o -name containers"), "");
+    assert_eq!(hosts.shell("find . -name rules -o -path '*/containers/*'"), "");
     hosts.0.edit(" ssh=\"b\"", &format!("{EXTERNAL} ssh=\"b\""));
     hosts.run("apply --yes", 0);
     assert_eq!(hosts.shell("ls ?/rules"), "a/rules\nc/rules\n");

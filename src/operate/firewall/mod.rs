@@ -147,6 +147,8 @@ impl Cluster<'_> {
         let (is_running, table) = (self.journal.installed().is_some(), nft_table(self.name()));
         let members = was.members().chain(is.members()).collect::<Vec<IpNet>>();
         let members: BTreeSet<IpNet> = IpNet::aggregate(&members).into_iter().collect();
+        let with_ports = old.system.hosts.iter().filter(|(id, _)| was.closes(*id));
+        let with_ports: BTreeSet<&str> = with_ports.map(|(_, host)| host.name.value.as_str()).collect();
         let (mut plan, mut errors) = (FirewallPlan::default(), Vec::new());
         for (host, observed) in self.observe_rules(|host| had.contains_key(host) || wanted.contains_key(host)) {
             let is_hacc = wanted.get(host).is_some_and(|(_, owner)| *owner == FirewallOwner::Hacc);
@@ -160,7 +162,7 @@ impl Cluster<'_> {
             };
             let id = wanted.get(host).map(|(id, _)| *id).filter(|_| is_hacc || observed.rules.is_some());
             let rules = id.and_then(|_| self.rules(&self.target, host));
-            let has_members = is_running && had.contains_key(host) && !situation.wiped.contains(host);
+            let has_members = is_running && with_ports.contains(host) && !situation.wiped.contains(host);
             // A new host has to admit the members that leave, too.
             let earlier = self.rules(self.base(), host).filter(|_| has_members).unwrap_or_default();
             let earlier = (is_running && has_steps).then_some(earlier);
