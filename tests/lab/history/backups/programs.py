@@ -25,6 +25,7 @@ class Program(System):
     deletes = True
     # Whether it is refused while a member is down.
     needs_all = False
+    has_reader = True  # whether `furnish` creates that undeclared user
     status_codes: tuple[int, ...] = (0,)
 
     @abstractmethod
@@ -138,6 +139,7 @@ class Patroni(patroni.Patroni, Database):
 
 
 class Redis(sentinel.Redis, Database):
+    has_reader = False
     component, waits = "cache", "last stored data at"
 
     def database(self, number: int) -> Any:
@@ -233,6 +235,7 @@ class RabbitMQ(rabbitmq.Khepri, Program):
 
 
 class Consul(consul.Consul, Program):
+    has_reader = False
     component = "kv"
 
     def furnish(self) -> None:

@@ -11,7 +11,7 @@ from pathlib import Path
 from ..history import History
 from ..process import Failure, require, run, wait_for
 from ..writer import Writer
-from .programs import Database, Patroni, Program
+from .programs import READER, Database, Patroni, Program
 from .runbook import Runbook
 
 # KiB by which the peak memory of hacc may differ between little data and much.
@@ -92,7 +92,10 @@ class Trial:
         cluster.apply()
 
     def restore(self) -> None:
-        self.hacc("restore", "first", "--yes")
+        said = self.hacc("restore", "first", "--yes")
+        if self.program.has_reader:
+            require("--old-logins" in said and not self.program.accepts(self.program.leader(), READER), f"an undeclared user has returned: {said}")
+            self.hacc("restore", "first", "--yes", "--old-logins", "--no-trial", "--no-copy", "--overwrite", self.program.component)
         self.check()
 
     def check(self) -> None:
@@ -166,7 +169,7 @@ class Trial:
         ports = "".join(f" {name}={port + 100}" for name, port in self.program.port_parameters.items())
         cluster.edit(r'^(use \S+.*) name="\w+"(.*\{\n(?:.*\n)*?}|.*)\n', rf'\g<0>\1 name="copy"{ports}\2\n')
         cluster.apply()
-        self.hacc("restore", "first", "--yes", "--into", "copy")
+        self.hacc("restore", "first", "--yes", "--old-logins", "--into", "copy")
         self.hacc("backup", "copied", "--only", "copy")
         self.hacc("restore", "copied", "--yes", "--into", component, "--overwrite", component)
         (cluster.folder / "topo.kdl").write_text(original)

@@ -60,7 +60,7 @@ class Server(ABC):
         return self.call(*words, stdin=stdin.encode()).decode(errors="backslashreplace")
 
     def restore(self, backup: bytes, functions: str = "", fails: bool = False) -> str:
-        return self.call("restore", hashlib.sha256(backup).hexdigest(), "true", stdin=backup, functions=functions, fails=fails).decode()
+        return self.call("restore", hashlib.sha256(backup).hexdigest(), "true", "old-logins", stdin=backup, functions=functions, fails=fails).decode()
 
     def trial(self, backup: bytes, fails: bool = False) -> str:
         return self.call("trial", hashlib.sha256(backup).hexdigest(), self.text("settings").strip(), stdin=backup, fails=fails).decode()
