@@ -95,7 +95,7 @@ impl BuildInputs {
             new_secrets: options.new_secrets,
         };
         let mut files = UserFiles::read(&checked.system, base, options.need != Need::All, world)?;
-        files.classify(path, world);
+        files.classify(&checked.system, path, world);
         let exposed = if options.need == Need::All { files.exposed(&checked.system) } else { Vec::new() };
         if !exposed.is_empty() {
             return Err(exposed);

@@ -350,7 +350,7 @@ fn what_tls_demands_of_clients_holds_and_the_rest_is_said() {
     }
     assert!(!conf.contains("/etc/hacc") && !conf.contains("tlsv1.2"), "{conf}");
     let readme = fs::read_to_string(folder.path().join("kubernetes/README.txt")).unwrap();
-    for part in ["or 5671 with TLS", "these have no effect: env"] {
+    for part in ["port 5671 with TLS", "these have no effect: env"] {
         assert!(readme.contains(part), "{part}: {readme}");
     }
     let between = tls.replace("minimum=", "inter-node=#true minimum=");

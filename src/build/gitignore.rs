@@ -5,11 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::check::Checked;
-use crate::emit::{Tree, private_files, top};
+use crate::emit::{Tree, secret_files, top};
 use crate::redact::{check_requests, metrics_requests};
 use crate::store;
 use crate::system::System;
-use crate::values::{Part, SecretSource};
 use crate::world::{World, git_files, why};
 
 /// The files of a build that hold a secret, or may hold a password that is written in the topology.
@@ -54,14 +53,8 @@ pub(crate) fn store(kept: &store::SecretsFile, world: &dyn World, warnings: &mut
 ///
 /// A file that git tracks stays: a filter such as git-crypt may encrypt it.
 pub(crate) fn own_files(system: &System, topology: &Utf8Path, world: &dyn World, warnings: &mut Vec<String>) {
-    let tls = system.tls_files();
-    let secrets = system.secrets.values().filter_map(|secret| match &secret.source {
-        SecretSource::File(file) => Some(file),
-        _ => None,
-    });
-    let named = tls.iter().filter_map(|files| files.file(Part::Key)).chain(secrets).chain(private_files(system));
-    let paths: BTreeSet<_> =
-        named.filter_map(|of| topology.with_file_name(&of.value).canonicalize_utf8().ok()).collect();
+    let real = |path: &String| topology.with_file_name(path).canonicalize_utf8().ok();
+    let paths: BTreeSet<_> = secret_files(system).iter().filter_map(real).collect();
     let folders: BTreeSet<_> = paths.iter().filter_map(|path| path.parent()).collect();
     let own = repository(topology);
     for folder in folders.into_iter().filter(|folder| repository(folder).is_some()) {

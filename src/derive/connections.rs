@@ -73,8 +73,13 @@ impl<'a> Connections<'a> {
 
     /// The connection to an entry. `user` selects the login; by default, the first that is no administrator.
     pub fn to(&self, entry: &ClientEntry, user: Option<&str>) -> Connection<'a> {
+        self.at(entry.listen, user)
+    }
+
+    /// The same for any port.
+    pub fn at(&self, listen: Id<ListenClaim>, user: Option<&str>) -> Connection<'a> {
         let system = self.system;
-        let (mut hops, mut at): (Vec<&ProxyClaim>, _) = (Vec::new(), Some(entry.listen));
+        let (mut hops, mut at): (Vec<&ProxyClaim>, _) = (Vec::new(), Some(listen));
         while let Some(proxy) = at.and_then(|id| self.proxies.get(&id).copied()).filter(|_| hops.len() < MOST_HOPS) {
             hops.push(proxy);
             at = system.forwards[proxy.forward].targets.first().map(|target| target.listen);

@@ -51,7 +51,7 @@ pub use images::{Image, ImageKind, images};
 pub use kubernetes::kubernetes;
 pub(crate) use kubernetes::{Object, manifests};
 pub(crate) use own::{SCRIPT, private_values, read_operations, restore_operations};
-pub use own::{UserFiles, private_files, private_name};
+pub use own::{UserFiles, private_files, private_name, secret_files};
 pub use rabbitmq::salts;
 pub(crate) use rabbitmq::{OwnFile, hashes, limits};
 pub use sockets::{narrowed_ports, widen_as_released};

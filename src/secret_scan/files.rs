@@ -16,22 +16,27 @@ pub enum Privacy {
 
 /// How a file is kept, beside its topology.
 #[derive(Clone, Copy, Debug, Default)]
+#[allow(clippy::struct_excessive_bools)] // independent observations
 pub struct Protection {
-    /// Other users cannot read it.
+    /// Other users cannot read it, or a folder around it.
     pub is_closed: bool,
-    /// They cannot read the topology either, so the cause may be a umask.
+    /// The topology has no further readers, so the cause may be a umask.
     pub is_topology_closed: bool,
     /// Git ignores it, but not the topology.
     pub is_ignored: bool,
+    /// It is in a repository, and git does not track it.
+    pub is_untracked: bool,
 }
 
 /// The privacy of a file with this path and content.
 #[must_use]
 pub fn privacy(path: &str, content: &[u8], kept: Protection) -> Privacy {
     let looks_secret = is_named_like_secret(path) || memmem::find(content, b"PRIVATE KEY-----").is_some();
-    if kept.is_closed && !kept.is_topology_closed || looks_secret && (kept.is_closed || kept.is_ignored) {
+    if kept.is_closed && !kept.is_topology_closed
+        || looks_secret && (kept.is_closed || kept.is_ignored || kept.is_untracked)
+    {
         Privacy::Private
-    } else if looks_secret || kept.is_ignored {
+    } else if looks_secret || kept.is_ignored || kept.is_closed {
         Privacy::Withheld
     } else {
         Privacy::Open
@@ -61,9 +66,9 @@ mod tests {
         let umask = Protection { is_topology_closed: true, ..closed };
         let key = concat!("-----BEGIN EC PRIVATE", " KEY-----");
         for (path, content, expected) in [
-            ("conf/web.conf", "", [Open, Private, Withheld, Open]),
-            ("app/token.py", "", [Open, Private, Withheld, Open]),
-            ("app/.env.example", "", [Open, Private, Withheld, Open]),
+            ("conf/web.conf", "", [Open, Private, Withheld, Withheld]),
+            ("app/token.py", "", [Open, Private, Withheld, Withheld]),
+            ("app/.env.example", "", [Open, Private, Withheld, Withheld]),
             ("app/.env", "", [Withheld, Private, Private, Private]),
             ("app/.env.production", "", [Withheld, Private, Private, Private]),
             ("conf/Secrets.yml", "", [Withheld, Private, Private, Private]),

@@ -60,3 +60,28 @@ fn the_passwords_of_a_piece_are_not_in_the_configuration_of_its_containers() {
         assert!(!tree["vm/docker-compose.yml"].text.contains("env_file"), "{piece}");
     }
 }
+
+#[test]
+fn a_closed_folder_a_secret_of_the_topology_and_a_stricter_mode_make_a_file_private() {
+    let plain = || {
+        let site = site(IMAGE, r#"files "app";"#);
+        fs::remove_file(site.path("app/.env")).unwrap();
+        fs::create_dir(site.path("app/inner")).unwrap();
+        site.write("app/inner/db.conf", "MadeUp1xK9MadeUp1xK9\n");
+        site.chmod("app/inner/db.conf", 0o644);
+        site
+    };
+    plain().build();
+    let changes: [fn(&Site); 3] = [
+        |site| site.chmod("app/inner", 0o700),
+        |site| site.edit("service", "secret \"db\" file=\"app/inner/db.conf\"\nservice"),
+        |site| {
+            [("topo.kdl", 0o640), ("app/inner/db.conf", 0o600)].into_iter().for_each(|(of, mode)| site.chmod(of, mode))
+        },
+    ];
+    for change in changes {
+        let site = plain();
+        change(&site);
+        site.refuses("`app/inner/db.conf` is private");
+    }
+}

@@ -137,6 +137,7 @@ haproxy "lb" version="3.2.26" {
     attach "lan"
     node "lb1" on="a"
     node "lb2" on="b"
+    allow "password-in-public" reason="a test"
     listen "amqp" port=5600 to="mq/amqp" side="public"
     listen "sql" port=15432 to="pg/sql"
     // more

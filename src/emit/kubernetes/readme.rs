@@ -33,8 +33,8 @@ pub(super) fn text(tables: &Tables<'_>, secrets: &[String]) -> String {
     for (id, component) in system.components.iter().filter(|(_, component)| component.program == Program::Rabbitmq) {
         let name = &component.name.value;
         let claim = component.units.iter().find_map(|unit| tables.broker_of.get(unit)?.tls.as_deref());
-        let tls = if claim.is_some() { ", or 5671 with TLS" } else { "" };
-        let _ = writeln!(out, "  Connect to {name}.{namespace}.svc, port 5672{tls}.");
+        let port = if claim.is_some() { "5671 with TLS" } else { "5672" };
+        let _ = writeln!(out, "  Connect to {name}.{namespace}.svc, port {port}.");
         if let Some(claim) = claim {
             out.push_str(if claim.operator.known() == Some(&true) {
                 "  The topology operator creates no user or queue unless it trusts the authority, and the certificate has this name.\n"

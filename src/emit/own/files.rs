@@ -60,6 +60,9 @@ impl UserFiles {
         let mut left = LARGEST;
         found.left_out = super::operations::paths(system);
         let declared: BTreeSet<_> = super::private_files(system).map(|path| plain(path.value.as_ref())).collect();
+        // A build can write a .gitignore beside each.
+        let lists: Vec<_> = declared.iter().map(|path| path.with_file_name(".gitignore")).collect();
+        let declared: BTreeSet<_> = declared.into_iter().chain(lists).collect();
         for path in named(system) {
             if found.by_path.contains_key(&path.value) {
                 continue;

@@ -21,7 +21,7 @@ pub(super) use files::artifacts;
 pub(crate) use operations::{SCRIPT, read_operations, restore_operations};
 pub(super) use operations::{scripts, unreadable_scripts};
 pub(crate) use private::private_values;
-pub use private::{private_files, private_name};
+pub use private::{private_files, private_name, secret_files};
 
 use super::Emitter;
 use super::compose::{Dependency, Service, Variable, mount};

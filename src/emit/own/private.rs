@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
-use camino::{Utf8Path, Utf8PathBuf};
+use camino::Utf8Path;
 
 use crate::diagnostic::Diagnostic;
 use crate::secret_scan::files::{Privacy, Protection, privacy};
 use crate::secrets::SecretValue;
 use crate::source::Spanned;
 use crate::system::System;
-use crate::values::Recipe;
+use crate::values::{Part, Recipe, SecretSource};
 use crate::world::{World, git_files, plain};
 
 use super::UserFiles;
@@ -18,26 +18,44 @@ use super::files::{source, unreadable};
 
 impl UserFiles {
     /// Finds the privacy of each file, by how it is kept beside `topology`.
-    pub(crate) fn classify(&mut self, topology: &Utf8Path, world: &dyn World) {
-        let base = topology.parent().unwrap_or(Utf8Path::new(""));
-        let is_closed = |path: &Utf8Path| world.mode(path).is_ok_and(|mode| mode & 0o004 == 0);
-        let ignored = |path: &Utf8Path| -> BTreeSet<Utf8PathBuf> {
-            let (Some(folder), Some(name)) = (path.parent(), path.file_name()) else { return BTreeSet::new() };
-            let options = ["--others", "--ignored", "--exclude-standard", "--", &format!(":(literal){name}")];
-            git_files(world, folder, &options).iter().map(|found| plain(&folder.join(found))).collect()
+    pub(crate) fn classify(&mut self, system: &System, topology: &Utf8Path, world: &dyn World) {
+        let base = topology.parent().filter(|base| !base.as_str().is_empty()).unwrap_or(Utf8Path::new("."));
+        let real = |path: &Utf8Path| world.real(path).unwrap_or_else(|_| plain(path));
+        // A world without modes gives its folders that of a file.
+        let has_modes = world.mode(base).is_ok_and(|mode| mode & 0o100 != 0);
+        let readers = |path: &Utf8Path| world.mode(path).ok().filter(|_| has_modes).map_or(0o044, |mode| mode & 0o044);
+        let (root, of_topology) = (real(base), readers(topology));
+        let declared: BTreeSet<_> = secret_files(system).iter().map(|path| real(&base.join(path))).collect();
+        // The files at or below a real path that git ignores, and those that it does not track.
+        let listed = |path: &Utf8Path| {
+            [&["--others", "--ignored", "--exclude-standard"][..], &["--others"]].map(|options| {
+                let (Some(folder), Some(name)) = (path.parent(), path.file_name()) else { return BTreeSet::new() };
+                let found = git_files(world, folder, &[options, &["--", &format!(":(literal){name}")]].concat());
+                found.iter().map(|found| folder.join(found)).collect()
+            })
         };
-        let is_topology_ignored = std::cell::LazyCell::new(|| !ignored(topology).is_empty());
+        let is_topology_ignored = std::cell::LazyCell::new(|| !listed(&real(topology))[0].is_empty());
         let copies = self.by_path.iter().filter(|(path, _)| crate::pieces::files(path).is_none());
-        // An import has not written its topology yet. A native mount keeps the mode of its source, also that of a umask.
-        let is_topology_closed = is_closed(topology) || world.mode(topology).is_err();
-        let copies = copies.map(|(path, files)| (path, files, is_topology_closed));
-        for (path, files, is_topology_closed) in copies.chain(self.native.iter().map(|(path, of)| (path, of, false))) {
-            let ignored = ignored(&plain(&base.join(path)));
+        // A native mount keeps the mode of its source, also that of a umask.
+        let all = copies.map(|of| (of, of_topology)).chain(self.native.iter().map(|of| (of, 0o044)));
+        for ((path, files), usual) in all {
+            let top = real(&base.join(path));
+            let in_git = listed(&top);
             for (name, body) in files {
-                let place = plain(&base.join(source(path, name, files)));
-                let is_ignored = ignored.contains(&place) && !*is_topology_ignored;
-                let kept = Protection { is_closed: is_closed(&place), is_topology_closed, is_ignored };
-                let found = privacy(place.as_str(), body, kept);
+                let written = source(path, name, files);
+                let place = real(&base.join(&written));
+                let linked = (!place.starts_with(&top)).then(|| listed(&place));
+                let [ignored, untracked] = linked.as_ref().unwrap_or(&in_git);
+                let ways = place.ancestors().take_while(|way| !root.starts_with(way) && !way.as_str().is_empty());
+                let can_read = ways.map(readers).fold(0o044, |all, one| all & one);
+                let kept = Protection {
+                    is_closed: can_read & 0o004 == 0,
+                    is_topology_closed: usual & !can_read == 0,
+                    is_ignored: ignored.contains(&place) && !*is_topology_ignored,
+                    is_untracked: untracked.contains(&place) && !*is_topology_ignored,
+                };
+                let found = privacy(written.as_str(), body, kept);
+                let found = if declared.contains(&place) { Privacy::Private } else { found };
                 if found != Privacy::Open {
                     self.privacy.insert([path.clone(), name.clone()], found);
                 }
@@ -83,7 +101,7 @@ impl UserFiles {
                     Diagnostic::new("private-file", format!("`{file}` is private, and would be copied"))
                         .label(span, "has this file")
                         .note(format!(
-                            "{note}. Other users cannot read the original, or git ignores it and it looks like a secret"
+                            "{note}. It holds a secret of the topology, other users cannot read it, or it looks like a secret and git does not track it"
                         ))
                         .help(format!("{help}. If it holds no secret, let all users read it, and add it to git"))
                 }));
@@ -101,6 +119,18 @@ const MOST_REPORTED: usize = 10;
 pub fn private_files(system: &System) -> impl Iterator<Item = &Spanned<String>> {
     let files = system.applications.values().flat_map(|claim| &claim.own.files);
     files.filter(|files| files.private).map(|files| &files.path)
+}
+
+/// The paths of all files that the topology declares as secret: also keys, and the files of secrets.
+#[must_use]
+pub fn secret_files(system: &System) -> BTreeSet<String> {
+    let tls = system.tls_files();
+    let secrets = system.secrets.values().filter_map(|secret| match &secret.source {
+        SecretSource::File(file) => Some(file),
+        _ => None,
+    });
+    let named = tls.iter().filter_map(|files| files.file(Part::Key)).chain(secrets).chain(private_files(system));
+    named.map(|file| file.value.clone()).collect()
 }
 
 /// The name of a private file among the values of secrets.

@@ -23,12 +23,12 @@ impl Builder<'_> {
         let of_quorum = |claim: &&PolicyClaim| claim.applies(Kinds::QUORUM);
         let mut written: Vec<&PolicyClaim> = self.system.policies.values().skip(policies).filter(of_quorum).collect();
         written.sort_by_key(|claim| claim.vhost);
-        let mut added = Vec::new();
+        let (mut added, mut is_everywhere) = (Vec::new(), true);
         for (vhost, claim) in self.system.vhosts.iter().skip(vhosts) {
             let (at, first) = (claim.name.span, written.partition_point(|of| of.vhost < vhost));
             let own = &written[first..written.partition_point(|of| of.vhost <= vhost)];
             let priority = |claim: &PolicyClaim| claim.priority.known().copied().unwrap_or_default();
-            let [least, most] = [i64::min, i64::max].map(|pick| own.iter().map(|of| priority(of)).fold(0, pick));
+            let least = own.iter().map(|of| priority(of)).fold(0, i64::min);
             let has_choice = |claim: &PolicyClaim| claim.get(LIMIT).or(claim.get("dead-letter-exchange")).is_some();
             let limit = (Spanned::new(LIMIT.to_owned(), at), Spanned::new(PolicyValue::Integer(none), at));
             let for_all = PolicyClaim {
@@ -42,17 +42,15 @@ impl Builder<'_> {
                 span: at,
             };
             // Only one policy applies to a queue, and a classic queue skips one with this key. So each gets a copy for quorum
-            // queues, above all of them and in the same order.
+            // queues, one step above it.
             if own.iter().any(|claim| claim.policy.value == NAME) {
+                is_everywhere = false;
                 continue;
             } else if !own.iter().all(|claim| has_choice(claim)) {
                 added.extend(own.iter().map(|claim| PolicyClaim {
                     policy: claim.policy.clone().map(|name| format!("{NAME}-{name}")),
                     apply_to: for_all.apply_to.clone(),
-                    priority: Fact::chosen(
-                        priority(claim).saturating_sub(least).saturating_add(most).saturating_add(1),
-                        at,
-                    ),
+                    priority: Fact::chosen(priority(claim).saturating_add(1), at),
                     definition:
                         claim.definition.iter().chain((!has_choice(claim)).then_some(&limit)).cloned().collect(),
                     ..(*claim).clone()
@@ -61,6 +59,6 @@ impl Builder<'_> {
             added.push(for_all);
         }
         self.system.added_policies.extend(added);
-        self.system.components[cluster].defaults.lifts_delivery_limit = true;
+        self.system.components[cluster].defaults.lifts_delivery_limit = is_everywhere;
     }
 }

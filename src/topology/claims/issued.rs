@@ -148,6 +148,9 @@ fn names(
         let addresses = own.chain([&host.address]).filter_map(Fact::known).copied();
         names.extend(addresses.chain(host.public.map(|ip| ip.value)).map(|ip| ip.to_string()));
     }
+    let published = system.publishes.values().filter(|of| reached.contains(&system.units[of.unit].component));
+    let bound = published.filter_map(|of| of.bind.known()).filter(|ip| !ip.is_unspecified());
+    names.extend(bound.map(ToString::to_string));
     let vips = system.vips.values().filter(|vip| reached.contains(&vip.component));
     names.extend(vips.flat_map(|vip| &vip.addresses).map(|ip| ip.value.to_string()));
     let sites = system.proxies.values().filter(|of| reached.contains(&system.units[of.unit].component));

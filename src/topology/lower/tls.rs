@@ -57,6 +57,16 @@ impl Lowering<'_> {
                 );
             }
         }
+        if let Some(verify) = tls.verify.filter(|verify| verify.value == Verify::Required)
+            && tls.files.certificate.is_none()
+            && tls.files.authority.is_none()
+        {
+            self.found.push(
+                Diagnostic::new("tls-file-missing", "no client could connect: hacc issues no certificates for clients")
+                    .label(verify.span, "demands a certificate")
+                    .help("write authority file=\"…\" with the authority of your clients"),
+            );
+        }
         tls
     }
 

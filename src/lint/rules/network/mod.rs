@@ -5,6 +5,7 @@ mod address_outside_subnet;
 mod admin_port_public;
 mod host_address_unusable;
 mod network_on_another_host;
+mod password_in_public;
 mod port_in_ephemeral_range;
 mod port_listened_twice;
 mod port_out_of_range;
@@ -22,6 +23,7 @@ pub(super) const RULES: &[super::Rule] = &[
     admin_port_public::RULE,
     host_address_unusable::RULE,
     network_on_another_host::RULE,
+    password_in_public::RULE,
     port_in_ephemeral_range::RULE,
     port_listened_twice::RULE,
     port_out_of_range::RULE,
