@@ -1,4 +1,4 @@
-//! A template of the user must not drop a protection without a word.
+//! A template of the user must not silently drop a protection.
 
 use crate::system::Program;
 use crate::values::ANY_NAME;

@@ -130,7 +130,10 @@ impl World for Followed {
     }
 
     fn mode(&self, path: &Utf8Path) -> io::Result<u32> {
-        self.follow(path);
+        // A build writes into the topology's folder, of which only the mode is asked.
+        if !path.is_dir() {
+            self.follow(path);
+        }
         Disk.mode(path)
     }
 

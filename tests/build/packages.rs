@@ -282,7 +282,7 @@ fn brokers_with_an_older_erlang_accept_a_shared_certificate() {
 fn every_machine_gets_new_definitions() {
     let site = site();
     site.build();
-    site.edit("configure=\".*\"", "configure=\"^orders\"");
+    site.edit("configure=\"\"", "configure=\"^orders\"");
     let said = site.run(&["diff", "out", "topo.kdl"]).out;
     assert!((1..=3).all(|n| said.contains(&format!("./install mq{n}"))), "{said}");
 }

@@ -78,6 +78,7 @@ fn the_secret_is_in_one_private_file_of_each_balancer() {
 fn a_new_script_restarts_nothing_and_a_private_port_loses_its_clients_outside() {
     let site = site();
     site.edit("port=15432", r#"port=15432 side="public""#);
+    site.write("topo.kdl", &(site.read("topo.kdl") + "allow \"password-in-public\" reason=\"a test\"\n"));
     site.build();
     site.write("assign-ip", "#!/bin/sh\nexec false\n");
     let said = site.run(&["diff", "out", "topo.kdl"]).out;

@@ -88,3 +88,18 @@ fn a_member_that_moves_is_admitted_until_the_last_step() {
     assert_eq!(hosts.shell("grep ^a: loads | cut -c 1-4"), "a: 2\na: 0\n");
     assert_eq!(hosts.shell("cmp a/rules out/a/firewall.nft; cmp d/rules out/d/firewall.nft; cat c/rules"), "");
 }
+
+#[test]
+fn the_next_run_finishes_one_that_was_killed_at_any_load() {
+    let hosts = started("");
+    let loads = ["a", "b", "c", "a", "b", "c"].into_iter().enumerate();
+    for (number, host) in crate::common::sweep::sample(loads, 3) {
+        hosts.0.edit("    volume", &format!("    port \"more{number}\" 710{number} peers=#true\n    volume"));
+        hosts.configure(&number.to_string());
+        hosts.0.write("loads", "");
+        hosts.before(&format!("nft {host} {number}"), "kill -KILL $HACC_PID");
+        assert_eq!(hosts.command("apply --yes").output().unwrap().status.code(), None, "{number}");
+        hosts.run("apply --yes", 0);
+        hosts.shell("for h in a b c; do cmp $h/rules out/$h/firewall.nft; test ! -e $h/timer; done");
+    }
+}

@@ -28,7 +28,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let connection = connections.at(listen, None);
         !connection.tls && !connection.negotiates_tls && !matches!(connection.protocol, None | Some("http" | "ws"))
     };
-    let is_global = |ip: IpAddr| matches!(ip, IpAddr::V4(ip) if is_public(ip.into()));
+    let is_global = |ip: IpAddr| matches!(ip, IpAddr::V4(ip) if !ip.is_loopback() && is_public(ip.into()));
     let mut found = BTreeMap::new();
     for ClientEntry { listen, addresses, .. } in &context.derived.entries {
         let public = addresses.iter().find(|of| of.side == Side::Public || is_global(of.socket.ip()));
