@@ -26,9 +26,14 @@ class Consul(System):
             f'consul "kv" version="{VERSION}" encrypt="gossip" memory="1GiB" {{ attach "front"; node "kv1"; node "kv2"; node "kv3"; }}\n'
         )
 
+    def token(self) -> dict[str, str]:
+        """On several hosts, Consul has ACLs."""
+        files = [*self.cluster.folder.glob("home/*/hacc/*/*/kv?/acl.json"), *self.cluster.folder.glob("out/*/kv?/acl.json")]
+        return {"X-Consul-Token": json.loads(files[0].read_text())["management"]} if files else {}
+
     def api(self, path: str, body: bytes | None = None, node: str = "kv1") -> Any:
         with closing(http.client.HTTPConnection(self.cluster.addresses[node], 8500, timeout=10)) as server:
-            server.request("GET" if body is None else "PUT", f"/v1/{path}", body)
+            server.request("GET" if body is None else "PUT", f"/v1/{path}", body, self.token())
             answer = server.getresponse()
             require(answer.status == 200, f"{path}: {answer.status}")
             return json.load(answer)

@@ -6,7 +6,7 @@ net=172.30.174 with_docker='m1 m2 m3 m4'
 servers() {
 	local n
 	describe "${@/#/m}" <<-END
-		consul "kv" version="1.8.7" {
+		consul "kv" version="1.8.7" generate-secrets=#false {
 		    attach "lan"
 		    $(for n; do echo "node \"kv$n\" on=\"m$n\""; done)
 		}
