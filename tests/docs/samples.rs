@@ -226,7 +226,7 @@ fn script(fence: &Fence, outputs: &Path) -> String {
                 command.split(" #").flat_map(|of| of.split(" -- ")).next().unwrap()
             )
             .unwrap();
-            script += if command.starts_with("hacc apply") { "hacc build || exit 9\n" } else { "" };
+            script += if command.starts_with("hacc apply") { "hacc build --force || exit 9\n" } else { "" };
             continue;
         }
         if command.contains("--ref") {

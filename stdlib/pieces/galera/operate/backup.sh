@@ -107,6 +107,12 @@ lend_definers() {
 
 list_logins() { sql -e "SELECT CONCAT(QUOTE(user), '@', QUOTE(host)) FROM $accounts AND is_role = 'N'" | sort; }
 
+# An earlier restore may have locked them.
+unlock_saved_logins() {
+    # shellcheck disable=SC2016 # the quotes of SQL
+    sed -nE '/ ACCOUNT LOCK/d; s/^CREATE USER IF NOT EXISTS ((`[^`]*`)+@(`[^`]*`)+).*/ALTER USER \1 ACCOUNT UNLOCK;/p' "$work/accounts" | attempt >/dev/null
+}
+
 # Those that only the backup has.
 lock_new_logins() {
     list_logins | comm -13 "$work/logins" - | while IFS= read -r login; do
@@ -130,7 +136,7 @@ load() {
     # A table can use a sequence of a later database. A view needs its definer, whose grants need the tables and routines.
     list_logins >"$work/logins"
     { cat "$work/accounts" && statements sequences; } | attempt >/dev/null
-    [[ $HACC_OLD_LOGINS ]] || lock_new_logins
+    if [[ $HACC_OLD_LOGINS ]]; then unlock_saved_logins; else lock_new_logins; fi
     statements tables | attempt >"$work/errors"
     sql -e "CREATE DATABASE IF NOT EXISTS \`$DATABASE\`"
     # MariaDB keeps the grants on a dropped table, column or routine, but refuses to give them again.

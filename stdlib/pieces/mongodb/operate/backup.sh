@@ -96,6 +96,11 @@ load() {
             server.getDB(db).runCommand({ updateUser: user, authenticationRestrictions: [{ clientSource: ["0.0.0.0/32"] }] });
             print("note the user " + JSON.stringify(_id) + " " + locked);
         }' >&3
+    [[ -z $HACC_OLD_LOGINS ]] || on_primary '
+        const filter = { "authenticationRestrictions.clientSource": "0.0.0.0/32" };
+        for (const { db, user } of admin.getCollection("system.users").find(filter).toArray()) {
+            server.getDB(db).runCommand({ updateUser: user, authenticationRestrictions: [] });
+        }'
     [[ -z $failure ]] || die "$failure"
     grep -q 'restored successfully' "$work/restored" || die 'mongorestore has ended early'
     inventory >"$work/expected"

@@ -124,7 +124,8 @@ run_dump() {
         kind == "SECTION" { close(psql); has_tables = 0 }
         /^\\restrict / { key = $2 }
         # Existing roles keep their passwords. With an old one, replication would stop, and with it all commits.
-        /^(CREATE|ALTER) ROLE / && ("role " name_after(" ROLE ")) in exists { skips = /^CREATE/; sub(/ PASSWORD \047[^\047]*\047/, "") }
+        /^(CREATE|ALTER) ROLE / && ("role " name_after(" ROLE ")) in exists { skips = /^CREATE/ }
+        /^ALTER ROLE / && ("password " name_after(" ROLE ")) in exists { sub(/ PASSWORD \047[^\047]*\047/, "") }
         /^ALTER ROLE / && ENVIRON["HACC_OLD_LOGINS"] == "" && sub(/ PASSWORD \047[^\047]*\047/, "") { print "note the user " name_after(" ROLE ") " " locked }
         # A replica that lacks the folder of a new tablespace would crash.
         /^(CREATE|ALTER|(COMMENT|GRANT|REVOKE|SECURITY LABEL)[^"]* ON) TABLESPACE / {
@@ -153,7 +154,8 @@ load() {
             refuse "the database $name allows no connections, so hacc cannot save it before it is replaced: allow them, or rename it"
         note "the database $name allows no connections, and stays as it is"
     done <"$work/closed"
-    sql -c "SELECT format('role %I', rolname) FROM pg_roles UNION ALL SELECT format('tablespace %I', spcname) FROM pg_tablespace" >"$work/existing"
+    sql -c "SELECT format('role %I', rolname) FROM pg_roles UNION ALL SELECT format('password %I', rolname) FROM pg_authid WHERE rolpassword IS NOT NULL
+        UNION ALL SELECT format('tablespace %I', spcname) FROM pg_tablespace" >"$work/existing"
     empty >/dev/null
     run_dump >&3 2>"$work/errors" || echo 'ERROR:  the load has ended early' >>"$work/errors"
     sql -v name="$DATABASE" <<'END'
