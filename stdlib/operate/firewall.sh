@@ -9,8 +9,9 @@ unit=hacc-$topology-firewall undo=hacc-$topology-undo
 
 fail() { printf '%s\n' "$1" >&2; exit 1; }
 
-etc=$(systemd-path system-configuration 2>/dev/null) && run=$(systemd-path system-runtime 2>/dev/null) &&
-    systemctl show --property=Version >/dev/null 2>&1 || fail 'it has no running systemd, which loads the rules at each boot'
+if ! { etc=$(systemd-path system-configuration) && run=$(systemd-path system-runtime) && systemctl show --property=Version; } >/dev/null 2>&1; then
+    fail 'it has no running systemd, which loads the rules at each boot'
+fi
 file=$etc/hacc-$topology.nft service=$etc/systemd/system/$unit.service
 
 sum() { sha256sum | cut -d ' ' -f 1; }

@@ -226,7 +226,9 @@ fn script(fence: &Fence, outputs: &Path) -> String {
                 command.split(" #").flat_map(|of| of.split(" -- ")).next().unwrap()
             )
             .unwrap();
-            script += if command.starts_with("hacc apply") { "hacc build --force || exit 9\n" } else { "" };
+            if command.starts_with("hacc apply") {
+                script += "hacc build $(grep -qs ' public=' topo.kdl && echo --force) || exit 9\n";
+            }
             continue;
         }
         if command.contains("--ref") {
