@@ -86,7 +86,7 @@ class Operator:
     def converge(self, *words: str, repetitions: int = 0) -> None:
         """Runs a command until it succeeds. Only a question of hacc, or an earlier disturbance, justifies another run."""
         while error := self.outcome(*self.start(*words)):
-            flags = [flag.replace(" ", "=") for flag in re.findall(r"--irreversible|--revert \d+", error)]
+            flags = [flag.replace(" ", "=") for flag in re.findall(r"--irreversible|--old-logins|--revert \d+", error)]
             if flags and flags[0] not in words:
                 words += (flags[0],)
                 self.consents += 1

@@ -23,10 +23,11 @@ scenario() {
 		jobs+=($!)
 	done
 	for job in "${jobs[@]}"; do wait "$job" || die "the cluster does not start: $(tail "$work/by-hand.log")"; done
+	sed -i 's/^rabbitmq "mq"/& inter-node-tls=#false/' "$topology"
 	verdict 'the cluster serves' amqp --within 300 --message
 	verdict 'status sees its brokers' within 120 reports '[01]' mq{1,2,3}=healthy
 	before=$(started)
-	under_load 5 verdict 'apply takes it over' exits 0 '^(applied|nothing to do)' apply --yes
+	under_load 5 verdict 'apply takes it over' exits 0 '^(applied|nothing to do)' apply --yes --close-ports
 	verdict 'without a restart' restarted "$before" .
 	converged
 }
