@@ -122,13 +122,14 @@ impl Authority {
         // A common name has at most 64 characters.
         let subject = format!("CN={}", &issued.name[..issued.name.floor_char_boundary(64)]).parse()?;
         let mut builder = self.builder(subject, &own, &format!("{file} {until} {:?}", issued.names), time(until)?)?;
-        let name = |text: &String| -> Outcome<GeneralName> {
-            Ok(match text.parse::<IpAddr>() {
-                Ok(ip) => ip.into(),
-                Err(_) => GeneralName::DnsName(Ia5String::new(text)?),
-            })
-        };
-        let names = std::iter::once(&issued.name).chain(&issued.names).map(name).collect::<Outcome<_>>()?;
+        let mut names = Vec::new();
+        for text in std::iter::once(&issued.name).chain(&issued.names) {
+            let address = text.parse::<IpAddr>().ok();
+            names.extend(address.map(GeneralName::from));
+            if address.is_none_or(|ip| ip.is_ipv4() && issued.addresses_as_names) {
+                names.push(GeneralName::DnsName(Ia5String::new(text)?));
+            }
+        }
         let purposes = [ID_KP_SERVER_AUTH].into_iter().chain(issued.is_member.then_some(ID_KP_CLIENT_AUTH));
         builder.add_extension((true, &BasicConstraints { ca: false, path_len_constraint: None }))?;
         builder.add_extension((true, &KeyUsage(KeyUsages::DigitalSignature.into())))?;

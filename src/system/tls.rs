@@ -46,12 +46,17 @@ pub struct Issued {
     pub names: BTreeSet<String>,
     /// Whether its holders also connect with it. That of a proxy's port admits to no cluster.
     pub is_member: bool,
+    /// Whether its addresses are DNS names too: rabbitmq-c, and so PHP's extension, compares only those.
+    pub addresses_as_names: bool,
 }
 
 impl Issued {
     /// An entry of [`System::issued`]; `None`: these are files.
     pub(crate) fn of(files: &TlsFiles, names: BTreeSet<String>, is_member: bool) -> Option<(String, Self)> {
-        Some((files.certificate.clone()?.value, Self { name: files.issued_name()?, names, is_member }))
+        Some((
+            files.certificate.clone()?.value,
+            Self { name: files.issued_name()?, names, is_member, addresses_as_names: false },
+        ))
     }
 }
 

@@ -46,7 +46,9 @@ impl Builder<'_> {
             if tls.files.issued_name().is_some_and(|name| seen.insert(name)) {
                 let mut names = names(system, id, &fronts);
                 names.extend(tls.names.iter().cloned());
-                all.extend(Issued::of(&tls.files, names, is_member));
+                let addresses_as_names = !system.components[id].program.is_foreign();
+                let issued = Issued::of(&tls.files, names, is_member);
+                all.extend(issued.map(|(file, issued)| (file, Issued { addresses_as_names, ..issued })));
             }
         }
         self.system.issued.extend(all);

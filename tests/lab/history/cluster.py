@@ -124,8 +124,8 @@ class Cluster:
 
     def authority(self) -> Path | None:
         """The certificate of hacc's authority, if the topology has one."""
-        path = self.folder / "authority.pem"
-        if not path.exists() and '"hacc-authority"' in (self.folder / "topo.secrets").read_text():
+        path, store = self.folder / "authority.pem", self.folder / "topo.secrets"
+        if not path.exists() and store.exists() and '"hacc-authority"' in store.read_text():
             path.write_text(run(self.hacc, "url", "--authority", cwd=self.folder))
         return path if path.exists() else None
 
