@@ -30,6 +30,15 @@ const OF_EACH_HOST: [&str; 8] = [
     "nginx.conf",
 ];
 
+/// With known values for the secrets that hacc adds.
+fn consul_one() -> Site {
+    let store = include_str!("../data/build/three-hosts/topo.secrets");
+    let site = Site::of(consul::ONE);
+    site.write("topo.secrets", &store.replace("\"acl\"", "\"kv-acl\"").replace("\"gossip\"", "\"kv-gossip\""));
+    site.chmod("topo.secrets", 0o600);
+    site
+}
+
 fn trees() -> Vec<(&'static str, Tree)> {
     let part = |tree: Tree, wanted: &dyn Fn(&str) -> bool| tree.into_iter().filter(|(path, _)| wanted(path)).collect();
     let starts = |path: &str, starts: &[&str]| starts.iter().any(|start| path.starts_with(start));
@@ -41,7 +50,7 @@ fn trees() -> Vec<(&'static str, Tree)> {
         ("three-hosts", Site::three_hosts().build()),
         ("wide", Site::wide().build()),
         ("consul-three", consul::three().build()),
-        ("consul-one", Site::of(consul::ONE).build()),
+        ("consul-one", consul_one().build()),
         ("registered", part(Site::registered().build(), &|path| starts(path, &["app/swoft", "app/plain"]))),
         ("apart", part(Site::apart().build(), &|path| path.starts_with("app/") && !path.contains("README"))),
         ("follow", part(follow, &|path| starts(path, &["web/web/", "web/named/", "web/web2/"]))),
