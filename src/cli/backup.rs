@@ -18,6 +18,7 @@ pub(super) struct Data {
 }
 
 #[derive(Debug, clap::Args)]
+#[allow(clippy::struct_excessive_bools)] // each is a flag of the command line
 pub(super) struct Restore {
     #[command(flatten)]
     pub(super) data: Data,

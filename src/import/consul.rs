@@ -15,6 +15,12 @@ impl Writer<'_> {
         let key = usual(keys.iter().cloned()).flatten().filter(|_| keys.iter().all(Option::is_some));
         node.maybe("encrypt", key.clone());
         node.maybe("acl", claims.iter().flatten().find_map(|claim| self.secret(&claim.acl, "acl")));
+        let is_spread = units
+            .iter()
+            .any(|id| system.units[*id].on_host_network || system.units[*id].host != system.units[units[0]].host);
+        let is_open =
+            claims.iter().flatten().any(|claim| claim.acl.secret().is_none() || claim.gossip.secret().is_none());
+        node.maybe("generate-secrets", (is_spread && is_open).then_some(false));
         let datacenters: Vec<_> = claims.iter().map(|claim| claim.and_then(|claim| said(&claim.datacenter))).collect();
         let datacenter =
             usual(datacenters.iter().copied()).flatten().filter(|_| datacenters.iter().all(Option::is_some));

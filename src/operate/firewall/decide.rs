@@ -32,7 +32,7 @@ impl Observed {
             match line.split(' ').collect::<Vec<_>>()[..] {
                 ["rules", digest, state] => observed.rules = Some((digest.to_owned(), state == "intact")),
                 ["connection", own, peer] => {
-                    observed.connections.extend(socket(own).zip(socket(peer)).map(<[_; 2]>::from))
+                    observed.connections.extend(socket(own).zip(socket(peer)).map(<[_; 2]>::from));
                 }
                 _ => {}
             }

@@ -161,7 +161,7 @@ impl<'a> Inventory<'a> {
         let copies = self.clusters.get(&cluster)?.0.copies(queue, is_loaded);
         let held = self.held.get_mut(&cluster)?;
         let component = &self.system.components[cluster];
-        let version = Some(&component.release.version).filter(|_| !component.defaults.lifts_delivery_limit);
+        let version = (!component.defaults.lifts_delivery_limit).then_some(&component.release.version);
         let limited = version.filter(|of| of.known().is_some_and(|of| rabbitmq_has("default-delivery-limit", *of)));
         if let Some(at) = queue.drops_redelivered(limited.map(Fact::span)) {
             held.unconfirmed

@@ -124,6 +124,9 @@ impl<'a> Painter<'a, '_> {
             thing.tell("password", secret, link.password.span(), Grade::Written);
         }
         thing.tell("tls", FactValue::Yes(link.tls), parameter.span, Grade::Written);
+        if let Some(name) = link.server_name.as_ref().filter(|_| link.tls) {
+            thing.tell("server-name", FactValue::Text(name), parameter.span, Grade::Written);
+        }
         for (key, said) in &parameter.definition {
             let what = match key.value.as_str() {
                 "src-queue" if link.inward => "other-queue",

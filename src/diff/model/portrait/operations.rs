@@ -41,9 +41,12 @@ impl<'a> Painter<'a, '_> {
                 (format!("checks of HAProxy at port {port}"), checks)
             }
         };
-        for (what, text) in
-            [("metrics", Some(source)), ("metrics of health", healthy), ("metrics of the primary", primary)]
-        {
+        for (what, text) in [
+            ("metrics", Some(source)),
+            ("metrics of health", healthy),
+            ("metrics of the primary", primary),
+            ("metrics of the archive", operations.archive_fails.clone()),
+        ] {
             if let Some(text) = text {
                 tell(what.into(), FactValue::Owned(text), span);
             }

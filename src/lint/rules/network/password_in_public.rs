@@ -2,7 +2,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use crate::derive::{ClientEntry, Connections, Way};
+use crate::derive::{AddressKind, ClientEntry, Connections, Way};
 use crate::lint::members::place;
 use crate::lint::{Category, Check, Context, Level, Proof, Rule, Sink};
 use crate::system::{Id, ListenClaim};
@@ -31,7 +31,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let is_global = |ip: IpAddr| matches!(ip, IpAddr::V4(ip) if !ip.is_loopback() && is_public(ip.into()));
     let mut found = BTreeMap::new();
     for ClientEntry { listen, addresses, .. } in &context.derived.entries {
-        let public = addresses.iter().find(|of| of.side == Side::Public || is_global(of.socket.ip()));
+        let mut outer = addresses.iter().filter(|of| matches!(of.kind, AddressKind::Vip | AddressKind::Host));
+        let public = outer.find(|of| of.side == Side::Public || is_global(of.socket.ip()));
         if let Some(address) = public.filter(|_| is_plain(*listen)) {
             let claim = &system.listens[*listen];
             found.entry(place(&claim.port, system.units[claim.unit].name.span)).or_insert(address.socket.ip());
