@@ -76,7 +76,8 @@ fn a_closed_folder_a_secret_of_the_topology_and_a_stricter_mode_make_a_file_priv
         |site| site.chmod("app/inner", 0o700),
         |site| site.edit("service", "secret \"db\" file=\"app/inner/db.conf\"\nservice"),
         |site| {
-            [("topo.kdl", 0o640), ("app/inner/db.conf", 0o600)].into_iter().for_each(|(of, mode)| site.chmod(of, mode))
+            site.chmod("topo.kdl", 0o640);
+            site.chmod("app/inner/db.conf", 0o600);
         },
     ];
     for change in changes {
