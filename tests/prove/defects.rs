@@ -20,8 +20,14 @@ use super::json_of;
 use crate::common::sweep::sample;
 
 /// Errors that concern neither availability nor data.
-const HARMLESS: [&str; 5] =
-    ["cookie-guessable", "expectation-unmet", "guest-over-network", "password-guessable", "stats-without-login"];
+const HARMLESS: [&str; 6] = [
+    "cookie-guessable",
+    "expectation-unmet",
+    "guest-over-network",
+    "password-guessable",
+    "password-in-public",
+    "stats-without-login",
+];
 
 /// Entries of examples that are behind the proxy with the mistake, and work.
 const UNAFFECTED: [(&str, &str); 2] = [("server-port-closed", "web/80"), ("tls-mismatch", "lb1/pages")];
