@@ -16,7 +16,7 @@ from .galera_declared import Declared
 
 DATA = "/var/lib/mysql"
 # For an unknown user, MariaDB gives the answer of any other account.
-ACCESS_DENIED, NO_PASSWORD = 1045, 1698
+ACCESS_DENIED, NO_PASSWORD, LOCKED = 1045, 1698, 4151
 # The bounds of docs/internals/histories.md and the guide, in seconds: until a server has applied a write, and until HAProxy drops a single server.
 APPLY_LAG, SERVES_ALONE = 2, 10
 UNDECIDED = "cannot tell which server has the newest data"
@@ -72,7 +72,7 @@ class Galera(Declared):
         try:
             self.connect(node, login, select=False).close()
         except pymysql.OperationalError as error:
-            if error.args[0] in (ACCESS_DENIED, NO_PASSWORD):
+            if error.args[0] in (ACCESS_DENIED, NO_PASSWORD, LOCKED):
                 return False
             raise
         return True
