@@ -9,7 +9,7 @@ use super::output::{self, Output};
 use crate::diagnostic::Diagnostic;
 use crate::inputs::SecretOptions;
 use crate::lint::Level;
-use crate::operate::{Cluster, Console as _, Failure, Options, Skip, Takeover};
+use crate::operate::{Cluster, Console as _, Failure, Options, Reached, Skip, Takeover};
 use crate::secrets::Need;
 use crate::world::World;
 
@@ -155,9 +155,21 @@ impl Operation {
     }
 
     pub(super) fn run(&self, world: &dyn World, output: &Output) -> Exit {
+        let mut reached = None;
+        loop {
+            let exit = self.run_once(&mut reached, world, output);
+            if exit != Exit::Fine || reached != Some(Reached::Stage) {
+                return exit;
+            }
+        }
+    }
+
+    /// `reached` tells how far `apply` has come before, and afterwards.
+    fn run_once(&self, reached: &mut Option<Reached>, world: &dyn World, output: &Output) -> Exit {
+        let is_first = reached.is_none();
         let (Common { hosts, terminal }, secrets) = match self {
             Self::Apply { common, new_secrets, .. } => {
-                (common, SecretOptions { need: Need::All, new_secrets: *new_secrets })
+                (common, SecretOptions { need: Need::All, new_secrets: *new_secrets && is_first })
             }
             Self::Rollback { common, .. }
             | Self::Drain { common, .. }
@@ -172,13 +184,20 @@ impl Operation {
         let done = hosts.operate(secrets, world, output, |mut cluster| match self {
             Self::Apply { consent, takeover, force, revert, forget, .. } => {
                 // An output folder has passed its build.
-                if !hosts.topology.file().is_dir() {
+                if is_first && !hosts.topology.file().is_dir() {
                     findings(&cluster, *force, output)?;
                 }
                 let options = Options { revert: revert.clone(), forget: forget.clone(), ..consent.options() };
-                cluster.apply(takeover, &options, terminal)?;
-                for line in hosts.clients(&cluster).iter().filter(|_| !terminal.is_dry_run()) {
-                    terminal.say(line);
+                let now = if is_first {
+                    cluster.apply(takeover, &options, terminal)
+                } else {
+                    // The first stage has used the other options up.
+                    let options = Options { skip: options.skip, revert: options.revert, ..Options::default() };
+                    cluster.apply(&Takeover::default(), &options, terminal)
+                };
+                *reached = Some(now?).filter(|_| !terminal.is_dry_run());
+                if *reached == Some(Reached::Topology) {
+                    hosts.clients(&cluster).iter().for_each(|line| terminal.say(line));
                 }
                 Ok(())
             }

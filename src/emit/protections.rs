@@ -18,7 +18,7 @@ impl Emitter<'_> {
         let named = sent.find(|tls| tls.names.iter().any(|name| name != ANY_NAME)).map(|tls| tls.span);
         for (name, text) in templates.replaced() {
             let (variable, place) = match name {
-                "consul/consul.json" => ("tls.key_file", members(Program::Consul)),
+                "consul/consul.json" => ("tls.verify_incoming", members(Program::Consul)),
                 "consul/start" => ("has_tls", members(Program::Consul)),
                 "rabbitmq/start" => ("inter_node_tls", members(Program::Rabbitmq)),
                 "rabbitmq/inter-node.config" => ("{{ files }}", members(Program::Rabbitmq)),

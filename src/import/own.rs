@@ -77,6 +77,7 @@ impl<'a> Writer<'a> {
         let (own, mut configured) = (&claim.own, Vec::new());
         let mut add = |name: &str, mut child: Node| {
             child.maybe("change", own.changes.get(name).map(|change| change.value.word()));
+            child.maybe("stages", own.stages.get(name).map(|stages| stages.value.as_str()));
             if own.is_configured(name) {
                 configured.push(child);
             } else {

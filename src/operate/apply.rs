@@ -82,12 +82,21 @@ impl Options {
     }
 }
 
+/// How far a run has brought the hosts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reached {
+    /// They run the topology.
+    Topology,
+    /// They run a stage on the way to it. The next run goes on from there.
+    Stage,
+}
+
 impl Cluster<'_> {
-    /// Makes the hosts run the topology.
+    /// Makes the hosts run the topology, or the next stage on the way to it.
     ///
     /// # Errors
     /// If the change is refused or declined, or a step fails.
-    pub fn apply(&mut self, takeover: &Takeover, options: &Options, console: &dyn Console) -> Result<(), Failure> {
+    pub fn apply(&mut self, takeover: &Takeover, options: &Options, console: &dyn Console) -> Result<Reached, Failure> {
         self.read_state()?;
         match self.require_own_cluster() {
             Err(Failure::Refused(errors)) if options.take_over => {
@@ -101,6 +110,10 @@ impl Cluster<'_> {
         self.require_hosts()?;
         self.take_over(takeover)?;
         self.require_same_secrets()?;
+        let is_staged = self.aim_at_next_stage(console);
+        if is_staged {
+            self.read_files(None)?;
+        }
         let lacking = self.lacking(&options.revert);
         if !lacking.is_empty() {
             return Err(lacking.into());
@@ -108,7 +121,8 @@ impl Cluster<'_> {
         if !self.is_target(self.base()) {
             self.journal.rollback_to = None;
         }
-        self.change(options, console)
+        self.change(options, console)?;
+        Ok(if is_staged { Reached::Stage } else { Reached::Topology })
     }
 
     /// Makes the hosts run the target.

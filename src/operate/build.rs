@@ -6,14 +6,14 @@ use std::{fs, io};
 use camino::{Utf8Path, Utf8PathBuf};
 use tempfile::TempDir;
 
-use super::Failure;
 use super::state::{Objects, Snapshot};
+use super::{Failure, Request};
 use crate::check::{Checked, check};
 use crate::derive::BrokerConf;
 use crate::diagnostic::Diagnostic;
 use crate::diff::UnrenderedSide;
 use crate::emit::{Keep, OwnFile, top};
-use crate::inputs::{BuildInputs, SecretOptions, Target};
+use crate::inputs::{BuildInputs, Target};
 use crate::secrets::FingerprintKey;
 use crate::source::SourceMap;
 use crate::store::{LockFile, MANIFEST, OutputDir, manifest_of};
@@ -54,15 +54,19 @@ impl Build {
 
 impl Reader<'_> {
     /// Builds a topology in memory. The user's own files for brokers come from the output folder `out`.
-    pub fn topology(
+    pub fn topology(&mut self, request: Request<'_>, volumes: Option<VolumeNames>) -> Result<Build, Failure> {
+        self.topology_in(self.world, request, volumes)
+    }
+
+    /// The same, with the texts of the topology from another world.
+    pub fn topology_in(
         &mut self,
-        path: &Utf8Path,
-        out: &Utf8Path,
-        secrets: SecretOptions,
+        texts: &dyn World,
+        Request { path, out, secrets, .. }: Request<'_>,
         volumes: Option<VolumeNames>,
     ) -> Result<Build, Failure> {
         let lock = LockFile::read(self.world, self.sources, path)?;
-        let mut checked = check(self.world, path, &lock.lock, self.sources)?;
+        let mut checked = check(texts, path, &lock.lock, self.sources)?;
         if let Some(volumes) = volumes {
             checked.name_volumes(volumes);
         }

@@ -57,8 +57,7 @@ impl<'a> Cluster<'a> {
     /// As for a build.
     pub fn new(request: Request<'a>, world: &'a dyn World, sources: &'a mut SourceMap) -> Result<Self, Failure> {
         let mut reader = Reader { world, sources, objects: Objects::default(), key: None };
-        let Request { path, out, secrets, .. } = request;
-        let target = if path.is_dir() { reader.folder(path) } else { reader.topology(path, out, secrets, None) }?;
+        let target = if request.path.is_dir() { reader.folder(request.path) } else { reader.topology(request, None) }?;
         let (fleet, hosts, silent, journal, builds) = Default::default();
         Ok(Self { request, reader, target, fleet, hosts, silent, journal, builds })
     }
@@ -104,7 +103,7 @@ impl<'a> Cluster<'a> {
         let running = self.journal.in_use().filter_map(|number| self.builds.get(&number)).map(Build::system);
         let volumes = self.target.side.checked.running_volumes(running);
         if volumes.is_some() && self.target.inputs.is_some() {
-            self.target = self.reader.topology(self.request.path, self.request.out, self.request.secrets, volumes)?;
+            self.target = self.reader.topology(self.request, volumes)?;
         }
         self.require_host_names()
     }

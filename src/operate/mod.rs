@@ -33,13 +33,14 @@ mod rollback;
 mod run;
 mod seeded;
 mod situation;
+mod stages;
 mod state;
 pub mod status;
 mod survey;
 mod takeover;
 
 pub use access::Access;
-pub use apply::{Options, Skip};
+pub use apply::{Options, Reached, Skip};
 pub use backup::Overwrite;
 pub use cluster::{Cluster, Request};
 pub use daily::{Attached, EmptyDisk, Invocation, LogRange};

@@ -48,6 +48,8 @@ pub struct OwnClaim {
     pub binds: BTreeMap<String, Spanned<PortBinds>>,
     /// The written `change=` of variables, by their names.
     pub changes: BTreeMap<String, Spanned<VariableChange>>,
+    /// Their `stages=`.
+    pub stages: BTreeMap<String, Spanned<String>>,
     /// The service in whose [`needs`](Self::needs) its nodes count, without having the data.
     pub witness_of: Option<Spanned<Id<Component>>>,
     /// Settings of the program that may change its failover, each with its value.

@@ -1,6 +1,7 @@
 use crate::source::Spanned;
 
 use super::{Component, Ref};
+use crate::system::TlsStage;
 use crate::values::Version;
 
 /// `consul NAME …`: servers of one cluster.
@@ -16,6 +17,8 @@ pub struct Consul {
     pub generate_secrets: Option<Spanned<bool>>,
     /// Whether the servers use TLS between each other.
     pub inter_node_tls: Option<Spanned<bool>>,
+    /// How far they are on the way to that, or back.
+    pub stage: Option<Spanned<TlsStage>>,
     /// The settings of all servers that do not have their own.
     pub settings: ConsulSettings,
 }

@@ -55,6 +55,8 @@ pub struct Variable {
     pub needed: Needed,
     /// Services only: how a new value reaches the nodes.
     pub change: Option<Spanned<VariableChange>>,
+    /// Services only: its values in their order, of which neighbours work together.
+    pub stages: Option<Spanned<String>>,
 }
 
 /// Where the value of a variable comes from.

@@ -37,6 +37,7 @@ mod resize;
 mod rollout;
 mod services;
 mod stack;
+mod stages;
 mod step;
 mod together;
 mod upgrades;
@@ -49,6 +50,7 @@ pub(crate) use data::have_storage;
 pub use firewall::FirewallChange;
 pub(crate) use hosts::startup_seconds;
 pub(crate) use reach::ranks;
+pub(crate) use stages::stages;
 pub use step::{HEALTH_LIMIT_SECONDS, Purpose, Step, Wait};
 pub(super) use upgrades::retyped;
 

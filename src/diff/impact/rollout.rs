@@ -146,6 +146,7 @@ impl<'a, 's> Rollout<'a, 's> {
                 vec![Request::Reload(Proxy::Follower)]
             }
             Some(Program::Nginx) if is_alone => vec![Request::Reload(Proxy::Nginx)],
+            Some(Program::Consul) if service.certificates => vec![Request::CopyCertificates],
             // They have other steps: `grant_tokens`, and those of `configure`.
             Some(Program::Consul | Program::Service) => Vec::new(),
             Some(Program::Rabbitmq) => {

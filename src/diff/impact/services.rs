@@ -109,7 +109,7 @@ pub(super) struct Services<'a> {
 
 const ENV: &str = "compose/env";
 const DEFINITIONS: &str = "rabbitmq/definitions.json";
-const CERTIFICATES: &str = "rabbitmq/tls.pem";
+const CERTIFICATES: [&str; 2] = ["rabbitmq/tls.pem", "consul/tls.pem"];
 const COOKIE: &str = "rabbitmq/.erlang.cookie";
 const INTER_NODE_TLS: &str = "rabbitmq/inter-node.config";
 const CONSUL: &str = "consul/consul.json";
@@ -337,11 +337,16 @@ impl<'a> Services<'a> {
             let shared = if stays { self.shared(folder, before, after) } else { None };
             let service = self.note(host, folder, rule.apply.into(), Cause::of(name, rule));
             service.definitions |= artifact.template == DEFINITIONS;
-            service.certificates |= artifact.template == CERTIFICATES;
+            service.certificates |= CERTIFICATES.contains(&artifact.template);
             service.tokens |= artifact.template == TOKENS && after.is_some();
             service.member_list |= rule == UPDATE;
             service.shared = service.shared.or(shared);
         }
+    }
+
+    fn skipped_stages(&self, member: &str) -> Vec<&'a str> {
+        let [old, new] = self.sides.map(|side| &side.checked.system);
+        self.units[1].get(member).map_or_default(|unit| new.stages_from(old, self.component(*unit)))
     }
 
     /// What a member that stays has to share with the others, and what another file changes.
@@ -349,10 +354,11 @@ impl<'a> Services<'a> {
         match after.or(before)?.template {
             COOKIE => (before?.body != after?.body).then_some(Shared::Cookie),
             // It exists if brokers use TLS between each other.
-            INTER_NODE_TLS | "consul/tls.pem" => (before.is_some() != after.is_some()).then_some(Shared::InterNodeTls),
+            INTER_NODE_TLS => (before.is_some() != after.is_some()).then_some(Shared::InterNodeTls),
             CONSUL if self.protected[0].contains(member) != self.protected[1].contains(member) => {
                 Some(if self.protected[1].contains(member) { Shared::AclOn } else { Shared::AclOff })
             }
+            CONSUL if !self.skipped_stages(member).is_empty() => Some(Shared::InterNodeTls),
             CONSUL => {
                 let changed = |key: &str| self.sides[1].secrets.changed.contains(key);
                 match self.gossip_keys.each_ref().map(|side| side.get(member)) {

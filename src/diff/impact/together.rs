@@ -9,6 +9,7 @@ use super::addresses::waiting;
 use super::order::{Done, stop};
 use super::rollout::Rollout;
 use super::services::{Service, Shared};
+use super::stages::way_around;
 use super::step::{Action, Purpose, Step, merged, waiting_last};
 use super::{Class, outages};
 
@@ -115,7 +116,8 @@ pub(super) fn together<'a>(
         steps.extend(stops.into_values().flat_map(merged));
         steps.extend(waiting_last(starts));
         if services.len() > 1 || is_late {
-            outages.extend(outages::together(&system.components[cluster], &services));
+            let outage = outages::together(&system.components[cluster], &services);
+            outages.extend(outage.map(|outage| outage + &way_around(rollout, cluster)));
         }
     }
     late

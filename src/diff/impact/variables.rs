@@ -3,8 +3,10 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::system::{Engine, VariableChange};
+use crate::system::{Engine, VariableChange, skipped};
+use crate::values::AUTHORITY_SECRET;
 
+use super::authority::{depends, is_replaced};
 use super::order::Done;
 use super::outages::listed;
 use super::own_services::{Declared, staying};
@@ -12,6 +14,7 @@ use super::reach::{linked, ranks};
 use super::resize::resized;
 use super::rollout::Rollout;
 use super::services::{Service, Services, Shared};
+use super::stages::way_around;
 use super::step::{Action, Purpose, Step, waiting_last};
 use super::{Cause, Class};
 
@@ -39,12 +42,16 @@ fn changed<'a>(services: &Services<'a>, kind: VariableChange) -> Vec<(Declared<'
             let has_other_text = if is_told {
                 is.nodes().any(|(_, node)| told(0, node).is_some_and(|old| Some(old) != told(1, node)))
             } else {
-                texts[0] != texts[1]
+                let mut stages = [is, was].into_iter().filter_map(|of| of.claim.own.stages.get(*variable));
+                let way = stages.next().and_then(|stages| skipped(&stages.value, texts));
+                texts[0] != texts[1] && way.is_none_or(|way| !way.is_empty())
             };
             has_other_text || old != new || new.iter().any(|secret| services.sides[1].secrets.changed.contains(*secret))
         };
         let marked = was.claim.own.changes.iter().chain(&is.claim.own.changes).filter(|(_, of)| of.value == kind);
-        let names: BTreeSet<&str> = marked.map(|(name, _)| name.as_str()).filter(differs).collect();
+        let mut names: BTreeSet<&str> = marked.map(|(name, _)| name.as_str()).filter(differs).collect();
+        let distrusts = [was, is].iter().all(|of| depends(of.system, of.claim.application)) && is_replaced(services);
+        names.extend((distrusts && kind == VariableChange::Together).then_some(AUTHORITY_SECRET));
         all.extend((!names.is_empty()).then(|| (is, listed(names))));
     }
     all
@@ -95,9 +102,10 @@ pub(super) fn restart_together<'a>(
             }
             starts.splice(0..0, own);
             outages.push(format!(
-                "the nodes of `{}` are down together, because nodes with different values of {variables} cannot work together: {}",
+                "the nodes of `{}` are down together, because nodes with different values of {variables} cannot work together: {}{}",
                 is.component().name.value,
-                listed(is.nodes().map(|(_, node)| node))
+                listed(is.nodes().map(|(_, node)| node)),
+                way_around(rollout, is.claim.application)
             ));
         }
         plan.extend(waiting_last(starts));

@@ -10,7 +10,7 @@ use crate::emit::grammar::Grammar;
 use crate::releases::consul_has;
 use crate::secrets::{GOSSIP_KEY_BYTES, gossip_key_bytes};
 use crate::source::Spanned;
-use crate::system::{Fact, Id, Unit};
+use crate::system::{Fact, Id, TlsStage, Unit};
 use crate::values::{LOOPBACK, MEMBER_FILES, SecretSource, Version};
 
 /// The variables of consul.json.
@@ -45,6 +45,8 @@ pub(super) struct Conf {
 struct Tls {
     /// Whether the release has the block `tls`.
     has_block: bool,
+    verify_incoming: bool,
+    verify_outgoing: bool,
     ca_file: String,
     cert_file: String,
     key_file: String,
@@ -113,7 +115,10 @@ impl Emitter<'_> {
             tls: self.system.member_tls.contains_key(&claim.cluster).then(|| {
                 let place = if self.system.is_packaged(unit) { "/etc/consul.d/hacc-" } else { "/run/hacc/" };
                 let [ca_file, cert_file, key_file] = MEMBER_FILES.map(|(_, name)| format!("{place}{name}"));
-                Tls { has_block: consul_has("tls-block", version), ca_file, cert_file, key_file }
+                let stage = self.system.tls_stages.get(&claim.cluster).map(|stage| stage.value);
+                let (verify_incoming, verify_outgoing) = (stage.is_none(), stage != Some(TlsStage::Accept));
+                let has_block = consul_has("tls-block", version);
+                Tls { has_block, verify_incoming, verify_outgoing, ca_file, cert_file, key_file }
             }),
             acl: self.acl_settings(version, unit),
             acl_file: claim.acl.secret().map(|_| acl_file),

@@ -160,6 +160,7 @@ impl<'a> Builder<'a> {
             hooks: application.map_or_default(|of| of.hooks.clone()),
             binds: ports.iter().filter_map(|port| Some((port.name.value.clone(), port.binds?))).collect(),
             changes: container.env.iter().filter_map(|of| Some((of.name.value.clone(), of.change?))).collect(),
+            stages: container.env.iter().filter_map(|of| Some((of.name.value.clone(), of.stages.clone()?))).collect(),
             witness_of: application.and_then(|of| self.witness_of(of)),
             settings: application.map_or_default(|of| of.database.settings.clone()),
             preferred: application.and_then(|of| self.preferred(of)),

@@ -1,4 +1,5 @@
 use crate::schema::RefKind;
+use crate::system::TlsStage;
 
 use super::super::{Consul, ConsulServer, ConsulSettings, Node};
 use super::common::member;
@@ -10,8 +11,9 @@ pub(super) fn consul(lowering: &mut Lowering<'_>, at: At<'_>) -> Option<Consul> 
     let acl = at.prop("acl").reference(RefKind::Secret);
     let (generate_secrets, inter_node_tls) =
         (at.prop("generate-secrets").boolean(), at.prop("inter-node-tls").boolean());
+    let stage = at.prop("stage").choice(&TlsStage::WORDS);
     let (component, version) = (lowering.component(at, nodes)?, lowering.version(at)?);
-    Some(Consul { component, version, acl, generate_secrets, inter_node_tls, settings })
+    Some(Consul { component, version, acl, generate_secrets, inter_node_tls, stage, settings })
 }
 
 fn server(at: At<'_>) -> Option<Node> {

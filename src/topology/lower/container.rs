@@ -33,9 +33,8 @@ impl Lowering<'_> {
             cpus: self.cpus(at),
             recipe: self.recipe(at),
             env: at.list("env", |of| {
-                let change =
-                    if at.node.name() == "service" { of.prop("change").choice(&VariableChange::WORDS) } else { None };
-                Some(Variable { change, ..self.variable(of)? })
+                let variable = self.variable(of)?;
+                Some(if at.node.name() == "service" { self.changing(of, variable) } else { variable })
             }),
             files: at.children("files").filter_map(files).collect(),
             volumes: at.children("volume").filter_map(volume).collect(),
@@ -44,6 +43,19 @@ impl Lowering<'_> {
         let reloads = if at.node.name() == "application" { mounted(at) } else { Vec::new() };
         self.folders(&container, &reloads);
         container
+    }
+
+    /// A variable of a service, with the way in which it changes.
+    fn changing(&mut self, at: At<'_>, variable: Variable) -> Variable {
+        let (change, stages) = (at.prop("change").choice(&VariableChange::WORDS), at.prop("stages").text());
+        if let Some(stages) = stages.as_ref().filter(|_| change.is_none_or(|of| of.value != VariableChange::Together)) {
+            self.found.push(
+                Diagnostic::new("invalid-value", "stages= is only for a variable with change=\"together\"")
+                    .label(stages.span, "has no effect")
+                    .help("write change=\"together\", or remove stages="),
+            );
+        }
+        Variable { change, stages, ..variable }
     }
 
     /// The number of processors, as Docker reads it.
@@ -137,6 +149,7 @@ impl Lowering<'_> {
         Some(Variable {
             needed,
             change: None,
+            stages: None,
             separator: at.prop("separator").text(),
             name: at.arg("name").env()?,
             value: value?,

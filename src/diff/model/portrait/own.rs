@@ -99,6 +99,9 @@ impl<'a> Painter<'a, '_> {
             let said = FactValue::Owned(format!("dropped by {}", data.drop.value));
             thing.tell(What("data", &data.name.value), said, data.name.span, Grade::Written);
         }
+        for (name, stages) in &own.stages {
+            thing.tell(What("stages of variable", name), FactValue::Text(&stages.value), stages.span, Grade::Written);
+        }
         for (name, change) in &own.changes {
             thing.tell(
                 What("change of variable", name),
