@@ -20,6 +20,7 @@ mod recovery;
 mod registry;
 mod restores;
 mod revoked;
+mod stages;
 mod status;
 mod tasks;
 mod waiting;

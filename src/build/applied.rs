@@ -20,6 +20,7 @@ pub fn write_applied(out: &Utf8Path, checked: &Checked, inputs: &BuildInputs, wo
         }
         let private = gitignore::with_secrets(checked, &tree);
         let ignore = || {
+            gitignore::require_untracked_tree(out, &tree, world)?;
             gitignore::files(out, &private, world, &mut warnings);
             Ok(())
         };

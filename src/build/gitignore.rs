@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::check::Checked;
+use crate::diagnostic::Diagnostic;
 use crate::emit::{Tree, secret_files, top};
 use crate::redact::{check_requests, metrics_requests};
 use crate::store;
@@ -42,11 +43,46 @@ pub(super) fn with_secrets(checked: &Checked, tree: &Tree) -> Vec<String> {
     private.map(|file| file.path().to_string()).collect()
 }
 
-/// Makes git ignore a secret store in plain text that exists, or is about to.
-pub(crate) fn store(kept: &store::SecretsFile, world: &dyn World, warnings: &mut Vec<String>) {
+/// Makes git ignore a secret store in plain text that exists, or is about to. Refuses to change one that git tracks.
+pub(crate) fn store(
+    kept: &store::SecretsFile,
+    world: &dyn World,
+    warnings: &mut Vec<String>,
+) -> Result<(), Vec<Diagnostic>> {
     if !kept.is_encrypted() && (kept.is_changed() || kept.path().exists()) {
+        let real = kept.path().canonicalize_utf8().ok().filter(|_| kept.is_changed());
+        if let Some((folder, name)) = real.as_ref().and_then(|path| path.parent().zip(path.file_name())) {
+            require_untracked(folder, |path| path == name, world)?;
+        }
         file(kept.path(), world, warnings);
     }
+    Ok(())
+}
+
+/// The same for the files with secrets in an output folder.
+pub(super) fn require_untracked_tree(out: &Utf8Path, tree: &Tree, world: &dyn World) -> Result<(), Vec<Diagnostic>> {
+    require_untracked(out, |path| tree.get(path.into()).is_some_and(|file| file.mode & 0o004 == 0), world)
+}
+
+/// `git commit -a` would take the secrets of a tracked file, unless a filter such as git-crypt encrypts it.
+fn require_untracked(
+    folder: &Utf8Path,
+    is_private: impl Fn(&str) -> bool,
+    world: &dyn World,
+) -> Result<(), Vec<Diagnostic>> {
+    let unfiltered = repository(folder).map_or_default(|_| git_files(world, folder, &["--", ":(attr:!filter)"]));
+    let tracked: Vec<Utf8PathBuf> =
+        unfiltered.iter().filter(|path| is_private(path)).map(|path| folder.join(path)).collect();
+    let Some(first) = tracked.first() else { return Ok(()) };
+    let more = if tracked.len() > 1 { format!(" and {} more", tracked.len() - 1) } else { String::new() };
+    let (first, all) = (first.as_str().escape_debug(), if more.is_empty() { first } else { folder });
+    let help = format!(
+        "run `git rm -r --cached` on `{}`, and replace the secrets that were pushed. To keep the secret store in git, \
+         add a `recipient`, and run `hacc secret encrypt`",
+        all.as_str().escape_debug()
+    );
+    let refusal = Diagnostic::new("secret-tracked", format!("git tracks files for secrets: `{first}`{more}"));
+    Err(vec![refusal.note("the next commit would have them in plain text; nothing was written").help(help)])
 }
 
 /// Makes git ignore the user's own keys and secret files that `git add` would take. Another repository only gets a warning.
@@ -57,7 +93,17 @@ pub(crate) fn own_files(system: &System, topology: &Utf8Path, world: &dyn World,
     let paths: BTreeSet<_> = secret_files(system).iter().filter_map(real).collect();
     let folders: BTreeSet<_> = paths.iter().filter_map(|path| path.parent()).collect();
     let own = repository(topology);
-    for folder in folders.into_iter().filter(|folder| repository(folder).is_some()) {
+    let home = topology.canonicalize_utf8().map_or_default(|path| path.with_file_name(""));
+    for folder in folders {
+        if repository(folder).is_none() {
+            // `git init` may follow.
+            let inside = paths.iter().filter(|path| path.parent() == Some(folder) && path.starts_with(&home));
+            let names: Vec<String> = inside.filter_map(|path| Some(path.file_name()?.to_owned())).collect();
+            if !names.is_empty() {
+                files(folder, &names, world, warnings);
+            }
+            continue;
+        }
         let untracked = git_files(world, folder, &["--others", "--exclude-standard", "--", ":(glob)*"]);
         let open: Vec<String> = untracked.into_iter().filter(|name| paths.contains(&folder.join(name))).collect();
         if repository(folder) != own {

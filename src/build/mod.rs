@@ -6,6 +6,7 @@ mod playbook;
 mod public;
 mod write;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use camino::{Utf8Path, Utf8PathBuf};
@@ -36,6 +37,8 @@ pub struct Request<'a> {
     pub ansible: Option<&'a Utf8Path>,
     /// Build in spite of findings of level error, and of a change for which there are no steps.
     pub force: bool,
+    /// The components whose last copy of data may go out of service.
+    pub abandon: &'a [String],
     /// Describes the change from the last build to this one. `None`: they are not compared, and no steps are kept.
     pub compare: Option<fn(&SourceMap, &Side, &Side) -> Description>,
     /// Which secrets need values.
@@ -53,6 +56,8 @@ pub struct Description {
     pub steps: Option<String>,
     /// Why no steps lead from the last build to this one; `None`: some do.
     pub refusal: Option<String>,
+    /// Each last copy of data that the steps take out of service: its component, and what happens.
+    pub abandoned: Vec<(String, String)>,
 }
 
 /// The result of a build, as far as it got.
@@ -143,14 +148,19 @@ fn run<Guard>(
         let (old, new) = diff::sides_of_build(world, &out, path, checked, &inputs, sources).ok()?;
         Some(describe(sources, &old, &new))
     });
-    let Description { printed: change, steps, refusal } = description.unwrap_or_default();
+    let Description { printed: change, steps, refusal, mut abandoned } = description.unwrap_or_default();
     if let Some(causes) = refusal.filter(|_| !request.force) {
         let message = format!("no steps lead from the last build in `{}` to this topology", request.out);
         let help = "leave out the part that the note names, or split it into several changes. If no cluster runs the last \
                     build, pass --force";
         return Err(vec![Diagnostic::new("no-steps", message).note(causes).help(help)]);
     }
-    // The playbook finds its steps when it runs.
+    // The playbook finds its steps when it runs, and asks then.
+    abandoned.retain(|(name, _)| !(request.abandon.contains(name) || request.force || playbook.is_some()));
+    if !abandoned.is_empty() {
+        let (names, texts): (BTreeSet<String>, Vec<String>) = abandoned.into_iter().unzip();
+        return Err(vec![diff::last_copy(&Vec::from_iter(names.iter().map(String::as_str))).note(texts.join("\n"))]);
+    }
     let steps = steps.as_deref().filter(|_| playbook.is_none());
     let had_steps = store::waiting_steps(request.out).is_some();
 

@@ -1,5 +1,6 @@
 //! Writes the output folder, the files beside the topology and their `.gitignore`, in an order that survives an interruption.
 
+use std::collections::BTreeSet;
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt as _;
 
@@ -50,7 +51,8 @@ pub(super) fn files(
     let mut added = None;
     let first = || {
         require_unchanged(world)?;
-        gitignore::store(&inputs.kept, world, warnings);
+        gitignore::require_untracked_tree(request.out, tree, world)?;
+        gitignore::store(&inputs.kept, world, warnings)?;
         store::save(&inputs.kept, &inputs.lock)?;
         gitignore::files(request.out, private, world, warnings);
         // Before the files: once they change, no later build can calculate these steps.
@@ -75,16 +77,19 @@ pub(super) fn files(
     outcome
 }
 
-/// Closes the output folder to other users if one of the `private` files has to be readable by the user of a container.
+/// Closes the folder of a host to other users if one of its `private` files has to be readable by the user of a container.
+/// A copy with `rsync -a` keeps that.
 pub(super) fn close_if_needed(out: &Utf8Path, tree: &Tree, private: &[String], warnings: &mut Vec<String>) {
-    let is_open = |path: &String| tree.get(path.as_ref()).is_some_and(|file| file.mode & 0o004 != 0);
-    if private.iter().any(is_open)
-        && let Ok(mode) = std::fs::metadata(out).map(|folder| folder.permissions().mode())
-        && mode & 0o007 != 0
-        && let Err(error) = std::fs::set_permissions(out, Permissions::from_mode(mode & !0o007))
-    {
-        warnings
-            .push(format!("other users can read secrets in `{out}`, whose mode cannot be changed: {}", why(&error)));
+    let open = private.iter().filter(|path| tree.get(path.as_ref()).is_some_and(|file| file.mode & 0o004 != 0));
+    let hosts: BTreeSet<&str> = open.map(|path| path.split_once('/').map_or("", |(host, _)| host)).collect();
+    for folder in hosts.into_iter().map(|host| out.join(host)) {
+        if let Ok(mode) = std::fs::metadata(&folder).map(|folder| folder.permissions().mode())
+            && mode & 0o007 != 0
+            && let Err(error) = std::fs::set_permissions(&folder, Permissions::from_mode(mode & !0o007))
+        {
+            let why = why(&error);
+            warnings.push(format!("other users can read secrets in `{folder}`, whose mode cannot be changed: {why}"));
+        }
     }
 }
 

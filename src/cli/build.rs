@@ -46,9 +46,12 @@ pub(super) struct Arguments {
     /// How to print the result
     #[arg(long, value_enum, default_value_t)]
     pub(super) format: Format,
-    /// Build in spite of findings of level error, and of a change for which there are no steps
+    /// Build in spite of findings of level error, a public port, or a change that `hacc apply` would refuse
     #[arg(long)]
     pub(super) force: bool,
+    /// Take the last copy of these components' data out of service
+    #[arg(long, value_name = "COMPONENT", value_delimiter = ',')]
+    pub(super) abandon: Vec<String>,
     /// Replace files that were edited by hand since the last build
     #[arg(long)]
     pub(super) overwrite_edited: bool,
@@ -83,6 +86,7 @@ pub(super) fn once(arguments: &Arguments, world: &dyn World, output: &Output) ->
         target: arguments.target,
         ansible: arguments.ansible.as_deref(),
         force: arguments.force,
+        abandon: &arguments.abandon,
         compare: (!arguments.check).then_some(built::describe),
         secrets: SecretOptions { need, new_secrets: arguments.new_secrets },
         options: Options { run, overwrite_edited: arguments.overwrite_edited, durable: arguments.durable },

@@ -49,7 +49,9 @@ pub(super) fn print(arguments: &Arguments, built: &Built, output: &Output) {
 pub(super) fn describe(sources: &SourceMap, old: &Side, new: &Side) -> Description {
     let (findings, difference) = (&new.checked.findings, &effects(old, new));
     let compared = Compared { sources, old, new, findings, difference, unfolded: false };
+    let abandoned = difference.impact.data.iter().filter(|of| of.is_abandoned());
     Description {
+        abandoned: abandoned.map(|of| (of.component.clone(), new.shown(&of.text).into_owned())).collect(),
         printed: report::consequences(&compared, Results::detect().style()),
         steps: compared.needs_action().then(|| report::consequences(&compared, Style::default())),
         refusal: difference.impact.refused.then(|| new.shown(&difference.impact.outages.join("\n")).into_owned()),

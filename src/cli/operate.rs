@@ -45,7 +45,7 @@ pub(super) enum Operation {
         /// The generation [default: that before the last change]
         #[arg(long, value_name = "GENERATION")]
         to: Option<u32>,
-        /// Let the passwords and users return that were revoked since that generation
+        /// Let the passwords, users and rights return that were revoked since that generation
         #[arg(long)]
         old_logins: bool,
         /// Only list the generations; with --verbose, up to 40 changes of each

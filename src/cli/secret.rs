@@ -209,7 +209,7 @@ impl<'a> Site<'a> {
         let (name, mut lock) = (&secret.name.value, self.lock.clone());
         self.resolve(secret, &mut kept.secrets, &mut lock.lock)?;
         let mut warnings = kept.warnings(&self.checked.system);
-        gitignore::store(&kept, self.world, &mut warnings);
+        gitignore::store(&kept, self.world, &mut warnings)?;
         store::save(&kept, &lock)?;
         output::warn(&warnings);
         if !kept.is_changed() {
@@ -241,7 +241,7 @@ impl<'a> Site<'a> {
         let [written, removed] = kept.convert(self.world)?;
         let written = written.map(|file| format!("{file} written: {}\n", SecretsFile::advice(encrypts)));
         let text: String = written.into_iter().chain(removed.map(|file| format!("{file} removed\n"))).collect();
-        gitignore::store(&kept, self.world, &mut warnings);
+        gitignore::store(&kept, self.world, &mut warnings)?;
         output::warn(&warnings);
         Ok(if text.is_empty() { "nothing to change\n".to_owned() } else { text })
     }

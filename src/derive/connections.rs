@@ -29,6 +29,10 @@ pub struct Connection<'a> {
     pub tls: bool,
     /// Whether the client asks for TLS inside the protocol.
     pub negotiates_tls: bool,
+    /// Whether hacc has issued the certificate of a proxy or a service, which then has every address of the entry.
+    pub is_issued: bool,
+    /// The port behind all proxies.
+    pub server: Option<&'a ListenClaim>,
     /// The host name that the entry demands.
     pub server_name: Option<&'a str>,
     /// For HTTP: the prefix of the paths that it serves.
@@ -103,6 +107,12 @@ impl<'a> Connections<'a> {
             server_name: hops.iter().copied().flat_map(ProxyClaim::names).find(|name| !name.contains('*')),
             path: hops.iter().copied().flat_map(ProxyClaim::paths).next(),
             is_direct: hops.is_empty(),
+            server: end,
+            is_issued: match hops.iter().find(|proxy| !proxy.is_relay()) {
+                Some(proxy) => proxy.tls.as_ref(),
+                None => end.and_then(|end| system.operations.get(&system.units[end.unit].component)?.tls.as_ref()),
+            }
+            .is_some_and(|tls| tls.files.issued_name().is_some()),
             ..Connection::default()
         };
         let Some(end) = end.filter(|_| !matches!(connection.protocol, None | Some("http" | "ws"))) else {
@@ -233,14 +243,18 @@ impl Connection<'_> {
         let when = |applies: bool, option: &str| applies.then(|| option.to_owned());
         let (path, options) = match self.protocol.unwrap_or_default() {
             "amqp" | "rabbitmq-stream" => (database, Vec::new()),
-            "mysql" => (database, vec![when(self.negotiates_tls, "ssl-mode=REQUIRED")]),
+            "mysql" => {
+                let mode = if self.is_issued { "ssl-mode=VERIFY_IDENTITY" } else { "ssl-mode=REQUIRED" };
+                (database, vec![when(self.negotiates_tls, mode)])
+            }
             "http" => (self.path.unwrap_or("/").to_owned(), Vec::new()),
             "ws" => ("/ws".to_owned(), Vec::new()),
             "postgresql" => {
                 // Without a limit, libpq waits for a silent host, and does not try the next.
                 let limit = when(several, "connect_timeout=5");
                 let primary = when(several && self.is_direct, "target_session_attrs=read-write");
-                let mode = when(self.tls || self.negotiates_tls, "sslmode=require");
+                let mode = if self.is_issued { "sslmode=verify-full" } else { "sslmode=require" };
+                let mode = when(self.tls || self.negotiates_tls, mode);
                 (database, vec![limit, primary, mode, when(self.tls, "sslnegotiation=direct")])
             }
             "mongodb" => {

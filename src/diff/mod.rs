@@ -22,6 +22,7 @@ mod read;
 
 pub use findings::Findings;
 pub use hidden::Secrecy;
+pub use impact::last_copy;
 pub(crate) use machines::renamed as renamed_hosts;
 pub use read::{UnrenderedSide, sides, sides_of_build};
 

@@ -34,6 +34,7 @@ impl Writer<'_> {
             let mut child = Node::named("login", &login.user.value);
             child.maybe("secret", self.secret(&login.password, &login.user.value));
             child.maybe("database", login.database.as_ref().map(|name| name.value.as_str()));
+            child.maybe("access", login.access.map(|access| access.value.word()));
             child.maybe("administrator", login.administrator.map(|_| true));
             node.add(child);
         }

@@ -29,6 +29,7 @@ mod plan;
 pub mod planner;
 pub mod preflight;
 mod preview;
+mod revoked;
 mod rollback;
 mod run;
 mod seeded;

@@ -36,14 +36,10 @@ impl Plan<'_> {
         if self.is_idle {
             return Ok(());
         }
-        // The steps of a move are irreversible, and have their own question.
         let abandoned = Vec::from_iter(self.wanted.abandoned());
         if abandoned.iter().any(|name| options.abandon.iter().all(|other| other != name)) {
-            let message =
-                format!("this takes the last copy of the data of `{}` out of service", abandoned.join("`, `"));
-            let refusal = Diagnostic::new("last-copy", message)
-                .note("nothing was changed. DATA in the plan says where the data are, and how to keep them in service")
-                .help(format!("to go on without them, pass --abandon {}", abandoned.join(",")));
+            let refusal = crate::diff::last_copy(&abandoned)
+                .note("nothing was changed. DATA in the plan says where the data are, and how to keep them in service");
             return Err(Failure::Stopped(vec![refusal]));
         }
         self.firewall.require_consent(options)?;

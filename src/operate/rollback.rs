@@ -1,13 +1,10 @@
 //! `hacc rollback`: an ordinary change whose target is an earlier generation.
 
-use std::collections::BTreeSet;
-
 use super::build::used_hosts;
+use super::revoked::revoked;
 use super::{Cluster, Console, Failure, Generation, Options};
 use crate::diagnostic::Diagnostic;
-use crate::diff::Side;
 use crate::emit::top;
-use crate::system::System;
 
 impl Cluster<'_> {
     /// The complete generations that the hosts keep. The last one is installed.
@@ -73,7 +70,7 @@ impl Cluster<'_> {
         let (present, earlier) = self.compare(installed)?;
         let revoked = Vec::from_iter(revoked(&present, &earlier));
         if !revoked.is_empty() && !old_logins {
-            let message = format!("generation {number} has logins that were revoked since");
+            let message = format!("generation {number} has logins or rights that were revoked since");
             let help = "to keep them revoked, undo the other changes in the topology, and run `hacc apply`. To let them \
                         return, pass --old-logins";
             let note = format!("nothing was changed. These would work again: {}", revoked.join(", "));
@@ -85,25 +82,4 @@ impl Cluster<'_> {
         ));
         self.change(options, console)
     }
-}
-
-/// The passwords and users with which `earlier` admits clients that `present` refuses.
-fn revoked(present: &Side, earlier: &Side) -> BTreeSet<String> {
-    let (now, then) = (logins(&present.checked.system), logins(&earlier.checked.system));
-    let users = then.difference(&now).map(|(user, secret)| format!("the user `{user}` with the secret `{secret}`"));
-    let declared = earlier.checked.system.secrets.values().map(|secret| &secret.name.value);
-    let replaced = declared.filter(|name| earlier.secrets.changed.contains(*name));
-    users
-        .chain(replaced.map(|name| format!("the earlier value of the secret `{name}`")))
-        .map(|of| earlier.shown(&of).into_owned())
-        .collect()
-}
-
-/// Each declared user, with the name of its secret.
-fn logins(system: &System) -> BTreeSet<(&str, &str)> {
-    let of_brokers = system.users.values().map(|user| (&user.name.value, &user.password));
-    let of_services = system.operations.values().flat_map(|of| &of.logins).map(|of| (&of.user.value, &of.password));
-    let all = of_brokers.chain(of_services);
-    all.filter_map(|(user, password)| Some((user.as_str(), system.secrets[password.secret()?].name.value.as_str())))
-        .collect()
 }

@@ -63,7 +63,7 @@ impl Cluster<'_> {
         let mut notes = inputs.kept.warnings(self.target.system());
         crate::build::gitignore::own_files(self.target.system(), self.request.path, self.reader.world, &mut notes);
         if inputs.kept.is_changed() {
-            crate::build::gitignore::store(&inputs.kept, self.reader.world, &mut notes);
+            crate::build::gitignore::store(&inputs.kept, self.reader.world, &mut notes)?;
             let advice = crate::store::SecretsFile::advice(inputs.kept.is_encrypted());
             notes.push(format!("Generated secrets are in {}: {advice}.", inputs.kept.path()));
         }

@@ -11,7 +11,9 @@ use crate::world::Overlay;
 impl Cluster<'_> {
     /// Makes the topology with the next `stage=` of each such cluster the target. Returns whether one needs that.
     pub(super) fn aim_at_next_stage(&mut self, console: &dyn Console) -> bool {
-        let (Some(installed), Some(_)) = (self.journal.installed(), &self.target.inputs) else { return false };
+        if self.journal.installed().is_none() || self.target.inputs.is_none() {
+            return false;
+        }
         let (system, sources) = (self.target.system(), &*self.reader.sources);
         let mut ways: BTreeMap<Span, (&str, Vec<&str>)> = BTreeMap::new();
         for (id, component) in system.components.iter() {
@@ -42,9 +44,9 @@ impl Cluster<'_> {
         let staged = self.reader.topology_in(&world, self.request, volumes);
         let Some(staged) = staged.ok().filter(|staged| !errors(staged) || errors(&self.target)) else { return false };
         self.target = staged;
-        lines.push(format!(
-            "Each is a rolling change with its own plan and generation. `hacc rollback --to {installed}` undoes this one too."
-        ));
+        lines.push(
+            "Each is a rolling change, with its own plan and generation. This is the plan of the next one.".to_owned(),
+        );
         super::preview::section(console, "STAGES, instead of a stop of all members", lines, usize::MAX);
         true
     }

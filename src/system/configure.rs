@@ -51,6 +51,29 @@ impl VariableChange {
     }
 }
 
+/// `access=` of a login. Each includes those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Access {
+    /// It reads data.
+    ReadOnly,
+    /// It changes them too.
+    ReadWrite,
+    /// It also changes their structure.
+    Owner,
+}
+
+impl Access {
+    /// Each with its word in a topology.
+    pub const WORDS: [(&'static str, Self); 3] =
+        [("read-only", Self::ReadOnly), ("read-write", Self::ReadWrite), ("owner", Self::Owner)];
+
+    /// Its word in a topology.
+    #[must_use]
+    pub const fn word(self) -> &'static str {
+        Self::WORDS[self as usize].0
+    }
+}
+
 /// `login USER secret=…`: an account for clients. `S` refers to a secret.
 #[derive(Clone, Debug)]
 pub struct ServiceLogin<S = Fact<String>> {
@@ -60,6 +83,8 @@ pub struct ServiceLogin<S = Fact<String>> {
     pub password: S,
     /// The database that it opens.
     pub database: Option<Spanned<String>>,
+    /// What it may do there, if the service says it.
+    pub access: Option<Spanned<Access>>,
     /// The place that says that it has all rights.
     pub administrator: Option<Span>,
 }

@@ -52,7 +52,7 @@ pub use claim::{
     AddressClaim, AdmitClaim, BrokerClaim, CookieClaim, Elsewhere, ForwardClaim, Known, ListenClaim, MEMBER_PORT,
     Needed, PublishClaim, ReleaseClaim, SettingClaim, Target, Transport, VolumeClaim,
 };
-pub use configure::{Configure, DeclaredData, ServiceLogin, VariableChange};
+pub use configure::{Access, Configure, DeclaredData, ServiceLogin, VariableChange};
 pub use container::{ContainerClaim, OPEN_FILES, SPARE_FILES};
 pub use database::{
     Admits, DatabaseAddress, DatabaseClaim, DatabaseMember, DatabaseSettings, Engine, database_clusters,

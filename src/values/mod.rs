@@ -32,7 +32,7 @@ pub(crate) use pattern::anchored;
 pub use plain::{Plain, Setting};
 pub use policy_value::PolicyValue;
 pub use proxy::{Balance, CheckKind, CheckPort, Follow, Mode, STANDBY};
-pub use rabbitmq::{BindingTarget, NodeKind, Permission, QueueKind};
+pub use rabbitmq::{BindingTarget, NodeKind, Permission, QueueKind, permits_all_of};
 pub use recipient::{PublicKey, Recipient};
 pub use reload::Reload;
 pub use secret::{SecretForm, SecretSource};

@@ -55,6 +55,12 @@ pub struct Permission {
     pub read: Spanned<String>,
 }
 
+/// Whether a pattern of a permission certainly permits all that another one does.
+#[must_use]
+pub fn permits_all_of(pattern: &str, other: &str) -> bool {
+    pattern == other || pattern == ".*" || matches!(other, "" | "^$")
+}
+
 /// The destination of a binding.
 #[derive(Clone, Debug)]
 pub enum BindingTarget {

@@ -109,7 +109,7 @@ fetch() {
 lock() {
     [ -d "${state%/*}" ] || mkdir -p "${state%/*}"
     # Files for the user of a container are readable by all, and may hold a password of the topology.
-    chmod o-rwx "${state%/*}" 2>/dev/null || :
+    chmod o-rwx "${state%/*}" "$folder" 2>/dev/null || :
     for part in objects generations 'done'; do [ -d "$state/$part" ] || (umask 077 && mkdir -p "$state/$part"); done
     cd "$state"
     exec 9>mutex
@@ -155,6 +155,7 @@ store() (
 # place MODE DIGEST PATH: gives a file of the folder this content. Running programs see the old file or the new one.
 place() {
     file=$folder/$3
+    [ -d "$folder" ] || (umask 022 && mkdir -p "$folder" && chmod o-rwx "$folder")
     [ -d "${file%/*}" ] || (umask 022 && mkdir -p "${file%/*}")
     install -m "$1" "$state/objects/$2" "${file%/*}/.hacc-new"
     replace "${file%/*}/.hacc-new" "$file"

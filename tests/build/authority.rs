@@ -65,11 +65,11 @@ fn a_renewal_keeps_the_authority_and_stops_no_cluster() {
         assert_eq!(stored(&site, "hacc-authority:until"), years(4));
         site.write("topo.secrets", &site.read("topo.secrets").replace(&years(4), &years(6)));
         let diff = site.run(&["diff"]).out;
+        assert!(diff.contains(": reload") || diff.contains(": configure"), "{diff}");
         assert!(
-            diff.contains(": reload") || diff.contains(": configure") || site.read("topo.kdl").contains("consul"),
+            !diff.contains("down together") && !diff.contains(": recreate") && !diff.contains(": restart"),
             "{diff}"
         );
-        assert!(!diff.contains("down together") && !diff.contains(": recreate"), "{diff}");
         let renewed = changed(&before, &site.build());
         assert!(renewed.iter().any(|path| path.starts_with("b/x2/")), "{renewed:?}");
         assert!(renewed.iter().all(|path| !path.contains("key") && !path.contains("authority")), "{renewed:?}");
@@ -102,4 +102,38 @@ fn a_template_that_would_drop_tls_is_refused() {
     std::fs::create_dir_all(site.path("mine/rabbitmq")).unwrap();
     site.write("mine/rabbitmq/inter-node.config.j2", "[].\n");
     site.refuses("`rabbitmq/inter-node.config` has no place");
+}
+
+#[test]
+fn another_authority_stops_the_members_together() {
+    for site in clusters("") {
+        site.build();
+        assert_eq!(site.run(&["secret", "rotate", "hacc-authority"]).code, Some(0));
+        let diff = site.run(&["diff"]).out;
+        let stops =
+            diff.lines().take_while(|line| !line.contains("docker compose up")).filter(|of| of.contains(": stop "));
+        assert!(diff.contains("down together") && stops.count() >= 3, "{diff}");
+    }
+}
+
+#[test]
+fn consul_gets_tls_in_stages() {
+    let site = clusters("inter-node-tls=#false").last().unwrap();
+    site.build();
+    site.edit("inter-node-tls=#false", "inter-node-tls=#true");
+    let diff = site.run(&["diff"]).out.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(diff.contains("down together") && diff.contains(r#"stage="accept", and then with stage="send""#), "{diff}");
+    let topology = site.read("topo.kdl");
+    for (stage, verifies) in
+        [(r#"stage="accept""#, [false, false]), (r#"stage="send""#, [true, false]), ("", [true, true])]
+    {
+        site.write("topo.kdl", &topology.replace("inter-node-tls=#true", stage));
+        let diff = site.run(&["diff"]).out;
+        assert!(diff.contains("x3") && !diff.contains("down together"), "{diff}");
+        let conf: serde_json::Value = serde_json::from_str(&site.build()["a/x1/consul.json"].text).unwrap();
+        assert_eq!(
+            ["verify_outgoing", "verify_incoming"].map(|key| conf["tls"]["internal_rpc"][key] == true),
+            verifies
+        );
+    }
 }

@@ -30,6 +30,16 @@ haproxy "lb" version="3.2.26" {{ attach "lan"; node "lb1" on="b"; listen "db" po
 }
 
 #[test]
+fn a_url_verifies_a_certificate_that_hacc_has_issued() {
+    for (protocol, option) in [("postgresql", "sslmode=verify-full"), ("mysql", "ssl-mode=VERIFY_IDENTITY")] {
+        let site = site(&format!(r#"protocol="{protocol}" tls="required""#));
+        site.edit(r#"tls { certificate file="db.pem"; key file="db.key"; authority file="ca.pem"; }"#, "tls");
+        let said = site.run(&["url", "lb/db"]);
+        assert!(said.out.contains(option), "{said:?}");
+    }
+}
+
+#[test]
 fn a_url_asks_for_tls_as_its_protocol_does() {
     for (port, url) in [
         (r#""postgresql""#, "postgresql://wiki@10.9.0.2:5000/pages"),

@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::Command;
 
-use crate::common::site::{Site, copy, inodes, said, tree};
+use crate::common::site::{Said, Site, copy, inodes, said, tree};
 use crate::common::sweep::sample;
 
 const TOPOLOGY: &str = r#"topology "shop"
@@ -57,6 +57,10 @@ fn staged(site: &Site) -> String {
     git(site, &["ls-files"])
 }
 
+fn with_git(site: &Site, arguments: &[&str]) -> Said {
+    said(site.command(arguments).env("PATH", std::env::var_os("PATH").unwrap()))
+}
+
 /// All that a command prints; it has no password.
 #[track_caller]
 fn shown(site: &Site, command: &str, code: i32) -> String {
@@ -94,11 +98,20 @@ fn git_takes_no_key_and_no_file_of_a_secret() {
     site.write("mq.pem", include_str!("../data/tls/shop.pem"));
     site.write("keys/mq.key", include_str!("../data/tls/shop.key"));
     site.write("ca.pem", include_str!("../data/tls/ca.pem"));
-    git(&site, &["init"]);
-    let built = said(site.command(&["build"]).env("PATH", std::env::var_os("PATH").unwrap()));
-    assert_eq!(built.code, Some(0), "{built:?}");
-    let staged = staged(&site);
-    assert_eq!(["app [1].txt", "mq.key", "mq.pem"].map(|file| staged.contains(file)), [false, false, true], "{staged}");
+    // Before `git init`, and after it.
+    for _ in 0..2 {
+        let built = with_git(&site, &["build"]);
+        assert_eq!(built.code, Some(0), "{built:?}");
+        let staged = staged(&site);
+        assert_eq!(
+            ["app [1].txt", "mq.key", "mq.pem"].map(|file| staged.contains(file)),
+            [false, false, true],
+            "{staged}"
+        );
+        for list in [".gitignore", "keys/.gitignore"] {
+            fs::remove_file(site.path(list)).unwrap();
+        }
+    }
 }
 
 #[test]
@@ -115,12 +128,13 @@ fn git_takes_no_store_behind_a_link() {
 fn a_folder_without_the_list_gets_it_once_and_the_users_lines_stay() {
     let site = Site::of("");
     site.run(&["init", "a [b].kdl"]);
-    let build = || said(site.command(&["build", "a [b].kdl"]).env("PATH", std::env::var_os("PATH").unwrap()));
+    let build = || with_git(&site, &["build", "a [b].kdl"]);
     assert_eq!(build().code, Some(0));
     let own = b"# caf\xe9\r\n# BEGIN hacc: files with secrets\r\n/gone\r\n!*.secrets";
     fs::write(site.path(".gitignore"), own).unwrap();
     fs::remove_file(site.path("out/.gitignore")).unwrap();
     assert!(staged(&site).contains(".erlang.cookie"));
+    git(&site, &["rm", "-r", "--cached", "out"]);
     assert!(build().err.contains("git tracks `./a [b].secrets`"));
     assert!(fs::read(site.path(".gitignore")).unwrap().starts_with(own));
     fs::remove_dir_all(site.path(".git")).unwrap();
@@ -129,6 +143,34 @@ fn a_folder_without_the_list_gets_it_once_and_the_users_lines_stay() {
     let before = inodes(&site.path(""));
     build();
     assert_eq!(before, inodes(&site.path("")));
+}
+
+#[test]
+fn no_secret_is_written_into_a_file_that_git_tracks_in_plain_text() {
+    let site = Site::of(TOPOLOGY);
+    shown(&site, "build", 0);
+    git(&site, &["init"]);
+    for (file, command) in
+        [("topo.secrets", &["secret", "rotate", "app"][..]), ("out/vm/mq1/definitions.json", &["build"])]
+    {
+        git(&site, &["add", "-f", file]);
+        let refused = with_git(&site, command);
+        assert!(refused.code == Some(2) && refused.err.contains("error[secret-tracked]"), "{refused:?}");
+        assert_eq!(git(&site, &["diff", "--name-only"]), "");
+        site.write(".git/info/attributes", &format!("{file} filter=git-crypt\n"));
+        assert_eq!(with_git(&site, command).code, Some(0));
+        git(&site, &["rm", "-f", "--cached", file]);
+    }
+}
+
+#[test]
+fn other_users_cannot_open_the_folder_of_a_host_with_a_written_password() {
+    let site = Site::of(&format!("{TOPOLOGY}{SERVICES}"));
+    for _ in 0..2 {
+        shown(&site, "build", 0);
+        assert_eq!(std::os::unix::fs::MetadataExt::mode(&site.path("out/vm").metadata().unwrap()) & 0o007, 0);
+        site.edit("node \"job1\"", "node \"job1\" ");
+    }
 }
 
 #[test]

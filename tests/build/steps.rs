@@ -193,3 +193,18 @@ fn a_build_refuses_a_change_that_apply_refuses() {
     assert_eq!(crate::common::site::tree(&site.path("out")).keys().len(), before.len());
     assert!(site.read("out/vm/docker-compose.yml").contains("rabbitmq:4.3.6"));
 }
+
+#[test]
+fn a_build_abandons_the_last_copy_of_data_only_with_consent() {
+    let service = |name: &str| {
+        format!("service \"{name}\" image=\"shop/db:1.0\" {{ node \"{name}1\"; volume \"data\" at=\"/data\"; }}\n")
+    };
+    let site =
+        Site::of(&format!("topology \"shop\"\nhost \"vm\" address=\"10.0.0.2\"\n{}{}", service("db"), service("kept")));
+    site.build();
+    site.edit(&service("db"), "");
+    let refused = site.run(&["build"]);
+    assert!(refused.code == Some(2) && refused.err.contains("--abandon db"), "{refused:?}");
+    assert!(site.read("out/vm/docker-compose.yml").contains("db1"));
+    assert_eq!(site.run(&["build", "--abandon", "db"]).code, Some(0));
+}

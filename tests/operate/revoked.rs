@@ -14,3 +14,22 @@ fn a_rollback_brings_a_replaced_password_back_only_with_consent() {
     hosts.run("rollback --yes --old-logins", 0);
     assert_eq!(hosts.0.read("a/hacc/shop/a/db1/environment"), first);
 }
+
+#[test]
+fn rights_and_sources_return_only_with_consent() {
+    let hosts = Hosts::new();
+    let login =
+        r#"    login "wiki" secret="token" access="owner"; port "sql" 5000 { publish port=5000 bind="0.0.0.0"; }"#;
+    hosts.0.edit("    volume", &format!("{login}\n    volume"));
+    hosts.0.edit("secret \"token\" g", "admit \"192.0.2.0/24\" to=\"db/sql\"\nsecret \"token\" g");
+    hosts.run("apply --yes", 0);
+    hosts.0.edit("\"owner\"", "\"read-only\"");
+    hosts.0.edit("0/24\" to", "0/25\" to");
+    hosts.run("apply --yes", 0);
+    let refused = hosts.run("rollback --yes", 2);
+    for part in ["the earlier access of the user `wiki` of `db`", "the connections from 192.0.2.0/24 to `db/sql`"] {
+        assert!(refused.contains(part), "{refused}");
+    }
+    hosts.run("rollback --yes --old-logins", 0);
+    hosts.run("rollback --yes --to 2", 0);
+}

@@ -8,6 +8,7 @@ use crate::diff::model::type_without;
 use crate::releases::Kinds;
 use crate::source::Spanned;
 use crate::system::{Component, Definitions, Fact, Program, SHOVEL, System, UPSTREAM};
+use crate::values::permits_all_of;
 use crate::values::{BindingTarget, PolicyValue};
 
 use super::outages::listed;
@@ -109,7 +110,7 @@ impl<'a> Leftovers<'a> {
                     }
                 }
                 (State::Permissions(before), Some(State::Permissions(now))) => {
-                    if !before.iter().zip(now).all(|(before, now)| includes(now, before)) {
+                    if !before.iter().zip(now).all(|(before, now)| permits_all_of(now, before)) {
                         removed.push(connections(Kind::VhostConnections));
                     }
                 }
@@ -150,11 +151,6 @@ impl<'a> Leftovers<'a> {
             DataChange { component, nodes: Vec::new(), starts_empty: false, last_copy: true, text, is_move: false };
         (!self.redirected.is_empty()).then_some(change)
     }
-}
-
-/// Whether a pattern certainly permits all that another one does.
-fn includes(pattern: &str, other: &str) -> bool {
-    pattern == other || pattern == ".*" || matches!(other, "" | "^$")
 }
 
 /// The clusters of brokers by name, each with what it declares.

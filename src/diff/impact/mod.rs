@@ -45,8 +45,8 @@ mod variables;
 mod vips;
 mod volumes;
 
-pub use data::DataChange;
 pub(crate) use data::have_storage;
+pub use data::{DataChange, last_copy};
 pub use firewall::FirewallChange;
 pub(crate) use hosts::startup_seconds;
 pub(crate) use reach::ranks;

@@ -136,11 +136,13 @@ impl Emitter<'_> {
         let mut service = self.service(unit, image);
         service.name = register_name(&name);
         service.registers = Some(name.clone());
-        // As a variable: the container's user could not read a private file of the host.
+        service.user = Some("65534:65534");
         if let Some(token) = self.token(registry, Holder::Register(unit)) {
             let variables = serde_json::json!({"variables": [{"name": "CONSUL_HTTP_TOKEN", "value": token}]});
             drafts.push(Draft::new(path("environment"), "application/environment", &variables, &from).secret());
-            service.env_file = Some(format!("./{}/environment", service.name));
+            // `docker inspect` would show a variable, and only root can read a private file of the host.
+            service.user = Some("0:0");
+            service.add_capabilities(&["DAC_READ_SEARCH"]);
         }
         service.container_name = register_name(&service.container_name);
         service.hostname.clone_from(&service.name);
@@ -153,7 +155,6 @@ impl Emitter<'_> {
         // Where images have a folder already: from the second start on, Docker gives a tmpfs the mode of the folder
         // below it.
         service.tmpfs = vec!["/tmp:size=1m,mode=1777"];
-        service.user = Some("65534:65534");
         service.entrypoint = Some(vec!["/etc/hacc/register"]);
         // These belong to the instance, not to the container that registers it.
         (service.nofile, service.mem_limit) = (OPEN_FILES, None);

@@ -272,7 +272,7 @@ impl Emitter<'_> {
             let variable = match name {
                 "consul/consul.json" => "acl.management",
                 "consul/health" | "consul/start" => "has_acl",
-                "application/register" if registers => "has_token",
+                "application/register" if registers => "/environment",
                 "nginx/nginx.conf" if polls => "relay.token",
                 _ => continue,
             };

@@ -96,11 +96,12 @@ impl Emitter<'_> {
                     .help("write a name that `kubectl get storageclass` shows, or remove storage-class="),
             );
         }
-        if let Some(at) = self.system.member_tls_written.get(&id) {
+        let by_default = self.system.member_tls.contains_key(&id).then(|| &self.system.components[id].name.span);
+        if let Some(at) = self.system.member_tls_written.get(&id).or(by_default) {
             self.problems.push(
-                refusal("hacc cannot encrypt the connections between brokers on Kubernetes", *at, "only for hosts")
+                refusal("hacc cannot encrypt the connections between brokers on Kubernetes", *at, "has TLS between its members")
                     .note("the operator has no setting for inter-node TLS, so they would talk in plain text")
-                    .help("remove it, and encrypt the traffic between pods in your network plugin"),
+                    .help("encrypt the traffic between pods in your network plugin, and write inter-node-tls=#false, without inter-node="),
             );
         }
         self.refuse_settings(id);

@@ -317,7 +317,7 @@ impl<'a> Wanted<'a> {
 
     /// The components whose last copy of data leaves the service. A move has its own question.
     pub fn abandoned(&self) -> BTreeSet<&str> {
-        let data = self.data.iter().filter(|of| of.last_copy && !of.is_move && self.resumed.is_none());
+        let data = self.data.iter().filter(|of| of.is_abandoned() && self.resumed.is_none());
         data.map(|of| of.component.as_str()).collect()
     }
 }

@@ -36,7 +36,8 @@ pub(in crate::prove) fn losses(search: &Search<'_, '_>, set: &[Failed]) -> Vec<L
             }
             continue;
         };
-        let is_split = count(|fault| matches!(fault, Fault::Link(_) | Fault::Cable | Fault::Network)) > 0
+        let is_cut = count(|fault| matches!(fault, Fault::Link(_) | Fault::Cable | Fault::Network)) > 0;
+        let is_split = is_cut
             && search.of.clusters.minority(cluster) == Minority::GoesOn
             && has_clients_in_minority(search, cluster);
         for ((copies, life), names) in &held.queues {
@@ -45,6 +46,7 @@ pub(in crate::prove) fn losses(search: &Search<'_, '_>, set: &[Failed]) -> Vec<L
                 (_, Life::AutoDelete) => "",
                 (_, Life::Transient) if stopped > copies.spare() => "",
                 (Kind::Mirrored(_), _) if is_split => SPLIT,
+                (Kind::Mirrored(_), _) if is_cut => " that a disconnected broker confirms before it stops",
                 // Seen with RabbitMQ 3.8.9.
                 (Kind::Mirrored(_), _) if count(|fault| fault == Fault::Hangs) > 0 => " when the hung broker resumes",
                 // A mirror that was down has only the messages since then, until an operator synchronises it.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::diagnostic::Diagnostic;
 use crate::schema::{RefKind, shown};
 use crate::source::Spanned;
-use crate::system::{Configure, DeclaredData, Hooks, ServiceLogin};
+use crate::system::{Access, Configure, DeclaredData, Hooks, ServiceLogin};
 
 use super::super::{Database, Port, Ref, Tls, Topology, Variable};
 use super::at::Field;
@@ -111,6 +111,7 @@ impl Lowering<'_> {
 fn login(at: At<'_>) -> Option<ServiceLogin<Ref>> {
     Some(ServiceLogin {
         database: at.prop("database").text(),
+        access: at.prop("access").choice(&Access::WORDS),
         administrator: at.prop("administrator").boolean().filter(|of| of.value).map(|of| of.span),
         password: at.prop("secret").reference(RefKind::Secret)?,
         user: at.arg("user").text()?,

@@ -13,7 +13,7 @@ use crate::system::{Component, Id, OwnClaim, System, Unit};
 use self::mounts::{Disk, Location, disks};
 use super::networks::Remade;
 
-pub use tell::DataChange;
+pub use tell::{DataChange, last_copy};
 
 /// The data of both sides. Arrays have the old side first.
 #[derive(Default)]

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
+use crate::diagnostic::Diagnostic;
 use crate::diff::impact::outages::listed;
 use crate::system::{Component, Id, Program, System, Unit};
 
@@ -32,6 +33,20 @@ impl DataChange {
         let (component, nodes) = (component.name.value.clone(), nodes.iter().map(|id| at(system, *id).1.to_owned()));
         Self { component, nodes: nodes.collect(), starts_empty: false, last_copy: false, text, is_move: false }
     }
+
+    /// Whether it needs the consent of `--abandon`. The steps of a move are irreversible, and have their own question.
+    #[must_use]
+    pub const fn is_abandoned(&self) -> bool {
+        self.last_copy && !self.is_move
+    }
+}
+
+/// The refusal of a change that abandons the data of these components without consent.
+#[must_use]
+pub fn last_copy(components: &[&str]) -> Diagnostic {
+    let message = format!("this takes the last copy of the data of `{}` out of service", components.join("`, `"));
+    Diagnostic::new("last-copy", message)
+        .help(format!("to go on without them, pass --abandon {}", components.join(",")))
 }
 
 impl Data {

@@ -71,9 +71,10 @@ impl<'a> Painter<'a, '_> {
         for login in &operations.logins {
             let Some(secret) = login.password.secret() else { continue };
             let rights = if login.administrator.is_some() { "administrator " } else { "" };
+            let access = login.access.map_or_default(|access| format!("{} ", access.value.word()));
             let database = login.database.as_ref().map_or_default(|name| format!("to {} ", name.value));
             let (_, all) = users.entry(login.user.value.as_str()).or_insert((login.user.span, BTreeSet::new()));
-            all.insert(format!("{rights}{database}with the secret {}", self.system.secrets[secret].name.value));
+            all.insert(format!("{rights}{access}{database}with the secret {}", self.system.secrets[secret].name.value));
         }
         for (user, (span, all)) in users {
             thing.tell(What("login", user), FactValue::Owned(Vec::from_iter(all).join(", ")), span, Grade::Written);

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use crate::derive::{AddressKind, ClientEntry, Connections, Way};
 use crate::lint::members::place;
 use crate::lint::{Category, Check, Context, Level, Proof, Rule, Sink};
-use crate::system::{Id, ListenClaim};
+use crate::system::{Id, ListenClaim, Program, System};
 use crate::values::Side;
 
 use super::public_subnet::is_public;
@@ -26,7 +26,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
     let connections = LazyCell::new(|| Connections::of(system));
     let is_plain = |listen: Id<ListenClaim>| {
         let connection = connections.at(listen, None);
-        !connection.tls && !connection.negotiates_tls && !matches!(connection.protocol, None | Some("http" | "ws"))
+        let has_login = match connection.protocol {
+            None | Some("http") => connection.server.is_some_and(|server| takes_login(system, server)),
+            Some(_) => true,
+        };
+        has_login && !connection.tls && !connection.negotiates_tls
     };
     let is_global = |ip: IpAddr| matches!(ip, IpAddr::V4(ip) if !ip.is_loopback() && is_public(ip.into()));
     let mut found = BTreeMap::new();
@@ -53,5 +57,19 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             .note("everyone on the way can read them, and all data")
             .help("write `tls` at the servers, and connect to their port with TLS. If the network is your own, `allow` this finding")
             .emit();
+    }
+}
+
+/// Whether a port for HTTP is known to take a password or a token.
+fn takes_login(system: &System, listen: &ListenClaim) -> bool {
+    match (system.program(listen.unit), listen.name.as_str()) {
+        (Program::Rabbitmq, "management") => true,
+        (Program::Consul, "http") => {
+            system.consuls.values().any(|of| of.unit == listen.unit && of.acl.secret().is_some())
+        }
+        (Program::Haproxy, "stats") => {
+            system.stats.values().any(|of| of.unit == listen.unit && of.password.secret().is_some())
+        }
+        _ => false,
     }
 }

@@ -3,7 +3,7 @@ use rustc_hash::FxHashMap;
 use crate::lint::brokers::release;
 use crate::lint::members::at_most;
 use crate::lint::patterns::NameSet;
-use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
+use crate::lint::{Category, Check, Confidence, Context, Level, Proof, Rule, Sink};
 use crate::releases::rabbitmq_has;
 use crate::system::{Form, QueueClaim};
 use crate::values::QueueKind;
@@ -14,7 +14,7 @@ pub const RULE: Rule = Rule {
     name: "queue-not-replicated",
     level: Level::Warning,
     category: Category::Mistake,
-    proof: Proof::OnlyErrors(Extent::File),
+    proof: Proof::Harmless,
     from_absence: false,
     page: include_str!("../../../../docs/rules/queue-not-replicated.md"),
     check: Check::Both(check),
@@ -75,6 +75,10 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 sink.finding(format!("{} queues are each on only one of {} brokers", several.len(), cluster.size()))
             }
         };
+        // A default must not put confirmed messages on one disk.
+        if system.form == Form::Topology && single.iter().any(|queue| !queue.kind.is_written()) {
+            draft = draft.level(Level::Error);
+        }
         draft = draft.distinct_labels(at_most(3, single.iter().map(|queue| (queue.name.span, "one copy".to_owned()))));
         // With two brokers, a quorum queue stops when either is down; early releases create it with one replica at the
         // first start.

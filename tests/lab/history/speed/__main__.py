@@ -33,10 +33,13 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--hacc", type=Path, default=os.environ.get("HACC", str(ROOT / "target/debug/hacc")))
     parser.add_argument("--pieces", type=Path, metavar="FOLDER", help="use these pieces instead of those in the program")
     parser.add_argument("--edit", nargs=2, action="append", default=[], metavar=("PATTERN", "TEXT"), help="replace this in the topology, to try a setting")
+    parser.add_argument("--beside-plain", action="store_true", help="the reference is hacc's cluster without TLS between its members")
     parser.add_argument("--keep", action="store_true", help="the logs of the containers, also without a failure")
     options = parser.parse_args()
     if "crowded" in options.parts and set(options.parts) & set(COMPARED):
         parser.error("crowded limits the clients of one side only: run it without the comparisons")
+    if options.beside_plain and options.parts != ["throughput"]:
+        parser.error("--beside-plain needs --parts throughput")
     return options
 
 
@@ -57,22 +60,29 @@ def measure(options: argparse.Namespace, cleanup: ExitStack, folders: list[Path]
         recover(side)
         wait_for("a client can connect", lambda: [side.system.prepare()], 120)
 
-    cluster = Cluster(options.hacc.resolve(), cleanup, log)
-    cluster.lan = cluster.installs = True
-    ours = add(cluster)
-    cluster.create(ours.topology(), options.pieces)
-    for edit in options.edit:
-        cluster.edit(*edit)
-    if "crowded" in options.parts:
-        ours.limit_clients(overload.ALLOWED_CLIENTS)
-    cluster.allow_ssh()
-    cluster.operate("apply", "--yes")
-    prepare(ours)
+    def install(*edits: tuple[str, str]) -> Side:
+        cluster = Cluster(options.hacc.resolve(), cleanup, log)
+        cluster.lan = cluster.installs = True
+        side = add(cluster)
+        cluster.create(side.topology(), options.pieces)
+        for edit in *options.edit, *edits:
+            cluster.edit(*edit)
+        if "crowded" in options.parts:
+            side.limit_clients(overload.ALLOWED_CLIENTS)
+        cluster.allow_ssh()
+        cluster.operate("apply", "--yes")
+        prepare(side)
+        return side
+
+    ours = install()
     if set(options.parts) & set(COMPARED):
         cleanup.enter_context(network.inside(network.HOST))
-        theirs = add(reference := Reference(cluster, cleanup))
-        theirs.start_reference(reference)
-        prepare(theirs)
+        if options.beside_plain:
+            theirs = install((r'^(use|rabbitmq) "[^"]*"', r"\g<0> inter-node-tls=#false"))
+        else:
+            theirs = add(reference := Reference(ours.cluster, cleanup))
+            theirs.start_reference(reference)
+            prepare(theirs)
         comparison = Comparison(ours, theirs, options.runs)
     failed = 0
     for part in options.parts:
