@@ -10,7 +10,7 @@ use crate::emit::{Tree, secret_files, top};
 use crate::redact::{check_requests, metrics_requests};
 use crate::store;
 use crate::system::System;
-use crate::world::{World, git_files, why};
+use crate::world::{World, git_added, git_files, git_takes, why};
 
 /// The files of a build that hold a secret, or may hold a password that is written in the topology.
 pub(super) fn with_secrets(checked: &Checked, tree: &Tree) -> Vec<String> {
@@ -55,13 +55,25 @@ pub(crate) fn store(
             require_untracked(folder, |path| path == name, world)?;
         }
         file(kept.path(), world, warnings);
+        if kept.is_changed() && git_takes(world, kept.path()) {
+            let refusal = Diagnostic::new("secret-tracked", format!("git does not ignore `{}`", kept.path()))
+                .note("`git add -A` would take the secrets in plain text; they were not written")
+                .help(
+                    "list it last in a .gitignore that is no link. Or add a `recipient`, and run `hacc secret encrypt`",
+                );
+            return Err(vec![refusal]);
+        }
     }
     Ok(())
 }
 
 /// The same for the files with secrets in an output folder.
 pub(super) fn require_untracked_tree(out: &Utf8Path, tree: &Tree, world: &dyn World) -> Result<(), Vec<Diagnostic>> {
-    require_untracked(out, |path| tree.get(path.into()).is_some_and(|file| file.mode & 0o004 == 0), world)
+    require_untracked(
+        out,
+        |path| tree.get(path.into()).is_some_and(|file| file.mode & 0o004 == 0 || file.is_withheld),
+        world,
+    )
 }
 
 /// `git commit -a` would take the secrets of a tracked file, unless a filter such as git-crypt encrypts it.
@@ -87,8 +99,13 @@ fn require_untracked(
 
 /// Makes git ignore the user's own keys and secret files that `git add` would take. Another repository only gets a warning.
 ///
-/// A file that git tracks stays: a filter such as git-crypt may encrypt it.
-pub(crate) fn own_files(system: &System, topology: &Utf8Path, world: &dyn World, warnings: &mut Vec<String>) {
+/// It refuses one that is about to be committed for the first time. One that has been was the user's choice.
+pub(crate) fn own_files(
+    system: &System,
+    topology: &Utf8Path,
+    world: &dyn World,
+    warnings: &mut Vec<String>,
+) -> Result<(), Vec<Diagnostic>> {
     let real = |path: &String| topology.with_file_name(path).canonicalize_utf8().ok();
     let paths: BTreeSet<_> = secret_files(system).iter().filter_map(real).collect();
     let folders: BTreeSet<_> = paths.iter().filter_map(|path| path.parent()).collect();
@@ -104,6 +121,14 @@ pub(crate) fn own_files(system: &System, topology: &Utf8Path, world: &dyn World,
             }
             continue;
         }
+        if let Some(name) = git_added(world, folder).iter().find(|name| paths.contains(&folder.join(name))) {
+            let path = folder.join(name);
+            let path = path.as_str().escape_debug();
+            let refusal = Diagnostic::new("secret-tracked", format!("git has staged `{path}`, which holds a secret"))
+                .note("the next commit would have it in plain text; nothing was written")
+                .help("run `git rm --cached` on it; hacc then makes git ignore it");
+            return Err(vec![refusal]);
+        }
         let untracked = git_files(world, folder, &["--others", "--exclude-standard", "--", ":(glob)*"]);
         let open: Vec<String> = untracked.into_iter().filter(|name| paths.contains(&folder.join(name))).collect();
         if repository(folder) != own {
@@ -115,6 +140,7 @@ pub(crate) fn own_files(system: &System, topology: &Utf8Path, world: &dyn World,
             files(folder, &open, world, warnings);
         }
     }
+    Ok(())
 }
 
 /// Makes git ignore one file, which need not exist yet, and the file to which it links.

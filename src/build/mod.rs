@@ -143,7 +143,8 @@ fn run<Guard>(
     drop(guard);
 
     // The comparison reads the files of the last build. A build does not depend on its success.
-    let compare = request.compare.filter(|_| out.built().is_ok() && !out.is_current(&tree, &facts));
+    let is_same_topology = out.built().is_ok_and(|(built, _)| built.topology == facts.topology);
+    let compare = request.compare.filter(|_| is_same_topology && !out.is_current(&tree, &facts));
     let description = compare.and_then(|describe| {
         let (old, new) = diff::sides_of_build(world, &out, path, checked, &inputs, sources).ok()?;
         Some(describe(sources, &old, &new))
@@ -165,7 +166,7 @@ fn run<Guard>(
     let had_steps = store::waiting_steps(request.out).is_some();
 
     if request.options.run == store::Run::Real {
-        gitignore::own_files(&checked.system, request.topology, world, &mut built.warnings);
+        gitignore::own_files(&checked.system, request.topology, world, &mut built.warnings)?;
     }
     let private = gitignore::with_secrets(checked, &tree);
     let edited = write::to_overwrite(request, &out, &tree, &facts);

@@ -28,7 +28,7 @@ pub(super) struct Restore {
     /// Replace the data that these components have
     #[arg(long, value_name = "COMPONENT", value_delimiter = ',')]
     overwrite: Vec<String>,
-    /// Let undeclared users and tokens of the backup log in again, also those that were removed since
+    /// Let undeclared users and tokens of the backup log in again, also removed ones, and load the saved rights
     #[arg(long)]
     old_logins: bool,
     /// Replace data without loading the backup into a temporary server first

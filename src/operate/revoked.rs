@@ -3,15 +3,25 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::diff::Side;
-use crate::system::{Access, System};
-use crate::values::permits_all_of;
+use crate::emit::{private_files, private_name};
+use crate::system::{Access, FirewallOwner, System};
+use crate::values::{Part, permits_all_of};
 
-/// The passwords, users, rights and sources that `earlier` admits and `present` refuses, in words.
+/// The secrets, users, rights and connections that `earlier` admits and `present` refuses, in words.
 pub fn revoked(present: &Side, earlier: &Side) -> BTreeSet<String> {
     let (now, then) = (&present.checked.system, &earlier.checked.system);
-    let declared = then.secrets.values().map(|secret| &secret.name.value);
-    let replaced = declared.filter(|name| earlier.secrets.changed.contains(*name));
-    let mut all = Vec::from_iter(replaced.map(|name| format!("the earlier value of the secret `{name}`")));
+    let is_replaced = |name: &String| earlier.secrets.changed.contains(name);
+    let is_removed = |name: &String| now.secrets.values().all(|secret| secret.name.value != *name);
+    let secrets = then.secrets.values().map(|secret| &secret.name.value).filter(|of| is_replaced(of) || is_removed(of));
+    let mut all = Vec::from_iter(secrets.map(|name| format!("the earlier value of the secret `{name}`")));
+    let private = private_files(then).map(|file| (private_name(&file.value), file.value.clone()));
+    let keys = then.tls_files().into_iter().filter(|files| files.issued_name().is_none()).filter_map(|files| files.key);
+    let files = private.chain(keys.map(|file| (Part::Key.name(&file.value), file.value)));
+    all.extend(files.filter(|(name, _)| is_replaced(name)).map(|(_, path)| format!("the earlier content of `{path}`")));
+    let kept = protections(then);
+    all.extend(
+        protections(now).into_iter().filter(|(what, is_on)| *is_on && kept.get(what) == Some(&false)).map(|of| of.0),
+    );
     let granted = grants(now);
     for (grant, extent) in grants(then) {
         all.extend(granted.get(&grant).is_none_or(|left| !left.covers(extent)).then_some(grant));
@@ -22,6 +32,32 @@ pub fn revoked(present: &Side, earlier: &Side) -> BTreeSet<String> {
         all.extend(gone.map(|source| format!("the connections from {source} to `{}`", admit.to.value)));
     }
     all.iter().map(|line| earlier.shown(line).into_owned()).collect()
+}
+
+/// For each way in, whether the topology closes it.
+fn protections(system: &System) -> BTreeMap<String, bool> {
+    let mut all = BTreeMap::new();
+    for host in system.hosts.values() {
+        // Rules that hacc has loaded stay for a generation from before it did.
+        all.insert(
+            format!("connections to {} past hacc's firewall", host.name.value),
+            host.firewall != FirewallOwner::External,
+        );
+    }
+    for (id, component) in system.components.iter() {
+        let (name, tls) = (&component.name.value, system.operations.get(&id).and_then(|of| of.tls.as_ref()));
+        let tls = tls.or_else(|| system.brokers.values().find(|of| of.cluster == id)?.tls.as_deref());
+        let members =
+            system.member_tls.contains_key(&id) || tls.is_some_and(|tls| tls.inter_node.known() == Some(&true));
+        all.insert(format!("plain text at `{name}`"), members || tls.is_some());
+        all.insert(format!("members of `{name}` without a certificate"), members);
+    }
+    for claim in system.consuls.values() {
+        let name = &system.components[claim.cluster].name.value;
+        all.insert(format!("clients of `{name}` without a token"), claim.acl.secret().is_some());
+        all.insert(format!("agents of `{name}` without a gossip key"), claim.gossip.secret().is_some());
+    }
+    all
 }
 
 /// How much of something a user has.

@@ -6,6 +6,7 @@ use super::{Cluster, Console};
 use crate::diff::impact::stages;
 use crate::lint::Level;
 use crate::source::{Kind, Span};
+use crate::system::System;
 use crate::world::Overlay;
 
 impl Cluster<'_> {
@@ -43,6 +44,14 @@ impl Cluster<'_> {
         // If the rest of the topology needs the last stage, or the piece has none, the plan announces the stop.
         let staged = self.reader.topology_in(&world, self.request, volumes);
         let Some(staged) = staged.ok().filter(|staged| !errors(staged) || errors(&self.target)) else { return false };
+        // A stage can also move a variable that should stay. Then the runs would never end.
+        let left = |from: &System| -> usize {
+            let target = self.target.system();
+            target.components.iter().map(|(id, _)| stages(from, target, id).len()).sum()
+        };
+        if left(staged.system()) >= left(self.base().system()) {
+            return false;
+        }
         self.target = staged;
         lines.push(
             "Each is a rolling change, with its own plan and generation. This is the plan of the next one.".to_owned(),

@@ -15,7 +15,7 @@ pub use disk::Disk;
 pub(crate) use disk::{LIMIT, read_regular};
 pub use entry::{Entry, EntryKind};
 pub use followed::Followed;
-pub use git::git_files;
+pub use git::{git_added, git_files, git_takes};
 pub use memory::Memory;
 pub use overlay::Overlay;
 pub use path::{from_to, plain};

@@ -122,7 +122,7 @@ fn consul_gets_tls_in_stages() {
     site.build();
     site.edit("inter-node-tls=#false", "inter-node-tls=#true");
     let diff = site.run(&["diff"]).out.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(diff.contains("down together") && diff.contains(r#"stage="accept", and then with stage="send""#), "{diff}");
+    assert!(diff.contains("down together") && diff.contains("in a change of its own: accept, send."), "{diff}");
     let topology = site.read("topo.kdl");
     for (stage, verifies) in
         [(r#"stage="accept""#, [false, false]), (r#"stage="send""#, [true, false]), ("", [true, true])]

@@ -250,7 +250,7 @@ fn what_was_edited_by_hand_is_kept_and_shown_until_told_otherwise() {
     site.write("out/vm/edge/nginx.conf", "mine\n");
     let text = site.read("topo.kdl");
     site.write("topo.kdl", &text[..text.find("nginx \"edge\"").unwrap()]);
-    site.build();
+    assert_eq!(build(&site, &["--abandon", "kv"]).code, Some(0));
     fs::remove_file(site.path("out/STEPS.txt")).unwrap();
     site.edit("rise=2", "rise=3");
     site.build();

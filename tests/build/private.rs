@@ -112,6 +112,8 @@ fn git_takes_no_key_and_no_file_of_a_secret() {
             fs::remove_file(site.path(list)).unwrap();
         }
     }
+    git(&site, &["add", "keys"]);
+    assert!(with_git(&site, &["build"]).err.contains("git has staged"));
 }
 
 #[test]
@@ -161,6 +163,16 @@ fn no_secret_is_written_into_a_file_that_git_tracks_in_plain_text() {
         assert_eq!(with_git(&site, command).code, Some(0));
         git(&site, &["rm", "-f", "--cached", file]);
     }
+}
+
+#[test]
+fn no_store_is_written_that_git_would_take() {
+    let site = Site::of(TOPOLOGY);
+    shown(&site, "build", 0);
+    git(&site, &["init"]);
+    site.write(".gitignore", &(site.read(".gitignore") + "!topo.*\n"));
+    let (before, refused) = (site.read("topo.secrets"), with_git(&site, &["secret", "rotate", "app"]));
+    assert!(refused.err.contains("git does not ignore") && site.read("topo.secrets") == before, "{refused:?}");
 }
 
 #[test]

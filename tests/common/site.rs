@@ -188,7 +188,9 @@ pub fn tree(top: &Path) -> Tree {
             let path = entry.unwrap().path();
             let meta = path.symlink_metadata().unwrap();
             if meta.is_dir() {
-                assert_eq!(meta.mode() & 0o7777, 0o755, "{}", path.display());
+                // `build::private` says which folders of hosts are closed.
+                let is_closed_host = folder == top && meta.mode() & 0o7777 == 0o750;
+                assert!(is_closed_host || meta.mode() & 0o7777 == 0o755, "{}", path.display());
                 open.push(path);
                 continue;
             }

@@ -184,6 +184,8 @@ impl Folder {
 
     /// The same for the text of a fence, which has the layout of `hacc fmt` too.
     fn paste(&mut self, text: &str) -> String {
+        // It is another cluster, which abandons no data.
+        self.run("rm -rf built out");
         self.build(text) + &self.run("hacc fmt --diff topo.kdl")
     }
 }

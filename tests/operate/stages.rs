@@ -37,7 +37,7 @@ fn values(said: &str) -> Vec<&str> {
 #[test]
 fn each_stage_is_a_rolling_change_in_both_directions() {
     let hosts = started(PIECE);
-    hosts.says("diff", 1, r#"first make the change with stage="accept", and then with stage="send""#);
+    hosts.says("diff", 1, "down together");
     hosts.says("apply --dry-run", 0, "`db`: stage accept, then send, then as written");
     assert_eq!(hosts.calls(), "");
     let said = hosts.run("apply --yes", 0);
@@ -68,4 +68,11 @@ fn a_piece_without_the_parameter_stops_together() {
     let hosts = started(&PIECE.replace("parameter \"stage\"", "parameter \"other\"").replace("stage or", "other or"));
     let said = hosts.run("apply --yes", 0);
     assert!(said.contains("are down together") && !said.contains("STAGES"), "{said}");
+}
+
+#[test]
+fn a_stage_that_leads_away_from_the_topology_is_left_out() {
+    let other = r#"env "OTHER" "{{= stage or '' }}" change="together" stages="accept send require""#;
+    let hosts = started(&PIECE.replace("    health", &format!("    {other}\n    health")));
+    assert_eq!(values(&hosts.run("apply --yes", 0)), ["accept", "require"]);
 }

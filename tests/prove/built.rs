@@ -135,7 +135,11 @@ fn each_example_agrees_with_its_built_files() {
 #[test]
 fn each_series_of_rabbitmq_agrees_with_its_built_files() {
     for version in ["3.7.8", "3.10.8", "3.13.7", "4.3.6"] {
-        let text = CLUSTER.replace("VERSION", version).replace("QUEUE", r#"queue "orders""#);
+        let text = CLUSTER.replace("VERSION", version);
+        let text = text.replace(
+            "QUEUE",
+            r#"queue "orders" { allow "queue-not-replicated" reason="the default of each release"; }"#,
+        );
         let (site, name) = (Site::of(""), format!("{version}.kdl"));
         site.write(&name, &text);
         compare(&site, &name);

@@ -107,8 +107,9 @@ fn topology(version: &str, settings: &str, queues: &str) -> String {
 }
 
 const MIRRORS: &str = r#"policy "ha" pattern="^" { ha-mode "all"; ha-sync-mode "automatic"; }"#;
-const RESUMES: &str = " when the hung broker resumes";
-const MIRRORED: &str = "yes; at-risk; messages of queues that clients declare when the hung broker resumes";
+const RESUMES: &str = " when a hung or disconnected broker returns";
+const MIRRORED: &str =
+    "yes; at-risk; messages of queues that clients declare when a hung or disconnected broker returns";
 const SAFE: &str = "yes; safe";
 const ONE_COPY: &str = "no; at-risk; messages of queue `a`*";
 const DEAD_LETTERS: &str = "yes; at-risk; dead-lettered messages of queue `a`";
@@ -133,18 +134,20 @@ fn topologies_decide_the_copies_of_each_queue() {
         ("4.3.6", "", &dead(""), DEAD_LETTERS),
         ("4.3.6", "", &dead(r#"dead-letter-strategy "at-least-once";"#), DEAD_LETTERS),
         ("4.3.6", "", &dead(r#"dead-letter-strategy "at-least-once"; overflow "reject-publish";"#), SAFE),
+        ("4.3.6", "", r#"queue "a" { x-max-length 9; }"#, "yes; at-risk; the oldest messages of queue `a`*"),
+        ("4.3.6", "", r#"queue "a" { x-max-length 9; x-overflow "reject-publish"; }"#, SAFE),
         ("3.10.8", "", r#"exchange "e""#, "yes; unknown; clients of `mq` choose*"),
         (
             "3.10.8",
             "",
             &format!(r#"{MIRRORS}; queue "a" durable=#false"#),
-            "yes; at-risk; * resumes; messages of queue `a` when the hung broker resumes",
+            "yes; at-risk; * returns; messages of queue `a` when a hung or disconnected broker returns",
         ),
         (
             "3.10.8",
             "",
             &format!(r#"{MIRRORS}; queue "a" auto-delete=#true"#),
-            "yes; at-risk; messages of queue `a`; * resumes",
+            "yes; at-risk; messages of queue `a`; * returns",
         ),
     ]
     .map(|(version, settings, queues, expected)| ([("topo.kdl", topology(version, settings, queues))], expected));
@@ -169,7 +172,7 @@ fn members_and_checks_decide_what_a_partition_loses() {
         (ram(&mirrored, r#""mq2""#), MIRRORED),
         (
             ram(&ram(&mirrored, r#""mq2""#), r#""mq3""#),
-            "unknown; at-risk; * resumes; the definitions and queues of `mq`; only `mq1`*",
+            "unknown; at-risk; * returns; the definitions and queues of `mq`; only `mq1`*",
         ),
     ];
     compare(cases.map(|(text, expected)| ([("topo.kdl", text)], expected)));

@@ -22,6 +22,9 @@ pub(super) fn way_around(rollout: &Rollout<'_, '_>, id: Id<Component>) -> String
     if way.is_empty() {
         return String::new();
     }
-    let way = way.iter().map(|stage| format!("stage={stage:?}")).collect::<Vec<_>>().join(", and then with ");
-    format!(". To keep it up, first make the change with {way}; `hacc apply` does that for a topology")
+    format!(
+        ". To keep it up, pass through each stage in a change of its own: {}. In a `use` or `consul` of the topology, that \
+         is stage=, and `hacc apply` does it for you",
+        way.join(", ")
+    )
 }

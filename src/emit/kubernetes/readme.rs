@@ -69,6 +69,11 @@ fn differences_of(tables: &Tables<'_>, id: Id<Component>) -> Vec<String> {
     if let Some(version) = component.release.version.known().filter(|version| **version < OLDEST) {
         found.push(format!("the operator does not support RabbitMQ {version}; it needs {OLDEST} or later"));
     }
+    if tables.system.member_tls.contains_key(&id) {
+        found.push(
+            "the connections between its brokers are not encrypted: hacc does that only between hosts".to_owned(),
+        );
+    }
     let mut listens = component.units.iter().take(1).flat_map(|unit| &tables.system.units[*unit].listens);
     if listens.any(|listen| tables.system.listens[*listen].is_moved()) {
         found.push("its service has the usual ports, which no balancer needs here: `port` has no effect".to_owned());

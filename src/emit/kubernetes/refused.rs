@@ -96,12 +96,11 @@ impl Emitter<'_> {
                     .help("write a name that `kubectl get storageclass` shows, or remove storage-class="),
             );
         }
-        let by_default = self.system.member_tls.contains_key(&id).then(|| &self.system.components[id].name.span);
-        if let Some(at) = self.system.member_tls_written.get(&id).or(by_default) {
+        if let Some(at) = self.system.member_tls_written.get(&id) {
             self.problems.push(
-                refusal("hacc cannot encrypt the connections between brokers on Kubernetes", *at, "has TLS between its members")
+                refusal("hacc cannot encrypt the connections between brokers on Kubernetes", *at, "only for hosts")
                     .note("the operator has no setting for inter-node TLS, so they would talk in plain text")
-                    .help("encrypt the traffic between pods in your network plugin, and write inter-node-tls=#false, without inter-node="),
+                    .help("remove it, and encrypt the traffic between pods in your network plugin"),
             );
         }
         self.refuse_settings(id);

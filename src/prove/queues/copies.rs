@@ -92,6 +92,13 @@ impl<'a> Queue<'a> {
         if limits.peek().is_none() { by_default } else { limits.find(is_limit).map(|limit| limit.span) }
     }
 
+    /// Where it gets a limit of length at which it drops its oldest messages, as it does unless `overflow` says otherwise.
+    pub fn drops_oldest(&self) -> Option<Span> {
+        let get = |key| self.argument(key).or_else(|| self.key(key));
+        let drops = self.kind != Kinds::STREAMS && get("overflow").is_none() && get("dead-letter-exchange").is_none();
+        get("max-length").or_else(|| get("max-length-bytes")).filter(|_| drops).map(|limit| limit.span)
+    }
+
     /// Where it is set to dead-letter messages without confirms (`dead_letter_handler` in `rabbit_quorum_queue.erl`).
     pub fn dead_letters_at_most_once(&self) -> Option<Span> {
         let get = |key| self.argument(key).or_else(|| self.key(key));

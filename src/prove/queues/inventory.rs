@@ -167,6 +167,10 @@ impl<'a> Inventory<'a> {
             held.unconfirmed
                 .push(Spanned::new(format!("messages of {} that reach the delivery limit", name.value), at));
         }
+        if let Some(at) = queue.drops_oldest() {
+            held.unconfirmed
+                .push(Spanned::new(format!("the oldest messages of {}, at its limit of length", name.value), at));
+        }
         if let Some(at) = queue.dead_letters_at_most_once() {
             held.unconfirmed.push(Spanned::new(format!("dead-lettered messages of {}", name.value), at));
         }

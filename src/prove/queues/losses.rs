@@ -46,9 +46,10 @@ pub(in crate::prove) fn losses(search: &Search<'_, '_>, set: &[Failed]) -> Vec<L
                 (_, Life::AutoDelete) => "",
                 (_, Life::Transient) if stopped > copies.spare() => "",
                 (Kind::Mirrored(_), _) if is_split => SPLIT,
-                (Kind::Mirrored(_), _) if is_cut => " that a disconnected broker confirms before it stops",
-                // Seen with RabbitMQ 3.8.9.
-                (Kind::Mirrored(_), _) if count(|fault| fault == Fault::Hangs) > 0 => " when the hung broker resumes",
+                // It confirms before it notices. Seen with a hung RabbitMQ 3.8.9.
+                (Kind::Mirrored(_), _) if is_cut || count(|fault| fault == Fault::Hangs) > 0 => {
+                    " when a hung or disconnected broker returns"
+                }
                 // A mirror that was down has only the messages since then, until an operator synchronises it.
                 (Kind::Mirrored(mirror), _)
                     if down > 1 && (mirror == Mirror::Promoted || mirror == Mirror::Waits && disks > 0) =>

@@ -121,7 +121,7 @@ def perform(history: History, options: argparse.Namespace, group: list[int]) -> 
         if options.rollback:
             for command in ("rollback", "apply"):
                 with history.recorded("change", ()):
-                    cluster.operate(command, "--yes", *consents)
+                    cluster.operate(command, "--yes", *consents, *["--old-logins"] * (command == "rollback"))
                 history.recover()
                 log(f"downtime of hacc {command}: {history.writer.downtime(history.faults[-1].began):.1f} s")
         history.system.verify()
