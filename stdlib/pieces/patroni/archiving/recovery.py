@@ -15,11 +15,13 @@ from pathlib import Path
 from typing import Any
 
 import psycopg2
-from psycopg2.extensions import connection, encrypt_password
-from psycopg2.sql import SQL, Identifier
+from psycopg2.extensions import connection, cursor
 
 import collation
+import users
 from common import NotReady, log, pairs
+from grants import quoted
+from server import OPTIONS, rows
 
 from . import DATA, SCRIPTS
 from .repository import STANZA_FILE, Failed, Repository, as_postgres, utc
@@ -29,6 +31,7 @@ WORK = DATA.with_name("recovering")
 PRIVATE = Path("/run/recovering")
 SOURCE = Repository(os.environ["RECOVER_FROM"])
 BEFORE = os.environ.get("RECOVER_BEFORE", "")
+OLD_LOGINS = "RECOVER_OLD_LOGINS" in os.environ
 # The settings of the backup stay, except for these. No client, replica, subscription or archive learns of this server.
 APART = {
     "listen_addresses": "", "port": 5432, "unix_socket_directories": PRIVATE, "ssl": "off",
@@ -113,22 +116,33 @@ def replay(server: "subprocess.Popen[str]", stanza: Any) -> str:
 
 
 def connect(database: str) -> "closing[connection]":
-    session = psycopg2.connect(host=str(PRIVATE), port=5432, user="postgres", dbname=database, options="-c default_transaction_read_only=off")
+    # Nothing reads the log meanwhile, and a full pipe would stop the server.
+    options = f"{OPTIONS} -c log_min_messages=fatal"
+    session = psycopg2.connect(host=str(PRIVATE), port=5432, user="postgres", dbname=database, options=options)
     session.autocommit = True
     return closing(session)
 
 
+def renew_logins(sql: cursor, secrets: dict[str, str]) -> None:
+    """The archive has the users and passwords of its time, which may have been revoked since."""
+    passwords = {name: users.PASSWORDS[name] for name in users.own_users(sql) if name in users.PASSWORDS}
+    passwords |= {"postgres": secrets["PATRONI_SUPERUSER_PASSWORD"], "replicator": secrets["PATRONI_REPLICATION_PASSWORD"], users.FIRST: secrets["APP_PASSWORD"]}
+    for (role,) in rows(sql, "SELECT rolname FROM pg_roles WHERE rolcanlogin ORDER BY 1"):
+        if role in passwords:
+            sql.execute(users.set_password(sql, role, passwords[role]))
+        elif not OLD_LOGINS:
+            sql.execute(f"ALTER ROLE {quoted(role)} NOLOGIN")
+            log(f"recovery: the user {role} is locked, because it may have been revoked. To let it in, run: ALTER ROLE {quoted(role)} LOGIN")
+
+
 def adopt(secrets: dict[str, str]) -> None:
-    """The new cluster can have other secrets. Its subscriptions would take changes away from the old one."""
+    """The subscriptions of the new cluster would take changes away from the old one."""
     with connect("postgres") as session:
-        cursor = session.cursor()
-        for role, variable in (("postgres", "PATRONI_SUPERUSER_PASSWORD"), ("replicator", "PATRONI_REPLICATION_PASSWORD")):
-            verifier = encrypt_password(secrets[variable], role, session, "scram-sha-256")
-            cursor.execute(SQL("ALTER ROLE {} PASSWORD %s").format(Identifier(role)), [verifier])
-        cursor.execute("SELECT datname, subname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE subenabled")
-        for database, name in cursor.fetchall():
+        sql = session.cursor()
+        renew_logins(sql, secrets)
+        for database, name in rows(sql, "SELECT datname, subname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE subenabled"):
             with connect(database) as other:
-                other.cursor().execute(SQL("ALTER SUBSCRIPTION {} DISABLE").format(Identifier(name)))
+                other.cursor().execute(f"ALTER SUBSCRIPTION {quoted(name)} DISABLE")
             log(f"recovery: the subscription {name} of {database} is disabled")
 
 
@@ -138,7 +152,7 @@ def restore(stanza: Any, backup: Any, secrets: dict[str, str]) -> None:
     settings = APART | {"restore_command": f'{SCRIPTS}/pgbackrest-wal get "$STANZA" %f %p'}
     if moment := target():
         settings["recovery_target_time"] = moment.isoformat(" ")
-    command = [programs(stanza) / "postgres", "-D", WORK, *(f"--{name}={value}" for name, value in settings.items())]
+    command: list[str | Path] = [programs(stanza) / "postgres", "-D", WORK, *(f"--{name}={value}" for name, value in settings.items())]
     variables = SOURCE.environment() | {"STANZA": stanza["name"]}
     server = subprocess.Popen(command, user="postgres", group="postgres", cwd="/", env=variables, stderr=subprocess.PIPE, text=True, errors="replace")
     try:

@@ -10,6 +10,7 @@ from .shop import Shop
 
 SERVERS = ("pg1", "pg2", "pg3")
 WAITING = "SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'"
+MAY_LOG_IN = "SELECT rolcanlogin FROM pg_roles WHERE rolname = 'former'"
 
 
 class Recovery(Shop):
@@ -71,6 +72,7 @@ class Recovery(Shop):
     def drop_table(self) -> None:
         """Only `delay=` brings the last commits to the archive."""
         self.write()
+        self.query("CREATE USER former PASSWORD 'made-up'", "postgres")
         [self.moment] = self.query("SET timezone = 'Asia/Kolkata'; SELECT now()::text")
         self.query("INSERT INTO pages DEFAULT VALUES")
         [segment] = self.query("DROP TABLE pages; SELECT pg_walfile_name(pg_current_wal_insert_lsn())")
@@ -103,6 +105,8 @@ class Recovery(Shop):
         self.declare(f'path="shop/pg-2" backlog="64MiB" {{ recover from="shop/pg" before="{self.moment}"; }}')
         self.cluster.apply()
         self.check()
+        require(self.query(MAY_LOG_IN) == [False] and "the user former is locked" in self.cluster.logs("pg1"), "an undeclared user has returned")
+        self.query("ALTER ROLE former LOGIN", "postgres")
         self.settled()
         require(self.s3.contents("shop/pg") == self.original, "the recovery has changed its archive")
 
@@ -126,9 +130,10 @@ class Recovery(Shop):
         self.refused("which has an archive that can be newer")
 
     def recover_all(self) -> None:
-        self.declare('path="shop/pg-3" every="60s" full-every="180s" keep=1 { recover from="shop/pg-2"; }')
+        self.declare('path="shop/pg-3" every="60s" full-every="180s" keep=1 { recover from="shop/pg-2" old-logins=#true; }')
         self.cluster.apply()
         self.check()
+        require(self.query(MAY_LOG_IN) == [True], "old-logins= has locked a user")
 
     def schedule(self) -> None:
         full = wait_for("a differential backup", lambda: (found := self.backups())[-1].endswith("D") and found[0], 420)
