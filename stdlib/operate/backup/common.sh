@@ -22,9 +22,10 @@ settings() { :; }
 
 # For `load`: a line for the operator, and the end of a load that has changed nothing.
 note() { printf 'note %s\n' "$*" >&3; }
-# What a note says of a user that only the backup has, unless HACC_OLD_LOGINS is set.
+# Unless HACC_OLD_LOGINS is set: what a note says of a user that only the backup has, and of an account that exists.
 # shellcheck disable=SC2034
-locked='cannot log in, because it may have been revoked: declare it, or restore with --old-logins'
+locked='cannot log in, because it may have been revoked: declare it, or restore with --old-logins' \
+    kept='keeps its present rights. Without --old-logins, this is left out:'
 export HACC_OLD_LOGINS=''
 refuse() { printf 'refused %s\n' "$*" >&3; exit 0; }
 

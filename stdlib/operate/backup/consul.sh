@@ -23,16 +23,44 @@ renew_tokens() {
     done
 }
 
-# The user's tokens that only the snapshot has.
-delete_old_tokens() {
-    api acl/tokens -f -o "$work/tokens"
-    jq -r --slurpfile before "$work/tokens-before" '.[] | select((.Description // "") | startswith("hacc: ") | not)
-        | .AccessorID as $id | select(all($before[0][]; .AccessorID != $id)) | "\($id) \(.SecretID // "")"' "$work/tokens" >"$work/old"
-    while read -r id secret; do
-        [ "$secret" != "$(cat "$token")" ] || continue
-        api "acl/token/$id" -f -X DELETE >/dev/null
-        note "the token $id is left out, because it may have been revoked: restore with --old-logins to get it back"
-    done <"$work/old"
+# Prints the kind and the definition of each object of the ACLs, after those that it can name. It fails if a token expires meanwhile.
+read_acls() {
+    for kind in policy:policies role:roles auth-method:auth-methods binding-rule:binding-rules token:tokens; do
+        api "acl/${kind#*:}" -f -o "$work/list" && ids=$(jq -r '.[]? | .AccessorID // .ID // .Name' "$work/list") || return
+        for id in $ids; do
+            printf '["%s",' "${kind%:*}" && api "acl/${kind%:*}/$id" -f && echo ']' || return
+        done
+    done
+}
+
+# Returns to the ACLs of $work/acls-before. Of what only the snapshot has, the parts that admit nobody stay.
+keep_rights() {
+    read_acls >"$work/acls" || read_acls >"$work/acls"
+    api acl/token/self -f -o "$work/own"
+    # A policy or role that is created again has another ID, so links use names.
+    jq -nr --slurpfile before "$work/acls-before" --slurpfile saved "$work/acls" --slurpfile own "$work/own" '
+        def objects: map(.[0] as $kind | .[1] | select(.SecretID != $own[0].SecretID and (.ID // "" | startswith("00000000-0000-") | not)) | {
+            $kind, name: "\($kind) \(.AccessorID // .Name // .ID)", path: "\($kind)/\(.AccessorID // .ID // .Name)",
+            body: (del(.ID, .Hash, .CreateIndex, .ModifyIndex, .CreateTime) | with_entries(select(.value != null and .value != [])
+                | if .key == "Policies" or .key == "Roles" then .value |= map({Name}) else . end))});
+        def by_name: map({key: .name, value: .}) | from_entries;
+        ($before | objects) as $before | ($saved | objects) as $saved | ($before | by_name) as $was | ($saved | by_name) as $is
+        | any($before[]; .kind == "auth-method") as $binds_roles
+        | ($saved | reverse[] | select($was[.name] == null and .kind != "policy" and (.kind != "role" or $binds_roles)) | "delete \(.name) \(.path)"),
+          ($before[] | select(.body != $is[.name].body) | "\(if $is[.name] then "update" else "create" end) \(.name) \($is[.name].path // .kind) \(.body | tojson)")
+        ' >"$work/changes"
+    while read -r change kind name object body; do
+        printf %s "$body" >"$work/body"
+        if [ "$change" = delete ]; then
+            api "acl/$object" -f -X DELETE >/dev/null
+            note "the $kind $name is left out, because it may have been revoked: restore with --old-logins to get it back"
+        elif api "acl/$object" -f -X PUT --data-binary "@$work/body" >/dev/null; then
+            [ "$change" = create ] || note "the $kind $name $kept its saved definition"
+        else
+            [ "$change" = create ] || api "acl/$object" -f -X DELETE >/dev/null
+            note "the $kind $name is lost, because Consul does not take its present definition back: create it again"
+        fi
+    done <"$work/changes"
 }
 
 dump() {
@@ -69,10 +97,10 @@ answers() { api 'catalog/node/trial?consistent' -f | grep -q '"ID"'; }
 load() {
     consul snapshot inspect "$work/backup" >/dev/null || refuse 'Consul finds the snapshot damaged'
     inventory "$work/backup" >"$work/expected"
-    [ ! -f "$token" ] || api acl/tokens -f -o "$work/tokens-before"
+    [ ! -f "$token" ] || [ -n "$HACC_OLD_LOGINS" ] || read_acls >"$work/acls-before" || read_acls >"$work/acls-before"
     consul snapshot restore "$work/backup"
     [ ! -f "$token" ] || renew_tokens
-    [ ! -f "$token" ] || [ -n "$HACC_OLD_LOGINS" ] || delete_old_tokens
+    [ ! -f "$token" ] || [ -n "$HACC_OLD_LOGINS" ] || keep_rights
     dump >/dev/null
     inventory "$work/snapshot" >"$work/arrived"
     require_arrived

@@ -99,6 +99,8 @@ load() {
          [["note ", Get(name, Of), " in ", Get(vhost, Of), " is left out, because its link would take messages: declare it to start it\n"]
             || {List, Of} <- Links, not Known(List, Of)],
          [["note the user ", Get(name, U), " '"$locked"'\n"] || Locks, U <- Absent],
+         [["note the user ", Get(user, P), " '"$kept"' its ", atom_to_list(List), " in ", Get(vhost, P), "\n"]
+            || List <- [permissions, topic_permissions], P <- (Get(List, All) -- Get(List, Kept)) -- Get(List, Now)],
          [["note ", Get(name, Of), " in ", Get(vhost, Of), " exists with another type or other arguments, and keeps them\n"] || List <- [queues, exchanges],
             Shapes <- [maps:from_list([{{Get(vhost, Item), Get(name, Item)}, Shape(Item)} || Item <- Get(List, Now)])],
             Of <- Get(List, Kept), maps:get({Get(vhost, Of), Get(name, Of)}, Shapes, Shape(Of)) =/= Shape(Of)]]' >&3

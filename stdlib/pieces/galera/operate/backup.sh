@@ -14,12 +14,18 @@ list_databases() {
     mapfile -t databases <"$work/databases"
 }
 
+# Prints `accounts` without the users of the blocks `database`.
+undeclared() {
+    local marks
+    marks=$(sql -e "SHOW TABLES FROM mysql LIKE 'hacc_declared'") || return
+    echo "$accounts${marks:+ AND NOT (host = '%' AND BINARY user IN (SELECT name FROM mysql.hacc_declared WHERE kind = 'user'))}"
+}
+
 # Those of `mariadb-dump --system=users` would also set the passwords of users that exist.
 dump_accounts() {
-    local accounts=$accounts marks
+    local accounts=$accounts
     # Declared users come from the topology, so a restore brings back none that was revoked.
-    marks=$(sql -e "SHOW TABLES FROM mysql LIKE 'hacc_declared'")
-    [[ -z $marks ]] || accounts+=" AND NOT (host = '%' AND BINARY user IN (SELECT name FROM mysql.hacc_declared WHERE kind = 'user'))"
+    accounts=$(undeclared)
     sql -e "SELECT CONCAT('CREATE ROLE IF NOT EXISTS ', QUOTE(user), ' WITH ADMIN root@localhost;') FROM $accounts AND is_role = 'Y' AND user != 'PUBLIC'"
     sql -e "SELECT CONCAT('SHOW CREATE USER ', QUOTE(user), '@', QUOTE(host), ';') FROM $accounts AND is_role = 'N'" |
         sql | sed 's/^CREATE USER/& IF NOT EXISTS/; s/$/;/'
@@ -121,10 +127,36 @@ lock_new_logins() {
     done
 }
 
+# Takes out of $work/accounts the grants that existing accounts lack: they may have been revoked.
+# Not in a new cluster, which has no data, and only the accounts of the topology.
+keep_rights() {
+    local signs others
+    others=$(undeclared)
+    signs=$(contents)
+    signs+=$(sql -e "SELECT 1 FROM $others AND NOT (host = '%' AND user = '$DATABASE')")
+    [[ $signs ]] || return 0
+    sql -e "SELECT 'PUBLIC' UNION ALL SELECT CONCAT('\`', REPLACE(user, '\`', '\`\`'), IF(is_role = 'Y', '', CONCAT('\`@\`', host)), '\`') FROM mysql.user" >"$work/present"
+    dump_accounts >>"$work/present"
+    mv "$work/accounts" "$work/saved"
+    awk -v kept="$kept" -v output="$work/accounts" '
+        FILENAME == ARGV[1] { exists[$0]; next }
+        !($0 in exists) && /^(GRANT|SET DEFAULT ROLE) / && match($0, /^([^`\047]|`[^`]*`|\047[^\047]*\047)* (TO|FOR) /) {
+            name = substr($0, RLENGTH + 1)
+            # Some releases quote the grantee of PROXY as a text.
+            if (name ~ /^\047/) gsub(/\047/, "`", name)
+            if (match(name, /^(PUBLIC|(`[^`]*`)+(@(`[^`]*`)+)?)/) && (name = substr(name, 1, RLENGTH)) in exists) {
+                if (!seen[$0]++ && !/^GRANT USAGE ON \*\.\* TO [^ ]*;$/) print "note the account " name " " kept " " $0
+                next
+            }
+        }
+        { print >output }' "$work/present" "$work/saved" >&3
+}
+
 load() {
     sed -n "/^$divider\$/,\$p" "$work/backup" >"$work/accounts"
     [[ -s $work/accounts ]] || refuse 'the file is not a whole dump of hacc'
     inventory <"$work/backup" >"$work/expected"
+    [[ $HACC_OLD_LOGINS ]] || keep_rights
     # As text, a row can be larger than the packet that wrote it. Events would change rows before they are counted.
     # The file undoes that, also for a load that was killed.
     [[ ! -s $work/.settings ]] || sql <"$work/.settings"

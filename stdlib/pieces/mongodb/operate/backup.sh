@@ -78,6 +78,17 @@ count_arrived() {
         });'
 }
 
+# on_accounts JAVASCRIPT: `store` is a collection that no restore changes. A failed `write` throws.
+on_accounts() {
+    on_primary '
+        const store = server.getDB("local").getCollection("hacc_accounts");
+        const write = (database, command) => {
+            const reply = database.runCommand(command);
+            if (reply.writeErrors) throw new Error(reply.writeErrors[0].errmsg);
+            return reply;
+        };'"$1"
+}
+
 load() {
     since=$(on_primary '
         for (const [name, names] of collections) {
@@ -86,16 +97,27 @@ load() {
         }
         const last = server.getDB("local").getCollection("oplog.rs").find().sort({ $natural: -1 }).limit(1).next();
         print(String(last.wall.getTime()));')
-    on_primary 'print(JSON.stringify(admin.runCommand({ usersInfo: { forAllDBs: true } }).users.map(user => user._id)));' >"$work/users"
-    # Without --drop, existing users keep their passwords. Documents can be older than the validator of their collection.
+    # Their hashes must not pass through arguments, so they wait in the server.
+    on_accounts 'store.drop();
+        for (const kind of ["user", "role"]) for (const account of admin.getCollection(`system.${kind}s`).find().toArray()) {
+            write(server.getDB("local"), { insert: store.getName(), documents: [{ kind, account }] });
+        }'
+    # Without --drop, mongorestore only adds users and roles. Documents can be older than the validator of their collection.
     tool mongorestore --archive="$work/backup" --oplogReplay --bypassDocumentValidation 2>"$work/restored" && failure='' || failure=$(tail -n 3 "$work/restored")
-    # Also after a failure. No client has this address.
-    [[ $HACC_OLD_LOGINS ]] || on_primary "const before = $(<"$work/users"), locked = '$locked';"'
+    # Also after a failure. The oplog of the backup can change any account, as it begins with the last write before the dump.
+    on_accounts "const locks = '$HACC_OLD_LOGINS' === '', locked = '$locked';"'
+        const before = store.find().toArray();
+        for (const { kind, account } of before) {
+            const reply = write(admin, { update: `system.${kind}s`, updates: [{ q: { _id: account._id }, u: account, upsert: true }] });
+            if (reply.nModified) print(`note the ${kind} ${JSON.stringify(account._id)} keeps its present definition`);
+        }
         for (const { _id, db, user } of admin.runCommand({ usersInfo: { forAllDBs: true } }).users) {
-            if (before.includes(_id)) continue;
+            if (!locks || before.some(of => of.kind === "user" && of.account._id === _id)) continue;
+            // No client has this address.
             server.getDB(db).runCommand({ updateUser: user, authenticationRestrictions: [{ clientSource: ["0.0.0.0/32"] }] });
             print("note the user " + JSON.stringify(_id) + " " + locked);
-        }' >&3
+        }
+        store.drop();' >&3
     [[ -z $HACC_OLD_LOGINS ]] || on_primary '
         const filter = { "authenticationRestrictions.clientSource": "0.0.0.0/32" };
         for (const { db, user } of admin.getCollection("system.users").find(filter).toArray()) {

@@ -111,10 +111,55 @@ export return_paths="ANALYZE; SET session_replication_role = replica; DO \$\$ DE
     SELECT oid FROM pg_proc, unnest(proconfig) setting WHERE setting ~ '^search_path=.*hacc_restore\$'
     LOOP EXECUTE format('ALTER FUNCTION %s RESET search_path', name); END LOOP; END \$\$;"
 
+# Prints the roles whose rights may have been narrowed since the backup, and how a dump defines them now.
+# A new cluster has no such role: it has no data, and only the roles of the topology.
+kept_roles() {
+    local signs
+    signs=$(contents)
+    signs+=$(sql -v name="$DATABASE" <<<"SELECT rolname FROM pg_roles WHERE rolname !~ '^pg_' AND rolname NOT IN ('postgres', 'replicator', :'name')
+        AND shobj_description(oid, 'pg_authid') IS DISTINCT FROM 'Managed by hacc'")
+    [[ $signs ]] || return 0
+    sql -c "SELECT 'kept PUBLIC' UNION ALL SELECT format('kept %I', rolname) FROM pg_roles UNION ALL SELECT format('superuser %I', rolname) FROM pg_roles WHERE rolsuper"
+    pg_dumpall --globals-only --no-role-passwords | sed 's/^/line /'
+}
+
+# For `run_dump`: leaves out what the dump says about those roles outside of its databases.
+keep_rights='
+function is_kept(name) { return ("kept " name) in exists }
+function name_behind(words) {
+    if (!match($0, "^([^\"]|\"[^\"]*\")* " words " ")) return ""
+    rest = substr($0, RLENGTH + 1)
+    return match(rest, /^(("[^"]*")+|[A-Za-z0-9_]+)/) ? substr(rest, 1, RLENGTH) : ""
+}
+function leave_out(what) { skips = 1; if (what != "" && !(("line " $0) in exists)) print "note the role " role " " kept " " what }
+function other_attributes(saved,    other, one) {
+    if (sub(/ PASSWORD \047[^\047]*\047/, "", saved) && !(("password " role) in exists)) other = " PASSWORD"
+    for (; match(saved, / (CONNECTION LIMIT [0-9-]+|VALID UNTIL \047[^\047]*\047|[A-Z]+)/); saved = substr(saved, RSTART + RLENGTH)) {
+        one = substr(saved, RSTART, RLENGTH)
+        if (!index(attributes[role], one " ")) other = other one
+    }
+    return substr(other, 2)
+}
+database == "" && /^(ALTER|COMMENT ON) ROLE / && is_kept(role = name_after(" ROLE ")) {
+    # The value of a setting can be a secret.
+    split(rest = substr($0, RSTART + RLENGTH), word, " ")
+    leave_out(word[1] == "WITH" ? other_attributes(substr(rest, 6)) : word[1] == "IS" ? "its comment" : word[2] ~ /^"?hacc\./ ? "" : "the setting " word[2])
+    next
+}
+database == "" && /^GRANT / && is_kept(role = name_behind("TO")) { leave_out($0); next }
+# A grantor may have lost the right to grant.
+database == "" && /^GRANT / && is_kept(role = name_behind("GRANTED BY")) { $0 = substr($0, 1, length($0) - length(" GRANTED BY " role ";")) ";" }
+database == "" && /^SET SESSION AUTHORIZATION / && is_kept(name_behind("AUTHORIZATION")) { next }
+# Only a superuser can own these.
+/^ALTER (EVENT TRIGGER|FOREIGN DATA WRAPPER) / && is_kept(role = name_behind("OWNER TO")) && !(("superuser " role) in exists) { leave_out($0); next }'
+
 # Gives each database to a psql of its own, so that an error in one spares the others.
 run_dump() {
-    awk -v locked="$locked" '
+    awk -v locked="$locked" -v kept="$kept" '
         BEGIN { psql = "psql -Xq -v ON_ERROR_STOP=1 -v VERBOSITY=terse >/dev/null || echo \"ERROR:  psql has stopped\" >&2; cat >/dev/null" }
+        FILENAME == ARGV[1] && /^line ALTER ROLE / && (role = name_after(" ROLE ")) != "" && substr($0, RSTART + RLENGTH, 5) == " WITH" {
+            attributes[role] = substr($0, RSTART + RLENGTH); sub(/;$/, " ", attributes[role])
+        }
         FILENAME == ARGV[1] { exists[$0]; next }
         function lacks(space) { return !(("tablespace " space) in exists) }
         function name_after(words) { return match($0, words "((\"[^\"]*\")+|[a-z0-9_]+)") ? substr($0, RSTART + length(words), RLENGTH - length(words)) : "" }
@@ -123,6 +168,7 @@ run_dump() {
         { skips = 0 }
         kind == "SECTION" { close(psql); has_tables = 0 }
         /^\\restrict / { key = $2 }
+        '"$keep_rights"'
         # Existing roles keep their passwords. With an old one, replication would stop, and with it all commits.
         /^(CREATE|ALTER) ROLE / && ("role " name_after(" ROLE ")) in exists { skips = /^CREATE/ }
         /^ALTER ROLE / && ("password " name_after(" ROLE ")) in exists { sub(/ PASSWORD \047[^\047]*\047/, "") }
@@ -156,6 +202,7 @@ load() {
     done <"$work/closed"
     sql -c "SELECT format('role %I', rolname) FROM pg_roles UNION ALL SELECT format('password %I', rolname) FROM pg_authid WHERE rolpassword IS NOT NULL
         UNION ALL SELECT format('tablespace %I', spcname) FROM pg_tablespace" >"$work/existing"
+    [[ $HACC_OLD_LOGINS ]] || kept_roles >>"$work/existing"
     empty >/dev/null
     run_dump >&3 2>"$work/errors" || echo 'ERROR:  the load has ended early' >>"$work/errors"
     sql -v name="$DATABASE" <<'END'

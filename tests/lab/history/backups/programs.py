@@ -2,6 +2,7 @@
 import json
 import os
 from abc import abstractmethod
+from collections.abc import Callable
 from typing import Any
 
 import redis
@@ -35,6 +36,10 @@ class Program(System):
     @abstractmethod
     def sample(self) -> Any:
         """Reads them."""
+
+    def narrow(self) -> Callable[[], str] | None:
+        """Takes rights from the undeclared user. The result reads those that remain."""
+        return None
 
     def replace_secrets(self) -> list[Login]:
         """Returns the logins that no restore may bring back."""
@@ -89,6 +94,10 @@ class Galera(galera.Galera, Database):
         objects = "USE information_schema; SELECT trigger_name FROM triggers ORDER BY 1; SELECT status FROM events WHERE event_name = 'e'"
         return self.root(f"SELECT *, f() FROM v; SHOW TABLES; SHOW GRANTS FOR reader; {objects}"), self.accepts("db2", READER)
 
+    def narrow(self) -> Callable[[], str]:
+        self.root("REVOKE ALL, GRANT OPTION FROM reader")
+        return lambda: self.root("SHOW GRANTS FOR reader")
+
     def fill(self, megabytes: int) -> None:
         rows = f"INSERT INTO filler (t) SELECT REPEAT('x', {ROW}) FROM seq_1_to_100;"
         self.root("CREATE TABLE filler (id INT AUTO_INCREMENT PRIMARY KEY, t TEXT);" + rows * megabytes)
@@ -121,6 +130,10 @@ class Patroni(patroni.Patroni, Database):
     def sample(self) -> Any:
         row = "SELECT digest(b, 'md5'), t, lo_get(7), has_table_privilege('reader', 't', 'select'), last_value FROM t, t_id_seq"
         return self.root(f'TABLE beside;\n\\c "it\'s x"\n{row}'), self.accepts("pg2", READER)
+
+    def narrow(self) -> Callable[[], str]:
+        self.root('ALTER ROLE reader NOLOGIN; REVOKE "Read; ers" FROM reader')
+        return lambda: self.root("SELECT rolcanlogin, pg_has_role(oid, 'Read; ers', 'member') FROM pg_roles WHERE rolname = 'reader'")
 
     def fill(self, megabytes: int) -> None:
         self.root(f"CREATE TABLE filler AS SELECT repeat('x', {ROW}) AS t FROM generate_series(1, {megabytes * 100})")

@@ -95,7 +95,12 @@ class Trial:
         said = self.hacc("restore", "first", "--yes")
         if self.program.has_reader:
             require("--old-logins" in said and not self.program.accepts(self.program.leader(), READER), f"an undeclared user has returned: {said}")
-            self.hacc("restore", "first", "--yes", "--old-logins", "--no-trial", "--no-copy", "--overwrite", self.program.component)
+            again = ("restore", "first", "--yes", "--no-trial", "--no-copy", "--overwrite", self.program.component)
+            require("keeps its present rights" not in said or not isinstance(self.program, Database), f"a new cluster lacks rights: {said}")
+            if rights := self.program.narrow():
+                narrowed, said = rights(), self.hacc(*again)
+                require("keeps its present rights" in said and rights() == narrowed, f"revoked rights have returned: {rights()}\n{said}")
+            self.hacc(*again, "--old-logins")
         self.check()
 
     def check(self) -> None:

@@ -8,6 +8,7 @@ from pathlib import Path
 from ...cluster import ROOT
 from ...process import Failure, require, run
 from .programs import PROGRAMS
+from .rights import RIGHTS
 from .server import Server, says
 
 RELEASED = "9c651e9"
@@ -38,6 +39,7 @@ def main() -> int:
     parser = argparse.ArgumentParser("tests/lab/restores", description=__doc__)
     parser.add_argument("programs", nargs="*", metavar="PROGRAM", help=f"default: {' '.join(PROGRAMS)}")
     parser.add_argument("--samples", type=Path, help="a folder with further schemas: mariadb/*.sql and postgresql/*.sql")
+    parser.add_argument("--rights", action="store_true", help="check only that revoked rights do not return")
     options = parser.parse_args()
     if unknown := set(options.programs) - set(PROGRAMS):
         parser.error(f"no program {', '.join(unknown)}")
@@ -51,7 +53,10 @@ def main() -> int:
         try:
             if not run("docker", "images", "-q", PROGRAMS[name].image):
                 run(ROOT / "tests/lab/images", *PROGRAMS[name].recipe.split())
-            check(PROGRAMS[name], samples)
+            if name in RIGHTS:
+                RIGHTS[name]()
+            if not options.rights:
+                check(PROGRAMS[name], samples)
             print("ok  ", name, *(sample.stem for sample in samples))
         except Failure as error:
             failed += 1

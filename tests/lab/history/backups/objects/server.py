@@ -59,8 +59,8 @@ class Server(ABC):
     def text(self, *words: str, stdin: str = "") -> str:
         return self.call(*words, stdin=stdin.encode()).decode(errors="backslashreplace")
 
-    def restore(self, backup: bytes, functions: str = "", fails: bool = False) -> str:
-        return self.call("restore", hashlib.sha256(backup).hexdigest(), "true", "old-logins", stdin=backup, functions=functions, fails=fails).decode()
+    def restore(self, backup: bytes, functions: str = "", fails: bool = False, old_logins: bool = True) -> str:
+        return self.call("restore", hashlib.sha256(backup).hexdigest(), "true", "old-logins" * old_logins, stdin=backup, functions=functions, fails=fails).decode()
 
     def trial(self, backup: bytes, fails: bool = False) -> str:
         return self.call("trial", hashlib.sha256(backup).hexdigest(), self.text("settings").strip(), stdin=backup, fails=fails).decode()

@@ -1,0 +1,174 @@
+"""What was revoked since a backup stays revoked, and a new cluster still gets all of it."""
+import json
+from collections.abc import Callable
+from typing import Any
+
+from ...process import require, wait_for
+from .programs import Consul, MariaDB, MongoDB, PostgreSQL, RabbitMQ
+from .server import Server, says
+
+SECRET = "00000000-1111-2222-3333-444444444444"
+
+
+def same(found: object, expected: object) -> None:
+    require(found == expected, f"the rights are\n{found}\nand not\n{expected}")
+
+
+def restore(server: Server, backup: bytes, *notes: str) -> str:
+    said = server.restore(backup, old_logins=False)
+    for note in notes:
+        says(said, note)
+    return said
+
+
+def postgresql() -> None:
+    def rights(server: PostgreSQL) -> list[str]:
+        lines = server.text("pg_dumpall", "--globals-only", "--no-role-passwords").splitlines()
+        return sorted(line for line in lines if not line.startswith(("\\", "--")) and line and "gone" not in line)
+
+    declared = "CREATE ROLE app LOGIN; COMMENT ON ROLE app IS 'Managed by hacc';"
+    odd = '"a TO b"'
+    with PostgreSQL() as server:
+        server.sql(f"""{declared} ALTER ROLE app CREATEDB; CREATE ROLE staff ROLE app; CREATE ROLE {odd} IN ROLE staff;
+            CREATE USER boss SUPERUSER PASSWORD 'made-up' CONNECTION LIMIT 30; GRANT staff TO boss WITH ADMIN OPTION;
+            CREATE USER gone PASSWORD 'made-up'; GRANT staff TO gone GRANTED BY boss; CREATE ROLE gone_group ROLE app;
+            CREATE USER steady PASSWORD 'made-up' IN ROLE staff; ALTER ROLE boss SET app.key = 'hidden';
+            GRANT SET ON PARAMETER log_statement TO app, PUBLIC; GRANT SET ON PARAMETER work_mem TO boss WITH GRANT OPTION;
+            SET ROLE boss; CREATE FOREIGN DATA WRAPPER w; RESET ROLE; CREATE TABLE t AS SELECT 1; GRANT SELECT ON t TO steady""")
+        granted, backup = rights(server), server.call("dump")
+        server.sql(f"""DROP ROLE gone, gone_group; DROP OWNED BY boss; REVOKE staff FROM app, boss, {odd}; ALTER ROLE app NOCREATEDB;
+            ALTER ROLE boss NOSUPERUSER NOLOGIN CONNECTION LIMIT 3; ALTER ROLE boss RESET ALL; REVOKE SET ON PARAMETER log_statement FROM app, PUBLIC""")
+        narrowed = rights(server)
+        # The second time, the cluster has lost its data, but is not new.
+        for loss in ("", "DROP TABLE t"):
+            server.sql(loss)
+            said = restore(server, backup, "SUPERUSER LOGIN CONNECTION LIMIT 30", f"GRANT staff TO {odd}", "the setting", "user gone cannot log in" * (not loss))
+            same(rights(server), narrowed)
+            require("steady" not in said and "hidden" not in said, f"a note says too much: {said}")
+        same(server.sql("SELECT pg_has_role('app', 'gone_group', 'member'), pg_has_role('gone', 'staff', 'member'), has_table_privilege('steady', 't', 'select')"), "f|t|t\n")
+        server.restore(backup)
+        same(rights(server), granted)
+    with PostgreSQL() as server:
+        server.sql(declared)
+        restore(server, backup)
+        same(rights(server), granted)
+
+
+def mariadb() -> None:
+    def rights(server: MariaDB) -> list[str]:
+        return sorted(line for line in server.text("dump_accounts").replace(" ACCOUNT LOCK", "").splitlines() if "gone" not in line and "steady" not in line)
+
+    declared = "CREATE USER kinds; CREATE DATABASE kinds;"
+    odd = "`a TO ``b`@localhost"
+    with MariaDB() as server:
+        server.sql(f"""{declared} USE kinds; CREATE TABLE `t TO x` (id INT PRIMARY KEY); CREATE ROLE staff; CREATE USER boss, gone, steady, {odd};
+            CREATE FUNCTION f() RETURNS INT DETERMINISTIC RETURN 7; GRANT EXECUTE ON FUNCTION f TO steady; GRANT SELECT ON `t TO x` TO steady, gone, {odd};
+            GRANT PROCESS ON *.* TO kinds; GRANT ALL ON *.* TO boss WITH GRANT OPTION; GRANT SELECT ON kinds.* TO staff, PUBLIC;
+            GRANT staff TO boss; SET DEFAULT ROLE staff FOR boss; GRANT PROXY ON steady TO boss; CREATE ROLE gone_role; GRANT gone_role TO boss;
+            CREATE DEFINER = boss PROCEDURE p() SELECT 1; CREATE DEFINER = boss VIEW v AS SELECT * FROM `t TO x`""")
+        granted, steady, backup = rights(server), server.sql("SHOW GRANTS FOR steady"), server.call("dump")
+        server.sql(f"""DROP USER gone; DROP ROLE gone_role; SET DEFAULT ROLE NONE FOR boss; REVOKE PROXY ON steady FROM boss;
+            REVOKE ALL, GRANT OPTION FROM kinds, boss, {odd}; REVOKE SELECT ON kinds.* FROM staff, PUBLIC""")
+        narrowed, boss = rights(server), server.sql("SHOW GRANTS FOR boss")
+        # The second time, the cluster has lost its data, but is not new.
+        for loss in ("", "DROP DATABASE kinds"):
+            server.sql(loss)
+            said = restore(server, backup, "GRANT PROCESS ON *.* TO `kinds`", "account PUBLIC keeps", "'gone'@'%' cannot log in" * (not loss))
+            same((rights(server), server.sql("SHOW GRANTS FOR boss"), server.sql("SHOW GRANTS FOR steady")), (narrowed, boss, steady))
+            require("account `steady`" not in said, f"a note says too much: {said}")
+        says(server.sql("SHOW GRANTS FOR gone"), "GRANT SELECT ON")
+        server.restore(backup)
+        same(rights(server), granted)
+    with MariaDB() as server:
+        server.sql(declared)
+        restore(server, backup)
+        same(rights(server), granted)
+
+
+def mongodb() -> None:
+    rights = 'printjson(admin.runCommand({ usersInfo: "boss", showPrivileges: true }).users[0].inheritedPrivileges.length);'
+    with MongoDB() as server:
+        # The last write is in the oplog of the backup.
+        server.text("on_primary", """admin.runCommand({ createUser: "gone", pwd: "made-up", roles: [] });
+            admin.runCommand({ createUser: "steady", pwd: "made-up", roles: [] }); admin.runCommand({ createRole: "staff", privileges: [], roles: ["root"] });
+            admin.runCommand({ createUser: "boss", pwd: "made-up", roles: ["staff", "root"] });""")
+        backup = server.call("dump")
+        server.text("on_primary", """admin.runCommand({ updateRole: "staff", roles: [] }); admin.runCommand({ dropUser: "gone" });
+            admin.runCommand({ updateUser: "boss", pwd: "newer", roles: ["staff"] });""")
+        said = restore(server, backup, '"admin.gone" cannot log in')
+        require("steady" not in said, f"a note says too much: {said}")
+        same(server.text("on_primary", rights), "0\n")
+        server.text("on_primary", 'server.getDB("local").logout(); if (!admin.auth("boss", "newer")) quit(1);')
+
+
+def rabbitmq() -> None:
+    with RabbitMQ() as server:
+        server.furnish([])
+        backup = server.call("dump")
+        server.text("eval", "rabbitmqctl clear_permissions -p kinds kinds; rabbitmqctl set_user_tags kinds")
+        narrowed = server.state()
+        require("topic_permissions" not in restore(server, backup, "its permissions in kinds"), "a note says too much")
+        same(sorted(server.state()), sorted(narrowed))
+
+
+class GuardedConsul(Consul):
+    def script(self, commit: str = "") -> str:
+        return super().script(commit) + f"""
+            temporary() {{
+                mkdir -p "${{token%/*}}" && echo {SECRET} >"$token"
+                consul agent -dev -node trial -hcl 'acl {{ enabled = true, default_policy = "deny", tokens {{ master = "{SECRET}" }} }}' &
+            }}
+            answers() {{ api acl/token/self -f; }}
+            renew_tokens() {{ until answers; do sleep 1; done; }}
+            """
+
+    def acl(self, path: str, method: str = "GET", **body: object) -> Any:
+        return json.loads(self.text("api", f"acl/{path}", "-f", "-X", "PUT" if body else method, "-d", json.dumps(body)))
+
+    def rights(self) -> dict[str, object]:
+        """By the secret of each token: the rules that it has, also through its roles."""
+        found: dict[str, object] = {}
+        for token in (self.acl(f"token/{of['AccessorID']}") for of in self.acl("tokens")):
+            holders = [token, *(self.acl(f"role/{role['ID']}") for role in token.get("Roles") or ())]
+            found[token["SecretID"]] = sorted(self.acl(f"policy/{of['ID']}")["Rules"] for holder in holders for of in holder.get("Policies") or ())
+        # A snapshot of Consul 1.8.7 has only the first auth method.
+        return found | {"methods": [of["Name"] for of in self.acl("auth-methods")][:1], "rules": [of["BindName"] for of in self.acl("binding-rules")]}
+
+
+def consul() -> None:
+    def links(*names: str) -> list[dict[str, str]]:
+        return [{"Name": name} for name in names]
+
+    anonymous, rules = "token/00000000-0000-0000-0000-000000000002", 'key_prefix "" { policy = "%s" }'
+    with GuardedConsul() as server:
+        key = server.text("eval", "consul tls ca create >/dev/null; cat consul-agent-ca.pem")
+        narrow, wide = (server.acl("policy", Name=name, Rules=rules % "write")["ID"] for name in ("narrow", "wide"))
+        role = server.acl("role", Name="staff", Policies=links("narrow", "wide"))["ID"]
+        gone, boss, rotated, _ = (server.acl("token", Policies=links("wide"), Roles=links("staff"))["AccessorID"] for _ in range(4))
+        server.acl(anonymous, Policies=links("wide"))
+        for name in ("gone", "stays"):
+            server.acl("auth-method", Name=name, Type="kubernetes", Config={"Host": "https://127.0.0.1:1", "CACert": key, "ServiceAccountJWT": "eyJhbGciOiJSUzI1NiJ9.e30.c2ln"})
+            rule = server.acl("binding-rule", AuthMethod=name, BindType="role", BindName="staff")["ID"]
+        granted, backup = server.rights(), server.call("dump")
+        for path in (f"token/{gone}", f"token/{rotated}", f"policy/{wide}", "auth-method/gone", f"binding-rule/{rule}"):
+            server.acl(path, "DELETE")
+        server.acl(f"policy/{narrow}", Name="narrow", Rules=rules % "read")
+        server.acl("policy", Name="newer", Rules=rules % "deny")
+        server.acl(f"token/{boss}", Policies=links("newer"))
+        server.acl("token", Description="newer", Roles=links("staff"))
+        server.acl("binding-rule", AuthMethod="stays", BindType="service", BindName="web")
+        narrowed = server.rights()
+        # Consul cannot change the secret of a token.
+        server.acl("token", AccessorID=rotated)
+        restore(server, backup, f"token {gone} is left out", "policy narrow keeps", "role staff keeps", f"token {rotated} is lost")
+        same(server.rights(), narrowed)
+        server.restore(backup)
+        same(server.rights(), granted)
+    with GuardedConsul() as server:
+        empty = wait_for("the anonymous token exists", lambda: "anonymous" in (found := server.rights()) and found)
+        restore(server, backup)
+        same((server.rights(), len(server.acl(f"role/{role}")["Policies"])), (empty, 2))
+
+
+# A backup of Redis has no users.
+RIGHTS: dict[str, Callable[[], None]] = {check.__name__: check for check in (postgresql, mariadb, mongodb, rabbitmq, consul)}
