@@ -102,7 +102,7 @@ pub(super) struct Consent {
     /// Run the steps that a rollback cannot undo, such as an upgrade
     #[arg(long)]
     irreversible: bool,
-    /// Load the firewall on hosts whose members have run without it
+    /// Load the firewall on hosts whose members have run without it, or although it cuts a client off
     #[arg(long)]
     close_ports: bool,
     /// Take the last copy of these components' data out of service

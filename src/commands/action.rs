@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use crate::values::{Distribution, Version};
 
-use super::{Precondition, Resource, Storage};
+use super::{HostAction, Precondition, Resource, Storage};
 
 /// One part of a step: at most one command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -91,6 +91,8 @@ pub enum Action<'a> {
     DeleteStorage(Storage<'a>),
     /// Objects of Kubernetes change.
     Kubectl(Kubectl<'a>),
+    /// The host itself changes.
+    Host(HostAction<'a>),
 }
 
 /// What systemd does with the units of a node.
@@ -321,6 +323,10 @@ impl Action<'_> {
             Self::Delete { with_data: true, .. } => Properties("delete-definitions", ONCE, Destructive),
             Self::Import(_) => safe("import-definitions"),
             Self::DeleteStorage(_) => Properties("delete-storage", REPEATABLE, Destructive),
+            Self::Host(HostAction::TryRules(_)) => safe("load-rules"),
+            // It needs the trial that it ends.
+            Self::Host(HostAction::KeepRules) => Properties("keep-rules", ONCE, Reversible),
+            Self::Host(HostAction::RemoveRules) => safe("remove-rules"),
             Self::Kubectl(change) => match change {
                 Kubectl::ApplyAll { irreversible: true } => Properties("apply", REPEATABLE, Irreversible),
                 Kubectl::ApplyNamespace | Kubectl::ApplySecrets(_) | Kubectl::ApplyAll { .. } => safe("apply"),

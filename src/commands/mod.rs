@@ -5,6 +5,7 @@
 
 mod action;
 mod erlang;
+mod host;
 mod precondition;
 mod resource;
 mod shell;
@@ -14,6 +15,8 @@ use std::collections::BTreeMap;
 
 pub use action::{Action, Container, Kubectl, Manual, Proxy, Request, TokenChange, UnitChange};
 pub(crate) use erlang::batches;
+pub use host::HostAction;
+pub(crate) use host::{ROOT_SHELL, host_script};
 pub(crate) use precondition::OPERATOR_LIMIT_MINUTES;
 pub use precondition::Precondition;
 pub use resource::{Kind, Resource};

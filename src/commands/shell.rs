@@ -91,6 +91,7 @@ impl Platform<'_> {
                 format!("{import} && {}", self.exec(*broker, erlang::CHECK_IMPORT))
             }
             Action::DeleteStorage(storage) => storage.delete(),
+            Action::Host(action) => action.call(),
             _ => match self {
                 Self::Docker { old, new, .. } => docker(old, new, self.read_secrets(), action)?,
                 Self::Packages { units } => packages(units, action)?,

@@ -24,7 +24,7 @@ pub struct Options {
     pub keep: Vec<String>,
     /// Consent to the steps that no rollback undoes.
     pub irreversible: bool,
-    /// Consent to close the ports of running members for the first time.
+    /// Consent to close the ports of running members for the first time, or to a client that is connected.
     pub close_ports: bool,
     /// Consent to use what is not the cluster's.
     pub take_over: bool,
@@ -174,7 +174,7 @@ impl Cluster<'_> {
         }
         let mut checks = self.preflight(plan);
         // hacc's own rules may be in the way. The run checks again when it has changed them.
-        checks.errors.retain(|error| error.code != preflight::PATH_BLOCKED || !plan.firewall.admits_members());
+        checks.errors.retain(|error| error.code != preflight::PATH_BLOCKED || plan.admission().is_none());
         checks.warnings.iter().for_each(|warning| console.say(&format!("warning: {warning}")));
         for taken in checks.errors.extract_if(.., |error| options.take_over && error.code == "vip-in-use") {
             console.say(&format!("TO TAKE OVER: {}", taken.message));

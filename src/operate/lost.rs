@@ -6,8 +6,10 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::build::used_hosts;
+use super::firewall::Observed;
 use super::state::{HostState, LIMIT, call};
 use super::{Cluster, Console, Failure};
+use crate::commands::{HostAction, ROOT_SHELL, host_script};
 use crate::diagnostic::Diagnostic;
 use crate::remote::{Machine, quoted};
 use crate::system::{Host, Program};
@@ -33,11 +35,14 @@ pub struct Returned {
     machine: Machine,
     /// The containers or units of this cluster that it has.
     pub remains: Vec<String>,
+    /// Whether it has rules of the firewall that no step removes.
+    pub has_rules: bool,
 }
 
 impl Returned {
     pub fn message(&self) -> String {
-        format!("the lost host {} answers again, and still has {}", self.machine.name, self.remains.join(", "))
+        let all = self.remains.iter().map(String::as_str).chain(self.has_rules.then_some("the rules of the firewall"));
+        format!("the lost host {} answers again, and still has {}", self.machine.name, Vec::from_iter(all).join(", "))
     }
 }
 
@@ -78,6 +83,9 @@ impl Cluster<'_> {
             journal.is_some_and(|of| of.serial <= host.serial)
                 && in_use().flat_map(|of| used_hosts(of.system())).any(|of| of.name.value == host.name)
         };
+        let is_wanted = |host: &LostHost| {
+            used_hosts(self.target.system()).iter().any(|of| of.address.known().copied() == host.address)
+        };
         let is_forgotten = |host: &LostHost, remain: &str| {
             let unit = Program::Rabbitmq.info().package.service;
             let mut brokers = self.journal.forgotten_on(&host.name).into_iter();
@@ -99,7 +107,9 @@ impl Cluster<'_> {
         answered
             .filter_map(|((host, machine), remains)| {
                 let remains = remains?.into_iter().filter(|name| !is_used(host) || is_forgotten(host, name)).collect();
-                Some(Returned { host: host.clone(), machine, remains })
+                let has_left = !is_used(host) && !is_wanted(host);
+                let has_rules = has_left && Observed::of(&machine, topology).is_ok_and(|of| of.rules.is_from_hacc());
+                Some(Returned { host: host.clone(), machine, remains, has_rules })
             })
             .collect()
     }
@@ -113,19 +123,25 @@ impl Cluster<'_> {
         self.journal.lost.retain(|host| !hosts.contains(&host.name));
     }
 
-    /// Removes the members of a host that has returned, and keeps their data.
+    /// Removes the members and rules of a host that has returned, and keeps their data.
     pub(super) fn retire(
         &self,
-        Returned { machine, remains, .. }: &Returned,
+        Returned { machine, remains, has_rules, .. }: &Returned,
         console: &dyn Console,
     ) -> Result<(), Failure> {
         let (host, names) = (&machine.name, remains.iter().map(|name| quoted(name)).collect::<Vec<_>>().join(" "));
-        console.say(&format!("{host}: stop {}", remains.join(", ")));
-        let script = if machine.packages {
-            format!("systemctl disable --now {names}")
-        } else {
-            format!("docker stop {names}\ndocker rm {names}")
-        };
+        let mut script = String::new();
+        if !remains.is_empty() {
+            console.say(&format!("{host}: stop {}", remains.join(", ")));
+            script = if machine.packages {
+                format!("systemctl disable --now {names}\n")
+            } else {
+                format!("docker stop {names}\ndocker rm {names}\n")
+            };
+        }
+        if *has_rules {
+            script += &(host_script(self.name(), &HostAction::RemoveRules.call(), "") + ROOT_SHELL);
+        }
         call(machine, self.name(), &script, LIMIT * 10).map(drop).map_err(|why| {
             let error = Diagnostic::new("step-failed", format!("the old members on {host} do not stop")).note(why);
             Failure::Stopped(vec![error.help(format!("switch that machine off, or pass --forget {host}"))])

@@ -1,20 +1,17 @@
 //! `hacc drain`, `undrain`, `stop` and `unlock`. They use the installed generation, and apply no change of the topology.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::cluster::unusable;
-use super::execute::{Executor, way_out};
 use super::live::{self, Scope};
+use super::maintain::Proposal;
 use super::observe::Observer;
-use super::planner::{self, Consent, Health, Journal, Observed, Place, Stop, Wanted};
+use super::planner::{self, Aim, Goal, Stop};
 use super::state::Lock;
-use super::{Cluster, Console, Failure, preview, status};
+use super::{Cluster, Console, Failure, status};
 use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
 use crate::prove::Verdict;
-
-const AGAIN: &str = "remove the cause, and run the command again";
 
 impl Cluster<'_> {
     /// The installed topology, and the members of all generations in use.
@@ -75,16 +72,12 @@ impl Cluster<'_> {
             return Err(refusal.help("repair what `hacc status` shows, or accept the outage with --force").into());
         }
         let health = observer.ask(&self.fleet, observer.members.keys());
-        let tasks = planner::stops(&observer.members, &health, |name| name == host, !force);
-        let wanted = Wanted::maintenance(&observer.members, &self.lost(), tasks, &BTreeSet::new(), false);
+        let goal = Goal::drain(host, &observer.members, &health, !force);
         console.say(&format!("Does the cluster serve without {host}? {answer}"));
-        let mut journal = self.journal.clone();
-        journal.drained.insert(host.to_owned());
-        self.maintain((&side, &observer), &wanted, &health, console, |executor, steps| {
-            steps()?;
-            executor.save(&mut journal)?;
-            Ok(format!("{host} is drained; `hacc undrain {host}` brings it back"))
-        })
+        let done =
+            self.maintain((&side, &observer), Proposal::of(goal, health), console, |session| Ok(session.steps()?))?;
+        done.inspect(|()| console.say(&format!("{host} is drained; `hacc undrain {host}` brings it back")));
+        Ok(())
     }
 
     /// Starts the members of a host, and waits until they serve.
@@ -93,21 +86,17 @@ impl Cluster<'_> {
     /// If one does not become healthy.
     pub fn undrain(&mut self, host: &str, console: &dyn Console) -> Result<(), Failure> {
         let (side, observer) = self.installed(Some(host))?;
-        let mut places: BTreeSet<Place> = observer.members.keys().filter(|place| place.host == host).cloned().collect();
-        let health = observer.ask(&self.fleet, &places);
-        // An unfinished change may have removed it, or not created it yet. `hacc apply` knows.
-        places.retain(|place| health.state(place) != live::State::Absent);
-        let wanted = Wanted::maintenance(&observer.members, &self.lost(), Vec::new(), &places, true);
-        let mut journal = self.journal.clone();
-        journal.drained.remove(host);
-        self.maintain((&side, &observer), &wanted, &health, console, |executor, steps| {
-            executor.save(&mut journal)?;
-            steps()
-                .map_err(|stop| Stop { cause: format!("{host} is no longer drained, but {}", stop.cause), ..stop })?;
-            let live = executor.settle(&side.checked)?;
+        let health = observer.ask(&self.fleet, observer.members.keys().filter(|place| place.host == host));
+        let goal = Goal::undrain(host, &observer.members, &health);
+        let line = self.maintain((&side, &observer), Proposal::of(goal, health), console, |session| {
+            let cause = |stop: &Stop| format!("{host} is no longer drained, but {}", stop.cause);
+            session.steps().map_err(|stop| Stop { cause: cause(&stop), ..stop })?;
+            let live = session.executor.settle(&side.checked)?;
             let is_well = live.problems.is_empty() && live.members.values().all(|of| of.state == live::State::Healthy);
             Ok(format!("{host} is back{}", if is_well { "" } else { "; `hacc status` shows what is still wrong" }))
-        })
+        })?;
+        line.inspect(|line| console.say(line));
+        Ok(())
     }
 
     /// Stops all members, and keeps their containers and data.
@@ -118,36 +107,11 @@ impl Cluster<'_> {
         let (side, observer) = self.installed(None)?;
         let health = observer.ask(&self.fleet, observer.members.keys());
         let tasks = planner::stops(&observer.members, &health, |host| self.hosts.contains_key(host), false);
-        let wanted = Wanted::maintenance(&observer.members, &self.lost(), tasks, &BTreeSet::new(), false);
+        let goal = Goal { command: "stop".to_owned(), aim: Aim::Stop, tasks, ..Goal::default() };
         console.say(&format!("All of `{}` is down after these steps.", self.name()));
-        self.maintain((&side, &observer), &wanted, &health, console, |_, steps| {
-            steps()?;
-            Ok("stopped; the data stay, and `hacc apply` starts the cluster again".to_owned())
-        })
-    }
-
-    /// Shows the steps to a goal, asks, and does the `work` under the lock. That runs the steps, and returns the last line.
-    pub(super) fn maintain(
-        &self,
-        (side, observer): (&Side, &Observer),
-        wanted: &Wanted<'_>,
-        health: &Health,
-        console: &dyn Console,
-        work: impl FnOnce(&Executor<'_>, &dyn Fn() -> Result<(), Stop>) -> Result<String, Stop>,
-    ) -> Result<(), Failure> {
-        let preview =
-            planner::preview(wanted, Observed::of(wanted, health)).map_err(|stop| hopeless(&stop, side, observer))?;
-        preview::steps(console, &preview.tasks, 0);
-        if !console.is_dry_run() {
-            console.confirm("Continue?", false)?;
-            let executor = Executor::new(self, observer, &side.secrets.known, console)?;
-            let steps = || {
-                let mut unsaved = Journal::default();
-                preview.begin(wanted, &mut unsaved);
-                executor.reach(wanted, &Consent { timeout: console.timeout(), ..Consent::default() }, &mut unsaved)
-            };
-            console.say(&work(&executor, &steps).map_err(|stop| executor.failure(stop, AGAIN))?);
-        }
+        let done =
+            self.maintain((&side, &observer), Proposal::of(goal, health), console, |session| Ok(session.steps()?))?;
+        done.inspect(|()| console.say("stopped; the data stay, and `hacc apply` starts the cluster again"));
         Ok(())
     }
 
@@ -179,11 +143,4 @@ impl Cluster<'_> {
         }
         if errors.is_empty() { Ok(()) } else { Err(errors.into()) }
     }
-}
-
-/// The error of a run that could not succeed, before it has changed anything.
-pub(super) fn hopeless(stop: &Stop, side: &Side, observer: &Observer) -> Failure {
-    let error = Diagnostic::new("step-failed", "the steps would not succeed, so nothing was changed")
-        .note(side.shown(&stop.cause).into_owned());
-    Failure::Stopped(vec![error.help(way_out(&stop.way_out, observer, AGAIN))])
 }

@@ -21,6 +21,7 @@ mod firewall;
 mod inspect;
 pub mod live;
 mod lost;
+mod maintain;
 mod maintenance;
 mod member;
 mod observe;

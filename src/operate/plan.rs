@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::firewall::FirewallPlan;
+use super::firewall::Closing;
 use super::live::State;
 use super::lost::Returned;
-use super::maintenance::hopeless;
+use super::maintain::hopeless;
 use super::ownership::{Foreign, Resource};
-use super::planner::{Change, Journal, Kind, Observed, Place, Preview, Task, Wanted, preview};
+use super::planner::{Around, Change, Journal, Kind, Observed, Place, Preview, Task, Wanted, preview};
 use super::situation::Situation;
 use super::{Access, Cluster, Console, Failure, Options};
 use crate::diagnostic::Diagnostic;
@@ -22,8 +22,8 @@ pub struct Plan<'a> {
     pub taken: BTreeSet<Foreign>,
     /// The lost hosts whose old members it removes.
     pub returned: Vec<Returned>,
-    /// What it does with the rules of the hosts.
-    pub firewall: FirewallPlan,
+    /// What its rules of the firewall do to clients.
+    pub closing: Closing,
     /// The values of `--skip` that leave nothing out.
     pub unmatched_skips: Vec<String>,
     /// Whether it changes no member and no file.
@@ -42,7 +42,7 @@ impl Plan<'_> {
                 .note("nothing was changed. DATA in the plan says where the data are, and how to keep them in service");
             return Err(Failure::Stopped(vec![refusal]));
         }
-        self.firewall.require_consent(options)?;
+        self.closing.require_consent(options)?;
         console.confirm("Apply this?", false)?;
         if !options.irreversible
             && self.preview.tasks.iter().any(|task| task.irreversible && task.kind != Kind::Destroy)
@@ -50,6 +50,12 @@ impl Plan<'_> {
             console.confirm("A rollback cannot undo the irreversible steps. Run them?", true)?;
         }
         Ok(())
+    }
+
+    /// The work on a host after which all admit the members of the target, if the present rules may keep some out.
+    pub fn admission(&self) -> Option<&Task> {
+        let last = |turn| self.preview.tasks.iter().rfind(|task| task.around == Some(turn));
+        last(Around::After).and(last(Around::Before))
     }
 
     /// The services that start with the files of the target.
@@ -98,13 +104,21 @@ impl Cluster<'_> {
         {
             deletion.tasks().for_each(|task| wanted.push(task.clone()));
         }
+        let (on_hosts, closing) = self.plan_firewall(situation, wanted.has_steps())?;
+        for task in on_hosts {
+            wanted.push(task);
+        }
         let preview = preview(&wanted, Observed::of(&wanted, health))
             .map_err(|stop| hopeless(&stop, &situation.new, &situation.observer))?;
 
         // A pattern may match them by chance, but an id is meant.
         if let Some(task) = preview.tasks.iter().find(|task| task.is_repair && options.names(task)) {
             let refusal = Diagnostic::new("needed-step", format!("--skip cannot leave out `{}`", task.what));
-            return Err(refusal.help("to keep the members of a host stopped, run `hacc drain`").into());
+            let help = match task.around {
+                Some(_) => "if another firewall protects the host, write firewall=\"external\" at it",
+                None => "to keep the members of a host stopped, run `hacc drain`",
+            };
+            return Err(refusal.help(help).into());
         }
 
         let mut returned = self.returned();
@@ -117,12 +131,11 @@ impl Cluster<'_> {
         };
         journal.adopted.extend(taken.iter().filter(|of| of.resource == Resource::Volume).map(Foreign::key));
         journal.lost.retain(|host| !options.forget.contains(&host.name) && returned.iter().all(|of| of.host != *host));
-        returned.retain(|host| !host.remains.is_empty());
+        returned.retain(|host| !host.remains.is_empty() || host.has_rules);
         let is_installed = journal.installed() == Some(*generation) && journal.runs.is_empty();
-        let firewall = self.plan_firewall(situation, !preview.tasks.is_empty())?;
-        let has_work = !preview.tasks.is_empty() || !returned.is_empty() || !firewall.is_idle();
+        let has_work = !preview.tasks.is_empty() || !returned.is_empty();
         let is_idle = !has_work && is_installed && self.outdated().is_empty();
-        Ok(Plan { situation, wanted, preview, journal, taken, returned, firewall, unmatched_skips, is_idle })
+        Ok(Plan { situation, wanted, preview, journal, taken, returned, closing, unmatched_skips, is_idle })
     }
 
     fn no_steps(&self, causes: &[String]) -> Diagnostic {

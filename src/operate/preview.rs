@@ -107,7 +107,7 @@ impl Cluster<'_> {
             .chain(self.edited_in_etc().map(|(host, path)| format!("{host}:{path}")));
         section(console, "EDITED OR DELETED FILES, which get their built text again", edited, SHOWN);
         steps(console, tasks, resumed.map_or(0, |run| run.done));
-        if tasks.is_empty() {
+        if tasks.iter().all(|task| task.around.is_some()) {
             console.say(&format!("No member restarts or reloads. Files to write: {}.", self.outdated().len()));
         }
         let mut downtime = resumed.map_or(&plan.wanted.outages, |run| &run.outages).clone();
@@ -126,7 +126,7 @@ impl Cluster<'_> {
             downtime,
             usize::MAX,
         );
-        plan.firewall.preview(console);
+        plan.closing.preview(console);
         if situation.new.checked.system.hosts.values().any(|host| host.firewall == FirewallOwner::External) {
             let firewall = FirewallChange::between(&situation.old.checked, &situation.new.checked);
             section(console, FirewallChange::TITLE, firewall.lines().cloned(), usize::MAX);

@@ -1,9 +1,11 @@
 //! Runs a plan that has the operator's consent.
 
+use std::cell::OnceCell;
+
 use super::execute::{BuiltImages, Executor};
 use super::live::Live;
 use super::plan::Plan;
-use super::planner::{self, Findings, Journal, Stop, Wanted};
+use super::planner::{self, Findings, Journal, Stop, Task, Wanted};
 use super::state::Snapshot;
 use super::{Cluster, Console, Failure, Options, preflight};
 
@@ -19,7 +21,7 @@ impl Cluster<'_> {
         let save_identity = || plan.journal.identity.iter().for_each(|identity| self.save_identity(identity, console));
         let is_recorded =
             self.hosts.values().all(|host| host.journal.as_ref() == Some(&plan.journal) && host.lock.is_none());
-        if plan.is_idle && is_recorded && plan.unhealthy().next().is_none() {
+        if plan.is_idle && is_recorded && plan.journal.maintenance.is_none() && plan.unhealthy().next().is_none() {
             save_identity();
             return Ok((situation.live.clone(), false));
         }
@@ -28,20 +30,20 @@ impl Cluster<'_> {
         self.taken(|now| plan.taken.iter().any(|shown| shown.key() == now.key()))?;
         self.save_secrets(console)?;
         save_identity();
+        executor.put_back(&self.journal);
         plan.returned.iter().try_for_each(|host| self.retire(host, console))?;
         let help = "no member was changed. Remove the cause, and run the command again";
         let images = BuiltImages::begin(&executor, &situation.new, &plan.journal, situation.generation);
         let prepared = self.prepare(&executor, plan);
         images.record(false);
         prepared.map_err(|stop| executor.failure(stop, help))?;
-        plan.firewall.begin(&executor).map_err(|stop| executor.failure(stop, help))?;
-        if plan.firewall.admits_members() {
-            let mut blocked = self.preflight(plan).errors;
-            blocked.retain(|error| error.code == preflight::PATH_BLOCKED);
-            if !blocked.is_empty() {
-                return Err(blocked.into());
-            }
-        }
+        let blocked = OnceCell::new();
+        // Until hacc's own rules admit the new members, they hide whether another firewall is in the way.
+        let check = |task: &Task| {
+            let mut errors = plan.admission().filter(|of| of.is(task)).map_or_default(|_| self.preflight(plan).errors);
+            errors.retain(|error| error.code == preflight::PATH_BLOCKED);
+            if errors.is_empty() { Ok(()) } else { Err(blocked.get_or_init(|| errors)[0].message.clone().into()) }
+        };
         let help = if self.journal.installed().is_some_and(|number| number != situation.generation)
             && self.journal.rollback_to.is_none()
         {
@@ -49,10 +51,11 @@ impl Cluster<'_> {
         } else {
             "remove the cause, and run the command again: it continues"
         };
-        let live = self.run(&executor, plan, options, console);
+        let live = self.run(&executor, plan, options, &check, console);
         // A step builds again, which can give another image.
         images.record(true);
-        let live = live.map_err(|stop| executor.failure(stop, help))?;
+        let live =
+            live.map_err(|stop| blocked.into_inner().map_or_else(|| executor.failure(stop, help), Failure::from))?;
         images.remove_unused();
         Ok((live, !plan.is_idle || executor.has_run_commands()))
     }
@@ -112,6 +115,7 @@ impl Cluster<'_> {
         executor: &Executor<'_>,
         plan: &Plan<'_>,
         options: &Options,
+        check: &dyn Fn(&Task) -> Result<(), Stop>,
         console: &dyn Console,
     ) -> Result<Live, Stop> {
         let (situation, mut journal) = (plan.situation, plan.journal.clone());
@@ -129,8 +133,7 @@ impl Cluster<'_> {
                 && (edited.contains(path.as_str()) || !situation.observer.written.contains(&path))
         })?;
         let consent = plan.preview.consent(options.irreversible, console.timeout());
-        executor.reach(&plan.wanted, &consent, &mut journal)?;
-        plan.firewall.finish(executor)?;
+        executor.reach_checked(&plan.wanted, &consent, &mut journal, check)?;
         executor.prune(&journal)?;
         let live = executor.settle(&situation.new.checked)?;
 

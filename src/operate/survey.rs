@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::ownership::Resource;
+use super::state::Maintenance;
 use super::{Cluster, Failure, Takeover};
 use crate::check::Checked;
 use crate::diff::effects;
@@ -50,6 +51,8 @@ pub enum DriftKind {
     Firewall,
     /// A change has begun, and is not complete.
     Unfinished,
+    /// A command such as `hacc drain` has begun, and is not complete.
+    Maintenance,
     /// An operator holds the lock.
     Locked,
     /// A unit or container of a member belongs to something else.
@@ -101,6 +104,9 @@ impl Cluster<'_> {
             add(DriftKind::Locked, None, format!("the cluster is locked by {holder}"));
         }
         self.incomplete_restores().for_each(|message| add(DriftKind::Restore, None, message));
+        if let Some(Maintenance { command, done, steps, .. }) = &self.journal.maintenance {
+            add(DriftKind::Maintenance, None, format!("`hacc {command}` is unfinished after {done} of {steps} steps"));
+        }
         if let Some(run) = self.journal.runs.last() {
             let next = run.tasks.get(run.done).map_or_default(|task| format!("; next on {}: {}", task.host, task.what));
             let count = if run.tasks.is_empty() {
@@ -132,7 +138,7 @@ impl Cluster<'_> {
         {
             add(DriftKind::EditedFile, Some(host), format!("{path} was edited or deleted"));
         }
-        for (host, message) in self.firewall_drift().into_iter().filter(|(host, _)| !wiped.contains(host)) {
+        for (host, message) in self.firewall_drift(&old.checked).into_iter().filter(|(host, _)| !wiped.contains(host)) {
             add(DriftKind::Firewall, Some(&host), message);
         }
         for change in &changes {

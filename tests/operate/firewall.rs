@@ -24,7 +24,7 @@ fn the_rules_come_before_the_members_and_go_with_them() {
     assert_eq!(hosts.0.read("loads"), "a: 0 \nb: 0 \nc: 0 \n", "once each, before any container");
     hosts.shell("for h in a b c; do cmp $h/rules out/$h/firewall.nft; test -e $h/enabled; test ! -e $h/timer; done");
     hosts.says("apply", 0, "nothing to do");
-    hosts.run("destroy --yes", 0);
+    hosts.says("destroy --yes", 0, "c: remove the rules of the firewall  [remove-rules/@c]");
     assert_eq!(hosts.shell("cat ?/rules; find . -name enabled -o -path '*system-*' -type f"), "");
 }
 
@@ -60,6 +60,7 @@ fn running_members_get_them_only_with_consent_after_a_list_of_their_clients() {
     let refused = hosts.run("apply --yes", 1);
     assert!(refused.contains("a: 1 from 198.51.100.7 to db/peer, port 7000"), "{refused}");
     assert!(refused.contains("--close-ports") && !refused.contains("from 192.0.2.2"), "{refused}");
+    assert!(refused.contains("1. a: load the rules of the firewall  [load-rules/@a]"), "{refused}");
     assert!(!hosts.0.path("loads").exists());
     hosts.calls();
     hosts.run("apply --yes --close-ports", 0);
@@ -102,4 +103,39 @@ fn the_next_run_finishes_one_that_was_killed_at_any_load() {
         hosts.run("apply --yes", 0);
         hosts.shell("for h in a b c; do cmp $h/rules out/$h/firewall.nft; test ! -e $h/timer; done");
     }
+}
+
+#[test]
+fn a_later_change_needs_consent_only_if_it_cuts_a_client_that_was_admitted() {
+    let hosts = Hosts::new();
+    with_port(&hosts, "");
+    hosts.0.edit("network", "admit \"198.51.100.7\" \"198.51.100.8\" to=\"db/peer\"\nnetwork");
+    hosts.run("apply --yes", 0);
+    hosts.0.write("a/connections", "0 0 192.0.2.1:7000 198.51.100.7:40000\n0 0 192.0.2.1:7000 198.51.100.9:40000\n");
+    hosts.0.edit(" \"198.51.100.8\"", "");
+    hosts.run("apply --yes", 0);
+    hosts.0.edit("198.51.100.7", "198.51.100.6");
+    hosts.says("apply --yes", 1, "this closes the ports of the running members on a");
+    hosts.run("apply --yes --close-ports", 0);
+}
+
+#[test]
+fn rules_that_a_timer_is_going_to_undo_are_loaded_again() {
+    let hosts = started("");
+    hosts.shell(": >b/rules; touch b/locks-out");
+    hosts.says("apply --yes", 1, "b has its earlier rules");
+    hosts.shell("rm b/locks-out; cmp b/rules out/b/firewall.nft; test -e b/timer");
+    hosts.says("apply --yes", 0, "b: load the rules");
+    hosts.shell("test ! -e b/timer");
+}
+
+#[test]
+fn a_lost_host_loses_them_when_it_returns_and_a_file_that_the_user_includes_stays_empty() {
+    let hosts = started("");
+    hosts.shell(r#"mkdir d; cd c/system-configuration; echo "include \"$MOCK/c/system-configuration/hacc-shop.nft\"" >nftables.conf"#);
+    hosts.0.edit("network", "host \"d\" address=\"192.0.2.4\" ssh=\"d\"\nnetwork");
+    hosts.0.edit("node \"db3\" on=\"c\"", "node \"db3\" on=\"d\"");
+    hosts.run("apply --yes --lost c", 0);
+    hosts.says("apply --yes", 0, "still has shop-db3, the rules of the firewall");
+    assert_eq!(hosts.shell("test ! -e c/enabled; cat c/rules c/system-configuration/hacc-shop.nft"), "");
 }

@@ -147,3 +147,26 @@ fn drain_takes_an_instance_out_and_stop_does_not() {
     hosts.says("drain b --yes", 0, "taking web2 out at www");
     assert!(!hosts.run("stop --yes", 0).contains("taking"));
 }
+
+#[test]
+fn the_next_command_continues_a_drain_that_was_killed_or_brings_the_host_back() {
+    let hosts = with_application(&nginx("http"));
+    let kill_drain = || {
+        hosts.before("stop db2", "kill -KILL $HACC_PID; exit 1");
+        assert_eq!(hosts.command("drain b --yes").output().unwrap().status.code(), None);
+        assert!(hosts.calls().contains("stop web2"));
+    };
+    let status = || String::from_utf8(hosts.command("status").output().unwrap().stdout).unwrap();
+    kill_drain();
+    assert!(status().contains("`hacc drain b` is unfinished after 1 of 2 steps"), "{}", status());
+    hosts.says("restart db1 --yes", 0, "b: start web2, which an unfinished command has left stopped");
+    assert!(hosts.calls().contains("start web2, restart db1") && !status().contains("unfinished"));
+    kill_drain();
+    hosts.run("apply --yes", 0);
+    assert!(hosts.calls().contains("start web2") && !status().contains("unfinished"));
+    kill_drain();
+    hosts.says("drain b --yes", 0, "b is drained");
+    assert!(
+        !hosts.calls().contains("start") && !hosts.0.read("a/hacc/shop/.state/journal.json").contains("maintenance")
+    );
+}

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ipnet::IpNet;
 
 use crate::check::Checked;
+use crate::commands::HostAction;
 use crate::derive::firewall::{Firewall, Port, Source, covers};
 use crate::emit::{JOINING, networks_text, nft_table};
 use crate::system::{Host, Id, System};
@@ -41,7 +42,7 @@ impl FirewallChange {
                 rules(&was, former).eq(rules(&is, *host)) && old_bridges.get(&former) == new_bridges.get(host)
             });
             if !is_same || old_table != new_table {
-                after.entry("in the host's folder: nft -f firewall.nft".to_owned()).or_default().push(name);
+                after.entry(HostAction::KeepRules.by_hand(&new_table)).or_default().push(name);
             }
         }
         let components: BTreeMap<&str, _> =
@@ -65,7 +66,7 @@ impl FirewallChange {
             }
         }
         for name in old_hosts.keys().filter(|name| old_table != new_table || !new_hosts.contains_key(*name)) {
-            after.entry(format!("remove the old rules: nft delete table {old_table}")).or_default().push(name);
+            after.entry(HostAction::RemoveRules.by_hand(&old_table)).or_default().push(name);
         }
         let admit = |(command, hosts): (String, Vec<&str>)| {
             format!("before the change, on {}, or members cannot reach each other: {command}", hosts.join(", "))

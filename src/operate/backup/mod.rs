@@ -15,6 +15,7 @@ use camino::Utf8Path;
 
 use super::execute::Executor;
 use super::live::{self, ProblemKind, Scope};
+use super::maintain::Proposal;
 use super::observe::Observer;
 use super::state::LIMIT;
 use super::{Cluster, Console, Failure};
@@ -77,12 +78,10 @@ impl Cluster<'_> {
                 console.say(&format!("{name}: NOT included; hacc has no tool for its volumes"));
             }
         }
-        if console.is_dry_run() {
-            return Ok(());
-        }
-        let executor = Executor::new(self, &observer, &side.secrets.known, console)?;
-        let written = self.write_backup(path, &Vec::from_iter(&jobs), "dump", &executor, console);
-        drop(executor);
+        let written = self.maintain((&side, &observer), Proposal::default(), console, |session| {
+            Ok(self.write_backup(path, &Vec::from_iter(&jobs), "dump", &session.executor, console))
+        })?;
+        let Some(written) = written else { return Ok(()) };
         console.progress(None);
         let mut errors = written.map_err(|cause| {
             let error = Diagnostic::new("backup-failed", format!("the backup has failed, so `{path}` was not written"));

@@ -3,7 +3,7 @@
 use camino::Utf8Path;
 
 use crate::diagnostic::Diagnostic;
-use crate::operate::execute::Executor;
+use crate::operate::maintain::Proposal;
 use crate::operate::state::Restore;
 use crate::operate::{Cluster, Console, Failure};
 use crate::remote::quoted;
@@ -42,12 +42,16 @@ impl Cluster<'_> {
             let refusal = Diagnostic::new("no-restore", format!("no incomplete restore of `{path}` is recorded"));
             return Err(refusal.help("name the backup and the component that `hacc status` shows").into());
         }
-        if !console.is_dry_run() {
-            console.confirm("Accept these data as they are?", false)?;
-            let executor = Executor::new(self, &observer, &side.secrets.known, console)?;
-            executor.save(&mut journal).map_err(|stop| executor.failure(stop, "run the command again"))?;
-            console.say("dismissed; no data were changed");
-        }
+        let done = self.maintain(
+            (&side, &observer),
+            Proposal::asking("Accept these data as they are?"),
+            console,
+            |session| {
+                session.journal = journal;
+                Ok(session.save()?)
+            },
+        )?;
+        done.inspect(|()| console.say("dismissed; no data were changed"));
         Ok(())
     }
 }

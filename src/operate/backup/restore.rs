@@ -11,10 +11,11 @@ use super::{amount, describe, select};
 use crate::diagnostic::Diagnostic;
 use crate::operate::execute::Executor;
 use crate::operate::live::State;
+use crate::operate::maintain::{Halt, Proposal, Session};
 use crate::operate::member::Place;
 use crate::operate::observe::Observer;
-use crate::operate::planner::{self, Consent, Stop, Wanted};
-use crate::operate::state::{Holder, Journal, Restore};
+use crate::operate::planner::{self, Stop};
+use crate::operate::state::{Holder, Restore};
 use crate::operate::{Cluster, Console, Failure};
 use crate::world::why;
 
@@ -91,12 +92,9 @@ impl Cluster<'_> {
         if !refusals.is_empty() {
             return Err(Failure::Stopped(refusals));
         }
-        if console.is_dry_run() {
-            return Ok(());
-        }
-        console.confirm("Clients see incomplete data during a restore: stop them first. Continue?", false)?;
-        let executor = Executor::new(self, &observer, &side.secrets.known, console)?;
         let replacing = || steps.iter().filter(|step| step.has_data).map(|step| &step.load);
+        let proposal = Proposal::asking("Clients see incomplete data during a restore: stop them first. Continue?");
+        let done = self.maintain((&side, &observer), proposal, console, |session| {
         for load in replacing().filter(|load| overwrite.with_trial && load.job.tool.deletes_first) {
             load.trial(console).map_err(|cause| {
                 let message = format!("the trial of `{}` has failed, so nothing was changed", load.job.component);
@@ -106,8 +104,11 @@ impl Cluster<'_> {
             })?;
         }
         let jobs: Vec<_> = replacing().filter(|_| overwrite.with_copy).map(|load| &load.job).collect();
-        let copy = (!jobs.is_empty()).then(|| self.save_present(&jobs, &executor, console)).transpose()?;
-        self.load_all(&steps, path, copy.as_deref(), &executor, &observer, console)?;
+        let copy = (!jobs.is_empty()).then(|| self.save_present(&jobs, &session.executor, console)).transpose()?;
+        self.load_all(&steps, path, copy.as_deref(), session, &observer, console)?;
+        Ok(copy)
+        })?;
+        let Some(copy) = done else { return Ok(()) };
         if let Some(copy) = copy.as_ref().filter(|_| replacing().any(|load| !load.source.part.gaps.is_empty())) {
             console.say(&format!("{copy} stays: it may have data that the incomplete backup lacks"));
         } else if let Some(copy) = copy {
@@ -148,13 +149,12 @@ impl Cluster<'_> {
         steps: &[Step<'_>],
         path: &Utf8Path,
         copy: Option<&Utf8Path>,
-        executor: &Executor<'_>,
+        session: &mut Session<'_>,
         observer: &Observer,
         console: &dyn Console,
-    ) -> Result<(), Failure> {
-        let mut journal = self.journal.clone();
-        let unsaved = |stop| executor.failure(stop, "remove the cause, and repeat the restore");
+    ) -> Result<(), Halt> {
         for (n, Step { load, has_data, may_overwrite, old_logins }) in steps.iter().enumerate() {
+            session.help = "remove the cause, and repeat the restore";
             let name = load.job.component;
             console.say(&format!("[{}/{}] {name}: restore {}", n + 1, steps.len(), amount(load.source.part.bytes)));
             let health = observer.ask(&self.fleet, [&load.job.place]);
@@ -164,43 +164,35 @@ impl Cluster<'_> {
             let earlier = self.journal.restores.get(name);
             let copy =
                 earlier.and_then(|of| of.copy.clone()).or_else(|| copy.filter(|_| *has_data).map(Utf8Path::to_string));
-            let Holder { operator, time, .. } = executor.lock.holder.clone();
+            let Holder { operator, time, .. } = session.executor.lock.holder.clone();
             let from = (load.source.name != name).then(|| load.source.name.to_owned());
             let record = Restore { backup: path.to_string(), from, copy, operator, time };
-            journal.restores.insert(name.to_owned(), record.clone());
-            executor.save(&mut journal).map_err(unsaved)?;
+            session.journal.restores.insert(name.to_owned(), record.clone());
+            session.save()?;
             let loaded = load.restore(*may_overwrite, *old_logins, console);
             if loaded.as_ref().err().is_none_or(|of| of.is_untouched && earlier.is_none()) {
-                journal.restores.remove(name);
-                executor.save(&mut journal).map_err(unsaved)?;
+                session.journal.restores.remove(name);
+                session.save()?;
             }
             loaded.map_err(|unloaded| failure(unloaded, &record, &steps[n..]))?;
             if let Some(Restore { copy: Some(copy), operator, .. }) = earlier {
                 console.say(&format!("      {copy} of {operator} stays: delete it when you no longer need it"));
             }
-            executor.wait_healthy(&healthy).map_err(|stop| {
-                let stop = Stop { cause: format!("`{name}` is restored, but {}", stop.cause), ..stop };
-                executor.failure(stop, "repair what `hacc status` shows, and restore further components with --only")
-            })?;
-            self.configure_restored(&load.job, executor, observer, console);
+            session.help = "repair what `hacc status` shows, and restore further components with --only";
+            let unhealthy = |stop: Stop| Stop { cause: format!("`{name}` is restored, but {}", stop.cause), ..stop };
+            session.executor.wait_healthy(&healthy).map_err(unhealthy)?;
+            // The backup has the users and databases of its own time. They are data, so one member corrects them for all.
+            let configure =
+                observer.members.get(&load.job.place).and_then(|of| planner::configure(&load.job.place, of));
+            // It can need members that a restore does without.
+            if let Some(Err(stop)) = configure.map(|task| session.run(vec![task], None)) {
+                let cause = load.job.redact(&stop.cause);
+                console.say(&format!(
+                    "warning: the users of `{name}` can differ from the topology until `hacc apply`: {cause}"
+                ));
+            }
         }
         Ok(())
-    }
-
-    /// The backup has the users and databases of its own time. They are data, so one member corrects them for all.
-    fn configure_restored(&self, job: &Job<'_>, executor: &Executor<'_>, observer: &Observer, console: &dyn Console) {
-        let Some(task) = observer.members.get(&job.place).and_then(|of| planner::configure(&job.place, of)) else {
-            return;
-        };
-        let wanted = Wanted::maintenance(&observer.members, &self.lost(), vec![task], &BTreeSet::new(), false);
-        let consent = Consent { timeout: console.timeout(), ..Consent::default() };
-        // It can need members that a restore does without.
-        if let Err(stop) = executor.reach(&wanted, &consent, &mut Journal::default()) {
-            let (name, cause) = (job.component, job.redact(&stop.cause));
-            console.say(&format!(
-                "warning: the users of `{name}` can differ from the topology until `hacc apply`: {cause}"
-            ));
-        }
     }
 }
 

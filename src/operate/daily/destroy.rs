@@ -6,15 +6,14 @@ use crate::commands::Storage;
 use crate::diagnostic::Diagnostic;
 use crate::operate::cluster::unusable;
 use crate::operate::execute::Executor;
+use crate::operate::maintain::Proposal;
 use crate::operate::member::Members;
 use crate::operate::observe::Observer;
 use crate::operate::ownership::{FUNCTIONS, Foreign, Inventory, Resource};
-use crate::operate::planner::{self, Command, Consent, Journal, Run, Stop, Task, Wanted};
+use crate::operate::planner::{self, Aim, Command, Goal, Stop, Task};
 use crate::operate::state::{TRANSFER_LIMIT, call};
 use crate::operate::{Cluster, Console, Failure, preview};
 use crate::remote::{Unreachable, quoted};
-
-const AGAIN: &str = "remove the cause, and run the command again: it continues";
 
 type Inventories = BTreeMap<String, Inventory>;
 
@@ -45,21 +44,22 @@ impl Cluster<'_> {
         if !errors.is_empty() {
             return Err(errors.into());
         }
-        let (side, observer) = self.generations_in_use()?;
+        let (side, mut observer) = self.generations_in_use()?;
         let mut remains = self.read_all_generations();
         self.require_hosts()?;
         remains.extend(self.leftovers()?);
-        let bare = self.leave_out_bare_hosts(&mut remains, console)?;
+        self.leave_out_bare_hosts(&mut remains, console)?;
 
         let inventories = self.inventories()?;
         let has_mounts = observer.members.values().any(|of| of.has_storage && !of.is_packaged())
             || side.checked.system.applications.values().any(|claim| !claim.reloads.is_empty());
         let is_whole = delete_data.is_some() || !has_mounts && inventories.values().all(|of| of.data().is_empty());
-        let members = self.existing(&observer, &inventories);
-        let health = observer.ask(&self.fleet, members.keys());
-        let mut tasks = planner::stops(&members, &health, |_| true, false);
+        observer.members = self.existing(&observer, &inventories);
+        let health = observer.ask(&self.fleet, observer.members.keys());
+        let mut tasks = planner::stops(&observer.members, &health, |_| true, false);
         tasks.extend(inventories.iter().flat_map(|(host, inventory)| self.removals(host, inventory, is_whole)));
-        let last = self.hosts.keys().filter(|_| is_whole).map(|host| {
+        tasks.extend(self.firewall_removals());
+        let later = self.hosts.keys().filter(|_| is_whole).map(|host| {
             task(
                 "remove-state",
                 host,
@@ -67,10 +67,7 @@ impl Cluster<'_> {
                 "",
             )
         });
-        let all: Vec<Task> = tasks.iter().cloned().chain(last).collect();
-        let firewall = self.plan_firewall_removal();
-        preview::steps(console, &all, 0);
-        firewall.preview(console);
+        let later: Vec<Task> = later.collect();
         if !is_whole {
             remains.extend(inventories.iter().map(|(host, inventory)| {
                 let data = inventory.data().into_iter().map(Storage::name);
@@ -78,34 +75,33 @@ impl Cluster<'_> {
                 format!("{host}: {}", data.chain([folder]).collect::<Vec<_>>().join(", "))
             }));
         }
-        if console.is_dry_run() || all.is_empty() && firewall.is_idle() {
+        if tasks.is_empty() && later.is_empty() {
             report(console, &name, &remains, is_whole);
             return Ok(());
         }
         let data = if delete_data.is_some() { ", and delete all its data" } else { "" };
-        console.confirm(&format!("Remove `{name}` from its hosts{data}?"), false)?;
-
-        let mut executor = Executor::new(self, &observer, &side.secrets.known, console)?;
-        let mut journal = self.journal.clone();
-        journal.adopted.extend(inventories.values().flat_map(|of| of.unmarked.iter().cloned()));
-        let lost: BTreeSet<String> = self.lost().into_iter().chain(bare).collect();
-        let wanted = Wanted::maintenance(&members, &lost, tasks, &BTreeSet::new(), false);
-        let mut unsaved = Journal { runs: vec![Run { tasks: all, ..Run::default() }], ..Journal::default() };
-        let consent = Consent { timeout: console.timeout(), ..Consent::default() };
-        (executor.save(&mut journal).and_then(|()| executor.reach(&wanted, &consent, &mut unsaved)))
-            .and_then(|()| firewall.finish(&executor))
-            .map_err(|stop| executor.failure(stop, AGAIN))?;
-        for (host, inventory) in self.inventories()? {
-            remains.extend(
-                inventory.images.iter().map(|[id, name]| {
+        let goal = Some(Goal { command: "destroy".to_owned(), aim: Aim::Stop, tasks, ..Goal::default() });
+        let proposal =
+            Proposal { goal, health, later, ..Proposal::asking(&format!("Remove `{name}` from its hosts{data}?")) };
+        let done = self.maintain((&side, &observer), proposal, console, |session| {
+            session.help = "remove the cause, and run the command again: it continues";
+            session.journal.adopted.extend(inventories.values().flat_map(|of| of.unmarked.iter().cloned()));
+            session.save()?;
+            session.steps()?;
+            for (host, inventory) in self.inventories()? {
+                remains.extend(inventory.images.iter().map(|[id, name]| {
                     format!("{host}: the image {id:.19}, built as {name}, which something else uses")
-                }),
-            );
-        }
-        if is_whole {
-            drop_states(&mut executor, &mut remains).map_err(|stop| executor.failure(stop, AGAIN))?;
-        }
+                }));
+            }
+            if is_whole {
+                drop_states(&mut session.executor, &mut remains)?;
+            }
+            Ok(())
+        })?;
         report(console, &name, &remains, is_whole);
+        if done.is_none() {
+            return Ok(());
+        }
         console.say(&match (is_whole, remains.is_empty()) {
             (true, true) => format!("destroyed: the hosts have nothing of `{name}`"),
             (true, false) => format!("destroyed `{name}`, except for what is listed above"),
@@ -153,12 +149,8 @@ impl Cluster<'_> {
         Ok(())
     }
 
-    /// Returns the hosts without a journal, and adds what they have to `remains`.
-    fn leave_out_bare_hosts(
-        &mut self,
-        remains: &mut Vec<String>,
-        console: &dyn Console,
-    ) -> Result<Vec<String>, Failure> {
+    /// Leaves out the hosts without a journal, and adds what they have to `remains`.
+    fn leave_out_bare_hosts(&mut self, remains: &mut Vec<String>, console: &dyn Console) -> Result<(), Failure> {
         if !console.is_dry_run() {
             self.drop_unused_states(|host| self.hosts[host].objects.is_empty())?;
         }
@@ -176,7 +168,7 @@ impl Cluster<'_> {
         for host in &bare {
             self.leave_out(host);
         }
-        Ok(bare)
+        Ok(())
     }
 
     /// Ends the contact with a host.

@@ -2,17 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use super::restart::without_removal;
 use super::{named, peers};
 use crate::commands::Storage;
 use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
 use crate::operate::execute::Executor;
 use crate::operate::live::{self, Live, Problem, ProblemKind, Scope, State};
+use crate::operate::maintain::Proposal;
 use crate::operate::member::{Member, Members, Place};
 use crate::operate::ownership::{Foreign, Resource};
-use crate::operate::planner::{self, Consent, Emptying, Findings, Health, Journal, Run, Stop, Task, Wanted};
-use crate::operate::{Cluster, Console, Failure, preview};
+use crate::operate::planner::{self, Emptying, Findings, Goal, Health, Stop};
+use crate::operate::{Cluster, Console, Failure};
 use crate::system::{Program, System};
 
 /// What the operator has decided in advance.
@@ -33,7 +33,7 @@ impl Cluster<'_> {
     /// Unless all other nodes are healthy and have the data; without consent; if the member does not come back.
     pub fn empty_disk(&mut self, name: &str, options: EmptyDisk, console: &dyn Console) -> Result<(), Failure> {
         let (side, observer) = self.installed(None)?;
-        let (members, lost) = (&observer.members, self.lost());
+        let members = &observer.members;
         let place = self.emptiable(members, name)?;
         // `failover` changes no file, so it counts before it is applied.
         require_replication([&side.checked.system, self.target.system()], place, &members[place])?;
@@ -55,56 +55,41 @@ impl Cluster<'_> {
 
         let Emptying { stop, keep, resume, empty, discard, copies } =
             Emptying::of(self.name(), members, place, &storage);
-        let (stop, [keep, discard]) =
-            (exists.then_some(stop), [keep, discard].map(|of| options.with_copy.then_some(of)));
-        let all: Vec<Task> = stop.iter().chain(&keep).chain([&empty]).chain(&discard).cloned().collect();
-        preview::steps(console, &all, 0);
-        if has_sole_queues {
-            console.say(&format!(
-                "The queues that only {name} has are deleted, with all messages that reach them from now on."
-            ));
-        }
-        if console.is_dry_run() {
-            return Ok(());
-        }
-        console.confirm("Continue?", false)?;
-        if !options.irreversible {
-            console.confirm(&format!("Delete the data of {name}?"), true)?;
-        }
-        let executor = Executor::new(self, &observer, &side.secrets.known, console)?;
-        // The operator may have taken long to answer.
-        require_copies(&side, members, place, &probe())?;
-        let consent = Consent { timeout: console.timeout(), ..Consent::default() };
-        let mut unsaved = Journal { runs: vec![Run { tasks: all, ..Run::default() }], ..Journal::default() };
-        let mut run = |tasks: Vec<Task>, awaited: Option<&Place>| {
-            let wanted = Wanted::maintenance(members, &lost, tasks, &awaited.into_iter().cloned().collect(), true);
-            executor.reach(&wanted, &consent, &mut unsaved)
+        let [keep, discard] = [keep, discard].map(|task| Vec::from_iter(options.with_copy.then_some(task)));
+        let tasks = Vec::from_iter(exists.then_some(stop));
+        let proposal = Proposal {
+            later: keep.iter().chain([&empty]).chain(&discard).cloned().collect(),
+            warning: has_sole_queues.then(|| {
+                format!("The queues that only {name} has are deleted, with all messages that reach them from now on.")
+            }),
+            irreversible: (!options.irreversible).then(|| format!("Delete the data of {name}?")),
+            ..Proposal::of(Goal { command: format!("restart {name} --empty-disk"), tasks, ..Goal::default() }, health)
         };
-
-        let kept =
-            "no data were deleted. Remove the cause, and run the command again; `hacc apply` starts what is down";
-        run(Vec::from_iter(stop), None).map_err(|stop| executor.failure(without_removal(stop), kept))?;
-        let takeover = await_takeover(&executor, &side, members, place, options.force);
-        if let Err(stop) = takeover.and_then(|()| run(Vec::from_iter(keep), None)) {
-            if exists {
+        let done = self.maintain((&side, &observer), proposal, console, |session| {
+            // The operator may have taken long to answer.
+            require_copies(&side, members, place, &probe())?;
+            session.help =
+                "no data were deleted. Remove the cause, and run the command again; `hacc apply` starts what is down";
+            session.steps()?;
+            let takeover = await_takeover(&session.executor, &side, members, place, options.force);
+            if let Err(stop) = takeover.and_then(|()| session.run(keep, None)) {
                 // The first failure is the one to report.
-                let _ = run(vec![resume], None);
+                let _ = session.run(Vec::from_iter(exists.then_some(resume)), None);
+                return Err(stop.into());
             }
-            return Err(executor.failure(stop, kept));
-        }
-        let joined = run(vec![empty], None).and_then(|()| {
-            run(Vec::new(), Some(place))?;
-            let findings = Findings::of(&executor.settle(&side.checked)?);
-            run(planner::after_joins(&findings, [(place, &members[place])].into_iter()), Some(place))?;
-            run(Vec::from_iter(discard), None)
-        });
-        joined.map_err(|stop| {
-            if options.with_copy {
-                executor.say(&format!("The old data of {name} stay in {copies} on {}.", place.host));
+            session.help = "remove the cause, and run `hacc apply`: it starts the member, and lets it join";
+            let joined = session.run(vec![empty], None).and_then(|()| {
+                session.run(Vec::new(), Some(place))?;
+                let findings = Findings::of(&session.executor.settle(&side.checked)?);
+                session.run(planner::after_joins(&findings, [(place, &members[place])].into_iter()), Some(place))?;
+                session.run(discard, None)
+            });
+            if joined.is_err() && options.with_copy {
+                console.say(&format!("The old data of {name} stay in {copies} on {}.", place.host));
             }
-            executor.failure(stop, "remove the cause, and run `hacc apply`: it starts the member, and lets it join")
+            Ok(joined?)
         })?;
-        console.say(&format!("{name} is back, with the data of the other nodes"));
+        done.inspect(|()| console.say(&format!("{name} is back, with the data of the other nodes")));
         Ok(())
     }
 

@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 use super::{named, peers};
 use crate::diagnostic::Diagnostic;
 use crate::operate::live::{self, Scope, State};
+use crate::operate::maintain::Proposal;
 use crate::operate::member::{Member, Members, Place, names};
-use crate::operate::planner::{self, Health, Stop, Wanted, WayOut};
+use crate::operate::planner::{self, Goal, Health};
 use crate::operate::{Cluster, Console, Failure};
 use crate::system::Program;
 
@@ -64,12 +65,14 @@ impl Cluster<'_> {
             awaited.extend(task.waits.iter().filter(|_| !is_ungated).cloned());
             tasks.push(task);
         }
-        let wanted = Wanted::maintenance(members, &self.lost(), tasks, &awaited, false);
-        self.maintain((&side, &observer), &wanted, &health, console, |executor, steps| {
-            steps().map_err(without_removal)?;
-            let is_well = !is_ungated && executor.settle(&side.checked)?.problems.is_empty();
+        let goal = Goal { command: format!("restart {name}"), tasks, healthy: awaited, ..Goal::default() };
+        let line = self.maintain((&side, &observer), Proposal::of(goal, health), console, |session| {
+            session.steps()?;
+            let is_well = !is_ungated && session.executor.settle(&side.checked)?.problems.is_empty();
             Ok(format!("restarted {name}{}", if is_well { "" } else { "; `hacc status` shows its health" }))
-        })
+        })?;
+        line.inspect(|line| console.say(line));
+        Ok(())
     }
 
     /// Why hacc cannot stop and start a member.
@@ -85,13 +88,6 @@ impl Cluster<'_> {
         };
         Some(Diagnostic::new("no-member", format!("{service} {why}")).help(help))
     }
-}
-
-/// The planner's way past a gate is for a change that removes the member.
-pub(super) fn without_removal(stop: Stop) -> Stop {
-    let WayOut::Remove(place) = stop.way_out else { return stop };
-    let (members, lost, removed) = ([place].into(), BTreeSet::new(), [].into());
-    Stop { way_out: WayOut::Repair { members, lost, removed, is_upgrade: false }, ..stop }
 }
 
 /// Refuses at once what the gate of a member would wait for in vain. Those of `all` that fail restart before it.

@@ -8,7 +8,7 @@ use super::Executor;
 use crate::operate::detour::{Detour, rolling_stops};
 use crate::operate::live::State;
 use crate::operate::member::names;
-use crate::operate::planner::{Command, Kind, Place, SETTLE_SECONDS, Stop, Task};
+use crate::operate::planner::{Command, Journal, Kind, Place, SETTLE_SECONDS, Stop, Task};
 use crate::operate::state::LIMIT;
 use crate::remote::quoted;
 use crate::system::register_name;
@@ -20,7 +20,7 @@ const SCRIPT: &str = include_str!("../../../stdlib/operate/detour.sh");
 const REGISTRY_LAG: Duration = Duration::from_secs(3);
 
 impl Executor<'_> {
-    /// Runs the `work` of a command. The journal records nothing: a step that is repeated puts the instance back as well.
+    /// Runs the `work` of a command. A step that is repeated puts the instance back as well.
     pub(super) fn with_detour(
         &self,
         task: &Task,
@@ -51,6 +51,15 @@ impl Executor<'_> {
         // No gate sees a drained server, so the run would end as if this one served.
         let Some(host) = failed.difference(&unwilling).next() else { return Ok(()) };
         Err(format!("a proxy on {host} has not put {instances} back").into())
+    }
+
+    /// Puts back the instances that unfinished maintenance may have taken out. No later command repeats its steps for sure.
+    pub fn put_back(&self, journal: &Journal) {
+        for task in journal.maintenance.iter().flat_map(|unfinished| &unfinished.begun) {
+            for detour in task.commands.iter().filter_map(|command| self.detour(task, command)) {
+                self.at_proxies(&detour, "put_back");
+            }
+        }
     }
 
     /// `None` unless the command stops or restarts some of the instances behind a proxy.

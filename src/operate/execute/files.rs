@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
+use std::sync::atomic::Ordering;
 use std::sync::{MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -33,6 +34,7 @@ impl Executor<'_> {
 
     /// Records uploaded generations and the folder, and keeps copies of `edited` files.
     pub fn register(&self, generations: &[(u32, &Snapshot)], edited: &BTreeSet<&str>) -> Result<(), Stop> {
+        self.is_registered.store(true, Ordering::Relaxed);
         self.on_all(TRANSFER_LIMIT, |Machine { name, folder, .. }| {
             let mut script = put("folder", folder.as_bytes()) + &put("host", name.as_bytes());
             script += "(umask 022 && mkdir -p \"$folder\")\nln -sfn \"$state\" \"$folder/.state\"\n";

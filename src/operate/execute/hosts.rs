@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use super::usage::Rollout;
 use super::wait::Clock;
 use super::{COMMAND_SECONDS, Executor, run};
-use crate::commands::Platform;
+use crate::commands::{Platform, ROOT_SHELL, host_script};
 use crate::digest;
 use crate::operate::live::{Member, State};
 use crate::operate::planner::{
@@ -28,11 +28,19 @@ pub(super) struct Remote<'a> {
     clock: Clock,
     /// The hosts of members that gave no answer at the last observation.
     silent: Vec<String>,
+    /// Runs after each task, and can end the run.
+    check: &'a dyn Fn(&Task) -> Result<(), Stop>,
 }
 
 impl<'a> Remote<'a> {
-    pub fn new(executor: &'a Executor<'a>, wanted: &Wanted<'_>, journal: &Journal) -> Self {
-        Self { executor, rollout: Rollout::new(executor, wanted, journal), clock: Clock::new(), silent: Vec::new() }
+    pub fn new(
+        executor: &'a Executor<'a>,
+        wanted: &Wanted<'_>,
+        journal: &Journal,
+        check: &'a dyn Fn(&Task) -> Result<(), Stop>,
+    ) -> Self {
+        let rollout = Rollout::new(executor, wanted, journal);
+        Self { executor, rollout, clock: Clock::new(), silent: Vec::new(), check }
     }
 }
 
@@ -68,6 +76,7 @@ impl Hosts for Remote<'_> {
         results.into_iter().collect::<Result<(), Stop>>()?;
         for job in jobs {
             self.rollout.record(job);
+            (self.check)(job.task)?;
         }
         self.clock = Clock::new();
         Ok(())
@@ -163,7 +172,10 @@ impl Executor<'_> {
             .or_else
             .as_ref()
             .map_or_else(|| command.script.clone(), |other| format!("{{ {}\n}} || {{ {other}; }}", command.script));
-        script += &self.without_empty_volumes(&task.host, &command.removes, run(&id, &line));
+        script += &match &command.root {
+            Some(root) => host_script(self.lock.topology, &line, &root.input) + &run(&id, ROOT_SHELL),
+            None => self.without_empty_volumes(&task.host, &command.removes, run(&id, &line)),
+        };
 
         let (is_verbose, start) = (self.console.is_verbose(), Instant::now());
         if is_verbose {
@@ -187,9 +199,11 @@ impl Executor<'_> {
             let is_hook = matches!(task.kind, Kind::Prepare | Kind::Complete)
                 && matches!(command.only_if, Some((_, Condition::Runs)));
             let subject = services.first().filter(|_| is_hook || task.services.len() > 1 && command.only_if.is_some());
+            let fallback = command.root.as_ref().and_then(|root| root.fallback.as_ref());
+            let fallback = fallback.map_or_default(|what| format!("\n{} {what}", task.host));
             Stop {
                 cause: format!(
-                    "`{}` has failed{} {}",
+                    "`{}` has failed{} {}{fallback}",
                     task.id,
                     subject.map_or_default(|name| format!(" in {name}")),
                     stop.cause

@@ -17,7 +17,7 @@ pub use images::BuiltImages;
 use super::build::Build;
 use super::member::names;
 use super::observe::Observer;
-use super::planner::{Consent, Health, Journal, Observed, Place, Stop, Wanted, WayOut, drive};
+use super::planner::{Consent, Health, Journal, Observed, Place, Stop, Task, Wanted, WayOut, drive};
 use super::state::{HostState, LIMIT, Lock, Objects, Snapshot, TRANSFER_LIMIT, put};
 use super::{Cluster, Console, Failure};
 use crate::commands::Action;
@@ -47,6 +47,8 @@ pub struct Executor<'a> {
     secrets: &'a KnownValues,
     console: &'a dyn Console,
     has_run_commands: AtomicBool,
+    /// Whether all hosts have got the generations.
+    is_registered: AtomicBool,
 }
 
 impl<'a> Executor<'a> {
@@ -80,6 +82,7 @@ impl<'a> Executor<'a> {
             secrets,
             console,
             has_run_commands: false.into(),
+            is_registered: false.into(),
         })
     }
 
@@ -107,12 +110,25 @@ impl<'a> Executor<'a> {
     pub fn save(&self, journal: &mut Journal) -> Result<(), Stop> {
         journal.serial = journal.serial.saturating_add(1);
         let script = put("journal.json", &serde_json::to_vec(journal).unwrap_or_default());
-        self.on_all(TRANSFER_LIMIT, |_| script.clone())
+        // Only `hacc apply` makes an empty machine part of the cluster.
+        let is_meant = |host: &str| self.is_registered.load(Ordering::Relaxed) || self.hosts[host].journal.is_some();
+        self.on_all(TRANSFER_LIMIT, |machine| if is_meant(&machine.name) { script.clone() } else { String::new() })
     }
 
     /// Does what the planner decides, until the goal is reached.
     pub fn reach(&self, wanted: &Wanted<'_>, consent: &Consent, journal: &mut Journal) -> Result<(), Stop> {
-        let mut hosts = hosts::Remote::new(self, wanted, journal);
+        self.reach_checked(wanted, consent, journal, &|_| Ok(()))
+    }
+
+    /// As [`reach`](Self::reach), with a `check` after each task.
+    pub fn reach_checked(
+        &self,
+        wanted: &Wanted<'_>,
+        consent: &Consent,
+        journal: &mut Journal,
+        check: &dyn Fn(&Task) -> Result<(), Stop>,
+    ) -> Result<(), Stop> {
+        let mut hosts = hosts::Remote::new(self, wanted, journal, check);
         drive(wanted, Observed::of(wanted, &Health::default()), consent, journal, &mut hosts)
     }
 

@@ -38,7 +38,7 @@ pub trait Hosts {
     fn commit(&mut self, journal: &mut Journal, generation: u32) -> Result<(), Stop>;
 }
 
-/// Reaches a goal. The last run of the journal records the steps.
+/// Reaches a goal. The maintenance of the journal records the steps, or else its last run.
 ///
 /// # Errors
 /// Why the run has stopped.
@@ -90,7 +90,7 @@ pub fn drive(
             Decision::Do(work) => {
                 let unconfigured = work.iter().flat_map(|of| wanted.unconfigured_by(&of.step.task));
                 journal.unconfigured.extend(unconfigured.map(|node| wanted.nodes[node].place.clone()));
-                perform(&work, wanted.generation.is_some(), journal, hosts)?;
+                perform(&work, wanted.generation.is_some() || journal.maintenance.is_some(), journal, hosts)?;
                 (observed.usage, observed.waited, pauses) = (Usage::Unknown, Default::default(), 0);
                 observed.earlier_restarts = observed.members.iter().map(|member| member.restarts).collect();
                 for of in &work {
@@ -138,7 +138,7 @@ fn perform(work: &[Work<'_>], is_recorded: bool, journal: &mut Journal, hosts: &
     let mut jobs = Vec::new();
     for (n, of) in work.iter().enumerate() {
         let task = of.step.task.as_ref();
-        let number = journal.runs.last().map(|run| [run.done + n + 1, run.tasks.len().max(run.done + n + 1)]);
+        let number = journal.count().map(|[done, all]| [done + n + 1, all.max(done + n + 1)]);
         hosts.announce(of, number);
         let (checks, commands) =
             task.commands.split_at(task.commands.iter().take_while(|of| of.check.is_some()).count());
@@ -155,11 +155,9 @@ fn perform(work: &[Work<'_>], is_recorded: bool, journal: &mut Journal, hosts: &
         let owner = owner.filter(|_| !task.is_repair && task.kind != Kind::Prepare);
         jobs.push(Job { task, commands, once: owner.map(|owner| format!("{owner} {}", task.id)) });
     }
-    if let Some(run) = journal.runs.last_mut() {
-        tasks().for_each(|task| run.begin(task));
-        if is_recorded {
-            hosts.save(journal)?;
-        }
+    tasks().for_each(|task| journal.begin(task));
+    if is_recorded {
+        hosts.save(journal)?;
     }
     hosts.run(&jobs)?;
     tasks().for_each(|task| journal.finish(task));

@@ -150,6 +150,6 @@ impl<'a> Generations<'a> {
     /// Whether a task that has begun with a generation meets a condition. The playbook may have done anything.
     pub fn has_begun(&self, generation: u32, is_meant: impl Fn(&Task) -> bool) -> bool {
         let mut runs = self.runs.iter().filter(|run| run.generation == generation);
-        runs.any(|run| run.tasks.is_empty() || run.begun().iter().any(&is_meant))
+        runs.any(|run| run.tasks.is_empty() || run.begun().iter().any(|task| task.around.is_none() && is_meant(task)))
     }
 }

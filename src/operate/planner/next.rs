@@ -4,7 +4,8 @@ use std::borrow::Cow;
 
 use super::progress::{Awaited, Progress, Stage};
 use super::{
-    Command, Condition, Consent, Decision, Hook, Kind, Observed, Step, Stop, Wait, WaitKind, Wanted, WayOut, Work,
+    Around, Command, Condition, Consent, Decision, Hook, Kind, Observed, Step, Stop, Wait, WaitKind, Wanted, WayOut,
+    Work,
 };
 use crate::commands::Action;
 use crate::diff::Turn;
@@ -15,16 +16,18 @@ pub(super) const LAUNCH_SECONDS: u64 = 10;
 
 /// What a run does next.
 pub fn next<'w>(observed: &Observed, wanted: &'w Wanted<'_>, progress: &Progress, consent: &Consent) -> Decision<'w> {
-    let is_pending = |n: &usize| progress.steps[*n] != Stage::Done && wanted.steps[*n].task.kind != Kind::Destroy;
+    let is_pending = |n: &usize| progress.steps[*n] != Stage::Done && wanted.steps[*n].task.changes_members();
     let pending = (0..wanted.steps.len()).filter(is_pending).collect();
     let mut view = View { observed, wanted, progress, consent, pending };
     view.postpone();
     view.postpone_rejoins();
     view.configure_last();
-    let decision = (view.start_members().or_else(|| view.rejoin()))
+    let decision = (view.on_host(Around::Before).or_else(|| view.start_members()))
+        .or_else(|| view.rejoin())
         .or_else(|| view.replace_down())
         .or_else(|| view.await_started())
         .or_else(|| view.advance())
+        .or_else(|| view.on_host(Around::After))
         .unwrap_or_else(|| view.finish());
     match &decision {
         Decision::Do(all) => all.iter().find_map(|work| consent.lacks(work)).map_or(decision, Decision::Refuse),
@@ -145,6 +148,12 @@ impl<'w> View<'_, 'w> {
             rest.extend(held.into_iter().chain(after));
             self.pending = rest;
         }
+    }
+
+    /// The next work on a host that has this turn.
+    fn on_host(&self, turn: Around) -> Option<Decision<'w>> {
+        let mut steps = self.wanted.steps.iter().zip(&self.progress.steps);
+        steps.position(|(step, stage)| step.task.around == Some(turn) && *stage != Stage::Done).map(|n| self.work(n))
     }
 
     /// Members that are down get their new files first: that interrupts nothing, and the others may need them.

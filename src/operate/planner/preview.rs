@@ -109,6 +109,8 @@ impl Preview {
         let unconfigured =
             wanted.nodes.iter().filter(|of| of.is_unconfigured && !of.is_leaving && of.newest.configure.is_some());
         journal.unconfigured = unconfigured.map(|of| of.place.clone()).collect();
+        // The run starts the members that maintenance has left stopped.
+        journal.maintenance = None;
         journal.runs.pop_if(|_| wanted.resumed.is_some());
         journal.runs.push(run);
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::{Member, Place};
-use crate::commands::{Action, Container, Platform, Precondition, Request};
+use crate::commands::{Action, Container, HostAction, Platform, Precondition, Request};
 
 /// What is done on one host. The journals of earlier releases lack the fields that have a default.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,6 +49,19 @@ pub struct Task {
     /// Of a deletion: the generation that had the data.
     #[serde(default)]
     pub generation: Option<u32>,
+    /// Of work on the host itself: its turn. It is no [`Kind`], because earlier releases could not read a new one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub around: Option<Around>,
+}
+
+/// When work on a host runs. One host follows the other, so that work which locks hacc out reaches only one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Around {
+    /// Before any member starts or changes.
+    Before,
+    /// After their last step. The generation is not recorded yet, so the next run still knows the hosts that leave.
+    After,
 }
 
 /// The parts of a change.
@@ -108,6 +121,18 @@ pub struct Command {
     /// The command of a service that it runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hook: Option<Hook>,
+    /// Of a [`HostAction`]. The journal does without it: each run finds its own work on hosts.
+    #[serde(skip)]
+    pub root: Option<Root>,
+}
+
+/// What a command that runs as root has besides its script.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Root {
+    /// The text that it reads.
+    pub input: String,
+    /// What its host does after a failure, in words.
+    pub fallback: Option<String>,
 }
 
 /// The commands of a service that the planner tells apart. All are safe to repeat.
@@ -163,6 +188,23 @@ impl Task {
         }
     }
 
+    /// Work on a host itself. `verb` begins its id.
+    pub(super) fn on_host(verb: &str, host: &str, around: Around, what: &str, actions: &[HostAction<'_>]) -> Self {
+        let actions: Vec<Action<'_>> = actions.iter().copied().map(Action::Host).collect();
+        Self {
+            id: format!("{verb}/@{host}"),
+            host: host.to_owned(),
+            what: what.to_owned(),
+            // As a start, it interrupts no member.
+            kind: Kind::Start,
+            commands: Command::all(&Platform::Packages { units: BTreeMap::new() }, &actions),
+            irreversible: actions.iter().any(Action::is_irreversible),
+            is_repair: true,
+            around: Some(around),
+            ..Self::default()
+        }
+    }
+
     /// The services in one list of its commands.
     pub fn places(&self, list: fn(&Command) -> &[String]) -> impl Iterator<Item = Place> {
         self.commands.iter().flat_map(list).map(|service| Place::new(&self.host, service))
@@ -176,6 +218,11 @@ impl Task {
     /// Whether it comes before or after the change of members, as hooks and imports do. Those are safe to repeat.
     pub const fn surrounds_change(&self) -> bool {
         matches!(self.kind, Kind::Prepare | Kind::Configure | Kind::Complete)
+    }
+
+    /// Whether it is part of the change itself, which ends before the last work on hosts and before deletions.
+    pub fn changes_members(&self) -> bool {
+        self.around.is_none() && self.kind != Kind::Destroy
     }
 
     /// Whether one of its commands is such a hook.
@@ -241,6 +288,9 @@ impl Command {
                 command.only_if = only_if.map(|(member, condition)| (name(member), condition));
             }
             Action::Stop(services) | Action::Pause(services) => command.stops = owned(services),
+            Action::Host(action) => {
+                command.root = Some(Root { input: action.input().to_owned(), fallback: action.fallback() });
+            }
             Action::Remove(services) => command.removes = owned(services),
             Action::Resume(services) => command.starts = owned(services),
             Action::StartAsItIs(service) => command.starts = owned(&[service]),

@@ -102,7 +102,7 @@ pub struct Wanted<'a> {
     pub(super) once: BTreeMap<&'a str, Vec<usize>>,
     /// In the order for a healthy cluster.
     pub steps: Vec<Step<'a>>,
-    /// The generation that the run installs. `None`: it is maintenance, which the journal does not record.
+    /// The generation that the run installs. `None`: it is maintenance.
     pub generation: Option<u32>,
     /// Whether there is no other generation to return to.
     pub(super) is_last_resort: bool,
@@ -280,6 +280,11 @@ impl<'a> Wanted<'a> {
     /// Whether the run that this one continues has done a task.
     pub fn is_done(&self, task: &Task) -> bool {
         !task.is_repair && self.resumed.is_some_and(|run| run.tasks.iter().take(run.done).any(|done| done.is(task)))
+    }
+
+    /// Whether a step that changes members is left.
+    pub fn has_steps(&self) -> bool {
+        self.steps.iter().any(|step| step.task.changes_members() && !self.is_done(&step.task))
     }
 
     /// The position of a member.

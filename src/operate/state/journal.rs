@@ -44,6 +44,24 @@ pub struct Journal {
     /// The restores that have begun and not completed, by component.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub restores: BTreeMap<String, Restore>,
+    /// The command for maintenance that has begun, and not completed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub maintenance: Option<Maintenance>,
+}
+
+/// How far a command such as `hacc drain` has got. It changes no generation, so the next run finds the rest by observation.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Maintenance {
+    /// The words after `hacc`.
+    pub command: String,
+    /// The hosts of which only some members may run.
+    pub hosts: BTreeSet<String>,
+    /// How many steps it has announced.
+    pub steps: usize,
+    /// How many have run all their commands.
+    pub done: usize,
+    /// Those that have begun since. A proxy may still have their members taken out.
+    pub begun: Vec<Task>,
 }
 
 /// A restore that may have changed data.
@@ -171,6 +189,21 @@ impl Journal {
         self.generations.iter().map(|of| of.number).chain(self.in_use()).chain(self.undecided.keys().copied())
     }
 
+    /// Of the maintenance, or else of the last run: how many tasks are done, and how many it has.
+    pub fn count(&self) -> Option<[usize; 2]> {
+        let run = self.runs.last().map(|run| [run.done, run.tasks.len()]);
+        self.maintenance.as_ref().map(|maintenance| [maintenance.done, maintenance.steps]).or(run)
+    }
+
+    /// Records there that a task may change something from now on.
+    pub fn begin(&mut self, task: &Task) {
+        match (&mut self.maintenance, self.runs.last_mut()) {
+            (Some(maintenance), _) => maintenance.begun.push(task.clone()),
+            (None, Some(run)) => run.begin(task),
+            (None, None) => {}
+        }
+    }
+
     /// Records that the commands of a task have succeeded.
     pub fn finish(&mut self, task: &Task) {
         for place in task.configured() {
@@ -178,6 +211,10 @@ impl Journal {
         }
         if task.generation.is_some() {
             self.undecided.retain(|_, ids| !ids.remove(&task.id) || !ids.is_empty());
+        }
+        if let Some(maintenance) = &mut self.maintenance {
+            maintenance.done += 1;
+            return maintenance.begun.retain(|begun| !begun.is(task));
         }
         let Some(run) = self.runs.last_mut() else { return };
         if let Some(n) = (run.done..run.begun).find(|n| run.tasks[*n].is(task)) {

@@ -82,6 +82,7 @@ impl StatusReport<'_> {
                 format!("to keep the edit, put it into the topology; {apply} to restore the file")
             }
             Kind::Drift(DriftKind::Firewall) => format!("{apply} to load the rules"),
+            Kind::Drift(DriftKind::Maintenance) => format!("repeat that command, or {apply} to start what is down"),
             Kind::Drift(DriftKind::Unfinished) => {
                 format!("to continue a change, {apply}; to undo it, or to continue a rollback, {}", run("rollback"))
             }
