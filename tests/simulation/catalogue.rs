@@ -1,13 +1,14 @@
 //! The topologies between which the histories move. Their routes are those that hacc calculates.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{LazyLock, OnceLock};
 
 use hacc::diff::impact::impact;
 use hacc::diff::{Side, UnrenderedSide, sides};
-use hacc::operate::planner::{Members, Route, members};
+use hacc::operate::planner::{Members, Route, Rules, members};
 use hacc::source::SourceMap;
 use hacc::world::Memory;
+use ipnet::IpNet;
 
 /// What stores the data, behind two balancers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -109,11 +110,22 @@ impl Config {
 pub struct Entry {
     pub config: Config,
     pub members: Members,
+    /// The text of firewall.nft, by host.
+    pub rules: BTreeMap<String, String>,
+    addresses: Vec<IpNet>,
     side: Side,
     /// The same as an unfinished change that has started none of the nodes.
     unreached: OnceLock<Side>,
     /// To each entry: from the first side, and from the second.
     routes: Vec<[OnceLock<Route>; 2]>,
+}
+
+impl Entry {
+    /// Its rules, on the hosts that have their file.
+    pub fn rules(&self, has_file: impl Fn(&str) -> bool) -> Rules<'_> {
+        let texts = self.rules.iter().map(|(host, text)| (host.as_str(), text.as_str()));
+        Rules { texts: texts.filter(|(host, _)| has_file(host)).collect(), members: self.addresses.clone() }
+    }
 }
 
 pub struct Catalogue {
@@ -142,7 +154,19 @@ pub static CATALOGUES: LazyLock<[Catalogue; 3]> = LazyLock::new(|| {
             let configs: Vec<Config> = all.iter().flat_map(|of| [*of, Config { is_moved: true, ..*of }]).collect();
             let entry = |config: &Config| {
                 let (side, routes) = (side(system, *config), configs.iter().map(|_| Default::default()).collect());
-                Entry { config: *config, members: members(&side), side, unreached: OnceLock::new(), routes }
+                let rules = side.tree.iter().filter_map(|file| {
+                    Some((file.path().as_str().strip_suffix("/firewall.nft")?.to_owned(), file.text().into_owned()))
+                });
+                let (rules, addresses) = (rules.collect(), Rules::of(&side.checked, BTreeMap::new()).members);
+                Entry {
+                    config: *config,
+                    members: members(&side),
+                    rules,
+                    addresses,
+                    side,
+                    unreached: OnceLock::new(),
+                    routes,
+                }
             };
             Catalogue { system, entries: configs.iter().map(entry).collect() }
         },
@@ -171,6 +195,10 @@ impl Catalogue {
             let old = if is_unreached { entry.unreached.get_or_init(unreached) } else { &entry.side };
             Route::of(old, new, impact(old, new))
         })
+    }
+
+    pub fn entry(&self, config: Config) -> &Entry {
+        &self.entries[self.find(config)]
     }
 
     pub fn find(&self, config: Config) -> usize {

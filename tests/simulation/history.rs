@@ -4,11 +4,13 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use hacc::operate::planner::{
-    Change, Findings, Health, Journal, Kind, Observed, Route, Stop, Wanted, WayOut, drive, preview, started_with,
+    Change, Findings, Journal, Kind, Observed, Route, RulesChange, Stop, Task, Wanted, WayOut, drive, preview,
+    started_with,
 };
 
 use super::catalogue::{CATALOGUES, CRASHING, Catalogue, Config, System};
 use super::cluster::{Cluster, STORE};
+use super::firewall::{Firewall, Firewalls};
 use super::shell::Terms;
 use super::world::{Dice, KILLED, World};
 
@@ -17,6 +19,9 @@ const ATTEMPTS: usize = 12;
 
 /// Higher seeds have the database that votes.
 const VOTING: u64 = 1_000_000;
+
+/// Higher seeds have any system, drains, and kills during work on hosts.
+pub const HOST_WORK: u64 = 2_000_000;
 
 /// How a run ends.
 #[derive(Debug, PartialEq, Eq)]
@@ -34,9 +39,10 @@ enum End {
 pub type Counts = std::collections::BTreeMap<&'static str, usize>;
 
 pub struct History {
-    catalogue: &'static Catalogue,
+    pub catalogue: &'static Catalogue,
+    has_host_work: bool,
     pub world: World,
-    journal: Journal,
+    pub journal: Journal,
     /// The runs since the last fault.
     attempts: usize,
     pub counts: Counts,
@@ -44,9 +50,12 @@ pub struct History {
 
 impl History {
     pub fn new(seed: u64, is_logged: bool) -> Self {
-        let catalogue = &CATALOGUES[if seed > VOTING { 2 } else { usize::from(seed % 2 == 1) }];
+        let has_host_work = seed > HOST_WORK;
+        let is_voting = seed > VOTING && (!has_host_work || seed.is_multiple_of(3));
+        let catalogue = &CATALOGUES[if is_voting { 2 } else { usize::from(seed % 2 == 1) }];
         let world = World {
             cluster: Cluster::empty(catalogue.system),
+            firewalls: Firewalls::default(),
             dice: Dice(seed),
             log: is_logged.then(Vec::new),
             generations: Vec::new(),
@@ -59,6 +68,10 @@ impl History {
             },
             irreversible: None,
             kill_in: None,
+            host_kill_in: None,
+            host_kill: None,
+            is_on_host: false,
+            host_chance: None,
             fault_in: None,
             touched: BTreeSet::new(),
             wiped: BTreeSet::new(),
@@ -68,10 +81,10 @@ impl History {
             last_command: 0,
             restarted: Vec::new(),
         };
-        Self { catalogue, world, journal: Journal::default(), attempts: 0, counts: Counts::new() }
+        Self { catalogue, has_host_work, world, journal: Journal::default(), attempts: 0, counts: Counts::new() }
     }
 
-    fn count(&mut self, event: &'static str) {
+    pub fn count(&mut self, event: &'static str) {
         *self.counts.entry(event).or_default() += 1;
     }
 
@@ -101,6 +114,9 @@ impl History {
         let mut last = self.catalogue.entries[0].config;
         assert_eq!(self.apply(last), End::Applied);
         for _ in 0..=self.world.dice.below(4) {
+            if self.has_host_work {
+                self.maintain();
+            }
             let world = &mut self.world;
             (0..world.dice.below(3)).for_each(|_| world.fault());
             let seconds = world.dice.below(3) as u64 * 40;
@@ -113,10 +129,19 @@ impl History {
                 (1, Some(generation)) => self.config(generation),
                 _ => self.choose(false),
             };
+            if self.has_host_work && !self.world.dice.one_in(4) {
+                let (verb, most) =
+                    [("load-rules", 24), ("final-rules", 24), ("remove-rules", 4)][self.world.dice.below(3)];
+                (self.world.kill_in, self.world.host_kill) = (None, Some((verb, self.world.dice.below(most))));
+            }
             if matches!(self.apply(last), End::Stopped(stop) if stop.cause == KILLED) {
                 self.count("kill");
+                if let Some(event) = self.world.host_chance.take() {
+                    self.count(event);
+                }
             }
-            (self.world.kill_in, self.world.fault_in) = (None, None);
+            let World { kill_in, host_kill, host_kill_in, fault_in, .. } = &mut self.world;
+            (*kill_in, *host_kill, *host_kill_in, *fault_in) = Default::default();
         }
         if self.world.dice.one_in(2) {
             self.world.set_dead(false);
@@ -248,6 +273,8 @@ impl History {
                 "password and members"
             );
         }
+        self.world.firewalls.require(&self.catalogue.entry(target).rules, cluster);
+        assert!(self.journal.drained.is_empty() && self.journal.maintenance.is_none(), "a host is left drained");
         assert_eq!(self.apply(target), End::Idle);
     }
 
@@ -256,6 +283,7 @@ impl History {
         let state = self.world.log.is_some().then(|| self.world.cluster.to_string());
         self.world.note(|| format!("APPLY {target:?} to {}", state.unwrap_or_default()));
         let end = self.run(target);
+        self.world.is_on_host = false;
         self.world.note(|| format!("  {end:?}"));
         self.count(match &end {
             End::Idle => "idle",
@@ -281,6 +309,24 @@ impl History {
         if numbers.is_empty() { vec![route((0, &generation))] } else { numbers.iter().enumerate().map(route).collect() }
     }
 
+    /// The steps for the firewalls of the hosts that answer.
+    fn rule_steps(&mut self, target: Config, has_steps: bool) -> Vec<Task> {
+        let (catalogue, lost_files) = (self.catalogue, &self.world.lost_files);
+        let numbers = self.journal.distinct_in_use();
+        let configs: Vec<Config> = numbers.iter().map(|number| self.config(*number)).collect();
+        let rules = |(number, config): (&u32, &Config)| {
+            catalogue.entry(*config).rules(|host| !lost_files.iter().any(|of| *of == (*number as usize, host)))
+        };
+        let (in_use, last) =
+            (Vec::from_iter(numbers.iter().zip(&configs).map(rules)), catalogue.entry(target).rules(|_| true));
+        let change = RulesChange::new("shop", &in_use, &last, has_steps);
+        let hosts: BTreeSet<&str> =
+            configs.iter().chain([&target]).flat_map(|of| of.places()).map(|(host, _)| host).collect();
+        let World { cluster, firewalls, .. } = &mut self.world;
+        let hosts = hosts.into_iter().filter(|host| !cluster.is_dead || *host != "c");
+        hosts.flat_map(|host| change.steps(host, &firewalls.of(host).observe(cluster.now))).collect()
+    }
+
     fn run(&mut self, target: Config) -> End {
         let generation = self.journal.number_of(|number| self.config(number) == target).unwrap_or_else(|| {
             self.world.generations.push(target);
@@ -294,16 +340,10 @@ impl History {
         let uses_c = routes.iter().any(|(_, route)| route.members.keys().any(|place| place.host == "c"));
         let has_returned =
             world.has_left && !world.cluster.is_dead && (!uses_c || !before.forgotten_on("c").is_empty());
-        let members = &self.catalogue.entries[self.catalogue.find(target)].members;
+        let members = &self.catalogue.entry(target).members;
         let places =
             routes.iter().flat_map(|(_, route)| route.members.keys()).chain(members.keys()).collect::<BTreeSet<_>>();
-        let health = Health(
-            places
-                .into_iter()
-                .map(|of| (of.clone(), world.cluster.probe(Cluster::find(&of.host, &of.service))))
-                .collect(),
-        );
-        let lost = if world.cluster.is_dead { ["c".to_owned()].into() } else { BTreeSet::new() };
+        let (health, lost) = (world.health(places), world.lost());
         let routes: Vec<(u32, &Route)> = routes.iter().map(|(number, route)| (*number, route.as_ref())).collect();
         let change = Change {
             journal: &before,
@@ -328,6 +368,10 @@ impl History {
         {
             wanted.push(task.clone());
         }
+        for task in self.rule_steps(target, wanted.has_steps()) {
+            wanted.push(task);
+        }
+        let world = &mut self.world;
         assert!(wanted.abandoned().is_empty());
         let left = wanted.steps.iter().filter(|step| !wanted.is_done(&step.task));
         world.note(|| left.fold("PLAN".to_owned(), |all, step| format!("{all} {}@{}", step.task.id, step.task.host)));
@@ -340,7 +384,11 @@ impl History {
 
         if has_returned {
             world.cluster.slots[2].container = None;
+            if !uses_c && target.is_moved {
+                *world.firewalls.of("c") = Firewall::default();
+            }
         }
+        world.firewalls.is_c_behind |= world.cluster.is_dead;
         world.has_left = world.cluster.is_dead && target.is_moved && (uses_c || world.has_left);
         let is_calm = world.fault_in.is_none()
             && before.runs.is_empty()

@@ -4,13 +4,15 @@
 
 mod catalogue;
 mod cluster;
+mod firewall;
 mod history;
+mod maintenance;
 mod shell;
 mod world;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use history::{Counts, History};
+use history::{Counts, HOST_WORK, History};
 
 /// Events that a thousand histories have to include, or they would prove little.
 const EVENTS: [&str; 9] = [
@@ -25,6 +27,19 @@ const EVENTS: [&str; 9] = [
     "way out: delete stale data",
 ];
 
+/// The same for 300 histories with work on hosts.
+const HOST_EVENTS: [&str; 9] = [
+    "kill before try_rules",
+    "kill after try_rules",
+    "kill before keep_rules",
+    "kill after keep_rules",
+    "kill before remove_rules",
+    "kill after remove_rules",
+    "kill in drain",
+    "kill in undrain",
+    "a half drained host returns",
+];
+
 /// Histories with rare cases that have shown a bug. After a change of the catalogue or the dice, only the full run has them.
 const RARE: &str = "2101,3485,3573,4509,13078,17672,18935,33139,41033,42457,43157,45034,49924,73145,\
                     1000647,1001089,1001666,1001806,1001918,1002581,1003150,1007087,1008928,\
@@ -32,7 +47,8 @@ const RARE: &str = "2101,3485,3573,4509,13078,17672,18935,33139,41033,42457,4315
 
 #[test]
 fn every_history_keeps_the_invariants_and_ends_healthy() {
-    let chosen = std::env::var("HACC_SEEDS").unwrap_or_else(|_| format!("1-1000,1000001-1000500,{RARE}"));
+    let chosen =
+        std::env::var("HACC_SEEDS").unwrap_or_else(|_| format!("1-1000,1000001-1000500,2000001-2000300,{RARE}"));
     let ranges = chosen.split(',').map(|range| range.split_once('-').unwrap_or((range, range)));
     let seeds: Vec<u64> = ranges.flat_map(|(from, to)| from.parse().unwrap()..=to.parse().unwrap()).collect();
     let play = |seed: u64, is_logged| {
@@ -59,7 +75,8 @@ fn every_history_keeps_the_invariants_and_ends_healthy() {
         *counts.entry(event).or_default() += count;
     }
     println!("{} histories: {counts:?}", seeds.len());
-    for event in EVENTS.iter().filter(|_| seeds.len() >= 1000) {
+    let has_host_work = seeds.iter().filter(|seed| **seed > HOST_WORK).count() >= 300;
+    for event in EVENTS.iter().filter(|_| seeds.len() >= 1000).chain(HOST_EVENTS.iter().filter(|_| has_host_work)) {
         assert!(counts.get(event).is_some_and(|count| *count >= 5), "too few of `{event}`: {counts:?}");
     }
 }

@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 
 use hacc::operate::Generation;
 use hacc::operate::live::Member;
-use hacc::operate::planner::{Hosts, Job, Journal, Kind, Place, Stop, Usage, Wait, Work};
+use hacc::operate::planner::{Health, Hosts, Job, Journal, Kind, Place, Stop, Usage, Wait, Work};
 
 use super::catalogue::{Config, System};
 use super::cluster::{Cluster, FIFTH, STORE};
+use super::firewall::{Firewall, Firewalls};
 use super::shell::Terms;
 
 /// `SplitMix64`.
@@ -30,6 +31,7 @@ pub const KILLED: &str = "hacc was killed";
 
 pub struct World {
     pub cluster: Cluster,
+    pub firewalls: Firewalls,
     pub dice: Dice,
     /// What has happened, for the report of a failure. `None`: nothing is recorded.
     pub log: Option<Vec<String>>,
@@ -40,7 +42,15 @@ pub struct World {
     pub irreversible: Option<BTreeSet<String>>,
     /// The chances for a kill that pass before hacc is killed.
     pub kill_in: Option<usize>,
-    /// The same for a fault.
+    /// The same during work on hosts. That takes no time and no other chance, so it changes no history without this.
+    pub host_kill_in: Option<usize>,
+    /// That count begins at the first step whose id begins like this.
+    pub host_kill: Option<(&'static str, usize)>,
+    /// Whether the present step is such work.
+    pub is_on_host: bool,
+    /// The event of the last chance for a kill around its commands.
+    pub host_chance: Option<&'static str>,
+    /// The chances for a fault that pass before it.
     pub fault_in: Option<usize>,
     /// The members that hacc has begun to change since the last complete generation, or that have had a fault.
     pub touched: BTreeSet<usize>,
@@ -65,7 +75,36 @@ impl World {
     }
 
     fn may_be_killed(&mut self) -> Result<(), Stop> {
-        self.kill_in = self.kill_in.map(|n| n.checked_sub(1).ok_or_else(|| KILLED.to_owned())).transpose()?;
+        let left = if self.is_on_host { &mut self.host_kill_in } else { &mut self.kill_in };
+        *left = left.map(|n| n.checked_sub(1).ok_or_else(|| KILLED.to_owned())).transpose()?;
+        Ok(())
+    }
+
+    pub fn health<'p>(&self, places: impl IntoIterator<Item = &'p Place>) -> Health {
+        let probe = |of: &Place| (of.clone(), self.cluster.probe(Cluster::find(&of.host, &of.service)));
+        Health(places.into_iter().map(probe).collect())
+    }
+
+    pub fn lost(&self) -> BTreeSet<String> {
+        self.cluster.is_dead.then(|| "c".to_owned()).into_iter().collect()
+    }
+
+    fn run_on_host(&mut self, Job { task, commands, .. }: &Job<'_>) -> Result<(), Stop> {
+        self.require(&task.host)?;
+        for command in *commands {
+            let [before, after] = match command.script.as_str() {
+                "keep_rules" => ["kill before keep_rules", "kill after keep_rules"],
+                "remove_rules" => ["kill before remove_rules", "kill after remove_rules"],
+                _ => ["kill before try_rules", "kill after try_rules"],
+            };
+            self.host_chance = Some(before);
+            self.may_be_killed()?;
+            self.firewalls.of(&task.host).run(command, &self.cluster);
+            self.firewalls.check(&self.cluster);
+            self.host_chance = Some(after);
+            self.may_be_killed()?;
+            self.host_chance = None;
+        }
         Ok(())
     }
 
@@ -124,6 +163,7 @@ impl World {
                 for slot in cluster.slots.iter_mut().filter(|slot| slot.host == host) {
                     (slot.container, slot.disk, slot.files, slot.compose) = (None, None, None, None);
                 }
+                *self.firewalls.of(host) = Firewall::default();
                 self.wiped.insert(host.to_owned());
                 self.lost_files.extend((1..=self.generations.len()).map(|generation| (generation, host)));
                 self.markers.retain(|(of, ..)| of != host);
@@ -148,6 +188,9 @@ impl World {
 
     pub fn set_dead(&mut self, is_dead: bool) {
         let was_dead = std::mem::replace(&mut self.cluster.is_dead, is_dead);
+        if is_dead {
+            self.firewalls.of("c").reboot();
+        }
         if was_dead && !is_dead && self.cluster.slots[2].container.is_some_and(|of| of.since.is_some()) {
             self.cluster.start(2);
         }
@@ -178,6 +221,10 @@ impl Hosts for World {
 
     fn announce(&mut self, work: &Work<'_>, _: Option<[usize; 2]>) {
         let task = &work.step.task;
+        self.is_on_host = task.around.is_some();
+        if let Some((_, chances)) = self.host_kill.take_if(|(verb, _)| task.id.starts_with(*verb)) {
+            self.host_kill_in = Some(chances);
+        }
         self.note(|| format!("  {} on {}", task.id, task.host));
         if task.kind == Kind::Restart && !task.is_repair {
             let n = Cluster::find(&task.host, task.services.first().unwrap());
@@ -186,6 +233,9 @@ impl Hosts for World {
     }
 
     fn run(&mut self, jobs: &[Job<'_>]) -> Result<(), Stop> {
+        if self.is_on_host {
+            return jobs.iter().try_for_each(|job| self.run_on_host(job));
+        }
         for Job { task, commands, once } in jobs {
             self.terms.irreversible = self.irreversible.as_ref().is_none_or(|ids| ids.contains(&task.id));
             self.terms.untouched.retain(|n| !self.touched.contains(n));
@@ -204,6 +254,7 @@ impl Hosts for World {
                 }
                 self.note(|| format!("      {}", command.script.chars().take(90).collect::<String>()));
                 let outcome = self.cluster.execute(&task.host, &command.script, &self.terms);
+                self.firewalls.check(&self.cluster);
                 if command
                     .or_else
                     .as_ref()
@@ -225,6 +276,7 @@ impl Hosts for World {
     }
 
     fn pause(&mut self, wait: &Wait, waited: u64) -> Result<u64, Stop> {
+        self.is_on_host = false;
         let seconds = if waited < 60 { 15 } else { waited };
         self.note(|| format!("      {:?}: {}", wait.kind, wait.cause));
         self.may_be_killed()?;
@@ -247,6 +299,7 @@ impl Hosts for World {
     }
 
     fn commit(&mut self, journal: &mut Journal, number: u32) -> Result<(), Stop> {
+        self.is_on_host = false;
         let target = self.terms.target;
         for (host, name) in
             target.places().into_iter().filter(|(host, _)| !self.cluster.is_dead || *host != "c").collect::<Vec<_>>()
@@ -262,6 +315,7 @@ impl Hosts for World {
             changes: Vec::new(),
         });
         self.touched.clear();
+        self.firewalls.is_c_behind &= self.cluster.is_dead || self.has_left;
         self.note(|| format!("  generation {number} is installed"));
         self.save(journal)
     }
