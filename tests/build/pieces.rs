@@ -7,6 +7,7 @@ mod mongodb;
 mod patroni;
 mod patroni_archive;
 mod redis;
+mod stages;
 
 use std::fs;
 use std::path::Path;

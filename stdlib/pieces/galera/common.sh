@@ -48,9 +48,13 @@ copy_certificates() {
 	done
 }
 
+# In this stage, a member works with those that have TLS, and with those that lack it.
+is_dynamic() { [[ ${TLS_INTER_NODE-} == dynamic* ]]; }
+
 # Adds TLS to the options in `provider`. Galera has none for the oldest version, but OpenSSL has.
 encrypt_replication() {
 	provider+="socket.ssl=yes;socket.ssl_cert=$run/certificate.pem;socket.ssl_key=$run/key.pem;socket.ssl_ca=$run/authority.pem;"
+	! is_dynamic || provider+='socket.dynamic=true;'
 	export OPENSSL_CONF=$run/openssl.cnf
 	printf '%s\n' openssl_conf=init '[init]' ssl_conf=ssl '[ssl]' system_default=all '[all]' "MinProtocol=TLSv$TLS_MINIMUM" >"$OPENSSL_CONF"
 }

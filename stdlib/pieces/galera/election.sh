@@ -5,11 +5,11 @@
 declare -A states=() positions=() origins=()
 
 poll() {
-	local member word value name
-	summary="this server: $position" listed='' donors=''
+	local member word value name way
+	summary="this server: $position" listed='' donors='' needed=plain offered=''
 	for member in "${members[@]}"; do
 		[[ $member != "$ADDRESS" ]] || continue
-		states[$member]=unreachable positions[$member]='' origins[$member]=''
+		states[$member]=unreachable positions[$member]='' origins[$member]='' way=''
 		while read -r word value; do
 			case $word in
 			position) positions[$member]=$value ;;
@@ -17,12 +17,18 @@ poll() {
 			name) name=$value ;;
 			clients) [[ $value != 0 ]] || donors+=$name, ;;
 			members) listed+=,$value, ;;
+			needs) needed=$value ;;
+			transfers) way=$value ;;
 			[a-z]*) states[$member]=$word ;;
 			esac
 		done < <(ask "$member:$STATE_PORT")
+		[[ ${states[$member]} != synced ]] || offered+=$way
 		summary+="; $member: ${states[$member]}${positions[$member]:+ ${positions[$member]}}"
 	done
 }
+
+# socket.dynamic does not apply to the script of a state transfer, which also runs before an IST, and needs the same setting at both ends.
+follow_transfers() { ! is_dynamic || set_transfers "$needed"; }
 
 any_peer() { [[ " ${states[*]} " =~ \ ($1)\  ]]; }
 is_position() { [[ $1 =~ ^[0-9a-f-]{36}:[0-9]+$ && $1 != "$nil":* ]]; }

@@ -11,8 +11,6 @@ provider=$(provider_settings SET_)
 # On the command line, mariadb-backup would get some of the user's options too, and refuse them. A container has no syslog.
 {
 	printf '%s\n' '[sst]' sst-syslog=-1 sst-log-archive=0 "sockopt=,bind=$ADDRESS"
-	# With 4, both sides verify the authority, and no name.
-	[[ -z ${TLS_INTER_NODE-} ]] || printf '%s\n' encrypt=4 "tca=$run/authority.pem" "tcert=$run/certificate.pem" "tkey=$run/key.pem"
 	printf '%s\n' '[mysqld]' "wsrep-sst-receive-address=$ADDRESS:$SST_PORT"
 	server_settings SET_
 	provider+="ist.recv_addr=$ADDRESS:$IST_PORT;"
@@ -35,7 +33,20 @@ provider=$(provider_settings SET_)
 	fi
 } >/etc/mysql/conf.d/hacc.cnf
 
-[[ -z ${TLS_INTER_NODE-} ]] || encrypt_replication
+# MariaDB's script reads this for each state transfer. With encrypt=4, both sides verify the authority, and no name.
+set_transfers() { # tls|plain
+	local file=/etc/mysql/conf.d/hacc-transfers
+	transfers=$1
+	{ [[ $1 == plain ]] || printf '%s\n' '[sst]' encrypt=4 "tca=$run/authority.pem" "tcert=$run/certificate.pem" "tkey=$run/key.pem"; } >"$file.next"
+	mv "$file.next" "$file.cnf"
+}
+
+if [[ ${TLS_INTER_NODE-} ]]; then
+	encrypt_replication
+	set_transfers tls
+else
+	set_transfers plain
+fi
 # pc.recovery would be a second way to form a primary component, at the same time as the election in `start`.
 provider+="pc.recovery=false;gmcast.listen_addr=tcp://$ADDRESS:$CLUSTER_PORT;ist.recv_bind=$ADDRESS"
 galera=(--user=mysql --datadir="$data" --bind-address="$bound" --binlog-format=ROW --default-storage-engine=InnoDB

@@ -3,6 +3,9 @@
 
 certificates=/etc/hacc/tls
 
+# For the clients, the members, or both.
+has_certificate() { [ -n "${TLS_ANONYMOUS-}" ]; }
+
 # The official image leaves restartable sequences to TCMalloc's per-CPU caches. From Linux 6.19, mongod 8 then crashes or
 # refuses to start (SERVER-121912). Some releases also refuse the repaired kernels, so there is no upper limit.
 adapt_to_kernel() {
@@ -58,9 +61,10 @@ print_options() (
 		size = ($2 / 1048576 / servers - 1) / 2
 		printf "storage.wiredTiger.engineConfig.cacheSizeGB: %.2f\n", size < 0.25 ? 0.25 : size
 	}' /proc/meminfo
-	[ -n "${TLS_MODE-}" ] || return 0
+	has_certificate || return 0
+	case ${TLS_MODE-} in require*) mode=requireTLS ;; send*) mode=preferTLS ;; *) mode=allowTLS ;; esac
 	cat <<-END
-		net.tls.mode: $TLS_MODE
+		net.tls.mode: $mode
 		net.tls.certificateKeyFile: $runtime/server.pem
 		net.tls.CAFile: $runtime/authority.pem
 		net.tls.allowInvalidHostnames: true

@@ -42,6 +42,7 @@ fn users_and_settings_are_checked_at_their_line() {
         (r#"set "hz" "1\nport 1""#, "no setting of Redis"),
         (r#"set "sentinel.quorum" 1"#, "cannot get this setting"),
         (r#"set "appendfsync" #false"#, "ends a guarantee"),
+        (r#"set "sentinel.down-after-milliseconds" 2999"#, "ends a guarantee"),
         (r#"set "repl-backlog-size" "1gb""#, "does not fit"),
         (r#"set "client-output-buffer-limit" "replica 2gb 0 0""#, "does not fit"),
         (r#"tls verify="required" inter-node=#false { certificate file="db.pem"; }"#, "without a certificate"),
@@ -60,6 +61,15 @@ fn buffers_follow_the_memory() {
         site.build();
         let found = site.read("out/a/db1/configuration");
         assert!(lines.iter().all(|line| found.contains(line)), "{found}");
+    }
+}
+
+#[test]
+fn each_write_is_synced_unless_the_topology_chooses_otherwise() {
+    for (line, is_synced) in [("", true), (r#"set "appendfsync" "everysec""#, false)] {
+        let site = site("", &format!("{THREE}; {line}"));
+        site.build();
+        assert_eq!(site.read("out/a/db1/configuration").contains("appendfsync always"), is_synced, "{line}");
     }
 }
 

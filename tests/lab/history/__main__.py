@@ -13,7 +13,7 @@ import traceback
 from contextlib import ExitStack
 from pathlib import Path
 
-from . import pieces, scenarios, systems
+from . import declared, pieces, scenarios, systems
 from .cluster import ROOT, Cluster
 from .compare import compare
 from .history import History
@@ -117,7 +117,10 @@ def perform(history: History, options: argparse.Namespace, group: list[int]) -> 
             cluster.use_pieces(options.pieces)
         # Earlier releases build the image of Patroni from another recipe.
         consents = ("--irreversible",) if options.system == "patroni" else ()
+        had_tls = cluster.authority()
         history.change(consents=consents)
+        if history.system.staged_port and not options.by_hand and not had_tls and cluster.authority():
+            declared.check_stages(history.system, history, is_encrypted=True)
         if options.rollback:
             for command in ("rollback", "apply"):
                 with history.recorded("change", ()):

@@ -1,10 +1,11 @@
 """Scenarios for what a topology declares in the `use` of a piece."""
+import re
 import ssl
 import time
 from collections.abc import Callable
 from contextlib import ExitStack
 
-from . import pieces, shape
+from . import network, pieces, shape
 from .history import History
 from .process import Failure, require, wait_for
 from .status import Status, summary
@@ -12,6 +13,8 @@ from .system import Login, System
 
 ACTIONS = ("define", "write", "read")
 RIGHTS = {"owner": ACTIONS, "read-write": ACTIONS[1:], "read-only": ACTIONS[2:], None: ()}
+# Seconds without a confirmed write in a rolling change.
+ROLLING = 20
 # The access of each user, by database.
 Grants = dict[str, dict[str, str]]
 
@@ -181,8 +184,41 @@ def ports(system: System, history: History) -> None:
         require(pieces.check_sockets(system, server) >= set(system.client_ports), f"{server} lacks a new port: {found}")
 
 
+def check_stages(system: System, history: History, is_encrypted: bool) -> None:
+    """After a change of TLS between the members: they have not stopped together, and their traffic shows it."""
+    cluster = history.cluster
+    history.check_downtime(history.faults[-1].began, ROLLING)
+    require(not re.search(r"down\s+together", (cluster.folder / "hacc-apply.log").read_text()), "the members have stopped together")
+    for node in history.nodes:
+        peers = {cluster.addresses[peer] for peer in history.nodes if peer != node}
+        found = network.payloads(cluster.namespace(node), peers, system.port(system.staged_port), 4)
+        # A long record has further segments.
+        records = sum(bool(re.match(b"[\x14-\x17]\x03[\x01\x03]", payload)) for payload in found)
+        history.log(f"{node}: {records} of {len(found)} segments from other members begin a record of TLS")
+        require(found and (records > 0.9 * len(found) if is_encrypted else not records), f"{node} has the wrong traffic")
+    if is_encrypted:
+        system.refuse_uncertified()
+
+
+def stages(system: System, history: History) -> None:
+    """The members get and lose TLS with hacc's certificate; on several hosts they begin with it. Then they get it with the lab's."""
+    for is_encrypted in (False,) if history.cluster.machines else (True, False):
+        shape.parameter(history.cluster, "inter-node-tls", is_encrypted)
+        history.change()
+        check_stages(system, history, is_encrypted)
+    # The writer moves first.
+    shape.certify(system)
+    shape.declare(history.cluster, "tls", shape.TLS.replace("#true", "#false"), *system.while_clients_move)
+    history.change()
+    shape.encrypt(system)
+    history.change()
+    check_stages(system, history, True)
+
+
 def tls(system: System, history: History) -> None:
     """A running cluster gets TLS, unless it has it, and then a renewed certificate."""
+    if system.staged_port and not system.shape.tls and not history.cluster.by_hand:
+        stages(system, history)
     for edit in (shape.certify,) if system.shape.tls else (shape.encrypt, shape.certify):
         edit(system)
         history.change()

@@ -244,11 +244,11 @@ class History:
         wait_for("every confirmed write is there", complete, 90)
         self.log(f"serves: {len(confirmed)} writes confirmed, {len(self.excused)} lost within the bound")
 
-    def check_downtime(self, since: float) -> None:
+    def check_downtime(self, since: float, limit: float = DOWNTIME) -> None:
         self.write()
         seconds = self.writer.downtime(since)
         self.log(f"downtime: {seconds:.1f} s")
-        require(seconds < DOWNTIME, f"no write was confirmed for {seconds:.0f} s")
+        require(seconds < limit, f"no write was confirmed for {seconds:.0f} s")
 
     def check_members(self) -> None:
         """The programs count the members of the topology, and no others. Only lists of voters have a witness."""

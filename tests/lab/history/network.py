@@ -3,12 +3,14 @@ import ctypes
 import json
 import os
 import socket
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 
 from .process import require, run
 
 CLONE_NEWNET = 0x40000000
+ETH_P_IP = 0x0800
 HOST = f"/proc/self/fd/{os.open('/proc/self/ns/net', os.O_RDONLY)}"
 
 
@@ -46,6 +48,21 @@ def _filter(table: str, rules: str) -> None:
         script += f"table bridge {table} {{\nchain forward {{\ntype filter hook forward priority 0\n{rules}}}\n}}\n"
     with inside(HOST):
         run("nft", "-f", "-", stdin=script)
+
+
+def payloads(namespace: str, addresses: set[str], port: int, seconds: float) -> list[bytes]:
+    """Of the TCP segments that a namespace receives from these addresses, at or from a port."""
+    with inside(namespace):
+        tap = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(ETH_P_IP))
+    found, deadline = [], time.monotonic() + seconds
+    with tap:
+        tap.settimeout(30)
+        while time.monotonic() < deadline:
+            packet = tap.recv(1 << 16)
+            segment = packet[(packet[0] & 15) * 4 :]
+            if packet[9] == socket.IPPROTO_TCP and socket.inet_ntoa(packet[12:16]) in addresses and port.to_bytes(2, "big") in (segment[:2], segment[2:4]):
+                found.append(segment[(segment[12] >> 4) * 4 :])
+    return list(filter(None, found))
 
 
 def reaches(source: str, target: str, address: str) -> bool:

@@ -69,6 +69,10 @@ class System(ABC):
     client_ports: tuple[int, ...] = ()
     local_ports: tuple[int, ...] = ()
     member_ports: tuple[int, ...] = ()
+    # The port of replication, if the members get and lose TLS in rolling steps.
+    staged_port = 0
+    # Lines beside `tls inter-node=#false` with which clients can still use plain text.
+    while_clients_move: tuple[str, ...] = ()
     # Whether a further authority stands between its certificates and the trusted one.
     has_intermediate = False
     # The default of each parameter for a port.
@@ -189,6 +193,10 @@ class System(ABC):
 
     def refuse_stranger(self) -> None:
         """Raises unless the members refuse the client's machine as a member. certs/stranger.* are of another authority."""
+        raise NotImplementedError
+
+    def refuse_uncertified(self) -> None:
+        """Raises unless the members refuse the client's machine as a member without TLS."""
         raise NotImplementedError
 
     def tune(self) -> Callable[[str], None]:

@@ -1,18 +1,20 @@
 """The part of Galera's adapter for users, settings, ports and TLS."""
 import re
-from collections.abc import Callable
-from contextlib import ExitStack
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
 from typing import Any
 
 import pymysql
 
 from .. import shape
+from ..cluster import ROOT
 from ..history import History
 from ..process import require, run
 from ..system import Login, System
 
 # Of a database, a login, a table, an unknown user, and a connection without TLS.
 DENIED = (1044, 1045, 1142, 1698, 3159)
+WITH_GARBD = "FROM lab/mariadb:1.0\nRUN apt-get update && apt-get install -y --no-install-recommends galera-arbitrator-4\n"
 STATEMENTS = {
     "define": "CREATE TABLE IF NOT EXISTS pages (id INT AUTO_INCREMENT PRIMARY KEY)",
     "write": "INSERT INTO pages VALUES ()",
@@ -35,6 +37,8 @@ class Declared(System):
     bad_settings = {"wait_timeut": 1, "net_read_timeout": 0, "sql_mode": "LAX", "gcs.fc_limt": 1, "evs.suspect_timeout": "PT1S", "datadir": "/tmp"}
     derived_settings = {"innodb_buffer_pool_size": "1073741824", "max_connections": "161", "wsrep_slave_threads": "4", "gcache.size": "256M"}
     shows_certificate = False
+    staged_port = 4567
+    while_clients_move = ('set "require_secure_transport" #false',)
 
     def connect(self, place: str, login: Login | None = None, select: bool = True, **tls: Any) -> Any:
         """`place` is a server or `vip`."""
@@ -85,29 +89,43 @@ class Declared(System):
         with self.connect(node) as connection:
             return bytes(connection._sock.getpeercert(binary_form=True))
 
-    def joins(self, node: str, certificate: str) -> bool:
+    def joins(self, node: str, certificate: str | None) -> bool:
         """Whether a garbd on the client's machine gets into the cluster through this node."""
         cluster, options = self.cluster, "pc.wait_prim_timeout=PT5S"
-        if self.shape.tls:
+        if self.shape.tls and certificate:
             options += f";socket.ssl=yes;socket.ssl_cert=/certs/{certificate}.pem;socket.ssl_key=/certs/{certificate}.key;socket.ssl_ca=/certs/ca.pem"
         address = f"{cluster.addresses[node]}:{4569 if node in self.witness else self.port(4567)}"
+        image = f"{cluster.name}/stranger:built"
+        (context := cluster.folder / "stranger").mkdir(exist_ok=True)
+        (context / "Dockerfile").write_text(WITH_GARBD)
+        run(ROOT / "tests/lab/history/bin/build-image", image, context)
         log = run(
             "docker", "run", "--rm", f"--name={cluster.container('stranger')}", f"--network=container:{cluster.container('client')}",
-            f"--volume={self.certificates}:/certs:ro", "lab/mariadb:1.0", "sh", "-c",
+            f"--volume={self.certificates}:/certs:ro", image, "sh", "-c",
             f"timeout -k 10 15 garbd --group=db --address=gcomm://{address} --options='{options}' 2>&1", codes=None,
         )
         require("connecting to group" in log, f"garbd has not started: {log}")
         return "New COMPONENT: primary = yes" in log
 
-    def refuse_stranger(self) -> None:
-        require(not self.joins("db1", "db"), "an address that is not listed has JOINED")
+    @contextmanager
+    def listing_client(self) -> Iterator[None]:
         for server, in self.members:
             self.administer(f"SET wsrep_on = OFF; INSERT INTO mysql.wsrep_allowlist VALUES ('{self.cluster.prefix}250')", server)
-        for node in ("db1", *self.witness) if self.shape.tls else ():
-            require(not self.joins(node, "stranger"), f"a certificate of another authority has JOINED through {node}")
-        require(self.joins("db1", "db"), "the control: a listed address cannot join either")
+        yield
         for server, in self.members:
             self.cluster.hook(server, "/etc/hacc/files/configure", "declared")
+
+    def refuse_stranger(self) -> None:
+        require(not self.joins("db1", "db"), "an address that is not listed has JOINED")
+        with self.listing_client():
+            for node in ("db1", *self.witness) if self.shape.tls else ():
+                require(not self.joins(node, "stranger"), f"a certificate of another authority has JOINED through {node}")
+            require(self.joins("db1", "db"), "the control: a listed address cannot join either")
+
+    def refuse_uncertified(self) -> None:
+        with self.listing_client():
+            for node in ("db1", *self.witness):
+                require(not self.joins(node, None), f"a member without a certificate has JOINED through {node}")
 
     def scenario_client_certificates(self, history: History) -> None:
         """Plain text is refused; with `verify="required"` also a client without a certificate, until that word is removed."""

@@ -33,6 +33,7 @@ class ReplicaSet(System):
     # The replica set is no entry. The writer takes the place of this application.
     entry = "api/main"
     client_ports = (27017,)
+    staged_port = 27017
     has_intermediate = True
     lockouts = {
         "fsyncLock": (COMMANDS % "{fsync: 1, lock: true}", COMMANDS % "{fsyncUnlock: 1}"),
@@ -212,6 +213,12 @@ class ReplicaSet(System):
                 require(not reads_oplog(self.login, tls=False), f"{server} accepts plain text")
                 foreign = str(self.certificates / "stranger.both")
                 require(not reads_oplog(self.login, tlsCertificateKeyFile=foreign), f"{server} accepts another authority")
+
+    def refuse_uncertified(self) -> None:
+        """Without `tls`, the port accepts plain text for the clients, so only the address is refused."""
+        for server in self.servers:
+            with self.connect(self.logins()[1], server, tls=False) as client:
+                require(declared.fails(client.local["oplog.rs"].find_one), f"{server} accepts the key without a certificate")
 
     def revoke(self, password: str) -> list[Login]:
         """The password keeps its length, and gets characters that mean something in a shell, a URI and JavaScript."""

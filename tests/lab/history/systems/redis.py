@@ -24,7 +24,6 @@ CUT_OFF = 3
 WITHOUT_MAJORITY = 12
 RETURNED = 5
 STALE = 15
-UNSYNCED = 2
 
 CLI = "sh /etc/hacc/client"
 PROMOTE = "/etc/hacc/files/promote"
@@ -55,6 +54,7 @@ class Redis(System):
     }
     bad_settings = {"no-such-setting": 1, "appendfsync": "sometimes", "databases": 0, "appendonly": False}
     derived_settings = {
+        "appendfsync": "always",
         "maxmemory": str(600 << 20),
         "maxmemory-clients": "40%",
         "repl-backlog-size": str(12 << 20),
@@ -224,12 +224,18 @@ class Redis(System):
             return any(fault.began <= last and healed + RETURNED >= first for fault, healed in outages(server, faults))
 
         master = next((server for server in self.servers if self.cluster.addresses[server] == self.masters[write.value]), "")
-        for fault, healed in outages(master, faults):
-            if fault.action == "power-cut" and set(self.servers) <= set(fault.nodes) and between(fault.began - UNSYNCED, fault.done):
-                return True
+        is_wiped = any(fault.action == "wipe" and master in fault.nodes for fault in faults)
+
+        def harmful(server: str) -> list[tuple[Fault, float]]:
+            """After a power cut of all, the master continues with its disk."""
+            whole = [fault for fault in faults if fault.action == "power-cut" and set(self.servers) <= set(fault.nodes)]
+            return [(fault, healed) for fault, healed in outages(server, faults) if is_wiped or fault not in whole]
+
+        for fault, healed in harmful(master):
             if fault.action != "stop" and between(fault.began - LAG, fault.done + ((CUT_OFF if len(self.servers) > 2 else WITHOUT_MAJORITY) if fault.action == "partition" else 0)):
                 return True
-            if fault.action in ("pause", "partition", "disconnect") and between(fault.done, healed + RETURNED) and write.confirmed >= healed - RETURNED:
+            returned = next((heal.began for heal in faults if heal.done == healed), math.inf)
+            if fault.action in ("pause", "partition", "disconnect") and between(returned, healed + RETURNED):
                 return True
             # Of two servers, only the master had the write, and it lost its disk before the replica had caught up.
             if fault.action == "wipe" and len(self.servers) == 2:
@@ -242,7 +248,7 @@ class Redis(System):
             and all(out(server, write.sent, healed + RETURNED) for server in self.servers)
             for replica in self.servers
             if replica != master
-            for fault, healed in outages(replica, faults)
+            for fault, healed in harmful(replica)
         )
 
     def mistakes(self) -> list[tuple[str, str]]:
@@ -349,6 +355,30 @@ class Redis(System):
             require(not self.is_master(stale), f"{stale} was promoted without the last writes")
             history.heal(master, other)
             history.recover()
+
+    def scenario_cut_off_master(self, history: History) -> None:
+        """A client still reaches the master and its Sentinel. The master refuses writes before another one is promoted."""
+        require(len(self.servers) > 2, "of two servers, the master writes alone")
+        member = history.ranked()[0]
+        client, others = self.connect(member[0]), [server for server in self.servers if server not in member]
+        with history.recorded("partition", member):
+            history.cut([{self.cluster.addresses[node] for node in member}])
+        cut = sent = confirmed = history.faults[-1].done
+        is_replaced = False
+        while not is_replaced:
+            require(sent < cut + 60, "no other server is promoted")
+            time.sleep(0.05)
+            # A promotion closes the connections of clients.
+            with suppress(redis.ConnectionError):
+                is_replaced = any(map(self.is_master, others))
+            sent = time.monotonic()
+            with suppress(redis.ResponseError):
+                client.set("cut-off", 1)
+                confirmed = sent
+        history.log(f"the master confirms for {confirmed - cut:.1f} s, and is replaced after {sent - cut:.1f} s")
+        require(confirmed < sent and confirmed - cut <= CUT_OFF, f"{member[0]} confirms writes for too long")
+        history.write()
+        history.heal(*member)
 
     def scenario_alone(self, history: History) -> None:
         """With --witness: the master writes without its replica, but only while the witness confirms it."""
