@@ -142,6 +142,10 @@ impl Cluster<'_> {
         }
         self.preview(&plan, console);
         if console.is_dry_run() {
+            let abandoned = Vec::from_iter(plan.wanted.abandoned());
+            if !abandoned.is_empty() {
+                console.say(&format!("This change needs --abandon {}.", abandoned.join(",")));
+            }
             let unknown = Live::default();
             preview::rest(console, &plan, if plan.is_idle { &situation.live } else { &unknown }, options);
             return if plan.is_idle { self.conclude(&plan, false, console) } else { Ok(()) };

@@ -33,7 +33,7 @@ read_acls() {
     done
 }
 
-# Returns to the ACLs of $work/acls-before. Of what only the snapshot has, the parts that admit nobody stay.
+# Returns to the ACLs of $work/acls-before. Of what only the snapshot has, the parts that admit no client stay.
 keep_rights() {
     read_acls >"$work/acls" || read_acls >"$work/acls"
     api acl/token/self -f -o "$work/own"

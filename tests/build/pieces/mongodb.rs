@@ -27,7 +27,7 @@ fn what_cannot_work_is_refused_at_the_line_of_the_user() {
         (r#"{ set "settings.replicaSetId" 1; }"#, "does not know"),
         (r#"{ set "settings.electionTimeoutMillis" "5s"; }"#, "a whole number"),
         (r#"{ set "replication.oplogSizeMB" 989; }"#, "from 990"),
-        (r#"{ tls verify="required" { certificate file="db.pem"; }; }"#, "without a certificate"),
+        (r#"{ tls verify="required" inter-node=#false { certificate file="db.pem"; }; }"#, "without a certificate"),
     ] {
         let said = site(words).run(&["build"]);
         assert_ne!(said.code, Some(0), "{words}");

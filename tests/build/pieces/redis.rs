@@ -45,6 +45,7 @@ fn users_and_settings_are_checked_at_their_line() {
         (r#"set "sentinel.down-after-milliseconds" 2999"#, "ends a guarantee"),
         (r#"set "repl-backlog-size" "1gb""#, "does not fit"),
         (r#"set "client-output-buffer-limit" "replica 2gb 0 0""#, "does not fit"),
+        (r#"tls { certificate file="db.pem"; }"#, "needs inter-node="),
         (r#"tls verify="required" inter-node=#false { certificate file="db.pem"; }"#, "without a certificate"),
     ] {
         reported(r#"memory="1GiB""#, &format!("{THREE}; {body}"), 9, words);

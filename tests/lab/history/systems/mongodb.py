@@ -143,7 +143,7 @@ class MongoDB(ReplicaSet):
         """First only clients can use TLS, without an authority. Then all need TLS 1.3 and a certificate."""
         require(not self.shape.tls, "leave --tls out")
         shape.certify(self)
-        shape.declare(self.cluster, "tls", 'tls { certificate file="certs/db.both"; }')
+        shape.declare(self.cluster, "tls", 'tls inter-node=#false { certificate file="certs/db.both"; }')
         history.change()
         self.shape.tls = True
         history.check_logins()

@@ -398,7 +398,7 @@ class Redis(System):
         """TLS only for clients arrives one server at a time, and demands their certificates."""
         began = time.monotonic()
         shape.certify(self)
-        shape.declare(self.cluster, "tls", shape.TLS.replace("inter-node=#true", 'verify="required" minimum="1.3"'))
+        shape.declare(self.cluster, "tls", shape.TLS.replace("inter-node=#true", 'inter-node=#false verify="required" minimum="1.3"'))
         self.cluster.edit('^    listen "redis".*', r'\g<0>\n    listen "rediss" port=6380 to="cache/rediss"')
         history.change()
         history.check_downtime(began)
