@@ -45,8 +45,7 @@ fn protections(system: &System) -> BTreeMap<String, bool> {
         );
     }
     for (id, component) in system.components.iter() {
-        let (name, tls) = (&component.name.value, system.operations.get(&id).and_then(|of| of.tls.as_ref()));
-        let tls = tls.or_else(|| system.brokers.values().find(|of| of.cluster == id)?.tls.as_deref());
+        let (name, tls) = (&component.name.value, system.tls_of(id));
         let members =
             system.member_tls.contains_key(&id) || tls.is_some_and(|tls| tls.inter_node.known() == Some(&true));
         all.insert(format!("plain text at `{name}`"), members || tls.is_some());

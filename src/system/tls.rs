@@ -6,7 +6,7 @@ use crate::source::{Span, Spanned};
 use crate::values::x509::Certificate;
 use crate::values::{Part, TlsFiles, TlsVersion, Verify};
 
-use super::{Fact, Id, ListenClaim, System};
+use super::{Component, Fact, Id, ListenClaim, System};
 
 /// How a broker, a service or a proxy uses TLS.
 #[derive(Clone, Debug)]
@@ -61,6 +61,13 @@ impl Issued {
 }
 
 impl System {
+    /// The `tls` of a service, or of the first broker of a cluster.
+    #[must_use]
+    pub fn tls_of(&self, component: Id<Component>) -> Option<&TlsClaim> {
+        let of_brokers = || self.brokers.values().find(|claim| claim.cluster == component)?.tls.as_deref();
+        self.operations.get(&component).map_or_else(of_brokers, |of| of.tls.as_ref())
+    }
+
     /// The `tls` whose certificate a port shows, if the port is that of a broker, a service or a proxy.
     #[must_use]
     pub fn tls_at(&self, id: Id<ListenClaim>) -> Option<&TlsClaim> {

@@ -117,6 +117,30 @@ fn another_authority_stops_the_members_together() {
 }
 
 #[test]
+fn so_does_a_change_to_certificates_of_the_user() {
+    let own = r#"{ tls inter-node=#true { certificate file="a.pem"; key file="a.key"; authority file="ca.pem"; };"#;
+    for site in clusters("").take(5) {
+        site.build();
+        site.write("a.pem", include_str!("../data/tls/shop.pem"));
+        site.write("a.key", include_str!("../data/tls/shop.key"));
+        site.write("ca.pem", include_str!("../data/tls/ca.pem"));
+        site.write("topo.kdl", &site.read("topo.kdl").replacen('{', own, 1));
+        let diff = site.run(&["diff"]);
+        assert!(diff.out.contains("down together"), "{diff:?}");
+    }
+}
+
+#[test]
+fn a_stop_for_tls_says_how_to_decline_it() {
+    for site in clusters("inter-node-tls=#false") {
+        site.build();
+        site.edit("inter-node-tls=#false", "");
+        let diff = site.run(&["diff"]).out.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(diff.contains("members, write inter-node-tls=#false") && !diff.contains("every address of"), "{diff}");
+    }
+}
+
+#[test]
 fn consul_gets_tls_in_stages() {
     let site = clusters("inter-node-tls=#false").last().unwrap();
     site.build();

@@ -1,33 +1,44 @@
-//! Another secret for hacc's authority: members with the old and the new one refuse each other's certificates.
+//! Another authority between members: those with the old and the new one refuse each other's certificates.
 
-use crate::system::{Component, Id, System};
+use crate::system::{Component, Id, Program, System};
 use crate::values::AUTHORITY_SECRET;
 
 use super::services::{Services, Shared};
 use super::{Cause, Class};
 
-pub(super) fn is_replaced(services: &Services<'_>) -> bool {
-    services.sides[1].secrets.changed.contains(AUTHORITY_SECRET)
+/// Whether hacc issues the certificates by which the members of a component know each other; `None`: they have none.
+pub(super) fn are_issued(system: &System, component: Id<Component>) -> Option<bool> {
+    if system.member_tls.contains_key(&component) {
+        return Some(true);
+    }
+    let tls = system.tls_of(component).filter(|tls| tls.inter_node.known() == Some(&true))?;
+    Some(tls.files.issued_name().is_some())
 }
 
-/// Whether the members of a component know each other by certificates of the authority.
-pub(super) fn depends(system: &System, component: Id<Component>) -> bool {
-    let tls = system.operations.get(&component).and_then(|of| of.tls.as_ref());
-    system.member_tls.contains_key(&component)
-        || tls.is_some_and(|tls| tls.inter_node.known() == Some(&true) && tls.files.issued_name().is_some())
+/// Whether a component, on the old side and on the new one, has different authorities. Files of the user can hold both of theirs.
+pub(super) fn is_replaced(services: &Services<'_>, components: [Id<Component>; 2]) -> bool {
+    match [0, 1].map(|side| are_issued(&services.sides[side].checked.system, components[side])) {
+        [Some(true), Some(true)] => services.sides[1].secrets.changed.contains(AUTHORITY_SECRET),
+        [Some(was), Some(is)] => was != is,
+        _ => false,
+    }
 }
 
 /// Notes that such brokers and Consul servers stop together. For services, it counts as a [variable](super::variables).
 pub(super) fn note_replaced(services: &mut Services<'_>) {
     let [old, new] = services.sides.map(|side| &side.checked.system);
-    if !is_replaced(services) {
-        return;
-    }
-    for unit in new.units.values().filter(|unit| new.member_tls.contains_key(&unit.component)) {
-        let (host, name) = (new.hosts[unit.host].name.value.as_str(), unit.name.value.as_str());
-        if services.units[0].get(name).is_some_and(|was| depends(old, old.units[*was].component)) {
-            let cause = Cause::plain(AUTHORITY_SECRET, "the members trust another authority");
-            services.note(host, name, Class::Recreate, cause).shared = Some(Shared::InterNodeTls);
+    for (id, component) in
+        new.components.iter().filter(|(_, of)| matches!(of.program, Program::Rabbitmq | Program::Consul))
+    {
+        let units = component.units.iter().map(|unit| &new.units[*unit]);
+        let staying: Vec<_> =
+            units.filter_map(|unit| Some((unit, *services.units[0].get(&*unit.name.value)?))).collect();
+        if staying.first().is_some_and(|(_, was)| is_replaced(services, [old.units[*was].component, id])) {
+            for (unit, _) in staying {
+                let cause = Cause::plain("authority", "the members trust another one");
+                let service = services.note(&new.hosts[unit.host].name.value, &unit.name.value, Class::Recreate, cause);
+                service.shared = Some(Shared::InterNodeTls);
+            }
         }
     }
 }

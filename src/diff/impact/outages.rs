@@ -67,10 +67,9 @@ pub(super) fn together(component: &Component, services: &[&Service<'_>]) -> Opti
             "the brokers of `{name}` are down together, because each needs the new addresses of the others: {members}. \
              To keep the cluster up, change one address per build, each to a free one"
         ),
-        Some(Shared::InterNodeTls) => format!(
-            "the members of `{name}` are down together, because their TLS with each other changes: {members}. A cluster \
-             that runs without it can stay so, with inter-node-tls=#false"
-        ),
+        Some(Shared::InterNodeTls) => {
+            format!("the members of `{name}` are down together, because their TLS with each other changes: {members}")
+        }
         Some(Shared::Gossip) => format!(
             "the servers of `{name}` are down together, because servers with and without a gossip key cannot connect: \
              {members}"

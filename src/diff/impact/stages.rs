@@ -1,7 +1,10 @@
 //! The rolling changes that spare a cluster the stop of all its members.
 
-use crate::system::{Component, Id, System};
+use std::fmt::Write as _;
 
+use crate::system::{Component, ConsulClaim, Id, System};
+
+use super::authority::are_issued;
 use super::rollout::Rollout;
 
 /// The `stage=` of each change before the last one. None if the members stop together anyway.
@@ -16,15 +19,30 @@ pub fn stages<'a>(old: &'a System, new: &'a System, id: Id<Component>) -> Vec<&'
     if way.is_empty() || closed(old) == closed(new) { way } else { Vec::new() }
 }
 
-/// A sentence after the one that announces the stop, if stages avoid it.
+/// The sentences after the one that announces the stop: how stages avoid it, and how to decline a default that causes it.
 pub(super) fn way_around(rollout: &Rollout<'_, '_>, id: Id<Component>) -> String {
-    let way = stages(&rollout.old.checked.system, &rollout.new.checked.system, id);
-    if way.is_empty() {
-        return String::new();
+    let (old, new, mut text) = (&rollout.old.checked.system, &rollout.new.checked.system, String::new());
+    let way = stages(old, new, id);
+    if !way.is_empty() {
+        let _ = write!(
+            text,
+            ". Stages avoid that, each in a change of its own: {}. For a `use` or `consul` of the topology, `hacc apply` \
+             makes them; otherwise write each as stage=",
+            way.join(", ")
+        );
     }
-    format!(
-        ". To keep it up, pass through each stage in a change of its own: {}. In a `use` or `consul` of the topology, that \
-         is stage=, and `hacc apply` does it for you",
-        way.join(", ")
-    )
+    let component = &new.components[id];
+    let Some((was, _)) = old.components.iter().find(|(_, of)| of.name.value == component.name.value) else {
+        return text;
+    };
+    if are_issued(old, was).is_none() && are_issued(new, id) == Some(true) {
+        text += ". To keep plain text between the members, write inter-node-tls=#false";
+    }
+    let has_acl = |claim: &ConsulClaim| claim.acl.secret().is_some();
+    if new.consuls.values().any(|of| of.cluster == id && has_acl(of) && !of.acl.is_written())
+        && !old.consuls.values().any(|of| of.cluster == was && has_acl(of))
+    {
+        text += ". To stay without ACLs, write generate-secrets=#false";
+    }
+    text
 }

@@ -4,9 +4,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::system::{Engine, VariableChange, skipped};
-use crate::values::AUTHORITY_SECRET;
 
-use super::authority::{depends, is_replaced};
+use super::authority::is_replaced;
 use super::order::Done;
 use super::outages::listed;
 use super::own_services::{Declared, staying};
@@ -50,8 +49,9 @@ fn changed<'a>(services: &Services<'a>, kind: VariableChange) -> Vec<(Declared<'
         };
         let marked = was.claim.own.changes.iter().chain(&is.claim.own.changes).filter(|(_, of)| of.value == kind);
         let mut names: BTreeSet<&str> = marked.map(|(name, _)| name.as_str()).filter(differs).collect();
-        let distrusts = [was, is].iter().all(|of| depends(of.system, of.claim.application)) && is_replaced(services);
-        names.extend((distrusts && kind == VariableChange::Together).then_some(AUTHORITY_SECRET));
+        let distrusts =
+            kind == VariableChange::Together && is_replaced(services, [was, is].map(|of| of.claim.application));
+        names.extend(distrusts.then_some("the authority"));
         all.extend((!names.is_empty()).then(|| (is, listed(names))));
     }
     all

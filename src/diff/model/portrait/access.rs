@@ -1,7 +1,7 @@
 //! From which networks the ports of a component can be reached.
 
 use crate::source::Span;
-use crate::system::{Component, Id, PortBinds};
+use crate::system::{Component, Id, OwnClaim, PortBinds};
 use crate::values::Side;
 
 use super::super::items::{FactValue, Grade, Item, What};
@@ -24,7 +24,12 @@ impl<'a> Painter<'a, '_> {
         let unit = component.units.iter().find(|unit| self.system.units[**unit].on_host_network);
         let Some(container) = unit.and_then(|unit| self.containers[unit.index()]) else { return };
         let Some(on_all) = container.listens_on_all.known() else { return };
-        let is_wide = *on_all || own.is_some_and(|own| own.listen_variable().is_none());
+        let mut ports = unit.into_iter().flat_map(|unit| &self.system.units[*unit].listens);
+        let is_open = |own: &OwnClaim, port: &Id<_>| {
+            own.binds.get(&self.system.listens[*port].name).is_none_or(|binds| binds.value == PortBinds::All)
+        };
+        let is_wide =
+            *on_all || own.is_some_and(|own| own.listen_variable().is_none() && ports.any(|of| is_open(own, of)));
         let value = FactValue::Text(if is_wide { WIDE } else { NARROW });
         thing.tell(ACCESS, value, container.listens_on_all.span(), Grade::Allocated);
     }

@@ -76,7 +76,8 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             }
         };
         // A default must not put confirmed messages on one disk.
-        if system.form == Form::Topology && single.iter().any(|queue| !queue.kind.is_written()) {
+        let is_unchosen = system.form == Form::Topology && single.iter().any(|queue| !queue.kind.is_written());
+        if is_unchosen {
             draft = draft.level(Level::Error);
         }
         draft = draft.distinct_labels(at_most(3, single.iter().map(|queue| (queue.name.span, "one copy".to_owned()))));
@@ -90,11 +91,15 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 "while the broker of a queue is down, clients can neither publish to the queue nor consume from it: \
                  the other brokers know only its name",
             )
-            .help(if quorum {
-                "write type=\"quorum\" (x-queue-type if clients declare it), or a policy with ha-mode"
-            } else {
-                "write a policy with ha-mode \"exactly\", ha-params 2 and ha-sync-mode \"automatic\""
-            })
+            .help(
+                if quorum {
+                    "write type=\"quorum\" (x-queue-type if clients declare it), or a policy with ha-mode"
+                } else {
+                    "write a policy with ha-mode \"exactly\", ha-params 2 and ha-sync-mode \"automatic\""
+                }
+                .to_owned()
+                    + if is_unchosen { ". To keep one copy, write type=\"classic\"" } else { "" },
+            )
             .help_in_files(if quorum {
                 "declare it with `x-queue-type` \"quorum\""
             } else {

@@ -140,7 +140,7 @@ fn plain_to_tls(system: &System, proxy: &ProxyClaim, end: &ListenClaim, sink: &m
         .label(system.forwards[proxy.forward].to.span, format!("forwards to port `{}`", end.name))
         .note(CLOSED)
         .help(if haproxy {
-            "write send-tls { authority file=\"…\"; } to encrypt it again, forward to the port in plain text, or \
+            "write send-tls (with `authority` for your own certificate) to encrypt it again, forward to the port in plain text, or \
              remove `tls` here: HAProxy then forwards the encrypted bytes"
         } else {
             "forward to the port in plain text, or write `stream` without `tls` instead of `http`: nginx then forwards \
@@ -167,7 +167,7 @@ fn requests_to_tls(system: &System, proxy: &ProxyClaim, end: &ListenClaim, sink:
     .label(system.forwards[proxy.forward].to.span, format!("forwards to port `{}`", end.name))
     .note("the server closes every connection during the handshake: each request fails")
     .help(if haproxy {
-        "write send-tls { authority file=\"…\"; } to encrypt the requests, forward to the port in plain text, or \
+        "write send-tls (with `authority` for your own certificate) to encrypt the requests, forward to the port in plain text, or \
          remove `mode=`: HAProxy then forwards the encrypted bytes"
     } else {
         "forward to the port in plain text, or write `stream` instead of `http`: nginx then forwards the encrypted \
