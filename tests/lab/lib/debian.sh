@@ -158,9 +158,10 @@ install_docker() {
 # give_image MACHINE IMAGE: a machine reaches no registry and no mirror. So HAProxy and PostgreSQL come with what hacc's Dockerfiles ask for.
 give_image() {
 	local image=$2
+	# Docker refuses two builds of one name at once.
 	if [ "${image%:*}" = haproxy ]; then
 		image=hacc-pkg/$2
-		docker build --quiet -t "$image" - >/dev/null 2>"$work/docker.log" <<-END || die "no $image: $(tail "$work/docker.log")"
+		flock "$work/build.lock" docker build --quiet -t "$image" - >/dev/null 2>"$work/docker.log" <<-END || die "no $image: $(tail "$work/docker.log")"
 			FROM $2
 			USER root
 			RUN apt-get update && apt-get install -y --no-install-recommends keepalived iproute2 socat iputils-arping && rm -r /etc/apt/sources.list*
@@ -168,7 +169,7 @@ give_image() {
 		END
 	elif [ "${image%:*}" = postgres ]; then
 		image=hacc-pkg/$2
-		with_patroni "$2" | docker build --quiet -t "$image" - >/dev/null 2>"$work/docker.log" || die "no $image: $(tail "$work/docker.log")"
+		with_patroni "$2" | flock "$work/build.lock" docker build --quiet -t "$image" - >/dev/null 2>"$work/docker.log" || die "no $image: $(tail "$work/docker.log")"
 	fi
 	docker save "$image" | docker exec -i "$lab-$1" docker load >/dev/null
 	on "$1" docker tag "$image" "$2"
