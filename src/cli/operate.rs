@@ -195,7 +195,7 @@ impl Operation {
                     let options = Options { skip: options.skip, revert: options.revert, ..Options::default() };
                     cluster.apply(&Takeover::default(), &options, terminal)
                 };
-                *reached = Some(now?).filter(|_| !terminal.is_dry_run());
+                *reached = (!terminal.is_dry_run()).then_some(now?);
                 if *reached == Some(Reached::Topology) {
                     hosts.clients(&cluster).iter().for_each(|line| terminal.say(line));
                 }

@@ -21,6 +21,7 @@ const MOST_HOPS: usize = 16;
 
 /// How a client connects to an entry.
 #[derive(Clone, Debug, Default)]
+#[allow(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub struct Connection<'a> {
     /// `amqp`, `mqtt`, `stomp`, `rabbitmq-stream`, `ws`, `http`, `postgresql`, `mysql`, `redis`, `sentinel` or `mongodb`; `None`:
     /// not known.

@@ -113,7 +113,9 @@ impl Cluster<'_> {
         let mut tasks = planned.map_err(|stop| hopeless(&without_removal(stop), side, observer))?.tasks;
         tasks.extend(later);
         preview::steps(console, &tasks, 0);
-        warning.iter().for_each(|line| console.say(line));
+        if let Some(line) = &warning {
+            console.say(line);
+        }
         if console.is_dry_run() {
             return Ok(None);
         }

@@ -38,7 +38,9 @@ impl Cluster<'_> {
             return false;
         }
         let mut world = Overlay::over(self.reader.world);
-        texts.into_iter().for_each(|(path, text)| world.put(path, text));
+        for (path, text) in texts {
+            world.put(path, text);
+        }
         let errors = |of: &super::build::Build| of.side.checked.findings.worst() == Some(Level::Error);
         let volumes = Some(system.volume_names.clone());
         // If the rest of the topology needs the last stage, or the piece has none, the plan announces the stop.

@@ -19,13 +19,14 @@ use hacc::world::Memory;
 use super::json_of;
 use crate::common::sweep::sample;
 
-/// Errors that concern neither availability nor data.
-const HARMLESS: [&str; 6] = [
+/// Errors that concern neither availability nor data, or whose effect the proof finds itself.
+const HARMLESS: [&str; 7] = [
     "cookie-guessable",
     "expectation-unmet",
     "guest-over-network",
     "password-guessable",
     "password-in-public",
+    "queue-not-replicated",
     "stats-without-login",
 ];
 
