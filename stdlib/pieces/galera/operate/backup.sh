@@ -171,8 +171,8 @@ load() {
     if [[ $HACC_OLD_LOGINS ]]; then unlock_saved_logins; else lock_new_logins; fi
     statements tables | attempt >"$work/errors"
     sql -e "CREATE DATABASE IF NOT EXISTS \`$DATABASE\`"
-    # MariaDB keeps the grants on a dropped table, column or routine, but refuses to give them again.
-    attempt <"$work/accounts" | sed -E '/^ERROR (1054|1146|1305) /d' >>"$work/errors"
+    # MariaDB keeps the grants on a dropped table, column or routine, and a default role that was revoked. It refuses to set them again.
+    attempt <"$work/accounts" | sed -E '/^ERROR (1054|1146|1305|1959) /d' >>"$work/errors"
     lend_definers
     statements views | attempt >>"$work/errors"
     head -n 4 "$work/errors"
