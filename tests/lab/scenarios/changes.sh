@@ -15,6 +15,7 @@ started() { everything | xargs docker inspect -f '{{.Name}} {{.State.StartedAt}}
 # --local needs a topology with one host. Its address is a sample, which this machine does not have.
 prepare() {
 	sed -i -E '/^(host "(app|web)"|secret "gossip"|allow )/d; s/^(host "vm") .*/\1 address="127.0.0.1"/; /^consul /,$d' "$topology"
+	force+=(--abandon kv)
 	build_tree || die "the topology does not build: $(cat "$work/build.log")"
 	give_compose
 }
