@@ -1,6 +1,7 @@
 """Measures a cluster of hacc beside the set-up of its maker's guide. Ends with `N passed, N failed`: ratios are printed, and fail nothing."""
 import argparse
 import os
+import re
 import shutil
 import signal
 import sys
@@ -60,12 +61,12 @@ def measure(options: argparse.Namespace, cleanup: ExitStack, folders: list[Path]
         recover(side)
         wait_for("a client can connect", lambda: [side.system.prepare()], 120)
 
-    def install(*edits: tuple[str, str]) -> Side:
+    def install(words: str = "") -> Side:
         cluster = Cluster(options.hacc.resolve(), cleanup, log)
         cluster.lan = cluster.installs = True
         side = add(cluster)
-        cluster.create(side.topology(), options.pieces)
-        for edit in *options.edit, *edits:
+        cluster.create(re.sub(r'^(use|rabbitmq) "[^"]*"', rf"\g<0>{words}", side.topology(), flags=re.M), options.pieces)
+        for edit in options.edit:
             cluster.edit(*edit)
         if "crowded" in options.parts:
             side.limit_clients(overload.ALLOWED_CLIENTS)
@@ -78,7 +79,7 @@ def measure(options: argparse.Namespace, cleanup: ExitStack, folders: list[Path]
     if set(options.parts) & set(COMPARED):
         cleanup.enter_context(network.inside(network.HOST))
         if options.beside_plain:
-            theirs = install((r'^(use|rabbitmq) "[^"]*"', r"\g<0> inter-node-tls=#false"))
+            theirs = install(" inter-node-tls=#false")
         else:
             theirs = add(reference := Reference(ours.cluster, cleanup))
             theirs.start_reference(reference)
