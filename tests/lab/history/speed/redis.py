@@ -12,7 +12,7 @@ class Redis(Program[redis.Redis]):
     def start_reference(self, reference: Reference) -> None:
         master, common = reference.addresses["cache1"], ["dir /data", f"requirepass {PASSWORD}"]
         for node in self.servers:
-            lines = [*common, f"masterauth {PASSWORD}", "appendonly yes", "min-replicas-to-write 1"] + [f"replicaof {master} 6379"] * (node != "cache1")
+            lines = [*common, f"masterauth {PASSWORD}", "appendonly yes", "appendfsync always", "min-replicas-to-write 1"] + [f"replicaof {master} 6379"] * (node != "cache1")
             reference.start(node, "redis", "exec redis-server /tmp/config", "\n".join(lines))
         for node in self.system.sentinels:
             settings = {"monitor": f"{master} 6379 2", "auth-pass": PASSWORD, "down-after-milliseconds": 5000, "failover-timeout": 60000}
