@@ -39,6 +39,8 @@ pub struct Request<'a> {
     pub force: bool,
     /// The components whose last copy of data may go out of service.
     pub abandon: &'a [String],
+    /// Consent to steps that no other change undoes.
+    pub irreversible: bool,
     /// Describes the change from the last build to this one. `None`: they are not compared, and no steps are kept.
     pub compare: Option<fn(&SourceMap, &Side, &Side) -> Description>,
     /// Which secrets need values.
@@ -58,6 +60,34 @@ pub struct Description {
     pub refusal: Option<String>,
     /// Each last copy of data that the steps take out of service: its component, and what happens.
     pub abandoned: Vec<(String, String)>,
+    /// The steps that no other change undoes.
+    pub irreversible: Vec<String>,
+}
+
+impl Description {
+    /// Why `hacc apply` would refuse the change, with the consents of a request.
+    fn refused(&self, request: &Request<'_>) -> Option<Diagnostic> {
+        if let Some(causes) = &self.refusal {
+            let message = format!("no steps lead from the last build in `{}` to this topology", request.out);
+            let help = "leave out the part that the note names, or split it into several changes. If no cluster runs the \
+                        last build, pass --force";
+            return Some(Diagnostic::new("no-steps", message).note(causes.clone()).help(help));
+        }
+        // The playbook finds its steps when it runs, and asks then.
+        if request.ansible.is_some() {
+            return None;
+        }
+        let abandoned = self.abandoned.iter().filter(|(name, _)| !request.abandon.contains(name));
+        let (names, texts): (BTreeSet<&str>, Vec<&str>) = abandoned.map(|(name, text)| (&**name, &**text)).unzip();
+        if !names.is_empty() {
+            return Some(diff::last_copy(&Vec::from_iter(names)).note(texts.join("\n")));
+        }
+        (!request.irreversible && !self.irreversible.is_empty()).then(|| {
+            Diagnostic::new("no-consent", "this change has steps that cannot be undone")
+                .note(self.irreversible.join("\n"))
+                .help("`hacc diff` shows all steps. To build it, pass --irreversible")
+        })
+    }
 }
 
 /// The result of a build, as far as it got.
@@ -149,19 +179,11 @@ fn run<Guard>(
         let (old, new) = diff::sides_of_build(world, &out, path, checked, &inputs, sources).ok()?;
         Some(describe(sources, &old, &new))
     });
-    let Description { printed: change, steps, refusal, mut abandoned } = description.unwrap_or_default();
-    if let Some(causes) = refusal.filter(|_| !request.force) {
-        let message = format!("no steps lead from the last build in `{}` to this topology", request.out);
-        let help = "leave out the part that the note names, or split it into several changes. If no cluster runs the last \
-                    build, pass --force";
-        return Err(vec![Diagnostic::new("no-steps", message).note(causes).help(help)]);
+    let description = description.unwrap_or_default();
+    if let Some(refusal) = description.refused(request).filter(|_| !request.force) {
+        return Err(vec![refusal]);
     }
-    // The playbook finds its steps when it runs, and asks then.
-    abandoned.retain(|(name, _)| !(request.abandon.contains(name) || request.force || playbook.is_some()));
-    if !abandoned.is_empty() {
-        let (names, texts): (BTreeSet<String>, Vec<String>) = abandoned.into_iter().unzip();
-        return Err(vec![diff::last_copy(&Vec::from_iter(names.iter().map(String::as_str))).note(texts.join("\n"))]);
-    }
+    let Description { printed: change, steps, .. } = description;
     let steps = steps.as_deref().filter(|_| playbook.is_none());
     let had_steps = store::waiting_steps(request.out).is_some();
 

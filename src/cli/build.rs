@@ -52,6 +52,9 @@ pub(super) struct Arguments {
     /// Take the last copy of these components' data out of service
     #[arg(long, value_name = "COMPONENT", value_delimiter = ',')]
     pub(super) abandon: Vec<String>,
+    /// Build a change with steps that cannot be undone, such as an upgrade to a newer series
+    #[arg(long)]
+    pub(super) irreversible: bool,
     /// Replace files that were edited by hand since the last build
     #[arg(long)]
     pub(super) overwrite_edited: bool,
@@ -87,6 +90,7 @@ pub(super) fn once(arguments: &Arguments, world: &dyn World, output: &Output) ->
         ansible: arguments.ansible.as_deref(),
         force: arguments.force,
         abandon: &arguments.abandon,
+        irreversible: arguments.irreversible,
         compare: (!arguments.check).then_some(built::describe),
         secrets: SecretOptions { need, new_secrets: arguments.new_secrets },
         options: Options { run, overwrite_edited: arguments.overwrite_edited, durable: arguments.durable },

@@ -9,6 +9,7 @@ use crate::build::{Built, Description, Written};
 use crate::check::Checked;
 use crate::diff::{Side, effects};
 use crate::inputs::Target;
+use crate::operate::planner::Route;
 use crate::report::{self, Compared, Item, Style, Summary};
 use crate::source::SourceMap;
 use crate::store::{Change, Outcome, waiting_steps};
@@ -50,7 +51,12 @@ pub(super) fn describe(sources: &SourceMap, old: &Side, new: &Side) -> Descripti
     let (findings, difference) = (&new.checked.findings, &effects(old, new));
     let compared = Compared { sources, old, new, findings, difference, unfolded: false };
     let abandoned = difference.impact.data.iter().filter(|of| of.is_abandoned());
+    let irreversible =
+        Route::of(old, new, difference.impact.clone()).tasks.into_iter().filter(|task| task.irreversible);
     Description {
+        irreversible: irreversible
+            .map(|task| new.shown(&format!("{}: {}", task.host, task.what)).into_owned())
+            .collect(),
         abandoned: abandoned.map(|of| (of.component.clone(), new.shown(&of.text).into_owned())).collect(),
         printed: report::consequences(&compared, Results::detect().style()),
         steps: compared.needs_action().then(|| report::consequences(&compared, Style::default())),

@@ -48,22 +48,25 @@ impl Route {
             }
         }
         let has_moves = impact.data.iter().any(|of| of.last_copy && of.is_move);
-        let mut unaffected = BTreeSet::new();
+        let (mut unaffected, mut risky) = (BTreeSet::new(), BTreeSet::new());
+        let versions = [&before, &after]
+            .map(|all| all.values().map(|member| (&member.component, member.version)).collect::<BTreeMap<_, _>>());
         for effect in &impact.effects {
             let place = Place::new(&effect.host, &effect.service);
             unaffected.extend((effect.class == Class::Nothing).then(|| place.clone()));
             let Some(of) = member(&place).filter(|member| member.has_data) else { continue };
-            let [from, to] =
-                [&before, &after].map(|all| all.values().find(|other| other.component == of.component)?.version);
+            let [from, to] = versions.each_ref().map(|all| *all.get(&of.component)?);
             let has_other_image = effect.class == Class::Recreate
                 && effect.because.iter().any(|of| ["image", "Dockerfile"].contains(&&*of.what));
             // hacc does not know what the image of a service does to its data. RabbitMQ supports no downgrade at all.
             let is_risky = effect.class == Class::DataLost && has_moves
                 || of.program == Program::Service && has_other_image
                 || of.program.is_store() && to.zip(from).is_some_and(|(to, from)| to < from);
-            for task in tasks.iter_mut().filter(|task| is_risky && task.places(|of| &of.starts).any(|of| of == place)) {
-                task.irreversible = true;
-            }
+            risky.extend(is_risky.then_some(place));
+        }
+        for task in &mut tasks {
+            let starts_risky = task.places(|of| &of.starts).any(|place| risky.contains(&place));
+            task.irreversible |= starts_risky;
         }
         let deletions = impact.destructive.iter();
         let deletions =

@@ -136,7 +136,8 @@ class Cluster:
 
     def build(self) -> None:
         """`hacc build`, and the images."""
-        run(self.hacc, "build", cwd=self.folder)
+        # The first build may be that of a release without the option.
+        run(self.hacc, "build", *["--irreversible"] * (self.folder / "out").exists(), cwd=self.folder)
         # Compose would build an image once for each of its services, at the same time.
         for image, context in self.read_nodes().items():
             run(Path(__file__).with_name("bin") / "build-image", image, context)
