@@ -64,6 +64,8 @@ pub struct Side {
     pub secrets: Secrecy,
     /// Of the old side, if the running cluster was asked: when each node changes.
     pub turns: BTreeMap<String, Turn>,
+    /// If the running cluster was asked: the paths at which the image of each node declares a volume.
+    pub image_volumes: BTreeMap<String, Vec<String>>,
 }
 
 /// When a running node changes, among those of its component.
@@ -96,6 +98,7 @@ impl Side {
             renamed_hosts: Vec::new(),
             secrets: Secrecy::default(),
             turns: BTreeMap::new(),
+            image_volumes: BTreeMap::new(),
         }
     }
 }

@@ -81,6 +81,10 @@ impl Cluster<'_> {
             side.turns = health.0.keys().map(|place| (place.service.clone(), health.turn(place))).collect();
         }
 
+        let volumes = live.members.iter().map(|(name, member)| (name.clone(), member.image_volumes.clone()));
+        old.image_volumes = volumes.collect();
+        new.image_volumes.clone_from(&old.image_volumes);
+
         let difference = effects(&old, &new);
         let mut routes =
             vec![(numbers.first().copied().unwrap_or(generation), Route::of(&old, &new, difference.impact))];

@@ -195,6 +195,49 @@ fn a_build_refuses_a_change_that_apply_refuses() {
 }
 
 #[test]
+fn a_build_writes_an_irreversible_change_only_with_consent() {
+    let start = "topology \"shop\"\nhost \"vm\" address=\"10.0.0.2\"\nhost \"two\" address=\"10.0.0.3\"\nsecret \"c\" generate=32\n";
+    let service = r#"service "db" image="shop/db:1.0" on="vm" { node "db1"; volume "data" at="/data"; }"#;
+    let brokers = r#"rabbitmq "mq" version="4.2.9" cookie="c" on="vm" { node "mq1"; }"#;
+    for (component, from, to) in
+        [(brokers, "4.2.9", "4.3.6"), (service, "db:1.0", "db:2.0"), (service, "on=\"vm\"", "on=\"two\"")]
+    {
+        let site = Site::of(&format!("{start}{component}\n"));
+        site.build();
+        let before = crate::common::site::tree(&site.path("out"));
+        site.edit(from, to);
+        let refused = site.run(&["build"]);
+        assert!(refused.code == Some(2) && refused.err.contains("pass --irreversible"), "{to}: {refused:?}");
+        assert!(crate::common::site::tree(&site.path("out")) == before, "{to}");
+        assert_eq!(site.run(&["build", "--irreversible"]).code, Some(0));
+    }
+}
+
+#[test]
+fn data_without_a_volume_move_only_with_consent() {
+    for (recipe, has_data) in [
+        (r#"image="rabbitmq:4.3.6""#, true),
+        (r#"image="hashicorp/consul:2.0.3""#, true),
+        (r#"dockerfile="FROM shop/db:1.0\nVOLUME /srv/db""#, true),
+        (r#"dockerfile="FROM shop/db:1.0\nVOLUME /tmp""#, false),
+        (r#"image="nginx:1.30.6""#, false),
+    ] {
+        let site = Site::of(&format!(
+            "topology \"shop\"\nhost \"a\" address=\"10.0.0.2\"\nhost \"b\" address=\"10.0.0.3\"\n\
+             service \"db\" {recipe} on=\"a\" {{ node \"db1\"; port \"main\" 7000; }}\n"
+        ));
+        site.build();
+        site.edit("on=\"a\"", "on=\"b\"");
+        let said = site.run(&["build"]);
+        assert_eq!(
+            (said.code == Some(0), said.err.contains("--abandon db")),
+            (!has_data, has_data),
+            "{recipe}: {said:?}"
+        );
+    }
+}
+
+#[test]
 fn a_build_abandons_the_last_copy_of_data_only_with_consent() {
     let service = |name: &str| {
         format!("service \"{name}\" image=\"shop/db:1.0\" {{ node \"{name}1\"; volume \"data\" at=\"/data\"; }}\n")

@@ -87,3 +87,18 @@ fn a_native_mount_on_an_emptied_machine_needs_consent() {
     hosts.shell("rm -r c && mkdir c");
     hosts.says("apply --yes", 1, "pass --irreversible");
 }
+
+#[test]
+fn docker_tells_that_an_unknown_image_has_a_volume() {
+    let hosts = Hosts::new();
+    hosts.0.edit(" needs=2", "");
+    hosts.0.edit("volume \"data\" at=\"/data\"", "port \"main\" 7000");
+    hosts.run("apply --yes", 0);
+    hosts.0.write("c/composed", r#"{"services":{"db3":{"image":"shop/db:1.0"}}}"#);
+    hosts.0.write("c/inspected", r#"id {"Name":"/shop-db3","Image":"id","Config":{"Image":"shop/db:1.0"}}"#);
+    hosts.0.write("c/image", r#"{"Id":"id","Config":{"Volumes":{"/srv/db":{}}}}"#);
+    hosts.0.edit("on=\"c\"", "on=\"a\"");
+    hosts.says("apply --yes --irreversible", 1, "pass --abandon db");
+    hosts.shell("rm c/image");
+    hosts.run("apply --yes", 0);
+}

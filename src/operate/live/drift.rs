@@ -123,6 +123,9 @@ fn of_container(
     // The compose file was edited, or a change removes the member. Both are reported.
     let Some(service) = project["services"].get(name) else { return Ok(Vec::new()) };
     let image = inspected.iter().find(|of| of["Id"] == container["Image"]).unwrap_or(&Value::Null);
+    if let Some((member, volumes)) = live.members.get_mut(name).zip(image["Config"]["Volumes"].as_object()) {
+        member.image_volumes = volumes.keys().cloned().collect();
+    }
     let comparison = Comparison { project, service, container, image };
     let mut found = comparison.differences();
     let origin = container["Config"]["Labels"]["com.docker.compose.project.working_dir"].as_str();

@@ -8,7 +8,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 use crate::diff::Side;
 use crate::emit::{Keep, Service};
 use crate::readers::native::read_file;
-use crate::releases::Database;
+use crate::releases::{Database, official_image, repository_and_tag};
 use crate::source::Span;
 use crate::system::native::{Data, Entry, Format};
 use crate::system::{Id, Program, Unit};
@@ -180,7 +180,7 @@ fn get<'e>(entry: &'e Entry, key: &str) -> Option<&'e Entry> {
 }
 
 impl File<'_> {
-    /// Adds the variables that move a data folder, and the volume that the image of a database declares.
+    /// Adds the variables that move a data folder, and the volumes that the image declares.
     fn add_program(&self, id: Id<Unit>, disk: &mut Disk) {
         let system = &self.side.checked.system;
         let name = system.units[id].name.value.as_str();
@@ -202,15 +202,34 @@ impl File<'_> {
         disk.folder =
             Some(moved.or_else(|| variable(moving)).map_or_else(|| folder.to_owned(), |path| folder.join(path)));
         let is_cache = option(&words, &["--save"]) == Some("") && option(&words, &["--appendonly"]) != Some("yes");
-        if database.is_none() || is_cache {
-            return;
+        let declared = match database {
+            Some(_) => Vec::from_iter((!is_cache).then(|| folder.to_owned())),
+            None if system.program(id) == Program::Service => self.image_volumes(name, service),
+            None => Vec::new(),
+        };
+        // With other storage, its data are there. Without a port, it only uses the tools of the image.
+        let is_writable = disk.data().next().is_none() && !system.units[id].listens.is_empty();
+        for folder in declared {
+            if !folder.ancestors().any(|path| disk.mounts.contains_key(path)) {
+                let source = Some(Location::Anonymous(format!("{}-{name}", system.name.value), folder.clone()));
+                disk.mounts.insert(folder, Mount { source, is_writable });
+            }
         }
-        if !folder.ancestors().any(|path| disk.mounts.contains_key(path)) {
-            // With other storage, its data are there. Without a port, it only uses the tools of the image.
-            let is_writable = disk.data().next().is_none() && !system.units[id].listens.is_empty();
-            let source = Some(Location::Anonymous(format!("{}-{name}", system.name.value), folder.to_owned()));
-            disk.mounts.insert(folder.to_owned(), Mount { source, is_writable });
-        }
+    }
+
+    /// The volumes of a service's image: by its container, by the table of official images, and by its Dockerfile.
+    fn image_volumes(&self, name: &str, service: &Entry) -> Vec<Utf8PathBuf> {
+        let observed = self.side.image_volumes.get(name).into_iter().flatten().map(String::as_str);
+        let official = get(service, "image").and_then(|image| official_image(repository_and_tag(image.text()).0));
+        let recipe = self.planned.get(name).and_then(|planned| planned.build.as_deref());
+        let dockerfile = recipe
+            .and_then(|folder| self.side.tree.get(&plain(&Utf8Path::new(self.host).join(folder).join("Dockerfile"))));
+        let text = dockerfile.map_or_default(|file| file.text().into_owned());
+        let lines = text.lines().filter_map(|line| line.trim_start().split_once(' '));
+        let lists = lines.filter(|(word, _)| word.eq_ignore_ascii_case("VOLUME")).map(|(_, list)| list);
+        let written = lists.flat_map(|list| list.split([' ', ',', '"', '[', ']']));
+        let all = observed.chain(official.map(|image| image.data)).chain(written).map(|path| plain(path.into()));
+        all.filter(|path| path.is_absolute() && !DISPOSABLE.iter().any(|folder| path.starts_with(folder))).collect()
     }
 
     fn mounts(&self, name: &str, depth: usize) -> BTreeMap<Utf8PathBuf, Mount> {
