@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::diff::Side;
-use crate::emit::{private_files, private_name};
+use crate::emit::{Artifact, Tree, private_files, private_name};
+use crate::redact::{NOT_SHOWN, WITHHELD};
 use crate::system::{Access, FirewallOwner, System};
 use crate::values::{Part, permits_all_of};
 
@@ -32,6 +33,19 @@ pub fn revoked(present: &Side, earlier: &Side) -> BTreeSet<String> {
         all.extend(gone.map(|source| format!("the connections from {source} to `{}`", admit.to.value)));
     }
     all.iter().map(|line| earlier.shown(line).into_owned()).collect()
+}
+
+/// The files in which `earlier` has a password of the topology's text that `present` lacks. `masked` is `earlier` without them.
+pub fn written_passwords(present: &Tree, earlier: &Tree, masked: &Tree) -> BTreeSet<String> {
+    let has_other = |masked: &Artifact| {
+        let [now, then] = [present, earlier].map(|tree| tree.get(masked.path()).map_or_default(Artifact::text));
+        let (text, kept) = (masked.text(), BTreeSet::from_iter(now.lines()));
+        let starts = text.lines().filter_map(|line| line.split_once(NOT_SHOWN).or_else(|| line.split_once(WITHHELD)));
+        let starts: BTreeSet<&str> = starts.map(|(start, _)| start).collect();
+        then.lines().any(|line| !kept.contains(line) && starts.iter().any(|start| line.starts_with(start)))
+    };
+    let files = masked.iter().filter(|file| !file.secret && has_other(file));
+    files.map(|file| format!("an earlier password in `{}`", file.path())).collect()
 }
 
 /// For each way in, whether the topology closes it.

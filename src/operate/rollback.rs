@@ -1,9 +1,10 @@
 //! `hacc rollback`: an ordinary change whose target is an earlier generation.
 
 use super::build::used_hosts;
-use super::revoked::revoked;
+use super::revoked::{revoked, written_passwords};
 use super::{Cluster, Console, Failure, Generation, Options};
 use crate::diagnostic::Diagnostic;
+use crate::diff::sides;
 use crate::emit::top;
 
 impl Cluster<'_> {
@@ -68,7 +69,9 @@ impl Cluster<'_> {
         // An unfinished change has revoked nothing for good, so the last complete one counts.
         let installed = self.journal.installed().and_then(|number| self.builds.get(&number)).unwrap_or(&self.target);
         let (present, earlier) = self.compare(installed)?;
-        let revoked = Vec::from_iter(revoked(&present, &earlier));
+        let (_, masked) = sides(installed.side.clone(), self.target.side.clone())?;
+        let written = written_passwords(&present.tree, &earlier.tree, &masked.tree);
+        let revoked = Vec::from_iter(revoked(&present, &earlier).into_iter().chain(written));
         if !revoked.is_empty() && !old_logins {
             let message = format!("generation {number} has logins or rights that were revoked since");
             let help = "to keep them revoked, undo the other changes in the topology, and run `hacc apply`. To let them \

@@ -53,3 +53,20 @@ fn so_do_a_secret_under_its_former_name_a_private_file_and_plain_text() {
         assert!(refused.contains(part), "{refused}");
     }
 }
+
+#[test]
+fn so_does_a_password_that_is_written_in_the_topology() {
+    let hosts = Hosts::new();
+    hosts.0.edit("    volume", "    env \"API_TOKEN\" \"MadeUp1x9Qz\"; env \"LEVEL\" \"one\"\n    volume");
+    hosts.run("apply --yes --force", 0);
+    hosts.0.edit("\"one\"", "\"two\"");
+    hosts.run("apply --yes --force", 0);
+    hosts.run("rollback --yes --force", 0);
+    hosts.0.edit("MadeUp1x9Qz", "MadeUp2y8Rw");
+    hosts.run("apply --yes --force", 0);
+    let refused = hosts.run("rollback --yes --force", 2);
+    assert!(
+        refused.contains("an earlier password in `a/docker-compose.yml`") && !refused.contains("MadeUp"),
+        "{refused}"
+    );
+}
