@@ -21,7 +21,7 @@ impl Writer<'_> {
         let is_open =
             claims.iter().flatten().any(|claim| claim.acl.secret().is_none() || claim.gossip.secret().is_none());
         node.maybe("generate-secrets", (is_spread && is_open).then_some(false));
-        node.maybe("stage", system.tls_stages.get(&id).map(|stage| stage.value.word()));
+        node.maybe("stage", system.consul_stages.get(&id).map(|stage| stage.value.word()));
         let datacenters: Vec<_> = claims.iter().map(|claim| claim.and_then(|claim| said(&claim.datacenter))).collect();
         let datacenter =
             usual(datacenters.iter().copied()).flatten().filter(|_| datacenters.iter().all(Option::is_some));

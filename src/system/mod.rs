@@ -97,7 +97,7 @@ pub use secret::{FileReference, Secret, SecretId};
 pub use service::{RedefinedClaim, ServiceClaim};
 pub use settings::Visitor;
 pub use sides::Floating;
-pub use stages::{TlsStage, skipped};
+pub use stages::{ConsulStage, skipped};
 pub use tls::{CertificateFile, Certificates, Issued, PortTls, TlsClaim, UnusableFile};
 pub use unit::{Component, Coverage, FirewallOwner, Host, Segment, SegmentKind, Unit};
 pub use volumes::VolumeNames;
@@ -218,7 +218,7 @@ pub struct System {
     /// The places at which clusters of brokers demand TLS between them.
     pub member_tls_written: BTreeMap<Id<Component>, Span>,
     /// Those of Consul that do not require it yet, or any more.
-    pub tls_stages: BTreeMap<Id<Component>, Spanned<TlsStage>>,
+    pub consul_stages: BTreeMap<Id<Component>, Spanned<ConsulStage>>,
     /// Whether a member gets the certificate of hacc's authority, or one that it has signed.
     pub uses_authority: bool,
     /// Whether `tls` of a broker closes the ports in plain text that nothing names.
@@ -360,7 +360,7 @@ impl System {
             issued: BTreeMap::new(),
             member_tls: BTreeMap::new(),
             member_tls_written: BTreeMap::new(),
-            tls_stages: BTreeMap::new(),
+            consul_stages: BTreeMap::new(),
             uses_authority: false,
             closes_plain_ports: false,
             queues: Arena::default(),

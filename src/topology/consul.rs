@@ -1,7 +1,7 @@
 use crate::source::Spanned;
 
 use super::{Component, Ref};
-use crate::system::TlsStage;
+use crate::system::ConsulStage;
 use crate::values::Version;
 
 /// `consul NAME …`: servers of one cluster.
@@ -18,7 +18,7 @@ pub struct Consul {
     /// Whether the servers use TLS between each other.
     pub inter_node_tls: Option<Spanned<bool>>,
     /// How far they are on the way to that, or back.
-    pub stage: Option<Spanned<TlsStage>>,
+    pub stage: Option<Spanned<ConsulStage>>,
     /// The settings of all servers that do not have their own.
     pub settings: ConsulSettings,
 }

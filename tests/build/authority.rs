@@ -141,6 +141,48 @@ fn a_stop_for_tls_says_how_to_decline_it() {
 }
 
 #[test]
+fn consul_gets_a_gossip_key_in_stages() {
+    for (tls, ending) in [("inter-node-tls=#false", "gossip"), ("", "both")] {
+        let site = clusters("generate-secrets=#false inter-node-tls=#false").last().unwrap();
+        site.build();
+        let topology = site.read("topo.kdl") + "secret \"key\" generate=32 as=\"base64\"\n";
+        let write = |stage: &str| {
+            site.write(
+                "topo.kdl",
+                &topology.replace("inter-node-tls=#false", &format!("{tls} encrypt=\"key\" {stage}")),
+            );
+            site.run(&["diff"]).out.split_whitespace().collect::<Vec<_>>().join(" ")
+        };
+        let diff = write("");
+        assert!(diff.contains("down together") && diff.contains(&format!("accept-{ending}, send-{ending}.")), "{diff}");
+        for (stage, verifies) in [("accept", [Some(false); 2]), ("send", [Some(true), Some(false)]), ("", [None; 2])] {
+            let diff = write(&if stage.is_empty() { String::new() } else { format!("stage=\"{stage}-{ending}\"") });
+            assert!(diff.contains("x3") && !diff.contains("down together"), "{diff}");
+            let conf: serde_json::Value = serde_json::from_str(&site.build()["a/x1/consul.json"].text).unwrap();
+            assert_eq!(["encrypt_verify_outgoing", "encrypt_verify_incoming"].map(|key| conf[key].as_bool()), verifies);
+            assert_eq!(conf["tls"].is_null(), ending == "gossip");
+        }
+        site.edit("encrypt=\"key\"", "");
+        let diff = site.run(&["diff"]).out.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(diff.contains("down together") && !diff.contains("Stages"), "a stage needs the key: {diff}");
+    }
+}
+
+#[test]
+fn two_brokers_with_mirrors_choose_what_they_do_in_a_partition() {
+    let site = Site::of(&format!(
+        r#"{HOSTS}secret "pair" generate=32
+        rabbitmq "mq" version="3.12.14" cookie="pair" {{
+            attach "lan"; node "mq1" on="a"; node "mq2" on="b"
+            vhost "/" {{ policy "ha" pattern=".*" apply-to="queues" {{ ha-mode "all"; ha-sync-mode "automatic"; }}; }}
+        }}"#
+    ));
+    site.refuses("error[choice-needed]");
+    site.edit("cookie=", "partition-handling=\"autoheal\" cookie=");
+    assert!(site.build()["a/mq1/rabbitmq.conf"].text.contains("= autoheal"));
+}
+
+#[test]
 fn consul_gets_tls_in_stages() {
     let site = clusters("inter-node-tls=#false").last().unwrap();
     site.build();

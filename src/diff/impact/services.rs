@@ -344,9 +344,11 @@ impl<'a> Services<'a> {
         }
     }
 
-    fn skipped_stages(&self, member: &str) -> Vec<&'a str> {
+    /// Whether a Consul server skips a stage of TLS, and one of the gossip key.
+    fn skips_stages(&self, member: &str) -> [bool; 2] {
         let [old, new] = self.sides.map(|side| &side.checked.system);
-        self.units[1].get(member).map_or_default(|unit| new.stages_from(old, self.component(*unit)))
+        let Some((was, is)) = self.units[0].get(member).zip(self.units[1].get(member)) else { return [false; 2] };
+        new.skipped_by_consul(old, [old.units[*was].component, self.component(*is)]).map(|way| !way.is_empty())
     }
 
     /// What a member that stays has to share with the others, and what another file changes.
@@ -358,13 +360,19 @@ impl<'a> Services<'a> {
             CONSUL if self.protected[0].contains(member) != self.protected[1].contains(member) => {
                 Some(if self.protected[1].contains(member) { Shared::AclOn } else { Shared::AclOff })
             }
-            CONSUL if !self.skipped_stages(member).is_empty() => Some(Shared::InterNodeTls),
             CONSUL => {
                 let changed = |key: &str| self.sides[1].secrets.changed.contains(key);
-                match self.gossip_keys.each_ref().map(|side| side.get(member)) {
-                    [Some(old), Some(new)] => (old != new || changed(new)).then_some(Shared::GossipKey),
-                    [None, None] => None,
-                    _ => Some(Shared::Gossip),
+                match (self.skips_stages(member), self.gossip_keys.each_ref().map(|side| side.get(member))) {
+                    ([true, _], _) => Some(Shared::InterNodeTls),
+                    ([_, true], _) => Some(Shared::Gossip),
+                    (_, [Some(old), Some(new)]) => (old != new || changed(new)).then_some(Shared::GossipKey),
+                    (_, [None, None]) => None,
+                    // Without a stage, the other servers have had a key.
+                    _ => self
+                        .sides
+                        .iter()
+                        .all(|side| side.checked.system.consul_stages.is_empty())
+                        .then_some(Shared::Gossip),
                 }
             }
             _ => None,

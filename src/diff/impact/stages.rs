@@ -10,13 +10,13 @@ use super::rollout::Rollout;
 /// The `stage=` of each change before the last one. None if the members stop together anyway.
 pub fn stages<'a>(old: &'a System, new: &'a System, id: Id<Component>) -> Vec<&'a str> {
     let name = &new.components[id].name.value;
-    // Consul servers with and without ACLs, or a gossip key, cannot work together.
-    let closed = |system: &System| {
+    // Consul servers with and without ACLs cannot work together.
+    let has_acls = |system: &System| {
         let claim = system.consuls.values().find(|claim| system.components[claim.cluster].name.value == *name);
-        claim.map(|claim| [&claim.acl, &claim.gossip].map(|secret| secret.secret().is_some()))
+        claim.map(|claim| claim.acl.secret().is_some())
     };
     let way = new.stages_from(old, id);
-    if way.is_empty() || closed(old) == closed(new) { way } else { Vec::new() }
+    if way.is_empty() || has_acls(old) == has_acls(new) { way } else { Vec::new() }
 }
 
 /// The sentences after the one that announces the stop: how stages avoid it, and how to decline a default that causes it.

@@ -10,7 +10,7 @@ use crate::emit::grammar::Grammar;
 use crate::releases::consul_has;
 use crate::secrets::{GOSSIP_KEY_BYTES, gossip_key_bytes};
 use crate::source::Spanned;
-use crate::system::{Fact, Id, TlsStage, Unit};
+use crate::system::{Fact, Id, Unit};
 use crate::values::{LOOPBACK, MEMBER_FILES, SecretSource, Version};
 
 /// The variables of consul.json.
@@ -32,6 +32,8 @@ pub(super) struct Conf {
     /// The others.
     retry_join: Vec<String>,
     encrypt: Option<String>,
+    /// In a stage on the way to the gossip key: whether it sends with the key already.
+    gossip_stage_sends: Option<bool>,
     tls: Option<Tls>,
     /// Whether Prometheus reads its metrics.
     metrics: bool,
@@ -86,6 +88,7 @@ impl Emitter<'_> {
         let mut seen = FxHashSet::default();
         let client = std::iter::once(LOOPBACK).chain(addresses).filter(|ip| seen.insert(*ip));
         let acl_file = if self.system.is_packaged(unit) { "/etc/consul.d/hacc.acl" } else { "/etc/hacc/acl.json" };
+        let stage = self.system.consul_stages.get(&claim.cluster).map(|stage| stage.value);
         Some(Conf {
             node_name: claim.node.known()?.clone(),
             datacenter: claim.datacenter.known()?.clone(),
@@ -112,11 +115,12 @@ impl Emitter<'_> {
                 .map(|(_, ip)| ip.to_string())
                 .collect(),
             encrypt,
+            gossip_stage_sends: stage.filter(|stage| stage.gossip).map(|stage| stage.sends),
             tls: self.system.member_tls.contains_key(&claim.cluster).then(|| {
                 let place = if self.system.is_packaged(unit) { "/etc/consul.d/hacc-" } else { "/run/hacc/" };
                 let [ca_file, cert_file, key_file] = MEMBER_FILES.map(|(_, name)| format!("{place}{name}"));
-                let stage = self.system.tls_stages.get(&claim.cluster).map(|stage| stage.value);
-                let (verify_incoming, verify_outgoing) = (stage.is_none(), stage != Some(TlsStage::Accept));
+                let stage = stage.filter(|stage| stage.tls);
+                let (verify_incoming, verify_outgoing) = (stage.is_none(), stage.is_none_or(|stage| stage.sends));
                 let has_block = consul_has("tls-block", version);
                 Tls { has_block, verify_incoming, verify_outgoing, ca_file, cert_file, key_file }
             }),

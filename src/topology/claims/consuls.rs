@@ -28,8 +28,10 @@ impl Builder<'_> {
             let acl = secret(consul.acl.as_ref(), has_acls, "acl", SecretForm::Text);
             let has_no_key = consul.nodes.iter().all(|node| node.server.settings.encrypt.is_none());
             let key = secret(all.encrypt.as_ref(), generates && has_no_key, "gossip", SecretForm::Base64);
-            self.system.tls_stages.extend(consul.stage.map(|stage| (cluster, stage)));
-            if consul.stage.is_some() || self.has_member_tls(cluster, [consul.inter_node_tls, None]) {
+            self.system.consul_stages.extend(consul.stage.map(|stage| (cluster, stage)));
+            if consul.stage.is_some_and(|stage| stage.value.tls)
+                || self.has_member_tls(cluster, [consul.inter_node_tls, None])
+            {
                 let written = consul
                     .nodes
                     .iter()

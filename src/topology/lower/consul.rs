@@ -1,5 +1,5 @@
 use crate::schema::RefKind;
-use crate::system::TlsStage;
+use crate::system::ConsulStage;
 
 use super::super::{Consul, ConsulServer, ConsulSettings, Node};
 use super::common::member;
@@ -11,7 +11,7 @@ pub(super) fn consul(lowering: &mut Lowering<'_>, at: At<'_>) -> Option<Consul> 
     let acl = at.prop("acl").reference(RefKind::Secret);
     let (generate_secrets, inter_node_tls) =
         (at.prop("generate-secrets").boolean(), at.prop("inter-node-tls").boolean());
-    let stage = at.prop("stage").choice(&TlsStage::WORDS);
+    let stage = at.prop("stage").choice(&ConsulStage::WORDS);
     let (component, version) = (lowering.component(at, nodes)?, lowering.version(at)?);
     Some(Consul { component, version, acl, generate_secrets, inter_node_tls, stage, settings })
 }

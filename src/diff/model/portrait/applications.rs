@@ -17,7 +17,7 @@ impl<'a> Painter<'a, '_> {
             let expect = &claim.bootstrap_expect;
             self.by_member(&mut thing, *unit, "bootstrap-expect", expect, number);
         }
-        if let Some(stage) = self.system.tls_stages.get(&id) {
+        if let Some(stage) = self.system.consul_stages.get(&id) {
             thing.tell(What("stage", ""), FactValue::Text(stage.value.word()), stage.span, Grade::Written);
         }
         self.things.push(thing);
