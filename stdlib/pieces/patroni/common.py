@@ -10,7 +10,6 @@ from typing import Any, TypeVar
 T = TypeVar("T")
 API_PORT = int(os.environ.get("API_PORT", 8008))
 SQL_PORT = int(os.environ.get("PGPORT", 5432))
-MEMBER_TLS = bool(os.environ.get("MEMBER_TLS"))
 TLS_FILES = "/etc/hacc/tls"
 # What a server uses: only root can read the originals.
 TLS_COPIES = "/run/patroni"
@@ -18,6 +17,14 @@ TLS_COPIES = "/run/patroni"
 
 class NotReady(Exception):
     """A later attempt can succeed. The text is for the operator."""
+
+
+def tls_duties(stage: str) -> tuple[bool, bool, bool]:
+    """Whether a member accepts TLS from the others, sends it, and refuses plain text. Each stage adds one of these."""
+    return bool(stage), stage in ("send", "send-own", "yes"), stage == "yes"
+
+
+MEMBER_TLS, SENDS_TLS, REQUIRES_TLS = tls_duties(os.environ.get("MEMBER_TLS", ""))
 
 
 def log(text: str) -> None:
@@ -38,8 +45,8 @@ def built_secrets() -> dict[str, str]:
 
 
 def encrypted(plain: socket.socket, host: str | None = None) -> socket.socket:
-    """With TLS, if the members use it: as a client of `host`, or else as a server."""
-    if not MEMBER_TLS:
+    """With TLS, if this member sends it: as a client of `host`, or else as a server."""
+    if not SENDS_TLS:
         return plain
     import ssl
 

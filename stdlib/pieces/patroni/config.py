@@ -12,7 +12,7 @@ import yaml
 import archiving
 import collation
 import declared
-from common import MEMBER_TLS, TLS_COPIES, TLS_FILES
+from common import MEMBER_TLS, REQUIRES_TLS, SENDS_TLS, TLS_COPIES, TLS_FILES
 
 # Patroni hides its variables from post_bootstrap.
 SCOPE, NAME = os.environ.get("PATRONI_SCOPE", ""), os.environ.get("PATRONI_NAME", "")
@@ -57,14 +57,14 @@ def copy_certificates() -> bool:
 
 def libpq_tls() -> dict[str, str]:
     """For connections to another server."""
-    own = {"sslcert": CERTIFICATE, "sslkey": KEY} if MEMBER_TLS or TLS_VERIFY == "required" else {}
-    return own | ({"sslmode": "verify-full", "sslrootcert": AUTHORITY} if MEMBER_TLS else {})
+    own = {"sslcert": CERTIFICATE, "sslkey": KEY} if SENDS_TLS or TLS_VERIFY == "required" else {}
+    return own | ({"sslmode": "verify-full", "sslrootcert": AUTHORITY} if SENDS_TLS else {})
 
 
 def with_tls(rule: str) -> str:
     """What a line of pg_hba.conf becomes."""
     kind, database, *_ = rule.split()
-    if kind != "host" or not (MEMBER_TLS if database == "replication" else TLS_VERIFY):
+    if kind != "host" or not (REQUIRES_TLS if database == "replication" else TLS_VERIFY):
         return rule
     encrypted, certified = rule.replace("host", "hostssl", 1), " clientcert=verify-ca"
     return encrypted + certified * (database == "replication" or TLS_VERIFY == "required")
@@ -78,10 +78,13 @@ def add_tls(config: Any) -> None:
     # For the probe and `hacc exec`.
     first = ["host all all 127.0.0.1/32 scram-sha-256"]
     if MEMBER_TLS:
+        # Patroni uses the URLs that the members of etcd and the other servers publish, with either scheme.
+        config["etcd3"] |= {"protocol": "https" if SENDS_TLS else "http", "cacert": AUTHORITY}
+        config["restapi"]["cafile"] = AUTHORITY
+    if REQUIRES_TLS:
         # Logical replication connects to a database.
         first.append("hostssl all replicator 0.0.0.0/0 scram-sha-256 clientcert=verify-ca")
-        config["etcd3"] |= {"protocol": "https", "cacert": AUTHORITY}
-        config["restapi"] |= {"certfile": CERTIFICATE, "keyfile": KEY, "cafile": AUTHORITY}
+        config["restapi"] |= {"certfile": CERTIFICATE, "keyfile": KEY}
         if TLS_MINIMUM == "1.3":
             # Patroni has no setting for the version. Its ciphers apply only to TLS 1.2, and these need a key that it lacks.
             config["restapi"]["ciphers"] = "kPSK"

@@ -1,4 +1,4 @@
-//! The members of `galera` and `mongodb` get and lose TLS in rolling steps.
+//! The members of `galera`, `mongodb` and `patroni` get and lose TLS in rolling steps.
 
 use std::path::Path;
 
@@ -37,6 +37,7 @@ fn neighbouring_stages_roll_in_both_directions() {
         ("galera", &[declined, &own("dynamic"), "{ tls inter-node=#true FILES"]),
         ("mongodb", &[PLAIN, r#"stage="accept" inter-node-tls=#false {"#, "{", "{ tls;"]),
         ("mongodb", &[PLAIN, declined, &own("accept"), &own("send"), "{ tls inter-node=#true FILES"]),
+        ("patroni", &[PLAIN, r#"stage="accept" {"#, r#"stage="send" inter-node-tls=#false {"#, "{"]),
     ] {
         let there_and_back: Vec<&str> = ways.iter().chain(ways.iter().rev().skip(1)).copied().collect();
         assert!(!stops(piece, &there_and_back).contains(&true), "{piece} {ways:?}");
@@ -55,6 +56,7 @@ fn a_stage_that_cannot_work_is_refused() {
     for (words, why) in [
         (r#""galera" stage="dynamic-own""#, "cannot have the stage"),
         (r#""mongodb" stage="send-own""#, "cannot have the stage"),
+        (r#""patroni" stage="accept-own""#, "cannot have the stage"),
         (r#""galera" stage="dynamic" image="mariadb:10.5.9""#, "has no stages"),
     ] {
         Site::of(&format!("{LAN}use {words} name=\"db\" network=\"lan\" {{ on \"a\" \"b\" \"c\"; }}\n")).refuses(why);
