@@ -191,7 +191,7 @@ def check_stages(system: System, history: History, is_encrypted: bool) -> None:
     require(not re.search(r"down\s+together", (cluster.folder / "hacc-apply.log").read_text()), "the members have stopped together")
     for node in history.nodes:
         peers = {cluster.addresses[peer] for peer in history.nodes if peer != node}
-        found = network.payloads(cluster.namespace(node), peers, system.port(system.staged_port), 4)
+        found = network.payloads(cluster.namespace(node), peers, system.port(system.staged_port_of(node)), 4)
         # A long record has further segments.
         records = sum(bool(re.match(b"[\x14-\x17]\x03[\x01\x03]", payload)) for payload in found)
         history.log(f"{node}: {records} of {len(found)} segments from other members begin a record of TLS")

@@ -195,6 +195,10 @@ class System(ABC):
         """Raises unless the members refuse the client's machine as a member. certs/stranger.* are of another authority."""
         raise NotImplementedError
 
+    def staged_port_of(self, _node: str) -> int:
+        """The port at which this node exchanges data with other members."""
+        return self.staged_port
+
     def refuse_uncertified(self) -> None:
         """Raises unless the members refuse the client's machine as a member without TLS."""
         raise NotImplementedError

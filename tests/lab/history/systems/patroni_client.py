@@ -12,6 +12,7 @@ from typing import Any
 import psycopg2
 from psycopg2.extensions import POLL_OK, POLL_READ, connection
 
+from .. import shape
 from ..process import require
 from ..system import Login, System
 
@@ -71,7 +72,7 @@ class Client(System):
 
     def http(self, node: str, port: int, request: str, body: Any = None, login: Login | None = None, certificate: str = "db") -> tuple[int, str]:
         headers = {"Authorization": "Basic " + base64.b64encode(f"{login.user}:{login.password}".encode()).decode()} if login else {}
-        has_tls = self.shape.tls or self.cluster.authority()
+        has_tls = self.shape.tls or self.cluster.authority() and "inter-node-tls=#false" not in shape.text(self.cluster)
         kind, options = (http.client.HTTPSConnection, {"context": self.context_with(certificate)}) if has_tls else (http.client.HTTPConnection, {})
         with closing(kind(self.cluster.addresses[node], self.port(port), timeout=15, **options)) as server:
             method, path = request.split()

@@ -1,7 +1,8 @@
 """Users, settings and TLS of the piece `patroni`."""
+import socket
 import ssl
 from collections.abc import Callable
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 
 import psycopg2
 
@@ -30,6 +31,7 @@ def refused(action: Callable[[], object], *reasons: str) -> None:
 
 class Declared(Client):
     port_parameters = PORTS
+    staged_port = 5432
     good_settings = {
         "work_mem": ("12MB", "12MB"),
         "jit": (False, "off"),
@@ -74,6 +76,19 @@ class Declared(Client):
     def served_certificate(self, node: str) -> bytes:
         [certificate] = {self.handshake(node, port) for port in PORTS.values()}
         return certificate
+
+    def staged_port_of(self, node: str) -> int:
+        return 2380 if node in self.coordinators else self.staged_port
+
+    def refuse_uncertified(self) -> None:
+        """What the stages accept besides TLS has ended."""
+        replicator = Login("replicator", self.cluster.secret("pg-replication"))
+        for node in self.servers:
+            refused(lambda: self.connect(node, replicator, replication="true", sslmode="disable"), "no encryption")
+        for node, port in [(node, 8008) for node in self.servers] + [(node, 2379) for node in self.coordinators]:
+            with socket.create_connection((self.cluster.addresses[node], self.port(port)), 10) as plain, suppress(ConnectionResetError):
+                plain.sendall(b"GET /health HTTP/1.0\r\n\r\n")
+                require(b" 200 " not in plain.recv(20), f"port {port} of {node} answers in plain text")
 
     def refuse_stranger(self) -> None:
         """With TLS, even the password of the replicas is not enough, and etcd refuses any certificate from this address."""
