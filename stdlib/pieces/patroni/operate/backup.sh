@@ -153,6 +153,73 @@ database == "" && /^SET SESSION AUTHORIZATION / && is_kept(name_behind("AUTHORIZ
 # Only a superuser can own these.
 /^ALTER (EVENT TRIGGER|FOREIGN DATA WRAPPER) / && is_kept(role = name_behind("OWNER TO")) && !(("superuser " role) in exists) { leave_out($0); next }'
 
+# A row for each privilege in a database, and at least one for each object and column. Default privileges count as those
+# of their schema, or else of their role.
+privileges="WITH objects AS (
+    SELECT kind || ' ' || identity AS name, catalog, id, owner, coalesce(acl, acldefault(letter::\"char\", owner)) AS acl FROM (
+        SELECT 'DATABASE', 'd', tableoid, oid, datdba, datacl FROM pg_database WHERE datname = current_database()
+        UNION ALL SELECT 'SCHEMA', 'n', tableoid, oid, nspowner, nspacl FROM pg_namespace
+        UNION ALL SELECT 'TABLE', CASE relkind WHEN 'S' THEN 's' ELSE 'r' END, tableoid, oid, relowner, relacl FROM pg_class
+            WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND relpersistence != 't'
+        UNION ALL SELECT 'ROUTINE', 'f', tableoid, oid, proowner, proacl FROM pg_proc
+        UNION ALL SELECT 'TYPE', 'T', tableoid, oid, typowner, typacl FROM pg_type
+            WHERE typarray != 0 AND NOT EXISTS (SELECT FROM pg_class WHERE oid = typrelid AND relkind != 'c')
+        UNION ALL SELECT 'LANGUAGE', 'l', tableoid, oid, lanowner, lanacl FROM pg_language
+        UNION ALL SELECT 'FOREIGN DATA WRAPPER', 'F', tableoid, oid, fdwowner, fdwacl FROM pg_foreign_data_wrapper
+        UNION ALL SELECT 'FOREIGN SERVER', 'S', tableoid, oid, srvowner, srvacl FROM pg_foreign_server
+        UNION ALL SELECT 'LARGE OBJECT', 'L', 'pg_largeobject'::regclass, oid, lomowner, lomacl FROM pg_largeobject_metadata
+    ) AS found (kind, letter, catalog, id, owner, acl), pg_identify_object(catalog, id, 0)
+), future (letter, target) AS (VALUES ('r', 'TABLES'), ('S', 'SEQUENCES'), ('f', 'FUNCTIONS'), ('T', 'TYPES'), ('n', 'SCHEMAS'), ('L', 'LARGE OBJECTS'))
+SELECT object, part, scope, target, owner, grantor, grantee, privilege FROM (
+    SELECT name, '', '', name, owner, acl FROM objects
+    UNION ALL SELECT name, format(' (%I)', attname), '', name, owner, attacl FROM objects
+        JOIN pg_attribute ON catalog = 'pg_class'::regclass AND attrelid = id AND NOT attisdropped AND (attnum > 0 OR attacl IS NOT NULL)
+    UNION ALL SELECT name, '', format('ALTER DEFAULT PRIVILEGES FOR ROLE %s IN %s ', defaclrole::regrole, name), target, NULL, defaclacl FROM objects
+        JOIN pg_default_acl ON catalog = 'pg_namespace'::regclass AND defaclnamespace = id JOIN future ON letter = defaclobjtype::text
+    UNION ALL SELECT 'ROLE ' || rolname, '', format('ALTER DEFAULT PRIVILEGES FOR ROLE %I ', rolname), target, NULL,
+        coalesce(defaclacl, acldefault(replace(letter, 'S', 's')::\"char\", r.oid)) FROM pg_roles r CROSS JOIN future
+        LEFT JOIN pg_default_acl ON defaclrole = r.oid AND defaclnamespace = 0 AND letter = defaclobjtype::text
+) AS lists (object, part, scope, target, owner, acl) LEFT JOIN LATERAL (
+    SELECT grantor, grantee, unnest(ARRAY[privilege_type, CASE WHEN is_grantable THEN 'GRANT OPTION FOR ' || privilege_type END])
+    FROM aclexplode(acl) WHERE grantee NOT IN (SELECT oid FROM pg_roles WHERE rolsuper)
+) AS held (grantor, grantee, privilege) ON privilege IS NOT NULL"
+# For psql's shell: the file with those rows of its database. A load drops no role, so their numbers stay valid.
+export privileges_of=$work/privileges
+privileges_file='"$privileges_of $(echo "$PGDATABASE" | md5sum)"'
+plain_session="SET search_path = pg_catalog; SET client_encoding = UTF8; SET session_replication_role = replica; SET jit = off;"
+
+save_privileges() {
+    in_each <<<"$plain_session
+\\copy (${privileges//$'\n'/ }) TO PROGRAM 'cat >$privileges_file'"
+}
+
+# Each object that existed before the load gets the owner that it had then, and loses the privileges that it lacked.
+keep_revoked() {
+    in_each <<END
+$plain_session
+CREATE TEMP VIEW loaded AS $privileges;
+CREATE TEMP TABLE present (LIKE loaded);
+\copy present FROM PROGRAM '[ ! -e $privileges_file ] || cat $privileges_file'
+ANALYZE present;
+CREATE TEMP VIEW excess AS SELECT *, format('%sREVOKE %s%s ON %s FROM %s CASCADE', scope, privilege, part, target, role) AS change
+    FROM loaded l, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC') AS role
+    WHERE privilege IS NOT NULL AND (object, part) IN (SELECT object, part FROM present) AND NOT EXISTS (SELECT FROM present p
+        WHERE (p.object, p.scope, p.target, p.grantee, p.privilege) = (l.object, l.scope, l.target, l.grantee, l.privilege) AND p.part IN ('', l.part));
+SELECT translate(format('note the role %s $kept %s in %I', role, min(format('%sGRANT %s%s ON %s', scope, privilege, part, target)), current_database()), E'\n', ' ')
+    || CASE WHEN count(*) > 1 THEN format(', and %s more', count(*) - 1) ELSE '' END FROM excess GROUP BY role;
+-- A statement can fail because an earlier one has done its work. The last query decides.
+\unset ON_ERROR_STOP
+-- A superuser revokes only what the owner has granted.
+SELECT format('SET LOCAL ROLE %s; %s', grantor::regrole, change) FROM excess WHERE grantor != owner \gexec
+SELECT DISTINCT format('ALTER %s OWNER TO %s', regexp_replace(object, '^FOREIGN SERVER', 'SERVER'), p.owner::regrole)
+    FROM (SELECT DISTINCT object, owner FROM loaded) l JOIN (SELECT DISTINCT object, owner FROM present) p USING (object) WHERE l.owner != p.owner \gexec
+SELECT change FROM excess \gexec
+\set ON_ERROR_STOP on
+-- With LIMIT, the planner would compare each row with all others.
+SELECT min(format('ERROR:  a revoked privilege has returned in %I. Run there, as %s: %s', current_database(), grantor::regrole, change)) FROM excess;
+END
+}
+
 # Gives each database to a psql of its own, so that an error in one spares the others.
 run_dump() {
     awk -v locked="$locked" -v kept="$kept" '
@@ -203,8 +270,11 @@ load() {
     sql -c "SELECT format('role %I', rolname) FROM pg_roles UNION ALL SELECT format('password %I', rolname) FROM pg_authid WHERE rolpassword IS NOT NULL
         UNION ALL SELECT format('tablespace %I', spcname) FROM pg_tablespace" >"$work/existing"
     [[ $HACC_OLD_LOGINS ]] || kept_roles >>"$work/existing"
+    local keeps=''
+    if grep -qx 'kept PUBLIC' "$work/existing"; then keeps=1; save_privileges; fi
     empty >/dev/null
     run_dump >&3 2>"$work/errors" || echo 'ERROR:  the load has ended early' >>"$work/errors"
+    [[ -z $keeps ]] || keep_revoked | tee -a "$work/errors" | sed -n '/^note /p' >&3
     sql -v name="$DATABASE" <<'END'
 SELECT format('CREATE DATABASE %I OWNER %1$I TEMPLATE template0', :'name') WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = :'name') \gexec
 END
