@@ -63,6 +63,54 @@ keep_rights() {
     done <"$work/changes"
 }
 
+# Prints each intention with its name, and its path in the API. From Consul 1.9 on, a config entry has all those of one destination.
+# It fails while Consul moves those of an older snapshot there.
+read_intentions() {
+    api connect/intentions -o "$work/list" || return
+    ! grep -q '^Connect must be enabled' "$work/list" || return 0
+    api config/service-intentions -o "$work/entries" || return
+    if grep -q '^[^[]*invalid config entry kind' "$work/entries"; then
+        jq -c '.[] | {name: "from \(.SourceName | @uri) to \(.DestinationName | @uri)", path: "connect/intentions/\(.ID)",
+            body: del(.ID, .Hash, .CreateIndex, .ModifyIndex, .CreatedAt, .UpdatedAt)}' "$work/list"
+    else
+        jq -c --slurpfile list "$work/list" 'if ([.[].Sources[]] | length) != ($list[0] | length) then error("the intentions are changing") else .[] end
+            | {name: "to \(.Name | @uri)", path: "config/service-intentions/\(.Name | @uri)",
+               body: (del(.Hash, .CreateIndex, .ModifyIndex) | .Sources |= map(with_entries(select(.key | startswith("Legacy") | not))))}' "$work/entries"
+    fi
+}
+
+# Differs between clusters, unless one has loaded a snapshot of the other.
+trust_domain() { api connect/ca/roots | jq -r '.TrustDomain // empty' 2>/dev/null || :; }
+
+# Returns to the intentions of $work/intentions-before. Of what only the snapshot has, denials stay.
+keep_intentions() {
+    tries=0
+    until read_intentions >"$work/intentions"; do
+        tries=$((tries + 1))
+        [ "$tries" -lt 60 ] || die 'the data are restored, but with the intentions of the backup: check them'
+        sleep 1
+    done
+    jq -nr --slurpfile before "$work/intentions-before" --slurpfile saved "$work/intentions" '
+        def by_name: map({key: .name, value: .}) | from_entries;
+        def denials: if .Sources then .Sources |= map(select(.Action == "deny")) | select(.Sources != []) else select(.Action == "deny") end;
+        ($before | by_name) as $was | ($saved | by_name) as $is | ($was + $is | keys[]) as $name
+        | ($was[$name].body // ($is[$name].body | denials) // null) as $body | select($body != $is[$name].body)
+        | (if $body == null then "DELETE \($is[$name].path)" elif $body.Sources then "PUT config"
+            elif $is[$name] then "PUT \($is[$name].path)" else "POST connect/intentions" end), $name, ($body | tojson)
+        ' >"$work/changes"
+    while read -r method object && read -r name && read -r body; do
+        printf %s "$body" >"$work/body"
+        if api "$object" -f -X "$method" --data-binary "@$work/body" >/dev/null; then
+            note "the intentions $name admit no more than before the restore: --old-logins loads the saved ones"
+        else
+            # Rules for HTTP or JWT need other config entries, which the snapshot may lack.
+            jq 'del(.JWT) | .Sources[] |= (del(.Permissions) | .Action = "deny")' "$work/body" >"$work/denial"
+            api config -f -X PUT --data-binary "@$work/denial" >/dev/null
+            note "the intentions $name now deny, because Consul does not take their present definition back: write them again"
+        fi
+    done <"$work/changes"
+}
+
 dump() {
     consul snapshot save "$work/snapshot" >&2
     cat "$work/snapshot"
@@ -98,9 +146,18 @@ load() {
     consul snapshot inspect "$work/backup" >/dev/null || refuse 'Consul finds the snapshot damaged'
     inventory "$work/backup" >"$work/expected"
     [ ! -f "$token" ] || [ -n "$HACC_OLD_LOGINS" ] || read_acls >"$work/acls-before" || read_acls >"$work/acls-before"
+    if [ -z "$HACC_OLD_LOGINS" ]; then
+        read_intentions >"$work/intentions-before"
+        signs=$(contents)
+        domain=$(trust_domain)
+    fi
     consul snapshot restore "$work/backup"
     [ ! -f "$token" ] || renew_tokens
     [ ! -f "$token" ] || [ -n "$HACC_OLD_LOGINS" ] || keep_rights
+    # A new cluster gets the saved intentions. It has none, and no data, and the snapshot is not its own.
+    if [ -z "$HACC_OLD_LOGINS" ] && { [ -s "$work/intentions-before" ] || [ -n "$signs" ] || [ "${domain:-none}" = "$(trust_domain)" ]; }; then
+        keep_intentions
+    fi
     dump >/dev/null
     inventory "$work/snapshot" >"$work/arrived"
     require_arrived

@@ -1,5 +1,6 @@
 """What was revoked since a backup stays revoked, and a new cluster still gets all of it."""
 import json
+import re
 from collections.abc import Callable
 from typing import Any
 
@@ -50,6 +51,51 @@ def postgresql() -> None:
         same(rights(server), granted)
     with PostgreSQL() as server:
         server.sql(declared)
+        restore(server, backup)
+        same(rights(server), granted)
+    postgresql_objects()
+
+
+def postgresql_objects() -> None:
+    def rights(server: PostgreSQL) -> list[str]:
+        lines = server.text("pg_dumpall").splitlines()
+        return sorted(line for line in lines if re.match("GRANT |REVOKE |ALTER DEFAULT |ALTER .* OWNER TO ", line) and "dropped" not in line)
+
+    odd = '"it\'s $(x)"'
+    setup = f"""CREATE ROLE app; CREATE ROLE boss; CREATE ROLE deputy; CREATE ROLE former; CREATE ROLE steady; CREATE ROLE gone;
+        CREATE DATABASE {odd} OWNER former; GRANT CREATE ON DATABASE {odd} TO app; CREATE TABLE here (); GRANT SELECT ON here TO app;
+        \\c {odd}
+        CREATE SCHEMA s AUTHORIZATION former; GRANT ALL ON SCHEMA s TO app, boss, deputy; CREATE TABLE s."t ä" (id serial, pay int, name text);
+        GRANT SELECT, UPDATE ON s."t ä" TO app, gone, PUBLIC; GRANT SELECT (pay, name) ON s."t ä" TO steady; GRANT USAGE ON SEQUENCE s."t ä_id_seq" TO app;
+        GRANT INSERT, DELETE ON s."t ä" TO boss WITH GRANT OPTION; SET ROLE boss; GRANT DELETE ON s."t ä" TO deputy WITH GRANT OPTION;
+        SET ROLE deputy; GRANT DELETE ON s."t ä" TO app; SET ROLE former;
+        CREATE TABLE s.owned (id int GENERATED ALWAYS AS IDENTITY); CREATE VIEW s.v AS SELECT 1; CREATE FUNCTION s.f(int) RETURNS int RETURN 1;
+        CREATE PROCEDURE s.p() BEGIN ATOMIC END; CREATE DOMAIN s.d AS int; CREATE TYPE s.pair AS (a int); SELECT lo_create(7); RESET ROLE;
+        GRANT SELECT ON LARGE OBJECT 7 TO app; GRANT EXECUTE ON FUNCTION pg_read_file(text) TO app;
+        CREATE FOREIGN DATA WRAPPER w; CREATE SERVER far FOREIGN DATA WRAPPER w; ALTER SERVER far OWNER TO former;
+        GRANT USAGE ON FOREIGN DATA WRAPPER w TO app; GRANT USAGE ON FOREIGN SERVER far TO app;
+        ALTER DEFAULT PRIVILEGES FOR ROLE boss GRANT SELECT ON TABLES TO app, steady; ALTER DEFAULT PRIVILEGES IN SCHEMA s GRANT USAGE ON SEQUENCES TO app;
+        CREATE TABLE dropped (); GRANT SELECT ON dropped TO steady;
+        CREATE FUNCTION forbid() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'forbidden'; END $$;
+        CREATE EVENT TRIGGER guard ON ddl_command_start WHEN TAG IN ('REVOKE') EXECUTE FUNCTION forbid();"""
+    with PostgreSQL() as server:
+        server.sql(setup)
+        granted, backup = rights(server), server.call("dump")
+        require("the role" not in restore(server, backup), "a note without a change")
+        same(rights(server), granted)
+        server.sql(f"""REVOKE SELECT ON here FROM app;\n\\c {odd}
+            DROP EVENT TRIGGER guard; DROP TABLE dropped; REVOKE GRANT OPTION FOR INSERT ON s."t ä" FROM boss;
+            SET ROLE boss; REVOKE DELETE ON s."t ä" FROM deputy CASCADE; RESET ROLE; DROP OWNED BY app, gone; DROP ROLE gone; REASSIGN OWNED BY former TO deputy;
+            REVOKE UPDATE ON s."t ä" FROM PUBLIC; REVOKE SELECT (pay) ON s."t ä" FROM steady; REVOKE ALL ON ROUTINE s.f, s.p FROM PUBLIC;
+            REVOKE ALL ON TYPE s.d, s.pair FROM PUBLIC; REVOKE ALL ON LANGUAGE plpgsql FROM PUBLIC; REVOKE CONNECT ON DATABASE {odd} FROM PUBLIC;
+            ALTER DEFAULT PRIVILEGES FOR ROLE boss REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC""")
+        narrowed = [line for line in rights(server) if "EVENT TRIGGER" not in line]
+        restore(server, backup, "role app keeps", "role former keeps", "role PUBLIC keeps", 'GRANT SELECT (pay) ON TABLE s."t ä"')
+        same([line for line in rights(server) if "EVENT TRIGGER" not in line], narrowed)
+        same(server.sql(f"\\c {odd}\nSELECT has_table_privilege('steady', 'dropped', 'select')"), "t\n")
+        server.restore(backup)
+        same(rights(server), granted)
+    with PostgreSQL() as server:
         restore(server, backup)
         same(rights(server), granted)
 
@@ -168,6 +214,60 @@ def consul() -> None:
         empty = wait_for("the anonymous token exists", lambda: "anonymous" in (found := server.rights()) and found)
         restore(server, backup)
         same((server.rights(), len(server.acl(f"role/{role}")["Policies"])), (empty, 2))
+    intentions()
+    intentions_as_entries()
+
+
+def intentions() -> None:
+    def write(server: GuardedConsul, **actions: str) -> None:
+        for source, action in actions.items():
+            server.text("consul", "intention", *(("create", "-replace", f"-{action}") if action else ("delete",)), source, "mail")
+
+    def read(server: GuardedConsul) -> dict[str, str]:
+        return {of["SourceName"]: of["Action"] for of in json.loads(server.text("api", "connect/intentions", "-f"))}
+
+    saved = {"gone": "allow", "turned": "allow", "steady": "allow", "barred": "deny"}
+    with GuardedConsul() as server:
+        write(server, **saved)
+        backup = server.call("dump")
+        write(server, gone="", turned="deny", newer="deny")
+        narrowed = read(server)
+        require("steady" not in restore(server, backup, "intentions from gone to mail", "from turned to mail"), "a note says too much")
+        same(read(server), narrowed)
+        # Without intentions and data, it is still not a new cluster.
+        write(server, **dict.fromkeys(narrowed, ""))
+        restore(server, backup)
+        same(read(server), {"barred": "deny"})
+        server.restore(backup)
+        same(read(server), saved)
+    with GuardedConsul() as server:
+        restore(server, backup)
+        same(read(server), saved)
+
+
+def intentions_as_entries() -> None:
+    """The lab has no Consul from 1.9 on. These answers follow the source of 2.0.3, which takes no `Legacy` fields."""
+    def entry(name: str, *sources: dict[str, object], **more: object) -> dict[str, object]:
+        return {"Kind": "service-intentions", "Name": name, "Sources": list(sources), **more}
+
+    allow, deny = ({"Name": action, "Action": action} for action in ("allow", "deny"))
+    allow_old, for_http = allow | {"LegacyID": SECRET, "LegacyMeta": {}}, {"Name": "allow", "Permissions": [{"Action": "allow", "HTTP": {"PathExact": "/"}}]}
+    before = [entry("steady", allow, ModifyIndex=9), entry("narrow", allow_old, Hash=7), entry("newer", deny), entry("http", for_http)]
+    saved = [entry("steady", allow, ModifyIndex=5), entry("narrow", allow, allow | {"Name": "gone"}), entry("*", allow), entry("mixed", allow, deny)]
+    script = """cat >/tmp/states; echo 0 >/tmp/reads
+        api() {
+            case $1/${4-} in
+            connect/intentions/) echo $(($(cat /tmp/reads) + 1)) >/tmp/reads; jq ".[$(cat /tmp/reads) - 1] | [.[].Sources[]]" /tmp/states >"$3" ;;
+            # At the second read, Consul is still moving the intentions of an old snapshot.
+            config/service-intentions/) jq ".[$(cat /tmp/reads) - 1] | if $(cat /tmp/reads) == 2 then [] else . end" /tmp/states >"$3" ;;
+            config/PUT) ! grep -q 'Legacy\\|Permissions' "${6#@}" && jq -c . "${6#@}" >&4 ;;
+            *) echo "\\"$4 $1\\"" >&4 ;;
+            esac
+        }
+        read_intentions >"$work/intentions-before"; keep_intentions 4>&1 3>/dev/null"""
+    with Consul() as server:
+        sent = [json.loads(line) for line in server.text("eval", script, stdin=json.dumps([before, saved, saved])).splitlines()]
+    same(sent, ["DELETE config/service-intentions/%2A", entry("http", allow | {"Action": "deny"}), entry("mixed", deny), entry("narrow", allow), entry("newer", deny)])
 
 
 # A backup of Redis has no users.
