@@ -212,7 +212,7 @@ SELECT translate(format('note the role %s $kept %s in %I', role, min(format('%sG
 -- A superuser revokes only what the owner has granted.
 SELECT format('SET LOCAL ROLE %s; %s', grantor::regrole, change) FROM excess WHERE grantor != owner \gexec
 SELECT DISTINCT format('ALTER %s OWNER TO %s', regexp_replace(object, '^FOREIGN SERVER', 'SERVER'), p.owner::regrole)
-    FROM (SELECT DISTINCT object, owner FROM loaded) l JOIN (SELECT DISTINCT object, owner FROM present) p USING (object) WHERE l.owner != p.owner \gexec
+    FROM (SELECT DISTINCT object, owner FROM loaded) l JOIN (SELECT DISTINCT object, owner FROM present) p USING (object) WHERE l.owner != p.owner ORDER BY 1 \gexec
 SELECT change FROM excess \gexec
 \set ON_ERROR_STOP on
 -- With LIMIT, the planner would compare each row with all others.
