@@ -12,6 +12,9 @@ provider=$(provider_settings SET_)
 {
 	printf '%s\n' '[sst]' sst-syslog=-1 sst-log-archive=0 "sockopt=,bind=$ADDRESS"
 	printf '%s\n' '[mysqld]' "wsrep-sst-receive-address=$ADDRESS:$SST_PORT"
+	# Refuses writes that Galera would not replicate. enforce_storage_engine and STRICT_REPLICATION allow those to existing tables,
+	# and refuse statements on partitioned InnoDB tables or on views. MariaDB has this variable from 10.6 on.
+	echo loose-wsrep-mode=DISALLOW_LOCAL_GTID
 	server_settings SET_
 	provider+="ist.recv_addr=$ADDRESS:$IST_PORT;"
 	for option in ${OPTIONS-}; do

@@ -36,6 +36,17 @@ try_settings() (
 	try_provider_settings "$folder"
 )
 
+# A server that gets the default wsrep_mode with its next start would fail the clients of such tables.
+check_engines() {
+	local tables
+	[[ ! -v TRY_wsrep_mode ]] && ! grep -qi '^OPTIONS=.*wsrep[-_]mode' /etc/hacc/environment || return 0
+	[[ $(sql <<<"SHOW GLOBAL VARIABLES WHERE variable_name = 'wsrep_mode' AND value NOT LIKE '%DISALLOW_LOCAL_GTID%'") ]] || return 0
+	tables=$(sql <<<"SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables
+		WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') AND engine != 'InnoDB' LIMIT 5" | paste -sd' ')
+	[[ -z $tables ]] || die "after this change, MariaDB would refuse writes to tables that Galera does not replicate: $tables." \
+		'Copy their rows into InnoDB tables, on the server that has them, and drop them. To keep them, and lose their rows at a failover, write: set "wsrep_mode" ""'
+}
+
 # Prints a statement for each setting of the topology that can change while the server runs, with its present value.
 present_settings() {
 	local names
@@ -43,7 +54,7 @@ present_settings() {
 	names=$(compgen -v SET_ | sed 's/^SET_//; s/\(.*\)__/wsrep_provider_\1_/' | paste -sd,) || :
 	sql <<<"SELECT CONCAT('SET GLOBAL ', LOWER(variable_name), ' = ', IF(variable_type RLIKE 'INT|DOUBLE', global_value, QUOTE(global_value)), ';')
 		FROM information_schema.system_variables
-		WHERE read_only = 'NO' AND FIND_IN_SET(LOWER(variable_name), '$names,innodb_flush_log_at_trx_commit')"
+		WHERE read_only = 'NO' AND FIND_IN_SET(LOWER(variable_name), '$names,innodb_flush_log_at_trx_commit,wsrep_mode')"
 }
 
 # The server has converted units and words at its start, so its own values are the ones to compare with.

@@ -91,11 +91,21 @@ attempt() {
 
 # statements sequences|tables|views: one part of the dump, with the settings at its start.
 statements() {
-    awk -v wanted="$1" -v divider="$divider" '
+    awk -v wanted="$1" -v divider="$divider" -v refused="$refused" -v notes="$work/converted" '
         $0 == divider { exit }
         /^DELIMITER / { in_program = $2 != ";" }
         part == "" && /^-- Current Database: / { part = "tables" }
         !in_program && /^-- Final view structure for view / { part = "views" }
+        !in_program && /^-- Table structure for table / { table = substr($0, 30); converts = 0 }
+        !in_program && wanted == "tables" && refused != "" && $0 ~ "^[)] ENGINE=(" refused ")[ ;]" && (converts = sub(/=[A-Za-z]+/, "=InnoDB")) {
+            # InnoDB refuses these options. A comment follows them, and can have any text.
+            at = index($0 " COMMENT=", " COMMENT="); head = substr($0, 1, at - 1)
+            gsub(/ (ROW_FORMAT|PAGE_CHECKSUM|TRANSACTIONAL|KEY_BLOCK_SIZE)=[A-Z0-9]+/, "", head)
+            $0 = head substr($0, at)
+            print "note the table " table " now has the engine InnoDB, because Galera would not replicate its rows" >>notes
+        }
+        converts && /^[ (]*(SUB)?PARTITION / { gsub(/ ENGINE = [A-Za-z]+/, " ENGINE = InnoDB") }
+        /;$/ { converts = 0 }
         part == "" || part == wanted || !in_program && (/^USE / || wanted == "sequences" && /^CREATE (DATABASE|SEQUENCE) /)' "$work/backup"
 }
 
@@ -157,6 +167,10 @@ load() {
     [[ -s $work/accounts ]] || refuse 'the file is not a whole dump of hacc'
     inventory <"$work/backup" >"$work/expected"
     [[ $HACC_OLD_LOGINS ]] || keep_rights
+    # The engines whose rows this server would refuse.
+    refused=$(sql -e "SELECT engine FROM information_schema.global_variables,
+            (SELECT 'MyISAM' AS engine UNION SELECT 'Aria' UNION SELECT 'MEMORY' UNION SELECT 'CSV' UNION SELECT 'ARCHIVE') AS engines
+        WHERE variable_name = 'wsrep_mode' AND variable_value LIKE '%DISALLOW_LOCAL_GTID%' AND NOT LOCATE(UPPER(engine), variable_value)" | paste -sd'|')
     # As text, a row can be larger than the packet that wrote it. Events would change rows before they are counted.
     # The file undoes that, also for a load that was killed.
     [[ ! -s $work/.settings ]] || sql <"$work/.settings"
@@ -170,6 +184,7 @@ load() {
     { cat "$work/accounts" && statements sequences; } | attempt >/dev/null
     if [[ $HACC_OLD_LOGINS ]]; then unlock_saved_logins; else lock_new_logins; fi
     statements tables | attempt >"$work/errors"
+    [[ ! -e $work/converted ]] || cat "$work/converted" >&3
     sql -e "CREATE DATABASE IF NOT EXISTS \`$DATABASE\`"
     # MariaDB keeps the grants on a dropped table, column or routine, and a default role that was revoked. It refuses to set them again.
     attempt <"$work/accounts" | sed -E '/^ERROR (1054|1146|1305|1959) /d' >>"$work/errors"

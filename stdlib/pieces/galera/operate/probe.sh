@@ -37,7 +37,7 @@ fi &
 trap wait EXIT
 sql -e "SET max_statement_time = 1;
     SELECT CONCAT('warning Galera does not replicate the rows of ', MIN(CONCAT(table_schema, '.', table_name)),
-        IF(COUNT(*) > 1, CONCAT(' and ', COUNT(*) - 1, ' more'), ''), ': change the engine to InnoDB')
+        IF(COUNT(*) > 1, CONCAT(' and ', COUNT(*) - 1, ' more'), ''), ': copy them into InnoDB tables')
     FROM information_schema.tables WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') AND table_type = 'BASE TABLE'
         AND engine IN ('MyISAM', 'Aria', 'MEMORY', 'CSV', 'ARCHIVE') AND NOT FIND_IN_SET(CONCAT('REPLICATE_', engine), @@wsrep_mode) HAVING COUNT(*) > 0" | grep '^warning ' &
 

@@ -8,15 +8,17 @@ from typing import Any
 import pymysql
 
 from .. import shape
+from ..declared import starts
 from ..history import History
 from ..pieces import crowd
-from ..process import require, wait_for
+from ..process import Failure, require, wait_for
 from ..system import Fault, Login, Write, broken, example
 from .galera_declared import Declared
 
 DATA = "/var/lib/mysql"
 # For an unknown user, MariaDB gives the answer of any other account.
 ACCESS_DENIED, NO_PASSWORD, LOCKED = 1045, 1698, 4151
+NOT_REPLICATED = 4165
 # The bounds of docs/internals/histories.md and the guide, in seconds: until a server has applied a write, and until HAProxy drops a single server.
 APPLY_LAG, SERVES_ALONE = 2, 10
 UNDECIDED = "cannot tell which server has the newest data"
@@ -158,12 +160,47 @@ class Galera(Declared):
         """`hacc status` names a changed setting, an admitted address and a table that is not replicated. `hacc apply` repairs the first two."""
         self.cluster.apply()
         self.administer(f"""SET GLOBAL innodb_flush_log_at_trx_commit = 0; CREATE TABLE shop.local (id INT) ENGINE = MyISAM;
-            SET wsrep_on = OFF; INSERT INTO mysql.wsrep_allowlist VALUES ('{self.cluster.prefix}250')""")
+            SET wsrep_on = OFF, sql_log_bin = 0; INSERT INTO mysql.wsrep_allowlist VALUES ('{self.cluster.prefix}250')""")
         report = self.cluster.operate("status", codes=(1,))
         require(all(word in report for word in ("innodb_flush_log_at_trx_commit", "wsrep_allowlist", "shop.local")), report)
         self.cluster.apply()
         require(self.read_setting(self.leader(), "innodb_flush_log_at_trx_commit") == "1", "the setting is not repaired")
         require(".250" not in self.administer("DROP TABLE shop.local; SELECT * FROM mysql.wsrep_allowlist"), "the address is still admitted")
+
+    def scenario_engines(self, history: History) -> None:
+        """A row that Galera would not replicate is refused. A change that would begin to refuse those of a table stops no server."""
+        def is_refused() -> bool:
+            try:
+                self.query("vip", "INSERT INTO plain VALUES (1)")
+            except pymysql.MySQLError as error:
+                require(error.args[0] == NOT_REPLICATED, str(error))
+                return True
+            return False
+
+        for engine in ("Aria", "MEMORY", "MyISAM"):
+            self.query("vip", f"CREATE OR REPLACE TABLE plain (id INT) ENGINE = {engine}")
+            require(is_refused(), f"{engine} takes a row")
+        self.cluster.exec(self.leader(), "mariadb-upgrade", "--force", "--skip-write-binlog")
+        shape.declare(self.cluster, "engines", 'set "wsrep_mode" ""')
+        history.change()
+        require(not is_refused(), "the setting has no effect")
+        shape.declare(self.cluster, "engines")
+        before = starts(history)
+        try:
+            self.cluster.apply()
+        except Failure as error:
+            require("does not replicate: shop.plain" in str(error) and starts(history) == before, str(error))
+        else:
+            raise Failure("the change has passed over shop.plain")
+        self.query("vip", "CREATE TABLE copied (id INT PRIMARY KEY)")
+        for server in self.servers:
+            self.query(server, "INSERT INTO copied SELECT * FROM plain")
+        self.query("vip", "DROP TABLE plain")
+        self.cluster.apply()
+        history.recover()
+        for server in self.servers:
+            require(self.query(server, "SELECT CONCAT(id, @@wsrep_mode) FROM copied") == ["1DISALLOW_LOCAL_GTID"], f"{server} lacks the row or the setting")
+        self.query("vip", "DROP TABLE copied")
 
     def scenario_donor(self, history: History) -> None:
         """A donor is healthy, so `hacc apply` does not interrupt its transfer. A server that an operator has desynced is not."""

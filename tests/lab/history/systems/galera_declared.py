@@ -110,7 +110,7 @@ class Declared(System):
     @contextmanager
     def listing_client(self) -> Iterator[None]:
         for server, in self.members:
-            self.administer(f"SET wsrep_on = OFF; INSERT INTO mysql.wsrep_allowlist VALUES ('{self.cluster.prefix}250')", server)
+            self.administer(f"SET wsrep_on = OFF, sql_log_bin = 0; INSERT INTO mysql.wsrep_allowlist VALUES ('{self.cluster.prefix}250')", server)
         yield
         for server, in self.members:
             self.cluster.hook(server, "/etc/hacc/files/configure", "declared")

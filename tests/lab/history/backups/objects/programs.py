@@ -86,6 +86,22 @@ class MariaDB(Server):
         self.sql("DROP USER narrow")
         says(self.restore(self.call("dump")), "definer `narrow`@`%`")
         require(not self.sql("SELECT 1 FROM mysql.user WHERE user = 'narrow'"), "the dropped definer has returned")
+        self.engines()
+
+    def engines(self) -> None:
+        """A server that refuses writes to other engines gets their rows in InnoDB tables."""
+        self.sql("""CREATE DATABASE engines; USE engines; CREATE TABLE a (n INT, t CHAR(9)) ENGINE MyISAM ROW_FORMAT FIXED COMMENT ' ROW_FORMAT=PAGE';
+            CREATE TABLE b (n INT, t TEXT, FULLTEXT (t)) ENGINE Aria ROW_FORMAT PAGE TRANSACTIONAL 1; CREATE TABLE c (n INT, t CHAR(9), KEY USING HASH (n)) ENGINE MEMORY;
+            CREATE TABLE d (n INT, t TEXT) ENGINE MyISAM PARTITION BY RANGE (n) (PARTITION low VALUES LESS THAN (5), PARTITION rest VALUES LESS THAN MAXVALUE);
+            INSERT INTO a VALUES (1, 'a'); INSERT INTO b VALUES (2, '\\n) ENGINE=Aria ;'); INSERT INTO c VALUES (3, 'c'); INSERT INTO d VALUES (4, 'd')""")
+        read = "USE engines; SELECT * FROM a, b, c, d; SELECT table_comment FROM information_schema.tables WHERE table_schema = 'engines' AND table_name = 'a'"
+        rows, backup = self.sql(read), self.call("dump")
+        for mode, engines in (("", "Aria,MEMORY,MyISAM"), ("DISALLOW_LOCAL_GTID,REPLICATE_ARIA", "Aria,InnoDB"), ("DISALLOW_LOCAL_GTID", "InnoDB")):
+            self.sql(f"SET GLOBAL wsrep_mode = '{mode}'")
+            require(("table `a` now has the engine InnoDB" in self.restore(backup)) == bool(mode), f"the notes with `{mode}`")
+            found = self.sql("SELECT GROUP_CONCAT(DISTINCT engine ORDER BY engine) FROM information_schema.tables WHERE table_schema = 'engines'").strip()
+            require((found, self.sql(read)) == (engines, rows), f"with `{mode}`, the engines are {found}, and the rows {self.sql(read)}")
+        says(self.trial(backup), "table `d` now has the engine InnoDB")
 
 
 class Redis(Server):
