@@ -88,7 +88,7 @@ impl Machine {
 
     /// Builds, and runs `install` in the folder of the host.
     fn install(&self, arguments: &[&str]) -> Said {
-        self.site.build();
+        self.site.build_irreversible();
         self.run(arguments)
     }
 

@@ -49,13 +49,13 @@ fn stands(site: &Site) -> Tree {
 fn the_next_build_repairs_the_tree() {
     let site = Site::of(&large("leastconn"));
     let start = Instant::now();
-    let first = site.build();
+    let first = site.build_irreversible();
     let whole = start.elapsed();
     assert!(first.len() > 10 * brokers());
     site.write("topo.kdl", &large("source").replace("-4\"\n", "-9\"\n"));
-    let second = without_retired(site.build());
+    let second = without_retired(site.build_irreversible());
     site.write("topo.kdl", &large("leastconn"));
-    site.build();
+    site.build_irreversible();
     let mut cut = 0;
     let mut round = 0_u32;
     // On a busy machine builds may end before they are killed: then some more rounds.
@@ -67,18 +67,18 @@ fn the_next_build_repairs_the_tree() {
             fs::remove_dir_all(site.path("out")).unwrap();
         }
         for kill in 0..2 {
-            let mut command = site.command(&["build", "topo.kdl", "-o", "out"]);
+            let mut command = site.command(&["build", "topo.kdl", "-o", "out", "--irreversible"]);
             let mut child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
             sleep(whole.mul_f64(f64::from((round * 4 + kill * 13) % 23) / 24.0));
             child.kill().unwrap();
             cut += usize::from(child.wait().unwrap().code().is_none());
         }
-        let said = site.run(&["build", "topo.kdl", "-o", "out"]);
+        let said = site.run(&["build", "topo.kdl", "-o", "out", "--irreversible"]);
         assert_eq!((said.code, said.err.as_str()), (Some(0), ""), "{}", said.out);
         assert!(!said.out.contains("edited") && !said.out.contains("not written by hacc"), "{}", said.out);
         let expected = if back { &first } else { &second };
         assert_eq!(changed(expected, &stands(&site)), [""; 0], "round {round}");
-        let said = site.run(&["build", "topo.kdl", "-o", "out"]);
+        let said = site.run(&["build", "topo.kdl", "-o", "out", "--irreversible"]);
         assert!(said.out.contains("nothing to change"), "{}", said.out);
         round += 1;
     }

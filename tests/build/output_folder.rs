@@ -98,10 +98,10 @@ fn a_folder_that_holds_other_things_keeps_them() {
     // Nor does a node that goes take away what is not hacc's.
     let text = site.read("topo.kdl");
     site.write("topo.kdl", &text.replace("    node \"mq2\"", "    // \"mq2\""));
-    assert_eq!(site.run(&["build", "topo.kdl", "-o", "out"]).code, Some(0));
+    assert_eq!(site.run(&["build", "topo.kdl", "-o", "out", "--force"]).code, Some(0));
     fs::remove_file(site.path("out/STEPS.txt")).unwrap();
     site.edit("rise=2", "rise=3");
-    assert_eq!(site.run(&["build", "topo.kdl", "-o", "out"]).code, Some(0));
+    assert_eq!(site.run(&["build", "topo.kdl", "-o", "out", "--force"]).code, Some(0));
     for name in mine {
         assert_eq!(site.read(name), "mine", "{name}");
     }

@@ -144,7 +144,7 @@ fn a_secret_that_is_changed_changes_the_files_that_hold_it() {
 /// The entries of the lock after a build of an edited topology.
 fn locked(site: &Site, from: &str, to: &str) -> BTreeSet<String> {
     site.edit(from, to);
-    site.build();
+    site.build_irreversible();
     lock(site)
 }
 
@@ -177,7 +177,7 @@ haproxy "lb" version="3.0.11" on="one" {
 #[test]
 fn what_is_added_moves_nobody() {
     let site = Site::of(OPEN);
-    site.build();
+    site.build_irreversible();
     let first = lock(&site);
     let mut known = first.clone();
     for (from, to, more) in [
@@ -200,14 +200,14 @@ fn what_is_added_moves_nobody() {
     }
     // And back: what was freed is gone, and the rest is as it was.
     site.write("topo.kdl", OPEN);
-    site.build();
+    site.build_irreversible();
     assert_eq!(lock(&site), first);
 }
 
 #[test]
 fn what_is_removed_is_free_again() {
     let site = Site::of(OPEN);
-    site.build();
+    site.build_irreversible();
     let before = lock(&site);
     let now = locked(&site, "    node \"mq2\" { publish \"amqp\"; }\n", "");
     let gone: Vec<&String> = before.difference(&now).collect();
@@ -237,7 +237,7 @@ fn a_renamed_node_keeps_what_was_chosen() {
         ("node \"mq3\"", "node \"a\" was=\"mq3\""),
     ] {
         let site = Site::of(OPEN);
-        site.build();
+        site.build_irreversible();
         let old = from.split('"').nth(1).unwrap();
         let new = to.split('"').nth(1).unwrap();
         let renamed: BTreeSet<String> = lock(&site)

@@ -220,6 +220,7 @@ fn data_without_a_volume_move_only_with_consent() {
         (r#"image="hashicorp/consul:2.0.3""#, true),
         (r#"dockerfile="FROM shop/db:1.0\nVOLUME /srv/db""#, true),
         (r#"dockerfile="FROM shop/db:1.0\nVOLUME /tmp""#, false),
+        (r#"dockerfile="FROM postgres:17.12\nRUN true""#, true),
         (r#"image="nginx:1.30.6""#, false),
     ] {
         let site = Site::of(&format!(

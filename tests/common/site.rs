@@ -150,6 +150,13 @@ impl Site {
         tree(&self.path("out"))
     }
 
+    /// The same for a change that cannot be undone.
+    pub fn build_irreversible(&self) -> Tree {
+        let said = self.run(&["build", "topo.kdl", "-o", "out", "--irreversible"]);
+        assert_eq!(said.code, Some(0), "{}{}", said.out, said.err);
+        tree(&self.path("out"))
+    }
+
     /// A build that hacc refuses for this reason, with a place in the topology; nothing is written.
     #[track_caller]
     pub fn refuses(&self, why: &str) {

@@ -179,7 +179,7 @@ impl Folder {
         }
         // The samples are for `hacc apply`, which closes the ports on a public address.
         let force = if topology.contains(" public=") { "--force" } else { "" };
-        self.run(&format!("hacc lint topo.kdl --level warning && hacc build topo.kdl -o built {force}"))
+        self.run(&format!("hacc lint topo.kdl --level warning && hacc build topo.kdl -o built --irreversible {force}"))
     }
 
     /// The same for the text of a fence, which has the layout of `hacc fmt` too.

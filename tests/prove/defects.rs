@@ -20,7 +20,8 @@ use super::json_of;
 use crate::common::sweep::sample;
 
 /// Errors that concern neither availability nor data, or whose effect the proof finds itself.
-const HARMLESS: [&str; 7] = [
+const HARMLESS: [&str; 8] = [
+    "choice-needed",
     "cookie-guessable",
     "expectation-unmet",
     "guest-over-network",

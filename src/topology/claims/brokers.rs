@@ -1,9 +1,7 @@
 use std::collections::BTreeSet;
 
-use crate::diagnostic::Diagnostic;
-use crate::releases::rabbitmq_has;
 use crate::system::{BrokerClaim, CookieClaim, Fact, Known, PluginClaim, TlsClaim};
-use crate::topology::{Node, Rabbitmq, Tls};
+use crate::topology::{Node, Tls};
 use crate::values::QueueKind;
 
 use super::defaults::{NODE_KIND, VERIFY_CLIENTS, choose_size_hint};
@@ -42,7 +40,6 @@ impl Builder<'_> {
             let first = [self.system.vhosts.len(), self.system.policies.len()];
             self.definitions(rabbitmq, cluster);
             self.keep_deliveries(cluster, first);
-            self.demand_partition_handling(rabbitmq, first[1]);
             let (tls, inter_node) = (rabbitmq.tls.as_ref(), rabbitmq.tls.as_ref().and_then(|tls| tls.inter_node));
             let demanded = inter_node.or(rabbitmq.inter_node_tls).filter(|written| written.value);
             self.system.member_tls_written.extend(demanded.map(|written| (cluster, written.span)));
@@ -54,24 +51,6 @@ impl Builder<'_> {
                 self.system.queues.values().skip(before).any(|of| of.kind.known() == Some(&QueueKind::Stream));
             choose_size_hint(&mut self.system.components[cluster], has_streams);
         }
-    }
-
-    /// Reports two brokers that mirror queues by one of the policies from this number on: no default keeps both data and service.
-    fn demand_partition_handling(&mut self, rabbitmq: &Rabbitmq, first_policy: usize) {
-        let is_set = rabbitmq.settings.iter().any(|setting| setting.key.value == "cluster_partition_handling");
-        let is_chosen = is_set || rabbitmq.partition_handling.is_some() || self.topology.has_earlier_defaults;
-        if rabbitmq.nodes.len() != 2 || is_chosen || !rabbitmq_has("mirrored-queues", rabbitmq.version.value) {
-            return;
-        }
-        let mirror = self.system.policies.values().skip(first_policy).find(|claim| claim.get("ha-mode").is_some());
-        self.problems.extend(mirror.map(|policy| {
-            let message = format!("`{}` has two brokers, and does not say what they do in a partition", rabbitmq.name.value);
-            Diagnostic::new("choice-needed", message)
-                .label(rabbitmq.name.span, "needs partition-handling=")
-                .label(policy.policy.span, "mirrors queues")
-                .note("if both go on, one of them loses the messages that it has confirmed meanwhile")
-                .help("declare a third broker. Or write partition-handling=\"autoheal\" to accept that, or \"pause_minority\" to stop both")
-        }));
     }
 }
 

@@ -14,8 +14,8 @@ impl Builder<'_> {
     pub(super) fn operations(&mut self, service: &Application) -> Operations {
         let metrics = service.metrics.as_ref().map(|of| of.with_secrets(|name| self.secret_fact(name)));
         let logins = service.database.logins.iter().cloned().map(|login| {
-            let ServiceLogin { user, password, database, access, administrator } = login;
-            ServiceLogin { user, password: self.secret_fact(&password), database, access, administrator }
+            let ServiceLogin { user, password, database, access, administrator, overlaps } = login;
+            ServiceLogin { user, password: self.secret_fact(&password), database, access, administrator, overlaps }
         });
         let tls = service.database.tls.as_ref().map(|tls| TlsClaim {
             inter_node: written_or(tls.inter_node.as_ref(), false, tls.word),

@@ -1,5 +1,6 @@
 //! Rules about any program: releases, single points of failure, files and values.
 
+mod choice_needed;
 mod echo_option_written;
 mod expectation_unmet;
 pub(super) mod file_refused;
@@ -27,6 +28,7 @@ mod upgrade_skips_release;
 mod value_too_long;
 
 pub(super) const RULES: &[super::Rule] = &[
+    choice_needed::RULE,
     echo_option_written::RULE,
     expectation_unmet::RULE,
     file_refused::RULE,

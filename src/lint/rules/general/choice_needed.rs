@@ -1,0 +1,32 @@
+use crate::lint::brokers::release;
+use crate::lint::{Category, Check, Context, Level, Proof, Rule, Sink};
+use crate::releases::rabbitmq_has;
+
+/// No default is safe, so the topology has to choose. Pieces report that with `demand`.
+pub const RULE: Rule = Rule {
+    name: "choice-needed",
+    level: Level::Error,
+    category: Category::Mistake,
+    proof: Proof::Harmless,
+    from_absence: false,
+    page: include_str!("../../../../docs/rules/choice-needed.md"),
+    check: Check::Claims(check),
+};
+
+fn check(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    let mirrors = system.policies.values().filter(|claim| claim.get("ha-mode").is_some());
+    let mirrors: rustc_hash::FxHashMap<_, _> = mirrors.map(|claim| (claim.cluster, claim.policy.span)).collect();
+    for cluster in context.broker_clusters().iter().filter(|cluster| cluster.size() == 2) {
+        let is_chosen = context.settings().get(cluster.id, "cluster_partition_handling").is_some();
+        let can_mirror =
+            release(system, cluster.id).is_some_and(|(version, _)| rabbitmq_has("mirrored-queues", version));
+        let Some(policy) = mirrors.get(&cluster.id).filter(|_| can_mirror && !is_chosen) else { continue };
+        sink.finding(format!("`{}` has two brokers, and does not say what they do in a partition", cluster.name))
+            .label(cluster.span, "needs partition-handling=")
+            .label(*policy, "mirrors queues")
+            .note("if both go on, one of them loses the messages that it has confirmed meanwhile")
+            .help("declare a third broker. Or write partition-handling=\"autoheal\" to accept that, or \"pause_minority\" to stop both")
+            .emit();
+    }
+}
