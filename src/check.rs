@@ -73,7 +73,7 @@ pub fn check(
     lock: &Lock,
     sources: &mut SourceMap,
 ) -> Result<Checked, Vec<Diagnostic>> {
-    let (topology, documents) = topology::load_documents(world, path, sources)?;
+    let (topology, documents) = topology::load_documents(world, path, lock, sources)?;
     let mut hidden = redact::literals(&topology);
     hidden.sort_unstable();
     let redacted = redact::redacted_commands(&documents);

@@ -52,7 +52,7 @@ pub fn lint_topology(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &
 
 /// Reads the topology at `path`, as far as possible. Its texts are added to `sources`.
 pub fn analyse(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> Analysis {
-    let Read { topology, mut errors, nodes, unclear, .. } = topology::read(world, path, sources);
+    let Read { topology, mut errors, nodes, unclear, .. } = topology::read(world, path, lock, sources);
     let Some(mut topology) = topology else { return Analysis { errors, ..Analysis::default() } };
     let hidden = redact::literals(&topology);
     let mut part = Part { nodes, broken: Vec::new() };

@@ -29,6 +29,15 @@ impl Writer<'_> {
             child.arg(value.value.as_str());
             node.add(child);
         }
+        for rule in &own.on_change {
+            let mut child = Node::named("on-change", &rule.condition.value);
+            child.set("effect", rule.effect.word());
+            child.set("says", rule.says.as_str());
+            node.add(child);
+        }
+        for name in &own.exclusive {
+            node.add(Node::named("exclusive", &name.value));
+        }
         let Some(operations) = system.operations.get(&claim.application) else { return };
         for login in &operations.logins {
             let mut child = Node::named("login", &login.user.value);
@@ -36,6 +45,7 @@ impl Writer<'_> {
             child.maybe("database", login.database.as_ref().map(|name| name.value.as_str()));
             child.maybe("access", login.access.map(|access| access.value.word()));
             child.maybe("administrator", login.administrator.map(|_| true));
+            child.maybe("overlaps", login.overlaps.then_some(true));
             node.add(child);
         }
         if let Some(claim) = &operations.tls {

@@ -24,6 +24,8 @@ pub struct Parameter<'d> {
     pub required: bool,
     /// Whether it can have several values, in a node of its own.
     pub many: bool,
+    /// Whether each of them keeps its position when the list is edited.
+    pub stable: bool,
     /// The only texts that it can have; empty: any.
     pub choices: Vec<&'d str>,
 }
@@ -72,6 +74,7 @@ impl<'d> Parameter<'d> {
             default: node.prop("default").map(Prop::value),
             required: node.is("argument") || is(node, "required"),
             many: is(node, "many"),
+            stable: is(node, "stable"),
             choices: node.children().flat_map(Node::args).filter_map(Value::as_str).collect(),
         })
     }

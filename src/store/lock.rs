@@ -136,6 +136,9 @@ fn render(lock: &Lock) -> String {
     for (node, stem) in &lock.volumes {
         let _ = writeln!(out, "volumes {} {}", quoted(node), quoted(stem));
     }
+    for (key, hosts) in &lock.hosts {
+        let _ = writeln!(out, "hosts {} {}", quoted(key), quoted(&Lock::hosts_text(hosts)));
+    }
     for name in &lock.secrets {
         let _ = writeln!(out, "secret {}", quoted(name));
     }
@@ -185,6 +188,10 @@ fn parse<'a>(nodes: impl Iterator<Item = Node<'a>>) -> Result<(Lock, BTreeMap<St
                 lock.volumes.insert(key.0.to_owned(), stem.to_owned());
                 key
             }
+            Line::Hosts(key, hosts) => {
+                lock.hosts.insert(key.0.to_owned(), hosts);
+                key
+            }
             Line::Secret(key) => {
                 lock.secrets.insert(key.0.to_owned());
                 key
@@ -205,6 +212,7 @@ enum Line<'a> {
     Vrid((&'a str, Span), i64),
     Port((&'a str, Span), i64),
     Volumes((&'a str, Span), &'a str),
+    Hosts((&'a str, Span), Vec<(String, usize)>),
     Secret((&'a str, Span)),
 }
 
@@ -236,7 +244,7 @@ fn entry(node: Node<'_>) -> Result<Line<'_>, Box<Diagnostic>> {
         Box::new(Diagnostic::new("lock", format!("`{}` needs {what} here", node.name())).label(value.span(), ""))
     };
     let count = if node.name() == "secret" { 1 } else { 2 };
-    if !["cluster", "subnet", "address", "vrid", "port", "volumes", "secret"].contains(&node.name()) {
+    if !["cluster", "subnet", "address", "vrid", "port", "volumes", "hosts", "secret"].contains(&node.name()) {
         let message = format!("a lock file cannot have an entry `{}`", node.name().escape_debug());
         return Err(Box::new(Diagnostic::new("lock", message).label(node.name_span(), "")));
     }
@@ -256,6 +264,13 @@ fn entry(node: Node<'_>) -> Result<Line<'_>, Box<Diagnostic>> {
         "address" => {
             let address = args[1].as_str().and_then(|text| text.parse().ok());
             Line::Address(key, address.ok_or_else(|| wrong(args[1], "an IPv4 address in quotes"))?)
+        }
+        "hosts" => {
+            let host = |word: &str| {
+                word.split_once(':').and_then(|(host, number)| Some((host.to_owned(), number.parse().ok()?)))
+            };
+            let hosts = args[1].as_str().and_then(|text| text.split_whitespace().map(host).collect());
+            Line::Hosts(key, hosts.ok_or_else(|| wrong(args[1], "HOST:NUMBER for each server, in quotes"))?)
         }
         "vrid" => Line::Vrid(key, number()?),
         "port" => Line::Port(key, number()?),

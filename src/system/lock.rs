@@ -19,6 +19,16 @@ pub struct Lock {
     pub ports: BTreeMap<String, i64>,
     /// By node, the [stem](super::VolumeNames) of the names of its volumes.
     pub volumes: BTreeMap<String, String>,
+    /// The hosts of a piece as they are written, each with the number of its server, by `USE/PARAMETER`.
+    pub hosts: BTreeMap<String, Vec<(String, usize)>>,
     /// Secrets that were generated.
     pub secrets: BTreeSet<String>,
+}
+
+impl Lock {
+    /// One of [`Self::hosts`], as the file has it: `m2:2 m3:3 m4:1`.
+    #[must_use]
+    pub fn hosts_text(hosts: &[(String, usize)]) -> String {
+        hosts.iter().map(|(host, number)| format!("{host}:{number}")).collect::<Vec<_>>().join(" ")
+    }
 }

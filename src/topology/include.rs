@@ -8,7 +8,10 @@ use crate::diagnostic::Diagnostic;
 use crate::schema::value;
 use crate::source::{BYTE_ORDER_MARK, Encoding, Kind, SourceMap, Span, limits};
 use crate::syntax::{self, Document, Node, NodeId};
+use crate::system::Lock;
 use crate::world::{World, plain};
+
+use super::piece::{BUDGET, HostOrders};
 
 mod uses;
 
@@ -24,6 +27,10 @@ pub(super) struct Files {
     nodes: usize,
     /// What the pieces report with `warn`.
     pub findings: Vec<crate::system::Finding>,
+    /// The order of the hosts of each piece.
+    pub orders: HostOrders,
+    /// What the pieces have used of their [`BUDGET`].
+    spent: usize,
 }
 
 pub(super) struct File {
@@ -48,8 +55,15 @@ struct Wanted {
 
 impl Files {
     /// Reads a file and all that it includes. Problems go to `found`; a file that cannot be read is left out.
-    pub fn read(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap, found: &mut Vec<Diagnostic>) -> Self {
-        let mut files = Self::default();
+    pub fn read(
+        world: &dyn World,
+        path: &Utf8Path,
+        lock: &Lock,
+        sources: &mut SourceMap,
+        found: &mut Vec<Diagnostic>,
+    ) -> Self {
+        let mut files =
+            Self { orders: HostOrders { before: lock.hosts.clone(), ..HostOrders::default() }, ..Self::default() };
         let mut known: BTreeMap<Utf8PathBuf, usize> = BTreeMap::new();
         let root = match text(world, path) {
             Ok(text) => text,
@@ -77,7 +91,7 @@ impl Files {
                 found.push(files.again(&next, before));
                 continue;
             }
-            if files.nodes > limits::NODES {
+            if files.nodes > limits::NODES || files.spent > BUDGET && !found.is_empty() {
                 break;
             }
             let limit = if files.texts.len() >= limits::FILES {

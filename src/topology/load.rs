@@ -6,6 +6,7 @@ use crate::diagnostic::Diagnostic;
 use crate::schema::{self, Schema};
 use crate::source::{SourceMap, Span};
 use crate::syntax::Document;
+use crate::system::Lock;
 use crate::world::World;
 
 use super::include::Files;
@@ -19,19 +20,20 @@ use super::{Topology, lower};
 /// Everything that is wrong, in the order of the text (files in the order in which they were read). A file that
 /// cannot be read is without a place if it is `path` itself.
 pub fn load(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> Result<Topology, Vec<Diagnostic>> {
-    load_documents(world, path, sources).map(|(topology, _)| topology)
+    load_documents(world, path, &Lock::default(), sources).map(|(topology, _)| topology)
 }
 
-/// As [`load`], with the parsed texts in the order of reading.
+/// As [`load`], with the order of hosts that a lock has, and with the parsed texts in the order of reading.
 ///
 /// # Errors
 /// As for [`load`].
 pub fn load_documents(
     world: &dyn World,
     path: &Utf8Path,
+    lock: &Lock,
     sources: &mut SourceMap,
 ) -> Result<(Topology, Vec<Document>), Vec<Diagnostic>> {
-    match read(world, path, sources) {
+    match read(world, path, lock, sources) {
         Read { topology: Some(topology), errors, documents, .. } if errors.is_empty() => Ok((topology, documents)),
         Read { errors, .. } => Err(at_their_use(errors, sources)),
     }
@@ -53,9 +55,9 @@ pub struct Read {
 }
 
 /// As [`load`], with what could be read in spite of errors.
-pub fn read(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> Read {
+pub fn read(world: &dyn World, path: &Utf8Path, lock: &Lock, sources: &mut SourceMap) -> Read {
     let mut found = Vec::new();
-    let files = Files::read(world, path, sources, &mut found);
+    let files = Files::read(world, path, lock, sources, &mut found);
     let Some(root) = files.iter().next() else {
         return Read { errors: found, ..Read::default() };
     };
@@ -95,6 +97,7 @@ pub fn read(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> Read
     let (mut topology, said) = lower(schema, &nodes, faults);
     topology.has_earlier_defaults = world.has_earlier_defaults();
     topology.piece_findings.clone_from(&files.findings);
+    topology.host_orders.clone_from(&files.orders.now);
     files.widen(&mut topology.allows);
     found.extend(said.into_iter().filter(|diagnostic| !follows(diagnostic)));
     // Stable: what was found at one place stays in the order in which it was found.

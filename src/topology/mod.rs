@@ -41,7 +41,7 @@ pub use load::{Read, load, load_documents, read};
 pub use lower::lower;
 pub use monitoring::Monitoring;
 pub use nginx::{Followed, Http, Nginx, Stream, Via};
-pub use piece::at_their_use;
+pub use piece::{at_their_use, condition_holds};
 pub use rabbitmq::{Binding, Exchange, Policy, Queue, Rabbitmq, Setting, User, Vhost};
 pub use roots::{Root, RootKind, Roots, kdl_files, read_piece};
 pub use said::{PRESENT_DEFAULTS, said};
@@ -97,6 +97,8 @@ pub struct Topology {
     pub unfilled_references: Vec<Span>,
     /// What its pieces report with `warn`.
     pub piece_findings: Vec<crate::system::Finding>,
+    /// The order of the hosts of its pieces, as [`Lock::hosts`](crate::system::Lock::hosts).
+    pub host_orders: std::collections::BTreeMap<String, Vec<(String, usize)>>,
     /// Whether it is the stored one of a build that lacks [`PRESENT_DEFAULTS`].
     pub has_earlier_defaults: bool,
     /// The span of the `topology` node.

@@ -8,22 +8,29 @@ use std::collections::BTreeSet;
 use crate::diagnostic::Diagnostic;
 use crate::pieces;
 use crate::schema::{self, Block, Schema};
-use crate::source::SourceMap;
+use crate::source::{SourceMap, Span};
 use crate::suggest::closest;
 use crate::syntax::{Document, Node, Prop, Value};
 
 mod directives;
 mod expression;
 mod fill;
+mod hosts;
 mod mistakes;
 mod scope;
 
 pub(super) use directives::DIRECTIVES;
 use directives::expression_of;
-pub(super) use fill::Filled;
+pub use expression::condition_holds;
+pub(super) use expression::condition_mistake;
+pub(super) use fill::{BUDGET, Filled};
+pub(super) use hosts::HostOrders;
 
 /// The rule that reports a `warn`.
 pub(super) const RULE: &str = "piece-setting-unusable";
+
+/// The rule that reports a `demand`.
+pub(super) const CHOICE: &str = "choice-needed";
 
 /// The word in double braces for the folder of the piece, relative to that of the topology.
 const FOLDER: &str = "piece-folder";
@@ -38,6 +45,11 @@ pub fn at_their_use(found: Vec<Diagnostic>, sources: &SourceMap) -> Vec<Diagnost
     let mut before = BTreeSet::new();
     let moved = found.into_iter().filter_map(|mut diagnostic| {
         let mut is_moved = false;
+        if let Some(used) = use_of_builtin(&diagnostic, sources).filter(|_| diagnostic.code == "missing-host") {
+            let moved = Diagnostic::new(diagnostic.code, "this `use` has no host to run on").label(used, "needs `on`");
+            (diagnostic, is_moved) =
+                (moved.help("name the host of each server in the `use`: { on \"a\" \"b\" \"c\"; }"), true);
+        }
         for label in &mut diagnostic.labels {
             if let Some(from) = sources.given(label.span) {
                 (label.span, is_moved) = (from, true);
@@ -47,6 +59,12 @@ pub fn at_their_use(found: Vec<Diagnostic>, sources: &SourceMap) -> Vec<Diagnost
         (!is_moved || before.insert((diagnostic.message.clone(), first))).then_some(diagnostic)
     });
     moved.collect()
+}
+
+/// The `use` of the piece of hacc in which a report has its place. Its user cannot edit that text.
+fn use_of_builtin(diagnostic: &Diagnostic, sources: &SourceMap) -> Option<Span> {
+    let (_, source) = sources.source_of(diagnostic.labels.first()?.span)?;
+    Some(source.used()).filter(|used| used.is_some() && source.path().starts_with(pieces::SOURCE))
 }
 
 /// The report on a piece that does not exist.
@@ -106,7 +124,13 @@ impl<'d> Piece<'d> {
     }
 
     /// The text of the piece with the values of this `use`, or the mistakes of the piece, with places in its own text.
-    pub fn filled(&self, node: Node<'_>, folder: &str) -> Result<Filled, Vec<Diagnostic>> {
+    pub fn filled(
+        &self,
+        node: Node<'_>,
+        folder: &str,
+        orders: &mut HostOrders,
+        spent: &mut usize,
+    ) -> Result<Filled, Vec<Diagnostic>> {
         let mistakes = self.mistakes();
         if !mistakes.is_empty() {
             return Err(mistakes);
@@ -115,6 +139,12 @@ impl<'d> Piece<'d> {
         let name = node.prop("name").map(Prop::value);
         scope.set("name", name.map(scope::converted).into(), name.map(Value::span));
         scope.set(FOLDER, folder.into(), None);
-        fill::fill(self.document, node, scope).map_err(|mistake| vec![*mistake])
+        for parameter in self.declared.parameters.iter().filter(|parameter| parameter.stable) {
+            match orders.arrange(node, parameter) {
+                Ok(order) => scope.reorder(parameter.name, &order),
+                Err(refusal) => return Ok(Filled { refusals: vec![*refusal], ..Filled::default() }),
+            }
+        }
+        fill::fill(self.document, node, scope, spent).map_err(|mistake| vec![*mistake])
     }
 }

@@ -51,7 +51,7 @@ impl Root {
     /// Decides what a file is, for all commands and the editor. `None`: nothing in it concerns hacc.
     #[must_use]
     pub fn of(world: &dyn World, path: &Utf8Path) -> Option<Self> {
-        let files = Files::read(world, path, &mut SourceMap::new(), &mut Vec::new());
+        let files = Files::read(world, path, &crate::system::Lock::default(), &mut SourceMap::new(), &mut Vec::new());
         let kind = if path.file_name() == Some(USUAL) { RootKind::Topology } else { kind_of(&files)? };
         let files = files.iter().filter(|_| kind != RootKind::Stray).map(|file| real(world, &file.path));
         Some(Self { path: path.to_owned(), kind, files: files.chain([real(world, path)]).collect() })
@@ -149,7 +149,7 @@ pub fn kdl_files(world: &dyn World, folder: &Utf8Path, depth: usize) -> Vec<Utf8
 
 /// Reads a piece without a `use`. Values with a parameter in them, and the nodes in `each` and `when`, are unknown, and have no errors.
 pub fn read_piece(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> Read {
-    let mut found = read(world, path, sources);
+    let mut found = read(world, path, &crate::system::Lock::default(), sources);
     let nodes = found.documents.iter().take(1).flat_map(Document::all_nodes);
     let directives: Vec<Node<'_>> = nodes.filter(|node| DIRECTIVES.contains(&node.name())).collect();
     let around: BTreeSet<_> = directives.iter().filter_map(|node| Some(node.parent()?.name_span())).collect();

@@ -68,7 +68,8 @@ impl Files {
                     found.extend(wrong);
                     return Vec::new();
                 }
-                match piece.filled(node, &self.folder(name, &next.path)) {
+                let folder = self.folder(name, &next.path);
+                match piece.filled(node, &folder, &mut self.orders, &mut self.spent) {
                     Ok(filled) if filled.refusals.is_empty() => {
                         self.findings.extend(filled.findings);
                         (filled.text, filled.given)
@@ -141,7 +142,9 @@ impl Files {
             let after = self.texts[*target + 1..].iter().take_while(|text| text.depth > first.depth);
             let all = after.fold(first.document.span(), |all, text| all.to(text.document.span()));
             for allow in allows {
-                kept.extend((allow.rule.value == piece::RULE).then(|| (**allow).clone()));
+                kept.extend(
+                    [piece::RULE, piece::CHOICE].contains(&allow.rule.value.as_str()).then(|| (**allow).clone()),
+                );
                 allow.scope = Scope::File(all);
             }
         }

@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 
 use super::expression::{self, braced, listed, text};
 use super::scope::{Scope, is_unset, items};
-use super::{DIRECTIVES, RULE};
+use super::{CHOICE, DIRECTIVES, RULE};
 use crate::diagnostic::Diagnostic;
 use crate::schema::quoted;
 use crate::source::{Span, limits};
@@ -18,6 +18,12 @@ use crate::system::{Confidence, Finding, Level};
 /// The most nodes and repetitions of one `use`, and how deep its nodes can be.
 const STEPS: usize = 200_000;
 const DEPTH: usize = 64;
+
+/// The most bytes that all pieces of a topology write and calculate, with their work counted in bytes too.
+pub(in crate::topology) const BUDGET: usize = 256 << 20;
+
+/// What a node or a repetition counts as.
+const STEP: usize = 64;
 
 /// A mistake of the piece, with a place in its unfilled text.
 type Failure = Box<Diagnostic>;
@@ -30,7 +36,7 @@ pub(in crate::topology) struct Filled {
     pub given: Vec<(Range<usize>, Span)>,
     /// What `refuse` reports.
     pub refusals: Vec<Diagnostic>,
-    /// What `warn` reports.
+    /// What `warn` and `demand` report.
     pub findings: Vec<Finding>,
 }
 
@@ -52,10 +58,17 @@ struct Filler<'d> {
     /// Whether this is inside a directive, where nodes are printed and not copied.
     is_inside: bool,
     steps: usize,
+    /// What all pieces have used of the [`BUDGET`], without the text of this one.
+    spent: &'d mut usize,
 }
 
 /// Fills in the values of `node`, which are in `scope`.
-pub(super) fn fill<'d>(piece: &'d Document, node: Node<'d>, scope: Scope) -> Result<Filled, Failure> {
+pub(super) fn fill<'d>(
+    piece: &'d Document,
+    node: Node<'d>,
+    scope: Scope,
+    spent: &'d mut usize,
+) -> Result<Filled, Failure> {
     let (mut written, mut open) = (FxHashMap::default(), std::collections::VecDeque::from([node]));
     while let Some(node) = open.pop_front() {
         for value in node.entries().map(value_of) {
@@ -64,9 +77,12 @@ pub(super) fn fill<'d>(piece: &'d Document, node: Node<'d>, scope: Scope) -> Res
         open.extend(node.children());
     }
     written.remove("");
-    let mut filler = Filler { piece, written, out: Filled::default(), done: piece.base(), is_inside: false, steps: 0 };
+    let mut filler =
+        Filler { piece, written, out: Filled::default(), done: piece.base(), is_inside: false, steps: 0, spent };
     filler.nodes(&mut piece.nodes().filter(|node| !node.is("piece")), Arc::new(scope), 0)?;
+    piece.nodes().last().map_or(Ok(()), |last| filler.step(last, 0))?;
     filler.copy_to(piece.span().end);
+    *filler.spent += filler.out.text.len();
     Ok(filler.out)
 }
 
@@ -100,10 +116,14 @@ impl<'d> Filler<'d> {
 
     fn step(&mut self, node: Node<'_>, depth: usize) -> Result<(), Failure> {
         self.steps += 1;
-        if self.steps <= STEPS && depth <= DEPTH && self.out.text.len() <= limits::TEXT {
+        *self.spent += STEP;
+        let limit = if *self.spent > BUDGET {
+            format!("all pieces together write and calculate at most {} MiB", BUDGET >> 20)
+        } else if self.steps > STEPS || depth > DEPTH || self.out.text.len() > limits::TEXT {
+            format!("a piece gives at most {STEPS} nodes, {DEPTH} levels and {} MiB", limits::TEXT >> 20)
+        } else {
             return Ok(());
-        }
-        let limit = format!("a piece gives at most {STEPS} nodes, {DEPTH} levels and {} MiB", limits::TEXT >> 20);
+        };
         let report = Diagnostic::new("include-limit", limit).label(node.name_span(), "too much from here on");
         Err(Box::new(report.help("write shorter lists, or several `use`")))
     }
@@ -135,7 +155,7 @@ impl<'d> Filler<'d> {
 
     fn directive(&mut self, node: Node<'d>, scope: &mut Arc<Scope>, depth: usize) -> Result<(), Failure> {
         let Some(source) = super::expression_of(node) else { return self.report(node, scope) };
-        let value = expression::evaluate(source.as_str().unwrap_or_default(), source.span(), scope)?;
+        let value = expression::evaluate(source.as_str().unwrap_or_default(), source.span(), scope, self.spent)?;
         let name = node.arg(0).and_then(syntax::Value::as_str).unwrap_or_default();
         match node.name() {
             "let" => Arc::make_mut(scope).set(name, value, None),
@@ -161,36 +181,40 @@ impl<'d> Filler<'d> {
 
     /// A `refuse` or a `warn`.
     fn report(&mut self, node: Node<'d>, scope: &Arc<Scope>) -> Result<(), Failure> {
-        let said = |value: Option<syntax::Value<'_>>| -> Result<Option<String>, Failure> {
+        let mut spent = 0;
+        let mut said = |value: Option<syntax::Value<'_>>| -> Result<Option<String>, Failure> {
             let Some(value) = value else { return Ok(None) };
-            Ok(match new(value, scope)? {
+            Ok(match new(value, scope, &mut spent)? {
                 Some(New::Whole(value, _)) => Some(text(&value)),
                 Some(New::Text(text, _)) => Some(text),
                 None => value.as_str().map(str::to_owned),
             })
         };
-        let prop = |key: &str| said(node.prop(key).map(syntax::Prop::value));
+        let message = said(node.arg(0))?.unwrap_or_default();
+        let mut prop = |key: &str| said(node.prop(key).map(syntax::Prop::value));
         let path = prop("at")?.unwrap_or_default();
         // A default has no place, but its block has.
         let mut paths = std::iter::successors(Some(path.as_str()), |path| Some(path.rsplit_once('.')?.0));
         let at = paths.find_map(|path| scope.path(path).and_then(|(value, at)| at.or_else(|| self.place(&value))));
         let code = match node.name() {
             "warn" => RULE,
-            "demand" => "choice-needed",
+            "demand" => CHOICE,
             _ => "invalid-value",
         };
-        let mut diagnostic = Diagnostic::new(code, said(node.arg(0))?.unwrap_or_default())
+        let mut diagnostic = Diagnostic::new(code, message)
             .label(at.unwrap_or(scope.span), prop("label")?.unwrap_or_else(|| "written here".to_owned()))
             .maybe_help(prop("help")?);
         if let Some(note) = prop("note")? {
             diagnostic = diagnostic.note(note);
         }
         let level = match prop("level")?.as_deref() {
+            _ if node.is("demand") => Level::Error,
             Some("error") => Level::Error,
             Some("advice") => Level::Advice,
             _ => Level::Warning,
         };
-        if node.is("warn") {
+        *self.spent += spent;
+        if node.is("warn") || node.is("demand") {
             let confidence = Confidence::Certain;
             self.out.findings.push(Finding { level, confidence, before_guess: None, diagnostic, fix: None });
         } else {
@@ -204,7 +228,7 @@ impl<'d> Filler<'d> {
     }
 
     fn node(&mut self, node: Node<'d>, scope: &Arc<Scope>, depth: usize) -> Result<(), Failure> {
-        let entries = node.entries().map(|entry| Ok((entry, new(value_of(entry), scope)?)));
+        let entries = node.entries().map(|entry| Ok((entry, new(value_of(entry), scope, self.spent)?)));
         let entries = entries.collect::<Result<Vec<_>, Failure>>()?;
         let is_nothing = |new: &Option<New>| matches!(new, Some(New::Whole(of, _)) if listed(of).iter().all(is_unset));
         if entries.iter().any(|(entry, new)| matches!(entry, Entry::Arg(_)) && is_nothing(new)) {
@@ -283,13 +307,13 @@ impl<'d> Filler<'d> {
 }
 
 /// `None`: the value has nothing to fill in.
-fn new(value: syntax::Value<'_>, scope: &Arc<Scope>) -> Result<Option<New>, Failure> {
+fn new(value: syntax::Value<'_>, scope: &Arc<Scope>, spent: &mut usize) -> Result<Option<New>, Failure> {
     let Some(old) = value.as_str() else { return Ok(None) };
     let (mut filled, mut done) = (String::new(), 0);
     let mut raw = Some((String::new(), value.raw()));
     for (at, inside) in braced(old) {
         let found = match expression::within(inside) {
-            Some(source) => Some((expression::evaluate(source, value.span(), scope)?, None)),
+            Some(source) => Some((expression::evaluate(source, value.span(), scope, spent)?, None)),
             // Other words belong to a template of the program.
             None => scope.path(inside),
         };
@@ -299,6 +323,11 @@ fn new(value: syntax::Value<'_>, scope: &Arc<Scope>) -> Result<Option<New>, Fail
             return Ok(Some(New::Whole(found, place)));
         }
         let part = text(&found);
+        *spent += part.len();
+        // The next step reports it.
+        if *spent > BUDGET {
+            break;
+        }
         filled.extend([&old[done..at], &part]);
         done = at + word.len();
         let is_plain = quoted(&part).len() == part.len() + 2 && !part.contains('#') && !word.contains('\n');

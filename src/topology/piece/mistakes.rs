@@ -119,6 +119,17 @@ fn needs_host(piece: &Document, word: &str) -> bool {
 pub(super) fn misspelt(piece: &Document, names: &[&str]) -> Vec<Diagnostic> {
     let mut seen = FxHashSet::default();
     let report = |(value, word): (Value<'_>, &str)| {
+        let inner = word.trim().split('.').next().unwrap_or_default();
+        if word != word.trim() && names.iter().any(|name| identifier(name) == identifier(inner)) {
+            return Some(
+                Diagnostic::new("unknown-parameter", format!("the braces around {} have blanks in them", shown(inner)))
+                    .label(value.span(), "would stay in the text as it is")
+                    .help(format!(
+                        "write {{{{{}}}}}. If they belong to a template of the program, rename the parameter",
+                        word.trim()
+                    )),
+            );
+        }
         let word = word.split('.').next().filter(|word| word.starts_with(|c: char| c.is_ascii_lowercase()))?;
         let near = closest(word, names.iter().copied()).filter(|near| identifier(near) != identifier(word))?;
         Some(

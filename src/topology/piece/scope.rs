@@ -89,6 +89,16 @@ impl Scope {
         self.fields.insert(identifier(name), Field { value, places: place.into_iter().collect(), is_many: false });
     }
 
+    /// Gives each position of a list the item that `order` names.
+    pub fn reorder(&mut self, name: &str, order: &[usize]) {
+        let Some(field) = self.fields.get_mut(&identifier(name)).filter(|field| field.is_many && order.len() > 1)
+        else {
+            return;
+        };
+        field.value = order.iter().map(|n| field.value.get_item_by_index(*n).unwrap_or_default()).collect();
+        field.places = order.iter().filter_map(|n| field.places.get(*n).copied()).collect();
+    }
+
     /// The value at `memory`, `on.2` or `user.password`, and where it was written. `None`: there is no such path.
     pub fn path(&self, path: &str) -> Option<(Value, Option<Span>)> {
         let mut steps = path.split('.');

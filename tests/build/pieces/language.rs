@@ -45,8 +45,13 @@ fn site(body: &str, used: &str) -> Site {
 fn filled(body: &str, used: &str) -> String {
     let site = site(body, used);
     let path = camino::Utf8PathBuf::try_from(site.path("topo.kdl")).unwrap();
-    let (_, documents) =
-        hacc::topology::load_documents(&hacc::world::Disk, &path, &mut hacc::source::SourceMap::new()).unwrap();
+    let (_, documents) = hacc::topology::load_documents(
+        &hacc::world::Disk,
+        &path,
+        &hacc::system::Lock::default(),
+        &mut hacc::source::SourceMap::new(),
+    )
+    .unwrap();
     hacc::topology::said(&documents, &[], &std::collections::BTreeMap::new())
 }
 
