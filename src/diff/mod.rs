@@ -64,6 +64,10 @@ pub struct Side {
     pub secrets: Secrecy,
     /// Of the old side, if the running cluster was asked: when each node changes.
     pub turns: BTreeMap<String, Turn>,
+    /// Of the old side: only a host that was absent has it. The cluster has judged and made the change, so nothing refuses it.
+    pub is_left_over: bool,
+    /// Of the new side: the hosts on which no command can run for a cluster.
+    pub absent: BTreeSet<String>,
     /// If the running cluster was asked: the paths at which the image of each node declares a volume.
     pub image_volumes: BTreeMap<String, Vec<String>>,
 }
@@ -98,6 +102,8 @@ impl Side {
             renamed_hosts: Vec::new(),
             secrets: Secrecy::default(),
             turns: BTreeMap::new(),
+            is_left_over: false,
+            absent: BTreeSet::new(),
             image_volumes: BTreeMap::new(),
         }
     }

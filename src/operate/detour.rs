@@ -8,7 +8,8 @@ use super::member::{Place, names};
 use super::planner::{Command, Task};
 use crate::check::Checked;
 use crate::diff::Side;
-use crate::system::{Id, Program, System, Unit};
+use crate::diff::impact::locked_out;
+use crate::system::{Id, Needed, Program, System, Unit};
 use crate::values::Mode;
 
 /// A proxy that forwards to the instances.
@@ -69,6 +70,27 @@ pub fn rolling_stops(task: &Task, command: &Command) -> impl Iterator<Item = Pla
     rolling.map(|service| Place::new(&task.host, service))
 }
 
+/// The other components that some units need, also through proxies, and of which a member stops.
+fn stopping_behind<'a>(system: &'a System, units: &[Id<Unit>], stopped: &BTreeSet<Place>) -> BTreeSet<&'a str> {
+    let needed = || system.forwards.values().filter(|forward| forward.needed == Needed::Always);
+    let of_units = needed().filter(|forward| forward.listen.is_none() && units.contains(&forward.unit));
+    let mut open: Vec<_> = of_units.flat_map(|forward| &forward.targets).map(|target| target.listen).collect();
+    let (mut seen, mut found) = (BTreeSet::new(), BTreeSet::new());
+    while let Some(listen) = open.pop() {
+        let unit = system.listens[listen].unit;
+        if units.contains(&unit) || !seen.insert(listen) {
+            continue;
+        }
+        let component = &system.components[system.units[unit].component];
+        if component.units.iter().any(|unit| stopped.contains(&Place::of(system, *unit))) {
+            found.insert(component.name.value.as_str());
+        }
+        let next = needed().filter(|forward| forward.listen.map_or(forward.unit == unit, |own| own == listen));
+        open.extend(next.flat_map(|forward| &forward.targets).map(|target| target.listen));
+    }
+    found
+}
+
 /// What clients notice while these `units` of one component of the old side stop in turn, in a run that changes some members
 /// and stops some of those. `None`: as much as at a failure, because a detour does not reach every client.
 pub fn downtime(
@@ -93,7 +115,11 @@ pub fn downtime(
         if proxy.is_nginx { !keeps_idle(old, place) || !keeps_idle(new, place) } else { changed.contains(*place) }
     };
     let closing = names(proxies.iter().filter(closes_idle).map(|(place, _)| place));
-    let noticed = if closing.is_empty() {
+    let mut failing = stopping_behind(system, units, stopped);
+    failing.extend(locked_out(old, new).remove(name.as_str()).into_iter().flatten());
+    let noticed = if !failing.is_empty() {
+        format!("`{name}`: requests that need `{}` can fail", Vec::from_iter(failing).join("` or `"))
+    } else if closing.is_empty() {
         format!("none for requests to `{name}`")
     } else {
         format!("`{name}`: a request on a keep-alive connection can fail at a reload of {closing}")

@@ -22,6 +22,8 @@ pub struct Plan<'a> {
     pub taken: BTreeSet<Foreign>,
     /// The lost hosts whose old members it removes.
     pub returned: Vec<Returned>,
+    /// The steps that wait for a lost or drained host, in words.
+    pub waiting: Vec<String>,
     /// What its rules of the firewall do to clients.
     pub closing: Closing,
     /// The values of `--skip` that leave nothing out.
@@ -98,7 +100,17 @@ impl Cluster<'_> {
         self.check(situation, &wanted, options)?;
         let deletions = situation.deletions.values().map(|of| &of.task);
         let unmatched_skips = options.unmatched_skips(&wanted.steps.iter().map(|step| &*step.task).chain(deletions));
-        wanted.leave_out(|task| lost.contains(&task.host) || options.skips(task));
+        let absent = self.absent();
+        let staying: BTreeSet<&String> = members.keys().map(|place| &place.host).collect();
+        let waits = |task: &&Task| absent.contains(&task.host) && staying.contains(&task.host);
+        let waiting = wanted
+            .steps
+            .iter()
+            .map(|step| &*step.task)
+            .filter(waits)
+            .map(|task| format!("{}: {}", task.host, task.what));
+        let waiting = waiting.collect();
+        wanted.leave_out(|task| absent.contains(&task.host) || options.skips(task));
         for (_, deletion) in
             situation.deletions.iter().filter(|(id, of)| options.destroy.contains(id) && !options.skips(&of.task))
         {
@@ -135,7 +147,11 @@ impl Cluster<'_> {
         let is_installed = journal.installed() == Some(*generation) && journal.runs.is_empty();
         let has_work = !preview.tasks.is_empty() || !returned.is_empty();
         let is_idle = !has_work && is_installed && self.outdated().is_empty();
-        Ok(Plan { situation, wanted, preview, journal, taken, returned, closing, unmatched_skips, is_idle })
+        if !is_installed && journal.installed().is_some() {
+            journal.behind.retain(|host, _| staying.contains(host));
+            absent.iter().filter(|host| staying.contains(host)).for_each(|host| journal.leave_behind(host));
+        }
+        Ok(Plan { situation, wanted, preview, journal, taken, returned, waiting, closing, unmatched_skips, is_idle })
     }
 
     fn no_steps(&self, causes: &[String]) -> Diagnostic {
@@ -172,21 +188,7 @@ impl Cluster<'_> {
                 Diagnostic::new("unknown-step", format!("both --destroy and --keep name `{id}`")).help("leave one out"),
             );
         }
-        let has_steps = |host: &&String| left().any(|task| task.host == **host);
-        let stays = |host: &&String| situation.members.keys().any(|place| place.host == **host);
-        for host in self.request.lost.iter().filter(stays).filter(has_steps) {
-            let refusal =
-                Diagnostic::new("lost-host", format!("{host} is lost, and the topology still has nodes there"));
-            errors.push(
-                refusal
-                    .note("they would return with their old files")
-                    .help("remove them, or move them to another host"),
-            );
-        }
-        for host in self.journal.drained.iter().filter(|host| self.hosts.contains_key(*host)).filter(has_steps) {
-            let refusal = Diagnostic::new("drained", format!("{host} is drained, and the change has steps there"));
-            errors.push(refusal.help(format!("run `hacc undrain {host}` first")));
-        }
+        errors.extend(self.needed_hosts(situation, wanted));
         if errors.is_empty() { Ok(()) } else { Err(errors.into()) }
     }
 }

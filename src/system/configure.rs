@@ -22,6 +22,42 @@ impl Configure {
     pub const FILE: &'static str = "configuration";
 }
 
+/// `on-change`: what a change of the variables does.
+#[derive(Clone, Debug)]
+pub struct ChangeRule {
+    /// An expression about `old` and `new`.
+    pub condition: Spanned<String>,
+    /// What follows if it holds.
+    pub effect: ChangeEffect,
+    /// The sentence after the name of the service.
+    pub says: String,
+}
+
+/// What follows from a [`ChangeRule`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ChangeEffect {
+    /// There are no steps.
+    Refusal,
+    /// The change cannot be undone.
+    Loss,
+    /// Clients notice it.
+    Outage,
+    /// It concerns the data.
+    Notice,
+}
+
+impl ChangeEffect {
+    /// Each with its word in a topology.
+    pub const WORDS: [(&'static str, Self); 4] =
+        [("refusal", Self::Refusal), ("loss", Self::Loss), ("outage", Self::Outage), ("notice", Self::Notice)];
+
+    /// Its word in a topology.
+    #[must_use]
+    pub const fn word(self) -> &'static str {
+        Self::WORDS[self as usize].0
+    }
+}
+
 /// `data NAME drop=…`.
 #[derive(Clone, Debug)]
 pub struct DeclaredData {
@@ -87,6 +123,8 @@ pub struct ServiceLogin<S = Fact<String>> {
     pub access: Option<Spanned<Access>>,
     /// The place that says that it has all rights.
     pub administrator: Option<Span>,
+    /// Whether the old and the new password both work during a change.
+    pub overlaps: bool,
 }
 
 impl OwnClaim {

@@ -41,6 +41,7 @@ mod sides;
 mod stages;
 mod tls;
 mod unit;
+mod url;
 mod volumes;
 mod vrrp;
 pub mod watch;
@@ -52,7 +53,7 @@ pub use claim::{
     AddressClaim, AdmitClaim, BrokerClaim, CookieClaim, Elsewhere, ForwardClaim, Known, ListenClaim, MEMBER_PORT,
     Needed, PublishClaim, ReleaseClaim, SettingClaim, Target, Transport, VolumeClaim,
 };
-pub use configure::{Access, Configure, DeclaredData, ServiceLogin, VariableChange};
+pub use configure::{Access, ChangeEffect, ChangeRule, Configure, DeclaredData, ServiceLogin, VariableChange};
 pub use container::{ContainerClaim, OPEN_FILES, SPARE_FILES};
 pub use database::{
     Admits, DatabaseAddress, DatabaseClaim, DatabaseMember, DatabaseSettings, Engine, database_clusters,
@@ -100,6 +101,7 @@ pub use sides::Floating;
 pub use stages::{ConsulStage, skipped};
 pub use tls::{CertificateFile, Certificates, Issued, PortTls, TlsClaim, UnusableFile};
 pub use unit::{Component, Coverage, FirewallOwner, Host, Segment, SegmentKind, Unit};
+pub use url::ClientUrl;
 pub use volumes::VolumeNames;
 pub use vrrp::{CheckClaim, GarpClaim, REVERSED, SyncGroup, TrackClaim, Vip, VrrpClaim, VrrpSettings};
 

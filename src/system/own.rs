@@ -4,7 +4,10 @@ use std::net::IpAddr;
 use crate::source::{Span, Spanned};
 use crate::values::{ANY_ADDRESS, LOOPBACK, Recipe};
 
-use super::{Component, Configure, ContainerClaim, DeclaredData, Fact, Id, SegmentKind, System, Unit, VariableChange};
+use super::{
+    ChangeRule, ClientUrl, Component, Configure, ContainerClaim, DeclaredData, Fact, ForwardClaim, Id, Needed,
+    SegmentKind, System, Unit, VariableChange,
+};
 
 /// What the containers of a component have besides what their program needs: files, volumes, limits, and how Docker
 /// starts and checks them.
@@ -54,6 +57,10 @@ pub struct OwnClaim {
     pub witness_of: Option<Spanned<Id<Component>>>,
     /// Settings of the program that may change its failover, each with its value.
     pub settings: Vec<(Spanned<String>, Spanned<String>)>,
+    /// What changes of its variables and settings do.
+    pub on_change: Vec<ChangeRule>,
+    /// What no other service may use.
+    pub exclusive: Vec<Spanned<String>>,
     /// The node that should be the primary.
     pub preferred: Option<Spanned<Id<Unit>>>,
 }
@@ -71,6 +78,12 @@ impl OwnClaim {
     pub fn authority_variable(&self) -> Option<Span> {
         let has_word = |told: &Told| matches!(told, Told::Own(text) if text.contains(Told::AUTHORITY));
         self.told.iter().find(|(_, told)| has_word(&told.value)).map(|(_, told)| told.span)
+    }
+
+    /// Whether a write waits until enough nodes have stored it, so that a witness cannot stand in for one.
+    #[must_use]
+    pub fn waits_for_copies(&self) -> bool {
+        self.failover.is_some_and(|of| of.value.is_synchronous && !of.value.writes_alone)
     }
 
     /// The number of [`needs`](Self::needs), written or not.
@@ -102,6 +115,20 @@ impl System {
     #[must_use]
     pub fn tasks(&self) -> BTreeSet<Id<Component>> {
         self.applications.values().filter(|claim| claim.own.once.is_some()).map(|claim| claim.application).collect()
+    }
+
+    /// Each variable that is a URL for a database, with the forward of its first node.
+    #[must_use]
+    pub fn client_urls(&self) -> Vec<(&Spanned<String>, ClientUrl<'_>, &Told, &ForwardClaim)> {
+        let mut urls = BTreeMap::new();
+        for (name, told) in self.applications.values().flat_map(|claim| &claim.own.told) {
+            let Told::To { form, .. } = &told.value else { continue };
+            urls.extend(ClientUrl::parse(form).map(|url| (told.span, (name, url, &told.value))));
+        }
+        let forwards = self.forwards.values().filter(|forward| forward.needed != Needed::Never);
+        let found = forwards
+            .filter_map(|forward| urls.remove(&forward.to.span).map(|(name, url, told)| (name, url, told, forward)));
+        found.collect()
     }
 
     /// Whether a service has `hide-secrets`.
@@ -232,7 +259,7 @@ impl Told {
     /// Stands for the address and port of all nodes.
     pub const ADDRESSES: &'static str = "{addresses}";
     /// Begins the name of a secret.
-    const SECRET: &'static str = "${secret:";
+    pub(super) const SECRET: &'static str = "${secret:";
 
     /// Whether a form is a URL in which each reference to a secret has its end. Other texts do not decode `%XX`.
     #[must_use]

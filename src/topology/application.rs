@@ -59,6 +59,10 @@ pub struct Database {
     pub logins: Vec<ServiceLogin<Ref>>,
     /// Settings of the program, each with its value.
     pub settings: Vec<(Spanned<String>, Spanned<String>)>,
+    /// What changes of its variables and settings do.
+    pub on_change: Vec<crate::system::ChangeRule>,
+    /// What no other service may use.
+    pub exclusive: Vec<Spanned<String>>,
     /// The service in whose elections it votes.
     pub witness_of: Option<Ref>,
     /// The node that should be the primary, at the place that says so.

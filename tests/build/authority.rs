@@ -88,11 +88,21 @@ fn tls_closes_the_plain_port_unless_the_topology_names_it() {
     }
 }
 
+/// No build, but a proof still answers.
+fn needs_choice(site: &Site) {
+    let said = site.run(&["build"]);
+    assert!(
+        said.code == Some(1) && said.err.contains("error[choice-needed]") && !site.path("out").exists(),
+        "{said:?}"
+    );
+    assert_ne!(site.run(&["prove"]).code, Some(2));
+}
+
 #[test]
 fn two_servers_and_a_witness_have_to_choose() {
     for piece in ["patroni", "galera", "redis", "mongodb"] {
         let text = format!("{HOSTS}use \"{piece}\" name=\"x\" network=\"lan\" witness=\"c\" {{ on \"a\" \"b\"; }}\n");
-        Site::of(&text).refuses("error[choice-needed]");
+        needs_choice(&Site::of(&text));
     }
 }
 
@@ -177,7 +187,7 @@ fn two_brokers_with_mirrors_choose_what_they_do_in_a_partition() {
             vhost "/" {{ policy "ha" pattern=".*" apply-to="queues" {{ ha-mode "all"; ha-sync-mode "automatic"; }}; }}
         }}"#
     ));
-    site.refuses("error[choice-needed]");
+    needs_choice(&site);
     site.edit("cookie=", "partition-handling=\"autoheal\" cookie=");
     assert!(site.build()["a/mq1/rabbitmq.conf"].text.contains("= autoheal"));
 }

@@ -1,5 +1,6 @@
 //! The files beside a piece.
 
+mod changes;
 mod galera;
 mod images;
 mod language;

@@ -98,8 +98,7 @@ impl<'a> Clusters<'a> {
         for claim in system.applications.values() {
             let id = claim.application;
             witnessed.extend(claim.own.witness_of.map(|of| (id, of.value)));
-            let waits = claim.own.failover.is_some_and(|of| of.value.is_synchronous && !of.value.writes_alone);
-            for witness in system.witnesses(id).filter(|_| !waits) {
+            for witness in system.witnesses(id).filter(|_| !claim.own.waits_for_copies()) {
                 let all: &mut Vec<_> = voters.entry(id).or_insert_with(|| system.components[id].units.clone());
                 all.extend_from_slice(&system.components[witness].units);
             }

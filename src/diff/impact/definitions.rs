@@ -147,8 +147,7 @@ impl<'a> Leftovers<'a> {
             "the last copy of the messages that wait for the federation links of `{component}` is deleted, because these \
              policies change: {policies}. To keep the messages, wait until the links have moved them"
         );
-        let change =
-            DataChange { component, nodes: Vec::new(), starts_empty: false, last_copy: true, text, is_move: false };
+        let change = DataChange { last_copy: true, ..DataChange::of(component, text) };
         (!self.redirected.is_empty()).then_some(change)
     }
 }

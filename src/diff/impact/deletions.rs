@@ -49,6 +49,7 @@ impl<'a> Rollout<'a, '_> {
         let mut seen = BTreeSet::new();
         for step in std::mem::take(plan).into_iter().rev() {
             let updates = step.starts() || step.purposes.iter().any(|purpose| matches!(purpose, Purpose::Reload(_)));
+            let updates = updates && !self.new.absent.contains(step.host);
             let services = step.services.iter().filter_map(|name| self.services.all.get(&(step.host, *name)));
             for broker in services.filter(|of| updates && of.definitions && of.class <= Class::Recreate) {
                 if self.component(broker.unit).is_some_and(|of| can_import(of) && seen.insert(&of.name.value)) {
@@ -63,8 +64,8 @@ impl<'a> Rollout<'a, '_> {
     /// The broker that runs commands for its cluster, after its host.
     fn first_broker(&self, cluster: &'a Component) -> Option<(&'a str, &'a str)> {
         let system = &self.new.checked.system;
-        let unit = &system.units[*cluster.units.first()?];
-        Some((&system.hosts[unit.host].name.value, &unit.name.value))
+        let brokers = cluster.units.iter().map(|unit| super::data::at(system, *unit));
+        brokers.min_by_key(|(host, _)| self.new.absent.contains(*host))
     }
 
     fn delete(&self, cluster: &'a Component, resources: &[Resource<'a>], with_data: bool) -> Option<Step<'a>> {

@@ -23,11 +23,11 @@ fn held<'a, 's>(
     service.into_iter().flat_map(|service| &service.holds).map(move |hold| (at.0, *hold))
 }
 
-/// The ports of a node with host networking that stays on its host, on the old side (0) or on the new one (1).
+/// The ports of a node with host networking, on the old side (0) or on the new one (1).
 fn listened(services: &Services<'_>, side: usize, at: (&str, &str)) -> BTreeSet<i64> {
     let system = &services.sides[side].checked.system;
     let unit = services.units[side].get(at.1).map(|unit| &system.units[*unit]);
-    let unit = unit.filter(|unit| unit.on_host_network && services.has(0, at) && services.has(1, at));
+    let unit = unit.filter(|unit| unit.on_host_network && services.has(side, at));
     unit.into_iter().flat_map(|unit| &unit.listens).filter_map(|id| system.listens[*id].port.known().copied()).collect()
 }
 
@@ -98,10 +98,10 @@ pub(super) fn vacating<'a>(services: &Services<'a>) -> BTreeSet<(&'a str, &'a st
     let mut vacating = BTreeSet::new();
     for (host, was) in &services.stacks[0] {
         let Some(is) = services.stacks[1].get(host) else { continue };
-        let wanted: BTreeSet<&Hold<'_>> = is.services.values().flat_map(|service| &service.holds).collect();
-        let goes = was.services.iter().filter(|(name, _)| !is.services.contains_key(*name));
-        let gives = goes.filter(|(_, service)| service.holds.iter().any(|hold| wanted.contains(hold)));
-        vacating.extend(gives.map(|(name, _)| (*host, *name)));
+        let wanted: BTreeSet<Thing<'a>> =
+            is.services.keys().flat_map(|name| used(services, 1, (*host, name))).collect();
+        let goes = was.services.keys().filter(|name| !is.services.contains_key(*name)).map(|name| (*host, *name));
+        vacating.extend(goes.filter(|at| used(services, 0, *at).iter().any(|thing| wanted.contains(thing))));
     }
     vacating
 }

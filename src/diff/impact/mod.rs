@@ -13,6 +13,7 @@ mod data;
 mod databases;
 mod definitions;
 mod deletions;
+mod deserted;
 mod distributions;
 mod emitted;
 mod firewall;
@@ -20,6 +21,7 @@ mod handover;
 mod hooks;
 mod hosts;
 mod kubernetes;
+mod logins;
 mod majority;
 mod member_list;
 mod members;
@@ -42,23 +44,29 @@ mod step;
 mod together;
 mod upgrades;
 mod variables;
+mod verdicts;
 mod vips;
 mod volumes;
+
+use std::collections::BTreeSet;
 
 pub(crate) use data::have_storage;
 pub use data::{DataChange, last_copy};
 pub use firewall::FirewallChange;
 pub(crate) use hosts::startup_seconds;
+pub use logins::locked_out;
 pub(crate) use reach::ranks;
 pub(crate) use stages::stages;
 pub use step::{HEALTH_LIMIT_SECONDS, Purpose, Step, Wait};
 pub(super) use upgrades::retyped;
+pub use verdicts::{Verdict, of_rotation};
 
 pub use crate::commands::{
     Action, Container, Kind, Kubectl, Manual, Platform, Precondition, Proxy, Request, Resource, Storage,
 };
 use crate::emit::{Apply, Rule};
 use crate::inputs::Target;
+use crate::system::ChangeEffect;
 
 use super::Side;
 
@@ -164,7 +172,9 @@ fn on_hosts<'a>(old: &'a Side, new: &'a Side) -> Impact<'a> {
     distributions::upgraded([&old.checked.system, &new.checked.system], &mut services);
     addresses::renumbered(old, new, &mut services);
     vips::vips(old, new, &mut services);
+    let verdicts = if old.is_left_over { BTreeSet::new() } else { verdicts::verdicts(&services) };
     let mut impact = order::order(old, new, services);
+    impact.heed(verdicts);
     emitted::build_once(new, &mut impact.steps);
     impact.outages.extend(emitted::narrowed(old, new));
     if !impact.refused {
@@ -174,6 +184,26 @@ fn on_hosts<'a>(old: &'a Side, new: &'a Side) -> Impact<'a> {
 }
 
 impl Impact<'_> {
+    /// Adds what services say of their change.
+    fn heed(&mut self, verdicts: BTreeSet<Verdict>) {
+        if !self.refused && verdicts.iter().any(|verdict| verdict.effect == ChangeEffect::Refusal) {
+            (self.refused, self.steps, self.outages, self.cut_requests) = (true, Vec::new(), Vec::new(), Vec::new());
+        }
+        for Verdict { component, effect, text } in verdicts {
+            match effect {
+                ChangeEffect::Refusal => self.outages.push(text),
+                _ if self.refused => {}
+                ChangeEffect::Outage => self.outages.push(text),
+                ChangeEffect::Loss | ChangeEffect::Notice => {
+                    self.data.push(DataChange {
+                        irreversible: effect == ChangeEffect::Loss,
+                        ..DataChange::of(component, text)
+                    });
+                }
+            }
+        }
+    }
+
     /// The outages for an operator who runs the commands of the steps.
     pub fn outages_by_hand(&self) -> impl Iterator<Item = &String> {
         self.outages.iter().chain(&self.cut_requests)

@@ -13,7 +13,7 @@ use crate::system::{Component, Id, Unit};
 use super::addresses::{down, readdress, renumbering};
 use super::brokers::drop_unsatisfiable_waits;
 use super::configure::{self, NewClients};
-use super::definitions::leftovers;
+use super::definitions::{Leftovers, leftovers};
 use super::deletions;
 use super::distributions::{stuck, upgrade_machines};
 use super::handover::{order_handovers, order_replacements, vacating};
@@ -30,7 +30,7 @@ use super::services::{Service, Services, Shared};
 use super::step::{Purpose, Step, merged, waiting_last};
 use super::together::{dissolve, leave_first, together};
 use super::upgrades::{Upgrade, queue_types, upgrades};
-use super::{Class, Effect, Impact, Side, hooks, new_servers, resize, variables};
+use super::{Class, Effect, Impact, Side, deserted, hooks, logins, new_servers, resize, variables};
 
 /// Services for which there is a step, by host and name.
 pub(super) type Done<'a> = BTreeSet<(&'a str, &'a str)>;
@@ -97,17 +97,13 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     releases.put_first(&mut plan);
     plan.extend(stop(&rollout, last.iter().copied()));
     plan.extend(rollout.refill(&last));
-    plan.extend(enabling_acls.into_iter().chain(rollout.revoke_tokens()));
-    plan.extend(services.gone.iter().map(|(host, networks)| rollout.remove_networks(host, networks)));
     let leftovers = leftovers(old, new);
-    plan.extend(rollout.delete_leftovers(&leftovers));
-    // Every broker of the cluster has to know the flags, so those of the old release have been removed.
-    plan.extend(upgrades.iter().filter_map(|upgrade| upgrade.after(&rollout)));
+    plan.extend(enabling_acls.into_iter().chain(last_steps(&rollout, &leftovers, &upgrades)));
 
     let (mut plan, mut swapping) = order_handovers(old, &services, plan);
     complete(&rollout, &mut plan);
     impossible.extend(guard(&rollout, &circles, &mut plan, &mut outages));
-    let refused = upgrades.iter().any(Upgrade::is_refused) || !impossible.is_empty();
+    let refused = !old.is_left_over && (upgrades.iter().any(Upgrade::is_refused) || !impossible.is_empty());
     if refused {
         plan.clear();
     }
@@ -124,12 +120,13 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
     outages.extend(own_services::outages(&rollout, &done, &up).into_iter().chain(configure::outages(&rollout)));
     outages::leaving(old, new, &services, &done, &mut outages);
     outages::moved(new, &services, &done, &moved, &mut outages);
+    outages.extend(deserted::outages(&services, &plan));
     for_clients(old, new, &plan, &mut outages);
     outages.extend(leftovers.iter().flat_map(deletions::outages));
     outages.extend(services.turns.iter().flat_map(|(id, turn)| turn.outages(&system.components[*id])));
     outages::deaf(new, &services, &done, &mut outages);
     let mut data = services.data.changes([&old.checked.system, system]);
-    data.extend(leftovers.iter().filter_map(super::definitions::Leftovers::data));
+    data.extend(leftovers.iter().filter_map(Leftovers::data));
     let drops = [rollout.destroy_leftovers(&leftovers), configure::drop_data(&rollout), rollout.destroy_storage()];
     Impact {
         data,
@@ -140,7 +137,7 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
         steps: plan,
         destructive: drops.concat(),
         refused,
-        outages: if impossible.is_empty() { outages } else { impossible },
+        outages: if impossible.is_empty() || !refused { outages } else { impossible },
         ..Impact::default()
     }
 }
@@ -149,6 +146,16 @@ pub(super) fn order<'a>(old: &'a Side, new: &'a Side, services: Services<'a>) ->
 fn coming<'a, 's>(left: &[&'s Service<'a>], done: &Done<'a>) -> (Vec<&'s Service<'a>>, Vec<&'s Service<'a>>) {
     let all = left.iter().copied().filter(|service| service.class >= Class::Start && service.class != Class::Stop);
     all.partition(|service| service.class == Class::Start && service.instead.iter().all(|at| done.contains(at)))
+}
+
+/// What is left to do when only the new services run.
+fn last_steps<'a>(rollout: &Rollout<'a, '_>, leftovers: &[Leftovers<'a>], upgrades: &[Upgrade<'a>]) -> Vec<Step<'a>> {
+    let mut steps = Vec::from_iter(rollout.revoke_tokens());
+    steps.extend(rollout.services.gone.iter().map(|(host, networks)| rollout.remove_networks(host, networks)));
+    steps.extend(rollout.delete_leftovers(leftovers));
+    // Every broker of the cluster has to know the flags, so those of the old release have been removed.
+    steps.extend(upgrades.iter().filter_map(|upgrade| upgrade.after(rollout)));
+    steps
 }
 
 /// Adds the waits and commands that depend on the final order of stops and starts.
@@ -188,6 +195,7 @@ fn for_clients(old: &Side, new: &Side, plan: &[Step<'_>], outages: &mut Vec<Stri
     outages::entries(old, new, outages);
     outages.extend(broker_ports(&old.checked.system, &new.checked.system, plan));
     outages::logins(old, new, outages);
+    outages.extend(logins::outages(old, new));
 }
 
 /// As [`Impact::fixed_order`]: balancers with other VRRP settings, and nodes that get other addresses.

@@ -318,7 +318,12 @@ pub(super) fn moved(
     let left = services.all.values().filter(|service| !done.contains(&(service.host, service.name)));
     let left: BTreeSet<Id<Component>> =
         left.filter_map(|service| Some(system.units[service.unit?].component)).collect();
-    for (id, shared) in moved.iter().filter(|(id, _)| left.contains(id)) {
+    let cluster = |unit: Id<Unit>| services.data.cluster_of(1, system.units[unit].component);
+    let ways =
+        system.forwards.values().flat_map(|of| of.targets.iter().map(|to| (of.unit, system.listens[to.listen].unit)));
+    let with_clients: BTreeSet<Id<Component>> =
+        ways.filter(|(from, to)| cluster(*from) != cluster(*to)).map(|(_, to)| system.units[to].component).collect();
+    for (id, shared) in moved.iter().filter(|(id, _)| left.contains(id) && with_clients.contains(id)) {
         let component = &system.components[*id];
         if component.units.len() == 1 || *shared || services.turns.contains_key(id) {
             outages.push(format!(

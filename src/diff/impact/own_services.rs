@@ -57,9 +57,11 @@ impl<'a> Declared<'a> {
         self.claim.own.witness_of.map_or(self.claim.application, |service| service.value)
     }
 
-    /// The number of its nodes and of its witnesses.
+    /// The number of its nodes, and of the witnesses that can stand in for one.
     fn voters(self) -> usize {
-        self.component().units.len() + witness_nodes(self.system, self.claim.application)
+        let witnesses =
+            if self.claim.own.waits_for_copies() { 0 } else { witness_nodes(self.system, self.claim.application) };
+        self.component().units.len() + witnesses
     }
 
     /// Whether its own commands keep the program's list of members up to date.

@@ -23,7 +23,8 @@ pub fn stages<'a>(old: &'a System, new: &'a System, id: Id<Component>) -> Vec<&'
 pub(super) fn way_around(rollout: &Rollout<'_, '_>, id: Id<Component>) -> String {
     let (old, new, mut text) = (&rollout.old.checked.system, &rollout.new.checked.system, String::new());
     let way = stages(old, new, id);
-    if !way.is_empty() {
+    // Beside a written stage of Consul, the others would leave a part out.
+    if !way.is_empty() && !new.consul_stages.contains_key(&id) {
         let _ = write!(
             text,
             ". Stages avoid that, each in a change of its own: {}. For a `use` or `consul` of the topology, `hacc apply` \

@@ -64,9 +64,13 @@ impl Route {
                 || of.program.is_store() && to.zip(from).is_some_and(|(to, from)| to < from);
             risky.extend(is_risky.then_some(place));
         }
+        let losing: BTreeSet<&String> =
+            impact.data.iter().filter(|of| of.irreversible).map(|of| &of.component).collect();
         for task in &mut tasks {
             let starts_risky = task.places(|of| &of.starts).any(|place| risky.contains(&place));
-            task.irreversible |= starts_risky;
+            let loses = matches!(task.kind, Kind::Restart | Kind::Configure)
+                && task.subjects.iter().filter_map(member).any(|of| losing.contains(&of.component));
+            task.irreversible |= starts_risky || loses;
         }
         let deletions = impact.destructive.iter();
         let deletions =

@@ -177,7 +177,12 @@ impl<'a> Builder<'a> {
         Self {
             topology,
             lock,
-            new_lock: Lock { secrets: lock.secrets.clone(), volumes: lock.volumes.clone(), ..Lock::default() },
+            new_lock: Lock {
+                secrets: lock.secrets.clone(),
+                volumes: lock.volumes.clone(),
+                hosts: topology.host_orders.clone(),
+                ..Lock::default()
+            },
             system,
             hosts: Names::new("host", "unknown-host").with_room(topology.hosts.len()),
             networks: Names::new("network", "unknown-network").with_room(topology.networks.len()),

@@ -15,6 +15,7 @@ impl<'a> Builder<'a> {
     /// What the user says about the containers of each component.
     pub(super) fn own(&mut self) {
         let topology = self.topology;
+        self.problems.extend(shared_exclusives(&topology.applications));
         for declared in topology.components() {
             let Some(component) = self.components.get(&declared.name.value) else { continue };
             let application = self.applications.get(declared.name.value.as_str()).copied();
@@ -163,6 +164,8 @@ impl<'a> Builder<'a> {
             stages: container.env.iter().filter_map(|of| Some((of.name.value.clone(), of.stages.clone()?))).collect(),
             witness_of: application.and_then(|of| self.witness_of(of)),
             settings: application.map_or_default(|of| of.database.settings.clone()),
+            on_change: application.map_or_default(|of| of.database.on_change.clone()),
+            exclusive: application.map_or_default(|of| of.database.exclusive.clone()),
             preferred: application.and_then(|of| self.preferred(of)),
             roles: roles
                 .map(|port| RoleClaim {
@@ -173,6 +176,24 @@ impl<'a> Builder<'a> {
                 .collect(),
         }
     }
+}
+
+/// An error for each service that uses what another one has for itself.
+fn shared_exclusives(services: &[crate::topology::Application]) -> Vec<crate::diagnostic::Diagnostic> {
+    let mut users = std::collections::BTreeMap::new();
+    let all = services.iter().flat_map(|of| of.database.exclusive.iter().map(move |name| (name, &of.component.name)));
+    let twice = all.filter_map(|(name, service)| {
+        let first = *users.entry(name.value.as_str()).or_insert(service);
+        (first.value != service.value).then(|| {
+            let message = format!("`{}` and `{}` both use {}", first.value, service.value, name.value.escape_debug());
+            crate::diagnostic::Diagnostic::new("duplicate-name", message)
+                .label(service.span, "needs it for itself")
+                .label(first.span, "and so does this")
+                .note("each would overwrite or refuse what the other one stores there")
+                .help("give one of them another")
+        })
+    });
+    twice.collect()
 }
 
 fn health(health: &Health) -> HealthClaim {

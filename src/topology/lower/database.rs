@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use crate::diagnostic::Diagnostic;
 use crate::schema::{RefKind, shown};
 use crate::source::Spanned;
-use crate::system::{Access, Configure, DeclaredData, Hooks, ServiceLogin};
+use crate::system::{Access, ChangeEffect, ChangeRule, Configure, DeclaredData, Hooks, ServiceLogin};
 
+use super::super::piece::condition_mistake;
 use super::super::{Database, Port, Ref, Tls, Topology, Variable};
 use super::at::Field;
 use super::container::as_text;
@@ -47,9 +48,21 @@ impl Lowering<'_> {
             tls: self.service_tls(at, ports),
             logins: at.list("login", login),
             settings: at.list("setting", |at| Some((at.arg("name").text()?, at.arg("value").setting()?.map(as_text)))),
+            on_change: at.list("on-change", |at| self.change_rule(at)),
+            exclusive: at.list("exclusive", |at| at.arg("name").text()),
             witness_of: at.prop("witness-of").reference(RefKind::Component),
             preferred: self.preferred(at),
         }
+    }
+
+    fn change_rule(&mut self, at: At<'_>) -> Option<ChangeRule> {
+        let condition = at.arg("condition").text()?;
+        self.found.extend(condition_mistake(&condition));
+        Some(ChangeRule {
+            effect: at.prop("effect").choice(&ChangeEffect::WORDS)?.value,
+            says: at.prop("says").text()?.value,
+            condition,
+        })
     }
 
     fn service_tls(&mut self, service: At<'_>, ports: &[Port]) -> Option<Tls> {
@@ -113,6 +126,7 @@ fn login(at: At<'_>) -> Option<ServiceLogin<Ref>> {
         database: at.prop("database").text(),
         access: at.prop("access").choice(&Access::WORDS),
         administrator: at.prop("administrator").boolean().filter(|of| of.value).map(|of| of.span),
+        overlaps: at.prop("overlaps").boolean().is_some_and(|of| of.value),
         password: at.prop("secret").reference(RefKind::Secret)?,
         user: at.arg("user").text()?,
     })

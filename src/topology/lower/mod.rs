@@ -117,6 +117,7 @@ impl Topology {
             recipients: Vec::new(),
             unfilled_references: Vec::new(),
             piece_findings: Vec::new(),
+            host_orders: std::collections::BTreeMap::new(),
             has_earlier_defaults: false,
             span: Span::NONE,
         }

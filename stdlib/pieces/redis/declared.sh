@@ -27,6 +27,14 @@ memory_settings() {
     printf '%s\n' "maxmemory $maxmemory" "maxmemory-policy $EVICTION"
 }
 
+# is_over_limit BYTES: whether the data in the text of INFO exceed a limit that is lower than the present one. It prints the sizes.
+is_over_limit() {
+    tr -d '\r' | awk -F : -v limit="$1" '{ info[$1] = $2 } END {
+        used = info["used_memory"] - info["mem_not_counted_for_evict"]
+        if (!limit || used <= limit || info["maxmemory"] + 0 && info["maxmemory"] + 0 <= limit) exit 1
+        printf "this server holds %.0f MiB, and its new limit is %.0f MiB\n", used / 1048576, limit / 1048576 }'
+}
+
 declared_settings() {
     declared '(DEFAULT|SET)_[0-9A-Z_]+' | case $(redis-server --version) in *' v=6.'*) sed '/^maxmemory-clients /d' ;; *) cat ;; esac
 }

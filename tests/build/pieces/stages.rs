@@ -12,7 +12,7 @@ const FILES: &str = r#"{ certificate file="tls/ec.pem"; key file="tls/ec.key"; a
 fn stops(piece: &str, ways: &[&str]) -> Vec<bool> {
     let text = |way: &str| {
         format!(
-            "{LAN}use \"{piece}\" name=\"db\" network=\"lan\" {} on \"a\" \"b\" \"c\"; }}\n",
+            "{LAN}allow \"certificate-lacks-name\" reason=\"a sample\"\nuse \"{piece}\" name=\"db\" network=\"lan\" {} on \"a\" \"b\" \"c\"; }}\n",
             way.replace("FILES", FILES)
         )
     };

@@ -220,12 +220,17 @@ impl File<'_> {
     /// The volumes of a service's image: by its container, by the table of official images, and by its Dockerfile.
     fn image_volumes(&self, name: &str, service: &Entry) -> Vec<Utf8PathBuf> {
         let observed = self.side.image_volumes.get(name).into_iter().flatten().map(String::as_str);
-        let official = get(service, "image").and_then(|image| official_image(repository_and_tag(image.text()).0));
         let recipe = self.planned.get(name).and_then(|planned| planned.build.as_deref());
         let dockerfile = recipe
             .and_then(|folder| self.side.tree.get(&plain(&Utf8Path::new(self.host).join(folder).join("Dockerfile"))));
         let text = dockerfile.map_or_default(|file| file.text().into_owned());
         let lines = text.lines().filter_map(|line| line.trim_start().split_once(' '));
+        let base = lines
+            .clone()
+            .rfind(|(word, _)| word.eq_ignore_ascii_case("FROM"))
+            .and_then(|(_, rest)| rest.split(' ').next());
+        let image = base.or_else(|| get(service, "image").map(Entry::text));
+        let official = image.and_then(|image| official_image(repository_and_tag(image).0));
         let lists = lines.filter(|(word, _)| word.eq_ignore_ascii_case("VOLUME")).map(|(_, list)| list);
         let written = lists.flat_map(|list| list.split([' ', ',', '"', '[', ']']));
         let all = observed.chain(official.map(|image| image.data)).chain(written).map(|path| plain(path.into()));

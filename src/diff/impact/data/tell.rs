@@ -11,7 +11,8 @@ use crate::system::{Component, Id, Program, System, Unit};
 use super::{Data, at};
 
 /// What happens to the data of some nodes of a component.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[allow(clippy::struct_excessive_bools, reason = "fields of the JSON")]
 pub struct DataChange {
     /// The component; for data that remain on a host, by its old name.
     pub component: String,
@@ -21,6 +22,9 @@ pub struct DataChange {
     pub starts_empty: bool,
     /// Whether no node serves these data afterwards.
     pub last_copy: bool,
+    /// Whether the service says that the change deletes some.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub irreversible: bool,
     /// The same in a sentence.
     pub text: String,
     /// Whether all of them only get another host or name, and have storage that hacc names.
@@ -29,9 +33,14 @@ pub struct DataChange {
 }
 
 impl DataChange {
+    /// One that names no node.
+    pub(in crate::diff::impact) fn of(component: String, text: String) -> Self {
+        Self { component, text, ..Self::default() }
+    }
+
     fn new(system: &System, component: &Component, nodes: &[Id<Unit>], text: String) -> Self {
-        let (component, nodes) = (component.name.value.clone(), nodes.iter().map(|id| at(system, *id).1.to_owned()));
-        Self { component, nodes: nodes.collect(), starts_empty: false, last_copy: false, text, is_move: false }
+        let nodes = nodes.iter().map(|id| at(system, *id).1.to_owned()).collect();
+        Self { nodes, ..Self::of(component.name.value.clone(), text) }
     }
 
     /// Whether it needs the consent of `--abandon`. The steps of a move are irreversible, and have their own question.
@@ -66,10 +75,20 @@ impl Data {
             let (component, places) = (&was.components[id], listed(nodes.iter().map(|id| self.places(was, *id))));
             let name = &component.name.value;
             let is_whole_cluster = self.clusters[0].contains_key(&id) && nodes.iter().all(|id| self.left[id].is_all);
+            let hosts: BTreeSet<&str> = component.units.iter().map(|id| at(was, *id).0).collect();
+            let takes_another_host = |id: &Id<Unit>| {
+                next.get(id)
+                    .map(|next| at(is, *next).0)
+                    .is_some_and(|host| host != at(was, *id).0 && hosts.contains(host))
+            };
+            let is_shifted = is_whole_cluster && nodes.iter().any(takes_another_host);
             let way = match next.get(&nodes[0]).map(|next| at(is, *next)) {
                 _ if was.name.value != is.name.value => "keep the name of the topology",
                 None if !component.program.is_store() => {
                     "keep the nodes; give a renamed one `was=`, and keep the `name=` of a piece"
+                }
+                _ if is_shifted => {
+                    "keep each node on its host. In the `on` of a piece, write a new host in the place of the old one"
                 }
                 _ if is_whole_cluster && nodes.len() > 2 => {
                     "change one node at a time: each copies them from the others"
@@ -87,7 +106,8 @@ impl Data {
                      in service, {way}"
                 )
             };
-            let is_move = nodes.iter().all(|id| moves(id) && is_named(next[id]) && self.left[id].is_all)
+            let is_move = !is_shifted
+                && nodes.iter().all(|id| moves(id) && is_named(next[id]) && self.left[id].is_all)
                 && (!is_whole_cluster || nodes.len() == component.units.len());
             all.push(DataChange { last_copy: !has_copy, is_move, ..DataChange::new(was, component, &nodes, text) });
         }

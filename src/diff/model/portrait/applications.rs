@@ -1,6 +1,6 @@
 use rustc_hash::FxHashMap;
 
-use crate::system::{Component, Fact, Id, InitClaim, PortProtocol, Program, Transport, USUAL_WEIGHT, Unit};
+use crate::system::{Component, Fact, Id, InitClaim, Program, Transport, USUAL_WEIGHT, Unit};
 
 use super::super::items::{FactValue, Grade, ItemFact, Kind, What, number, text, time, yes};
 use super::Painter;
@@ -32,16 +32,6 @@ impl<'a> Painter<'a, '_> {
         let operations = system.operations.get(&id);
         if let Some(operations) = operations {
             self.operations(&mut thing, operations);
-        }
-        if let (Some((_, span)), None) = (claim.variable("MEMORY_LIMIT"), claim.variable("MEMORY"))
-            && operations.is_some_and(|of| of.protocols.values().any(|protocol| protocol.value == PortProtocol::Redis))
-        {
-            thing.tell(
-                "limit of its data",
-                FactValue::Text("75 % of memory=: above it, Redis refuses writes or evicts keys; data= sets another"),
-                span,
-                Grade::Written,
-            );
         }
         for reload in &claim.reloads {
             let watch = FactValue::Text(&reload.watch.value);

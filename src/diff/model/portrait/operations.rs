@@ -70,7 +70,8 @@ impl<'a> Painter<'a, '_> {
         let mut users = BTreeMap::new();
         for login in &operations.logins {
             let Some(secret) = login.password.secret() else { continue };
-            let rights = if login.administrator.is_some() { "administrator " } else { "" };
+            let overlap = if login.overlaps { "overlapping " } else { "" };
+            let rights = format!("{overlap}{}", if login.administrator.is_some() { "administrator " } else { "" });
             let access = login.access.map_or_default(|access| format!("{} ", access.value.word()));
             let database = login.database.as_ref().map_or_default(|name| format!("to {} ", name.value));
             let (_, all) = users.entry(login.user.value.as_str()).or_insert((login.user.span, BTreeSet::new()));

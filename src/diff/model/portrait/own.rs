@@ -99,6 +99,13 @@ impl<'a> Painter<'a, '_> {
             let said = FactValue::Owned(format!("dropped by {}", data.drop.value));
             thing.tell(What("data", &data.name.value), said, data.name.span, Grade::Written);
         }
+        for rule in &own.on_change {
+            let said = FactValue::Owned(format!("{} if {}", rule.effect.word(), rule.condition.value));
+            thing.tell(What("on change", &rule.says), said, rule.condition.span, Grade::Written);
+        }
+        for name in &own.exclusive {
+            thing.tell(What("exclusive", &name.value), FactValue::Text("yes"), name.span, Grade::Written);
+        }
         for (name, stages) in &own.stages {
             thing.tell(What("stages of variable", name), FactValue::Text(&stages.value), stages.span, Grade::Written);
         }
