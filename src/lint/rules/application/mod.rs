@@ -8,6 +8,7 @@ mod no_health_check;
 mod service_quorum;
 mod start_does_not_stay;
 mod start_needs_bash;
+mod url_mismatch;
 
 pub(super) const RULES: &[super::Rule] = &[
     administrator_in_application::RULE,
@@ -18,4 +19,5 @@ pub(super) const RULES: &[super::Rule] = &[
     service_quorum::RULE,
     start_does_not_stay::RULE,
     start_needs_bash::RULE,
+    url_mismatch::RULE,
 ];

@@ -8,6 +8,7 @@ mod database_member_list;
 mod database_quorum;
 mod database_role_unchecked;
 mod database_setting_unusable;
+mod database_value_refused;
 mod piece_setting_unusable;
 
 use crate::lint::{Context, Level};
@@ -20,6 +21,7 @@ pub(super) const RULES: &[super::Rule] = &[
     database_quorum::RULE,
     database_role_unchecked::RULE,
     database_setting_unusable::RULE,
+    database_value_refused::RULE,
     piece_setting_unusable::RULE,
 ];
 

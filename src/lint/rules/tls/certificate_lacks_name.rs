@@ -64,8 +64,8 @@ fn addresses(system: &System, sink: &mut Sink) {
         let entries: Vec<String> = lacking.iter().map(|ip| format!("IP:{ip}")).collect();
         sink.finding(format!("the certificate `{}` is not for {}", file.value, list(&lacking)))
             .label(file.span, holds(&held))
-            .label(service.name.span, "its nodes connect to each other by address")
-            .note("the nodes refuse each other, and form no cluster. They compare the subject alternative names")
+            .label(service.name.span, "is reached by the addresses of its nodes")
+            .note("its nodes or its drivers refuse the connection. They compare the subject alternative names")
             .help(format!("request a certificate whose subjectAltName also has {}", entries.join(",")))
             .emit();
     }
