@@ -266,7 +266,7 @@ fn of_files(
 fn of_topology(world: &dyn World, path: &Utf8Path, sources: &mut SourceMap) -> Result<Subject, Vec<Diagnostic>> {
     let path = &super::resolved(path);
     let lock = LockFile::read(world, sources, path)?;
-    let topology = topology::load(world, path, sources)?;
+    let (topology, _) = topology::load_documents(world, path, &lock.lock, sources)?;
     let hidden = redact::literals(&topology);
     let mut system = topology::build(&topology, &lock.lock)?.system;
     read_beside(&mut system, world, path);

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::derive::availability::{Availability, Routes, Touched};
-use crate::system::{Component, ForwardClaim, Host, Id, Needed, Unit};
+use crate::derive::availability::{Availability, Destination, Routes, Touched};
+use crate::system::{Component, ForwardClaim, Host, Id, ListenClaim, Needed, Unit};
 
 use super::Thing;
 use super::search::{Failed, Search};
@@ -17,8 +17,12 @@ pub(super) struct Affected {
     on: FxHashMap<Id<Host>, Vec<Thing>>,
     /// The forwards of each unit.
     own: FxHashMap<Id<Unit>, Vec<Id<ForwardClaim>>>,
-    /// Forwards that can fail although none of their servers does: they lead to a VIP, or to nothing.
+    /// Forwards that can fail although none of their servers does: they lead to nothing.
     always: Vec<Id<ForwardClaim>>,
+    /// The forwards to a VIP, by the ports at which its members answer them.
+    through: FxHashMap<Id<ListenClaim>, Vec<Id<ForwardClaim>>>,
+    /// All of those.
+    to_vips: Vec<Id<ForwardClaim>>,
 }
 
 impl Affected {
@@ -31,9 +35,16 @@ impl Affected {
         }
         for id in &touched.forwards {
             all.own.entry(system.forwards[*id].unit).or_default().push(*id);
-            if of.servers(*id).map(|server| Thing::at(system, server.to).is_none()).max().unwrap_or(true) {
-                all.always.push(*id);
+            let mut is_always = of.servers(*id).next().is_none();
+            for server in of.servers(*id) {
+                is_always |= server.to == Destination::Nowhere;
+                let Destination::Vip(ip, on, like) = server.to else { continue };
+                all.to_vips.push(*id);
+                for listen in of.behind_vip(ip, on, like) {
+                    all.through.entry(listen).or_default().push(*id);
+                }
             }
+            all.always.extend(is_always.then_some(*id));
         }
         all
     }
@@ -79,12 +90,24 @@ impl Search<'_, '_> {
             }
         }
         things.extend(clusters.into_iter().flat_map(|id| &system.components[id].units).copied().map(Thing::Unit));
-        let (mut routes, mut seen) = (Routes::default(), FxHashSet::default());
+        // A VIP moves only if one of its members fails, or loses a connection.
+        let is_member = |unit: Id<Unit>| self.instances.contains_key(&unit);
+        let is_network = set.iter().any(|(thing, _)| matches!(thing, Thing::Segment(_)));
+        if is_network || things.iter().filter_map(|thing| thing.unit()).any(is_member) {
+            forwards.extend(&self.affected.to_vips);
+        }
+        let (mut routes, mut seen, mut done) = (Routes::default(), FxHashSet::default(), FxHashSet::default());
         loop {
-            for id in forwards.drain(..) {
+            while let Some(id) = forwards.pop() {
+                if !done.insert(id) {
+                    continue;
+                }
                 let claim = &system.forwards[id];
                 if let Some(listen) = claim.listen {
                     routes.entry(claim.unit).or_default().entry(listen).or_default().insert(id);
+                    forwards.extend(self.affected.through.get(&listen).into_iter().flatten());
+                } else if is_member(claim.unit) {
+                    forwards.extend(&self.affected.to_vips);
                 }
                 things.push(Thing::Unit(claim.unit));
             }

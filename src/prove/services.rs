@@ -16,6 +16,7 @@ use super::stores::Stores;
 /// Components of several nodes whose replication is not declared, and clients that may not follow a failover.
 pub(super) fn gaps(system: &System, stores: &Stores) -> Vec<Gap> {
     let mut gaps = clients(system);
+    gaps.extend(url_options(system));
     gaps.extend(system.applications.values().flat_map(|claim| settings(system, claim)));
     for claim in system.applications.values().filter(|claim| claim.own.failover.is_none()) {
         let (component, own) = (&system.components[claim.application], &claim.own);
@@ -67,6 +68,26 @@ fn settings(system: &System, claim: &ApplicationClaim) -> Vec<Gap> {
         })
     });
     found.collect()
+}
+
+/// Each option of a URL that may change what a failover keeps, or whether the client follows it.
+fn url_options(system: &System) -> Vec<Gap> {
+    let mut gaps = Vec::new();
+    for (name, url, _, forward) in system.client_urls() {
+        let part = Part::Component(system.units[forward.unit].component);
+        for (option, value) in url.options {
+            let cause = match Doubt::of_setting("url", &option.to_ascii_lowercase(), &value.to_ascii_lowercase()) {
+                Some(Doubt::Data) => (
+                    format!("with this `{option}` of `{}`, a failure may lose confirmed writes", name.value),
+                    Doubt::Data,
+                ),
+                Some(doubt) => (format!("hacc does not know the option `{option}` of `{}`", name.value), doubt),
+                None => continue,
+            };
+            gaps.push(Gap::new(part, name.span, cause.0).about(cause.1));
+        }
+    }
+    gaps
 }
 
 /// A failover helps only clients that reach whichever node takes over.

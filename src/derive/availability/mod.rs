@@ -160,6 +160,26 @@ impl<'a> Availability<'a> {
         found.map_or(&[], Vec::as_slice)
     }
 
+    /// The service of which only replicas pass the check of a forward.
+    fn replicas_of(&self, forward: Id<ForwardClaim>) -> Option<Id<Component>> {
+        let path = self.proxy(forward)?.check.as_ref()?.path.known()?;
+        let server = self.system.listens[self.system.forwards[forward].targets.first()?.listen].unit;
+        let service = self.system.units[server].component;
+        let has_primary = || self.system.operations.get(&service).is_some_and(|of| of.has_primary);
+        (path == "/replica" && self.system.form == crate::system::Form::Topology && has_primary()).then_some(service)
+    }
+
+    /// The ports of all members of a VIP that a forward to the port `like` of one of them uses.
+    pub fn behind_vip(
+        &self,
+        ip: IpAddr,
+        on: Id<Segment>,
+        like: Id<ListenClaim>,
+    ) -> impl Iterator<Item = Id<ListenClaim>> {
+        let members = self.vips.get(&(ip, on)).into_iter().flat_map(|group| &self.derived.vrrp_groups[*group].members);
+        members.flat_map(move |id| self.listens_like(self.system.vrrps[*id].unit, ip, like)).copied()
+    }
+
     /// Those of them that a forward to the port `like` of another member uses.
     fn listens_like(&self, unit: Id<Unit>, ip: IpAddr, like: Id<ListenClaim>) -> &[Id<ListenClaim>] {
         let like = &self.system.listens[like];

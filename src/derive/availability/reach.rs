@@ -120,12 +120,12 @@ impl Walk<'_, '_> {
             let unit = after.of.system.vrrps[id].unit;
             let all = ports(unit);
             let states: Vec<State> = match self.only {
-                Some(only) => {
+                Some(only) if all.len() > 1 => {
                     let open =
                         only.get(&unit).into_iter().flat_map(BTreeMap::keys).filter(|id| all.binary_search(id).is_ok());
                     all.first().into_iter().chain(open).map(|id| self.port(*id, false)).collect()
                 }
-                None => all.iter().map(|id| self.port(*id, false)).collect(),
+                _ => all.iter().map(|id| self.port(*id, false)).collect(),
             };
             let worst = states.iter().copied().reduce(State::and).unwrap_or(DEAD);
             worst.map_err(|of| Outage { is_partial: of.is_partial || states.iter().any(State::is_ok), ..of })
@@ -209,6 +209,10 @@ impl Walk<'_, '_> {
         // Only the running program knows its servers.
         if claim.targets.is_empty() && !of.external.contains_key(&id) {
             return Ok(());
+        }
+        // The last node of a service is its primary.
+        if of.replicas_of(id).is_some_and(|service| self.connected(service) == 1) {
+            return outage(Stop::NoServer(id), Avoids::Failing);
         }
         let (mut deepest, mut kept) = (DEAD, None);
         for is_backup in [false, true] {
