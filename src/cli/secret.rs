@@ -1,3 +1,4 @@
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::io::IsTerminal as _;
 
@@ -8,13 +9,16 @@ use super::{Exit, Topology};
 use crate::build::gitignore;
 use crate::check::{Checked, check};
 use crate::diagnostic::Diagnostic;
+use crate::diff::impact::of_rotation;
 use crate::inputs::{BuildInputs, SecretOptions, Target};
 use crate::secrets::{self, Need, Secrets, Wanted};
 use crate::source::{SourceMap, Spanned};
 use crate::store::{self, LockFile, SecretsFile};
 use crate::suggest::closest;
-use crate::system::{Lock, Secret};
-use crate::values::SecretSource;
+use crate::syntax::Document;
+use crate::system::{ChangeEffect, Lock, Secret};
+use crate::topology;
+use crate::values::{AUTHORITY_SECRET, SecretSource};
 use crate::world::{World, why};
 
 /// List, read and change secrets, and encrypt them for a team.
@@ -34,6 +38,8 @@ enum Action {
     Set(Named),
     /// Generate a new value for a secret; `hacc apply` gives it to the cluster
     Rotate(Named),
+    /// Replace all generated secrets, except the authority, unused ones, and those that stored data need
+    RotateAll(Topology),
     /// Encrypt the secret store for the recipients of the topology; run it again when they change
     Encrypt(Topology),
     /// Go back to a secret store in plain text, after you removed all recipients
@@ -54,11 +60,16 @@ impl Arguments {
     }
 }
 
+const NEXT: &str = "next: `hacc diff` shows the steps, and `hacc apply` gives it to the cluster\n";
+
 type Outcome<T> = Result<T, Vec<Diagnostic>>;
 
 pub(super) fn run(arguments: &Arguments, world: &dyn World, output: &Output) -> Exit {
     let path = match &arguments.action {
-        Action::List(topology) | Action::Encrypt(topology) | Action::Decrypt(topology) => topology.file(),
+        Action::List(topology)
+        | Action::RotateAll(topology)
+        | Action::Encrypt(topology)
+        | Action::Decrypt(topology) => topology.file(),
         Action::Get(named) | Action::Set(named) | Action::Rotate(named) => named.topology.file(),
     };
     // `hacc secret set NAME VALUE`: the usual error would repeat the value.
@@ -87,6 +98,7 @@ fn act(action: &Action, path: &Utf8Path, world: &dyn World, sources: &mut Source
         Action::Get(named) => Ok(site.value(site.declared(&named.name)?)? + "\n"),
         Action::Set(named) => site.set(site.declared(&named.name)?, sources),
         Action::Rotate(named) => site.rotate(site.declared(&named.name)?),
+        Action::RotateAll(_) => site.rotate_all(sources),
         Action::Encrypt(_) => site.convert(true),
         Action::Decrypt(_) => site.convert(false),
     }
@@ -174,7 +186,76 @@ impl<'a> Site<'a> {
         declared_length(secret)?;
         let mut kept = self.open(Need::All)?.require_recipients()?;
         self.take(secret, &mut kept)?;
+        self.require_replaceable(secret)?;
         self.save(secret, kept)
+    }
+
+    fn rotate_all(&self, sources: &mut SourceMap) -> Outcome<String> {
+        let (mut kept, mut lock) = (self.open(Need::All)?.require_recipients()?, self.lock.clone());
+        kept.require_all(self.checked.generated_before())?;
+        let (mut text, unused) = (String::new(), self.unused(sources)?);
+        for secret in self.checked.system.secrets.values().filter(|secret| declared_length(secret).is_ok()) {
+            let name = &secret.name.value;
+            let stays = match self.objection(secret) {
+                _ if name == AUTHORITY_SECRET => {
+                    Some("a new one stops each cluster once, so rotate it by its name".to_owned())
+                }
+                None if unused.contains(name) => {
+                    Some("the topology does not use it, and old data may need it".to_owned())
+                }
+                objection => objection,
+            };
+            if let Some(why) = stays {
+                let _ = writeln!(text, "`{name}` stays: {why}");
+            } else if kept.secrets.values.remove(name).is_some() {
+                self.resolve(secret, &mut kept.secrets, &mut lock.lock)?;
+                let _ = writeln!(text, "`{name}` has a new value");
+            }
+        }
+        if !kept.is_changed() {
+            return Ok(text + "nothing to change\n");
+        }
+        self.write(&kept, &lock)?;
+        Ok(format!("{text}{}: {}\n{NEXT}", kept.path(), SecretsFile::advice(kept.is_encrypted())))
+    }
+
+    /// The secrets that are declared, and that no node refers to.
+    fn unused(&self, sources: &mut SourceMap) -> Outcome<BTreeSet<String>> {
+        let (topology, documents) = topology::load_documents(self.world, self.path, &self.lock.lock, sources)?;
+        let mut unused: BTreeSet<String> = topology.secrets.iter().map(|secret| secret.name.value.clone()).collect();
+        // Each reference is a property, or a part of a text.
+        for node in documents.iter().flat_map(Document::all_nodes).filter(|node| !node.is("use")) {
+            let props: Vec<&str> = node.props().filter_map(|prop| prop.value().as_str()).collect();
+            let texts = props.iter().copied().chain(node.args().filter_map(crate::syntax::Value::as_str));
+            let inner =
+                texts.flat_map(|text| text.split("${secret:").skip(1)).filter_map(|rest| Some(rest.split_once('}')?.0));
+            for name in props.iter().copied().chain(inner) {
+                unused.remove(name);
+            }
+        }
+        Ok(unused)
+    }
+
+    /// Why a service cannot do without the present value of a secret.
+    fn objection(&self, secret: &Secret) -> Option<String> {
+        let verdicts = of_rotation(&self.checked.system, &secret.name.value);
+        verdicts.into_iter().find(|verdict| verdict.effect <= ChangeEffect::Loss).map(|verdict| verdict.text)
+    }
+
+    fn require_replaceable(&self, secret: &Secret) -> Outcome<()> {
+        let Some(why) = self.objection(secret) else { return Ok(()) };
+        let refusal =
+            Diagnostic::new("secret-needed", format!("stored data need the value of `{}`", secret.name.value));
+        let help = "declare a secret with another name for the new data, and keep this one as long as the old data";
+        Err(vec![refusal.label(secret.name.span, "stays as it is").note(why).help(help)])
+    }
+
+    fn write(&self, kept: &SecretsFile, lock: &LockFile) -> Outcome<()> {
+        let mut warnings = kept.warnings(&self.checked.system);
+        gitignore::store(kept, self.world, &mut warnings)?;
+        store::save(kept, lock)?;
+        output::warn(&warnings);
+        Ok(())
     }
 
     fn set(&self, secret: &Secret, sources: &mut SourceMap) -> Outcome<String> {
@@ -196,7 +277,11 @@ impl<'a> Site<'a> {
                 "give a value of the declared length; or write generate={length}, and set it again if `hacc lint` accepts that"
             ))]);
         }
-        kept.secrets.values.insert(name.clone(), value);
+        let replaced = kept.secrets.values.insert(name.clone(), value.clone());
+        // Before the first build, and after the loss of the store, it can get its true value.
+        if replaced.is_some_and(|old| old != value) {
+            self.require_replaceable(secret)?;
+        }
         // The files of the programs cannot hold every text.
         let (sidecars, options) = ((self.lock.clone(), kept), SecretOptions { need: Need::AtHand, new_secrets: false });
         let inputs = BuildInputs::with_store(self.world, self.path, &self.checked, sidecars, options, sources)?;
@@ -208,18 +293,11 @@ impl<'a> Site<'a> {
     fn save(&self, secret: &Secret, mut kept: SecretsFile) -> Outcome<String> {
         let (name, mut lock) = (&secret.name.value, self.lock.clone());
         self.resolve(secret, &mut kept.secrets, &mut lock.lock)?;
-        let mut warnings = kept.warnings(&self.checked.system);
-        gitignore::store(&kept, self.world, &mut warnings)?;
-        store::save(&kept, &lock)?;
-        output::warn(&warnings);
+        self.write(&kept, &lock)?;
         if !kept.is_changed() {
             return Ok(format!("`{name}` has this value: nothing to change\n"));
         }
-        Ok(format!(
-            "`{name}` has a new value in {}: {}\nnext: `hacc diff` shows the steps, and `hacc apply` gives it to the cluster\n",
-            kept.path(),
-            SecretsFile::advice(kept.is_encrypted())
-        ))
+        Ok(format!("`{name}` has a new value in {}: {}\n{NEXT}", kept.path(), SecretsFile::advice(kept.is_encrypted())))
     }
 
     fn convert(&self, encrypts: bool) -> Outcome<String> {

@@ -58,7 +58,7 @@ fn each_help_and_manual_page_has_an_example_and_stands_alone() {
         if call != "hacc" {
             let page = fs::read_to_string(folder.path(&format!("{}.1", call.replace(' ', "-")))).unwrap();
             assert!(help.split_once("\nExamples:\n").expect(&call).1.contains(&call), "{help}");
-            assert!(page.split_once("\n.SH EXAMPLES\n").expect(&call).1.contains(&call), "{page}");
+            assert!(page.split_once("\n.SH EXAMPLES\n").expect(&call).1.contains(&call.replace('-', "\\-")), "{page}");
         }
     }
 }
