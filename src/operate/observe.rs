@@ -22,6 +22,8 @@ pub struct Observer {
     pub(super) seeded: Seeded,
     /// Those that run once in only one of the first two topologies. The second tells whether their end is a fault.
     pub(super) converted: BTreeSet<Place>,
+    /// Those that have other addresses in a later topology. A primary may know its replicas by either.
+    pub(super) readdressed: BTreeSet<Place>,
 }
 
 /// The answers of some members.
@@ -41,12 +43,23 @@ impl Observer {
             let differs = |place: &&Place| new.get(*place).is_some_and(|of| of.runs_once != old[*place].runs_once);
             converted.extend(old.keys().filter(differs).cloned());
         }
-        Self { topologies, members, written, seeded, converted }
+        let (mut addresses, mut readdressed) = (BTreeMap::new(), BTreeSet::new());
+        for system in topologies.iter().map(|(checked, _)| &checked.system) {
+            for (id, unit) in system.units.iter() {
+                let own: Vec<_> = unit.addresses.iter().map(|claim| system.addresses[*claim].ip.known()).collect();
+                if *addresses.entry(Place::of(system, id)).or_insert_with(|| own.clone()) != own {
+                    readdressed.insert(Place::of(system, id));
+                }
+            }
+        }
+        Self { topologies, members, written, seeded, converted, readdressed }
     }
 
     /// Asks the components of these members.
     pub fn ask<'p>(&self, fleet: &Fleet, places: impl IntoIterator<Item = &'p Place>) -> Health {
         let (mut health, mut left) = (Health::default(), Vec::from_iter(places));
+        let mut doubtful: Vec<&Place> =
+            left.iter().copied().filter(|place| self.readdressed.contains(*place)).collect();
         for (n, (checked, members)) in self.topologies.iter().enumerate() {
             let tells = |place: &Place| n > 0 || !self.converted.contains(place);
             let here = left.extract_if(.., |place| members.contains_key(place) && tells(place));
@@ -60,6 +73,14 @@ impl Observer {
                 Health::of(&live::probe(fleet, checked, scope)).0.into_iter().filter(|of| tells(&of.0))
             {
                 health.0.entry(place).or_insert(member);
+            }
+        }
+        for (checked, members) in self.topologies.iter().skip(1) {
+            doubtful.retain(|place| health.state(place) == State::Unhealthy);
+            let components = doubtful.iter().filter_map(|place| members.get(*place)).map(|of| of.component.as_str());
+            for component in BTreeSet::from_iter(components) {
+                let answers = Health::of(&live::probe(fleet, checked, Scope::Component(component))).0.into_iter();
+                health.0.extend(answers.filter(|(place, of)| of.state == State::Healthy && doubtful.contains(&place)));
             }
         }
         health

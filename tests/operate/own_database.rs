@@ -190,3 +190,19 @@ fn mistakes_are_reported_at_their_line() {
         }
     }
 }
+
+#[test]
+fn a_replica_counts_under_the_new_address_of_its_host() {
+    let hosts = cluster();
+    let followers = |last| {
+        let addresses = format!("printf '192.0.2.%s\\n' 1 {last} ;; #");
+        hosts.0.write("bin/ledgerctl", &CLIENT.replace("printf 'db", &addresses));
+    };
+    followers(3);
+    hosts.run("status", 0);
+    hosts.0.edit("192.0.2.3", "192.0.2.23");
+    hosts.says("apply --yes --timeout 5", 1, "give the machine its new address");
+    followers(23);
+    hosts.run("apply --yes --timeout 5", 0);
+    hosts.run("status", 0);
+}

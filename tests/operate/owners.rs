@@ -177,3 +177,31 @@ fn a_machine_that_another_one_has_replaced_is_lost_too() {
     hosts.run("apply --yes", 0);
     assert_eq!(hosts.shell("echo [cd]/containers/*"), "d/containers/shop-db3\n");
 }
+
+#[test]
+fn a_commit_that_was_applied_with_an_edit_can_be_undone_by_a_later_one() {
+    let hosts = Hosts::installed();
+    let git = "git -c user.name=a -c user.email=a@example.com";
+    hosts.shell(&format!("git init -q; git add topo.kdl topo.lock conf; {git} commit -qm one"));
+    hosts.0.edit("needs=2", "needs=2 memory=\"1GiB\"");
+    hosts.shell(&format!("{git} commit -qam two; git clone -q . clone; cp -p topo.secrets clone"));
+    hosts.0.edit("dbctl ping", "dbctl hello");
+    hosts.run("apply --yes", 0);
+    hosts.shell(&format!("cd clone; {git} revert --no-edit HEAD"));
+    assert!(!refused(&hosts, &format!("apply --yes {CLONE}"), "`service db health`").contains("memory"));
+    hosts.shell(&format!("cd clone; sed -i 's/dbctl ping/dbctl hello/' topo.kdl; {git} commit -qam three"));
+    hosts.says(&format!("apply --yes {CLONE}"), 0, "generation 3");
+}
+
+#[test]
+fn a_lost_store_is_filled_again_with_the_values_of_the_hosts() {
+    let hosts = Hosts::installed();
+    hosts.shell(r#""$HACC" secret get token >value; rm topo.secrets; rev value | "$HACC" secret set token"#);
+    refused(&hosts, "apply --yes", "`hacc secret set`");
+    hosts.shell(r#""$HACC" secret set token <value"#);
+    hosts.run("apply --yes", 0);
+    assert_eq!(hosts.calls(), "");
+    hosts.run("status", 0);
+    hosts.run("secret rotate token", 0);
+    hosts.run("apply --yes", 0);
+}

@@ -5,12 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::checkout::Checkout;
+use crate::check::check;
 use crate::diagnostic::Diagnostic;
 use crate::digest;
 use crate::operate::state::Snapshot;
 use crate::operate::{Cluster, Failure};
 use crate::source::SourceMap;
-use crate::store::MANIFEST;
+use crate::store::{LockFile, MANIFEST};
+use crate::world::Revision;
 
 /// How many changes the journal keeps. It keeps rotations of secrets for good.
 const KEPT: usize = 100;
@@ -111,8 +113,17 @@ impl Cluster<'_> {
             let undone = change.replaced.iter().filter(|(name, old)| {
                 wanted.get(*name) == old.as_ref() && now.get(*name) != old.as_ref() && judged.insert(*name)
             });
-            let names: Vec<&str> =
-                undone.map(|(name, _)| name.as_str()).filter(|name| !has_seen || name.starts_with(SECRET)).collect();
+            let mut undone: Vec<_> = undone.filter(|(name, _)| !has_seen || name.starts_with(SECRET)).collect();
+            // A change from a tree with an edit can also have brought commits, which this checkout has.
+            if !undone.is_empty()
+                && !change.is_rollback
+                && !self.request.path.is_dir()
+                && self.descends(&this, from)
+                && let Some(committed) = from.commit.as_deref().and_then(|commit| self.settings_at(commit))
+            {
+                undone.retain(|(name, _)| !name.starts_with('`') || committed.get(*name) != now.get(*name));
+            }
+            let names: Vec<&str> = undone.iter().map(|(name, _)| name.as_str()).collect();
             if !(names.is_empty() || reverted.contains(&change.generation) || change.is_rollback && is_own()) {
                 let is_shallow = self.git(&["rev-parse", "--is-shallow-repository"]).is_some_and(|said| said == "true");
                 errors.push(change.refusal(&names, is_shallow));
@@ -124,37 +135,55 @@ impl Cluster<'_> {
     /// `None` if the hosts have lost the manifest.
     fn values(&self, files: &Snapshot) -> Option<Values> {
         let manifest: Manifest = serde_json::from_slice(self.reader.objects.get(files.0.get(MANIFEST)?)?).ok()?;
-        let mut values = Values::new();
-        let mut add = |name: String, text: &str| {
-            let value: &mut String = values.entry(name).or_default();
-            *value = digest::hex(&digest::of([value.as_str(), text])[..8]);
-        };
+        let mut values = settings(&manifest.said.join("\n"))?;
         for (name, print) in &manifest.values {
-            add(format!("{SECRET}`{name}`"), print);
+            add(&mut values, format!("{SECRET}`{name}`"), print);
         }
         for (path, file) in files.0.iter().filter(|(path, _)| *path != MANIFEST) {
-            add(format!("{FILE}{path}"), &file.digest);
-        }
-        let mut sources = SourceMap::new();
-        let id = sources.add(MANIFEST, manifest.said.join("\n"))?;
-        let (document, _) = crate::syntax::read(sources.get(id));
-        let text = |span| sources.text_of(span).unwrap_or_default();
-        for node in document.all_nodes() {
-            let is_name = |word: &&str| word.len() < 64 && !word.contains(char::is_whitespace);
-            let mut words = Vec::new();
-            for node in std::iter::successors(Some(node), |node| node.parent()) {
-                words.extend(node.arg(0).and_then(crate::syntax::Value::as_str).filter(is_name));
-                words.push(node.name());
-            }
-            words.reverse();
-            let path = words.join(" ");
-            add(format!("`{path}`"), &node.args().map(|value| text(value.span())).collect::<Vec<_>>().join(" "));
-            for (key, value) in node.props().filter_map(|prop| text(prop.span()).split_once('=')) {
-                add(format!("`{path} {key}=`"), value);
-            }
+            add(&mut values, format!("{FILE}{path}"), &file.digest);
         }
         Some(values)
     }
+
+    /// The settings of the topology in a commit.
+    fn settings_at(&self, commit: &str) -> Option<Values> {
+        let (then, mut sources) =
+            (Revision::open(self.reader.world, self.request.path, commit).ok()?, SourceMap::new());
+        let lock = LockFile::read(&then, &mut sources, then.topology()).ok()?;
+        settings(&check(&then, then.topology(), &lock.lock, &mut sources).ok()?.said)
+    }
+}
+
+fn add(values: &mut Values, name: String, text: &str) {
+    let value = values.entry(name).or_default();
+    *value = digest::hex(&digest::of([value.as_str(), text])[..8]);
+}
+
+/// The arguments and properties in the text of a topology.
+fn settings(said: &str) -> Option<Values> {
+    let (mut values, mut sources) = (Values::new(), SourceMap::new());
+    let id = sources.add(MANIFEST, said)?;
+    let (document, _) = crate::syntax::read(sources.get(id));
+    let text = |span| sources.text_of(span).unwrap_or_default();
+    for node in document.all_nodes() {
+        let is_name = |word: &&str| word.len() < 64 && !word.contains(char::is_whitespace);
+        let mut words = Vec::new();
+        for node in std::iter::successors(Some(node), |node| node.parent()) {
+            words.extend(node.arg(0).and_then(crate::syntax::Value::as_str).filter(is_name));
+            words.push(node.name());
+        }
+        words.reverse();
+        let path = words.join(" ");
+        add(
+            &mut values,
+            format!("`{path}`"),
+            &node.args().map(|value| text(value.span())).collect::<Vec<_>>().join(" "),
+        );
+        for (key, value) in node.props().filter_map(|prop| text(prop.span()).split_once('=')) {
+            add(&mut values, format!("`{path} {key}=`"), value);
+        }
+    }
+    Some(values)
 }
 
 fn replaced(old: &Values, new: &Values) -> BTreeMap<String, Option<String>> {

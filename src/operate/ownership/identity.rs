@@ -108,13 +108,14 @@ impl Cluster<'_> {
         let (name, file) = (self.name(), inputs.kept.path());
         Err(Diagnostic::new("other-secrets", format!("the hosts run `{name}` with other secrets than those of `{file}`"))
             .note(format!("it is the cluster that {}; nothing was changed", self.journal.owner()))
-            .help("restore that file, or give a second cluster another name. To replace all generated secrets, apply with --new-secrets")
+            .help("restore that file, or give each secret its value with `hacc secret set`. A second cluster needs another name. To replace all generated secrets, apply with --new-secrets")
             .into())
     }
 
     fn has_other_store(&self, build: &Build) -> bool {
         let differs = build.key.as_ref().zip(self.target.key.as_ref()).is_some_and(|(old, new)| old != new);
-        differs && self.target.inputs.is_some() && !self.request.secrets.new_secrets
+        // A store that `hacc secret set` has filled again has another key, and gives the same files.
+        differs && self.target.inputs.is_some() && !self.request.secrets.new_secrets && !self.outdated().is_empty()
     }
 
     /// Without an id on both sides: whether a generation is from this project. A lock may not be committed yet.

@@ -165,7 +165,11 @@ fn perform(work: &[Work<'_>], is_recorded: bool, journal: &mut Journal, hosts: &
         hosts.save(journal)?;
     }
     match tasks().find(|task| task.kind == Kind::Manual || task.kind == Kind::Destroy && task.commands.is_empty()) {
-        Some(task) => Err(format!("hacc has no command for this step. On {}, {}", task.host, task.what).into()),
+        Some(task) => Err(format!(
+            "hacc has no command for this step. On {}, {}, unless that is done. Then run the command again",
+            task.host, task.what
+        )
+        .into()),
         None => Ok(()),
     }
 }
