@@ -183,7 +183,10 @@ fn a_filling_disk_is_a_note_then_a_warning() {
         ("9000 79%", ""),
         ("9000 80%", "note the disk of /data is 80 % full\n"),
         ("9000 90%", "warning the disk of /data is 90 % full\n"),
-        ("8 100%", "unavailable the disk of /data is full\n"),
+        (
+            "8 100%",
+            "unavailable the disk of /data is full\nadvice free space on its host, where Docker keeps its volumes\n",
+        ),
     ] {
         let line = format!(
             r#"df() {{ echo; echo "disk 1 1 {free} $2"; }}; question() {{ {cases} esac; }}; eval "$(question db1)""#

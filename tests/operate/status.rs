@@ -139,6 +139,7 @@ fn a_drained_host_is_one_problem() {
     trio.live.members.values_mut().filter(|member| member.host == "m2").for_each(|of| of.state = State::Stopped);
     assert_eq!(trio.status().problems.len(), 1);
     assert!(trio.reports()[0].contains("`hacc undrain m2 prod.kdl`"));
+    assert!(trio.status().is_serving());
     assert_eq!(trio.without(&["m2", "m2"]).to_string(), "yes: enough other members are healthy; no downtime");
     assert_eq!(trio.without(&["m1"]).to_string(), "no: `mq` would have 1 of 3 members, and needs 2");
     assert_eq!(trio.without(&["m9"]).verdict, Unknown);
@@ -177,7 +178,7 @@ fn an_instance_counts_only_with_its_register_container() {
     assert_eq!(srm.may_fail("swoft1").verdict, Yes);
     srm.member("swoft2-register").state = State::Stopped;
     assert_eq!(srm.may_fail("swoft1").verdict, Unknown);
-    assert!(srm.reports()[0].contains("2 more, 2 of them healthy"));
+    assert!(srm.reports()[0].contains("2 more, all of them up"));
 }
 
 #[test]

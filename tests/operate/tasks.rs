@@ -170,3 +170,14 @@ fn the_next_command_continues_a_drain_that_was_killed_or_brings_the_host_back() 
         !hosts.calls().contains("start") && !hosts.0.read("a/hacc/shop/.state/journal.json").contains("maintenance")
     );
 }
+
+#[test]
+fn a_failed_task_is_no_outage_and_gets_no_advice_for_servers() {
+    let hosts = installed();
+    hosts.shell("echo failing >sql/schema");
+    let text = hosts.run("apply --yes", 1);
+    assert!(text.contains("`hacc logs seed1`") && !text.contains("--empty-disk"), "{text}");
+    hosts.says("status", 1, "is serving, but needs attention");
+    hosts.shell("echo exited >b/containers/shop-db2/state");
+    hosts.says("status", 1, "is NOT HEALTHY");
+}

@@ -185,6 +185,9 @@ pub fn way_out(way: &WayOut, observer: &Observer, again: &str) -> String {
     match way {
         WayOut::Retry => again.to_owned(),
         WayOut::Repair { members, lost, removed, is_upgrade } => {
+            let is_task = |place: &&Place| observer.members.get(*place).is_some_and(|member| member.runs_once);
+            let (tasks, members): (Vec<_>, Vec<_>) = members.iter().partition(is_task);
+            let tasks = tasks.first().map(|task| format!("Correct what `hacc logs {}` shows", task.service));
             let restarts: Vec<String> =
                 members.iter().take(LOGS).map(|place| format!("`hacc restart {} --force`", place.service)).collect();
             let members = (!members.is_empty()).then(|| {
@@ -208,6 +211,7 @@ pub fn way_out(way: &WayOut, observer: &Observer, again: &str) -> String {
             });
             [again.to_owned()]
                 .into_iter()
+                .chain(tasks)
                 .chain(members)
                 .chain(hosts)
                 .chain(removed)

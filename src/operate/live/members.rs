@@ -70,6 +70,7 @@ pub(super) fn read(system: &System, services: &[Service], answers: &Answers, liv
             member.detail = format!("{}; restarts: {}", member.detail, member.restarts);
         }
         member.is_emptied = system.program(*unit) == Program::Rabbitmq && member.detail.contains(EMPTIED);
+        member.is_task = is_task;
         member.is_unchecked = !is_task && answers.ran(host, name, "unchecked");
         live.members.insert(name.clone(), member);
         if let (State::Healthy, Some(_), Err(why)) = (live.state(name), question, answers.get(host, name, "program")) {

@@ -105,6 +105,8 @@ pub struct Member {
     pub is_primary: bool,
     /// The VIPs that it holds.
     pub vips: Vec<IpAddr>,
+    /// Whether it runs once, so that no client needs it.
+    pub is_task: bool,
     /// The paths at which its image declares a volume.
     pub image_volumes: Vec<String>,
 }

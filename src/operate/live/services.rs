@@ -11,7 +11,7 @@ use crate::system::{ApplicationClaim, Component, Id, OperationKind, System, Unit
 
 /// Reads the output of `df -Pk`. The programs notice a full disk only at their next write.
 const DISK: &str = r#"awk 'NR == 2 {
-    if ($4 < 1024) print "unavailable the disk of", $6, "is full"
+    if ($4 < 1024) print "unavailable the disk of", $6, "is full\nadvice free space on its host, where Docker keeps its volumes"
     else if ($5 + 0 >= 80) print ($5 + 0 >= 90 ? "warning" : "note"), "the disk of", $6, "is", $5 + 0, "% full"
 }'"#;
 

@@ -197,6 +197,17 @@ impl Status {
         self.problems.is_empty()
     }
 
+    /// Whether all problems come from a drain or a task, which no client notices.
+    pub fn is_serving(&self) -> bool {
+        let has_drained = self.hosts.iter().any(|host| host.is_drained);
+        let is_task = |name: &String| self.members.iter().any(|of| of.name == *name && of.live.is_task);
+        self.problems.iter().all(|issue| match issue.kind {
+            Kind::Drained | Kind::Live(ProblemKind::ServerDown | ProblemKind::Replicas) => has_drained,
+            Kind::Member => issue.members.iter().all(is_task),
+            _ => false,
+        })
+    }
+
     /// Whether everything was compared with the topology, and equals it.
     pub fn is_equal(&self) -> bool {
         let rules_out = |issue: &Issue| {

@@ -25,6 +25,10 @@ impl StatusReport<'_> {
             (_, true, true) if status.is_equal() => (well, ", and equals the topology"),
             (_, true, true) => (well, ", but not fully compared with the topology"),
             (_, true, false) => (well, ", but differs from the topology"),
+            (_, false, true) if status.is_serving() => ("serving", ", but needs attention"),
+            (_, false, false) if status.is_serving() => {
+                ("serving", ", but needs attention, and differs from the topology")
+            }
             (_, false, true) => ("NOT HEALTHY", ""),
             (_, false, false) => ("NOT HEALTHY", ", and differs from the topology"),
         };
@@ -72,7 +76,12 @@ impl StatusReport<'_> {
             shown.sort_by_key(|member| !member.live.is_primary && member.live.vips.is_empty());
         }
         shown.sort_by_key(|member| member.live.state == State::Healthy);
-        let rest = shown.split_off(shown.len().min(NAMES));
+        // Each component has a row for each of its releases.
+        let (mut rest, mut seen) = (Vec::new(), BTreeSet::new());
+        for (n, member) in std::mem::take(&mut shown).into_iter().enumerate() {
+            let is_new = seen.insert((&member.live.component, &member.live.release));
+            if is_new || n < NAMES { &mut shown } else { &mut rest }.push(member);
+        }
         let mut rows = vec![["member", "host", "state", "release", "role"].map(str::to_owned)];
         rows.extend(shown.into_iter().map(|MemberStatus { name, live, .. }| {
             let roles: Vec<_> =
@@ -87,9 +96,11 @@ impl StatusReport<'_> {
             let _ = writeln!(page.out, "{}", clean::line(cells.join("  ").trim_end(), !page.style.unicode));
         }
         if !rest.is_empty() {
-            let healthy =
-                rest.iter().filter(|member| member.live.state == State::Healthy && !member.live.is_unchecked).count();
-            page.line("", &format!("{} more, {healthy} of them healthy: see `--format json`", rest.len()));
+            let states = match rest.iter().filter(|member| member.live.state != State::Healthy).count() {
+                0 => "all of them up".to_owned(),
+                down => format!("{down} of them not healthy"),
+            };
+            page.line("", &format!("{} more, {states}: see `--format json`", rest.len()));
         }
     }
 
