@@ -1,5 +1,6 @@
 //! The commands that reach hosts, with mocks of ssh and Docker.
 
+mod absent;
 mod apply;
 mod backups;
 mod brokers;

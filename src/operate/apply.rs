@@ -130,6 +130,7 @@ impl Cluster<'_> {
         self.require_hosts()?;
         // A host that has only old data left need not answer.
         self.journal.undecided.clone().into_keys().try_for_each(|number| self.load(number))?;
+        self.take_back_hosts()?;
         let taken = self.taken(|_| options.take_over)?;
         self.forget(&options.forget, console);
 

@@ -70,6 +70,7 @@ impl Cluster<'_> {
             // Before the first installation, all generated secrets are new on both sides.
             new.secrets.changed.clear();
         }
+        new.absent = self.absent();
         let known = Arc::make_mut(&mut new.secrets.known);
         for (tree, files) in [(&old.tree, &build.files), (&new.tree, &self.target.files)] {
             for masked in tree.iter().filter(|artifact| artifact.secret) {

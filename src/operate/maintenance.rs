@@ -17,6 +17,7 @@ impl Cluster<'_> {
     /// The installed topology, and the members of all generations in use.
     pub(super) fn installed(&mut self, host: Option<&str>) -> Result<(Side, Observer), Failure> {
         self.connect()?;
+        self.load_behind()?;
         self.in_use(host)
     }
 
@@ -48,7 +49,9 @@ impl Cluster<'_> {
             let refusal = Diagnostic::new("not-installed", format!("the hosts have no journal of `{}`", self.name()));
             return Err(refusal.help("`hacc apply` installs the cluster, or takes a running one over").into());
         }
-        let sides = self.builds.values().map(|build| Ok(self.compare(build)?.0));
+        let mut builds = Vec::from_iter(&self.builds);
+        builds.sort_by_key(|(number, _)| self.journal.in_use().all(|used| used != **number));
+        let sides = builds.into_iter().map(|(_, build)| Ok(self.compare(build)?.0));
         let mut sides = sides.collect::<Result<Vec<Side>, Failure>>()?;
         let observer = Observer::new(&sides);
         let mut side = sides.remove(0);
@@ -86,8 +89,18 @@ impl Cluster<'_> {
     /// If one does not become healthy.
     pub fn undrain(&mut self, host: &str, console: &dyn Console) -> Result<(), Failure> {
         let (side, observer) = self.installed(Some(host))?;
+        let is_behind = self.journal.is_behind(host);
+        if is_behind && self.journal.runs.is_empty() {
+            return self.undrain_behind(host, console);
+        }
         let health = observer.ask(&self.fleet, observer.members.keys().filter(|place| place.host == host));
-        let goal = Goal::undrain(host, &observer.members, &health);
+        let mut goal = Goal::undrain(host, &observer.members, &health);
+        if is_behind {
+            // The others may have an earlier release.
+            goal.healthy.retain(|place| observer.members[place].is_stateful());
+            console
+                .say("Only members with data or a vote start now. The others follow when the unfinished change ends.");
+        }
         let line = self.maintain((&side, &observer), Proposal::of(goal, health), console, |session| {
             let cause = |stop: &Stop| format!("{host} is no longer drained, but {}", stop.cause);
             session.steps().map_err(|stop| Stop { cause: cause(&stop), ..stop })?;

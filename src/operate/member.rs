@@ -180,6 +180,11 @@ fn servers(system: &System, client: Id<Unit>, waiting: &BTreeSet<Id<Component>>)
 }
 
 impl Member {
+    /// Whether it has data or a vote.
+    pub const fn is_stateful(&self) -> bool {
+        self.program.is_store() || self.has_storage || self.needs > 1
+    }
+
     /// How many of `total` nodes its component needs.
     pub const fn needed(&self, total: usize) -> usize {
         if self.program.is_store() { total / 2 + 1 } else { self.needs }

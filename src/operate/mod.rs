@@ -7,6 +7,7 @@
 //!
 //! The steps for a healthy cluster come from [`crate::diff`]. The [`planner`] fits them to what the hosts run.
 
+mod absent;
 mod access;
 mod apply;
 mod backup;

@@ -77,7 +77,10 @@ impl Cluster<'_> {
             }
             return;
         }
-        if let Some(run) = self.journal.runs.last().filter(|run| !run.tasks.is_empty()) {
+        for host in BTreeSet::from_iter(self.journal.runs.iter().filter_map(|run| run.of_returned.as_ref())) {
+            console.say(&format!("This run brings {host} up to date."));
+        }
+        if let Some(run) = self.journal.runs.last().filter(|run| !run.tasks.is_empty() && run.of_returned.is_none()) {
             let verb = if run.generation == situation.generation { "continues" } else { "replaces" };
             console.say(&format!(
                 "This run {verb} a change that stopped after {} of {} steps.",
@@ -110,6 +113,8 @@ impl Cluster<'_> {
         if tasks.iter().all(|task| task.around.is_some()) {
             console.say(&format!("No member restarts or reloads. Files to write: {}.", self.outdated().len()));
         }
+        let title = "WAITING for the first run with these hosts; until then, a lost host that boots serves what it has";
+        section(console, title, plan.waiting.clone(), SHOWN);
         let mut downtime = resumed.map_or(&plan.wanted.outages, |run| &run.outages).clone();
         downtime.extend(plan.preview.outages.iter().cloned());
         let is_serving =

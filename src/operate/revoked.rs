@@ -11,7 +11,8 @@ use crate::values::{Part, permits_all_of};
 /// The secrets, users, rights and connections that `earlier` admits and `present` refuses, in words.
 pub fn revoked(present: &Side, earlier: &Side) -> BTreeSet<String> {
     let (now, then) = (&present.checked.system, &earlier.checked.system);
-    let is_replaced = |name: &String| earlier.secrets.changed.contains(name);
+    // Only the side that a change leads to lists them, and that can be either.
+    let is_replaced = |name: &String| [present, earlier].iter().any(|side| side.secrets.changed.contains(name));
     let is_removed = |name: &String| now.secrets.values().all(|secret| secret.name.value != *name);
     let secrets = then.secrets.values().map(|secret| &secret.name.value).filter(|of| is_replaced(of) || is_removed(of));
     let mut all = Vec::from_iter(secrets.map(|name| format!("the earlier value of the secret `{name}`")));

@@ -62,7 +62,7 @@ impl Cluster<'_> {
         // A lost host keeps its own files, and can have no step.
         if let Some(missing) = absent.filter(|path| self.hosts.contains_key(top(path))).chain(damaged).next() {
             let message = format!("generation {number} is incomplete: the hosts lack `{missing}`");
-            let help = "if that host was reinstalled, revert the topology and its secrets, and run `hacc apply`";
+            let help = "if that host was lost at the time, or reinstalled since, revert the topology and its secrets, and run `hacc apply`";
             return Err(Diagnostic::new("generation-missing", message).help(help).into());
         }
         self.read_files(None)?;

@@ -72,9 +72,10 @@ impl Cluster<'_> {
 
         let live = live::probe(&self.fleet, &old.checked, Scope::All);
         let mut health = Health::of(&live);
-        health.0.retain(|place, _| !observer.converted.contains(place));
+        let again = &observer.converted | &observer.readdressed;
+        health.0.retain(|place, _| !again.contains(place));
         let further = observer.members.keys().filter(|place| !unfinished.is_empty() && !health.0.contains_key(*place));
-        for (place, member) in observer.ask(&self.fleet, further.chain(&observer.converted).collect::<Vec<_>>()).0 {
+        for (place, member) in observer.ask(&self.fleet, further.chain(&again).collect::<Vec<_>>()).0 {
             health.0.entry(place).or_insert(member);
         }
         for side in unfinished.iter_mut().map(|(_, (side, _))| side).chain([&mut old]) {
@@ -91,6 +92,7 @@ impl Cluster<'_> {
         for (number, (side, target)) in &mut unfinished {
             let all = || members(side).into_keys().map(|place| place.service).collect();
             side.unfinished = Some(started_with(&self.journal, *number).unwrap_or_else(all));
+            side.is_left_over = self.journal.is_left_over(*number);
             routes.push((*number, Route::of(side, target, effects(side, target).impact)));
         }
         for (number, route) in &mut routes {
@@ -150,8 +152,9 @@ impl Cluster<'_> {
             let (old, new) = self.compare(build)?;
             add(*generation, &Route::of(&old, &new, effects(&old, &new).impact), Some(ids));
         }
+        let is_new = |number: u32| self.builds.get(&number).is_some_and(|of| !self.is_target(of));
         for (generation, route) in
-            routes.iter().filter(|(number, _)| self.builds.get(number).is_some_and(|of| !self.is_target(of)))
+            routes.iter().filter(|(number, _)| is_new(*number) && !self.journal.is_left_over(*number))
         {
             add(*generation, route, None);
         }

@@ -107,30 +107,33 @@ impl Cluster<'_> {
         if let Some(Maintenance { command, done, steps, .. }) = &self.journal.maintenance {
             add(DriftKind::Maintenance, None, format!("`hacc {command}` is unfinished after {done} of {steps} steps"));
         }
-        if let Some(run) = self.journal.runs.last() {
-            let next = run.tasks.get(run.done).map_or_default(|task| format!("; next on {}: {}", task.host, task.what));
-            let count = if run.tasks.is_empty() {
-                String::new()
-            } else {
-                format!(": it stopped after {} of {} steps", run.done, run.tasks.len())
-            };
-            let lost = if run.lost.is_empty() {
-                String::new()
-            } else {
-                format!("; it ran with `--lost {}`", run.lost.join(","))
-            };
-            let what = self.journal.rollback_to.map_or("change", |_| "rollback");
-            add(DriftKind::Unfinished, None, format!("a {what} is unfinished{count}{next}{lost}"));
+        if let Some(message) = self.unfinished_change() {
+            add(DriftKind::Unfinished, None, message);
         }
         let (old, new) = self.compare(self.base())?;
         let (edited, changes) = (self.edited(), effects(&old, &new).model);
-        let wiped = self.wiped();
+        let mut wiped = self.wiped();
         for host in &wiped {
             add(
                 DriftKind::NotApplied,
                 Some(host),
                 "the host has nothing of this cluster: was it reinstalled?".to_owned(),
             );
+        }
+        // One line says it, in the place of one for each file.
+        for (host, state) in self.hosts.iter().filter(|_| generation.is_some()) {
+            let message = if self.journal.is_behind(host) && self.journal.drained.contains(host) {
+                "the host has missed a change; `hacc undrain` gives it that"
+            } else if self.journal.is_behind(host) {
+                "the host has missed a change, and serves what it had; `hacc apply` brings it up to date"
+            } else if state.generations.is_empty() && state.found.is_some() {
+                "the host has lost its folder `.state`; `hacc apply` restores it"
+            } else {
+                continue;
+            };
+            if wiped.insert(host.clone()) {
+                add(DriftKind::NotApplied, Some(host), message.to_owned());
+            }
         }
         let is_kept = |(host, _): &(&str, &str)| !wiped.contains(*host);
         for (host, path) in
@@ -162,5 +165,20 @@ impl Cluster<'_> {
         }
         let (running, secrets) = (old.checked, new.secrets.known);
         Ok(Survey { fleet: self.fleet, running, generation, drained: self.journal.drained, drift, secrets })
+    }
+
+    /// Where an interrupted change or rollback stands.
+    fn unfinished_change(&self) -> Option<String> {
+        let run = self.journal.runs.last()?;
+        let next = run.tasks.get(run.done).map_or_default(|task| format!("; next on {}: {}", task.host, task.what));
+        let count = if run.tasks.is_empty() {
+            String::new()
+        } else {
+            format!(": it stopped after {} of {} steps", run.done, run.tasks.len())
+        };
+        let lost =
+            if run.lost.is_empty() { String::new() } else { format!("; it ran with `--lost {}`", run.lost.join(",")) };
+        let what = self.journal.rollback_to.map_or("change", |_| "rollback");
+        Some(format!("a {what} is unfinished{count}{next}{lost}"))
     }
 }

@@ -209,7 +209,7 @@ fn a_silent_host_stops_all_changes_until_it_is_declared_lost() {
     hosts.says("apply --lost c", 0, "nothing to do: the hosts run generation 1");
     hosts.configure("two");
     hosts.says("apply --yes", 2, "No route to host");
-    hosts.says("apply --yes --lost c", 2, "the topology still has nodes there");
+    hosts.says("apply --yes --lost c", 2, "c is lost, and a step there cannot wait");
     hosts.0.edit(DB3, r#"node "db4" on="a""#);
     hosts.run("apply --yes --lost c --timeout 0", 0);
     assert_eq!(hosts.calls(), "up db4, up db1, up db2");

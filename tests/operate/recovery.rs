@@ -139,3 +139,17 @@ fn a_mistyped_restart_is_not_led_to_restore() {
     assert!(!hosts.run("restart", 2).contains("restore"));
     hosts.says("restor", 2, "'restore'");
 }
+
+#[test]
+fn a_lost_state_is_one_line_and_comes_back_without_a_restart() {
+    let hosts = Hosts::installed();
+    hosts.shell("rm -r b/hacc/shop/.state");
+    let status = hosts.run("status", 1);
+    assert!(
+        status.contains("b: the host has lost its folder `.state`") && !status.contains("another text"),
+        "{status}"
+    );
+    hosts.run("apply --yes", 0);
+    assert_eq!(hosts.calls(), "");
+    hosts.run("status", 0);
+}

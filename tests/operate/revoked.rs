@@ -61,10 +61,10 @@ fn so_does_a_password_that_is_written_in_the_topology() {
     hosts.run("apply --yes --force", 0);
     hosts.0.edit("\"one\"", "\"two\"");
     hosts.run("apply --yes --force", 0);
-    hosts.run("rollback --yes --force", 0);
+    hosts.run("rollback --yes", 0);
     hosts.0.edit("MadeUp1x9Qz", "MadeUp2y8Rw");
     hosts.run("apply --yes --force", 0);
-    let refused = hosts.run("rollback --yes --force", 2);
+    let refused = hosts.run("rollback --yes", 2);
     assert!(
         refused.contains("an earlier password in `a/docker-compose.yml`") && !refused.contains("MadeUp"),
         "{refused}"

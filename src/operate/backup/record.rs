@@ -77,10 +77,9 @@ impl Restore {
 
     /// What an operator can do instead of a repetition.
     pub(super) fn other_ways(&self, name: &str) -> String {
-        let back = self
-            .copy
-            .as_ref()
-            .map(|copy| format!("For the earlier data, run `{}`. ", command(copy, &format!("--only {name}"), name)));
+        let back = self.copy.as_ref().map(|copy| {
+            format!("For the earlier data, run `{}`. ", command(copy, &format!("--old-logins --only {name}"), name))
+        });
         let dismiss = format!("hacc restore {} --only {name} --dismiss", quoted(&self.backup));
         format!("{}To accept the data as they are, run `{dismiss}`", back.unwrap_or_default())
     }

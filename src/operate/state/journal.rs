@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::operate::lost::LostHost;
 use crate::operate::ownership::{Applied, Identity};
-use crate::operate::planner::{Place, Task};
+use crate::operate::planner::{Command, Kind, Place, Task};
 
 /// How many complete generations the hosts keep.
 pub const KEPT: usize = 10;
@@ -38,6 +38,9 @@ pub struct Journal {
     pub rollback_to: Option<u32>,
     /// Hosts whose members `hacc drain` has stopped.
     pub drained: BTreeSet<String>,
+    /// Hosts that were lost or drained during a change, each with the generations that its members may still have.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub behind: BTreeMap<String, BTreeSet<u32>>,
     /// The members in which `configure` still has to succeed.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub unconfigured: BTreeSet<Place>,
@@ -121,6 +124,9 @@ pub struct Run {
     /// The hosts that `--lost` has named.
     #[serde(default)]
     pub lost: Vec<String>,
+    /// It never ran, and stands for the earlier generation of this host, which was [behind](Journal::behind).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub of_returned: Option<String>,
 }
 
 impl Run {
@@ -181,12 +187,14 @@ impl Journal {
 
     /// The number that a target already has: that of the last run, or of the generation from which all runs have started.
     pub fn number_of(&self, is_target: impl Fn(u32) -> bool) -> Option<u32> {
-        self.in_use().last().into_iter().chain(self.in_use().next()).find(|number| is_target(*number))
+        let last = self.runs.last().filter(|run| run.of_returned.is_none()).map(|run| run.generation);
+        last.into_iter().chain(self.in_use().next()).find(|number| is_target(*number))
     }
 
     /// All generations that the hosts have to keep.
     pub fn kept(&self) -> impl Iterator<Item = u32> {
-        self.generations.iter().map(|of| of.number).chain(self.in_use()).chain(self.undecided.keys().copied())
+        let needed = self.undecided.keys().chain(self.behind.values().flatten()).copied();
+        self.generations.iter().map(|of| of.number).chain(self.in_use()).chain(needed)
     }
 
     /// Of the maintenance, or else of the last run: how many tasks are done, and how many it has.
@@ -227,6 +235,42 @@ impl Journal {
     /// The generation to which `hacc rollback` returns by default: that before the last change, complete or not.
     pub fn previous(&self) -> Option<u32> {
         self.rollback_to.or(self.generations.iter().rev().nth(usize::from(self.runs.is_empty())).map(|of| of.number))
+    }
+
+    /// Records that a host misses the change that begins, unless it has missed an earlier one.
+    pub fn leave_behind(&mut self, host: &str) {
+        let generations = self.in_use().collect();
+        self.behind.entry(host.to_owned()).or_insert(generations);
+    }
+
+    /// Whether only a host that has returned has a generation.
+    pub fn is_left_over(&self, generation: u32) -> bool {
+        let mut runs = self.runs.iter().filter(|run| run.generation == generation);
+        self.installed() != Some(generation)
+            && runs.clone().next().is_some()
+            && runs.all(|run| run.of_returned.is_some())
+    }
+
+    /// Whether a host may have another generation than the installed one.
+    pub fn is_behind(&self, host: &str) -> bool {
+        self.behind.get(host).is_some_and(|all| all.iter().any(|number| Some(*number) != self.installed()))
+    }
+
+    /// Lets the next run treat these services of a host as if an unfinished change had given them an earlier generation.
+    pub fn take_back(&mut self, host: &str, services: &[String]) {
+        let earlier = self.behind.remove(host).into_iter().flatten().filter(|number| Some(*number) != self.installed());
+        let command = Command { files: services.to_vec(), ..Command::default() };
+        let task = Task { host: host.to_owned(), kind: Kind::Restart, commands: vec![command], ..Task::default() };
+        let of_returned = Some(host.to_owned());
+        let run = |generation| Run {
+            generation,
+            tasks: vec![task.clone()],
+            begun: 1,
+            of_returned: of_returned.clone(),
+            ..Run::default()
+        };
+        let runs: Vec<Run> = earlier.map(run).collect();
+        self.runs.splice(0..0, runs);
     }
 
     /// Records that the cluster runs a generation.
