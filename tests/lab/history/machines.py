@@ -26,6 +26,18 @@ class Machine:
         self.ip("address", "flush", "to", f"{self.cluster.vip}/32")
         self.cluster.save_logs(*self.nodes)
 
+    def unplug(self) -> None:
+        """It answers neither packets nor ssh, and keeps its containers."""
+        self.power_off()
+        self.ip("link", "set", "eth0", "down")
+        (self.home / "dead").touch()
+
+    def plug_in(self) -> None:
+        """After `unplug`."""
+        self.ip("link", "set", "eth0", "up")
+        (self.home / "dead").unlink()
+        self.cluster.docker("start", *self.nodes)
+
     def remove_members(self) -> None:
         mounts = [mount for node in self.nodes for mount in containers.inspect(self.cluster.container(node))["Mounts"]]
         self.cluster.docker("rm", *self.nodes)
@@ -39,9 +51,7 @@ class Machine:
 
     def die(self) -> None:
         """Its containers and volumes move to its home folder, which frees their names for another machine."""
-        self.power_off()
-        self.ip("link", "set", "eth0", "down")
-        (self.home / "dead").touch()
+        self.unplug()
         for node in self.nodes:
             found = self.remains[node] = containers.inspect(self.cluster.container(node))
             (disk := self.home / "disk" / node).mkdir(parents=True)

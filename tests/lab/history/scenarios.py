@@ -3,7 +3,7 @@ import re
 import time
 from collections.abc import Callable
 
-from . import declared, pieces
+from . import declared, hosts, pieces
 from .cluster import ROOT
 from .history import History
 from .process import require, run, wait_for
@@ -126,4 +126,6 @@ def of(adapter: type[System]) -> dict[str, Callable[[System, History], None]]:
         found += [rolling_change, skipped_step, pieces.sockets, pieces.parameters, *declared.SCENARIOS]
     if adapter.name in ("galera", "patroni", "redis"):
         found.append(pieces.replaced)
+    if adapter.name == "redis":
+        found += hosts.SCENARIOS
     return {scenario.__name__.removeprefix("scenario_").replace("_", "-"): scenario for scenario in found}

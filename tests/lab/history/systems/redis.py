@@ -277,6 +277,30 @@ class Redis(System):
         crowd(self, history, master)
         client.config_set("maxclients", limit)
 
+    def scenario_lower_memory(self, history: History) -> None:
+        """A limit below the present data is refused in the first step, and accepted once they are deleted."""
+        cluster, keys = self.cluster, [f"filler:{number}" for number in range(100)]
+        cluster.apply()
+        for key in keys:
+            self.connect().setrange(key, 1_000_000, "x")
+        before = declared.starts(history)
+        shape.parameter(cluster, "data", None)
+        # The data exceed the container, and then only `maxmemory`.
+        for memory in ("96MiB", "128MiB"):
+            shape.parameter(cluster, "memory", memory)
+            process = cluster.spawn("apply", "--yes", "--timeout=60")
+            output = process.communicate(timeout=600)[0]
+            steps = [line for line in output.splitlines() if line.startswith("[")]
+            require(process.returncode == 1 and "delete keys first" in " ".join(output.replace("│", "").split()), f"{memory} is not refused: {output}")
+            history.log(f"{memory} is refused after {steps}")
+            require(len(steps) == 1, f"{memory} is refused only after {steps}")
+            require(declared.starts(history) == before and cluster.is_healthy(), f"{memory} has stopped a member")
+            history.write()
+        require(self.connect().delete(*keys) == len(keys), "keys were evicted")
+        cluster.apply()
+        for server in self.servers:
+            require(self.read_setting(server, "maxmemory") == str(96 << 20), f"{server} lacks the lower limit")
+
     def scenario_torn_aof(self, history: History) -> None:
         """A power failure has left the new size of the master's AOF on the disk, but not its new content."""
         master = self.leader()
