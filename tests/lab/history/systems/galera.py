@@ -132,6 +132,8 @@ class Galera(Declared):
         for server in self.servers:
             hour = self.query(server, "SELECT HOUR(CONVERT_TZ('2026-01-01 12:00', 'UTC', 'Europe/Berlin'))")
             require(hour == [13], f"{server} has no time zones: CONVERT_TZ gives {hour}")
+            mode = self.query(server, "SELECT @@wsrep_mode")
+            require(mode == ["DISALLOW_LOCAL_GTID"], f"{server} has the wsrep_mode {mode}")
 
     def touch(self, server: str, file: str) -> None:
         self.cluster.exec(server, "touch", f"{DATA}/{file}")
