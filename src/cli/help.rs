@@ -21,7 +21,7 @@ const TASKS: &[(&str, &[Example])] = &[
             ("secret get admin-password", "Print one password"),
             ("secret set app-password < password.txt", "Keep a password that clients already have"),
             ("secret rotate app-password", "Generate another password for the next apply"),
-            ("secret rotate-all", "Generate all passwords anew, as after the loss of a laptop"),
+            ("secret rotate-all", "Replace all passwords, as after the loss of a laptop"),
             ("secret encrypt", "Write topo.secrets.enc, which you can commit"),
             ("secret decrypt", "Go back to topo.secrets"),
             ("build", "Write the files of topo.kdl to out/"),
