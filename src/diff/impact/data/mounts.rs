@@ -7,9 +7,10 @@ use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::diff::Side;
 use crate::emit::{Keep, Service};
+use crate::readers::dockerfile::{self, Instruction, Keyword};
 use crate::readers::native::read_file;
 use crate::releases::{Database, official_image, repository_and_tag};
-use crate::source::Span;
+use crate::source::{Kind, SourceMap, Span};
 use crate::system::native::{Data, Entry, Format};
 use crate::system::{Id, Program, Unit};
 use crate::world::plain;
@@ -221,20 +222,21 @@ impl File<'_> {
     fn image_volumes(&self, name: &str, service: &Entry) -> Vec<Utf8PathBuf> {
         let observed = self.side.image_volumes.get(name).into_iter().flatten().map(String::as_str);
         let recipe = self.planned.get(name).and_then(|planned| planned.build.as_deref());
-        let dockerfile = recipe
+        let written = recipe
             .and_then(|folder| self.side.tree.get(&plain(&Utf8Path::new(self.host).join(folder).join("Dockerfile"))));
-        let text = dockerfile.map_or_default(|file| file.text().into_owned());
-        let lines = text.lines().filter_map(|line| line.trim_start().split_once(' '));
-        let base = lines
-            .clone()
-            .rfind(|(word, _)| word.eq_ignore_ascii_case("FROM"))
-            .and_then(|(_, rest)| rest.split(' ').next());
-        let image = base.or_else(|| get(service, "image").map(Entry::text));
+        let mut sources = SourceMap::new();
+        let id = written.and_then(|file| sources.add_as(Kind::Adopted, "Dockerfile", &*file.text()));
+        let file = id.map(|id| dockerfile::read(sources.get(id)).0);
+        let stages = file.as_ref().map_or_default(|file| file.stages.as_slice());
+        let first = std::iter::successors(stages.last(), |stage| stages.get(stage.base?)).last();
+        let image = first.map(|stage| stage.image.text.as_str()).or_else(|| get(service, "image").map(Entry::text));
         let official = image.and_then(|image| official_image(repository_and_tag(image).0));
-        let lists = lines.filter(|(word, _)| word.eq_ignore_ascii_case("VOLUME")).map(|(_, list)| list);
-        let written = lists.flat_map(|list| list.split([' ', ',', '"', '[', ']']));
+        let lists = file.iter().flat_map(|file| &file.instructions).filter(|of| of.keyword == Keyword::Volume);
+        let written = lists.flat_map(Instruction::words).map(|word| word.text.as_str());
         let all = observed.chain(official.map(|image| image.data)).chain(written).map(|path| plain(path.into()));
-        all.filter(|path| path.is_absolute() && !DISPOSABLE.iter().any(|folder| path.starts_with(folder))).collect()
+        // A variable that was not replaced can name any folder.
+        let is_folder = |path: &Utf8Path| path.is_absolute() || path.as_str().starts_with('$');
+        all.filter(|path| is_folder(path) && !DISPOSABLE.iter().any(|folder| path.starts_with(folder))).collect()
     }
 
     fn mounts(&self, name: &str, depth: usize) -> BTreeMap<Utf8PathBuf, Mount> {
