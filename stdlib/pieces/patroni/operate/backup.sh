@@ -168,6 +168,13 @@ privileges="WITH objects AS (
         UNION ALL SELECT 'FOREIGN DATA WRAPPER', 'F', tableoid, oid, fdwowner, fdwacl FROM pg_foreign_data_wrapper
         UNION ALL SELECT 'FOREIGN SERVER', 'S', tableoid, oid, srvowner, srvacl FROM pg_foreign_server
         UNION ALL SELECT 'LARGE OBJECT', 'L', 'pg_largeobject'::regclass, oid, lomowner, lomacl FROM pg_largeobject_metadata
+        UNION ALL SELECT kind, NULL, catalog, id, owner, NULL FROM (
+            SELECT 'OPERATOR', tableoid, oid, oprowner FROM pg_operator UNION ALL SELECT 'OPERATOR CLASS', tableoid, oid, opcowner FROM pg_opclass
+            UNION ALL SELECT 'OPERATOR FAMILY', tableoid, oid, opfowner FROM pg_opfamily UNION ALL SELECT 'COLLATION', tableoid, oid, collowner FROM pg_collation
+            UNION ALL SELECT 'CONVERSION', tableoid, oid, conowner FROM pg_conversion UNION ALL SELECT 'STATISTICS', tableoid, oid, stxowner FROM pg_statistic_ext
+            UNION ALL SELECT 'TEXT SEARCH CONFIGURATION', tableoid, oid, cfgowner FROM pg_ts_config UNION ALL SELECT 'PUBLICATION', tableoid, oid, pubowner FROM pg_publication
+            UNION ALL SELECT 'TEXT SEARCH DICTIONARY', tableoid, oid, dictowner FROM pg_ts_dict
+        ) AS only_owned (kind, catalog, id, owner) WHERE id >= 16384
     ) AS found (kind, letter, catalog, id, owner, acl), pg_identify_object(catalog, id, 0)
 ), future (letter, target) AS (VALUES ('r', 'TABLES'), ('S', 'SEQUENCES'), ('f', 'FUNCTIONS'), ('T', 'TYPES'), ('n', 'SCHEMAS'), ('L', 'LARGE OBJECTS'))
 SELECT object, part, scope, target, owner, grantor, grantee, privilege FROM (
@@ -183,14 +190,57 @@ SELECT object, part, scope, target, owner, grantor, grantee, privilege FROM (
     SELECT grantor, grantee, unnest(ARRAY[privilege_type, CASE WHEN is_grantable THEN 'GRANT OPTION FOR ' || privilege_type END])
     FROM aclexplode(acl) WHERE grantee NOT IN (SELECT oid FROM pg_roles WHERE rolsuper)
 ) AS held (grantor, grantee, privilege) ON privilege IS NOT NULL"
-# For psql's shell: the file with those rows of its database. A load drops no role, so their numbers stay valid.
-export privileges_of=$work/privileges
-privileges_file='"$privileges_of $(echo "$PGDATABASE" | md5sum)"'
+# The statements that limit the rows of each table, and the logins of each foreign server. An empty name stands for the object itself.
+guards="SELECT 'TABLE' AS kind, oid::regclass::text AS object, '' AS name, false AS widens,
+    format('ALTER TABLE %s ENABLE ROW LEVEL SECURITY%s', oid::regclass, CASE WHEN relforcerowsecurity THEN ', FORCE ROW LEVEL SECURITY' END) AS statement
+    FROM pg_class WHERE relrowsecurity AND relpersistence != 't'
+UNION ALL SELECT 'TABLE', object, quote_ident(policyname), permissive = 'PERMISSIVE', format('CREATE POLICY %I ON %s AS %s FOR %s TO %s%s%s', policyname, object,
+    permissive, cmd, (SELECT string_agg(quote_ident(role), ', ') FROM unnest(roles) AS role), ' USING (' || qual || ')', ' WITH CHECK (' || with_check || ')')
+    FROM pg_policies, format('%I.%I', schemaname, tablename) AS object
+UNION ALL SELECT 'SERVER', quote_ident(srvname), '', false, NULL FROM pg_foreign_server
+UNION ALL SELECT 'SERVER', quote_ident(srvname), quote_ident(usename), true, format('CREATE USER MAPPING FOR %I SERVER %I%s', usename, srvname,
+    (SELECT ' OPTIONS (' || string_agg(format('%I %L', option_name, option_value), ', ') || ')' FROM pg_options_to_table(umoptions))) FROM pg_user_mappings"
+# For psql's shell: the files with those rows of its database. A load drops no role, so their numbers stay valid.
+export work
+privileges_file='"$work/privileges $(echo "$PGDATABASE" | md5sum)"' guards_file=${privileges_file/privileges/guards}
 plain_session="SET search_path = pg_catalog; SET client_encoding = UTF8; SET session_replication_role = replica; SET jit = off;"
 
 save_privileges() {
     in_each <<<"$plain_session
-\\copy (${privileges//$'\n'/ }) TO PROGRAM 'cat >$privileges_file'"
+\\copy (${privileges//$'\n'/ }) TO PROGRAM 'cat >$privileges_file'
+\\copy (${guards//$'\n'/ }) TO PROGRAM 'cat >$guards_file'"
+}
+
+# Tables that had row security before the load, and foreign servers, get their present policies and user mappings back.
+# Saved policies stay only if they restrict. If one of a table does not fit its saved columns, none admits a row.
+keep_guards() {
+    in_each <<END
+$plain_session
+CREATE TEMP VIEW loaded AS $guards;
+CREATE TEMP TABLE present (LIKE loaded);
+\copy present FROM PROGRAM '[ ! -e $guards_file ] || cat $guards_file'
+DELETE FROM present WHERE (kind, object) NOT IN (SELECT kind, object FROM present WHERE name = '')
+    OR CASE kind WHEN 'TABLE' THEN to_regclass(object) IS NULL ELSE object NOT IN (SELECT object FROM loaded WHERE kind = 'SERVER') END;
+CREATE TEMP TABLE saved AS SELECT * FROM loaded WHERE (kind, object) IN (SELECT kind, object FROM present);
+CREATE INDEX ON present (kind, object);
+CREATE INDEX ON saved (kind, object);
+CREATE FUNCTION pg_temp.put_back(its_kind text, its_name text) RETURNS text LANGUAGE plpgsql AS \$\$
+DECLARE change text; what text := CASE its_kind WHEN 'TABLE' THEN 'policies' ELSE 'user mappings' END;
+BEGIN
+    FOR change IN SELECT format(CASE kind WHEN 'TABLE' THEN 'DROP POLICY %s ON %s' ELSE 'DROP USER MAPPING FOR %s SERVER %s' END, name, object) FROM saved s
+        WHERE (kind, object) = (its_kind, its_name) AND name != '' AND (widens OR EXISTS (SELECT FROM present p WHERE (p.kind, p.object, p.name) = (s.kind, s.object, s.name)))
+        UNION ALL SELECT statement FROM present WHERE (kind, object, name) = (its_kind, its_name, '') AND statement IS NOT NULL
+    LOOP EXECUTE change; END LOOP;
+    BEGIN
+        FOR change IN SELECT statement FROM present WHERE (kind, object) = (its_kind, its_name) AND name != '' LOOP EXECUTE change; END LOOP;
+    -- The message can quote a password.
+    EXCEPTION WHEN OTHERS THEN RETURN format('is closed, because its present %s do not fit the backup (SQLSTATE %s): create them again', what, SQLSTATE);
+    END;
+    RETURN format('keeps its present %s. --old-logins loads the saved ones', what);
+END \$\$;
+SELECT translate(format('note the %s %s in %I %s', lower(kind), object, current_database(), pg_temp.put_back(kind, object)), E'\n', ' ')
+    FROM (SELECT DISTINCT kind, object FROM ((TABLE present EXCEPT TABLE saved) UNION ALL (TABLE saved EXCEPT TABLE present)) AS differing) AS objects;
+END
 }
 
 # Each object that existed before the load gets the owner that it had then, and loses the privileges that it lacked.
@@ -222,7 +272,7 @@ END
 
 # Gives each database to a psql of its own, so that an error in one spares the others.
 run_dump() {
-    awk -v locked="$locked" -v kept="$kept" '
+    awk -v locked="$locked" -v kept="$kept" -v limits="$work/limits" '
         BEGIN { psql = "psql -Xq -v ON_ERROR_STOP=1 -v VERBOSITY=terse >/dev/null || echo \"ERROR:  psql has stopped\" >&2; cat >/dev/null" }
         FILENAME == ARGV[1] && /^line ALTER ROLE / && (role = name_after(" ROLE ")) != "" && substr($0, RSTART + RLENGTH, 5) == " WITH" {
             attributes[role] = substr($0, RSTART + RLENGTH); sub(/;$/, " ", attributes[role])
@@ -248,6 +298,12 @@ run_dump() {
         }
         /^SET default_tablespace = / && lacks(name_after(" = ")) { $0 = "SET default_tablespace = \047\047;" }
         /^CREATE DATABASE .* TABLESPACE = / && lacks(name_after(" TABLESPACE = ")) { $0 = substr($0, 1, RSTART - 1) substr($0, RSTART + RLENGTH) }
+        # Only superusers can connect until the revoked rights are gone again.
+        is_kept("PUBLIC") && /^CREATE DATABASE / && (name = name_after("DATABASE ")) != "" {
+            print "ALTER DATABASE " name " CONNECTION LIMIT = -1;" >limits
+            $0 = substr($0, 1, RSTART + RLENGTH + 4) " CONNECTION LIMIT = 0" substr($0, RSTART + RLENGTH + 5)
+        }
+        is_kept("PUBLIC") && /^ALTER DATABASE .* CONNECTION LIMIT = [0-9]+;$/ { print >limits; skips = 1 }
         /^CREATE SUBSCRIPTION / { print "note the subscription " name_after(" SUBSCRIPTION ") " is disabled: give it a slot, enable it and refresh it" }
         kind == "FUNCTION" || kind == "EXTENSION" { has_functions = 1 }
         has_functions && kind ~ /TABLE|VIEW|INDEX|CONSTRAINT|DOMAIN/ { print ENVIRON["lend_paths"] | psql; has_functions = 0 }
@@ -274,12 +330,17 @@ load() {
     if grep -qx 'kept PUBLIC' "$work/existing"; then keeps=1; save_privileges; fi
     empty >/dev/null
     run_dump >&3 2>"$work/errors" || echo 'ERROR:  the load has ended early' >>"$work/errors"
-    [[ -z $keeps ]] || keep_revoked | tee -a "$work/errors" | sed -n '/^note /p' >&3
+    if [[ $keeps ]]; then
+        { keep_guards; keep_revoked; } | tee -a "$work/errors" | sed -n '/^note /p' >&3
+        # A database that failed to load is missing.
+        [[ ! -e $work/limits ]] || psql -Xq -f "$work/limits"
+    fi
     sql -v name="$DATABASE" <<'END'
 SELECT format('CREATE DATABASE %I OWNER %1$I TEMPLATE template0', :'name') WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = :'name') \gexec
 END
     errors=$(grep -aE -m 4 '(ERROR|FATAL|error): ' "$work/errors") && echo "$errors"
     dump | inventory >"$work/arrived"
+    [[ -z $keeps ]] || sed -i -E '/^1 (policy|user mapping) /d' "$work/expected"
     require_arrived
     [[ -z $errors ]]
 }

@@ -54,6 +54,7 @@ def postgresql() -> None:
         restore(server, backup)
         same(rights(server), granted)
     postgresql_objects()
+    postgresql_guards()
 
 
 def postgresql_objects() -> None:
@@ -75,6 +76,10 @@ def postgresql_objects() -> None:
         CREATE FOREIGN DATA WRAPPER w; CREATE SERVER far FOREIGN DATA WRAPPER w; ALTER SERVER far OWNER TO former;
         GRANT USAGE ON FOREIGN DATA WRAPPER w TO app; GRANT USAGE ON FOREIGN SERVER far TO app;
         ALTER DEFAULT PRIVILEGES FOR ROLE boss GRANT SELECT ON TABLES TO app, steady; ALTER DEFAULT PRIVILEGES IN SCHEMA s GRANT USAGE ON SEQUENCES TO app;
+        SET ROLE former; CREATE OPERATOR s.=== (FUNCTION = int4eq, LEFTARG = int, RIGHTARG = int); CREATE COLLATION s.c FROM "C";
+        CREATE TEXT SEARCH DICTIONARY s.words (TEMPLATE = simple); CREATE TEXT SEARCH CONFIGURATION s.search (PARSER = default); CREATE PUBLICATION news;
+        RESET ROLE; CREATE STATISTICS s.pairs ON pay, name FROM s."t ä"; ALTER STATISTICS s.pairs OWNER TO former;
+        CREATE OPERATOR FAMILY s.family USING btree; ALTER OPERATOR FAMILY s.family USING btree OWNER TO former;
         CREATE TABLE dropped (); GRANT SELECT ON dropped TO steady;
         CREATE FUNCTION forbid() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'forbidden'; END $$;
         CREATE EVENT TRIGGER guard ON ddl_command_start WHEN TAG IN ('REVOKE') EXECUTE FUNCTION forbid();"""
@@ -98,6 +103,36 @@ def postgresql_objects() -> None:
     with PostgreSQL() as server:
         restore(server, backup)
         same(rights(server), granted)
+
+
+def postgresql_guards() -> None:
+    def seen(server: PostgreSQL) -> list[str]:
+        rows = "".join(f"SELECT '{name}', count(*) FROM {name};" for name in ("narrow", "opened", "newly", "unfit", "steady"))
+        return server.sql(f"\\c shop\nSELECT usename, umoptions FROM pg_user_mappings ORDER BY 1; SET ROLE app; {rows}").split()
+
+    tables = "".join(f"CREATE TABLE {name} AS SELECT generate_series(1, 9) AS id; GRANT SELECT ON {name} TO app;" for name in ("narrow", "opened", "newly", "unfit", "steady"))
+    guarded = "".join(f"ALTER TABLE {name} ENABLE ROW LEVEL SECURITY; CREATE POLICY few ON {name} USING (id < 7);" for name in ("narrow", "opened", "unfit", "steady"))
+    with PostgreSQL() as server:
+        server.sql(f"""CREATE USER app; CREATE ROLE "b c"; CREATE DATABASE shop CONNECTION LIMIT 9; CREATE DATABASE other;\n\\c shop
+            {tables} {guarded} CREATE POLICY wide ON narrow TO app, "b c" USING (true); CREATE POLICY odd ON narrow AS RESTRICTIVE USING (id % 2 = 1);
+            CREATE FOREIGN DATA WRAPPER w; CREATE SERVER far FOREIGN DATA WRAPPER w; CREATE USER MAPPING FOR PUBLIC SERVER far;
+            CREATE USER MAPPING FOR app SERVER far OPTIONS (password 'former')""")
+        granted, backup = seen(server), server.call("dump")
+        server.sql("""\\c shop
+            DROP POLICY wide ON narrow; DROP POLICY odd ON narrow; ALTER POLICY few ON narrow USING (id < 4 AND 'a\n''b' != '');
+            ALTER TABLE opened DISABLE ROW LEVEL SECURITY; ALTER TABLE newly ENABLE ROW LEVEL SECURITY; CREATE POLICY one ON newly FOR SELECT USING (id = 1);
+            ALTER TABLE unfit ADD later int; CREATE POLICY later ON unfit AS RESTRICTIVE USING (later = 1);
+            DROP USER MAPPING FOR PUBLIC SERVER far; ALTER USER MAPPING FOR app SERVER far OPTIONS (SET password 'it''s-new')""")
+        # While the saved rights are in place, only superusers connect.
+        watch = 'keep_revoked() { ! psql -U app -d shop -c "" 2>"$work/refusal" && grep -q "too many connections" "$work/refusal"; }'
+        said = server.restore(backup, watch, old_logins=False)
+        for note in ("public.narrow in shop keeps its present policies", "public.unfit in shop is closed", "server far in shop keeps its present user mappings"):
+            says(said, note)
+        require("steady" not in said and "s-new" not in said, f"a note says too much: {said}")
+        same(seen(server), ["app|{password=it's-new}", "narrow|2", "opened|6", "newly|1", "unfit|0", "steady|6"])
+        same(server.sql("SELECT datconnlimit FROM pg_database WHERE datname IN ('shop', 'other') ORDER BY datname").split(), ["-1", "9"])
+        server.restore(backup)
+        same(seen(server), granted)
 
 
 def mariadb() -> None:
