@@ -6,7 +6,7 @@ use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
 use crate::values::{CheckPort, Verify};
 
-use super::{Component, Fact, Id, ListenClaim, PortTls, ServiceLogin, System, TlsClaim};
+use super::{Component, Fact, Id, ListenClaim, PortTls, ProxyClaim, ServiceLogin, System, TlsClaim};
 
 /// What a service declares about its operation.
 #[derive(Clone, Debug, Default)]
@@ -88,6 +88,14 @@ impl System {
             Some(CheckPort::Name(name)) => all.find(|listen| listen.name == *name),
             Some(CheckPort::Number(number)) => all.find(|listen| listen.port.known() == Some(number)),
         }
+    }
+
+    /// The component, and the name of its port, that the check of a proxy asks.
+    #[must_use]
+    pub fn asked_by(&self, proxy: &ProxyClaim) -> Option<(Id<Component>, &str)> {
+        let server = &self.listens[self.forwards[proxy.forward].targets.first()?.listen];
+        let asked = self.checked_port(server, proxy.check.as_ref()?.asks.port.as_ref())?;
+        Some((self.units[asked.unit].component, asked.name.as_str()))
     }
 
     /// Whether a service declares that a port accepts TLS.
@@ -213,6 +221,13 @@ pub enum MetricsStep<S = Fact<String>> {
 }
 
 impl<S> Metrics<S> {
+    /// Whether a check of HAProxy sends a secret.
+    pub fn sends_secret(&self) -> bool {
+        let mut sends = false;
+        self.with_secrets(|_| sends = true);
+        sends
+    }
+
     /// The same, with what `find` gives for each secret.
     pub fn with_secrets<T>(&self, mut find: impl FnMut(&S) -> T) -> Metrics<T> {
         let mut step = |step: &MetricsStep<S>| match step {

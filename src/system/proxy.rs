@@ -119,6 +119,15 @@ pub struct ProbeClaim {
     pub asks: AskClaim,
 }
 
+impl ProbeClaim {
+    /// Whether it logs in, or a step sends a secret.
+    #[must_use]
+    pub fn sends_secret(&self) -> bool {
+        self.password.secret().is_some()
+            || self.asks.steps.iter().any(|step| matches!(step, StepClaim::Send(_, Some(_))))
+    }
+}
+
 /// How a check finds the servers that may get connections, beyond whether they answer.
 #[derive(Clone, Debug, Default)]
 pub struct AskClaim {

@@ -21,13 +21,19 @@ pub struct TlsClaim {
     pub inter_node: Fact<bool>,
     /// Of brokers on Kubernetes: whether the messaging topology operator connects with TLS too.
     pub operator: Fact<bool>,
-    /// Further names of an issued certificate. Of `send-tls`: the name that the certificate of the servers must have.
+    /// Further names of an issued certificate; those that another one must have, also that of the servers of `send-tls`.
     pub names: Vec<String>,
     /// The word that turns TLS on.
     pub span: Span,
 }
 
 impl TlsClaim {
+    /// The name that HAProxy demands of a service's certificate, which compares no addresses.
+    #[must_use]
+    pub fn checked_name(&self) -> Option<String> {
+        self.files.issued_name().or_else(|| self.names.iter().find(|name| name.parse::<IpAddr>().is_err()).cloned())
+    }
+
     /// Whether a certificate can have this DNS name or address.
     #[must_use]
     pub fn is_name(text: &str) -> bool {

@@ -98,6 +98,24 @@ fn checks_use_tls_and_only_those_that_need_the_key_get_it() {
 }
 
 #[test]
+fn a_check_that_sends_a_password_demands_a_name_of_the_certificate() {
+    let named = |names: &str| {
+        let site = shop();
+        site.edit("send \"PING\"", "send \"AUTH\" secret=\"wiki\"");
+        site.edit("inter-node=#true", &format!("inter-node=#true {names}"));
+        site
+    };
+    let unnamed = [("", "choice-needed"), ("names=\"172.30.8.11\"", "choice-needed")];
+    for (names, rule) in unnamed.into_iter().chain([("names=\"other\"", "certificate-lacks-name")]) {
+        let refused = named(names).run(&["build"]);
+        assert!(refused.code == Some(1) && refused.err.contains(rule), "{names}: {}", refused.err);
+    }
+    for (names, servers) in [("names=\"mq\"", 2), ("names=\"*\"", 0)] {
+        assert_eq!(section(&named(names).build(), "listen data").matches(" verifyhost mq ").count(), servers);
+    }
+}
+
+#[test]
 fn a_template_without_tls_in_its_checks_is_refused() {
     let site = shop();
     fs::create_dir_all(site.path("templates/haproxy")).unwrap();

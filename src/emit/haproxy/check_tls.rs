@@ -7,7 +7,7 @@ use crate::emit::draft::Draft;
 use crate::emit::templates::Templates;
 use crate::emit::{Emitter, native};
 use crate::system::{Component, Fact, Id, ProxyClaim, TlsClaim, Unit};
-use crate::values::{AUTHORITY_FILE, Part, Verify};
+use crate::values::{ANY_NAME, AUTHORITY_FILE, Part, Verify};
 
 use super::cfg::Encryption;
 
@@ -19,10 +19,7 @@ type Asked<'a> = (Id<Component>, &'a str);
 
 impl<'a> Emitter<'a> {
     pub(super) fn asked_by_listen(&self, proxy: &ProxyClaim) -> Option<Asked<'a>> {
-        let system = self.tables.system;
-        let server = &system.listens[system.forwards[proxy.forward].targets.first()?.listen];
-        let asked = system.checked_port(server, proxy.check.as_ref()?.asks.port.as_ref())?;
-        Some((system.units[asked.unit].component, asked.name.as_str()))
+        self.tables.system.asked_by(proxy)
     }
 
     pub(in crate::emit) fn asked_by_probe(&self, probe: &Probe) -> Option<Asked<'a>> {
@@ -35,13 +32,16 @@ impl<'a> Emitter<'a> {
     fn as_client(&self, (service, port): Asked<'_>) -> Option<(String, TlsClaim)> {
         let operations = self.system.operations.get(&service)?;
         let mut tls = operations.handshake_at(port)?.clone();
-        tls.names = Vec::from_iter(tls.files.issued_name());
+        tls.names = Vec::from_iter(tls.checked_name());
         if !operations.demands_certificate(port) {
             (tls.files.certificate, tls.files.key) = (None, None);
         }
         // Otherwise the authority may be only that of the clients.
         let is_verified = tls.inter_node.known() == Some(&true)
-            || !tls.names.is_empty() && tls.files.authority.as_ref().is_some_and(|file| file.value == AUTHORITY_FILE);
+            || match tls.files.issued_name() {
+                Some(_) => tls.files.authority.as_ref().is_some_and(|file| file.value == AUTHORITY_FILE),
+                None => tls.files.authority.is_some() && tls.names.iter().any(|name| name != ANY_NAME),
+            };
         tls.files.authority.take_if(|_| !is_verified);
         tls.verify = Fact::chosen(if is_verified { Verify::Required } else { Verify::None }, tls.span);
         Some((format!("{}.{port}", self.system.components[service].name.value), tls))

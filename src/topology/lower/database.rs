@@ -6,6 +6,7 @@ use crate::diagnostic::Diagnostic;
 use crate::schema::{RefKind, shown};
 use crate::source::Spanned;
 use crate::system::{Access, ChangeEffect, ChangeRule, Configure, DeclaredData, Hooks, ServiceLogin};
+use crate::values::ANY_NAME;
 
 use super::super::piece::condition_mistake;
 use super::super::{Database, Port, Ref, Tls, Topology, Variable};
@@ -76,9 +77,19 @@ impl Lowering<'_> {
             );
             return None;
         };
-        let mut tls = Tls { inter_node: at.prop("inter-node").boolean(), ..self.tls(at) };
+        let mut tls = Tls { inter_node: at.prop("inter-node").boolean(), ..self.tls_with_names(at) };
         tls.issue_unless_named(&service.arg("name").name().map_or_default(|name| name.value));
         self.tls_is_complete(&tls, &tls.files, &name, true);
+        if tls.files.authority.is_none() && tls.names.iter().any(|name| name != ANY_NAME) {
+            self.found.push(
+                Diagnostic::new(
+                    "tls-file-missing",
+                    format!("no check can verify the names of {name}: no authority is given"),
+                )
+                .label(at.prop("names").span(), "needs the certificate of the authority")
+                .help("write authority file=\"…\" in `tls`"),
+            );
+        }
         Some(tls)
     }
 

@@ -41,20 +41,28 @@ fn verifying(at: At<'_>, choices: &[Verify]) -> Tls {
 }
 
 impl Lowering<'_> {
-    /// `tls`, with what all of them have.
+    /// `tls` of brokers or of a proxy's port, which no check of HAProxy verifies.
     pub(super) fn tls(&mut self, at: At<'_>) -> Tls {
+        let tls = self.tls_with_names(at);
+        if let Some((written, file)) = at.prop("names").text().zip(tls.files.certificate.as_ref()) {
+            self.found.push(
+                Diagnostic::new("invalid-value", "names= is only for a certificate that hacc issues")
+                    .label(written.span, "has no effect")
+                    .label(file.span, "has its own names")
+                    .help("remove one of them"),
+            );
+        }
+        tls
+    }
+
+    /// `tls`, with what all of them have.
+    pub(super) fn tls_with_names(&mut self, at: At<'_>) -> Tls {
         let mut tls = verifying(at, &[Verify::None, Verify::Optional, Verify::Required]);
         if let Some(written) = at.prop("names").text() {
             tls.names =
                 written.value.split([' ', ',']).filter(|name| !name.is_empty()).map(str::to_lowercase).collect();
-            self.names_fit(&tls.names, written.span);
-            if let Some(file) = &tls.files.certificate {
-                self.found.push(
-                    Diagnostic::new("invalid-value", "names= is only for a certificate that hacc issues")
-                        .label(written.span, "has no effect")
-                        .label(file.span, "has its own names")
-                        .help("remove one of them"),
-                );
+            if tls.files.certificate.is_none() || tls.names != [ANY_NAME] {
+                self.names_fit(&tls.names, written.span);
             }
         }
         if let Some(verify) = tls.verify.filter(|verify| verify.value == Verify::Required)

@@ -8,7 +8,7 @@ from .system import System
 
 # In the order of the members. `on_lan` gives d and e to the balancers.
 HOSTS, WITNESS = "abcfghij", "c"
-TLS = 'tls inter-node=#true { certificate file="certs/db.pem"; key file="certs/db.key"; authority file="certs/ca.pem"; }'
+TLS = 'tls inter-node=#true names="db" { certificate file="certs/db.pem"; key file="certs/db.key"; authority file="certs/ca.pem"; }'
 
 
 def text(cluster: Cluster) -> str:

@@ -3,7 +3,8 @@ use std::collections::BTreeSet;
 use crate::lint::members::list;
 use crate::lint::proxies::proxies;
 use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
-use crate::system::System;
+use crate::system::{CertificateFile, System};
+use crate::values::{ANY_NAME, Verify};
 
 /// The certificate of a port is not for one of its host names, or that of a service lacks the address of a node.
 pub const RULE: Rule = Rule {
@@ -19,6 +20,7 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, sink: &mut Sink) {
     let system = context.system;
     addresses(system, sink);
+    demanded(context, sink);
     for proxy in proxies(context).filter(|proxy| proxy.server_name.is_written()) {
         let Some(file) = proxy.tls.as_ref().and_then(|tls| tls.files.certificate.as_ref()) else { continue };
         let Some(held) = system.certificates.files.get(&file.value).and_then(|file| file.leaf()?.names()) else {
@@ -38,6 +40,35 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                  the common name",
             )
             .help("request a certificate with all names of server-name=, or name the right file")
+            .emit();
+    }
+}
+
+/// The names that HAProxy demands of its servers: `names=` of a service, and `server-name=` of `send-tls`.
+fn demanded(context: &Context<'_>, sink: &mut Sink) {
+    let system = context.system;
+    let of_services = system.operations.values().filter_map(|of| of.tls.as_ref()).map(|tls| (tls, tls));
+    let sent = proxies(context).filter_map(|proxy| Some((proxy.send_tls.as_ref()?, &system.forwards[proxy.forward])));
+    let sent = sent.filter(|(tls, _)| tls.verify.known() != Some(&Verify::None)).flat_map(|(tls, forward)| {
+        forward.targets.iter().filter_map(move |target| Some((tls, system.tls_at(target.listen)?)))
+    });
+    let mut reported = BTreeSet::new();
+    for (demanding, shown) in of_services.chain(sent) {
+        let Some(file) = &shown.files.certificate else { continue };
+        let Some(leaf) = system.certificates.files.get(&file.value).and_then(CertificateFile::leaf) else { continue };
+        let Some(held) = leaf.names() else { continue };
+        let held: BTreeSet<&str> = held.iter().map(String::as_str).collect();
+        // Unlike browsers, HAProxy also takes the common name.
+        let common = leaf.subject.split([',', '+']).filter_map(|part| part.strip_prefix("cn=")).collect();
+        let lacks = |name: &&String| *name != ANY_NAME && !covers(&held, name) && !covers(&common, name);
+        let Some(name) = demanding.names.iter().find(lacks).filter(|name| reported.insert((file.span, *name))) else {
+            continue;
+        };
+        sink.finding(format!("the certificate `{}` is not for `{name}`", file.value))
+            .label(file.span, holds(&held))
+            .label(demanding.span, "demands this name")
+            .note("HAProxy refuses the servers, so no client reaches them")
+            .help("write a name that the certificate has, or request one with this name")
             .emit();
     }
 }
