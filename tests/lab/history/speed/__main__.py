@@ -8,6 +8,7 @@ import sys
 import time
 import traceback
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 
 from .. import network
@@ -23,18 +24,20 @@ from .redis import Redis
 from .reference import Reference
 
 PROGRAMS: dict[str, type[Side]] = {of.__name__.lower(): of for of in (RabbitMQ, Galera, Patroni, Redis, MongoDB)}
-COMPARED, OVERLOADS = ("kill", "silent", "restart", "throughput"), ("saturated", "crowded")
+COMPARED, OVERLOADS = ("kill", "silent", "restart", "throughput"), ("saturated", "delayed", "crowded")
 
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser("tests/lab/speed", description=__doc__)
     parser.add_argument("program", choices=PROGRAMS)
     parser.add_argument("--parts", nargs="+", choices=COMPARED + OVERLOADS, default=COMPARED, help="by default the first four")
-    parser.add_argument("--runs", type=int, default=5, help="for each median (default: 5)")
+    parser.add_argument("--runs", type=int, default=10, help="for each median (default: 10)")
+    parser.add_argument("--seconds", type=int, help="of saturated, delayed and crowded (default: 600, 300 and 60)")
     parser.add_argument("--hacc", type=Path, default=os.environ.get("HACC", str(ROOT / "target/debug/hacc")))
     parser.add_argument("--pieces", type=Path, metavar="FOLDER", help="use these pieces instead of those in the program")
     parser.add_argument("--edit", nargs=2, action="append", default=[], metavar=("PATTERN", "TEXT"), help="replace this in the topology, to try a setting")
     parser.add_argument("--beside-plain", action="store_true", help="the reference is hacc's cluster without TLS between its members")
+    parser.add_argument("--slow-network", action="store_true", help="in the comparisons, each packet of a server is 10 to 50 ms late")
     parser.add_argument("--keep", action="store_true", help="the logs of the containers, also without a failure")
     options = parser.parse_args()
     if "crowded" in options.parts and set(options.parts) & set(COMPARED):
@@ -84,11 +87,13 @@ def measure(options: argparse.Namespace, cleanup: ExitStack, folders: list[Path]
             theirs = add(reference := Reference(ours.cluster, cleanup))
             theirs.start_reference(reference)
             prepare(theirs)
+        for side in (ours, theirs) if options.slow_network else ():
+            overload.slow_down(side, cleanup)
         comparison = Comparison(ours, theirs, options.runs)
-    failed = 0
+    failed, duration = 0, {"seconds": options.seconds} if options.seconds else {}
     for part in options.parts:
         try:
-            print(f"ok   {options.program}, {part}: {getattr(comparison, part)() if part in COMPARED else on(ours, getattr(overload, part))}")
+            print(f"ok   {options.program}, {part}: {getattr(comparison, part)() if part in COMPARED else on(ours, partial(getattr(overload, part), **duration))}")
         except Exception as error:
             print(f"FAIL {options.program}, {part}: {error if isinstance(error, Failure) else traceback.format_exc()}")
             failed += 1

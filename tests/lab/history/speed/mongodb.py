@@ -18,8 +18,10 @@ class MongoDB(Program[ReplicaSet]):
     entry = "docs/mongo"
 
     def start_reference(self, reference: Reference) -> None:
+        # As in the piece: without it, mongod 8 does not start from Linux 6.19.
+        mongod = "env GLIBC_TUNABLES=glibc.pthread.rseq=1 mongod --replSet=docs --bind_ip_all --keyFile=/tmp/config"
         for node in self.servers:
-            reference.start(node, "mongodb", "chmod 400 /tmp/config; exec mongod --replSet=docs --bind_ip_all --keyFile=/tmp/config", PASSWORD, "/data/db")
+            reference.start(node, "mongodb", f"chmod 400 /tmp/config; exec {mongod}", PASSWORD, "/data/db")
         config = {"_id": "docs", "members": [{"_id": number, "host": reference.addresses[node]} for number, node in enumerate(self.servers)]}
         wait_for("the set is initiated", lambda: reference.exec("docs1", *SHELL, f"--eval=assert.commandWorked(rs.initiate({json.dumps(config)}))"))
         user = json.dumps({"user": "admin", "pwd": PASSWORD, "roles": ["root"]})
