@@ -147,7 +147,7 @@ agreed_master() {
 # What a Sentinel needs to know besides the master's address.
 # A new master refuses writes until replicas follow it, so all do that at once.
 sentinel_settings() {
-    printf '%s\n' "auth-pass $PASSWORD" "down-after-milliseconds ${DOWN_AFTER:-3000}" "failover-timeout ${FAILOVER_TIMEOUT:-15000}" 'parallel-syncs 9'
+    printf '%s\n' "auth-pass $PASSWORD" "down-after-milliseconds ${DOWN_AFTER:-3000}" "failover-timeout ${FAILOVER_TIMEOUT:-3000}" 'parallel-syncs 9'
 }
 
 # configure_empty_sentinels STATES MASTER

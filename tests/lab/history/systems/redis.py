@@ -374,7 +374,7 @@ class Redis(System):
             history.write(200)
             history.kill(master, other)
             history.heal(stale)
-            # The Sentinels try a failover every 30 s.
+            # The Sentinels try several failovers.
             time.sleep(40)
             require(not self.is_master(stale), f"{stale} was promoted without the last writes")
             history.heal(master, other)
@@ -403,6 +403,17 @@ class Redis(System):
         require(confirmed < sent and confirmed - cut <= CUT_OFF, f"{member[0]} confirms writes for too long")
         history.write()
         history.heal(*member)
+
+    def scenario_stalled_sentinels(self, history: History) -> None:
+        """The Sentinels stall, as on a busy disk, and then the master dies. They replace it without their own pause of 30 s."""
+        master = self.leader()
+        history.pause(*self.sentinels)
+        time.sleep(2.5)
+        history.heal(*self.sentinels)
+        history.kill(master)
+        require(history.writer.advances(20), f"{master} is not replaced in time")
+        require(all("+tilt" in self.cluster.logs(node) for node in self.sentinels), "a Sentinel has not noticed its stall")
+        history.heal(master)
 
     def scenario_alone(self, history: History) -> None:
         """With --witness: the master writes without its replica, but only while the witness confirms it."""
