@@ -162,6 +162,19 @@ class Patroni(Declared):
         history.kill(primary)
         history.heal(primary)
 
+    def scenario_replica_ahead(self, history: History) -> None:
+        """The primary dies when only the asynchronous replica has its last WAL. That replica needs no rewind."""
+        primary, synchronous, other = wait_for("all roles", self.roles)
+        rewinds = self.cluster.logs(other).count("running pg_rewind")
+        sender = self.cluster.exec(primary, "psql", "-h/tmp", "-Upostgres", "-Atc", "SELECT pid FROM pg_stat_replication WHERE sync_state = 'sync'")
+        self.cluster.exec(primary, "sh", "-c", f"kill -STOP {sender}")
+        time.sleep(1)
+        history.kill(primary)
+        history.write()
+        require(f"{other} has WAL up to" in self.cluster.logs(synchronous), f"{synchronous} has not found {other} ahead")
+        require(self.cluster.logs(other).count("running pg_rewind") == rewinds, f"{other} was rewound")
+        history.heal(primary)
+
     def scenario_no_replica(self, history: History) -> None:
         """A primary without replicas confirms nothing."""
         _, *replicas = wait_for("all roles", self.roles)
