@@ -18,7 +18,7 @@ fn settings_follow_from_the_memory_unless_they_are_written() {
         (r#"memory="8GiB" options="--innodb-buffer-pool-size=1G""#, "innodb_buffer_pool_size", None),
         (r#"memory="8GiB" { set "gcache.size" "9G"; }"#, "gcache__size", Some("9G")),
         (r#"{ set "log_bin" #true; }"#, "binlog_expire_logs_seconds", Some("604800")),
-        ("", "evs__suspect_timeout", Some("PT3S")),
+        ("", "evs__suspect_timeout", Some("PT2.5S")),
         (r#"options="--wsrep-provider-options=evs.keepalive_period=PT1.5S""#, "evs__suspect_timeout", None),
     ] {
         let site = on_one_host(words);

@@ -40,7 +40,7 @@ class ReplicaSet(System):
         "cannot log in": (COMMANDS % '{dropUser: "admin"}, {createUser: "admin", pwd: "x", roles: ["root"]}', "/etc/hacc/files/after-change"),
     }
     port_parameters = {"port": 27017, "witness-port": 27020}
-    derived_settings = {CACHE: "1.5", "settings.electionTimeoutMillis": "5000"}
+    derived_settings = {CACHE: "1.5", "settings.electionTimeoutMillis": "4000"}
     good_settings = {
         CACHE: (1, "1.0"),
         "operationProfiling.slowOpThresholdMs": (250, "250"),
