@@ -6,7 +6,7 @@ use serde::Serialize;
 use crate::derive::BrokerConf;
 use crate::releases::rabbitmq_has;
 use crate::source::Spanned;
-use crate::system::{Defaults, Id, Origin, SettingClaim, Unit, secret_fact};
+use crate::system::{Defaults, Fact, Id, Origin, SettingClaim, Unit, secret_fact};
 use crate::values::{PolicyValue, Version};
 
 use super::super::Emitter;
@@ -37,6 +37,7 @@ pub(super) struct Conf<'a> {
     keepalive: bool,
     heartbeat: Option<i64>,
     net_ticktime: Option<u64>,
+    poll_interval: Option<u64>,
     memory: Option<Line>,
     disk_free_limit: Option<u64>,
     consumer_timeout: Option<u64>,
@@ -179,7 +180,9 @@ impl Emitter<'_> {
                 .filter(|_| has("prometheus") && writes("prometheus.tcp.ip")),
             keepalive: writes("tcp_listen_options.keepalive"),
             heartbeat: writes("heartbeat").then(|| declared.heartbeat()),
-            net_ticktime: net_ticktime(declared).filter(|_| writes("net_ticktime")),
+            net_ticktime: chosen(&declared.component.defaults.net_ticktime).filter(|_| writes("net_ticktime")),
+            poll_interval: chosen(&declared.component.defaults.poll_interval)
+                .filter(|_| writes(Defaults::POLL_INTERVAL)),
             memory: memory
                 .filter(|_| !own.below("vm_memory_high_watermark"))
                 .map(|bytes| Line::new("vm_memory_high_watermark.absolute", bytes.to_string())),
@@ -230,7 +233,8 @@ impl Emitter<'_> {
         lines.extend([
             ("queue_leader_locator", has("queue-leader-locator").then(|| "balanced".to_owned())),
             ("heartbeat", Some(declared.heartbeat().to_string())),
-            ("net_ticktime", net_ticktime(declared).map(|seconds| seconds.to_string())),
+            ("net_ticktime", chosen(&declared.component.defaults.net_ticktime).map(|seconds| seconds.to_string())),
+            (Defaults::POLL_INTERVAL, chosen(&declared.component.defaults.poll_interval).map(|ms| ms.to_string())),
         ]);
         for (property, key) in
             [("memory-watermark", "vm_memory_high_watermark.absolute"), ("disk-free-limit", "disk_free_limit.absolute")]
@@ -254,10 +258,9 @@ impl Emitter<'_> {
     }
 }
 
-/// The `net_ticktime` that hacc has chosen, if any.
-fn net_ticktime(declared: &BrokerConf<'_>) -> Option<u64> {
-    let seconds = &declared.component.defaults.net_ticktime;
-    seconds.known().copied().filter(|_| seconds.origin != Origin::Default)
+/// The value of a timer, if hacc has chosen it.
+fn chosen(timer: &Fact<u64>) -> Option<u64> {
+    timer.known().copied().filter(|_| timer.origin != Origin::Default)
 }
 
 /// The queue type that is written to the vhosts, for releases that ignore their own `default_queue_type`: also the

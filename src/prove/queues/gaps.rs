@@ -3,14 +3,15 @@
 use super::copies::{INITIAL_SIZE, RECONCILES, SIZE_HINT, TARGET_SIZE};
 use crate::derive::BrokerConf;
 use crate::source::Spanned;
-use crate::system::{Component, Doubt, Form, Gap, Id, Part, Program, System};
+use crate::system::{Component, Defaults, Doubt, Form, Gap, Id, Part, Program, System};
 use rustc_hash::FxHashMap;
 
 /// Settings of which the model has one value for a cluster.
-const SHARED: [&str; 7] = [
+const SHARED: [&str; 8] = [
     "cluster_partition_handling",
     "default_queue_type",
     "net_ticktime",
+    Defaults::POLL_INTERVAL,
     INITIAL_SIZE,
     RECONCILES,
     SIZE_HINT,

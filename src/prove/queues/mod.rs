@@ -15,7 +15,7 @@ use super::search::{Failed, Search};
 use super::{Fault, Thing};
 use crate::source::{Span, Spanned};
 use crate::system::line::consul::ConsulEffect;
-use crate::system::{Component, Effect, Gap, Id, ListenClaim, System};
+use crate::system::{Component, Defaults, Effect, Gap, Id, ListenClaim, System};
 use crate::values::CheckKind;
 use copies::Copies;
 use inventory::{Held, Inventory, Life};
@@ -26,6 +26,8 @@ pub(super) use losses::losses;
 pub(super) struct Queues {
     /// `net_ticktime` of brokers, and the election timeout of Consul servers, in milliseconds.
     timers: FxHashMap<Id<Component>, u64>,
+    /// The interval of the brokers' failure detector, in milliseconds.
+    polls: FxHashMap<Id<Component>, u64>,
     held: FxHashMap<Id<Component>, Held>,
     /// Ports of proxies that use the membership check.
     checked: FxHashSet<Id<ListenClaim>>,
@@ -43,6 +45,8 @@ impl Queues {
             system.settings.values().filter(|claim| matches!(&*claim.key.value, "net_ticktime" | "raft_multiplier"));
         let timers =
             timers.filter_map(|of| Some((of.cluster, u64::from(u32::try_from(of.value.value.whole()?).ok()?) * 1_000)));
+        let polls = system.settings.values().filter(|claim| claim.key.value == Defaults::POLL_INTERVAL);
+        let polls = polls.filter_map(|of| Some((of.cluster, u64::from(u32::try_from(of.value.value.whole()?).ok()?))));
         let checked = system.forwards.values().filter(|claim| claim.check == Some(CheckKind::Member));
         let dev =
             system.lines.values().filter(|line| matches!(line.effect, Effect::Consul(ConsulEffect::DevMode { .. })));
@@ -52,6 +56,7 @@ impl Queues {
         gaps.dedup();
         Self {
             timers: timers.collect(),
+            polls: polls.collect(),
             held,
             checked: checked.filter_map(|claim| claim.listen).collect(),
             servers: system.consuls.values().map(|claim| system.units[claim.unit].component).collect(),

@@ -5,10 +5,6 @@ use crate::prove::times::Times;
 use crate::prove::{Downtime, Fault};
 use crate::system::{Component, Id, Program};
 
-/// RabbitMQ asks the members of quorum queues this often whether they answer (`aten`, `poll_interval`); an election begins
-/// after another such time (`ra_server_proc.erl`, `long`).
-const POLL: u64 = 5_000;
-
 /// How long an election of a quorum queue takes once the leader's connection is closed: 100 to 600 ms until a member
 /// begins (`ra_server_proc.erl`, `short`), two rounds of votes, and the publisher's repetition.
 const ELECTION: Downtime = Downtime::between(200, 1_200);
@@ -38,7 +34,11 @@ impl Times<'_> {
         // that gets no confirm until then connects again.
         let declared = Downtime::between(tick * 3 / 4, tick * 5 / 4).then(Downtime::between(0, client));
         if is_quorum {
-            Downtime { typical: Downtime::between(POLL, 2 * POLL + 1_000).typical, ..declared }
+            // The next poll finds the leader silent (`aten`). An election begins after another such time and up to 1 s
+            // (`ra_server_proc.erl`, `long`), unless the broker is declared down before.
+            let poll = self.queues.polls.get(&cluster).or(component.defaults.poll_interval.known());
+            let typical = poll.map_or(0, |poll| Downtime::between(*poll, 2 * poll + 1_000).typical);
+            Downtime { typical: typical.min(declared.typical), ..declared }
         } else {
             declared
         }

@@ -10,6 +10,9 @@ const OWN_HEARTBEAT: i64 = 60;
 /// Erlang's own `net_ticktime` in seconds.
 const OWN_NET_TICKTIME: u64 = 60;
 
+/// RabbitMQ's own interval of the failure detector in milliseconds (rabbitmq-server, pull request 2450).
+const OWN_POLL_INTERVAL: u64 = 5_000;
+
 /// The values of a component's members that no setting names. Each front end writes them: hand-written files get
 /// those of the program, a topology what hacc writes into the files. A value of another program is absent.
 #[derive(Clone, Debug)]
@@ -18,6 +21,8 @@ pub struct Defaults {
     pub heartbeat: Fact<i64>,
     /// Seconds without a message from another broker, plus or minus a quarter, after which it counts as down.
     pub net_ticktime: Fact<u64>,
+    /// Milliseconds after which the members of quorum queues ask again whether their leader's broker answers.
+    pub poll_interval: Fact<u64>,
     /// The type of a queue whose client names none; absent: RabbitMQ's own.
     pub queue_type: Fact<QueueKind>,
     /// `cluster_partition_handling`; absent: RabbitMQ's own, `ignore`.
@@ -43,6 +48,9 @@ pub struct Defaults {
 }
 
 impl Defaults {
+    /// The key of `poll_interval` in `rabbitmq.conf`.
+    pub const POLL_INTERVAL: &str = "raft.adaptive_failure_detector.poll_interval";
+
     /// hacc's choice for the replicas of a quorum queue: all of a small cluster, five of a large one, never an even number.
     #[must_use]
     pub fn replicas(size: usize) -> usize {
@@ -59,6 +67,7 @@ impl Program {
         Defaults {
             heartbeat: if is_broker { Fact::usual(OWN_HEARTBEAT) } else { Fact::absent() },
             net_ticktime: if is_broker { Fact::usual(OWN_NET_TICKTIME) } else { Fact::absent() },
+            poll_interval: if is_broker { Fact::usual(OWN_POLL_INTERVAL) } else { Fact::absent() },
             queue_type: Fact::absent(),
             partition_handling: Fact::absent(),
             quorum_size: Fact::absent(),

@@ -196,6 +196,10 @@ fn what_keepalived_decides_itself_is_left_to_it() {
 /// (docs/operating/failures.md). Below 8, RabbitMQ's manual warns of false alarms.
 const NET_TICKTIME: u64 = 20;
 
+/// The interval of the failure detector in milliseconds. A quorum queue replaces a silent leader after one to two of them
+/// (docs/internals/failover.md).
+const POLL_INTERVAL: u64 = 2_000;
+
 /// Milliseconds for which HAProxy repeats a refused connection: after a second, three times (`retries`, `option redispatch`).
 const REDISPATCH: u64 = 3_000;
 
@@ -219,6 +223,10 @@ pub(super) fn choose(component: &mut Component, size: usize) {
     all.quorum_size = Fact::chosen(Defaults::replicas(size), at);
     let has = |feature| component.release.version.known().is_none_or(|version| rabbitmq_has(feature, *version));
     all.reconciles = Fact::chosen(has("quorum-membership-reconciliation") && size > 2, at);
+    // Also for a single broker: it reads this only at its start, and gets peers without one.
+    if has("poll-interval-key") {
+        all.poll_interval = Fact::chosen(POLL_INTERVAL, at);
+    }
     if size > 1 {
         // A minority stops. Of two brokers, the losing side of a partition restarts instead.
         all.partition_handling = Fact::chosen(if size == 2 { "autoheal" } else { "pause_minority" }, at);

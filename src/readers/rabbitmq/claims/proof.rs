@@ -159,7 +159,9 @@ impl Broker<'_> {
         for line in &self.lines {
             let (key, value) = (&line.key.value, &line.value.value);
             let is_needed = line.is_open
-                && ["cluster_formation.", "quorum_queue.", "net_ticktime"].iter().any(|of| key.starts_with(of));
+                && ["cluster_formation.", "quorum_queue.", "net_ticktime", "raft.adaptive_"]
+                    .iter()
+                    .any(|of| key.starts_with(of));
             let doubt = Doubt::of_setting("conf-files", key, value).and_then(|_| Doubt::of_setting("conf", key, value));
             gaps.extend(
                 doubt
