@@ -89,7 +89,7 @@ def measure(options: argparse.Namespace, cleanup: ExitStack, folders: list[Path]
             prepare(theirs)
         for side in (ours, theirs) if options.slow_network else ():
             overload.slow_down(side, cleanup)
-        comparison = Comparison(ours, theirs, options.runs)
+        comparison = Comparison(ours, theirs, options.runs, options.slow_network)
     failed, duration = 0, {"seconds": options.seconds} if options.seconds else {}
     for part in options.parts:
         try:

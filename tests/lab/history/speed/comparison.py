@@ -45,8 +45,9 @@ def spread(values: list[float], digits: int = 2) -> str:
 class Comparison:
     """Each public method measures, and returns a line of results."""
 
-    def __init__(self, ours: Side, theirs: Side, runs: int) -> None:
-        self.ours, self.theirs, self.runs = ours, theirs, range(runs)
+    def __init__(self, ours: Side, theirs: Side, runs: int, is_slow: bool) -> None:
+        """`is_slow`: the network adds to the typical times of `hacc prove`."""
+        self.ours, self.theirs, self.runs, self.is_slow = ours, theirs, range(runs), is_slow
         self.rng = random.Random(1)
 
     def _both(self, work: Callable[[Side], T]) -> list[T]:
@@ -95,7 +96,7 @@ class Comparison:
         [away] = [case["away"] for case in entry["cases"] if case["fault"] == fault and thing in names(case)]
         typical, worst = away["usual"] / 1000, away["most"] / 1000
         text += f"; ratio {median(ours) / median(theirs):.2f}; hacc prove: {typical:.1f} s, at most {worst:.1f} s"
-        require(max(ours) <= worst and abs(median(ours) - typical) <= max(1, typical / 3), f"not as predicted: {text}")
+        require(max(ours) <= worst and (self.is_slow or abs(median(ours) - typical) <= max(1, typical / 3)), f"not as predicted: {text}")
         return text
 
     def kill(self) -> str:
