@@ -7,6 +7,7 @@ mod deletions;
 mod execution;
 mod pairs;
 mod plan;
+mod replay;
 mod schema;
 mod secrets;
 mod services;

@@ -214,8 +214,11 @@ fn complete(schema: &Schema, shape: &Shape, example: &str) -> String {
         text = format!("{}\nnetwork \"lan\" {{ {example}; }}", at.example);
     }
     // `monitoring` has advice on the other examples, and `admit` needs the published port of nginx.
-    let is_apart =
-        |other: &Shape| other.word == "monitoring" || other.word == "admit" && shape.name().starts_with("nginx.vip");
+    // `second-login` needs a user, which other examples replace.
+    let is_apart = |other: &Shape| {
+        ["monitoring", "second-login"].contains(&&*other.word)
+            || other.word == "admit" && shape.name().starts_with("nginx.vip")
+    };
     let top = schema.children(schema.document()).filter(|other| other.id == at.id || !is_apart(other));
     top.map(|other| if other.id == at.id { &*text } else { &other.example }).collect::<Vec<_>>().join("\n")
 }

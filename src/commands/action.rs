@@ -327,6 +327,9 @@ impl Action<'_> {
             // It needs the trial that it ends.
             Self::Host(HostAction::KeepRules) => Properties("keep-rules", ONCE, Reversible),
             Self::Host(HostAction::RemoveRules) => safe("remove-rules"),
+            Self::Host(HostAction::InstallGuard { .. } | HostAction::PostNotice { .. } | HostAction::RemoveNotice) => {
+                safe("change-units")
+            }
             Self::Kubectl(change) => match change {
                 Kubectl::ApplyAll { irreversible: true } => Properties("apply", REPEATABLE, Irreversible),
                 Kubectl::ApplyNamespace | Kubectl::ApplySecrets(_) | Kubectl::ApplyAll { .. } => safe("apply"),

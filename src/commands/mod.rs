@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 pub use action::{Action, Container, Kubectl, Manual, Proxy, Request, TokenChange, UnitChange};
 pub(crate) use erlang::batches;
 pub use host::HostAction;
-pub(crate) use host::{ROOT_SHELL, host_script};
+pub(crate) use host::{GUARD, ROOT_SHELL, host_script};
 pub(crate) use precondition::OPERATOR_LIMIT_MINUTES;
 pub use precondition::Precondition;
 pub use resource::{Kind, Resource};

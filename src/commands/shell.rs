@@ -21,6 +21,9 @@ pub(crate) const SECRETS_FILE: &str = "/run/hacc-secrets";
 /// Begins each script that may run in such a container.
 pub(crate) const READ_SECRETS: &str = "[ ! -r /run/hacc-secrets ] || . /run/hacc-secrets; ";
 
+/// Gives it the present values of the variables with `change="live"`.
+const REFRESH: &str = "[ ! -e /etc/hacc/refresh ] || /etc/hacc/refresh || exit; ";
+
 impl Platform<'_> {
     /// The command for an action, for the folder of its host. `None`: a person does it, or this platform needs none.
     pub fn command(&self, action: &Action<'_>) -> Option<String> {
@@ -147,7 +150,9 @@ impl Platform<'_> {
     }
 
     fn command_line(&self, request: Request<'_>) -> String {
-        command_line(request, |script| format!("sh -c {}", quoted(&format!("{}{script}", self.read_secrets()))))
+        let secrets = self.read_secrets();
+        let refresh = if matches!(request, Request::Configure(_)) && !secrets.is_empty() { REFRESH } else { "" };
+        command_line(request, |script| format!("sh -c {}", quoted(&format!("{refresh}{secrets}{script}"))))
     }
 
     /// Runs a command where a service runs.

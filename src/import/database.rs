@@ -46,6 +46,7 @@ impl Writer<'_> {
             child.maybe("access", login.access.map(|access| access.value.word()));
             child.maybe("administrator", login.administrator.map(|_| true));
             child.maybe("overlaps", login.overlaps.then_some(true));
+            child.maybe("second", login.second.map(crate::system::Second::word));
             node.add(child);
         }
         if let Some(claim) = &operations.tls {

@@ -1,17 +1,21 @@
 //! Changes while a host is lost or drained. Its steps wait, and the first run that has it again does them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::planner::{Kind, Node, Task, Wanted, members};
+use super::planner::{Kind, Node, Place, Task, Wanted, members};
 use super::revoked::revoked;
 use super::situation::Situation;
+use super::state::Outdated;
 use super::{Cluster, Console, Failure, Options};
+use crate::commands::Platform;
 use crate::diagnostic::Diagnostic;
+use crate::diff::effects;
+use crate::diff::impact::Class;
 
 /// Why the other hosts cannot go on without a step of an absent one.
 #[derive(Clone, Copy)]
 enum Obstacle {
-    /// It restarts a member with data or a vote, or needs a person.
+    /// Its component would lose its majority or change its members, or it needs a person.
     Member,
     /// The change waits for its end.
     Task,
@@ -26,52 +30,110 @@ struct Absence<'a> {
     situation: &'a Situation,
     wanted: &'a Wanted<'a>,
     hosts: BTreeSet<String>,
+    /// The lost ones that stop their outdated members when they return.
+    guarded: BTreeSet<String>,
     revokes: bool,
 }
 
-impl Absence<'_> {
-    fn obstacle(&self, task: &Task) -> Option<Obstacle> {
-        let Situation { old, new, members, lost, .. } = self.situation;
-        let is_reload = matches!(task.kind, Kind::Reload | Kind::Configure);
+impl<'a> Absence<'a> {
+    /// The steps of a host that are not done.
+    fn tasks(&self, host: &'a str) -> impl Iterator<Item = &'a Task> {
+        let wanted = self.wanted;
+        wanted.steps.iter().map(|step| &*step.task).filter(move |task| task.host == host && !wanted.is_done(task))
+    }
+
+    fn nodes(&self, task: &'a Task) -> impl Iterator<Item = usize> {
+        task.services.iter().filter_map(|service| self.wanted.find(&task.host, service))
+    }
+
+    /// Whether a member with data would bring back what the change takes away.
+    fn has_old_logins(&self, place: &Place) -> bool {
+        // Brokers and Consul servers load these for the whole cluster.
+        let differs = |file: &&str| {
+            let path = format!("{}/{}/{file}", place.host, place.service);
+            let sides = [&self.situation.old, &self.situation.new];
+            let [before, after] = sides.map(|side| side.tree.get(path.as_str().into()).map(|file| &file.body));
+            before != after
+        };
+        self.revokes || ["definitions.json", "acl.json"].iter().any(differs)
+    }
+
+    /// Whether the present nodes of a member's component can restart one after the other, and it later.
+    fn can_restart_later(&self, node: usize, task: &Task) -> bool {
+        let (wanted, peers) = (self.wanted, self.wanted.component_of(node));
+        let present = peers.iter().filter(|peer| !self.hosts.contains(&wanted.nodes[**peer].place.host)).count();
+        let is_upgrade = task.irreversible || wanted.steps.iter().any(|step| step.task.kind == Kind::Upgrade);
+        let has_spare = present == 0 || present > wanted.nodes[node].member.needed(peers.len());
+        task.kind == Kind::Restart && task.any_order && !is_upgrade && has_spare
+    }
+
+    fn obstacle(&self, task: &'a Task) -> Option<Obstacle> {
+        let Situation { members, lost, .. } = self.situation;
+        let keeps_running = task.kind == Kind::Reload || task.surrounds_change() && !task.irreversible;
         let starts = task.places(|of| &of.starts).next().is_some();
-        task.services.iter().filter_map(|service| self.wanted.find(&task.host, service)).find_map(|node| {
+        self.nodes(task).find_map(|node| {
             let Node { place, member, .. } = self.wanted.nodes[node];
-            // Brokers and Consul servers load these for the whole cluster.
-            let loads_others = ["definitions.json", "acl.json"].iter().any(|file| {
-                let path = format!("{}/{}/{file}", place.host, place.service);
-                let [before, after] = [old, new].map(|side| side.tree.get(path.as_str().into()).map(|file| &file.body));
-                before != after
-            });
             let mut peers = members.iter().filter(|(_, of)| of.component == member.component);
-            if member.is_stateful() && !is_reload || task.kind == Kind::Manual {
+            let is_unguarded = lost.contains(&place.host) && !self.guarded.contains(&place.host);
+            // A rollback runs no `before-release`.
+            let is_skipped = member.release_servers.is_some() && self.wanted.is_rollback;
+            if member.is_stateful() && !keeps_running && !self.can_restart_later(node, task)
+                || task.kind == Kind::Manual
+            {
                 Some(Obstacle::Member)
-            } else if member.is_stateful() && lost.contains(&place.host) && (self.revokes || loads_others) {
+            } else if member.is_stateful() && is_unguarded && self.has_old_logins(place) {
                 Some(Obstacle::OldLogins)
-            } else if member.runs_once && starts {
+            } else if member.runs_once && starts && !is_skipped {
                 Some(Obstacle::Task)
             } else {
-                let is_new = starts && task.kind == Kind::Membership;
+                let is_new = starts && task.kind == Kind::Membership && !member.runs_once;
                 (is_new && peers.all(|(place, _)| self.hosts.contains(&place.host))).then_some(Obstacle::OnlyHost)
             }
         })
     }
 
-    fn refusal(&self, host: &String) -> Option<Diagnostic> {
-        let Self { situation, wanted, .. } = self;
+    /// What a lost host has to stop when it returns. Its other members with data give their clusters their redundancy back.
+    fn outdated(&self, host: &'a str) -> BTreeSet<String> {
+        let (system, mut words) = (&self.situation.old.checked.system, BTreeSet::new());
+        for node in self.tasks(host).flat_map(|task| self.nodes(task)) {
+            let Node { place, member, .. } = self.wanted.nodes[node];
+            if member.runs_once || member.is_stateful() && !self.has_old_logins(place) {
+                continue;
+            }
+            match member.platform(place) {
+                Platform::Packages { units } => {
+                    words.extend(units.values().flatten().map(|unit| format!("unit:{unit}")));
+                }
+                _ => words.extend([format!("container:{}-{}", system.name.value, place.service)]),
+            }
+            let is_its = |unit| Place::of(system, unit) == *place;
+            let own = system.listens.values().filter(|of| is_its(of.unit) && system.units[of.unit].on_host_network);
+            let published = system.publishes.values().filter(|of| is_its(of.unit)).map(|of| &of.port);
+            words.extend(
+                own.map(|of| &of.port).chain(published).filter_map(|port| Some(format!("port:{}", port.known()?))),
+            );
+        }
+        words
+    }
+
+    fn refusal(&self, host: &'a String) -> Option<Diagnostic> {
+        let situation = self.situation;
         let (stays, is_lost) =
             (situation.members.keys().any(|place| place.host == *host), situation.lost.contains(host));
-        let mut left =
-            wanted.steps.iter().map(|step| &*step.task).filter(|task| task.host == *host && !wanted.is_done(task));
         // A lost host that leaves the topology needs no step.
-        let (task, obstacle) = left.find_map(|task| {
+        let (task, obstacle) = self.tasks(host).find_map(|task| {
             Some((task, if stays { self.obstacle(task) } else { (!is_lost).then_some(Obstacle::Member) }?))
         })?;
         let (code, state) = if is_lost { ("lost-host", "lost") } else { ("drained", "drained") };
         let why = match obstacle {
-            Obstacle::Member => "Without a host, members with data or a vote can only reload",
-            Obstacle::Task => "The change waits for this task. A `before-release` runs where the first instance is",
+            Obstacle::Member => {
+                "Without this host, members with data or a vote restart only if the others keep a majority, and neither upgrade, join nor leave"
+            }
+            Obstacle::Task => "The change waits for this task",
             Obstacle::OnlyHost => "No other host has a node of its component",
-            Obstacle::OldLogins => "When the host boots, this member would bring the old users and settings back",
+            Obstacle::OldLogins => {
+                "The host has no firewall of hacc, and so no guard: at its boot, this member would bring the old users and settings back"
+            }
         };
         let help = if is_lost {
             "leave that part of the change out until the host is back, or move those nodes to another host".to_owned()
@@ -119,10 +181,56 @@ impl Cluster<'_> {
         self.change(&Options::default(), console)
     }
 
+    fn absence<'a>(&self, situation: &'a Situation, wanted: &'a Wanted<'a>) -> Absence<'a> {
+        let revokes = !situation.lost.is_empty() && !revoked(&situation.new, &situation.old).is_empty();
+        let guarded = situation.lost.iter().filter(|host| self.is_guarded(host)).cloned().collect();
+        Absence { situation, wanted, hosts: self.absent(), guarded, revokes }
+    }
+
     /// An error for each absent host with a step that cannot wait for it.
     pub(super) fn needed_hosts(&self, situation: &Situation, wanted: &Wanted<'_>) -> Vec<Diagnostic> {
-        let revokes = !situation.lost.is_empty() && !revoked(&situation.new, &situation.old).is_empty();
-        let absence = Absence { situation, wanted, hosts: self.absent(), revokes };
+        let absence = self.absence(situation, wanted);
         absence.hosts.iter().filter_map(|host| absence.refusal(host)).collect()
+    }
+
+    /// As [`Journal::outdated`](super::state::Journal::outdated), with this change.
+    pub(super) fn outdated_members(&self, situation: &Situation, wanted: &Wanted<'_>) -> BTreeMap<String, Outdated> {
+        let (absence, mut all) = (self.absence(situation, wanted), self.journal.outdated.clone());
+        for host in &situation.lost {
+            let new = || Outdated { up_to: self.journal.serial, ..Outdated::default() };
+            all.entry(host.clone()).or_insert_with(new).words.extend(absence.outdated(host));
+        }
+        all.retain(|host, of| !of.words.is_empty() && situation.members.keys().any(|place| place.host == *host));
+        all
+    }
+
+    /// Lets each `before-release` of an absent host run beside another instance, if it has to run or is there already.
+    pub(super) fn move_releases(&mut self) -> Result<bool, Failure> {
+        let (absent, checked) = (self.absent(), self.target.side.checked.clone());
+        let system = &checked.system;
+        let is_present = |unit: &&_| !absent.contains(&Place::of(system, **unit).host);
+        let mut insertions = Vec::new();
+        for claim in system.applications.values().filter(|_| self.journal.installed().is_some()) {
+            let task = &system.components[claim.application];
+            let application =
+                system.components.values().find(|of| Some(&of.name.value) == claim.own.release_of.as_ref());
+            let Some(other) = application.and_then(|of| of.units.iter().find(is_present)) else { continue };
+            if task.units.iter().any(|unit| is_present(&unit)) {
+                continue;
+            }
+            let (old, new) = self.compare(self.base())?;
+            if effects(&old, &new)
+                .impact
+                .effects
+                .iter()
+                .any(|of| of.service == task.name.value && of.class > Class::Nothing)
+            {
+                insertions.push((task.span, format!(" beside={:?}", system.units[*other].name.value)));
+            }
+        }
+        let texts = self.inserted(insertions);
+        let Some(moved) = self.staged(&texts, BTreeMap::new(), &BTreeMap::new()) else { return Ok(false) };
+        (self.target, self.edits) = (moved, texts);
+        Ok(true)
     }
 }

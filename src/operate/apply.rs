@@ -110,13 +110,15 @@ impl Cluster<'_> {
         self.require_hosts()?;
         self.take_over(takeover)?;
         self.require_same_secrets()?;
-        let is_staged = self.aim_at_next_stage(console);
-        if is_staged {
-            self.read_files(None)?;
-        }
+        let is_moved = self.move_releases()?;
+        let mut is_staged = self.aim_at_next_stage(console);
         let lacking = self.lacking(&options.revert);
         if !lacking.is_empty() {
             return Err(lacking.into());
+        }
+        is_staged = is_staged || self.aim_at_second_logins(console)?;
+        if is_staged || is_moved {
+            self.read_files(None)?;
         }
         if !self.is_target(self.base()) {
             self.journal.rollback_to = None;

@@ -1,5 +1,6 @@
 //! A topology with its files: what the hosts are to run, or have run.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::{fs, io};
 
@@ -55,15 +56,16 @@ impl Build {
 impl Reader<'_> {
     /// Builds a topology in memory. The user's own files for brokers come from the output folder `out`.
     pub fn topology(&mut self, request: Request<'_>, volumes: Option<VolumeNames>) -> Result<Build, Failure> {
-        self.topology_in(self.world, request, volumes)
+        self.topology_in(self.world, request, volumes, &BTreeMap::new())
     }
 
-    /// The same, with the texts of the topology from another world.
+    /// The same, with the texts of the topology and the variables from another world, and other values for some secrets.
     pub fn topology_in(
         &mut self,
         texts: &dyn World,
         Request { path, out, secrets, .. }: Request<'_>,
         volumes: Option<VolumeNames>,
+        values: &BTreeMap<String, String>,
     ) -> Result<Build, Failure> {
         let lock = LockFile::read(self.world, self.sources, path)?;
         let mut checked = check(texts, path, &lock.lock, self.sources)?;
@@ -71,7 +73,11 @@ impl Reader<'_> {
             checked.name_volumes(volumes);
         }
         let checked = Arc::new(checked);
-        let inputs = Arc::new(BuildInputs::of(self.world, path, &checked, lock, secrets, self.sources)?);
+        let mut inputs = BuildInputs::of(texts, path, &checked, lock, secrets, self.sources)?;
+        for (name, value) in values {
+            inputs.values.replace(name, value);
+        }
+        let inputs = Arc::new(inputs);
         let tree = inputs.tree(&checked, Target::Docker)?;
         self.key = inputs.values.key().cloned();
         let mut files = Snapshot::default();

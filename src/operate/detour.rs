@@ -8,7 +8,7 @@ use super::member::{Place, names};
 use super::planner::{Command, Task};
 use crate::check::Checked;
 use crate::diff::Side;
-use crate::diff::impact::locked_out;
+use crate::diff::impact::{locked_out, logged_out};
 use crate::system::{Id, Needed, Program, System, Unit};
 use crate::values::Mode;
 
@@ -97,6 +97,7 @@ pub fn downtime(
     [old, new]: [&Side; 2],
     units: &[Id<Unit>],
     [changed, stopped]: [&BTreeSet<Place>; 2],
+    all_entries_serve: bool,
 ) -> Option<String> {
     let system = &old.checked.system;
     let name = &system.components[system.units[*units.first()?].component].name.value;
@@ -119,6 +120,10 @@ pub fn downtime(
     failing.extend(locked_out(old, new).remove(name.as_str()).into_iter().flatten());
     let noticed = if !failing.is_empty() {
         format!("`{name}`: requests that need `{}` can fail", Vec::from_iter(failing).join("` or `"))
+    } else if let Some(servers) = logged_out(old, new).remove(name.as_str()) {
+        format!("`{name}`: a request on an open connection to `{}` can fail", Vec::from_iter(servers).join("` or `"))
+    } else if closing.is_empty() && !all_entries_serve {
+        format!("`{name}`: no request fails because an instance restarts")
     } else if closing.is_empty() {
         format!("none for requests to `{name}`")
     } else {

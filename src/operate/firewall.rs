@@ -8,7 +8,7 @@ use ipnet::IpNet;
 use super::build::Build;
 use super::planner::{Loaded, Rules, RulesChange, Task, remove_rules};
 use super::situation::Situation;
-use super::state::LIMIT;
+use super::state::{LIMIT, Outdated};
 use super::{Cluster, Console, Failure, Options, preview};
 use crate::check::Checked;
 use crate::commands::{ROOT_SHELL, host_script};
@@ -48,6 +48,9 @@ impl Closing {
 #[derive(Debug, Default)]
 pub(super) struct Observed {
     pub rules: Loaded,
+    /// The digests of its guard and of its notice for absent hosts.
+    pub guard: Option<String>,
+    pub notice: Option<String>,
     /// The two ends of each open connection, its own first.
     connections: Vec<[SocketAddr; 2]>,
 }
@@ -72,6 +75,8 @@ impl Observed {
             match line.split(' ').collect::<Vec<_>>()[..] {
                 ["rules", digest, "intact"] => observed.rules = Loaded::Intact(digest.to_owned()),
                 ["rules", ..] => observed.rules = Loaded::Changed,
+                ["guard", digest] => observed.guard = Some(digest.to_owned()),
+                ["notice", digest] => observed.notice = Some(digest.to_owned()),
                 ["own"] => observed.rules = Loaded::ByUser,
                 ["connection", own, peer] => {
                     observed.connections.extend(socket(own).zip(socket(peer)).map(<[_; 2]>::from));
@@ -156,6 +161,7 @@ impl Cluster<'_> {
         &self,
         situation: &Situation,
         has_steps: bool,
+        outdated: &BTreeMap<String, Outdated>,
     ) -> Result<(Vec<Task>, Closing), Failure> {
         let [old, new] = [&situation.old, &situation.new].map(|side| Ports::of(&side.checked));
         let in_use: Vec<&Build> = self.journal.distinct_in_use().iter().map(|number| &self.builds[number]).collect();
@@ -195,6 +201,8 @@ impl Cluster<'_> {
             }
             tasks.extend(steps);
         }
+        hosts.retain(|host, _| target.texts.contains_key(host));
+        self.plan_guards(&hosts, outdated, &mut tasks);
         Ok((tasks, closing))
     }
 
@@ -223,6 +231,13 @@ impl Cluster<'_> {
             |host: &str| ports.owner(host) == Some(FirewallOwner::Hacc) && self.journal.installed().is_some();
         self.observe_rules(is_meant).into_iter().filter_map(wrong).collect()
     }
+}
+
+/// The hosts whose rules `hacc apply` loads.
+pub(super) fn with_rules_of_hacc(checked: &Checked) -> BTreeSet<String> {
+    let ports = Ports::of(checked);
+    let hosts = ports.closing.keys().filter(|host| ports.owner(host) == Some(FirewallOwner::Hacc));
+    hosts.map(|host| (*host).to_owned()).collect()
 }
 
 fn without_rules(host: &Host, why: &str) -> Diagnostic {

@@ -110,13 +110,14 @@ impl Cluster<'_> {
             .filter(waits)
             .map(|task| format!("{}: {}", task.host, task.what));
         let waiting = waiting.collect();
+        let outdated = self.outdated_members(situation, &wanted);
         wanted.leave_out(|task| absent.contains(&task.host) || options.skips(task));
         for (_, deletion) in
             situation.deletions.iter().filter(|(id, of)| options.destroy.contains(id) && !options.skips(&of.task))
         {
             deletion.tasks().for_each(|task| wanted.push(task.clone()));
         }
-        let (on_hosts, closing) = self.plan_firewall(situation, wanted.has_steps())?;
+        let (on_hosts, closing) = self.plan_firewall(situation, wanted.has_steps(), &outdated)?;
         for task in on_hosts {
             wanted.push(task);
         }
@@ -139,6 +140,7 @@ impl Cluster<'_> {
             history: self.history_to(*generation),
             lost: self.lost_hosts(),
             undecided: undecided(situation, options),
+            outdated,
             ..self.journal.clone()
         };
         journal.adopted.extend(taken.iter().filter(|of| of.resource == Resource::Volume).map(Foreign::key));

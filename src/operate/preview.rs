@@ -11,7 +11,7 @@ use super::situation::Situation;
 use super::{Cluster, Console};
 use crate::check::Checked;
 use crate::diff::Turn;
-use crate::diff::impact::FirewallChange;
+use crate::diff::impact::{FirewallChange, Unserved};
 use crate::prove::{Observed, Thing, forecast, seconds};
 use crate::system::FirewallOwner;
 
@@ -113,14 +113,20 @@ impl Cluster<'_> {
         if tasks.iter().all(|task| task.around.is_some()) {
             console.say(&format!("No member restarts or reloads. Files to write: {}.", self.outdated().len()));
         }
-        let title = "WAITING for the first run with these hosts; until then, a lost host that boots serves what it has";
-        section(console, title, plan.waiting.clone(), SHOWN);
+        section(console, "WAITING for the first run with these hosts", plan.waiting.clone(), SHOWN);
+        for host in situation.lost.iter().filter(|host| !plan.waiting.is_empty() && !self.is_guarded(host)) {
+            console.say(&format!(
+                "warning: {host} has no firewall of hacc, and so no guard: if it returns, it serves what it has"
+            ));
+        }
         let mut downtime = resumed.map_or(&plan.wanted.outages, |run| &run.outages).clone();
         downtime.extend(plan.preview.outages.iter().cloned());
         let is_serving =
             |task: &&Task| task.places(|of| &of.stops).any(|place| situation.health.turn(&place) != Turn::Unhealthy);
         let done = resumed.iter().flat_map(|run| run.tasks.iter().take(run.done));
         let changed: BTreeSet<Place> = done.clone().chain(tasks).flat_map(Task::changed).collect();
+        let unserved = situation.routes.first().map_or_default(|(_, route)| &route.unserved[..]);
+        downtime.extend(unserved.iter().map(Unserved::sentence));
         downtime.extend(failovers(situation, done.chain(tasks.iter().filter(is_serving)), &changed));
         if downtime.is_empty() && tasks.iter().any(|task| !matches!(task.kind, Kind::Start | Kind::Destroy)) {
             downtime.push("none".to_owned());
@@ -162,6 +168,7 @@ fn failovers<'t>(
         stopping.extend(task.commands.iter().flat_map(|of| detour::rolling_stops(task, of)).map(|of| of.service));
         stopped.extend(task.places(|of| &of.stops));
     }
+    let all_serve = situation.routes.iter().take(1).all(|(_, route)| route.unserved.is_empty());
     for (id, component) in system.components.iter().filter(|(_, component)| component.units.len() > 1) {
         let units: Vec<_> =
             component.units.iter().copied().filter(|unit| stopping.contains(&system.units[*unit].name.value)).collect();
@@ -169,7 +176,9 @@ fn failovers<'t>(
         if sets.is_empty() {
             continue;
         }
-        if let Some(drained) = detour::downtime([&situation.old, &situation.new], &units, [changed, &stopped]) {
+        if let Some(drained) =
+            detour::downtime([&situation.old, &situation.new], &units, [changed, &stopped], all_serve)
+        {
             downtime.push(drained);
             continue;
         }

@@ -26,6 +26,11 @@ impl SecretValues {
         self.values.get(name)
     }
 
+    /// Gives a declared secret another value, which the store does not get.
+    pub fn replace(&mut self, name: &str, text: &str) {
+        self.values.entry(name.to_owned()).and_modify(|value| text.clone_into(&mut value.text));
+    }
+
     /// The salt of a name: 4 random bytes that stay. `None` if it was not requested; zeros if values are not needed and
     /// it does not exist yet.
     pub fn salt(&self, name: &str) -> Option<[u8; 4]> {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::source::{Span, Spanned};
 
-use super::{Fact, OwnClaim};
+use super::{Fact, OwnClaim, Second};
 
 /// `configure`: a command that brings the running nodes into the declared state.
 #[derive(Clone, Debug)]
@@ -67,18 +67,21 @@ pub struct DeclaredData {
     pub drop: Spanned<String>,
 }
 
-/// `change=` of a variable whose value cannot change one node after the other.
+/// `change=` of a variable for which nodes do not restart one after the other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VariableChange {
     /// All nodes stop, and then start with the new value.
     Together,
     /// The stored data depend on it.
     Never,
+    /// Running nodes get the new value of the secret before `configure`.
+    Live,
 }
 
 impl VariableChange {
     /// Each with its word in a topology.
-    pub const WORDS: [(&'static str, Self); 2] = [("together", Self::Together), ("never", Self::Never)];
+    pub const WORDS: [(&'static str, Self); 3] =
+        [("together", Self::Together), ("never", Self::Never), ("live", Self::Live)];
 
     /// Its word in a topology.
     #[must_use]
@@ -125,9 +128,16 @@ pub struct ServiceLogin<S = Fact<String>> {
     pub administrator: Option<Span>,
     /// Whether the old and the new password both work during a change.
     pub overlaps: bool,
+    /// How `configure` lets it have a second password.
+    pub second: Option<Second>,
 }
 
 impl OwnClaim {
+    /// The names of its variables with `change="live"`.
+    pub fn live_variables(&self) -> impl Iterator<Item = &str> {
+        self.changes.iter().filter(|(_, change)| change.value == VariableChange::Live).map(|(name, _)| name.as_str())
+    }
+
     /// Whether a variable belongs to `configure`, so that the container's environment lacks it.
     #[must_use]
     pub fn is_configured(&self, variable: &str) -> bool {

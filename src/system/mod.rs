@@ -34,6 +34,7 @@ mod proxy;
 mod reference;
 mod registry;
 mod script;
+mod second_login;
 mod secret;
 mod service;
 mod settings;
@@ -94,6 +95,7 @@ pub use registry::{
     register_name,
 };
 pub use script::ScriptClaim;
+pub use second_login::{SECOND_SUFFIX, Second, SecondLogin};
 pub use secret::{FileReference, Secret, SecretId};
 pub use service::{RedefinedClaim, ServiceClaim};
 pub use settings::Visitor;
@@ -209,6 +211,8 @@ pub struct System {
     pub vhosts: Arena<VhostClaim>,
     /// Users of brokers, one claim per node.
     pub users: Arena<UserClaim>,
+    /// The secrets whose users have a second login.
+    pub second_logins: Vec<SecondLogin>,
     /// Broker policies.
     pub policies: Arena<PolicyClaim>,
     /// Those that hacc adds. Brokers get them, and no rule judges them.
@@ -324,6 +328,7 @@ impl System {
             unfilled_references: Vec::new(),
             piece_findings: Vec::new(),
             file_references: Vec::new(),
+            second_logins: Vec::new(),
             volume_names: VolumeNames::default(),
             operations: BTreeMap::new(),
             natives: BTreeMap::new(),

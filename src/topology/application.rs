@@ -31,7 +31,8 @@ pub struct Application {
     /// Services only: the place that keeps its secret variables out of the settings of its containers.
     pub hides_secrets: Option<Span>,
     /// Applications only: the shell command that runs before a release.
-    pub before_release: Option<Spanned<String>>,
+    /// With the position of the instance beside which it runs.
+    pub before_release: Option<(Spanned<String>, usize)>,
     /// Of the task that runs such a command: the name of the application.
     pub release_of: Option<String>,
     /// Commands around a change.

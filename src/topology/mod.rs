@@ -85,6 +85,8 @@ pub struct Topology {
     pub expects: Vec<ExpectClaim>,
     /// `admit` nodes.
     pub admits: Vec<Admit>,
+    /// `second-login` nodes.
+    pub second_logins: Vec<crate::system::SecondLogin<Ref>>,
     /// The `monitoring` node.
     pub monitoring: Option<Box<Monitoring>>,
     /// `templates "DIR"`: a folder whose files replace hacc's own templates of the same path.
@@ -117,6 +119,7 @@ impl Topology {
         self.consuls.retain(|of| keep(of.span));
         self.applications.retain(|of| keep(of.span));
         self.admits.retain(|of| keep(of.span));
+        self.second_logins.retain(|of| keep(of.secret.span));
         self.monitoring.take_if(|of| !keep(of.span));
     }
 

@@ -14,13 +14,14 @@ use crate::source::Rendered;
 pub struct Overlay<'w> {
     below: &'w dyn World,
     texts: BTreeMap<Utf8PathBuf, Arc<str>>,
+    variables: BTreeMap<String, String>,
     rendered: Option<Arc<Rendered>>,
 }
 
 impl<'w> Overlay<'w> {
     /// The world as it is.
     pub fn over(below: &'w dyn World) -> Self {
-        Self { below, texts: BTreeMap::new(), rendered: None }
+        Self { below, texts: BTreeMap::new(), variables: BTreeMap::new(), rendered: None }
     }
 
     /// The same world with the files of a playbook.
@@ -32,6 +33,12 @@ impl<'w> Overlay<'w> {
     /// Gives a file another text.
     pub fn put(&mut self, path: &Utf8Path, text: impl Into<Arc<str>>) {
         self.texts.insert(plain(path), text.into());
+    }
+
+    /// The same world with further variables in its environment.
+    #[must_use]
+    pub fn with_variables(self, variables: BTreeMap<String, String>) -> Self {
+        Self { variables, ..self }
     }
 
     /// Gives a file its text from below again.
@@ -84,7 +91,7 @@ impl World for Overlay<'_> {
     }
 
     fn env(&self, name: &str) -> Option<String> {
-        self.below.env(name)
+        self.variables.get(name).cloned().or_else(|| self.below.env(name))
     }
 
     fn random(&self, bytes: &mut [u8]) -> io::Result<()> {

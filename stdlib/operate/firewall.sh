@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154
-# The rules of a cluster on one host. It follows host.sh; the caller sets $topology and $input, and calls one function.
+# The rules of a cluster on one host. It follows host.sh and outdated.sh; the caller sets $topology and $input, and calls one function.
 table="inet hacc-$topology" file=$etc/hacc-$topology.nft
 unit=hacc-$topology-firewall.service undo=hacc-$topology-undo
 
@@ -33,6 +33,7 @@ observe_rules() {
     elif [ -n "$(loaded)" ] && ! is_on_trial; then
         echo own
     fi
+    observe_outdated
     ss -Htn state established 2>/dev/null | awk '{ print "connection", $3, $4 }' | head -n 20000
 }
 
@@ -83,6 +84,8 @@ END
 
 remove_rules() {
     stop_timer
+    remove_guard
+    remove_notice
     remove_unit "$unit"
     ! command -v nft >/dev/null || clearing | nft -f -
     # Without a file that it includes, nftables.service would load none of the user's rules.

@@ -3,7 +3,7 @@
 use super::hosts::Hosts;
 
 /// Beside the database, an application with an instance on each host.
-fn with_application() -> Hosts {
+pub fn with_application() -> Hosts {
     let hosts = Hosts::new();
     let web = r#"application "web" image="shop/web:1.0" {
     instance "web1" on="a"; instance "web2" on="b"; instance "web3" on="c"
@@ -16,7 +16,7 @@ service "db""#;
     hosts
 }
 
-fn release_on(hosts: &Hosts, host: &str) -> String {
+pub fn release_on(hosts: &Hosts, host: &str) -> String {
     hosts.shell(&format!("grep -o 'shop/web:[0-9.]*' {host}/hacc/shop/{host}/docker-compose.yml | tr -d '\\n'"))
 }
 
@@ -167,7 +167,7 @@ fn a_drain_stops_what_a_host_has_kept() {
 }
 
 #[test]
-fn a_password_does_not_change_while_a_member_that_has_it_is_lost() {
+fn a_password_does_not_change_while_a_member_that_has_it_is_lost_without_a_guard() {
     let hosts = Hosts::new();
     hosts.0.edit(
         "    env \"TOKEN\" secret=\"token\"",
@@ -177,4 +177,78 @@ fn a_password_does_not_change_while_a_member_that_has_it_is_lost() {
     hosts.shell("mv c away");
     hosts.run("secret rotate token", 0);
     hosts.says("apply --yes --lost c", 2, "would bring the old users");
+}
+
+/// On the LAN, so that the hosts have rules and a guard.
+fn guarded(edits: &[(&str, &str)]) -> Hosts {
+    let hosts = Hosts::new();
+    hosts.0.edit(
+        "service \"db\"",
+        r#"network "lan" subnet="192.0.2.0/24"
+application "web" image="shop/web:1.0" {
+    instance "web3" on="c" port=8000; instance "web1" on="a" port=8000; instance "web2" on="b" port=8000
+    attach "lan"; health "webctl ping"
+}
+service "db""#,
+    );
+    hosts.0.edit(
+        "    env \"TOKEN\" secret=\"token\"",
+        "attach \"lan\"; port \"sql\" 7000; configure \"dbctl users\" { env \"TOKEN\" secret=\"token\"; }",
+    );
+    for (old, new) in edits {
+        hosts.0.edit(old, new);
+    }
+    hosts.0.write("more-docker", &super::tasks::DOCKER.replace("shop-seed", "shop-web-release"));
+    hosts.run("apply --yes", 0);
+    hosts.shell("mv c away");
+    hosts.calls();
+    hosts
+}
+
+#[test]
+fn the_other_hosts_tell_a_lost_one_what_to_stop_until_it_has_caught_up() {
+    let hosts = guarded(&[]);
+    let notice = || hosts.shell("cat b/system-configuration/hacc-shop-outdated.txt 2>/dev/null | cut -d ' ' -f 2,4-");
+    assert!(
+        hosts
+            .0
+            .read("away/system-configuration/systemd/system/hacc-shop-guard.service")
+            .contains(" 192.0.2.1 192.0.2.2\n")
+    );
+    hosts.0.edit("web:1.0", "web:1.1");
+    hosts.says("apply --yes --lost c", 0, "post a notice");
+    assert_eq!(notice(), "c container:shop-web3 port:8000\n");
+    hosts.says("apply --lost c", 0, "nothing to do");
+    // Only now is the member with data outdated.
+    hosts.run("secret rotate token", 0);
+    hosts.run("apply --yes --lost c", 0);
+    assert_eq!(notice(), "c container:shop-db3 container:shop-web3 port:7000 port:8000\n");
+    hosts.shell("mv away c");
+    hosts.run("apply --yes", 0);
+    assert_eq!(notice(), "");
+    hosts.run("status", 0);
+}
+
+#[test]
+fn the_before_release_of_a_lost_host_runs_beside_another_instance() {
+    let hosts = guarded(&[("health \"webctl ping\"", "health \"webctl ping\"; before-release \"migrate\"")]);
+    hosts.says("apply --yes --lost c", 0, "nothing to do");
+    hosts.0.edit("web:1.0", "web:1.1");
+    hosts.says("apply --yes --lost c", 0, "a: start web-release");
+    hosts.says("apply --lost c", 0, "nothing to do");
+    hosts.shell("mv away c");
+    hosts.run("apply --yes", 0);
+    assert_eq!(release_on(&hosts, "c").replace("shop/web:1.1", ""), "");
+    hosts.run("status", 0);
+}
+
+#[test]
+fn members_with_a_vote_restart_while_enough_others_run() {
+    let hosts = guarded(&[("needs=2", "needs=1")]);
+    hosts.configure("two");
+    hosts.run("apply --yes --lost c", 0);
+    assert_eq!(hosts.loaded().matches("two").count(), 2);
+    hosts.shell("mv away c");
+    hosts.run("apply --yes", 0);
+    assert_eq!(hosts.loaded().matches("two").count(), 3);
 }

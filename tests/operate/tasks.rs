@@ -10,7 +10,7 @@ const TASK: &str = r#"service "seed" image="shop/seed:1.0" once=#true {
 "#;
 
 /// The task has always ended: with exit code 3 if it has read the word "failing".
-const DOCKER: &str = r#"describe() {
+pub const DOCKER: &str = r#"describe() {
     read -r state <state && read -r started <started && { read -r first <loaded || :; }
     code=0
     case $name in shop-seed*) state=exited && { [ "$first" != failing ] || code=3; } ;; esac

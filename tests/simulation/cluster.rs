@@ -192,6 +192,13 @@ impl Cluster {
         STORE.filter(|n| self.is_healthy(*n)).count()
     }
 
+    /// Whether a balancer knows a healthy node of the store.
+    pub fn is_serving(&self) -> bool {
+        let knows = |balancer: &Container, n: usize| balancer.loaded.places().contains(&PLACES[n]);
+        let mut balancers = (STORE.end..PLACES.len()).filter_map(|n| self.answering(n));
+        balancers.any(|balancer| STORE.into_iter().any(|n| knows(balancer, n) && self.is_healthy(n)))
+    }
+
     fn is_emptied(&self, n: usize) -> bool {
         let Slot { name, disk, .. } = &self.slots[n];
         self.system == System::Brokers

@@ -80,6 +80,7 @@ impl History {
             has_left: false,
             last_command: 0,
             restarted: Vec::new(),
+            unserved: Vec::new(),
         };
         Self { catalogue, has_host_work, world, journal: Journal::default(), attempts: 0, counts: Counts::new() }
     }
@@ -405,13 +406,17 @@ impl History {
         world.irreversible.clone_from(&consent.irreversible);
         world.lost_files.retain(|(of, _)| *of != generation as usize);
         world.wiped.clear();
-        world.restarted.clear();
+        (world.restarted, world.unserved) = Default::default();
         self.journal.serial += 1;
         preview.begin(&wanted, &mut self.journal);
         let result = drive(&wanted, observed, &consent, &mut self.journal, world);
 
         if is_calm {
             self.require_orderly(target, &result);
+            self.require_downtime(
+                routes[0].1,
+                result.is_ok() && before.installed().is_some() && before.drained.is_empty(),
+            );
         }
         if let Err(stop) = result {
             return End::Stopped(stop);
@@ -426,6 +431,19 @@ impl History {
         }
         let is_idle = preview.tasks.iter().all(|task| task.kind == Kind::Destroy) && before.runs.is_empty();
         if is_idle { End::Idle } else { End::Applied }
+    }
+
+    /// In a whole change of a healthy cluster, the entry fails if the plan says so, and only then.
+    fn require_downtime(&mut self, route: &Route, is_whole_change: bool) {
+        if is_whole_change {
+            let (said, seen) = (&route.unserved, &self.world.unserved);
+            assert_eq!(
+                said.is_empty(),
+                seen.is_empty(),
+                "the plan says {said:?}, and the entry has failed after {seen:?}"
+            );
+            self.count(if said.is_empty() { "no downtime, as the plan says" } else { "downtime, as the plan says" });
+        }
     }
 
     /// What holds for a run without a fault, on a healthy cluster.

@@ -15,7 +15,9 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use history::{Counts, HOST_WORK, History};
 
 /// Events that a thousand histories have to include, or they would prove little.
-const EVENTS: [&str; 9] = [
+const EVENTS: [&str; 11] = [
+    "no downtime, as the plan says",
+    "downtime, as the plan says",
     "kill",
     "rollback",
     "mixed generations",

@@ -66,6 +66,8 @@ pub struct World {
     pub last_command: u64,
     /// The members that the present run has restarted, each with whether it was the primary.
     pub restarted: Vec<(usize, bool)>,
+    /// The commands of that run after which the entry did not serve.
+    pub unserved: Vec<String>,
 }
 
 impl World {
@@ -255,6 +257,7 @@ impl Hosts for World {
                 self.note(|| format!("      {}", command.script.chars().take(90).collect::<String>()));
                 let outcome = self.cluster.execute(&task.host, &command.script, &self.terms);
                 self.firewalls.check(&self.cluster);
+                self.unserved.extend((!self.cluster.is_serving()).then(|| command.script.clone()));
                 if command
                     .or_else
                     .as_ref()

@@ -27,7 +27,7 @@ pub use cluster::{Clusters, Minority, Served, enough, heeds_partitions, majority
 pub use election::Election;
 pub use failure::{Failure, Failures};
 pub use member::{Member, is_reversed, own_interface, preferred};
-pub use reach::{Entry, MAX_DEPTH, Outage, Routes, Stop};
+pub use reach::{Entry, MAX_DEPTH, Outage, Overruled, Routes, State, Stop};
 pub use servers::{Destination, External, Server};
 pub use touch::Touched;
 

@@ -54,7 +54,19 @@ pub enum Stop {
 /// Forwards, by their units and ports.
 pub type Routes = FxHashMap<Id<Unit>, BTreeMap<Id<ListenClaim>, BTreeSet<Id<ForwardClaim>>>>;
 
-type State = Result<(), Outage>;
+/// Whether a port serves.
+pub type State = Result<(), Outage>;
+
+/// Gives the state of a port that something else than this system decides.
+pub type Overruled<'q> = &'q dyn Fn(Id<ListenClaim>) -> Option<State>;
+
+impl Outage {
+    /// Of a port at which nothing listens, or whose program answers with errors.
+    #[must_use]
+    pub const fn of_port(symptom: Avoids) -> Self {
+        Self { stop: Stop::Down, dependency: None, is_partial: false, symptom }
+    }
+}
 
 const fn outage(stop: Stop, symptom: Avoids) -> State {
     Err(Outage { stop, dependency: None, is_partial: false, symptom })
@@ -76,6 +88,7 @@ fn best(states: impl IntoIterator<Item = State>) -> State {
 struct Walk<'q, 'a> {
     after: &'q After<'q, 'a>,
     only: Option<&'q Routes>,
+    overruled: Overruled<'q>,
     /// Ports that depend on others.
     ports: FxHashMap<Id<ListenClaim>, State>,
     /// The number of running and connected members of each cluster.
@@ -89,9 +102,17 @@ impl After<'_, '_> {
     /// With `only`, all other routes are known to work.
     #[must_use]
     pub fn outage(&self, entries: &[Entry], only: Option<&Routes>) -> Option<Outage> {
-        let mut walk =
-            Walk { after: self, only, ports: FxHashMap::default(), connected: FxHashMap::default(), path: Vec::new() };
-        best(entries.iter().map(|entry| walk.entry(*entry))).err()
+        self.state(entries, only, &|_| None).err()
+    }
+
+    /// The same during a change, in which some ports belong to another system.
+    ///
+    /// # Errors
+    /// Why the client is not served.
+    pub fn state(&self, entries: &[Entry], only: Option<&Routes>, overruled: Overruled<'_>) -> State {
+        let (ports, connected, path) = Default::default();
+        let mut walk = Walk { after: self, only, overruled, ports, connected, path };
+        best(entries.iter().map(|entry| walk.entry(*entry)))
     }
 }
 
@@ -157,6 +178,9 @@ impl Walk<'_, '_> {
 
     /// A port with all that is behind it.
     fn port(&mut self, listen: Id<ListenClaim>, gated: bool) -> State {
+        if let Some(state) = (self.overruled)(listen) {
+            return state;
+        }
         let of = self.after.of;
         let unit = of.system.listens[listen].unit;
         self.unit(unit, gated)?;

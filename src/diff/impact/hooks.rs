@@ -10,12 +10,13 @@ use super::rollout::Rollout;
 use super::services::Shared;
 use super::step::{Action, Container, Manual, Purpose, Request, Step};
 
-/// Puts `before-change` and `after-change` of the services whose nodes are recreated around all other steps.
+/// Puts `before-change` and `after-change` of the services whose nodes are recreated, or get new secrets, around all other steps.
 /// The first also runs if nodes come or go.
 pub(super) fn add_hooks<'a>(rollout: &Rollout<'a, '_>, plan: &mut Vec<Step<'a>>) {
     let (mut first, resized) = (Vec::new(), resized(rollout));
     for (_, was, is) in staying(rollout.services) {
-        let restarts = is.nodes().any(|node| starts_again(rollout, node));
+        let is_live = |node| rollout.services.all.get(&node).is_some_and(|of| of.live_secrets);
+        let restarts = is.nodes().any(|node| starts_again(rollout, node) || is_live(node));
         if !restarts && !resized.contains(&is.cluster()) {
             continue;
         }

@@ -1,57 +1,132 @@
-//! Clients of the topology whose password changes at their server before they get it.
+//! Clients of the topology whose password changes at their server.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::system::System;
+use crate::system::{ApplicationClaim, Second, SecretId, System};
 
 use super::Side;
 use super::outages::listed;
 
-/// The secret of each login that has one password at a time, by server and user.
-fn passwords(system: &System) -> BTreeMap<(&str, &str), &str> {
-    let of_brokers = system.users.values().map(|user| (user.cluster, &user.name.value, &user.password));
+/// A login that has another password after a change.
+pub(super) struct Ending<'a> {
+    pub server: &'a str,
+    /// Its old password, on the old side.
+    pub secret: SecretId,
+    /// Whether the old one works until the last step.
+    pub overlaps: bool,
+}
+
+/// The first login of each server and user: its secret, and whether that overlaps with a new one.
+fn passwords(system: &System) -> BTreeMap<(&str, &str), (SecretId, bool)> {
+    let of_brokers = system.users.values().map(|user| (user.cluster, &user.name.value, &user.password, false));
     let of_services = system.operations.iter().flat_map(|(id, of)| {
-        of.logins.iter().filter(|login| !login.overlaps).map(|login| (*id, &login.user.value, &login.password))
+        of.logins.iter().rev().map(|login| (*id, &login.user.value, &login.password, login.overlaps))
     });
-    let named = of_brokers.chain(of_services).filter_map(|(id, user, password)| {
-        let secret = &system.secrets[password.secret()?].name.value;
-        Some(((system.components[id].name.value.as_str(), user.as_str()), secret.as_str()))
+    let named = of_brokers.chain(of_services).filter_map(|(id, user, password, overlaps)| {
+        Some(((system.components[id].name.value.as_str(), user.as_str()), (password.secret()?, overlaps)))
     });
     named.collect()
 }
 
-/// The components that stay and have such a password, each with its servers.
-#[must_use]
-pub fn locked_out<'a>(old: &'a Side, new: &Side) -> BTreeMap<&'a str, BTreeSet<&'a str>> {
+pub(super) fn ending<'a>(old: &'a Side, new: &Side) -> Vec<Ending<'a>> {
     let (was, is) = (&old.checked.system, &new.checked.system);
-    let (now, mut ending) = (passwords(is), BTreeMap::<&str, BTreeSet<&str>>::new());
-    for (login, secret) in passwords(was) {
-        if now.get(&login).is_some_and(|next| *next != secret || new.secrets.changed.contains(secret)) {
-            ending.entry(secret).or_default().insert(login.0);
-        }
-    }
-    let staying: BTreeSet<&str> = is.components.values().map(|of| of.name.value.as_str()).collect();
-    let mut all: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    // The services of a database have its passwords in order to set them.
-    let is_client = |id| was.operations.get(id).is_none_or(|of| of.logins.is_empty() && of.engine.is_none());
-    for claim in was.applications.values().filter(|claim| claim.own.once.is_none() && is_client(&claim.application)) {
-        let name = was.components[claim.application].name.value.as_str();
-        let secrets = claim.env.iter().chain(&claim.own.url_secrets).filter_map(|(_, value)| value.secret());
-        let servers = secrets.filter_map(|id| ending.get(was.secrets[id].name.value.as_str())).flatten();
-        for server in servers.filter(|server| **server != name && staying.contains(name)) {
-            all.entry(name).or_default().insert(server);
+    let now = passwords(is);
+    let ends = |(login, (secret, _)): &((&str, &str), (SecretId, bool))| {
+        let name = &was.secrets[*secret].name.value;
+        now.get(login)
+            .is_some_and(|(next, _)| is.secrets[*next].name.value != *name || new.secrets.changed.contains(name))
+    };
+    let all = passwords(was).into_iter().filter(ends);
+    all.map(|((server, _), (secret, overlaps))| Ending { server, secret, overlaps }).collect()
+}
+
+/// The clients on the old side that stay, each with its name.
+fn clients<'a>(old: &'a Side, new: &Side) -> impl Iterator<Item = (&'a str, &'a ApplicationClaim)> {
+    let was = &old.checked.system;
+    let staying = BTreeSet::from_iter(new.checked.system.components.values().map(|of| of.name.value.clone()));
+    let all = was.applications.values().filter(|claim| was.is_client(claim));
+    all.map(|claim| (was.components[claim.application].name.value.as_str(), claim))
+        .filter(move |(name, _)| staying.contains(*name))
+}
+
+/// The clients for which `suffers` holds with some login, each with the servers of those.
+fn affected<'a>(
+    old: &'a Side,
+    new: &Side,
+    suffers: impl Fn(&ApplicationClaim, &Ending<'_>) -> bool,
+) -> BTreeMap<&'a str, BTreeSet<&'a str>> {
+    let (ending, mut all) = (ending(old, new), BTreeMap::<&str, BTreeSet<&str>>::new());
+    for (name, claim) in clients(old, new) {
+        for login in ending.iter().filter(|login| suffers(claim, login)) {
+            all.entry(name).or_default().insert(login.server);
         }
     }
     all
 }
 
-pub(super) fn outages(old: &Side, new: &Side) -> Vec<String> {
-    let tell = |(client, servers): (&str, BTreeSet<&str>)| {
-        format!(
-            "`{client}` cannot log in to {} from the change of the password there until each of its nodes has restarted. To \
-             avoid that, declare a second user, and move `{client}` to it",
-            listed(servers.iter().map(|name| format!("`{name}`")))
-        )
+/// The clients whose password ends before they get the new one, each with those servers.
+#[must_use]
+pub fn locked_out<'a>(old: &'a Side, new: &Side) -> BTreeMap<&'a str, BTreeSet<&'a str>> {
+    affected(old, new, |client, login| !login.overlaps && client.secrets().any(|id| id == login.secret))
+}
+
+/// The clients that have the new password in time, but lose their sessions: the server cannot tell which password opened them.
+#[must_use]
+pub fn logged_out<'a>(old: &'a Side, new: &Side) -> BTreeMap<&'a str, BTreeSet<&'a str>> {
+    let system = &old.checked.system;
+    let shares_user = |login: &Ending<'_>| {
+        let logins = system.operations.values().flat_map(|of| &of.logins);
+        let mut logins = logins.filter(|of| of.password.secret() == Some(login.secret));
+        logins.any(|of| of.second == Some(Second::Password))
     };
-    locked_out(old, new).into_iter().map(tell).collect()
+    affected(old, new, |client, login| {
+        let second = system.second_logins.iter().find(|of| of.secret == login.secret).filter(|_| shares_user(login));
+        client.secrets().any(|id| login.overlaps && id == login.secret || second.is_some_and(|of| of.password == id))
+    })
+}
+
+/// The secrets with a new value for which a `second-login` would keep a client from being [`locked_out`].
+#[must_use]
+pub fn need_second_logins<'a>(old: &'a Side, new: &Side) -> BTreeSet<&'a str> {
+    let (was, is) = (&old.checked.system, &new.checked.system);
+    let helps = |login: &Ending<'_>| {
+        let name = &was.secrets[login.secret].name.value;
+        let (secret, _) =
+            is.secrets.iter().find(|(_, of)| of.name.value == *name && new.secrets.changed.contains(name))?;
+        let mut users = clients(old, new).filter(|(_, claim)| claim.secrets().any(|id| id == login.secret));
+        let can_move = |(client, _): (&str, _)| {
+            let mut all = is.applications.values().filter(|of| is.components[of.application].name.value == client);
+            all.any(|claim| is.can_move(claim, secret))
+        };
+        users.any(can_move).then_some(name.as_str())
+    };
+    ending(old, new).iter().filter(|login| !login.overlaps).filter_map(helps).collect()
+}
+
+pub(super) fn outages(old: &Side, new: &Side) -> Vec<String> {
+    let quoted = |names: BTreeSet<&str>| listed(names.iter().map(|name| format!("`{name}`")));
+    let (system, bridged) = (&old.checked.system, need_second_logins(old, new));
+    let stuck = affected(old, new, |client, login| {
+        let can_move =
+            bridged.contains(&*system.secrets[login.secret].name.value) && system.can_move(client, login.secret);
+        !login.overlaps && !can_move && client.secrets().any(|id| id == login.secret)
+    });
+    let locked = locked_out(old, new).into_iter().map(|(client, servers)| {
+        let way_out = if stuck.contains_key(client) {
+            format!("To avoid that, declare a second user, and move `{client}` to it")
+        } else {
+            "`hacc apply` avoids that with a `second-login`".to_owned()
+        };
+        format!(
+            "`{client}` cannot log in to {} from the change of the password there until each of its nodes has restarted. {way_out}",
+            quoted(servers)
+        )
+    });
+    let closed = logged_out(old, new).into_iter().map(|(client, servers)| {
+        format!(
+            "`{client}` has to connect again: {} closes the open sessions when the old password ends",
+            quoted(servers)
+        )
+    });
+    locked.chain(closed).collect()
 }

@@ -35,6 +35,7 @@ mod packages;
 mod places;
 mod reach;
 mod releases;
+mod replay;
 mod resize;
 mod rollout;
 mod services;
@@ -54,8 +55,9 @@ pub(crate) use data::have_storage;
 pub use data::{DataChange, last_copy};
 pub use firewall::FirewallChange;
 pub(crate) use hosts::startup_seconds;
-pub use logins::locked_out;
+pub use logins::{locked_out, logged_out, need_second_logins};
 pub(crate) use reach::ranks;
+pub use replay::Unserved;
 pub(crate) use stages::stages;
 pub use step::{HEALTH_LIMIT_SECONDS, Purpose, Step, Wait};
 pub(super) use upgrades::retyped;
@@ -89,6 +91,8 @@ pub struct Impact<'a> {
     pub outages: Vec<String>,
     /// Further outages of the steps as they are printed. `hacc apply` avoids them: it takes instances out at their proxies.
     pub cut_requests: Vec<String>,
+    /// The entries that do not serve during some steps, by the model of `hacc prove`. `outages` has the usual causes.
+    pub unserved: Vec<Unserved>,
     /// What to do on hosts that have loaded their rules for nftables.
     pub firewall: FirewallChange,
     /// Whether all affected services run as packages, without containers.
@@ -157,6 +161,9 @@ pub struct Destructive<'a> {
 pub fn impact<'a>(old: &'a Side, new: &'a Side) -> Impact<'a> {
     let mut impact = if new.target == Target::Kubernetes { kubernetes::impact(old, new) } else { on_hosts(old, new) };
     step::assign_ids([&old.checked.system, &new.checked.system], &mut impact.steps);
+    if new.target == Target::Docker {
+        impact.unserved = replay::unserved([old, new], &impact.effects, &impact.steps);
+    }
     for Destructive { id, step, .. } in &mut impact.destructive {
         step.id.clone_from(id);
     }
@@ -205,8 +212,8 @@ impl Impact<'_> {
     }
 
     /// The outages for an operator who runs the commands of the steps.
-    pub fn outages_by_hand(&self) -> impl Iterator<Item = &String> {
-        self.outages.iter().chain(&self.cut_requests)
+    pub fn outages_by_hand(&self) -> impl Iterator<Item = String> {
+        self.outages.iter().chain(&self.cut_requests).cloned().chain(self.unserved.iter().map(Unserved::sentence))
     }
 }
 

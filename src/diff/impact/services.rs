@@ -41,6 +41,8 @@ pub(super) struct Service<'a> {
     pub(super) certificates: bool,
     /// Whether it gets another [list of brokers](super::member_list).
     pub(super) member_list: bool,
+    /// Whether it gets new values of secrets while it runs.
+    pub(super) live_secrets: bool,
     /// Whether it gets another [list of tokens](super::acl).
     pub(super) tokens: bool,
     /// Whether it is recreated in its turn, but without data that no other node has.
@@ -213,6 +215,10 @@ impl<'a> Services<'a> {
 
     /// Notes a cause. Causes of weaker effects are left out.
     pub(super) fn note(&mut self, host: &'a str, name: &'a str, class: Class, cause: Cause) -> &mut Service<'a> {
+        // To reload, a stopped member would have to start with its outdated files.
+        let is_outdated =
+            self.sides[0].is_left_over && self.sides[0].turns.get(name) == Some(&crate::diff::Turn::Unhealthy);
+        let class = if class == Class::Reload && is_outdated { Class::Recreate } else { class };
         let registers = self.registered.get(name).copied();
         let unit = |side: &BTreeMap<&str, Id<Unit>>| side.get(registers.unwrap_or(name)).copied();
         let [was, unit] = [unit(&self.units[0]), unit(&self.units[1])];
@@ -228,6 +234,7 @@ impl<'a> Services<'a> {
             definitions: false,
             certificates: false,
             member_list: false,
+            live_secrets: false,
             tokens: false,
             loses_data: false,
             shared: None,
@@ -314,6 +321,8 @@ impl<'a> Services<'a> {
             rule = COMMENTS;
         } else if before.zip(after).is_some_and(|(before, after)| only_sources_differ(before, after)) {
             rule = Rule { why: "only the sources of its packages differ", ..COMMENTS };
+        } else if before.zip(after).is_some_and(|files| super::variables::are_live(self, folder, files.into())) {
+            rule = super::variables::LIVE;
         } else if let Some(other) = before.zip(after).and_then(|(before, after)| rule_of_change(before, after)) {
             rule = other;
         } else if let Some(lighter) = before.zip(after).and_then(|(before, after)| lighter_rule(before, after))
@@ -340,6 +349,7 @@ impl<'a> Services<'a> {
             service.certificates |= CERTIFICATES.contains(&artifact.template);
             service.tokens |= artifact.template == TOKENS && after.is_some();
             service.member_list |= rule == UPDATE;
+            service.live_secrets |= rule == super::variables::LIVE;
             service.shared = service.shared.or(shared);
         }
     }

@@ -1,8 +1,10 @@
-//! Variables of a `service` that cannot change one node after the other: `change=`.
+//! Variables of a `service` for which its nodes do not restart one after the other: `change=`.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::diff::Turn;
+use crate::emit::{Apply, Artifact, Rule};
 use crate::system::{Engine, VariableChange, skipped};
 
 use super::authority::is_replaced;
@@ -55,6 +57,31 @@ fn changed<'a>(services: &Services<'a>, kind: VariableChange) -> Vec<(Declared<'
         all.extend((!names.is_empty()).then(|| (is, listed(names))));
     }
     all
+}
+
+pub(super) const LIVE: Rule =
+    Rule { apply: Apply::Reload, why: "the running container gets the new secrets", source: "schemas/service.kdl" };
+
+/// Whether these are the secret variables of a node, and only those with `change="live"` differ.
+pub(super) fn are_live(services: &Services<'_>, node: &str, files: [&Artifact; 2]) -> bool {
+    let old = services.sides[0];
+    // Its old secrets may be why it does not work.
+    let needs_restart = old.is_left_over || old.turns.get(node) == Some(&Turn::Unhealthy);
+    if files[1].template != "application/environment" || needs_restart {
+        return false;
+    }
+    let [was, is] = [0, 1].map(|side| {
+        let system = &services.sides[side].checked.system;
+        let component = system.units[*services.units[side].get(node)?].component;
+        system.operations.get(&component)?;
+        let claim = system.applications.values().find(|claim| claim.application == component)?;
+        let (live, text) = (BTreeSet::from_iter(claim.own.live_variables()), files[side].text());
+        let name_or_line = |line: &str| {
+            line.split_once('=').map(|(name, _)| name).filter(|name| live.contains(name)).unwrap_or(line).to_owned()
+        };
+        Some(Vec::from_iter(text.lines().map(name_or_line)))
+    });
+    was.is_some() && was == is
 }
 
 /// Notes the nodes that have to stop together.

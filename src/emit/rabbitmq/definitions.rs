@@ -120,7 +120,9 @@ pub(super) enum Json {
 
 /// The name of the salt of a user's password.
 fn salt_name(system: &System, user: &UserClaim) -> String {
-    format!("{}/{}", system.components[user.cluster].name.value, user.name.value)
+    // A second login adds nothing to the store, which a team would have to commit.
+    let name = user.name.value.trim_end_matches(crate::system::SECOND_SUFFIX);
+    format!("{}/{name}", system.components[user.cluster].name.value)
 }
 
 /// Names of the salts that the files need: one for each hashed password.

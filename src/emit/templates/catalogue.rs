@@ -98,6 +98,7 @@ catalogue! {
     "rabbitmq/tls.pem" Text,
     "rabbitmq/update-members" Shell,
     "service/configuration" Shell,
+    "service/refresh" Shell,
     "service/tls.pem" Text,
 }
 

@@ -82,6 +82,11 @@ impl Hosts for Remote<'_> {
         Ok(())
     }
 
+    fn has_address(&mut self, host: &str, address: std::net::IpAddr) -> bool {
+        let listed = self.executor.call(host, "PATH=$PATH:/usr/sbin:/sbin ip -o address", LIMIT);
+        listed.is_ok_and(|text| text.contains(&format!(" inet {address}/")))
+    }
+
     fn pause(&mut self, wait: &Wait, waited: u64) -> Result<u64, Stop> {
         // A probe can be too slow on a busy host. Only a host that is cut off ends the wait.
         for host in &self.silent {

@@ -90,6 +90,10 @@ fn state(words: &[&str], health: Result<&str, String>, check_ran: bool) -> (Stat
         (["absent", ..], _) => (State::Absent, "it is not installed"),
         (["created", ..], _) => (State::Stopped, "its container has never started"),
         ([_, "oom", ..], _) => (State::Stopped, "it ran out of memory"),
+        // Docker misses the kill of a child process, and some under cgroup v1.
+        (["restarting", "137", ..], _) => {
+            (State::Stopped, "it restarts after a kill (exit code 137), usually for its memory limit")
+        }
         (["restarting", code, ..], _) => return (State::Stopped, format!("it restarts after exit code {code}")),
         (["exited" | "dead" | "removing", code, ..], _) => {
             return (State::Stopped, format!("it ended with exit code {code}"));

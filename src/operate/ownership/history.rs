@@ -8,6 +8,7 @@ use super::checkout::Checkout;
 use crate::check::check;
 use crate::diagnostic::Diagnostic;
 use crate::digest;
+use crate::operate::build::Build;
 use crate::operate::state::Snapshot;
 use crate::operate::{Cluster, Failure};
 use crate::source::SourceMap;
@@ -132,10 +133,22 @@ impl Cluster<'_> {
         errors
     }
 
-    /// `None` if the hosts have lost the manifest.
+    /// `None` if the hosts have lost it.
+    fn manifest(&self, files: &Snapshot) -> Option<Manifest> {
+        serde_json::from_slice(self.reader.objects.get(files.0.get(MANIFEST)?)?).ok()
+    }
+
+    /// The fingerprint of each secret of a build.
+    pub(in crate::operate) fn printed(&self, build: &Build) -> BTreeMap<String, String> {
+        self.manifest(&build.files).map_or_default(|manifest| manifest.values)
+    }
+
     fn values(&self, files: &Snapshot) -> Option<Values> {
-        let manifest: Manifest = serde_json::from_slice(self.reader.objects.get(files.0.get(MANIFEST)?)?).ok()?;
+        let manifest = self.manifest(files)?;
         let mut values = settings(&manifest.said.join("\n"))?;
+        // `hacc apply` adds these for a while, and any checkout may go on from there.
+        let is_added = |name: &str| ["`second-login ", "`secret second-"].iter().any(|start| name.starts_with(start));
+        values.retain(|name, _| !is_added(name) && !name.ends_with(" beside=`"));
         for (name, print) in &manifest.values {
             add(&mut values, format!("{SECRET}`{name}`"), print);
         }

@@ -30,6 +30,10 @@ pub trait Hosts {
     fn announce(&mut self, work: &Work<'_>, number: Option<[usize; 2]>);
     /// Runs jobs at once.
     fn run(&mut self, jobs: &[Job<'_>]) -> Result<(), Stop>;
+    /// Whether a machine has an address.
+    fn has_address(&mut self, _host: &str, _address: std::net::IpAddr) -> bool {
+        false
+    }
     /// Lets some time pass, of which a wait has had `waited` seconds. Returns the seconds since the last step or pause.
     fn pause(&mut self, wait: &Wait, waited: u64) -> Result<u64, Stop>;
     /// Writes the journal to every host.
@@ -164,7 +168,9 @@ fn perform(work: &[Work<'_>], is_recorded: bool, journal: &mut Journal, hosts: &
     if is_recorded {
         hosts.save(journal)?;
     }
-    match tasks().find(|task| task.kind == Kind::Manual || task.kind == Kind::Destroy && task.commands.is_empty()) {
+    let mut by_hand =
+        tasks().filter(|task| task.kind == Kind::Manual || task.kind == Kind::Destroy && task.commands.is_empty());
+    match by_hand.find(|task| task.address.is_none_or(|address| !hosts.has_address(&task.host, address))) {
         Some(task) => Err(format!(
             "hacc has no command for this step. On {}, {}, unless that is done. Then run the command again",
             task.host, task.what

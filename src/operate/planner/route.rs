@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Command, Kind, Member, Members, Place, Task, members};
-use crate::commands::{Action, Request};
+use crate::commands::{Action, Manual, Request};
 use crate::diff::Side;
-use crate::diff::impact::{Class, DataChange, Impact, Purpose, Step};
+use crate::diff::impact::{Class, DataChange, Impact, Purpose, Step, Unserved};
 use crate::system::Program;
 
 /// The way from one generation to the target.
@@ -25,6 +25,8 @@ pub struct Route {
     pub data: Vec<DataChange>,
     /// As [`Impact::outages`].
     pub outages: Vec<String>,
+    /// As [`Impact::unserved`].
+    pub unserved: Vec<Unserved>,
     /// As [`Impact::refused`].
     pub refused: bool,
 }
@@ -75,8 +77,8 @@ impl Route {
         let deletions = impact.destructive.iter();
         let deletions =
             deletions.map(|of| (Task { kind: Kind::Destroy, ..task(&of.step, &before, new) }, of.destroys)).collect();
-        let Impact { data, outages, refused, .. } = impact;
-        Self { members: before, unknown_on: BTreeSet::new(), tasks, deletions, unaffected, data, outages, refused }
+        let (Impact { data, outages, unserved, refused, .. }, unknown_on) = (impact, BTreeSet::new());
+        Self { members: before, unknown_on, tasks, deletions, unaffected, data, outages, unserved, refused }
     }
 }
 
@@ -113,6 +115,10 @@ fn task(step: &Step<'_>, old: &Members, new: &Side) -> Task {
         commands: step.script().into_iter().filter(|(of, _)| !matches!(of, Action::AwaitEnd(_))).map(command).collect(),
         waits,
         irreversible: step.is_irreversible(),
+        address: step
+            .actions
+            .iter()
+            .find_map(|of| if let Action::Manual(Manual::Readdress(ip)) = of { Some(*ip) } else { None }),
         ..Task::default()
     };
     let forgotten = step.actions.iter().filter_map(|action| match action {

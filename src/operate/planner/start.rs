@@ -54,6 +54,10 @@ impl<'w> View<'_, 'w> {
         if !should_run || progress.attempts > 0 || is_restarting || self.progress.steps[position] == Stage::Begun {
             return false;
         }
+        // It would serve what is outdated.
+        if of.is_behind && state == State::Stopped && self.serves_without(node) {
+            return false;
+        }
         // An operator may have stopped it to copy its data. It must not accept further writes.
         if of.has_last_copy
             && step.task.commands.iter().all(|command| command.only_if.is_none() || command.input.is_some())

@@ -49,6 +49,9 @@ pub struct Task {
     /// Of a deletion: the generation that had the data.
     #[serde(default)]
     pub generation: Option<u32>,
+    /// Of a manual step: the address that its machine has once that is done.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address: Option<std::net::IpAddr>,
     /// Of work on the host itself: its turn. It is no [`Kind`], because earlier releases could not read a new one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub around: Option<Around>,
@@ -189,7 +192,13 @@ impl Task {
     }
 
     /// Work on a host itself. `verb` begins its id.
-    pub(super) fn on_host(verb: &str, host: &str, around: Around, what: &str, actions: &[HostAction<'_>]) -> Self {
+    pub(in crate::operate) fn on_host(
+        verb: &str,
+        host: &str,
+        around: Around,
+        what: &str,
+        actions: &[HostAction<'_>],
+    ) -> Self {
         let actions: Vec<Action<'_>> = actions.iter().copied().map(Action::Host).collect();
         Self {
             id: format!("{verb}/@{host}"),

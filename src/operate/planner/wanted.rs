@@ -58,6 +58,8 @@ pub struct Node<'a> {
     pub(super) origin: Option<u32>,
     /// Whether an earlier run has changed it, and this one does not.
     pub(super) is_changed: bool,
+    /// Whether its host has missed a change.
+    pub(super) is_behind: bool,
     /// Whether it had data on a machine that has lost them.
     pub(super) is_wiped: bool,
     /// Whether it has the last copy of data that the change takes out of service.
@@ -107,7 +109,7 @@ pub struct Wanted<'a> {
     /// Whether there is no other generation to return to.
     pub(super) is_last_resort: bool,
     /// Whether `hacc rollback` has chosen the target.
-    pub(super) is_rollback: bool,
+    pub is_rollback: bool,
     /// The unfinished run that this one continues.
     pub resumed: Option<&'a Run>,
     /// Who starts empty, and which data leave the service.
@@ -169,6 +171,7 @@ impl<'a> Wanted<'a> {
             node.is_changed = routes.iter().skip(1).any(|(number, _)| at.has(place, *number))
                 && node.existed
                 && !tasks.iter().any(|task| !task.surrounds_change() && task.subjects.contains(place));
+            node.is_behind = journal.runs.iter().any(|run| run.of_returned.as_ref() == Some(&place.host));
             node.is_wiped = wiped.contains(&place.host) && node.member.has_storage && node.existed;
             let mut times = earlier.iter().flat_map(Run::begun).filter_map(|task| task.start_times.get(&place.service));
             let running = health.0.get(place).filter(|now| now.state != State::Stopped);
@@ -249,6 +252,7 @@ impl<'a> Wanted<'a> {
                 is_listed: true,
                 origin: None,
                 is_changed: false,
+                is_behind: false,
                 is_wiped: false,
                 has_last_copy: false,
                 started_before_hook: None,

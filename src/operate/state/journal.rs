@@ -41,6 +41,9 @@ pub struct Journal {
     /// Hosts that were lost or drained during a change, each with the generations that its members may still have.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub behind: BTreeMap<String, BTreeSet<u32>>,
+    /// What the lost ones among them have to stop when they return.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub outdated: BTreeMap<String, Outdated>,
     /// The members in which `configure` still has to succeed.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub unconfigured: BTreeSet<Place>,
@@ -50,6 +53,15 @@ pub struct Journal {
     /// The command for maintenance that has begun, and not completed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub maintenance: Option<Maintenance>,
+}
+
+/// The members of a lost host that have missed a change.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Outdated {
+    /// The highest [serial](Journal::serial) that the host can have. With a higher one, hacc has reached it since.
+    pub up_to: u64,
+    /// Their containers, units and ports, as `guard.sh` reads them.
+    pub words: BTreeSet<String>,
 }
 
 /// How far a command such as `hacc drain` has got. It changes no generation, so the next run finds the rest by observation.
@@ -258,6 +270,7 @@ impl Journal {
 
     /// Lets the next run treat these services of a host as if an unfinished change had given them an earlier generation.
     pub fn take_back(&mut self, host: &str, services: &[String]) {
+        self.outdated.remove(host);
         let earlier = self.behind.remove(host).into_iter().flatten().filter(|number| Some(*number) != self.installed());
         let command = Command { files: services.to_vec(), ..Command::default() };
         let task = Task { host: host.to_owned(), kind: Kind::Restart, commands: vec![command], ..Task::default() };

@@ -24,7 +24,7 @@ struct Report<'a> {
     data: &'a [impact::DataChange],
     model: Vec<Change<'a>>,
     effects: Vec<Effect<'a>>,
-    outages: Vec<&'a String>,
+    outages: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     firewall: Vec<&'a String>,
     /// Whether no steps lead to the new side; `outages` says why.
@@ -229,7 +229,7 @@ pub fn json(compared: &Compared<'_>) -> String {
     });
     let data = &difference.impact.data;
     let has_loss = data.iter().any(|of| of.last_copy);
-    let losses = data.iter().filter(|of| of.last_copy || has_loss && of.starts_empty).map(|of| &of.text);
+    let losses = data.iter().filter(|of| of.last_copy || has_loss && of.starts_empty).map(|of| of.text.clone());
     let report = Report {
         version: 1,
         old: &compared.old.name,

@@ -82,7 +82,7 @@ fn impact(compared: &Compared<'_>, out: &mut String) {
     };
     list(out, 6, alike(&impact.effects).into_iter().map(row), |left| format!("| and {left} more | | |\n"));
     out.push('\n');
-    let outage = |outage: &String| format!("> :warning: {}\n\n", cell(outage));
+    let outage = |outage: String| format!("> :warning: {}\n\n", cell(&outage));
     list(out, 8, impact.outages_by_hand().map(outage), |left| format!("> :warning: and {left} more\n\n"));
     if impact.steps.is_empty() {
         return;

@@ -123,12 +123,12 @@ impl Page {
         self.warnings(crate::diff::impact::FirewallChange::TITLE, compared.difference.impact.firewall.lines());
     }
 
-    fn warnings<'t>(&mut self, head: &str, lines: impl Iterator<Item = &'t String>) {
+    fn warnings(&mut self, head: &str, lines: impl Iterator<Item: AsRef<str>>) {
         for (n, line) in lines.enumerate() {
             if n == 0 {
                 self.part(head);
             }
-            let line = self.painted(Paint::Warn, &clean::line(line, !self.style.unicode));
+            let line = self.painted(Paint::Warn, &clean::line(line.as_ref(), !self.style.unicode));
             let _ = writeln!(self.out, "  {line}");
         }
     }

@@ -21,6 +21,7 @@ impl StatusReport<'_> {
             "generation": status.generation,
             "installed": status.is_installed(),
             "healthy": status.is_healthy(),
+            "serving": status.is_installed() && status.is_serving(),
             "equal": status.is_equal(),
             "hosts": status.hosts.iter().map(host).collect::<Value>(),
             "members": status.members.iter().map(member).collect::<Value>(),

@@ -2,7 +2,7 @@
 
 use crate::diagnostic::Diagnostic;
 use crate::source::Spanned;
-use crate::system::{Component, Id, Operations, Program, ServiceLogin, Target, TlsClaim, Unit};
+use crate::system::{Component, Id, Operations, Program, SecondLogin, ServiceLogin, Target, TlsClaim, Unit};
 use crate::topology::Application;
 
 use super::defaults::VERIFY_CLIENTS;
@@ -14,14 +14,34 @@ impl Builder<'_> {
     pub(super) fn operations(&mut self, service: &Application) -> Operations {
         let metrics = service.metrics.as_ref().map(|of| of.with_secrets(|name| self.secret_fact(name)));
         let logins = service.database.logins.iter().cloned().map(|login| {
-            let ServiceLogin { user, password, database, access, administrator, overlaps } = login;
-            ServiceLogin { user, password: self.secret_fact(&password), database, access, administrator, overlaps }
+            let ServiceLogin { user, password, database, access, administrator, overlaps, second } = login;
+            let password = self.secret_fact(&password);
+            ServiceLogin { user, password, database, access, administrator, overlaps, second }
         });
         let tls = service.database.tls.as_ref().map(|tls| TlsClaim {
             inter_node: written_or(tls.inter_node.as_ref(), false, tls.word),
             ..tls_claim(tls, *VERIFY_CLIENTS)
         });
         Operations { metrics, logins: logins.collect(), tls, ..service.operations.clone() }
+    }
+
+    /// Runs when all users and their clients are known.
+    pub(super) fn second_logins(&mut self) {
+        for written in &self.topology.second_logins {
+            let [secret, password] = [&written.secret, &written.password].map(|name| self.secret_fact(name));
+            let Some((secret, password)) = secret.secret().zip(password.secret()) else { continue };
+            let claim = SecondLogin { secret, password, moves_clients: written.moves_clients };
+            if !self.system.add_second_login(claim, written.password.span) {
+                self.problems.push(
+                    Diagnostic::new("invalid-value", "no user with this secret can get a second login")
+                        .label(
+                            written.secret.span,
+                            "no user of a broker has it, and no `login` with second=; or each has one",
+                        )
+                        .help("remove this line"),
+                );
+            }
+        }
     }
 
     pub(super) fn witness_of(&mut self, witness: &Application) -> Option<Spanned<Id<Component>>> {

@@ -91,6 +91,7 @@ pub fn build(topology: &Topology, lock: &Lock) -> Result<Built, Vec<Diagnostic>>
     builder.proxies();
     builder.shared_ports();
     builder.links();
+    builder.second_logins();
     builder.issued();
     builder.publish_to_readers();
     builder.monitoring();

@@ -54,6 +54,16 @@ impl Lowering<'_> {
             "the command of `before-release`",
             "write a command, or remove the line",
         );
+        let beside = at.child("before-release").and_then(|at| at.prop("beside").reference(RefKind::Node));
+        let position = beside.as_ref().and_then(|name| nodes.iter().position(|node| node.name.value == name.value));
+        if let Some(name) = beside.filter(|_| position.is_none() && self.is_sound(at.span())) {
+            self.found.push(
+                Diagnostic::new("invalid-value", "`before-release` can run only beside an instance of its application")
+                    .label(name.span, "no such instance here")
+                    .help("name one of them, or remove beside="),
+            );
+        }
+        let before_release = before_release.map(|command| (command, position.unwrap_or_default()));
         Some(Application {
             component: self.component(at, nodes)?,
             program: Program::Application,

@@ -34,7 +34,7 @@ impl Lowering<'_> {
             recipe: self.recipe(at),
             env: at.list("env", |of| {
                 let variable = self.variable(of)?;
-                Some(if at.node.name() == "service" { self.changing(of, variable) } else { variable })
+                Some(if at.node.name() == "service" { self.changing([at, of], variable) } else { variable })
             }),
             files: at.children("files").filter_map(files).collect(),
             volumes: at.children("volume").filter_map(volume).collect(),
@@ -46,13 +46,23 @@ impl Lowering<'_> {
     }
 
     /// A variable of a service, with the way in which it changes.
-    fn changing(&mut self, at: At<'_>, variable: Variable) -> Variable {
+    fn changing(&mut self, [service, at]: [At<'_>; 2], variable: Variable) -> Variable {
         let (change, stages) = (at.prop("change").choice(&VariableChange::WORDS), at.prop("stages").text());
         if let Some(stages) = stages.as_ref().filter(|_| change.is_none_or(|of| of.value != VariableChange::Together)) {
             self.found.push(
                 Diagnostic::new("invalid-value", "stages= is only for a variable with change=\"together\"")
                     .label(stages.span, "has no effect")
                     .help("write change=\"together\", or remove stages="),
+            );
+        }
+        let hides = service.prop("hide-secrets").boolean().is_some_and(|hides| hides.value);
+        let can_be_live =
+            hides && service.child("configure").is_some() && matches!(variable.value, VariableValue::Secret(_));
+        if let Some(live) = change.filter(|of| of.value == VariableChange::Live && !can_be_live) {
+            self.found.push(
+                Diagnostic::new("invalid-value", "this variable cannot change in a running container")
+                    .label(live.span, "needs secret=, and a service with hide-secrets=#true and `configure`")
+                    .help("add those, or remove change="),
             );
         }
         Variable { change, stages, ..variable }

@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use crate::diagnostic::Diagnostic;
 use crate::schema::{RefKind, shown};
 use crate::source::Spanned;
-use crate::system::{Access, ChangeEffect, ChangeRule, Configure, DeclaredData, Hooks, ServiceLogin};
+use crate::system::{
+    Access, ChangeEffect, ChangeRule, Configure, DeclaredData, Hooks, Second, SecondLogin, ServiceLogin,
+};
 use crate::values::ANY_NAME;
 
 use super::super::piece::condition_mistake;
@@ -138,7 +140,16 @@ fn login(at: At<'_>) -> Option<ServiceLogin<Ref>> {
         access: at.prop("access").choice(&Access::WORDS),
         administrator: at.prop("administrator").boolean().filter(|of| of.value).map(|of| of.span),
         overlaps: at.prop("overlaps").boolean().is_some_and(|of| of.value),
+        second: at.prop("second").choice(&Second::WORDS).map(|of| of.value),
         password: at.prop("secret").reference(RefKind::Secret)?,
         user: at.arg("user").text()?,
+    })
+}
+
+pub(super) fn second_login(at: At<'_>) -> Option<SecondLogin<Ref>> {
+    Some(SecondLogin {
+        moves_clients: at.prop("clients").boolean().is_none_or(|of| of.value),
+        password: at.prop("password").reference(RefKind::Secret)?,
+        secret: at.arg("secret").reference(RefKind::Secret)?,
     })
 }

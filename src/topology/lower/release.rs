@@ -64,9 +64,10 @@ fn unusable(name: &Spanned<String>, others: &BTreeMap<&str, Span>) -> Option<Dia
     })
 }
 
-/// Like the first instance, but without its ports, addresses and volumes.
+/// Like one instance, but without its ports, addresses and volumes.
 fn task(application: &Application) -> Option<Application> {
-    let (command, first) = (application.before_release.as_ref()?, application.nodes.first()?);
+    let (command, beside) = application.before_release.as_ref()?;
+    let first = application.nodes.get(*beside)?;
     let (span, name) = (command.span, Spanned::new(format!("{}-release", application.name.value), command.span));
     let node = Node {
         name: name.clone(),

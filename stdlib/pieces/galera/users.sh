@@ -22,13 +22,20 @@ decode() {
 }
 
 read_wanted() {
-	local variable name entry hash hashes passwords=()
+	local variable name entry hash hashes login passwords=()
+	local -A second=()
+	for variable in "${!HACC_SECOND_@}"; do
+		entry=${variable%_PASSWORD}
+		[[ $entry == "$variable" ]] || second[${!entry}]=$(hash_of "${!variable}")
+	done
 	for variable in "${!PASSWORD_@}"; do passwords+=("${!variable}"); done
 	hashes=$(hash_of "${passwords[@]}")
 	for variable in "${!PASSWORD_@}"; do
 		read -r hash
 		decode "$variable"
-		wanted[$name]="CREATE USER \`$name\`@\`%\` IDENTIFIED BY PASSWORD '$hash'${REQUIRE:+ REQUIRE $REQUIRE}"
+		login="BY PASSWORD '$hash'"
+		[[ ${second[$name]:-$hash} == "$hash" ]] || login="VIA mysql_native_password USING '$hash' OR mysql_native_password USING '${second[$name]}'"
+		wanted[$name]="CREATE USER \`$name\`@\`%\` IDENTIFIED $login${REQUIRE:+ REQUIRE $REQUIRE}"
 	done <<<"$hashes"
 	for variable in "${!ACCESS_@}"; do
 		decode "$variable"
@@ -74,6 +81,9 @@ includes() {
 	done <<<"$2"
 }
 
+without_passwords() { sed -E "s/ IDENTIFIED (BY PASSWORD|VIA mysql_native_password USING)( '\*[0-9A-F]{40}'| OR mysql_native_password USING)+//" <<<"$1"; }
+hashes_in() { grep -oE '\*[0-9A-F]{40}' <<<"$1"; }
+
 # Calls a function with each difference: WHAT NAME.
 compare_users() {
 	local name
@@ -89,7 +99,11 @@ compare_users() {
 		elif [[ -z ${owned[user $name]-} ]]; then
 			"$1" foreign "$name"
 		elif ! includes "${wanted[$name]}" "${found[$name]}"; then
-			"$1" changed "$name"
+			if [[ $(without_passwords "${wanted[$name]}" | sort) == "$(without_passwords "${found[$name]%$'\n'}" | sort)" ]]; then
+				"$1" password "$name"
+			else
+				"$1" changed "$name"
+			fi
 		elif ! includes "${found[$name]}" "${wanted[$name]}"; then
 			"$1" no-grant "$name"
 		fi
@@ -112,6 +126,12 @@ repair_user() {
 	revoked) sql <<<"DROP USER IF EXISTS \`$2\`@'%'; DELETE FROM hacc_declared WHERE kind = 'user' AND name = '$2'" ;;
 	no-database) sql <<<"REPLACE hacc_declared VALUES ('database', '$2', UUID()); CREATE DATABASE IF NOT EXISTS \`$2\`" ;;
 	no-user | changed) sql <<<"REPLACE hacc_declared VALUES ('user', '$2', UUID()); CREATE OR REPLACE ${statements#CREATE };" ;;
+	# The user keeps its rights meanwhile, and its sessions if it only gains a password.
+	password)
+		includes "$(hashes_in "$statements")" "$(hashes_in "${found[$2]}")" || sql <<<"REPLACE hacc_declared VALUES ('user', '$2', UUID())"
+		statements=${statements%%;*}
+		sql <<<"ALTER ${statements#CREATE }"
+		;;
 	no-grant) sql <<<"${statements#*;}" ;;
 	foreign) foreign=$2 ;;
 	esac

@@ -113,10 +113,17 @@ const actions = {
 
     setPassword() {
         const primary = loginToPrimary();
-        // An operator may have replaced `admin` with other users.
-        if (primary.runCommand({ usersInfo: "admin" }).users.length === 0) return;
-        if (acceptsUser("admin", env.PASSWORD)) return confirmWrites(primary);
-        writeToMajority(primary, { updateUser: "admin", pwd: env.PASSWORD });
+        // A session outlives its password, but not its user. The mark tells an interrupted step from an operator who has removed `admin`.
+        const mark = "hacc-replaces-admin", isMarked = primary.runCommand({ rolesInfo: mark }).roles.length > 0;
+        const [admin] = primary.runCommand({ usersInfo: "admin" }).users;
+        if (!isMarked) {
+            if (!admin) return;
+            if (acceptsUser("admin", env.PASSWORD)) return confirmWrites(primary);
+            writeToMajority(primary, { createRole: mark, privileges: [], roles: [] });
+        }
+        if (admin) writeToMajority(primary, { dropUser: "admin" });
+        writeToMajority(primary, { createUser: "admin", pwd: env.PASSWORD, roles: admin ? admin.roles : [ROOT] });
+        writeToMajority(primary, { dropRole: mark });
         if (!acceptsUser("admin", env.PASSWORD)) throw new Error("this server has not replicated the password");
     },
 };

@@ -2,6 +2,7 @@
 
 // Not dbOwner: it could create users that no topology revokes.
 const ROLES = { "owner": ["dbAdmin", "readWrite"], "read-write": ["readWrite"], "read-only": ["read"] };
+const ROOT = { role: "root", db: "admin" };
 const DATABASES = (env.DATABASES || "").split(" ").filter(Boolean);
 
 // GRANT_2_1 and SECRET_2_1 are for the first user of the second database.
@@ -13,6 +14,10 @@ function declaredUsers() {
             if (!users[name]) users[name] = { name, pwd: env[`SECRET_${index + 1}_${number}`], roles: [] };
             for (const role of ROLES[access]) users[name].roles.push({ role, db: database });
         }
+    }
+    for (let number = 1; env[`HACC_SECOND_${number}`]; number++) {
+        const first = env[`HACC_SECOND_${number}`], name = `${first}.hacc-next`;
+        users[name] = { name, pwd: env[`HACC_SECOND_${number}_PASSWORD`], roles: first === "admin" ? [ROOT] : users[first].roles };
     }
     return users;
 }

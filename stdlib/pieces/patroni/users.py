@@ -1,6 +1,7 @@
 """The declared users and databases. `hacc status` prints the differences, and `hacc apply` runs their statements."""
 import json
 import os
+import re
 import sys
 from collections.abc import Iterator
 
@@ -10,7 +11,7 @@ from psycopg2.extensions import cursor, encrypt_password
 import declared
 import grants
 import scram
-from common import NotReady, log
+from common import NotReady, log, pairs
 from grants import LEVELS, Difference, group, quoted
 from server import rows, session
 
@@ -24,12 +25,14 @@ CHANGED_AT, TIME = "hacc.password_changed", "to_char({} AT TIME ZONE 'UTC', 'YYY
 # The level of each user, by database.
 ACCESS = {of["name"]: dict(zip(of["users"], of["access"])) for of in map(json.loads, declared.starting_with("DATABASE_"))}
 PASSWORDS = {user: declared.variables()[f"PASSWORD_{user.replace('_', '__').replace('-', '_H')}"] for access in ACCESS.values() for user in access}
+# Follows the name of a user in that of its second login.
+SECOND = ".hacc-next"
 
 
 def roles(sql: cursor) -> dict[str, bool]:
     """Whether each is hacc's."""
     query = "SELECT rolname, shobj_description(oid, 'pg_authid') FROM pg_roles WHERE rolname !~ '^pg_' ORDER BY 1"
-    return {name: comment == MARK for name, comment in rows(sql, query) if name not in ("postgres", "replicator", FIRST)}
+    return {name: comment == MARK for name, comment in rows(sql, query) if name not in ("postgres", "replicator", FIRST) and not name.endswith(SECOND)}
 
 
 def own_users(sql: cursor) -> list[str]:
@@ -70,6 +73,11 @@ def set_password(sql: cursor, role: str, password: str) -> str:
     return f"ALTER ROLE {quoted(role)} PASSWORD '{encrypt_password(password, role, sql, 'scram-sha-256')}'"
 
 
+def mark_change(sql: cursor, role: str) -> str:
+    """The statement. Take it after the commit of the password: until then, the old one opens sessions."""
+    return f"ALTER ROLE {quoted(role)} SET {CHANGED_AT} = '{rows(sql, 'SELECT ' + TIME.format('clock_timestamp()'))[0][0]}'"
+
+
 def set_logins(sql: cursor, passwords: dict[str, str]) -> None:
     """For the piece's own roles. Creates the first database and its owner if they are missing."""
     if not rows(sql, "SELECT FROM pg_roles WHERE rolname = %s", [FIRST]):
@@ -77,8 +85,11 @@ def set_logins(sql: cursor, passwords: dict[str, str]) -> None:
     if not rows(sql, "SELECT FROM pg_database WHERE datname = %s", [FIRST]):
         sql.execute(f"CREATE DATABASE {quoted(FIRST)} OWNER {quoted(FIRST)}")
     sql.execute(f"ALTER ROLE {quoted(FIRST)} LOGIN; COMMENT ON ROLE {quoted(FIRST)} IS '{FIRST_MARK}'")
+    stored = dict(rows(sql, "SELECT rolname, rolpassword FROM pg_authid WHERE rolname = ANY(%s)", [list(passwords)]))
     for role, password in passwords.items():
         sql.execute(set_password(sql, role, password))
+        if stored.get(role) and not scram.matches(password, stored[role]):
+            sql.execute(mark_change(sql, role))
 
 
 def former_first_users(sql: cursor) -> list[str]:
@@ -107,11 +118,10 @@ def of_roles(sql: cursor) -> Iterator[Difference]:
             if can_log_in:
                 yield f"the user {name} is no longer declared", f"{alter} NOLOGIN PASSWORD NULL"
         elif has_expired or not can_log_in or not scram.matches(PASSWORDS[name], stored):
-            # The time is taken after the commit of the password: until then, the old one opens sessions.
             text = f"the user {name} cannot log in with its secret"
             yield text, f"{alter} LOGIN VALID UNTIL 'infinity'; {set_password(sql, name, PASSWORDS[name])}"
             if stored:
-                yield text, f"{alter} SET {CHANGED_AT} = '{rows(sql, 'SELECT ' + TIME.format('clock_timestamp()'))[0][0]}'"
+                yield text, mark_change(sql, name)
 
 
 def of_databases(sql: cursor) -> Iterator[Difference]:
@@ -146,9 +156,30 @@ def of_members(sql: cursor) -> Iterator[Difference]:
         yield f"the user {user} acts as another role in {name}", f"ALTER ROLE {quoted(user)} IN DATABASE {quoted(name)} SET role TO {role}"
 
 
+def second_logins(sql: cursor) -> dict[str, str | None]:
+    """Each with the hash of its password."""
+    return dict(rows(sql, "SELECT rolname, rolpassword FROM pg_authid WHERE rolname LIKE %s", [f"%{SECOND}"]))
+
+
+def of_second_logins(sql: cursor) -> Iterator[Difference]:
+    """Each has the settings of its user, and acts as that role. So it owns nothing."""
+    present, variables = second_logins(sql), declared.variables()
+    for variable in filter(re.compile(r"HACC_SECOND_\d+").fullmatch, variables):
+        user, password = variables[variable], variables[f"{variable}_PASSWORD"]
+        name, copy = user + SECOND, "INSERT INTO pg_db_role_setting SELECT setdatabase, %s::regrole, setconfig FROM pg_db_role_setting WHERE setrole = %s::regrole"
+        if name not in present:
+            settings = sql.mogrify(copy, [quoted(name), quoted(user)]).decode()
+            yield f"the user {name} is missing", f"CREATE ROLE {quoted(name)} IN ROLE {quoted(user)}; {settings}; ALTER ROLE {quoted(name)} SET role TO {quoted(user)}"
+        if not scram.matches(password, present.pop(name, None)):
+            yield f"the user {name} cannot log in with its secret", f"ALTER ROLE {quoted(name)} LOGIN; {set_password(sql, name, password)}"
+            yield f"the user {name} cannot log in with its secret", mark_change(sql, name)
+    for name in filter(present.get, present):
+        yield f"the user {name} is no longer needed", f"ALTER ROLE {quoted(name)} NOLOGIN PASSWORD NULL"
+
+
 def differences(sql: cursor, password: str = "") -> Iterator[tuple[cursor, str, str]]:
     """Each with the session for its statements. A later one takes account of those that were run meanwhile."""
-    for part in (of_roles, of_databases, of_members):
+    for part in (of_roles, of_databases, of_members, of_second_logins):
         yield from ((sql, *found) for found in part(sql))
     users = own_users(sql)
     for name in managed(sql):
@@ -164,14 +195,15 @@ def drop_role(sql: cursor, name: str) -> None:
 
 
 def end_sessions(sql: cursor) -> None:
-    """Those of users who could no longer open them. A dropped user has no name."""
+    """Those of users who could no longer open them. A dropped user has no name. The members' own sessions stay."""
     sql.execute(
         f"""SELECT pg_terminate_backend(pid) FROM pg_stat_activity LEFT JOIN pg_roles r ON r.oid = usesysid
-        WHERE backend_type = 'client backend' AND usesysid IS NOT NULL
+        WHERE backend_type IN ('client backend', 'walsender') AND usesysid IS NOT NULL AND pid != pg_backend_pid()
+        AND (rolname = 'postgres' AND client_addr IS NULL OR rolname = 'replicator' AND host(client_addr) = ANY(%s)) IS NOT TRUE
         AND (rolname IS NULL OR rolname = ANY(%s) AND (NOT (rolcanlogin AND has_database_privilege(r.oid, datid, 'CONNECT'))
             OR EXISTS (SELECT FROM unnest(rolconfig) setting
                 WHERE split_part(setting, '=', 1) = '{CHANGED_AT}' AND split_part(setting, '=', 2) > {TIME.format('backend_start')})))""",
-        [own_users(sql) + former_first_users(sql)],
+        [list(pairs("SERVERS").values()), [*own_users(sql), *former_first_users(sql), *second_logins(sql), FIRST, "postgres", "replicator"]],
     )
 
 
@@ -190,6 +222,8 @@ def reconcile(first_password: str, password: str = "") -> str:
                     # After REASSIGN, DROP OWNED finds only privileges.
                     inside.execute(f"{grants.reassign(inside, name, user)}; DROP OWNED BY {quoted(user)}")
             drop_role(sql, user)
+        for name in (name for name, stored in second_logins(sql).items() if not stored):
+            drop_role(sql, name)
         return str(rows(sql, "SELECT pg_current_wal_flush_lsn()")[0][0])
 
 

@@ -67,7 +67,15 @@ declared_users() (
             number=$((number + 1))
         done
         declared 'GRANT_[0-9_]+' | while read -r name access keys channels; do printf '%s ' "$name" && selector "$access" "$keys" "$channels"; done
-    } | awk -v mark="$mark" '{ name = $1; $1 = ""; all[name] = all[name] $0 } END { for (name in all) print "user " name all[name], mark ")" }'
+        number=1
+        while first=$(eval "echo \"\${HACC_SECOND_$number:-}\"") && [ -n "$first" ]; do
+            echo "$first second $(eval "password_rule \"\$HACC_SECOND_${number}_PASSWORD\"")"
+            number=$((number + 1))
+        done
+    } | awk -v mark="$mark" '
+        $2 == "second" { rules = all[$1]; sub(/#[0-9a-f]+/, $3, rules); all[$1 ".hacc-next"] = rules; next }
+        { name = $1; $1 = ""; all[name] = all[name] $0 }
+        END { for (name in all) print "user " name all[name], mark ")" }'
 )
 
 # Also those that have left the topology: they get their defaults back.

@@ -165,6 +165,9 @@ class Cluster:
     def secret(self, name: str) -> str:
         return str(json.loads(re.findall(rf'^secret "{name}" (".*")', (self.folder / "topo.secrets").read_text(), re.M)[0]))
 
+    def secret_names(self) -> list[str]:
+        return re.findall(r'^secret "([^"]*)"', (self.folder / "topo.secrets").read_text(), re.M)
+
     def set_secret(self, name: str, value: str) -> None:
         self.edit(rf'^secret "{name}" .*', f'secret "{name}" {json.dumps(value, ensure_ascii=False)}'.replace("\\", "\\\\"), "topo.secrets")
 

@@ -159,8 +159,6 @@ def new_address(_: System, history: History) -> None:
     cluster.machines[machine.host] = new
     cluster.edit(f'"{old}"', f'"{new}"')
     with history.recorded("heal", machine.nodes):
-        first = cluster.spawn("apply", "--yes", "--timeout=90").communicate(timeout=600)[0]
-        require(f"its new address, {new}, unless that is done" in " ".join(first.replace("│", "").split()), f"hacc does not ask for the address: {first}")
         cluster.apply("--timeout=90")
     history.check_downtime(began)
     history.check_members()

@@ -3,7 +3,7 @@ import re
 import time
 from collections.abc import Callable
 
-from . import declared, hosts, pieces
+from . import changes, declared, hosts, pieces
 from .cluster import ROOT
 from .history import History
 from .process import require, run, wait_for
@@ -119,7 +119,7 @@ def skipped_step(system: System, history: History) -> None:
 
 def of(adapter: type[System]) -> dict[str, Callable[[System, History], None]]:
     """All scenarios of a system, by name."""
-    found = [getattr(adapter, name) for name in dir(adapter) if name.startswith("scenario_")] + [failover, power_cut, single_faults, locked_out, stop_and_apply]
+    found = [getattr(adapter, name) for name in dir(adapter) if name.startswith("scenario_")] + [failover, power_cut, single_faults, locked_out, stop_and_apply, changes.rotation]
     if len(adapter.members[0]) > 1:
         found.append(two_coordinators)
     if (PIECES / f"{adapter.name}.kdl").exists():
@@ -127,5 +127,5 @@ def of(adapter: type[System]) -> dict[str, Callable[[System, History], None]]:
     if adapter.name in ("galera", "patroni", "redis"):
         found.append(pieces.replaced)
     if adapter.name == "redis":
-        found += hosts.SCENARIOS
+        found += [*hosts.SCENARIOS, changes.previews]
     return {scenario.__name__.removeprefix("scenario_").replace("_", "-"): scenario for scenario in found}

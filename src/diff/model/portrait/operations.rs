@@ -75,7 +75,9 @@ impl<'a> Painter<'a, '_> {
             let access = login.access.map_or_default(|access| format!("{} ", access.value.word()));
             let database = login.database.as_ref().map_or_default(|name| format!("to {} ", name.value));
             let (_, all) = users.entry(login.user.value.as_str()).or_insert((login.user.span, BTreeSet::new()));
-            all.insert(format!("{rights}{access}{database}with the secret {}", self.system.secrets[secret].name.value));
+            let second = login.second.map_or_default(|second| format!(" (second {})", second.word()));
+            let secret = &self.system.secrets[secret].name.value;
+            all.insert(format!("{rights}{access}{database}with the secret {secret}{second}"));
         }
         for (user, (span, all)) in users {
             thing.tell(What("login", user), FactValue::Owned(Vec::from_iter(all).join(", ")), span, Grade::Written);

@@ -214,7 +214,7 @@ save_privileges() {
 # Tables that had row security before the load, and foreign servers, get their present policies and user mappings back.
 # Saved policies stay only if they restrict. If one of a table does not fit its saved columns, none admits a row.
 keep_guards() {
-    in_each <<END
+    in_each <<SQL
 $plain_session
 CREATE TEMP VIEW loaded AS $guards;
 CREATE TEMP TABLE present (LIKE loaded);
@@ -240,7 +240,7 @@ BEGIN
 END \$\$;
 SELECT translate(format('note the %s %s in %I %s', lower(kind), object, current_database(), pg_temp.put_back(kind, object)), E'\n', ' ')
     FROM (SELECT DISTINCT kind, object FROM ((TABLE present EXCEPT TABLE saved) UNION ALL (TABLE saved EXCEPT TABLE present)) AS differing) AS objects;
-END
+SQL
 }
 
 # Each object that existed before the load gets the owner that it had then, and loses the privileges that it lacked.
