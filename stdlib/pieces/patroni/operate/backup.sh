@@ -19,7 +19,7 @@ in_each() {
     local statements name
     statements=$(cat)
     sql -c 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit != -2' | while IFS= read -r name; do
-        PGDATABASE=$name sql <<<"$statements"
+        PGDATABASE=$name sql <<<"$statements" || return
     done
 }
 
@@ -190,14 +190,15 @@ SELECT object, part, scope, target, owner, grantor, grantee, privilege FROM (
     SELECT grantor, grantee, unnest(ARRAY[privilege_type, CASE WHEN is_grantable THEN 'GRANT OPTION FOR ' || privilege_type END])
     FROM aclexplode(acl) WHERE grantee NOT IN (SELECT oid FROM pg_roles WHERE rolsuper)
 ) AS held (grantor, grantee, privilege) ON privilege IS NOT NULL"
-# The statements that limit the rows of each table, and the logins of each foreign server. An empty name stands for the object itself.
+# The statements that limit the rows of each table, and the address and logins of each foreign server. An empty name stands for the object itself.
 guards="SELECT 'TABLE' AS kind, oid::regclass::text AS object, '' AS name, false AS widens,
     format('ALTER TABLE %s ENABLE ROW LEVEL SECURITY%s', oid::regclass, CASE WHEN relforcerowsecurity THEN ', FORCE ROW LEVEL SECURITY' END) AS statement
     FROM pg_class WHERE relrowsecurity AND relpersistence != 't'
 UNION ALL SELECT 'TABLE', object, quote_ident(policyname), permissive = 'PERMISSIVE', format('CREATE POLICY %I ON %s AS %s FOR %s TO %s%s%s', policyname, object,
     permissive, cmd, (SELECT string_agg(quote_ident(role), ', ') FROM unnest(roles) AS role), ' USING (' || qual || ')', ' WITH CHECK (' || with_check || ')')
     FROM pg_policies, format('%I.%I', schemaname, tablename) AS object
-UNION ALL SELECT 'SERVER', quote_ident(srvname), '', false, NULL FROM pg_foreign_server
+UNION ALL SELECT 'SERVER', quote_ident(srvname), '', false,
+    format('UPDATE pg_foreign_server SET srvoptions = %L WHERE srvname = %L', srvoptions, srvname) FROM pg_foreign_server
 UNION ALL SELECT 'SERVER', quote_ident(srvname), quote_ident(usename), true, format('CREATE USER MAPPING FOR %I SERVER %I%s', usename, srvname,
     (SELECT ' OPTIONS (' || string_agg(format('%I %L', option_name, option_value), ', ') || ')' FROM pg_options_to_table(umoptions))) FROM pg_user_mappings"
 # For psql's shell: the files with those rows of its database. A load drops no role, so their numbers stay valid.
@@ -211,7 +212,7 @@ save_privileges() {
 \\copy (${guards//$'\n'/ }) TO PROGRAM 'cat >$guards_file'"
 }
 
-# Tables that had row security before the load, and foreign servers, get their present policies and user mappings back.
+# Tables that had row security before the load, and foreign servers, get their present policies, options and user mappings back.
 # Saved policies stay only if they restrict. If one of a table does not fit its saved columns, none admits a row.
 keep_guards() {
     in_each <<SQL
@@ -225,7 +226,7 @@ CREATE TEMP TABLE saved AS SELECT * FROM loaded WHERE (kind, object) IN (SELECT 
 CREATE INDEX ON present (kind, object);
 CREATE INDEX ON saved (kind, object);
 CREATE FUNCTION pg_temp.put_back(its_kind text, its_name text) RETURNS text LANGUAGE plpgsql AS \$\$
-DECLARE change text; what text := CASE its_kind WHEN 'TABLE' THEN 'policies' ELSE 'user mappings' END;
+DECLARE change text; what text := CASE its_kind WHEN 'TABLE' THEN 'policies' ELSE 'options and user mappings' END;
 BEGIN
     FOR change IN SELECT format(CASE kind WHEN 'TABLE' THEN 'DROP POLICY %s ON %s' ELSE 'DROP USER MAPPING FOR %s SERVER %s' END, name, object) FROM saved s
         WHERE (kind, object) = (its_kind, its_name) AND name != '' AND (widens OR EXISTS (SELECT FROM present p WHERE (p.kind, p.object, p.name) = (s.kind, s.object, s.name)))
@@ -331,7 +332,10 @@ load() {
     empty >/dev/null
     run_dump >&3 2>"$work/errors" || echo 'ERROR:  the load has ended early' >>"$work/errors"
     if [[ $keeps ]]; then
-        { keep_guards; keep_revoked; } | tee -a "$work/errors" | sed -n '/^note /p' >&3
+        if ! { keep_guards && keep_revoked; } | tee -a "$work/errors" | sed -n '/^note /p' >&3; then
+            echo 'ERROR:  revoked rights may have returned, so only superusers can connect. Check them, then run ALTER DATABASE … CONNECTION LIMIT -1'
+            return 1
+        fi
         # A database that failed to load is missing.
         [[ ! -e $work/limits ]] || psql -Xq -f "$work/limits"
     fi

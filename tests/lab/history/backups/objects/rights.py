@@ -115,21 +115,22 @@ def postgresql_guards() -> None:
     with PostgreSQL() as server:
         server.sql(f"""CREATE USER app; CREATE ROLE "b c"; CREATE DATABASE shop CONNECTION LIMIT 9; CREATE DATABASE other;\n\\c shop
             {tables} {guarded} CREATE POLICY wide ON narrow TO app, "b c" USING (true); CREATE POLICY odd ON narrow AS RESTRICTIVE USING (id % 2 = 1);
-            CREATE FOREIGN DATA WRAPPER w; CREATE SERVER far FOREIGN DATA WRAPPER w; CREATE USER MAPPING FOR PUBLIC SERVER far;
+            CREATE FOREIGN DATA WRAPPER w; CREATE SERVER far FOREIGN DATA WRAPPER w OPTIONS (host 'old'); CREATE USER MAPPING FOR PUBLIC SERVER far;
             CREATE USER MAPPING FOR app SERVER far OPTIONS (password 'former')""")
         granted, backup = seen(server), server.call("dump")
         server.sql("""\\c shop
             DROP POLICY wide ON narrow; DROP POLICY odd ON narrow; ALTER POLICY few ON narrow USING (id < 4 AND 'a\n''b' != '');
             ALTER TABLE opened DISABLE ROW LEVEL SECURITY; ALTER TABLE newly ENABLE ROW LEVEL SECURITY; CREATE POLICY one ON newly FOR SELECT USING (id = 1);
             ALTER TABLE unfit ADD later int; CREATE POLICY later ON unfit AS RESTRICTIVE USING (later = 1);
-            DROP USER MAPPING FOR PUBLIC SERVER far; ALTER USER MAPPING FOR app SERVER far OPTIONS (SET password 'it''s-new')""")
+            ALTER SERVER far OPTIONS (SET host 'new'); DROP USER MAPPING FOR PUBLIC SERVER far; ALTER USER MAPPING FOR app SERVER far OPTIONS (SET password 'it''s-new')""")
         # While the saved rights are in place, only superusers connect.
         watch = 'keep_revoked() { ! psql -U app -d shop -c "" 2>"$work/refusal" && grep -q "too many connections" "$work/refusal"; }'
         said = server.restore(backup, watch, old_logins=False)
-        for note in ("public.narrow in shop keeps its present policies", "public.unfit in shop is closed", "server far in shop keeps its present user mappings"):
+        for note in ("public.narrow in shop keeps its present policies", "public.unfit in shop is closed", "server far in shop keeps its present options and user mappings"):
             says(said, note)
         require("steady" not in said and "s-new" not in said, f"a note says too much: {said}")
         same(seen(server), ["app|{password=it's-new}", "narrow|2", "opened|6", "newly|1", "unfit|0", "steady|6"])
+        same(server.sql("\\c shop\nSELECT srvoptions FROM pg_foreign_server").split()[-1:], ["{host=new}"])
         same(server.sql("SELECT datconnlimit FROM pg_database WHERE datname IN ('shop', 'other') ORDER BY datname").split(), ["-1", "9"])
         server.restore(backup)
         same(seen(server), granted)
