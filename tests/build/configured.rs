@@ -106,13 +106,29 @@ fn a_check_that_sends_a_password_demands_a_name_of_the_certificate() {
         site
     };
     let unnamed = [("", "choice-needed"), ("names=\"172.30.8.11\"", "choice-needed")];
-    for (names, rule) in unnamed.into_iter().chain([("names=\"other\"", "certificate-lacks-name")]) {
+    for (names, rule) in unnamed.into_iter().chain([("names=\"Other server_1\"", "certificate-lacks-name")]) {
         let refused = named(names).run(&["build"]);
         assert!(refused.code == Some(1) && refused.err.contains(rule), "{names}: {}", refused.err);
     }
-    for (names, servers) in [("names=\"mq\"", 2), ("names=\"*\"", 0)] {
+    for (names, servers) in [("names=\"mq\"", 2), ("names=\"172.30.8.11, mq\"", 2), ("names=\"*\"", 0)] {
         assert_eq!(section(&named(names).build(), "listen data").matches(" verifyhost mq ").count(), servers);
     }
+}
+
+#[test]
+fn a_certificate_without_the_name_that_old_checks_demand_is_an_outage() {
+    let site = shop();
+    site.edit("inter-node=#true", "inter-node=#true names=\"mq\"");
+    site.build();
+    let mut outages = Vec::new();
+    for (file, name) in [("ec", "mq"), ("shop", "shop.example")] {
+        for part in ["pem", "key"] {
+            fs::copy(format!("tests/data/tls/{file}.{part}"), site.path(&format!("rsa.{part}"))).unwrap();
+        }
+        site.edit("names=\"mq\"", &format!("names=\"{name}\""));
+        outages.push(site.run(&["diff", "--format", "json"]).out.contains("the entry `lb/data` does not serve"));
+    }
+    assert_eq!(outages, [false, true]);
 }
 
 #[test]

@@ -59,9 +59,11 @@ impl Lowering<'_> {
     pub(super) fn tls_with_names(&mut self, at: At<'_>) -> Tls {
         let mut tls = verifying(at, &[Verify::None, Verify::Optional, Verify::Required]);
         if let Some(written) = at.prop("names").text() {
-            tls.names =
-                written.value.split([' ', ',']).filter(|name| !name.is_empty()).map(str::to_lowercase).collect();
-            if tls.files.certificate.is_none() || tls.names != [ANY_NAME] {
+            // The common name of a user's certificate can be any text.
+            let is_issued = tls.files.certificate.is_none();
+            let names = written.value.split(|letter| letter == ',' || is_issued && letter == ' ').map(str::trim);
+            tls.names = names.filter(|name| !name.is_empty()).map(str::to_lowercase).collect();
+            if is_issued {
                 self.names_fit(&tls.names, written.span);
             }
         }

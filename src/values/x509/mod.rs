@@ -3,6 +3,7 @@
 mod chain;
 mod crypto;
 
+use std::collections::BTreeSet;
 use std::net::IpAddr;
 use std::ops::RangeInclusive;
 
@@ -37,6 +38,16 @@ pub enum Purpose {
     Client,
 }
 
+/// Whether clients accept these names of a certificate for `name` (RFC 9525, 6.3): `*` stands for exactly one part.
+#[must_use]
+pub fn covers(held: &BTreeSet<&str>, name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    let parent = name.split_once('.').map(|(_, parent)| format!("*.{parent}"));
+    // nginx: any name, and regular expressions.
+    let is_pattern = name == "_" || name.starts_with('~');
+    is_pattern || held.contains(name.as_str()) || parent.is_some_and(|parent| held.contains(parent.as_str()))
+}
+
 impl Certificate {
     /// Parses DER. Bytes after the certificate are ignored: OpenSSL keeps its trust settings there.
     #[must_use]
@@ -69,6 +80,14 @@ impl Certificate {
             _ => None,
         };
         Some(names.iter().flat_map(|(_, names)| &names.0).filter_map(text).collect())
+    }
+
+    /// Whether HAProxy accepts it for a name. Unlike browsers, it also takes the common name.
+    #[must_use]
+    pub fn suits_haproxy(&self, name: &str) -> bool {
+        let names = self.names().unwrap_or_default();
+        let common = self.subject.split([',', '+']).filter_map(|part| part.strip_prefix("cn="));
+        covers(&names.iter().map(String::as_str).chain(common).collect(), name)
     }
 
     /// When it is valid, in seconds since 1970.

@@ -6,7 +6,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::diff::Side;
 use crate::diff::impact::logins::ending;
-use crate::system::{Fact, ForwardClaim, Id, ListenClaim, Needed, PortTls, ProxyClaim, StepClaim, System};
+use crate::system::{Fact, ForwardClaim, Id, ListenClaim, Needed, PortTls, ProxyClaim, StepClaim, System, TlsClaim};
+use crate::values::ANY_NAME;
 
 pub(super) struct Conflict<'a> {
     /// The generation that the client runs.
@@ -48,6 +49,20 @@ fn peers<'a>(
     std::iter::successors(first(of), behind).take(proxies.len() + 1).map(|id| port(system, id)).collect()
 }
 
+/// The services whose new certificate lacks the name that the checks of the old proxies demand.
+fn renamed([old, new]: [&System; 2]) -> BTreeSet<&str> {
+    fn all(system: &System) -> impl Iterator<Item = (&str, &TlsClaim)> {
+        system.operations.iter().filter_map(|(id, of)| Some((&*system.components[*id].name.value, of.tls.as_ref()?)))
+    }
+    let leaf = |tls: &TlsClaim| new.certificates.files.get(&tls.files.certificate.as_ref()?.value)?.leaf();
+    let shown: BTreeMap<_, _> = all(new).filter_map(|(name, tls)| Some((name, leaf(tls)?))).collect();
+    let lacks = |(service, tls): &(&str, &TlsClaim)| {
+        let demanded = tls.checked_name().filter(|name| name != ANY_NAME);
+        demanded.zip(shown.get(service)).is_some_and(|(name, leaf)| !leaf.suits_haproxy(&name))
+    };
+    all(old).filter(lacks).map(|(service, _)| service).collect()
+}
+
 pub(super) fn conflicts(sides: [&Side; 2]) -> Vec<Conflict<'_>> {
     let systems = sides.map(|side| &side.checked.system);
     let (tls, ending) = (systems.map(encryption), ending(sides[0], sides[1]));
@@ -60,7 +75,8 @@ pub(super) fn conflicts(sides: [&Side; 2]) -> Vec<Conflict<'_>> {
         };
         let changed: BTreeSet<&Port<'_>> = tls[side].keys().filter(differs).collect();
         let logins = Vec::from_iter(ending.iter().filter(|login| side == 0 && !login.overlaps));
-        if changed.is_empty() && logins.is_empty() {
+        let renamed = if side == 0 { renamed(systems) } else { BTreeSet::new() };
+        if changed.is_empty() && logins.is_empty() && renamed.is_empty() {
             continue;
         }
         let proxies: FxHashMap<_, _> = system.proxies.values().map(|proxy| (proxy.listen, proxy)).collect();
@@ -81,7 +97,8 @@ pub(super) fn conflicts(sides: [&Side; 2]) -> Vec<Conflict<'_>> {
             for peer in peers(system, &proxies, forward) {
                 let is_locked_out =
                     logins.iter().any(|login| login.server == peer.0 && secrets.contains(&login.secret));
-                if is_locked_out || speaks && changed.contains(&peer) {
+                let verifies = proxy.is_some_and(|of| of.check.is_some()) && renamed.contains(peer.0);
+                if is_locked_out || verifies || speaks && changed.contains(&peer) {
                     let name = system.components[unit.component].name.value.as_str();
                     let ports = all.entry((side, name, peer.0, is_locked_out)).or_default();
                     ports.extend(forward.listen.as_ref().map_or(&unit.listens[..], std::slice::from_ref));

@@ -34,7 +34,7 @@ fn checked_names(system: &System, sink: &mut Sink) {
         if reported.insert(id) {
             let name = &system.components[id].name.value;
             sink.finding(format!("the checks of HAProxy send a password to `{name}`, and do not know its name"))
-                .label(file.span, "needs names= at `tls`")
+                .label(file.span, "needs names= at `tls`; an address is not enough")
                 .note("the holder of another certificate could get the password")
                 .help(
                     "write names= with a DNS name or the common name of this certificate, or names=\"*\" to accept any",

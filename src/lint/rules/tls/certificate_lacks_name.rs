@@ -4,6 +4,7 @@ use crate::lint::members::list;
 use crate::lint::proxies::proxies;
 use crate::lint::{Category, Check, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::{CertificateFile, System};
+use crate::values::x509::covers;
 use crate::values::{ANY_NAME, Verify};
 
 /// The certificate of a port is not for one of its host names, or that of a service lacks the address of a node.
@@ -58,9 +59,7 @@ fn demanded(context: &Context<'_>, sink: &mut Sink) {
         let Some(leaf) = system.certificates.files.get(&file.value).and_then(CertificateFile::leaf) else { continue };
         let Some(held) = leaf.names() else { continue };
         let held: BTreeSet<&str> = held.iter().map(String::as_str).collect();
-        // Unlike browsers, HAProxy also takes the common name.
-        let common = leaf.subject.split([',', '+']).filter_map(|part| part.strip_prefix("cn=")).collect();
-        let lacks = |name: &&String| *name != ANY_NAME && !covers(&held, name) && !covers(&common, name);
+        let lacks = |name: &&String| *name != ANY_NAME && !leaf.suits_haproxy(name);
         let Some(name) = demanding.names.iter().find(lacks).filter(|name| reported.insert((file.span, *name))) else {
             continue;
         };
@@ -109,13 +108,4 @@ fn holds(held: &BTreeSet<&str>) -> String {
         (count, names) if count > shown.len() => format!("is for {names} and {} more", count - shown.len()),
         (_, names) => format!("is for {names}"),
     }
-}
-
-/// Whether clients accept these names of a certificate for `name` (RFC 9525, 6.3): `*` stands for exactly one part.
-fn covers(held: &BTreeSet<&str>, name: &str) -> bool {
-    let name = name.to_ascii_lowercase();
-    let parent = name.split_once('.').map(|(_, parent)| format!("*.{parent}"));
-    // nginx: any name, and regular expressions.
-    let is_pattern = name == "_" || name.starts_with('~');
-    is_pattern || held.contains(name.as_str()) || parent.is_some_and(|parent| held.contains(parent.as_str()))
 }
