@@ -22,6 +22,8 @@ def add_site(history: History, application: str) -> None:
     shutil.copy(ROOT / "tests/data/lab/releases/serve", cluster.folder / "bin")
     [network] = re.findall(r'^network ("[^"]*")', shape.text(cluster), re.MULTILINE)
     cluster.edit(r"\Z", application.replace('"front"', network))
+    if "\n    vip " not in shape.text(cluster):
+        cluster.edit(r"\Z", f'haproxy "lb" version="3.2.26" {{\n    attach {network}; node "lb1" on="a"; node "lb2" on="b"\n    vip "entry" "{cluster.vip}"\n}}\n')
     cluster.edit("^    vip .*", rf'\g<0>\n    listen "site" port={SITE_PORT} mode="http" to="web"')
     cluster.apply()
 
