@@ -37,14 +37,14 @@ def rotation(system: System, history: History) -> None:
         grant(system, {"wiki": {"wiki": "owner"}})
         users["lab-wiki"] = Login("wiki", "", "wiki")
     variables = "".join(f'env "U{n}_USER" "{login.user}"; env "U{n}_PASSWORD" secret="{name}"; ' for n, (name, login) in enumerate(users.items()))
-    answer = "/".join(f"$U{n}_USER/$U{n}_PASSWORD" for n in range(len(users)))
+    answer = ",".join(f"$U{n}_USER,$U{n}_PASSWORD" for n in range(len(users)))
     add_site(history, APPLICATION.replace('"perl', f'"RELEASE={answer} exec perl').replace('env "RELEASE" "one"', variables))
     ending, before, seen, errors = threading.Event(), starts(history), list[str](), list[str]()
 
     def log_in() -> None:
         while not ending.wait(0.1):
             try:
-                words = request(cluster.vip).split("/")
+                words = request(cluster.vip).split(",")
                 for user, password, declared in zip(words[::2], words[1::2], users.values()):
                     seen.append(user)
                     require(system.accepts(system.members[0][0], Login(user, password, declared.database)), f"{user} is refused")
