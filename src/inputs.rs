@@ -101,14 +101,14 @@ impl BuildInputs {
             return Err(exposed);
         }
         let private = emit::private_values(&checked.system, base, options.need == Need::All, world)?;
-        let tls = secrets::tls_values(&checked.system.tls_files(), base, options.need, world);
-        let tls = tls.map(|tls| tls.into_iter().chain(private).collect::<BTreeMap<_, _>>());
         // The variables of `configure` are in a private file, whose digest needs the key even without a secret.
         let configures = checked.system.applications.values().any(|of| of.own.hooks.configure.is_some());
         if configures && options.need == Need::All && kept.secrets.key.is_none() {
             kept.secrets.make_key(world)?;
         }
         let values = secrets::resolve(&wanted, &mut kept.secrets, &mut lock.lock, world);
+        let tls = secrets::tls_values(&checked.system.tls_files(), values.as_ref().ok(), base, options.need, world);
+        let tls = tls.map(|tls| tls.into_iter().chain(private).collect::<BTreeMap<_, _>>());
         let pages = secrets::error_pages(&checked.system.error_pages(), base, options.need, world);
         let values = match (values, tls, pages) {
             (Ok(values), Ok(tls), Ok(pages)) => {

@@ -287,3 +287,65 @@ fn the_review_shows_the_changes_of_each_environment() {
     git(&site, "rm -r prod");
     assert!(review("2GiB", "1GiB").out.contains("# prod\n\nThis environment was removed"));
 }
+
+#[test]
+fn a_clone_and_its_key_are_enough_for_a_certificate_and_a_foreign_token() {
+    let (site, user) = (Site::of(""), Key::new("ann"));
+    let more = r#"secret "site-key" stored=#true
+secret "stripe" stored=#true
+network "front" on="vm" subnet="172.30.8.0/24"
+use "redis" name="cache" network="front" memory="1GiB" {
+    tls inter-node=#false { certificate file="mq.pem"; key secret="site-key"; }
+}
+application "web" image="shop/web:1.0" { instance "web1"; env "STRIPE" secret="stripe"; }
+"#;
+    let tls = r#"tls { certificate file="mq.pem"; key secret="site-key"; }; node "mq1""#;
+    site.write("topo.kdl", &(TOPOLOGY.replace("node \"mq1\"", tls) + more + &user.line));
+    site.write("mq.pem", include_str!("data/tls/ec.pem"));
+    let set = |name: &str, value: &str| {
+        site.write("value", value);
+        let input = File::open(site.path("value")).unwrap();
+        fs::remove_file(site.path("value")).unwrap();
+        said(site.command(&["secret", "set", name]).env("HACC_AGE_KEY", &user.private).stdin(input))
+    };
+    assert!(user.run(&site, "build", 2).contains("hacc secret set stripe"));
+    assert!(set("site-key", "no key").err.contains("the secret `site-key`"));
+    assert!(set("site-key", include_str!("data/tls/other-ec.key")).err.contains("tls-key-mismatch"));
+    let key = include_str!("data/tls/ec.key");
+    assert_eq!([set("site-key", key).code, set("stripe", "sk_live_Xq7\n").code], [Some(0); 2]);
+    assert!(user.run(&site, "secret rotate stripe", 2).contains("cannot generate"));
+    user.run(&site, "build --force", 0);
+    assert!(user.run(&site, "secret rotate-all", 0).contains("`stripe` stays"));
+    assert_eq!(user.run(&site, "secret get stripe", 0), "sk_live_Xq7\n");
+
+    let is_secret = |text: &str| text.contains(key.lines().nth(1).unwrap()) || text.contains("Xq7");
+    let holders = Vec::from_iter(tree(&site.path("")).into_iter().filter(|(_, file)| is_secret(&file.text)));
+    assert!(holders.iter().all(|(path, file)| path.starts_with("out/") && file.mode == 0o600), "{holders:?}");
+    for node in ["mq1", "cache1", "web1"] {
+        assert!(holders.iter().any(|(path, _)| path.starts_with(&format!("out/vm/{node}/"))), "{node}");
+    }
+    set("stripe", "sk_live_Xq8");
+    let diff = user.run(&site, "diff", 1);
+    assert!(diff.contains("web1") && !diff.contains("sk_live"), "{diff}");
+
+    site.edit("key secret=\"site-key\"; }; node", "key secret=\"site-kye\"; }; node");
+    assert!(user.run(&site, "build", 2).contains("did you mean `site-key`?"));
+    site.edit(" secret=\"site-kye\"", "");
+    assert!(user.run(&site, "build", 2).contains("either file= or secret="));
+}
+
+#[test]
+fn a_command_gives_a_secret_and_no_review_runs_it() {
+    let (site, user) =
+        (Site::of(&TOPOLOGY.replace("generate=24", "command=\"touch ran; cat value # --token Xq7t\"")), Key::default());
+    assert!(user.run(&site, "build", 2).contains("its command has failed"));
+    site.write("value", "Xq7-from-a-manager\n");
+    user.run(&site, "build", 0);
+    assert_eq!(user.run(&site, "secret get app", 0), "Xq7-from-a-manager\n");
+    assert!(!(site.read("topo.secrets") + &site.read("out/manifest.json")).contains("Xq7"));
+    fs::remove_file(site.path("ran")).unwrap();
+    for command in ["lint", "prove", "diff", "graph", "secret list"] {
+        site.run(&command.split(' ').collect::<Vec<_>>());
+    }
+    assert!(!site.path("ran").exists());
+}

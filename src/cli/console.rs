@@ -1,8 +1,8 @@
 //! The questions and the progress of commands that change a cluster.
 
 use std::io::{IsTerminal as _, stdin};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Once};
 
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag::{register, register_conditional_default};
@@ -14,7 +14,7 @@ use crate::diff::model::Change;
 use crate::operate::{Console, Failure};
 use crate::report;
 
-#[derive(Debug, clap::Args)]
+#[derive(Clone, Debug, clap::Args)]
 pub(super) struct Terminal {
     /// Do not ask before the first step
     #[arg(short, long)]
@@ -33,6 +33,13 @@ pub(super) struct Terminal {
     /// The arguments that commands in messages need.
     #[arg(skip)]
     pub(super) words: String,
+}
+
+impl Terminal {
+    /// For the further runs of a command that has the operator's consent.
+    pub(super) fn agreed(&self) -> Self {
+        Self { yes: true, ..self.clone() }
+    }
 }
 
 impl Console for Terminal {
@@ -79,11 +86,15 @@ impl Console for Terminal {
     }
 
     fn catch_interrupts(&self) {
-        for signal in [SIGINT, SIGTERM] {
-            // In this order, the second signal ends the process. Without handlers, the first one does.
-            let _ = register_conditional_default(signal, Arc::clone(&self.interrupted));
-            let _ = register(signal, Arc::clone(&self.interrupted));
-        }
+        // A further pair of handlers would take the first signal for the second.
+        static CAUGHT: Once = Once::new();
+        CAUGHT.call_once(|| {
+            for signal in [SIGINT, SIGTERM] {
+                // In this order, the second signal ends the process. Without handlers, the first one does.
+                let _ = register_conditional_default(signal, Arc::clone(&self.interrupted));
+                let _ = register(signal, Arc::clone(&self.interrupted));
+            }
+        });
     }
 
     fn is_interrupted(&self) -> bool {

@@ -14,6 +14,7 @@ const TASKS: &[(&str, &[Example])] = &[
         &[
             ("init", "A cluster on one host, in topo.kdl"),
             ("init --host root@m1 --host root@m2 --host root@m3", "A cluster on three hosts"),
+            ("init --host m1,m2,m3 --with postgres,redis,web", "An application with its databases, behind HTTPS"),
             ("init --example patroni", "Start from the example for PostgreSQL"),
             ("import deploy/", "Write topo.kdl for the files in deploy/"),
             ("fmt topo.kdl", "Format one file in place"),
@@ -48,6 +49,7 @@ const TASKS: &[(&str, &[Example])] = &[
             ("apply --dry-run", "Show the steps, and change nothing"),
             ("apply", "Run them on the hosts, over ssh"),
             ("apply --local", "Run them on this machine, if it is the only host"),
+            ("release web 1.4.2", "Let the application web run that tag of its image"),
             ("status", "Ask all hosts"),
             ("status --without m2", "Ask whether the host m2 may stop now"),
             ("url", "List all entries, without passwords"),
@@ -58,6 +60,7 @@ const TASKS: &[(&str, &[Example])] = &[
             ("restart mq", "Restart the nodes of the component mq in turn"),
             ("drain m2", "Prepare the host m2 for a reboot"),
             ("undrain m2", "Bring the host m2 back into service"),
+            ("patch --run /usr/local/sbin/update", "Run that on each host in turn, and reboot it"),
             ("stop", "Stop all members; `hacc apply` starts them again"),
             ("destroy --dry-run", "Show what would be removed"),
         ],

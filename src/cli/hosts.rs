@@ -36,6 +36,9 @@ pub(super) struct Hosts {
 /// For commands that write no secret.
 pub(super) const AT_HAND: SecretOptions = SecretOptions { need: Need::Asked, new_secrets: false };
 
+/// For commands that need no secret: they ask for no passphrase, and run no `command=`.
+pub(super) const UNASKED: SecretOptions = SecretOptions { need: Need::AtHand, new_secrets: false };
+
 impl Hosts {
     /// The arguments with which another command reaches the same cluster, each after a blank.
     pub(super) fn words(&self) -> String {

@@ -13,7 +13,7 @@ use crate::build::gitignore;
 use crate::check::check;
 use crate::diagnostic::Diagnostic;
 use crate::source::SourceMap;
-use crate::starter::{self, EXAMPLES, Example, Machine};
+use crate::starter::{self, EXAMPLES, Example, Machine, Part};
 use crate::system::Lock;
 use crate::world::{World, why};
 use crate::{operate, store};
@@ -33,6 +33,9 @@ pub(super) struct Arguments {
     /// Use the addresses of the hosts in this range [default: their private network]
     #[arg(long, value_name = "CIDR", requires = "hosts")]
     network: Option<Ipv4Net>,
+    /// What the hosts run
+    #[arg(long = "with", value_name = "PART", value_delimiter = ',', requires = "hosts", default_value = "rabbitmq")]
+    parts: Vec<Part>,
     /// Start from this example, with its files
     #[arg(long, value_name = "NAME", conflicts_with = "hosts",
           value_parser = PossibleValuesParser::new(EXAMPLES.iter().map(|example| example.name)))]
@@ -80,7 +83,8 @@ fn for_hosts(arguments: &Arguments, name: &str) -> Result<String, Refusal> {
     progress::end();
     let outputs = outputs.map_err(Refusal::Hosts)?;
     let machines: Vec<Machine> = hosts.iter().zip(&outputs).map(|(host, output)| Machine::read(host, output)).collect();
-    let topology = starter::for_hosts(name, &machines, arguments.network).map_err(Refusal::Hosts)?;
+    let topology = starter::for_hosts(name, &machines, arguments.network, &arguments.parts.iter().copied().collect())
+        .map_err(Refusal::Hosts)?;
     let support = starter::past_support(&topology.text);
     write(&[(file.clone(), topology.text)])?;
     let (notes, apply) = (topology.notes.join("\n  "), next::apply(file, OUT.into(), false));

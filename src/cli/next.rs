@@ -10,7 +10,6 @@ use crate::derive::BrokerConf;
 use crate::emit::OwnFile;
 use crate::remote::quoted;
 use crate::system::{Host, Secret};
-use crate::values::SecretSource;
 
 use super::TOPOLOGY;
 use super::build::OUT;
@@ -92,7 +91,7 @@ pub(super) fn after_first_build(
         }
     }
     if let Some(secrets) = secrets {
-        let is_kept = |secret: &Secret| matches!(secret.source, SecretSource::Generate(_));
+        let is_kept = |secret: &Secret| secret.source.is_stored();
         let kept = if checked.system.secrets.values().any(is_kept) {
             "passwords are"
         } else {

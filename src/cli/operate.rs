@@ -6,6 +6,8 @@ use super::console::Terminal;
 use super::daily::Restart;
 use super::hosts::{AT_HAND, Hosts};
 use super::output::{self, Output};
+use super::patch::Patch;
+use super::release::Release;
 use crate::diagnostic::Diagnostic;
 use crate::inputs::SecretOptions;
 use crate::lint::Level;
@@ -36,6 +38,8 @@ pub(super) enum Operation {
         #[arg(long, value_name = "HOST", value_delimiter = ',')]
         forget: Vec<String>,
     },
+    /// Give an application another tag of its image; this needs no secret
+    Release(Release),
     /// Change the cluster back to an earlier generation
     Rollback {
         #[command(flatten)]
@@ -69,6 +73,8 @@ pub(super) enum Operation {
         #[command(flatten)]
         common: Common,
     },
+    /// Update and reboot the hosts one at a time, while the others serve
+    Patch(Patch),
     /// Restart a node, or the nodes of a component one at a time, while the others serve
     Restart(Restart),
     /// Remove the cluster from its hosts; its data stay without --delete-data
@@ -92,9 +98,9 @@ pub(super) enum Operation {
 #[derive(Debug, clap::Args)]
 pub(super) struct Common {
     #[command(flatten)]
-    hosts: Hosts,
+    pub(super) hosts: Hosts,
     #[command(flatten)]
-    terminal: Terminal,
+    pub(super) terminal: Terminal,
 }
 
 #[derive(Debug, clap::Args)]
@@ -144,6 +150,8 @@ impl Operation {
         | Self::Rollback { common, .. }
         | Self::Drain { common, .. }
         | Self::Undrain { common, .. }
+        | Self::Release(Release { common, .. })
+        | Self::Patch(Patch { common, .. })
         | Self::Restart(Restart { common, .. })
         | Self::Destroy { common, .. }
         | Self::Stop(common)
@@ -171,6 +179,8 @@ impl Operation {
             Self::Apply { common, new_secrets, .. } => {
                 (common, SecretOptions { need: Need::All, new_secrets: *new_secrets && is_first })
             }
+            Self::Release(release) => return release.run(world, output),
+            Self::Patch(patch) => return patch.run(world, output).err().unwrap_or(Exit::Fine),
             Self::Rollback { common, .. }
             | Self::Drain { common, .. }
             | Self::Undrain { common, .. }
@@ -213,6 +223,7 @@ impl Operation {
             Self::Backup(backup) => backup.run(&mut cluster, terminal),
             Self::Restore(restore) => restore.run(&mut cluster, terminal),
             Self::Unlock(_) => cluster.unlock(terminal),
+            Self::Release(_) | Self::Patch(_) => Ok(()),
         });
         done.err().unwrap_or(Exit::Fine)
     }

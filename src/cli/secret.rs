@@ -34,7 +34,7 @@ enum Action {
     List(Topology),
     /// Print the value of a secret
     Get(Named),
-    /// Store your own value for a generated secret, from standard input
+    /// Store your own value for a secret, from standard input
     Set(Named),
     /// Generate a new value for a secret; `hacc apply` gives it to the cluster
     Rotate(Named),
@@ -149,6 +149,9 @@ impl<'a> Site<'a> {
             let (name, file) = (&secret.name.value, kept.path());
             let is_stored = kept.secrets.values.contains_key(name) || kept.fingerprint(name).is_some();
             let state = match secret.source {
+                SecretSource::Stored(_) if !is_stored => "not set yet".to_owned(),
+                SecretSource::Stored(_) if !kept.exposed_to(name).is_empty() => format!("in {file}; replace it"),
+                SecretSource::Stored(_) => format!("in {file}"),
                 SecretSource::Generate(_) if !kept.exposed_to(name).is_empty() => format!("in {file}; rotate it"),
                 SecretSource::Generate(_) if is_stored => format!("in {file}"),
                 SecretSource::Generate(_) if self.lock.lock.secrets.contains(name) => format!("missing from {file}"),
@@ -165,6 +168,7 @@ impl<'a> Site<'a> {
     pub(super) fn value(&self, secret: &Secret) -> Outcome<String> {
         match secret.source {
             SecretSource::Generate(_) => self.take(secret, &mut self.open(Need::All)?),
+            SecretSource::Stored(_) => self.resolve(secret, &mut self.open(Need::All)?.secrets, &mut Lock::default()),
             _ => self.resolve(secret, &mut Secrets::default(), &mut Lock::default()),
         }
     }
@@ -194,11 +198,14 @@ impl<'a> Site<'a> {
         let (mut kept, mut lock) = (self.open(Need::All)?.require_recipients()?, self.lock.clone());
         kept.require_all(self.checked.generated_before())?;
         let (mut text, unused) = (String::new(), self.unused(sources)?);
-        for secret in self.checked.system.secrets.values().filter(|secret| declared_length(secret).is_ok()) {
+        for secret in self.checked.system.secrets.values().filter(|secret| secret.source.is_stored()) {
             let name = &secret.name.value;
             let stays = match self.objection(secret) {
                 _ if name == AUTHORITY_SECRET => {
                     Some("a new one stops each cluster once, so rotate it by its name".to_owned())
+                }
+                _ if secret.source.is_opaque() => {
+                    Some("hacc cannot generate it, so replace it with `hacc secret set`".to_owned())
                 }
                 None if unused.contains(name) => {
                     Some("the topology does not use it, and old data may need it".to_owned())
@@ -259,7 +266,9 @@ impl<'a> Site<'a> {
     }
 
     fn set(&self, secret: &Secret, sources: &mut SourceMap) -> Outcome<String> {
-        let (name, form, declared) = (&secret.name.value, secret.form.value, declared_length(secret)?);
+        let (name, form) = (&secret.name.value, secret.form.value);
+        let declared =
+            (!matches!(secret.source, SecretSource::Stored(_))).then(|| declared_length(secret)).transpose()?;
         let mut kept = self.open(Need::All)?.require_recipients()?;
         let refused = |what: &str| {
             Diagnostic::new("secret-form", format!("the value for `{name}` {what}")).note("nothing was written")
@@ -271,7 +280,9 @@ impl<'a> Site<'a> {
         };
         let value = bytes.and_then(secrets::value_of_bytes).map_err(|what| vec![refused(&what)])?;
         let length = form.measure(&value).ok_or_else(|| vec![refused("is not base64").label(secret.form.span, "")])?;
-        if length != form.length(declared).map_err(|error| vec![*error])? {
+        if let Some(declared) = declared
+            && length != form.length(declared).map_err(|error| vec![*error])?
+        {
             let found = refused(&format!("has {length} {}", form.unit())).label(declared.span, "the declared length");
             return Err(vec![found.help(format!(
                 "give a value of the declared length; or write generate={length}, and set it again if `hacc lint` accepts that"
@@ -330,8 +341,15 @@ fn declared_length(secret: &Secret) -> Outcome<Spanned<i64>> {
     if let SecretSource::Generate(length) = secret.source {
         return Ok(length);
     }
-    let message = format!("hacc does not store the secret `{}`: it comes from {}", secret.name.value, source(secret));
-    let help = "change it there, or write generate=LENGTH to keep it in the secret store";
+    let name = &secret.name.value;
+    let (message, help) = if secret.source.is_stored() {
+        (format!("hacc cannot generate the secret `{name}`"), "give it another value with `hacc secret set`")
+    } else {
+        (
+            format!("hacc does not store the secret `{name}`: it comes from {}", source(secret)),
+            "change it there, or write generate=LENGTH or stored=#true to keep it in the secret store",
+        )
+    };
     Err(vec![Diagnostic::new("secret-source", message).label(secret.name.span, "").help(help)])
 }
 
@@ -340,6 +358,7 @@ fn source(secret: &Secret) -> String {
         SecretSource::Env(name) => format!("the variable {}", name.value.escape_debug()),
         SecretSource::File(path) => format!("the file {}", path.value.escape_debug()),
         SecretSource::Literal(_) => "the topology".to_owned(),
-        SecretSource::Generate(_) => "the store".to_owned(),
+        SecretSource::Command(_) => "a command".to_owned(),
+        SecretSource::Generate(_) | SecretSource::Stored(_) => "the store".to_owned(),
     }
 }

@@ -134,8 +134,7 @@ impl UnrenderedSide {
         match &self.origin {
             Origin::Topology(inputs) => {
                 let mut all = with(&key.id(), inputs.values.prints(key));
-                let is_locked =
-                    |of: &&Secret| inputs.kept.is_locked() && matches!(of.source, SecretSource::Generate(_));
+                let is_locked = |of: &&Secret| inputs.kept.is_locked() && of.source.is_stored();
                 all.extend(self.system().secrets.values().filter(is_locked).filter_map(|of| {
                     let (id, print) = inputs.kept.fingerprint(&of.name.value)?;
                     Some((of.name.value.clone(), (id.to_owned(), print.to_owned())))

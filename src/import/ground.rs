@@ -178,6 +178,8 @@ impl Writer<'_> {
             let mut node = Node::named("secret", name);
             match &secret.source {
                 SecretSource::Generate(length) => node.set("generate", number(&length.value)),
+                SecretSource::Stored(_) => node.set("stored", true),
+                SecretSource::Command(command) => node.set("command", command.value.as_str()),
                 SecretSource::Env(variable) => node.set("env", variable.value.as_str()),
                 SecretSource::File(path) => node.set("file", path.value.as_str()),
                 // A name of its own: a topology has it. Else it is written in a file, and moves to the secret store.

@@ -2,7 +2,7 @@ use super::node::Node;
 use super::said;
 use crate::source::Spanned;
 use crate::system::TlsClaim;
-use crate::values::{ANY_NAME, Verify, is_issued};
+use crate::values::{ANY_NAME, Verify, is_issued, secret_of_path};
 
 fn is_file(path: &Spanned<String>) -> bool {
     !is_issued(&path.value)
@@ -28,7 +28,9 @@ pub(super) fn node(word: &str, claim: &TlsClaim) -> Node {
     {
         if let Some(file) = file.as_ref().filter(|file| is_file(file)) {
             let mut child = Node::new(part);
-            child.set("file", file.value.as_str());
+            let (source, name) =
+                secret_of_path(&file.value).map_or(("file", file.value.as_str()), |name| ("secret", name));
+            child.set(source, name);
             node.add(child);
         }
     }

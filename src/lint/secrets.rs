@@ -60,9 +60,7 @@ impl Identity {
 pub(super) fn certainly_differ(context: &Context<'_>, identities: &[&Identity]) -> bool {
     let open = identities.iter().filter(|identity| match identity {
         Identity::Value(_) => false,
-        Identity::Declared(id) => {
-            matches!(context.system.secrets[*id].source, SecretSource::Env(_) | SecretSource::File(_))
-        }
+        Identity::Declared(id) => context.system.secrets[*id].source.is_opaque(),
     });
     // If all values are unknown, all can be equal. Two known or generated ones differ, and a generated one differs from
     // all unknown ones.

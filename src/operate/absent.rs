@@ -174,11 +174,24 @@ impl Cluster<'_> {
 
     /// `hacc undrain` of a host that has missed a change: its members start with the installed generation.
     pub(super) fn undrain_behind(&mut self, host: &str, console: &dyn Console) -> Result<(), Failure> {
+        if self.lacks_files(host) {
+            let refusal =
+                Diagnostic::new("generation-missing", format!("{host} was lost during a change, and lacks its files"));
+            let help = format!("run `hacc apply`, which gives them to it, and then `hacc undrain {host}`");
+            return Err(refusal.note("nothing was changed").help(help).into());
+        }
         self.read_history()?;
         self.target = self.base().clone();
         self.read_files(None)?;
         self.journal.drained.remove(host);
         self.change(&Options::default(), console)
+    }
+
+    /// Whether a host has members in the installed generation, and never got their files.
+    pub(super) fn lacks_files(&self, host: &str) -> bool {
+        let base = self.base();
+        base.files.of(host).next().is_none()
+            && super::build::used_hosts(base.system()).iter().any(|used| used.name.value == host)
     }
 
     fn absence<'a>(&self, situation: &'a Situation, wanted: &'a Wanted<'a>) -> Absence<'a> {
@@ -230,7 +243,8 @@ impl Cluster<'_> {
         }
         let texts = self.inserted(insertions);
         let Some(moved) = self.staged(&texts, BTreeMap::new(), &BTreeMap::new()) else { return Ok(false) };
-        (self.target, self.edits) = (moved, texts);
+        self.target = moved;
+        self.edits.extend(texts);
         Ok(true)
     }
 }

@@ -109,6 +109,9 @@ impl Cluster<'_> {
         }
         self.require_hosts()?;
         self.take_over(takeover)?;
+        if self.keep_releases()? {
+            self.read_files(None)?;
+        }
         self.require_same_secrets()?;
         let is_moved = self.move_releases()?;
         let mut is_staged = self.aim_at_next_stage(console);

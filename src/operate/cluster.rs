@@ -40,8 +40,10 @@ pub struct Cluster<'a> {
     pub(super) reader: Reader<'a>,
     /// What the hosts are to run.
     pub(super) target: Build,
-    /// The files of the topology that have another text in the target, because a host is absent.
+    /// The files of the topology that have another text in the target, for a release or an absent host.
     pub(super) edits: super::stages::Texts,
+    /// If the target comes from `hacc release`: its line in the list of generations.
+    pub(super) release: Option<String>,
     pub(super) fleet: Fleet,
     /// The hosts that answered.
     pub(super) hosts: BTreeMap<String, HostState>,
@@ -60,8 +62,8 @@ impl<'a> Cluster<'a> {
     pub fn new(request: Request<'a>, world: &'a dyn World, sources: &'a mut SourceMap) -> Result<Self, Failure> {
         let mut reader = Reader { world, sources, objects: Objects::default(), key: None };
         let target = if request.path.is_dir() { reader.folder(request.path) } else { reader.topology(request, None) }?;
-        let (edits, fleet, hosts, silent, journal, builds) = Default::default();
-        Ok(Self { request, reader, target, edits, fleet, hosts, silent, journal, builds })
+        let (edits, release, fleet, hosts, silent, journal, builds) = Default::default();
+        Ok(Self { request, reader, target, edits, release, fleet, hosts, silent, journal, builds })
     }
 
     /// The wanted topology, and the texts to which its places refer.

@@ -10,6 +10,7 @@ use super::{Cluster, Failure};
 use crate::diff::{Side, sides};
 use crate::emit::{Body, Tree, top};
 use crate::redact::{KnownValues, NOT_SHOWN};
+use crate::store::MANIFEST;
 
 impl Cluster<'_> {
     /// The generation from which a change starts. Before the first installation, that is the target.
@@ -20,7 +21,11 @@ impl Cluster<'_> {
     /// Whether a build has the files of the target, as far as the hosts have kept them.
     pub(super) fn is_target(&self, build: &Build) -> bool {
         let kept: BTreeSet<&str> = build.files.0.keys().map(|path| top(path)).collect();
-        self.target.files.0.iter().filter(|(path, _)| kept.contains(top(path))).eq(&build.files.0)
+        let files = || self.target.files.0.iter().filter(|(path, _)| kept.contains(top(path)));
+        // The manifest of a release lacks the digest of the inputs.
+        let is_other = |(path, _): &(&String, &File)| *path != MANIFEST;
+        files().eq(&build.files.0)
+            || self.is_same_release(build) && files().filter(is_other).eq(build.files.0.iter().filter(is_other))
     }
 
     /// Whether the content of a file of the target is known. Without the values of secrets, some are not.

@@ -97,6 +97,9 @@ impl Cluster<'_> {
             findings,
         };
         let mut wanted = Wanted::change(&change).map_err(|causes| self.no_steps(&causes))?;
+        if self.release.is_some() {
+            wanted.narrow();
+        }
         self.check(situation, &wanted, options)?;
         let deletions = situation.deletions.values().map(|of| &of.task);
         let unmatched_skips = options.unmatched_skips(&wanted.steps.iter().map(|step| &*step.task).chain(deletions));

@@ -49,7 +49,7 @@ impl Cluster<'_> {
         self.require_hosts()?;
 
         self.target = self.builds[&number].clone();
-        self.journal.rollback_to = Some(number);
+        (self.journal.rollback_to, self.journal.undoes_release) = (Some(number), self.release.is_some());
         let (_, side) = self.compare(&self.target)?;
         let files = &self.target.files;
         let hosts = used_hosts(self.target.system()).into_iter().map(|host| host.name.value.as_str());

@@ -44,7 +44,9 @@ impl Cluster<'_> {
             errors.retain(|error| error.code == preflight::PATH_BLOCKED);
             if errors.is_empty() { Ok(()) } else { Err(blocked.get_or_init(|| errors)[0].message.clone().into()) }
         };
-        let help = if self.journal.installed().is_some_and(|number| number != situation.generation)
+        let help = if self.release.is_some() {
+            "remove the cause, and release again"
+        } else if self.journal.installed().is_some_and(|number| number != situation.generation)
             && self.journal.rollback_to.is_none()
         {
             "remove the cause, on the host or in the topology, and apply again. Or undo the change with `hacc rollback`"
@@ -107,7 +109,7 @@ impl Cluster<'_> {
             changes.iter().take(most).cloned().chain(more).collect::<Vec<_>>()
         });
         let rollback = self.journal.rollback_to.map(|number| format!("rollback to generation {number}: "));
-        (rollback.unwrap_or_default() + &short.join("; "), long)
+        (self.release.clone().unwrap_or_else(|| rollback.unwrap_or_default() + &short.join("; ")), long)
     }
 
     fn run(

@@ -73,6 +73,7 @@ impl Cluster<'_> {
     pub fn survey(mut self, describe: fn(&Change) -> String) -> Result<Survey, Failure> {
         self.connect()?;
         self.read_history()?;
+        self.keep_releases()?;
         let generation = self.journal.installed();
         let mut drift = Vec::new();
         let mut add =

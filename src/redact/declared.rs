@@ -19,7 +19,7 @@ use super::{KnownValues, NOT_SHOWN, is_tried_first};
 #[must_use]
 pub fn literals(topology: &Topology) -> Vec<Span> {
     let literal = |secret: &Secret| match &secret.source {
-        SecretSource::Literal(value) => Some(value.span),
+        SecretSource::Literal(value) | SecretSource::Command(value) => Some(value.span),
         _ => None,
     };
     // Text that only leads to a secret is hidden as well: hiding too much does less harm.

@@ -66,7 +66,11 @@ pub fn resolve(
         let value = match &secret.source {
             SecretSource::Literal(text) => Ok(SecretValue { text: text.value.clone(), known: true }),
             SecretSource::Generate(length) => generated(wanted, secret, *length, secrets, lock, world),
-            SecretSource::Env(_) | SecretSource::File(_) if wanted.need == Need::None => Ok(placeholder()),
+            _ if wanted.need == Need::None => Ok(placeholder()),
+            SecretSource::Stored(_) => outside(wanted, from_store(secret, secrets)),
+            // A review must not run the commands of the change that it shows.
+            SecretSource::Command(_) if wanted.need == Need::AtHand => Ok(placeholder()),
+            SecretSource::Command(command) => outside(wanted, from_command(wanted, secret, command, world)),
             SecretSource::Env(name) => outside(wanted, from_env(secret, name, world)),
             SecretSource::File(path) => outside(wanted, from_file(wanted, secret, path, world)),
         };
@@ -166,6 +170,42 @@ fn generated(
     secrets.values.insert(name.clone(), text.clone());
     lock.secrets.insert(name.clone());
     Ok(SecretValue { text, known: true })
+}
+
+fn from_store(secret: &Secret, secrets: &Secrets) -> Result<String, Box<Diagnostic>> {
+    let name = &secret.name.value;
+    secrets.values.get(name).cloned().ok_or_else(|| {
+        let missing = Diagnostic::new("secret-missing", format!("the secret store has no value for `{name}`"));
+        Box::new(
+            missing
+                .label(secret.name.span, "")
+                .help(format!("run `hacc secret set {name} < FILE`, or restore the store")),
+        )
+    })
+}
+
+fn from_command(
+    wanted: &Wanted<'_>,
+    secret: &Secret,
+    command: &Spanned<String>,
+    world: &dyn World,
+) -> Result<String, Box<Diagnostic>> {
+    let value = match world.output(&command.value, wanted.base) {
+        Ok(output) if output.status.success() => {
+            value_of_bytes(output.stdout).map_err(|what| format!("the output of its command {what}"))
+        }
+        Ok(output) => Err(format!("its command has failed ({})", output.status)),
+        Err(error) => Err(format!("its command cannot run: {}", why(&error))),
+    };
+    value.map_err(|what| {
+        let missing =
+            Diagnostic::new("secret-missing", format!("the secret `{}` has no value: {what}", secret.name.value));
+        Box::new(
+            missing
+                .label(command.span, "")
+                .help("run it in the folder of the topology: it has to print only the value"),
+        )
+    })
 }
 
 fn from_env(secret: &Secret, name: &Spanned<String>, world: &dyn World) -> Result<String, Box<Diagnostic>> {

@@ -11,7 +11,7 @@ use crate::diagnostic::Diagnostic;
 use crate::source::{Encoding, Spanned};
 use crate::system::{CertificateFile, Certificates, System, UnusableFile};
 use crate::values::x509::Certificate;
-use crate::values::{ErrorPage, Part, TlsFiles, is_issued};
+use crate::values::{ErrorPage, Part, TlsFiles, is_issued, secret_of_path};
 use crate::world::{World, why};
 
 use super::{Need, SecretValue, SecretValues, Secrets, pem};
@@ -29,7 +29,9 @@ pub fn certificates(system: &System, base: &Utf8Path, world: &dyn World) -> Cert
     let mut found = Certificates { now: world.now(), ..Certificates::default() };
     let (all, mut texts, mut compared) = (system.tls_files(), BTreeMap::new(), BTreeSet::new());
     for files in &all {
-        for (part, file) in files.parts().filter(|(_, file)| !is_issued(&file.value)) {
+        for (part, file) in
+            files.parts().filter(|(_, file)| !is_issued(&file.value) && secret_of_path(&file.value).is_none())
+        {
             let Entry::Vacant(entry) = texts.entry(part.name(&file.value)) else { continue };
             match entry.insert(read(part, file, base, world)) {
                 Ok(_) if part == Part::Key => {}
@@ -130,6 +132,7 @@ fn page(file: &Spanned<String>, base: &Utf8Path, world: &dyn World) -> Result<St
 /// If all are needed: every file that cannot be read or lacks its part, and every key of another certificate.
 pub fn tls_values(
     all: &[TlsFiles],
+    secrets: Option<&SecretValues>,
     base: &Utf8Path,
     need: Need,
     world: &dyn World,
@@ -142,10 +145,16 @@ pub fn tls_values(
             if values.contains_key(&name) || refused.contains(&name) {
                 continue;
             }
-            let text = if need == Need::None { None } else { Some(read(part, file, base, world)) };
+            let text = match secret_of_path(&file.value) {
+                Some(name) => secrets
+                    .and_then(|all| all.get(name))
+                    .filter(|value| value.known)
+                    .map(|value| in_secret(name, &value.text, file)),
+                None => (need != Need::None).then(|| read(part, file, base, world)),
+            };
             let value = match text {
                 Some(Ok(text)) => SecretValue { text, known: true },
-                Some(Err(problem)) if need == Need::All => {
+                Some(Err(problem)) if need == Need::All || secret_of_path(&file.value).is_some() => {
                     let error = Diagnostic::new("tls-file", problem.problem).help(problem.help);
                     found.push(error.label(file.span, format!("the {} of TLS", part.word())));
                     refused.insert(name);
@@ -193,6 +202,16 @@ fn compare<'f, 't>(
             .note("with this key, no connection over TLS can be opened")
             .help("name the key with which the certificate was requested");
         KeyProblem::Mismatch(Box::new(mismatch))
+    })
+}
+
+fn in_secret(name: &str, text: &str, at: &Spanned<String>) -> Result<String, UnusableFile> {
+    pem::take(text, Part::Key).map_err(|(what, help)| UnusableFile {
+        part: Part::Key,
+        problem: format!("the secret `{name}` {what}"),
+        help,
+        may_be_withheld: false,
+        span: at.span,
     })
 }
 

@@ -4,6 +4,7 @@ mod examples;
 mod lan;
 mod machine;
 mod runs;
+mod stack;
 mod text;
 
 use std::collections::BTreeSet;
@@ -13,6 +14,7 @@ use ipnet::Ipv4Net;
 
 pub use examples::{EXAMPLES, Example};
 pub use machine::Machine;
+pub use stack::Part;
 
 use crate::diagnostic::Diagnostic;
 use crate::releases::{DefaultImage, default_images, default_version, first_maintained};
@@ -51,9 +53,9 @@ pub fn require_hosts(destinations: &[String]) -> Result<(), Vec<Diagnostic>> {
         FEWEST.. => return Ok(()),
         2 => (
             "two hosts cannot survive the loss of either",
-            "brokers confirm a message when a majority has it, and one of two is no majority",
+            "a write is confirmed when a majority has it, and one of two is no majority",
         ),
-        _ => ("one host cannot survive its own loss", "all messages would be on that machine"),
+        _ => ("one host cannot survive its own loss", "all data would be on that machine"),
     };
     let help = "name three machines, each with --host. For a cluster on one machine, leave --host out, and give the host its `address=` and `ssh=`";
     Err(vec![Diagnostic::new("too-few-hosts", message).note(note).help(help)])
@@ -63,12 +65,25 @@ pub fn require_hosts(destinations: &[String]) -> Result<(), Vec<Diagnostic>> {
 ///
 /// # Errors
 /// If they have no network in common, or cannot run the programs.
-pub fn for_hosts(name: &str, machines: &[Machine], within: Option<Ipv4Net>) -> Result<ForHosts, Vec<Diagnostic>> {
+pub fn for_hosts(
+    name: &str,
+    machines: &[Machine],
+    within: Option<Ipv4Net>,
+    parts: &BTreeSet<Part>,
+) -> Result<ForHosts, Vec<Diagnostic>> {
     let (lan, runs) = match (lan::of(machines, within), runs::of(machines)) {
         (Ok(lan), Ok(runs)) => (lan, runs),
         (lan, runs) => return Err([lan.err(), runs.err()].into_iter().flatten().flatten().collect()),
     };
-    let plan = text::Plan { name, machines, names: &host_names(machines), lan: &lan, runs: &runs };
+    let without_docker = machines.iter().find_map(|machine| Some((&machine.destination, machine.no_docker.as_ref()?)));
+    if let Some((host, why)) = without_docker.filter(|_| parts.iter().any(|part| *part != Part::Rabbitmq)) {
+        let error =
+            Diagnostic::new("unusable-host", format!("`{host}` cannot run containers")).note(format!("Docker: {why}"));
+        return Err(vec![
+            error.help("install Docker with Compose and buildx there. With packages, `--with` takes only rabbitmq"),
+        ]);
+    }
+    let plan = text::Plan { name, parts, machines, names: &host_names(machines), lan: &lan, runs: &runs };
     Ok(ForHosts { text: plan.text(), notes: plan.notes() })
 }
 

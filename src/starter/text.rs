@@ -1,20 +1,31 @@
 //! Writes the topology for machines that exist. Of their texts, it has only checked names, addresses and destinations.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use super::FEWEST;
 use super::lan::Lan;
 use super::machine::Machine;
 use super::runs::Runs;
+use super::{FEWEST, Part};
 use crate::releases::{default_version, packaged};
 use crate::syntax::layout::laid_out;
 use crate::values::Version;
 
-/// The brokers for five or more hosts.
-const MOST_BROKERS: usize = 5;
+/// The members with data for five or more hosts.
+const MOST_MEMBERS: usize = 5;
 
-/// Limits for a broker, in MiB and as they are written. It gets the first that leaves half of the memory.
-const LIMITS: [(u64, &str); 3] = [(2048, "2GiB"), (1024, "1GiB"), (512, "512MiB")];
+/// Limits for a member with data, in MiB and as they are written. It gets the first that fits its share of the memory.
+const LIMITS: [(u64, &str); 4] = [(2048, "2GiB"), (1024, "1GiB"), (512, "512MiB"), (256, "256MiB")];
+
+const BROKER_SECRETS: &str = r#"secret "cookie" generate=32
+secret "app-password" generate=24
+secret "admin-password" generate=24
+"#;
+
+const BROKER_LISTEN: &str = r#"// Brokers see the address of the balancer, not of the client. Accept findings that do not matter for you like this.
+allow "client-address-lost" reason="every client gives its connection a name"
+listen "amqp" port=5671 to="mq/amqps" { check every="2s" rise=2 fall=2; }
+"#;
 
 const NEWER_RABBITMQ: &str = r#"// RabbitMQ 4.4 is the newer series, and gets the fixes. To use it, write version="4.4.1" and remove the next line.
 allow "release-unmaintained" reason="4.3.6 is the newest release that hacc was tested with"
@@ -43,6 +54,7 @@ queue "app.orders" type="quorum"
 /// All that was found out.
 pub(super) struct Plan<'a> {
     pub(super) name: &'a str,
+    pub(super) parts: &'a BTreeSet<Part>,
     pub(super) machines: &'a [Machine],
     /// The name of each machine in the topology.
     pub(super) names: &'a [String],
@@ -53,9 +65,9 @@ pub(super) struct Plan<'a> {
 impl Plan<'_> {
     /// The topology, in hacc's layout.
     pub(super) fn text(&self) -> String {
-        let (name, hosts, network, brokers, balancers) =
-            (self.name, self.hosts(), self.network(), self.rabbitmq(), self.haproxy());
-        let text = format!(
+        let (name, hosts, network) = (self.name, self.hosts(), self.network());
+        let (has_brokers, has_nginx) = (self.parts.contains(&Part::Rabbitmq), self.parts.contains(&Part::Nginx));
+        let mut text = format!(
             r#"// Your cluster. `hacc apply` starts it on the hosts, and applies your later changes. `hacc status` shows its health.
 // `hacc url` prints the addresses for clients. Everything that is not written here has a careful default, which you can override.
 
@@ -67,22 +79,71 @@ topology "{name}"
 // The network between the hosts.
 {network}
 
-// hacc generates the secrets once, and keeps them in a file beside this one, with mode 0600.
-secret "cookie" generate=32
-secret "app-password" generate=24
-secret "admin-password" generate=24
-
-{brokers}
-{balancers}
-// Clients are served after any one failure, and no confirmed message is lost. `hacc lint` fails if a change breaks that.
-expect "lb/amqp" kind="host" loses="nothing"
-expect "lb/amqp" kind="network" loses="nothing"
-expect "lb/amqp" kind="disk" loses="nothing"
-expect "lb/amqp" kind="container" loses="nothing"
-expect "lb/amqp" kind="process" loses="nothing"
-"#
+{}"#,
+            self.secrets()
         );
+        text.extend(self.databases().map(|database| self.database(&database)));
+        text.extend(has_brokers.then(|| self.rabbitmq() + "\n"));
+        text.extend(self.parts.contains(&Part::Consul).then(|| self.component("consul", self.members(), "")));
+        text.extend(self.has_site().then(|| self.application()));
+        text.extend(has_nginx.then(|| self.component("nginx", self.names.len(), &self.site("http", ""))));
+        let mut listens =
+            String::from_iter((self.has_site() && !has_nginx).then(|| self.site("listen", " mode=\"http\"")));
+        listens.extend(self.databases().filter_map(|database| database.listen()));
+        listens.extend(has_brokers.then_some(BROKER_LISTEN));
+        text.extend((!listens.is_empty()).then(|| self.haproxy(&listens) + "\n"));
+        text += &self.expectations();
         laid_out(text)
+    }
+
+    fn secrets(&self) -> String {
+        let mut lines = String::new();
+        for database in self.databases() {
+            let _ = writeln!(lines, r#"secret "{}-web" generate=24"#, database.name);
+        }
+        lines.extend(self.parts.contains(&Part::Rabbitmq).then_some(BROKER_SECRETS));
+        if lines.is_empty() {
+            return lines;
+        }
+        format!(
+            "// hacc generates the secrets once, and keeps them in a file beside this one, with mode 0600.\n{lines}\n"
+        )
+    }
+
+    fn expectations(&self) -> String {
+        const LOSSLESS: &str = r#" loses="nothing""#;
+        let site = if self.parts.contains(&Part::Nginx) { "nginx/site" } else { "lb/site" };
+        let mut entries = Vec::from_iter(self.has_site().then(|| (site.to_owned(), "")));
+        entries.extend(self.databases().map(|of| (of.entry(), if of.name == "redis" { "" } else { LOSSLESS })));
+        entries.extend(self.parts.contains(&Part::Rabbitmq).then(|| ("lb/amqp".to_owned(), LOSSLESS)));
+        entries.extend(self.parts.contains(&Part::Consul).then(|| ("consul/http".to_owned(), LOSSLESS)));
+        let (what, kinds): (_, &[&str]) = if self.parts.iter().eq(&[Part::Rabbitmq]) {
+            ("any one failure, and no confirmed message is lost", &["host", "network", "disk", "container", "process"])
+        } else {
+            ("the loss of any one host", &["host"])
+        };
+        let mut text = format!("// Clients are served after {what}. `hacc lint` fails if a change breaks that.\n");
+        for (entry, loses) in entries {
+            for kind in kinds {
+                let _ = writeln!(text, r#"expect "{entry}" kind="{kind}"{loses}"#);
+            }
+        }
+        text
+    }
+
+    /// A component that has the name of its program.
+    fn component(&self, program: &str, nodes: usize, more: &str) -> String {
+        let ((_, version), nodes) = (self.release(program), self.nodes(program, nodes));
+        format!("{program} \"{program}\"{version} {{\nattach \"lan\"\n{nodes}{more}}}\n\n")
+    }
+
+    /// The memory limit of a member with data, which needs at least so many MiB.
+    pub(super) fn memory(&self, least: u64) -> &'static str {
+        let count = (self.databases().count() + usize::from(self.parts.contains(&Part::Rabbitmq))) as u64;
+        // Several share three quarters of the host.
+        let share = if count > 1 { self.half_memory() / 2 * 3 / count } else { self.half_memory() };
+        // The kernel keeps some of the memory that was rented.
+        LIMITS.iter().find(|(mib, _)| mib - mib / 8 <= share || *mib <= least).map_or("", |(_, text)| text)
     }
 
     /// One line for each machine, then the choices that the user may not expect.
@@ -97,8 +158,10 @@ expect "lb/amqp" kind="process" loses="nothing"
             notes.push(format!("{name}: {address}{public}, with {runs}"));
         }
         if self.machines.len() > FEWEST {
-            let (brokers, hosts) = (self.brokers(), self.machines.len());
-            notes.push(format!("{brokers} of the {hosts} hosts have a broker: an even number would survive no further failure. All have a balancer"));
+            let (members, hosts) = (self.members(), self.machines.len());
+            notes.push(format!(
+                "{members} of the {hosts} hosts have data: an even number would survive no further failure"
+            ));
         }
         if let Some(system) = self.runs.packages.filter(|_| self.machines.iter().any(|of| of.no_docker.is_none())) {
             notes.push(format!("the containers have the releases of {system} too, so that all brokers match"));
@@ -106,19 +169,22 @@ expect "lb/amqp" kind="process" loses="nothing"
         for other in &self.lan.others {
             notes.push(format!("the hosts also share the network of {other}: --network selects the addresses to use"));
         }
-        if self.half_memory() < 384 {
-            notes.push("a host has less than 768 MiB of memory, which is little for a broker".to_owned());
+        let broker = self.parts.contains(&Part::Rabbitmq).then_some(512);
+        let needed = self.databases().map(|database| database.memory).chain(broker).sum::<u64>() + 256;
+        if self.half_memory() < needed / 2 {
+            notes.push(format!("a host has less than {needed} MiB of memory, which is little for these programs"));
         }
         notes
     }
 
-    fn brokers(&self) -> usize {
-        if self.machines.len() < MOST_BROKERS { FEWEST } else { MOST_BROKERS }
+    /// How many hosts have a member with data.
+    pub(super) fn members(&self) -> usize {
+        if self.machines.len() < MOST_MEMBERS { FEWEST } else { MOST_MEMBERS }
     }
 
     /// Of the smallest host with a broker, in MiB.
     fn half_memory(&self) -> u64 {
-        self.machines.iter().take(self.brokers()).filter_map(|of| of.memory).min().map_or(u64::MAX, |kib| kib / 2048)
+        self.machines.iter().take(self.members()).filter_map(|of| of.memory).min().map_or(u64::MAX, |kib| kib / 2048)
     }
 
     fn hosts(&self) -> String {
@@ -163,12 +229,10 @@ expect "lb/amqp" kind="process" loses="nothing"
 
     fn rabbitmq(&self) -> String {
         let (version, written) = self.release("rabbitmq");
-        // The kernel keeps some of the memory that was rented.
-        let fits = |(mib, _): &&(u64, &str)| mib - mib / 8 <= self.half_memory();
-        let memory = LIMITS.iter().find(fits).unwrap_or(&LIMITS[2]).1;
+        let memory = self.memory(512);
         let newer = if self.runs.packages.is_none() { NEWER_RABBITMQ } else { "" };
         let queues = if version.at_least(4, 0, 0) { DEAD_LETTERS } else { OWN_QUEUE };
-        let nodes = self.nodes("mq", self.brokers());
+        let nodes = self.nodes("mq", self.members());
         format!(
             r#"// Each broker is on another host, so that a majority survives the loss of one.
 rabbitmq "mq"{written} cookie="cookie" memory="{memory}" {{
@@ -186,7 +250,7 @@ vhost "/" {{
         )
     }
 
-    fn haproxy(&self) -> String {
+    fn haproxy(&self, listens: &str) -> String {
         let (_, written) = self.release("haproxy");
         let newer =
             if self.runs.packages.is_none() { "// HAProxy 3.4 is the newer series; 3.2 is maintained.\n" } else { "" };
@@ -200,10 +264,7 @@ vhost "/" {{
             r#"// Give your clients all balancers: after a failure, they connect to another. `hacc url --targets` is for a provider's balancer.
 haproxy "lb"{written} {{
 attach "lan"
-{newer}{nodes}// Brokers see the address of the balancer, not of the client. Accept findings that do not matter for you like this.
-allow "client-address-lost" reason="every client gives its connection a name"
-listen "amqp" port=5671 to="mq/amqps" {{ check every="2s" rise=2 fall=2; }}
-{vip}
+{newer}{nodes}{listens}{vip}
 }}
 "#
         )

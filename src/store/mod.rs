@@ -45,7 +45,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub use create::{create, create_with_mode};
-pub use describe::manifest_of;
+pub use describe::{manifest_of, manifest_with};
 pub use drift::ManualEdit;
 pub use ignore::ignore;
 pub use lock::LockFile;

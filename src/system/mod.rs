@@ -33,6 +33,7 @@ mod program;
 mod proxy;
 mod reference;
 mod registry;
+mod released;
 mod script;
 mod second_login;
 mod secret;
@@ -94,6 +95,7 @@ pub use registry::{
     ConsulClaim, DeclaredFollow, FollowClaim, KeyClaim, POLL_GIVE_UP, POLL_HOLD, RegisterClaim, key_folder,
     register_name,
 };
+pub use released::Released;
 pub use script::ScriptClaim;
 pub use second_login::{SECOND_SUFFIX, Second, SecondLogin};
 pub use secret::{FileReference, Secret, SecretId};
@@ -213,6 +215,8 @@ pub struct System {
     pub users: Arena<UserClaim>,
     /// The secrets whose users have a second login.
     pub second_logins: Vec<SecondLogin>,
+    /// The images that `hacc release` has replaced.
+    pub released: Vec<Released>,
     /// Broker policies.
     pub policies: Arena<PolicyClaim>,
     /// Those that hacc adds. Brokers get them, and no rule judges them.
@@ -329,6 +333,7 @@ impl System {
             piece_findings: Vec::new(),
             file_references: Vec::new(),
             second_logins: Vec::new(),
+            released: Vec::new(),
             volume_names: VolumeNames::default(),
             operations: BTreeMap::new(),
             natives: BTreeMap::new(),

@@ -87,6 +87,8 @@ pub struct Topology {
     pub admits: Vec<Admit>,
     /// `second-login` nodes.
     pub second_logins: Vec<crate::system::SecondLogin<Ref>>,
+    /// `released` nodes.
+    pub released: Vec<crate::system::Released>,
     /// The `monitoring` node.
     pub monitoring: Option<Box<Monitoring>>,
     /// `templates "DIR"`: a folder whose files replace hacc's own templates of the same path.

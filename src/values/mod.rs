@@ -38,7 +38,10 @@ pub use reload::Reload;
 pub use secret::{SecretForm, SecretSource};
 pub use size::size;
 pub use status::{ERROR_STATUSES, ErrorPage};
-pub use tls::{ANY_NAME, AUTHORITY_FILE, AUTHORITY_SECRET, Part, TlsFiles, TlsVersion, Verify, is_issued};
+pub use tls::{
+    ANY_NAME, AUTHORITY_FILE, AUTHORITY_SECRET, Part, TlsFiles, TlsVersion, Verify, is_issued, secret_as_path,
+    secret_of_path,
+};
 pub(crate) use tls::{IN_CONTAINER, MEMBER_FILES};
 pub(crate) use uri::encoded;
 pub use version::Version;

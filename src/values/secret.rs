@@ -4,19 +4,37 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
 use crate::diagnostic::Diagnostic;
-use crate::source::Spanned;
+use crate::source::{Span, Spanned};
 
 /// Where a secret's value comes from.
 #[derive(Clone, Debug)]
 pub enum SecretSource {
     /// `generate=LENGTH`: created once, kept in the store beside the topology. Characters, or bytes for `as="base64"`.
     Generate(Spanned<i64>),
+    /// `stored=#true`: the user's own value, in that store.
+    Stored(Span),
+    /// `command="…"`: its output, without one final newline.
+    Command(Spanned<String>),
     /// `env="NAME"`.
     Env(Spanned<String>),
     /// `file="PATH"`, relative to the topology; one final newline is dropped.
     File(Spanned<String>),
     /// `literal="…"`: works, and is a finding.
     Literal(Spanned<String>),
+}
+
+impl SecretSource {
+    /// Whether the secret store keeps the value.
+    #[must_use]
+    pub const fn is_stored(&self) -> bool {
+        matches!(self, Self::Generate(_) | Self::Stored(_))
+    }
+
+    /// Whether the topology tells nothing about the value.
+    #[must_use]
+    pub const fn is_opaque(&self) -> bool {
+        !matches!(self, Self::Generate(_) | Self::Literal(_))
+    }
 }
 
 /// How a generated secret is written.

@@ -22,6 +22,21 @@ pub const AUTHORITY_FILE: &str = "(issued by hacc)";
 /// Around the name of a certificate that hacc issues, in the place of a path.
 const ISSUED: [&str; 2] = ["(issued for ", ")"];
 
+/// Around the name of the secret that holds a key, in the place of a path.
+const IN_SECRET: [&str; 2] = ["(the secret ", ")"];
+
+/// What stands for a secret in the place of a path.
+#[must_use]
+pub fn secret_as_path(name: &str) -> String {
+    IN_SECRET.join(name)
+}
+
+/// The secret that a path stands for.
+#[must_use]
+pub fn secret_of_path(path: &str) -> Option<&str> {
+    path.strip_prefix(IN_SECRET[0])?.strip_suffix(IN_SECRET[1])
+}
+
 /// The `server-name=` that accepts every certificate of the authority.
 pub const ANY_NAME: &str = "*";
 

@@ -101,6 +101,14 @@ impl World for Disk {
         Ok(path.metadata()?.mode() & 0o7777)
     }
 
+    fn output(&self, command: &str, dir: &Utf8Path) -> io::Result<std::process::Output> {
+        Command::new("sh")
+            .args(["-c", command])
+            .current_dir(Utf8Path::new(".").join(dir))
+            .stderr(std::process::Stdio::inherit())
+            .output()
+    }
+
     fn git(&self, dir: &Utf8Path) -> io::Result<Command> {
         let mut git = Command::new("git");
         git.args(["--no-pager", "-c", "core.warnAmbiguousRefs=true", "-C", dir.as_str()]);

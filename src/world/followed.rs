@@ -137,6 +137,10 @@ impl World for Followed {
         Disk.mode(path)
     }
 
+    fn output(&self, command: &str, dir: &Utf8Path) -> io::Result<std::process::Output> {
+        Disk.output(command, dir)
+    }
+
     fn git(&self, dir: &Utf8Path) -> io::Result<Command> {
         Disk.git(dir)
     }

@@ -135,6 +135,14 @@ pub trait World: Sync {
         Vec::new()
     }
 
+    /// Runs a shell command of the user in a folder. Its messages and questions go to the terminal.
+    ///
+    /// # Errors
+    /// Errors of the system; [`io::ErrorKind::Unsupported`] in worlds that run nothing, such as an earlier commit.
+    fn output(&self, _command: &str, _dir: &Utf8Path) -> io::Result<std::process::Output> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
     /// git, ready to run in a folder with a subcommand. It never prompts, changes nothing and fetches nothing.
     ///
     /// # Errors

@@ -114,6 +114,10 @@ impl World for Overlay<'_> {
         self.below.is_past()
     }
 
+    fn output(&self, command: &str, dir: &Utf8Path) -> io::Result<std::process::Output> {
+        self.below.output(command, dir)
+    }
+
     fn git(&self, dir: &Utf8Path) -> io::Result<Command> {
         self.below.git(dir)
     }

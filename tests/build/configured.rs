@@ -110,7 +110,7 @@ fn a_check_that_sends_a_password_demands_a_name_of_the_certificate() {
         let refused = named(names).run(&["build"]);
         assert!(refused.code == Some(1) && refused.err.contains(rule), "{names}: {}", refused.err);
     }
-    for (names, servers) in [("names=\"mq\"", 2), ("names=\"172.30.8.11, mq\"", 2), ("names=\"*\"", 0)] {
+    for (names, servers) in [("names=\"mq\"", 2), ("names=\"mq, MQ\"", 2), ("names=\"*\"", 0)] {
         assert_eq!(section(&named(names).build(), "listen data").matches(" verifyhost mq ").count(), servers);
     }
 }
@@ -119,6 +119,7 @@ fn a_check_that_sends_a_password_demands_a_name_of_the_certificate() {
 fn a_certificate_without_the_name_that_old_checks_demand_is_an_outage() {
     let site = shop();
     site.edit("inter-node=#true", "inter-node=#true names=\"mq\"");
+    site.edit("to=\"db/data\" {", "to=\"db/data\" { publish port=4000 bind=\"0.0.0.0\";");
     site.build();
     let mut outages = Vec::new();
     for (file, name) in [("ec", "mq"), ("shop", "shop.example")] {

@@ -157,6 +157,36 @@ fn more_hosts_have_an_odd_number_of_brokers_and_valid_names() {
 }
 
 #[test]
+fn each_stack_has_no_findings_and_survives_a_host() {
+    let machines = Machines::new(
+        4,
+        &["eth0 203.0.113.N/24", "eth1 10.0.0.1N/24"],
+        "default via 203.0.113.254 dev eth0\n10.0.0.0/24 dev eth1",
+    );
+    let parts = ["postgres", "mariadb", "redis", "mongodb", "rabbitmq", "consul", "web", "nginx"];
+    for with in
+        parts.into_iter().map(str::to_owned).chain([parts.join(","), format!("{} --host d", parts[..7].join(","))])
+    {
+        has(&machines.topology(&format!("{INIT} --with {with}")), &[r#"kind="host""#]);
+    }
+    has(&machines.topology(&format!("{INIT} --with postgres,redis,web")), &[r#"mode="http" side="public""#]);
+    // Only `hacc apply` loads the firewall that keeps the application from the public addresses.
+    machines.0.write("new.kdl", &machines.0.read("new.kdl").replace(" ssh=\"", " firewall=\"external\" ssh=\""));
+    let built = machines.run("build new.kdl");
+    assert_eq!(built.code, Some(0), "{built:?}");
+    let variables = machines.0.read("out/vm-2/web2/environment");
+    has(&variables, &["=postgres://web:", "@10.0.0.12:15432/web\n", "=redis://web:", "@10.0.0.12:16379/0\n"]);
+
+    machines.0.write("new.kdl", &machines.0.read("new.kdl").replace("node \"lb2\"", "/-node \"lb2\""));
+    has(&machines.run("build new.kdl").err, &["`lb/postgres` has no node on vm-2"]);
+    machines.0.write("new.kdl", &machines.0.read("new.kdl").replace("to=\"lb/postgres\"", "to=\"postgres/sql\""));
+    has(&machines.run("build new.kdl").err, &["only one node of `postgres/sql` serves"]);
+    fs::remove_file(machines.0.path("new.kdl")).unwrap();
+    machines.0.write("c/no-docker", "");
+    machines.refuses(&format!("{INIT} --with web"), "`c` cannot run containers");
+}
+
+#[test]
 fn hosts_without_docker_run_packages() {
     let machines = Machines::on_one_lan(3);
     let systems = ["debian-12", "ubuntu-22.04", "ubuntu-24.04", "debian-13"];

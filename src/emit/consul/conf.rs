@@ -11,7 +11,7 @@ use crate::releases::consul_has;
 use crate::secrets::{GOSSIP_KEY_BYTES, gossip_key_bytes};
 use crate::source::Spanned;
 use crate::system::{Fact, Id, Unit};
-use crate::values::{LOOPBACK, MEMBER_FILES, SecretSource, Version};
+use crate::values::{LOOPBACK, MEMBER_FILES, Version};
 
 /// The variables of consul.json.
 #[derive(Clone, Serialize)]
@@ -151,7 +151,7 @@ impl Emitter<'_> {
         let reference = Spanned::new(declared.name.value.clone(), fact.span());
         let key = self.secret(Grammar::Json, &reference, "a gossip key");
         let known = self.secrets.get(&reference.value).is_some_and(|value| value.known);
-        if !known || !matches!(declared.source, SecretSource::Env(_) | SecretSource::File(_)) {
+        if !known || !declared.source.is_opaque() {
             return Some(key);
         }
         let is = match gossip_key_bytes(&key) {

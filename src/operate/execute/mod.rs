@@ -20,7 +20,7 @@ use super::observe::Observer;
 use super::planner::{Consent, Health, Journal, Observed, Place, Stop, Task, Wanted, WayOut, drive};
 use super::state::{HostState, LIMIT, Lock, Objects, Snapshot, TRANSFER_LIMIT, put};
 use super::{Cluster, Console, Failure};
-use crate::commands::Action;
+use crate::commands::{Action, ROOT_SHELL, host_script};
 use crate::diagnostic::Diagnostic;
 use crate::redact::{KnownValues, without_secrets};
 use crate::remote::{Fleet, Machine, quoted};
@@ -104,6 +104,12 @@ impl<'a> Executor<'a> {
             return Ok(String::new());
         }
         Ok(self.lock.call(machine, script, limit).map_err(|why| format!("on {host}: {why}"))?)
+    }
+
+    /// Runs a command on a host as root, after the functions of `host.sh`. Returns the end of its output.
+    pub fn as_root(&self, host: &str, command: &str) -> Result<String, Stop> {
+        let script = host_script(self.lock.topology, command, "") + &run("", ROOT_SHELL);
+        self.call(host, &script, Duration::from_secs(COMMAND_SECONDS) + LIMIT)
     }
 
     /// Writes the journal to every host.

@@ -45,6 +45,18 @@ impl Clock {
 }
 
 impl Executor<'_> {
+    /// Waits until `missing` names nothing, for at most so many seconds unless the operator has set a limit.
+    pub fn wait_until(&self, seconds: u64, missing: impl Fn() -> Option<String>) -> Result<(), Stop> {
+        let (limit, mut clock, mut waited) = (self.console.timeout().unwrap_or(seconds), Clock::new(), 0);
+        while let Some(cause) = missing() {
+            if waited >= limit {
+                return Err(format!("after {waited} s, {cause}").into());
+            }
+            waited += clock.pause(self, &cause, waited, limit)?;
+        }
+        Ok(())
+    }
+
     /// Waits until VIPs, proxies and primaries have followed the members. Returns the state then, or at the limit.
     pub fn settle(&self, running: &Checked) -> Result<Live, Stop> {
         let (limit, mut clock, mut waited) = (self.console.timeout().unwrap_or(SETTLE_SECONDS), Clock::new(), 0);

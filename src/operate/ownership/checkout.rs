@@ -53,6 +53,11 @@ impl Cluster<'_> {
         Checkout { operator, time, folder: self.project(), file, prefix, commit, is_committed }
     }
 
+    /// The short name of the commit of this checkout.
+    pub(in crate::operate) fn commit(&self) -> Option<String> {
+        self.git(&["rev-parse", "--short", "--verify", "HEAD"])
+    }
+
     /// Whether this checkout is the same folder of a repository as `other`, at its commit or a later one.
     pub(super) fn descends(&self, this: &Checkout, other: &Checkout) -> bool {
         let commit = other.commit.as_deref().filter(|commit| commit.bytes().all(|b| b.is_ascii_hexdigit()));

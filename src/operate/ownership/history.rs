@@ -44,6 +44,7 @@ pub struct Applied {
 struct Manifest {
     #[serde(default)]
     values: Values,
+    model: String,
     said: Vec<String>,
 }
 
@@ -76,7 +77,9 @@ impl Cluster<'_> {
     /// The history with the change to the target, which becomes this generation.
     pub(in crate::operate) fn history_to(&self, generation: u32) -> Vec<Applied> {
         let mut history = self.journal.history.clone();
-        let newest = self.newest().filter(|_| self.journal.in_use().last() != Some(generation));
+        // A release changes nothing that a checkout has.
+        let newest =
+            self.newest().filter(|_| self.journal.in_use().last() != Some(generation) && self.release.is_none());
         if let Some((old, new)) = newest.and_then(|files| self.values(files).zip(self.values(&self.target.files))) {
             let is_rollback = self.journal.rollback_to.is_some() || self.journal.installed() == Some(generation);
             history.push(Applied { generation, from: self.checkout(), is_rollback, replaced: replaced(&old, &new) });
@@ -143,11 +146,17 @@ impl Cluster<'_> {
         self.manifest(&build.files).map_or_default(|manifest| manifest.values)
     }
 
+    /// The digest of the inputs of a build; empty for a release.
+    pub(in crate::operate) fn model(&self, build: &Build) -> String {
+        self.manifest(&build.files).map_or_default(|manifest| manifest.model)
+    }
+
     fn values(&self, files: &Snapshot) -> Option<Values> {
         let manifest = self.manifest(files)?;
         let mut values = settings(&manifest.said.join("\n"))?;
         // `hacc apply` adds these for a while, and any checkout may go on from there.
-        let is_added = |name: &str| ["`second-login ", "`secret second-"].iter().any(|start| name.starts_with(start));
+        let is_added =
+            |name: &str| ["`second-login ", "`secret second-", "`released"].iter().any(|start| name.starts_with(start));
         values.retain(|name, _| !is_added(name) && !name.ends_with(" beside=`"));
         for (name, print) in &manifest.values {
             add(&mut values, format!("{SECRET}`{name}`"), print);

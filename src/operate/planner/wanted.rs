@@ -119,6 +119,19 @@ pub struct Wanted<'a> {
 }
 
 impl<'a> Wanted<'a> {
+    /// Repairs and awaits only the components that the change is about. The others stay as they are.
+    pub fn narrow(&mut self) {
+        let steps = self.steps.iter().filter(|step| !step.task.is_repair);
+        let changed: BTreeSet<usize> =
+            steps.flat_map(|step| &step.subjects).map(|node| self.nodes[*node].component).collect();
+        let mut others = BTreeSet::new();
+        for node in self.nodes.iter_mut().filter(|node| !changed.contains(&node.component)) {
+            (node.is_wanted, node.is_tended, node.may_configure) = (false, false, false);
+            others.insert(node.place);
+        }
+        self.leave_out(|task| task.is_repair && task.subjects.iter().all(|place| others.contains(place)));
+    }
+
     /// The goal of a change.
     ///
     /// # Errors

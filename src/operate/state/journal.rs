@@ -36,6 +36,9 @@ pub struct Journal {
     pub undecided: BTreeMap<u32, BTreeSet<String>>,
     /// If the last change was a rollback: to this generation. A repeated `hacc rollback` does not undo it.
     pub rollback_to: Option<u32>,
+    /// Whether that rollback only undoes a failed release. Once it is complete, `hacc rollback` goes further back.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub undoes_release: bool,
     /// Hosts whose members `hacc drain` has stopped.
     pub drained: BTreeSet<String>,
     /// Hosts that were lost or drained during a change, each with the generations that its members may still have.
@@ -53,6 +56,37 @@ pub struct Journal {
     /// The command for maintenance that has begun, and not completed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub maintenance: Option<Maintenance>,
+    /// The `hacc patch` that has begun, and not completed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub patch: Option<Patching>,
+}
+
+/// How far `hacc patch` has got.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Patching {
+    /// A digest of its options and its day. Another patch begins again.
+    pub id: String,
+    /// The hosts that are left. It works on the first.
+    pub hosts: Vec<String>,
+    /// What is done there.
+    pub stage: PatchStage,
+}
+
+/// The last thing that `hacc patch` has done on a host.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum PatchStage {
+    /// Nothing.
+    #[default]
+    Waiting,
+    /// The cluster had full redundancy, so the host may be drained.
+    Chosen,
+    /// The command has failed, so the host is undrained, and waits again.
+    Failed,
+    /// The command has succeeded.
+    Updated,
+    /// The host has booted since, or needs no reboot.
+    Rebooted,
 }
 
 /// The members of a lost host that have missed a change.
@@ -246,7 +280,8 @@ impl Journal {
 
     /// The generation to which `hacc rollback` returns by default: that before the last change, complete or not.
     pub fn previous(&self) -> Option<u32> {
-        self.rollback_to.or(self.generations.iter().rev().nth(usize::from(self.runs.is_empty())).map(|of| of.number))
+        let repeated = self.rollback_to.filter(|_| !self.undoes_release || !self.runs.is_empty());
+        repeated.or(self.generations.iter().rev().nth(usize::from(self.runs.is_empty())).map(|of| of.number))
     }
 
     /// Records that a host misses the change that begins, unless it has missed an earlier one.

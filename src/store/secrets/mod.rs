@@ -15,7 +15,7 @@ use crate::diagnostic::Diagnostic;
 use crate::secrets::cipher::KEY_FILE;
 use crate::secrets::{Need, Secrets};
 use crate::system::System;
-use crate::values::{Recipient, SecretSource};
+use crate::values::Recipient;
 use crate::world::{World, why};
 use encrypted::EncryptedStore;
 use entries::Label;
@@ -201,10 +201,10 @@ impl SecretsFile {
         store.map_or_default(|store| store.exposed_to(name, &self.recipients))
     }
 
-    /// The sentence that names the generated secrets which removed recipients know.
+    /// The sentence that names the stored secrets which removed recipients know.
     pub fn to_rotate(&self, system: &System) -> Option<String> {
         let (mut readers, mut names) = (BTreeSet::new(), BTreeSet::new());
-        for secret in system.secrets.values().filter(|of| matches!(of.source, SecretSource::Generate(_))) {
+        for secret in system.secrets.values().filter(|of| of.source.is_stored()) {
             let mut exposed = self.exposed_to(&secret.name.value);
             names.extend((!exposed.is_empty()).then(|| secret.name.value.clone()));
             readers.append(&mut exposed);
@@ -212,7 +212,7 @@ impl SecretsFile {
         (!names.is_empty()).then(|| {
             format!(
                 "removed keys ({}) can still decrypt these secrets from version control: {}. \
-                 Run `hacc secret rotate NAME` for each, then `hacc apply`",
+                 Run `hacc secret rotate NAME` or `set NAME` for each, then `hacc apply`",
                 joined(&readers),
                 joined(&names)
             )

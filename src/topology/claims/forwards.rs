@@ -5,7 +5,7 @@ use crate::releases::Protocol;
 use crate::source::{Span, Spanned};
 use crate::suggest::closest;
 use crate::system::{
-    Component, DeclaredFollow, Elsewhere, Fact, FollowClaim, ForwardClaim, Id, Needed, Program, Segment, Target,
+    Component, DeclaredFollow, Elsewhere, Fact, FollowClaim, ForwardClaim, Id, Needed, Program, Segment, Target, Unit,
 };
 use crate::topology::{Followed, Listen, Rabbitmq, Role, ServerSettings, Via, Vip};
 use crate::values::{CheckKind, Follow, Mode};
@@ -176,6 +176,34 @@ impl<'a> Builder<'a> {
     /// The ports behind `component/port`, for a container that gets their addresses.
     pub(super) fn targets(&mut self, to: &Spanned<String>, via: Option<&Spanned<Via>>) -> Option<Vec<Target>> {
         self.resolve_service(to, via).map(|resolved| resolved.targets)
+    }
+
+    /// Whether `via=` means the node on the client's host. A VIP of that name wins.
+    pub(super) fn is_local(&self, to: &Spanned<String>, via: &Via) -> bool {
+        let vips = self.vips.get(to.value.split('/').next().unwrap_or_default()).copied().unwrap_or_default();
+        via.word() == "local" && vips.iter().all(|vip| vip.name.value != "local")
+    }
+
+    /// The first of the targets on the host of a client.
+    pub(super) fn beside(
+        &mut self,
+        client: Id<Unit>,
+        targets: &[Target],
+        to: &Spanned<String>,
+        via: Span,
+    ) -> Vec<Target> {
+        let (system, client) = (&self.system, &self.system.units[client]);
+        let found = targets.iter().find(|target| system.units[system.listens[target.listen].unit].host == client.host);
+        if found.is_none() {
+            let host = &system.hosts[client.host].name.value;
+            self.problems.push(
+                Diagnostic::new("invalid-value", format!("`{}` has no node on {host}", to.value))
+                    .label(via, "asks for the node on the same host")
+                    .label(client.name.span, format!("runs on {host}"))
+                    .help(format!("add a node on {host}, or remove via=")),
+            );
+        }
+        found.into_iter().cloned().collect()
     }
 
     /// The servers of `component/port`: through its VIP where it has exactly one or `via` names one, else every node.

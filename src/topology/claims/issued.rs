@@ -55,6 +55,12 @@ impl Builder<'_> {
         self.verified_servers();
         self.clients_have_authority();
         let files = self.system.tls_files();
+        let keys = files.iter().filter_map(|files| files.key.as_ref());
+        for (name, span) in
+            BTreeSet::from_iter(keys.filter_map(|key| Some((crate::values::secret_of_path(&key.value)?, key.span))))
+        {
+            self.secret_fact(&Spanned::new(name.to_owned(), span));
+        }
         let trusting = files.iter().filter_map(|of| of.authority.as_ref()).filter(|of| of.value == AUTHORITY_FILE);
         let issued = files.iter().filter(|of| of.issued_name().is_some()).filter_map(|of| of.certificate.as_ref());
         let asking = self.system.applications.values().filter_map(|of| of.own.authority_variable());

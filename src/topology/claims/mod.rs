@@ -92,6 +92,7 @@ pub fn build(topology: &Topology, lock: &Lock) -> Result<Built, Vec<Diagnostic>>
     builder.shared_ports();
     builder.links();
     builder.second_logins();
+    builder.system.released.clone_from(&topology.released);
     builder.issued();
     builder.publish_to_readers();
     builder.monitoring();

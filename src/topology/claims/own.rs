@@ -3,7 +3,7 @@ use crate::system::{
     ApplicationClaim, Component, Fact, FilesClaim, ForwardClaim, HealthClaim, Id, Needed, OwnClaim, Program, RoleClaim,
     Target, Told,
 };
-use crate::topology::{self, Application, Health, VariableValue};
+use crate::topology::{self, Application, Health, VariableValue, Via};
 
 use super::Builder;
 use super::applications::init_claim;
@@ -85,7 +85,21 @@ impl<'a> Builder<'a> {
                             to.span,
                         ),
                     ));
-                    let Some(targets) = self.targets(to, via.as_ref()) else { continue };
+                    let local = via.as_ref().filter(|via| self.is_local(to, &via.value));
+                    let has_primary =
+                        |port: &topology::Port| port.role.is_some() || port.single.is_some_and(|single| single.value);
+                    if let Some(via) = local.filter(|_| self.service_port(Some(to)).is_some_and(has_primary)) {
+                        self.problems.push(
+                            crate::diagnostic::Diagnostic::new(
+                                "invalid-value",
+                                format!("only one node of `{}` serves clients", to.value),
+                            )
+                            .label(via.span, "would often lead to another")
+                            .help("name a `listen` of the balancers in to="),
+                        );
+                    }
+                    let nodes = local.map(|via| Spanned::new(Via::Nodes, via.span));
+                    let Some(targets) = self.targets(to, nodes.as_ref().or(via.as_ref())) else { continue };
                     // `needs=` tells how many of its own nodes and witnesses a service needs.
                     let is_own = |to: &Target| {
                         self.voting_in(self.system.units[self.system.listens[to.listen].unit].component)
@@ -95,12 +109,14 @@ impl<'a> Builder<'a> {
                         self.system.components[component].program.is_foreign() && !targets.iter().any(is_own);
                     let needed = if is_client { variable.needed } else { Needed::Never };
                     for unit in self.system.components[component].units.clone() {
+                        let targets =
+                            local.map_or_else(|| targets.clone(), |via| self.beside(unit, &targets, to, via.span));
                         self.system.forwards.push(ForwardClaim {
                             unit,
                             listen: None,
                             to: to.clone(),
                             via: via.as_ref().map(|via| Spanned::new(via.value.word().to_owned(), via.span)),
-                            targets: targets.clone(),
+                            targets,
                             elsewhere: Vec::new(),
                             named: Vec::new(),
                             needed,

@@ -173,8 +173,9 @@ impl Lowering<'_> {
     }
 
     pub(super) fn secret(&mut self, at: At<'_>) -> Option<Secret> {
-        let sources = ["generate", "env", "file", "literal"].map(|key| (key, at.prop(key)));
-        let written: Vec<_> = sources.into_iter().filter(|(_, field)| field.is_written()).collect();
+        let sources = ["generate", "stored", "command", "env", "file", "literal"].map(|key| (key, at.prop(key)));
+        let is_off = |key: &str| key == "stored" && at.prop(key).boolean().is_some_and(|stored| !stored.value);
+        let written: Vec<_> = sources.into_iter().filter(|(key, field)| field.is_written() && !is_off(key)).collect();
         let name = at.arg("name").name();
         let known = name.as_ref().map_or("secret".to_owned(), |name| format!("secret `{}`", name.value));
         let form = at.prop("as");
@@ -190,8 +191,8 @@ impl Lowering<'_> {
         } else if written.is_empty() && self.is_sound(at.span()) {
             self.found.push(
                 Diagnostic::new("secret-source", format!("{known} has no source"))
-                    .label(at.node.name_span(), "no generate=, env= or file=")
-                    .help("write generate=24, env=\"NAME\" or file=\"PATH\" after its name"),
+                    .label(at.node.name_span(), "no generate=, stored=, command=, env= or file=")
+                    .help("write generate=24 after its name, or stored=#true for a value of your own"),
             );
         } else if form.is_written() && written.first().is_some_and(|(key, _)| *key != "generate") {
             self.found.push(
@@ -203,6 +204,8 @@ impl Lowering<'_> {
         }
         let source = match written.first()? {
             ("generate", field) => SecretSource::Generate(field.integer()?),
+            ("stored", field) => SecretSource::Stored(field.boolean()?.span),
+            ("command", field) => SecretSource::Command(field.text()?),
             ("env", field) => SecretSource::Env(field.env()?),
             ("file", field) => SecretSource::File(field.path()?),
             (_, field) => SecretSource::Literal(field.text()?),

@@ -65,6 +65,7 @@ pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (T
     let mut topology = Topology::empty();
     for node in nodes {
         lowering.top(&mut topology, *node);
+        tls::key_sources(*node, &mut lowering);
         topology.unfilled_references.extend(unfilled_references(*node));
     }
     lowering.allows(&mut topology, nodes);
@@ -74,6 +75,7 @@ pub fn lower<'s>(schema: &'s Schema, nodes: &[Node<'s>], faults: Vec<u32>) -> (T
     names::check(&topology, &mut lowering.found);
     users::check(&topology, &mut lowering);
     packages::check(&topology, &mut lowering);
+    release::replace_images(&mut topology);
     release::add_tasks(&mut topology, &mut lowering.found);
     (topology, lowering.found)
 }
@@ -112,6 +114,7 @@ impl Topology {
             expects: Vec::new(),
             admits: Vec::new(),
             second_logins: Vec::new(),
+            released: Vec::new(),
             monitoring: None,
             templates: None,
             registry: None,
@@ -146,6 +149,7 @@ impl Lowering<'_> {
             "registry" if topology.registry.is_none() => topology.registry = self.registry(at),
             "expect" => topology.expects.extend(common::expect(at)),
             "second-login" => topology.second_logins.extend(database::second_login(at)),
+            "released" => topology.released.extend(release::released(at)),
             "admit" => topology.admits.extend(self.admit(at)),
             "monitoring" if topology.monitoring.is_none() => topology.monitoring = Some(Box::new(self.monitoring(at))),
             "rabbitmq" => topology.rabbitmqs.extend(self.rabbitmq(at)),

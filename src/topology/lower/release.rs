@@ -1,16 +1,34 @@
-//! `before-release` stands for a `service` with `once=#true`, and an `after` at the applications that wait for it.
+//! `released` replaces images. `before-release` stands for a `service` with `once=#true`, and an `after` at the applications
+//! that wait for it.
 
 use std::collections::BTreeMap;
 
 use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
-use crate::system::{Hooks, Operations, Program};
+use crate::system::{Hooks, Operations, Program, Released};
 use crate::values::{Recipe, Restart};
 
 use super::super::{Application, Attach, Component, Container, Database, Node, Topology};
+use super::At;
 
 /// The longest host name: RFC 1035, 2.3.4.
 const LONGEST: usize = 63;
+
+pub(super) fn released(at: At<'_>) -> Option<Released> {
+    let (written, image) = (at.arg("written").image(), at.prop("image").image());
+    Some(Released { written: written?.value, image: image?.value, applications: Vec::new(), span: at.span() })
+}
+
+/// Gives applications the images of `released`.
+pub(super) fn replace_images(topology: &mut Topology) {
+    for application in topology.applications.iter_mut().filter(|of| of.program == Program::Application) {
+        let Component { name, image: Some(image), .. } = &mut application.component else { continue };
+        if let Some(released) = topology.released.iter_mut().rfind(|released| released.written == image.value) {
+            image.value.clone_from(&released.image);
+            released.applications.push(name.value.clone());
+        }
+    }
+}
 
 /// Adds the tasks. The other checks have run, so they report no mistake again for its copy.
 pub(super) fn add_tasks(topology: &mut Topology, found: &mut Vec<Diagnostic>) {

@@ -3,14 +3,33 @@ use crate::releases::{rabbitmq_has, stops_hint};
 
 use super::super::{Rabbitmq, Tls};
 use super::{At, Lowering, web};
+use crate::schema::RefKind;
 use crate::source::{Span, Spanned};
+use crate::syntax::Node;
 use crate::system::TlsClaim;
-use crate::values::{ANY_NAME, AUTHORITY_FILE, Part, TlsFiles, TlsVersion, Verify, Version};
+use crate::values::{ANY_NAME, AUTHORITY_FILE, Part, TlsFiles, TlsVersion, Verify, Version, secret_as_path};
 
 /// `certificate`, `key` and `authority` in `at`.
 pub(super) fn files(at: At<'_>) -> TlsFiles {
     let file = |word| at.child(word).and_then(|at| at.prop("file").path());
-    TlsFiles { certificate: file("certificate"), key: file("key"), authority: file("authority") }
+    let secret = at.child("key").and_then(|at| at.prop("secret").reference(RefKind::Secret));
+    let key = file("key").or_else(|| secret.map(|name| name.map(|name| secret_as_path(&name))));
+    TlsFiles { certificate: file("certificate"), key, authority: file("authority") }
+}
+
+/// An error for each `key` of TLS below a node that has no source, or two.
+pub(super) fn key_sources(top: Node<'_>, lowering: &mut Lowering<'_>) {
+    for node in top.children() {
+        let is_key = node.is("key") && (top.is("tls") || top.is("send-tls"));
+        if is_key && node.prop("file").is_some() == node.prop("secret").is_some() && lowering.is_sound(node.span()) {
+            let error = Diagnostic::new("invalid-value", "`key` needs either file= or secret=");
+            lowering
+                .found
+                .push(error.label(node.name_span(), "").help("write key file=\"PATH\", or key secret=\"NAME\""));
+        } else if !node.is("native") {
+            key_sources(node, lowering);
+        }
+    }
 }
 
 /// `send-tls`: a server always has a certificate, by default of hacc's authority.

@@ -21,6 +21,9 @@ impl Painter<'_, '_> {
                     };
                     thing.tell("form", FactValue::Text(form), secret.form.span, Grade::Allocated);
                 }
+                SecretSource::Stored(span) => source(FactValue::From("stored", ""), *span),
+                // Its arguments can hold a token.
+                SecretSource::Command(command) => source(FactValue::From("command", ""), command.span),
                 SecretSource::Env(name) => source(FactValue::From("variable", &name.value), name.span),
                 SecretSource::File(path) => source(FactValue::From("file", &path.value), path.span),
                 SecretSource::Literal(text) => source(FactValue::Hidden(&text.value), text.span),

@@ -75,6 +75,6 @@ fn wrong(secret: &Secret) -> Option<(Span, String)> {
             Some(bytes) => Some((value.span, format!("{bytes} bytes"))),
             None => Some((value.span, "not base64".to_owned())),
         },
-        SecretSource::Env(_) | SecretSource::File(_) => None,
+        SecretSource::Stored(_) | SecretSource::Command(_) | SecretSource::Env(_) | SecretSource::File(_) => None,
     }
 }

@@ -49,6 +49,6 @@ fn length(secret: &Secret) -> Option<(i64, Span)> {
             SecretForm::Base64 => (length.value.checked_add(2)?.checked_div(3)?.checked_mul(4)?, length.span),
         }),
         SecretSource::Literal(value) => Some((i64::try_from(value.value.len()).ok()?, value.span)),
-        SecretSource::Env(_) | SecretSource::File(_) => None,
+        SecretSource::Stored(_) | SecretSource::Command(_) | SecretSource::Env(_) | SecretSource::File(_) => None,
     }
 }

@@ -81,6 +81,6 @@ fn weak(secret: &Secret) -> Option<(Span, &'static str)> {
             };
             Some((value.span, why))
         }
-        SecretSource::Env(_) | SecretSource::File(_) => None,
+        SecretSource::Stored(_) | SecretSource::Command(_) | SecretSource::Env(_) | SecretSource::File(_) => None,
     }
 }

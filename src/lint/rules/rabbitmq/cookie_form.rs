@@ -34,7 +34,11 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
             SecretSource::Generate(length) if (256..=4_096).contains(&length.value) => {
                 (length.span, "longer than 255 characters")
             }
-            SecretSource::Generate(_) | SecretSource::Env(_) | SecretSource::File(_) => continue,
+            SecretSource::Generate(_)
+            | SecretSource::Stored(_)
+            | SecretSource::Command(_)
+            | SecretSource::Env(_)
+            | SecretSource::File(_) => continue,
         };
         sink.finding(format!("secret `{}` is not a valid Erlang cookie", secret.name.value))
             .label(span, is)

@@ -1,0 +1,232 @@
+//! `hacc release`: the installed generation with another image. It needs no secret, because the hosts have all other files.
+
+use std::collections::BTreeMap;
+
+use super::build::{Build, used_hosts};
+use super::planner::Place;
+use super::{Cluster, Console, Failure, Options};
+use crate::diagnostic::Diagnostic;
+use crate::emit::top;
+use crate::releases::repository_and_tag;
+use crate::store::{MANIFEST, manifest_with};
+use crate::suggest::closest;
+use crate::system::{Component, Program, Released, System};
+
+const COMPOSE: &str = "/docker-compose.yml";
+const BY_APPLY: &str = "change its image= in the topology, and run `hacc apply`";
+
+fn refusal(message: String, help: impl Into<String>) -> Failure {
+    Diagnostic::new("no-release", message).note("nothing was changed").help(help.into()).into()
+}
+
+fn applications(system: &System) -> impl Iterator<Item = &Component> {
+    system.components.values().filter(|component| component.program == Program::Application)
+}
+
+/// The image that runs, by the written one.
+fn images(system: &System) -> BTreeMap<&str, &str> {
+    let used = system.released.iter().filter(|released| !released.applications.is_empty());
+    used.map(|released| (released.written.as_str(), released.image.as_str())).collect()
+}
+
+fn lines(images: &BTreeMap<&str, &str>) -> String {
+    images
+        .iter()
+        .filter(|(written, image)| written != image)
+        .map(|(written, image)| Released::line(written, image))
+        .collect()
+}
+
+/// The topology of a build without its releases.
+fn unreleased(build: &Build) -> String {
+    build.side.checked.said.split_inclusive('\n').filter(|line| !line.starts_with("released ")).collect()
+}
+
+/// The `image=` of an application, as the topology has it.
+fn written_image<'a>(system: &'a System, name: &str) -> Result<&'a str, Failure> {
+    let Some(application) = applications(system).find(|component| component.name.value == name) else {
+        let near = closest(name, applications(system).map(|component| component.name.value.as_str()));
+        let help = near
+            .map_or_else(|| "declare it, and run `hacc apply`".to_owned(), |near| format!("did you mean `{near}`?"));
+        return Err(refusal(format!("the hosts run no application `{}`", name.escape_debug()), help));
+    };
+    let released = system.released.iter().find(|released| released.applications.iter().any(|other| other == name));
+    let written = released.map(|released| &released.written).or(application.release.image.known());
+    written
+        .map(String::as_str)
+        .ok_or_else(|| refusal(format!("`{name}` has no image="), "run `hacc apply`, which builds it"))
+}
+
+impl Cluster<'_> {
+    /// Gives an application, and those with the same `image=`, another tag. `before` gets the generation that ran until then.
+    ///
+    /// # Errors
+    /// As for [`Self::apply`], and if the change needs more than the hosts have.
+    pub fn release(
+        &mut self,
+        name: &str,
+        tag: &str,
+        before: &mut Option<u32>,
+        console: &dyn Console,
+    ) -> Result<(), Failure> {
+        self.connect()?;
+        self.require_hosts()?;
+        self.require_releasable()?;
+        self.read_history()?;
+        let base = self.base().clone();
+        let written = written_image(base.system(), name)?;
+        let image = format!("{}:{tag}", repository_and_tag(written).0);
+        let mut wanted = images(base.system());
+        wanted.insert(written, &image);
+        self.target = self.with_images(&base, &wanted)?;
+        self.require_present_tasks()?;
+        // An unfinished rollback was meant to end the installed generation.
+        *before = self.journal.rollback_to.filter(|_| !self.journal.runs.is_empty()).or(self.journal.installed());
+        let commit = self.commit().map_or_default(|commit| format!(", commit {commit}"));
+        (self.release, self.journal.rollback_to) = (Some(format!("release of {name} {tag}{commit}")), None);
+        self.read_files(None)?;
+        if let Some(path) = self.edited().first() {
+            return Err(refusal(format!("`{path}` was edited or deleted on its host"), "run `hacc apply` first"));
+        }
+        self.change(&Options::default(), console)
+    }
+
+    /// Returns to the generation before a release that has failed.
+    ///
+    /// # Errors
+    /// As for [`Self::rollback`].
+    pub fn undo_release(&mut self, before: u32, console: &dyn Console) -> Result<(), Failure> {
+        self.release = Some("return from a failed release".to_owned());
+        self.rollback(Some(before), false, &Options::default(), console)
+    }
+
+    /// Whether a build and the target differ at most in that one of them comes from a release.
+    pub(super) fn is_same_release(&self, build: &Build) -> bool {
+        let is_released = |build: &Build| self.model(build).is_empty();
+        (is_released(build) || is_released(&self.target))
+            && images(build.system()) == images(self.target.system())
+            && unreleased(build) == unreleased(&self.target)
+            && self.printed(build) == self.printed(&self.target)
+    }
+
+    /// Refuses what only the topology and its secrets can finish.
+    fn require_releasable(&self) -> Result<(), Failure> {
+        let absent = self.absent();
+        let base = self.base();
+        // A host that was lost has no files in a generation.
+        let differs = |[own, other]: [&Build; 2]| {
+            let mut files = own.files.0.iter().filter(|(path, _)| *path != MANIFEST && !path.ends_with(COMPOSE));
+            files
+                .any(|(path, file)| other.files.0.get(path) != Some(file) && other.files.of(top(path)).next().is_some())
+        };
+        let is_apply =
+            |build: &Build| unreleased(build) != unreleased(base) || differs([build, base]) || differs([base, build]);
+        let behind = self.hosts.keys().find(|host| !absent.contains(*host) && self.journal.is_behind(host));
+        let message = if self.journal.installed().is_none() {
+            format!("`{}` is not installed", self.name())
+        } else if self.journal.in_use().filter_map(|number| self.builds.get(&number)).any(is_apply) {
+            "a change of the topology is unfinished".to_owned()
+        } else if let Some(host) = behind
+            .cloned()
+            .or_else(|| self.wiped().pop_first())
+            .or_else(|| self.hosts.keys().find(|host| self.lacks_files(host)).cloned())
+        {
+            format!("{host} has missed a change, and lacks its files")
+        } else {
+            return Ok(());
+        };
+        Err(refusal(message, "run `hacc apply` first"))
+    }
+
+    /// Only a build can give another host the files of a `before-release`.
+    fn require_present_tasks(&self) -> Result<(), Failure> {
+        let (old, new, absent) = (self.base().system(), self.target.system(), self.absent());
+        for (id, task) in new
+            .applications
+            .values()
+            .filter(|claim| claim.own.release_of.is_some())
+            .map(|claim| (claim.application, &new.components[claim.application]))
+        {
+            let mut hosts = task.units.iter().map(|unit| Place::of(new, *unit).host);
+            let changes = task.release.image.known() != old.components[id].release.image.known();
+            if let Some(host) = hosts.find(|host| changes && absent.contains(host)) {
+                return Err(refusal(format!("`{}` has to run first, and {host} is absent", task.name.value), BY_APPLY));
+            }
+        }
+        Ok(())
+    }
+
+    /// A build whose applications run these images.
+    fn with_images(&mut self, base: &Build, wanted: &BTreeMap<&str, &str>) -> Result<Build, Failure> {
+        if lines(&images(base.system())) == lines(wanted) {
+            return Ok(base.clone());
+        }
+        let said = unreleased(base) + &lines(wanted);
+        let (old, new) = (base.system(), self.rewritten(base, &said, &[])?);
+        let mut texts = Vec::new();
+        for host in used_hosts(old).into_iter().map(|host| &host.name.value) {
+            let path = format!("{host}{COMPOSE}");
+            let Some(bytes) = base.files.0.get(&path).and_then(|file| self.reader.objects.get(file)) else { continue };
+            let mut text = String::from_utf8_lossy(bytes).into_owned();
+            for unit in old.units.values().filter(|unit| old.hosts[unit.host].name.value == *host) {
+                let [from, to] =
+                    [old, new.system()].map(|system| system.components[unit.component].release.image.known());
+                let Some((from, to)) = from.zip(to).filter(|(from, to)| from != to) else { continue };
+                let [from, to] = [from, to].map(|image| format!("\n  {:?}:\n    image: {image:?}\n", unit.name.value));
+                if !text.contains(&from) {
+                    let message = format!("`{}` does not run its image= as it is written", unit.name.value);
+                    return Err(refusal(
+                        message,
+                        format!("a build, a `registry` or a template gives it another. So {BY_APPLY}"),
+                    ));
+                }
+                text = text.replacen(&from, &to, 1);
+            }
+            texts.push((path, text));
+        }
+        self.rewritten(base, &said, &texts)
+    }
+
+    /// A build with another topology, and other texts in some files.
+    fn rewritten(&mut self, base: &Build, said: &str, texts: &[(String, String)]) -> Result<Build, Failure> {
+        let (mut files, objects) = (base.files.clone(), &mut self.reader.objects);
+        let manifest = files.0.get(MANIFEST).and_then(|file| manifest_with(objects.get(file)?, said, texts));
+        let manifest =
+            manifest.ok_or_else(|| refusal("the manifest of the generation is damaged".to_owned(), BY_APPLY))?;
+        for (path, bytes) in
+            texts.iter().map(|(path, text)| (path.as_str(), text.clone().into_bytes())).chain([(MANIFEST, manifest)])
+        {
+            files.0.entry(path.to_owned()).and_modify(|file| *file = objects.add(file.mode, bytes));
+        }
+        self.reader.stored(self.next_number(), files)
+    }
+
+    /// Gives the target the releases of the hosts, unless its `image=` has changed since. Returns whether it has got one.
+    pub(super) fn keep_releases(&mut self) -> Result<bool, Failure> {
+        let (base, target) = (self.base().side.checked.clone(), self.target.clone());
+        let (own, mut kept) = (images(target.system()), images(&base.system));
+        let is_written = |image: &str| {
+            applications(target.system()).any(|of| of.release.image.known().is_some_and(|its| its == image))
+        };
+        // An output folder has the releases of its last `hacc apply`. In a topology, the user has written them.
+        kept.retain(|written, _| if own.contains_key(written) { target.inputs.is_none() } else { is_written(written) });
+        if kept.is_empty() {
+            return Ok(false);
+        }
+        if target.inputs.is_none() {
+            self.target = self.with_images(&target, &own.into_iter().chain(kept).collect())?;
+            return Ok(true);
+        }
+        let Some((_, source)) = self.reader.sources.source_of(target.system().span) else { return Ok(false) };
+        let texts = [(source.path().to_owned(), format!("{}\n{}", source.text(), lines(&kept)))].into();
+        let Some(released) = self.staged(&texts, BTreeMap::new(), &BTreeMap::new()) else {
+            let help = "write the released tag in image=, and run `hacc lint`";
+            return Err(refusal(
+                "the topology has errors with the images that `hacc release` has set".to_owned(),
+                help,
+            ));
+        };
+        (self.target, self.edits) = (released, texts);
+        Ok(true)
+    }
+}
