@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
+use std::sync::PoisonError;
 use std::time::{Duration, Instant};
 
 use super::Executor;
@@ -48,6 +49,9 @@ impl Executor<'_> {
         // Also after a mere stop: the proxies then treat it as failed, and use it again by themselves.
         let failed = self.at_proxies(&detour, "put_back");
         result?;
+        if failed.is_empty() && unwilling.is_empty() && detour.proxies.values().all(|proxy| !proxy.is_nginx) {
+            self.marked_down.lock().unwrap_or_else(PoisonError::into_inner).extend(detour.instances.iter().cloned());
+        }
         // No gate sees a drained server, so the run would end as if this one served.
         let Some(host) = failed.difference(&unwilling).next() else { return Ok(()) };
         Err(format!("a proxy on {host} has not put {instances} back").into())

@@ -43,6 +43,8 @@ pub struct Executor<'a> {
     builds: &'a BTreeMap<u32, Build>,
     /// The files in the folders of the hosts.
     present: Mutex<Snapshot>,
+    /// The started instances that all their proxies have marked as down, so that they use them only after new checks.
+    marked_down: Mutex<BTreeSet<Place>>,
     observer: &'a Observer,
     secrets: &'a KnownValues,
     console: &'a dyn Console,
@@ -78,6 +80,7 @@ impl<'a> Executor<'a> {
             target,
             builds,
             present,
+            marked_down: Mutex::default(),
             observer,
             secrets,
             console,

@@ -1,6 +1,7 @@
 //! Asks whether the proxies use members that have restarted.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::PoisonError;
 use std::time::{Duration, Instant};
 
 use super::Executor;
@@ -59,7 +60,10 @@ impl<'a> Rollout<'a> {
 
     /// Notes that the proxies can see a member's recovery from now on.
     fn rises(&mut self, place: &Place) {
-        let rise = Duration::from_millis(self.executor.observer.members.get(place).map_or(0, |member| member.rise_ms));
+        // Its proxies have no opinion of the old process left, so their state tells when they use it.
+        let is_marked = self.executor.marked_down.lock().unwrap_or_else(PoisonError::into_inner).contains(place);
+        let member = self.executor.observer.members.get(place).filter(|_| !is_marked);
+        let rise = Duration::from_millis(member.map_or(0, |member| member.rise_ms));
         self.rising.insert(place.clone(), Some(Instant::now() + rise.min(Duration::from_secs(SETTLE_SECONDS))));
     }
 
