@@ -183,7 +183,11 @@ mod tests {
     fn every_slot_of_the_schema_is_read() {
         let schema = Schema::builtin();
         let mut sources = SourceMap::new();
-        let id = sources.add("everything.kdl", include_str!("../../../tests/data/everything.kdl")).unwrap();
+        // `hacc apply` and `hacc release` add these.
+        let added = "second-login \"plain\" password=\"cookie\"\nreleased \"shop/web:1.0\" image=\"shop/web:1.1\"\n";
+        let id = sources
+            .add("everything.kdl", [include_str!("../../../tests/data/everything.kdl"), added].concat())
+            .unwrap();
         let (document, problems) = crate::syntax::read(sources.get(id));
         assert_eq!(problems, []);
         let nodes: Vec<_> = document.nodes().collect();
