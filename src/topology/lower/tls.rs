@@ -23,9 +23,11 @@ pub(super) fn key_sources(top: Node<'_>, lowering: &mut Lowering<'_>) {
         let is_key = node.is("key") && (top.is("tls") || top.is("send-tls"));
         if is_key && node.prop("file").is_some() == node.prop("secret").is_some() && lowering.is_sound(node.span()) {
             let error = Diagnostic::new("invalid-value", "`key` needs either file= or secret=");
-            lowering
-                .found
-                .push(error.label(node.name_span(), "").help("write key file=\"PATH\", or key secret=\"NAME\""));
+            lowering.found.push(
+                error
+                    .label(node.name_span(), "has none of them, or both")
+                    .help("write key file=\"PATH\", or key secret=\"NAME\""),
+            );
         } else if !node.is("native") {
             key_sources(node, lowering);
         }
