@@ -109,7 +109,7 @@ fetch() {
 lock() {
     [ -d "${state%/*}" ] || mkdir -p "${state%/*}"
     # Files for the user of a container are readable by all, and may hold a password of the topology.
-    chmod o-rwx "${state%/*}" "$folder" 2>/dev/null || :
+    chmod go-rwx "${state%/*}" "$folder" 2>/dev/null || :
     for part in objects generations 'done'; do [ -d "$state/$part" ] || (umask 077 && mkdir -p "$state/$part"); done
     cd "$state"
     exec 9>mutex
@@ -152,10 +152,13 @@ store() (
     printf '%s\n' * | xargs sh -c 'sync "$@" && mv -f "$@" ../objects && exec sync ../objects' sh
 )
 
+# make_folder: creates the folder, for this user alone. All users can be in one group.
+make_folder() { [ -d "$folder" ] || (umask 022 && mkdir -p "$folder" && chmod go-rwx "$folder"); }
+
 # place MODE DIGEST PATH: gives a file of the folder this content. Running programs see the old file or the new one.
 place() {
     file=$folder/$3
-    [ -d "$folder" ] || (umask 022 && mkdir -p "$folder" && chmod o-rwx "$folder")
+    make_folder
     [ -d "${file%/*}" ] || (umask 022 && mkdir -p "${file%/*}")
     install -m "$1" "$state/objects/$2" "${file%/*}/.hacc-new"
     replace "${file%/*}/.hacc-new" "$file"

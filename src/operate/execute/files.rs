@@ -42,7 +42,7 @@ impl Executor<'_> {
         self.is_registered.store(true, Ordering::Relaxed);
         self.on_all(TRANSFER_LIMIT, |Machine { name, folder, .. }| {
             let mut script = put("folder", folder.as_bytes()) + &put("host", name.as_bytes());
-            script += "(umask 022 && mkdir -p \"$folder\")\nln -sfn \"$state\" \"$folder/.state\"\n";
+            script += "make_folder\nln -sfn \"$state\" \"$folder/.state\"\n";
             script.extend(
                 generations.iter().map(|(n, files)| put(&format!("generations/{n}"), files.listing(name).as_bytes())),
             );
