@@ -19,18 +19,12 @@ pub fn write_applied(out: &Utf8Path, checked: &Checked, inputs: &BuildInputs, wo
             store::clear_steps(out).map_err(|error| vec![*error])?;
         }
         let private = gitignore::with_secrets(checked, &tree);
-        let mut mode = None;
         let ignore = || {
-            gitignore::require_untracked_tree(out, &tree, world)?;
+            gitignore::require_untracked_tree(out, &tree, &private, world)?;
             gitignore::files(out, &private, world, &mut warnings);
-            mode = super::write::close_meanwhile(out, &tree, &private);
             Ok(())
         };
-        let outcome = folder.write_after(ignore, &tree, &facts, Options::default());
-        if outcome.is_ok() || mode.is_some() {
-            super::write::close_if_needed(out, &tree, &private, mode, &mut warnings);
-        }
-        let outcome = outcome?;
+        let outcome = folder.write_after(ignore, &tree, &facts, &private, Options::default())?;
         Ok(outcome.count(Change::Edited) + outcome.count(Change::Behind))
     };
     match write() {

@@ -7,12 +7,14 @@ use camino::{Utf8Path, Utf8PathBuf};
 use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
 use crate::emit::{Artifact, Tree, secret_files, top};
-use crate::redact::{check_requests, in_definitions, metrics_requests};
+use crate::redact::{check_requests, has_plain_password, in_definitions, metrics_requests};
+use crate::source::Span;
 use crate::store;
 use crate::system::System;
+use crate::values::SecretSource;
 use crate::world::{World, git_added, git_files, git_takes, why};
 
-/// The files of a build that hold a secret, or may hold a password that is written in the topology.
+/// The files of a build that hold a secret, or may hold a password in plain text or the hash of one.
 pub(super) fn with_secrets(checked: &Checked, tree: &Tree) -> Vec<String> {
     let system = &checked.system;
     // A setting is only in rabbitmq.conf, whose mode tells.
@@ -41,9 +43,17 @@ pub(super) fn with_secrets(checked: &Checked, tree: &Tree) -> Vec<String> {
     let stored = in_definitions(system);
     let has_password =
         |file: &Artifact| has_literal(file.path().as_str()) || stored.iter().any(|value| file.text().contains(*value));
-    let private = tree.iter().filter(|file| file.mode & 0o004 == 0 || file.is_withheld || has_password(file));
-    let manifest = (!stored.is_empty()).then(|| store::MANIFEST.to_owned());
-    private.map(|file| file.path().to_string()).chain(manifest).collect()
+    let private: Vec<_> =
+        tree.iter().filter(|file| file.mode & 0o004 == 0 || file.is_withheld || has_password(file)).collect();
+    // A hash without a key confirms a guess. A command that only fetches a secret gives nothing to guess.
+    let fetches = |span: &Span| {
+        let mut sources = system.secrets.values().map(|secret| &secret.source);
+        sources
+            .any(|of| matches!(of, SecretSource::Command(of) if of.span == *span && !has_plain_password("", &of.value)))
+    };
+    let is_guessable = private.iter().any(|file| !file.secret) || !checked.unsaid.iter().all(fetches);
+    let manifest = (is_guessable || !stored.is_empty()).then(|| store::MANIFEST.to_owned());
+    private.iter().map(|file| file.path().to_string()).chain(manifest).collect()
 }
 
 /// Makes git ignore a secret store in plain text that exists, or is about to. Refuses to change one that git tracks.
@@ -71,12 +81,17 @@ pub(crate) fn store(
 }
 
 /// The same for the files with secrets in an output folder.
-pub(super) fn require_untracked_tree(out: &Utf8Path, tree: &Tree, world: &dyn World) -> Result<(), Vec<Diagnostic>> {
-    require_untracked(
-        out,
-        |path| tree.get(path.into()).is_some_and(|file| file.mode & 0o004 == 0 || file.is_withheld),
-        world,
-    )
+pub(super) fn require_untracked_tree(
+    out: &Utf8Path,
+    tree: &Tree,
+    private: &[String],
+    world: &dyn World,
+) -> Result<(), Vec<Diagnostic>> {
+    let is_private = |path: &str| match tree.get(path.into()) {
+        Some(file) => file.mode & 0o004 == 0 || file.is_withheld,
+        None => path == store::MANIFEST && private.iter().any(|listed| listed == path),
+    };
+    require_untracked(out, is_private, world)
 }
 
 /// `git commit -a` would take the secrets of a tracked file, unless a filter such as git-crypt encrypts it.

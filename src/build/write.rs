@@ -1,16 +1,12 @@
 //! Writes the output folder, the files beside the topology and their `.gitignore`, in an order that survives an interruption.
 
-use std::collections::BTreeSet;
-use std::fs::Permissions;
-use std::os::unix::fs::PermissionsExt as _;
-
 use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::diagnostic::Diagnostic;
-use crate::emit::{Tree, top};
+use crate::emit::Tree;
 use crate::inputs::BuildInputs;
 use crate::store::{self, AddedSteps, Change, Facts, Options, Outcome, OutputDir, Run};
-use crate::world::{World, plain, why};
+use crate::world::{World, plain};
 
 use super::{Request, gitignore};
 
@@ -48,14 +44,13 @@ pub(super) fn files(
         return out.write(tree, facts, Options { run, ..request.options });
     }
     let is_new = !request.out.exists();
-    let (mut added, mut mode) = (None, None);
+    let mut added = None;
     let first = || {
         require_unchanged(world)?;
-        gitignore::require_untracked_tree(request.out, tree, world)?;
+        gitignore::require_untracked_tree(request.out, tree, private, world)?;
         gitignore::store(&inputs.kept, world, warnings)?;
         store::save(&inputs.kept, &inputs.lock)?;
         gitignore::files(request.out, private, world, warnings);
-        mode = close_meanwhile(request.out, tree, private);
         // Before the files: once they change, no later build can calculate these steps.
         if let Some(steps) = steps {
             added = AddedSteps::write(request.out, steps).map_err(|error| vec![*error])?;
@@ -65,10 +60,7 @@ pub(super) fn files(
         }
         Ok(())
     };
-    let outcome = out.write_after(first, tree, facts, request.options);
-    if outcome.is_ok() || mode.is_some() {
-        close_if_needed(request.out, tree, private, mode, warnings);
-    }
+    let outcome = out.write_after(first, tree, facts, private, request.options);
     let is_undone = |_| OutputDir::look(request.out, None).is_ok_and(|now| now.built().ok() == out.built().ok());
     if let Some(added) = added.filter(|_| outcome.as_ref().map_or_else(is_undone, |outcome| !outcome.changed)) {
         added.undo();
@@ -79,44 +71,6 @@ pub(super) fn files(
         let _ = std::fs::remove_dir(request.out);
     }
     outcome
-}
-
-/// The folders of hosts in which a `private` file has to be readable by the user of a container, and a private manifest.
-fn to_close(out: &Utf8Path, tree: &Tree, private: &[String]) -> BTreeSet<Utf8PathBuf> {
-    let open = private.iter().filter(|path| tree.get(path.as_ref()).is_none_or(|file| file.mode & 0o004 != 0));
-    open.map(|path| out.join(top(path))).collect()
-}
-
-/// Closes `path` to all but its owner, because all users can be in one group. Returns its former mode, if that was another one.
-fn close(path: &Utf8Path) -> std::io::Result<Option<Permissions>> {
-    let before = std::fs::metadata(path).ok().map(|found| found.permissions());
-    let Some(before) = before.filter(|before| before.mode() & 0o077 != 0) else { return Ok(None) };
-    std::fs::set_permissions(path, Permissions::from_mode(before.mode() & !0o077)).map(|()| Some(before))
-}
-
-/// Closes all of `out` until [`close_if_needed`], if that has work. So a killed build leaves nothing open.
-pub(super) fn close_meanwhile(out: &Utf8Path, tree: &Tree, private: &[String]) -> Option<Permissions> {
-    if to_close(out, tree, private).is_empty() { None } else { close(out).ok().flatten() }
-}
-
-/// Closes what has a password that the mode of its file does not protect. A copy with `rsync -a` keeps that. Then gives `out` the
-/// mode from `before` [`close_meanwhile`].
-pub(super) fn close_if_needed(
-    out: &Utf8Path,
-    tree: &Tree,
-    private: &[String],
-    before: Option<Permissions>,
-    warnings: &mut Vec<String>,
-) {
-    for path in to_close(out, tree, private) {
-        if let Err(error) = close(&path) {
-            let why = why(&error);
-            warnings.push(format!("other users can read secrets in `{path}`, whose mode cannot be changed: {why}"));
-        }
-    }
-    if let Some(mode) = before {
-        let _ = std::fs::set_permissions(out, mode);
-    }
 }
 
 /// The edited files that `--overwrite-edited` is about to replace.

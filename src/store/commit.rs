@@ -7,6 +7,7 @@ use std::sync::Arc;
 use rustc_hash::FxHashSet;
 
 use super::MANIFEST;
+use super::closed::close;
 use super::folder::{Folder, Modes, Writer};
 use super::manifest::Manifest;
 use super::output_dir::{CHUNK, Past};
@@ -71,6 +72,8 @@ pub(super) struct Commit<'a> {
     writer: Writer<'a>,
     past: &'a Past,
     manifest: &'a Manifest,
+    /// The names at the top that only their owner may open.
+    closed: &'a BTreeSet<&'a str>,
     pending: String,
     jobs: Vec<Job<'a>>,
     /// Folders of the top that are written beside their place: stage and name.
@@ -96,6 +99,7 @@ impl<'a> Commit<'a> {
         decisions: &'a Decisions<'a>,
         past: &'a Past,
         manifest: &'a Manifest,
+        closed: &'a BTreeSet<&'a str>,
     ) -> Self {
         let number =
             past.leftovers.iter().filter_map(|name| pending_number(name)).max().map_or(1, |n| n.saturating_add(1));
@@ -104,6 +108,7 @@ impl<'a> Commit<'a> {
             writer,
             past,
             manifest,
+            closed,
             pending: format!("{PENDING}{number}"),
             jobs: Vec::new(),
             stages: Vec::new(),
@@ -224,7 +229,8 @@ impl<'a> Commit<'a> {
     fn write_pending(&self) -> Result<(), PathError> {
         let temporary = format!("{TEMPORARY}pending");
         let manifest = |file: &mut dyn io::Write| self.manifest.write(file);
-        self.writer.create(self.root, &temporary, 0o644, Modes::Set, &manifest).map_err(at_path(MANIFEST))?;
+        let mode = if self.closed.contains(MANIFEST) { 0o600 } else { 0o644 };
+        self.writer.create(self.root, &temporary, mode, Modes::Set, &manifest).map_err(at_path(MANIFEST))?;
         self.writer.rename(self.root, &temporary, &self.pending).map_err(at_path(MANIFEST))?;
         self.writer.sync(self.root).map_err(at_path(""))
     }
@@ -237,6 +243,11 @@ impl<'a> Commit<'a> {
             modes = if of_stage == Modes::Set { Modes::Set } else { modes };
         }
         self.make_folders(made, modes)?;
+        // Before the first file, so that a kill leaves nothing open.
+        for name in self.closed.iter().copied().filter(|name| *name != MANIFEST) {
+            let stage = self.stages.iter().find(|(_, top)| *top == name);
+            close(self.root, self.writer, stage.map_or(name, |(stage, _)| stage.as_str())).map_err(at_path(name))?;
+        }
         let create = |walk: &mut Walk<'_>, job: &Job<'_>| {
             let artifact = job.artifact;
             let (folder, modes) = if job.temporary.is_none() && modes == Modes::Given {

@@ -96,7 +96,7 @@ fn build(
             _ => Ok(()),
         }
     };
-    let done = open(out).write_watched(tree, &facts(model), Options::default(), || Ok(()), Some(&watch));
+    let done = open(out).write_watched(tree, &facts(model), &[], Options::default(), || Ok(()), Some(&watch));
     (done, acts.into_inner())
 }
 
@@ -268,7 +268,7 @@ fn files_and_folders_are_synced_where_that_was_asked_for_and_only_there() {
         };
         let options = Options { durable, ..Options::default() };
         let dir = OutputDir::open(&out, Some(KEY)).unwrap();
-        dir.write_watched(&new(), &facts("new"), options, || Ok(()), Some(&watch)).unwrap();
+        dir.write_watched(&new(), &facts("new"), &[], options, || Ok(()), Some(&watch)).unwrap();
         let acts = acts.into_inner().unwrap();
         let count = |wanted: Act| acts.iter().filter(|act| **act == wanted).count();
         if durable {
@@ -283,6 +283,39 @@ fn files_and_folders_are_synced_where_that_was_asked_for_and_only_there() {
         } else {
             assert_eq!(count(Act::Sync), 0);
             assert_eq!(acts.last(), Some(&Act::Rename), "the manifest goes last");
+        }
+    }
+}
+
+#[test]
+fn a_kill_at_any_act_leaves_no_private_file_open_and_the_folder_with_its_mode() {
+    use std::os::unix::fs::PermissionsExt;
+    let private = ["vm/b", "fresh/a", "manifest.json"].map(String::from);
+    let plan = tree(&[("vm/b", "MadeUp"), ("fresh/a", "MadeUp"), ("open/a", "a")]);
+    for at in 0.. {
+        let (_guard, out) = folder();
+        build(&out, &tree(&[("vm/b", "old b")]), "old", None).0.unwrap();
+        let mode = |path: &str| out.join(path).metadata().unwrap().permissions().mode() & 0o777;
+        let (before, acts) = (mode(""), AtomicUsize::new(0));
+        let watch =
+            |_| if acts.fetch_add(1, Ordering::Relaxed) < at { Ok(()) } else { Err(io::Error::other("killed")) };
+        let done =
+            open(&out).write_watched(&plan, &facts("MadeUp"), &private, Options::default(), || Ok(()), Some(&watch));
+        for (path, file) in snapshot(&out) {
+            if file.is_some_and(|(text, _)| text.contains("Mad")) {
+                assert_eq!(mode(path.iter().next().unwrap()) & 0o077, 0, "act {at}: {path}");
+            }
+        }
+        assert_eq!(mode(""), before, "act {at}");
+        open(&out).write_after(|| Ok(()), &plan, &facts("MadeUp"), &private, Options::default()).unwrap();
+        assert_eq!(
+            ["", "vm", "fresh", "open", "manifest.json"].map(mode),
+            [before, 0o700, 0o700, 0o755, 0o600],
+            "act {at}"
+        );
+        if done.is_ok() {
+            assert!(at > 10, "only {at} acts were tried");
+            return;
         }
     }
 }

@@ -249,7 +249,7 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// Sets the permissions of a regular file.
+    /// Sets the permissions of a regular file or a folder.
     pub(super) fn chmod(&self, at: &Folder, name: &str, mode: u32) -> io::Result<()> {
         self.announce(Act::Chmod)?;
         // Through an open file, as not every system can do it without following links. A file that its owner cannot

@@ -15,6 +15,7 @@
 //! On a file system that ignores case, the names of one build cannot collide. A name whose case changed can collide with that of the
 //! last build.
 
+mod closed;
 mod commit;
 mod create;
 mod describe;

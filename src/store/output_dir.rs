@@ -2,11 +2,11 @@ use std::io;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
-use super::commit::{self, Commit};
+use super::commit::{self, Commit, Failure};
 use super::folder::{Folder, Look, Watch, Writer, parent_of};
 use super::manifest::{Manifest, Unfit};
 use super::reconcile::{Decisions, Reconciler};
-use super::{Change, Facts, MANIFEST, Options, Outcome, Run, Writing, errors, untracked};
+use super::{Change, Facts, MANIFEST, Options, Outcome, Run, Writing, closed, errors, untracked};
 use crate::diagnostic::Diagnostic;
 use crate::emit::Tree;
 use crate::secrets::FingerprintKey;
@@ -134,11 +134,12 @@ impl OutputDir {
     /// If files that hacc did not write are in the way, or if the disk cannot be written. Unless the message says
     /// otherwise, nothing was changed then.
     pub fn write(&self, tree: &Tree, facts: &Facts, options: Options) -> Result<Outcome, Vec<Diagnostic>> {
-        self.write_watched(tree, facts, options, || Ok(()), None)
+        self.write_watched(tree, facts, &[], options, || Ok(()), None)
     }
 
     /// The same, but calls `keep` before anything is written, and only if nothing is in the way: usually
-    /// [`save`](super::save). A dry run does not call it.
+    /// [`save`](super::save). A dry run does not call it. Other users can at no time read the `private` paths: files of the
+    /// tree, or the manifest.
     ///
     /// # Errors
     /// As for [`OutputDir::write`], and those of `keep`.
@@ -147,15 +148,17 @@ impl OutputDir {
         keep: impl FnOnce() -> Result<(), Vec<Diagnostic>>,
         tree: &Tree,
         facts: &Facts,
+        private: &[String],
         options: Options,
     ) -> Result<Outcome, Vec<Diagnostic>> {
-        self.write_watched(tree, facts, options, keep, None)
+        self.write_watched(tree, facts, private, options, keep, None)
     }
 
     pub(super) fn write_watched(
         &self,
         tree: &Tree,
         facts: &Facts,
+        private: &[String],
         options: Options,
         keep: impl FnOnce() -> Result<(), Vec<Diagnostic>>,
         watch: Option<&Watch<'_>>,
@@ -187,14 +190,26 @@ impl OutputDir {
             let foreign = there.map_or_default(|root| untracked::list(root, &decisions.ours(), &self.past.names));
             Outcome { files: decisions.files(), foreign, changed, manifest: !same }
         };
-        if options.run != Run::Real || !changed {
-            if options.run == Run::Real {
-                keep()?;
+        if options.run != Run::Real {
+            return Ok(outcome());
+        }
+        let mut closed = closed::names(tree, private);
+        // The hashes of earlier builds stay for the files that are kept.
+        let keeps_hashes = !manifest.retired.is_empty() || manifest.entries.iter().any(|entry| entry.edited);
+        if keeps_hashes && self.past.manifest.as_ref().is_some_and(|written| written.look.mode & 0o044 == 0) {
+            closed.insert(MANIFEST);
+        }
+        let writer = Writer { watch, durable: options.durable };
+        if let Some(root) = there.filter(|_| !changed) {
+            keep()?;
+            for name in closed {
+                closed::close(root, writer, name).map_err(|error| {
+                    vec![errors::failed(self.named(), &Failure { path: name.to_owned(), error, undone: true })]
+                })?;
             }
             return Ok(outcome());
         }
         let writing = Writing::begin();
-        let writer = Writer { watch, durable: options.durable };
         let root = if let Some(root) = there {
             root
         } else {
@@ -208,7 +223,7 @@ impl OutputDir {
             }
         };
         keep().inspect_err(leave_nothing)?;
-        let commit = Commit::new(root, writer, &decisions, &self.past, &manifest);
+        let commit = Commit::new(root, writer, &decisions, &self.past, &manifest, &closed);
         if let Err(failure) = commit.run() {
             if there.is_none() && failure.undone {
                 // If that fails, only an empty folder is left.

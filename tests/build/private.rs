@@ -83,8 +83,13 @@ fn git_takes_no_file_with_a_secret() {
     copy(&site.path("out"), &site.path("play/deployed/installed"));
     let files = staged(&site);
     assert_eq!(git(&site, &["grep", "--cached", "-lE", "MadeUp|password_hash|fingerprint-key "]), "topo.kdl\n");
-    for open in ["topo.lock", "out/manifest.json", "kubernetes/shop/mq/cluster.yaml", "installed/manifest.json"] {
-        assert!(files.contains(open), "{open}: {files}");
+    for (file, is_open) in [
+        ("topo.lock", true),
+        ("kubernetes/shop/mq/cluster.yaml", true),
+        ("out/manifest.json", false),
+        ("installed/manifest.json", false),
+    ] {
+        assert_eq!(files.contains(file), is_open, "{file}: {files}");
     }
 }
 
@@ -255,11 +260,22 @@ fn a_manifest_that_needs_a_password_is_private() {
             shown(&site, &format!("build --target {target}"), 0);
             let manifest = site.path(out).join("manifest.json").metadata().unwrap();
             assert_eq!(std::os::unix::fs::MetadataExt::mode(&manifest) & 0o077, 0);
-            // The folder was closed only while it was written.
             assert_ne!(std::os::unix::fs::MetadataExt::mode(&site.path(out).metadata().unwrap()) & 0o077, 0);
         }
         staged(&site);
         assert_eq!(git(&site, &["grep", "--cached", "-l", "MadeUp"]), "topo.kdl\n");
+    }
+}
+
+#[test]
+fn a_manifest_whose_hashes_confirm_a_guess_is_private() {
+    for (start, is_private) in [("redis-server --requirepass MadeUp1xK9", true), ("redis-server", false)] {
+        let site =
+            Site::of(&format!("{HOST}service \"db\" image=\"shop/db:1.0\" start={start:?} {{ node \"db1\"; }}\n"));
+        assert_eq!(site.build()["manifest.json"].mode, if is_private { 0o600 } else { 0o644 });
+        assert_eq!(staged(&site).contains("manifest.json"), !is_private);
+        git(&site, &["add", "-f", "out/manifest.json"]);
+        assert_eq!(with_git(&site, &["build"]).err.contains("error[secret-tracked]"), is_private);
     }
 }
 

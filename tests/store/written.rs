@@ -145,3 +145,13 @@ fn a_large_tree_is_written_by_several_threads_and_is_the_same() {
     assert!(!at.is_current(&files("b")));
     assert_eq!(at.build(&files("b")).with(Change::Created).collect::<Vec<_>>(), ["host3/node3/file3"]);
 }
+
+#[test]
+fn a_build_with_nothing_to_change_closes_what_was_opened() {
+    let (at, plan) = (out(), tree(&[("vm/a", "a"), ("x/b", "b")]));
+    at.build(&plan);
+    let private = ["vm/a", "manifest.json"].map(String::from);
+    let dir = OutputDir::open(&at.path, key()).unwrap();
+    assert!(!dir.write_after(|| Ok(()), &plan, &facts(&model(&plan)), &private, Options::default()).unwrap().changed);
+    assert_eq!(["vm", "vm/a", "x", "manifest.json"].map(|path| at.mode(path)), [0o700, 0o644, 0o755, 0o600]);
+}
